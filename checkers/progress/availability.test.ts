@@ -80,6 +80,32 @@ it("takes no refusal of one kind for an outage, and says so", () => {
   });
 });
 
+it("proves no outage by the failures of a dead node, while nobody asks the others", () => {
+  const at = (ms, node, f, error = "") => [
+    `${ms}ms 0@${node} invoke ${f}`,
+    `${ms + 5}ms 0@${node} ${error ? `fail ${f} ! ${error}` : `ok ${f}`}`,
+  ];
+  const dead = (from, until) =>
+    Array.from({ length: (until - from) / 100 }, (_, i) =>
+      at(from + 100 * i, "n1", i % 2 ? "get" : "put", "UNAVAILABLE"),
+    ).flat();
+  const lines = [
+    ...[...at(0, "n1", "get"), ...at(10, "n1", "put"), "1s nemesis invoke start-kill {}"],
+    ...[...dead(1_100, 4_000), ...at(4_000, "n2", "get"), ...dead(4_100, 4_500), ...at(4_500, "n1", "put")],
+  ];
+  const verdict = availability({ outage: 2 * SECOND }).check(parseHistory(lines.join("\n")), new Budget(1));
+  expect(verdict.validity).toBe("unknown");
+});
+
+it("is unknown if one kind keeps failing with an error that may be an answer", () => {
+  const kinds = { get: () => "", put: between(2, 5, "try later") };
+  expect(outageIn(kinds, 2)).toMatchObject({
+    validity: "unknown",
+    reason: expect.stringContaining("every put failed for 2.9 s"),
+  });
+  expect(outageIn(kinds, 3.1).validity).toBe("valid");
+});
+
 it.each([
   [0.5, "invalid"],
   [3, "unknown"],

@@ -1,7 +1,9 @@
 /** Availability: how long outages last, and how long after a fault some requests are still not served. */
 
 import type { Checker } from "../../core/checker.ts";
+import { classify } from "../../core/error-kinds.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
+import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
@@ -29,12 +31,15 @@ export function availability({ outage, recovery }: Bounds): Checker {
       const last = Math.min(end, history.end);
       let [longest, covered] = [0, 0];
       let doubt: string | undefined;
-      for (const { type, invokeTime, completeTime, invokeIndex } of asked) {
+      for (const operation of asked) {
+        const { type, invokeTime, completeTime, invokeIndex } = operation;
         const isPrompt = type === "ok" && completeTime - invokeTime <= Math.min(longest, outage ?? longest);
         if (isPrompt || invokeTime < covered) continue;
         const { least, most, f } = outages.from(invokeTime);
         // One lost request of a rare kind is no outage.
         const isSeen = least > 0 && f !== undefined;
+        if (isObscure(operation) && Math.min(most, last - invokeTime) > (outage ?? Number.POSITIVE_INFINITY))
+          doubt ??= unclear(operation, history.client, outage as Nanos);
         const length = Math.min(last - invokeTime, isSeen ? most : service.after(invokeTime) - invokeTime);
         const proven = Math.min(length, least);
         longest = Math.max(longest, length);
@@ -89,6 +94,20 @@ export function availability({ outage, recovery }: Bounds): Checker {
       return excusing(verdict, "taken for refusals, and so for service", refused);
     },
   };
+}
+
+/** Whether it failed with an error that is known neither as a refusal nor as a lack of service. */
+function isObscure(operation: Operation): boolean {
+  return operation.type === "fail" && isServed(operation) && classify(operation, true).kind === "other";
+}
+
+/** The doubt about a kind of operation that ended with such errors for longer than `bound`, if it did. */
+function unclear(first: Operation, all: readonly Operation[], bound: Nanos): string | undefined {
+  const later = all.filter(({ f, invokeTime }) => f === first.f && invokeTime >= first.invokeTime);
+  const served = later.findIndex(({ type }) => type === "ok");
+  const length = ((served < 0 ? later.at(-1) : later[served - 1])?.invokeTime ?? 0) - first.invokeTime;
+  if (length <= bound) return undefined;
+  return `from ${seconds(first.invokeTime)} on, every ${first.f} failed for ${seconds(length)} with an error that may be an answer or an outage (${first.error}); if it is an outage, begin its text with UNAVAILABLE, and if it is an answer, return it`;
 }
 
 function seconds(nanos: Nanos): string {

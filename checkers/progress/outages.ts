@@ -9,11 +9,11 @@ import {
   faultSpans,
 } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
-import type { History } from "../../core/history/history.ts";
+import type { History, Operation } from "../../core/history/history.ts";
 import { AWAIT_MAJORITY } from "../../core/history/minority.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { Service, type Wait } from "./service.ts";
+import { indexAt, Service, type Wait } from "./service.ts";
 import { Shortfall, type Window, withoutOrdinaryFailures } from "./shortfall.ts";
 
 /** Bounds that are further apart than both of these do not pass for one figure. */
@@ -30,6 +30,7 @@ export function endOfLoad({ nemesis }: History): Nanos {
 }
 
 export class Outages {
+  readonly #operations: readonly Operation[];
   readonly #service: Service;
   readonly #isolation: CoreIsolation | undefined;
   readonly #starts: readonly Nanos[];
@@ -41,6 +42,7 @@ export class Outages {
     this.#isolation = coreIsolationOf(history);
     this.#starts = faultSpans(history).map(({ from }) => from);
     const operations = withoutOrdinaryFailures(history.client, this.#starts[0] ?? history.end);
+    this.#operations = operations;
     this.#ofCluster = new Shortfall(operations);
     this.#ofNodes = [...groupBy(operations, ({ node }) => node ?? "")].map(([, own]) => new Shortfall(own));
   }
@@ -51,31 +53,45 @@ export class Outages {
   }
 
   /**
-   * The outage that begins with a fault. If that took effect in steps, as on one victim after another, the cluster may
-   * serve in between, so the longest outage from a step counts.
+   * The longest outage that a fault begins. If it took effect in steps, as on one victim after another, the cluster may
+   * serve in between. It may also stop serving only later, as when a lease ends.
    */
   of(fault: FaultSpan): Wait {
     const { from, doneBy } = fault;
     const window = this.#windowOf(fault, doneBy);
     const steps = new Set([from, this.#service.worstMoment(from, doneBy), doneBy]);
-    return longest([...steps].map((step) => this.from(step, window)));
+    let worst = longest([...steps].map((step) => this.from(step, window)));
+    const end = indexAt(this.#operations, Math.min(fault.until, this.#nextStart(doneBy)));
+    let covered = from + worst.most;
+    for (const operation of this.#operations.slice(indexAt(this.#operations, covered), end)) {
+      const toExceed = Math.max(worst.most, MAX_ERROR.nanos);
+      if (operation.invokeTime < covered || this.#ofCluster.waitOf(operation) <= toExceed) continue;
+      const later = this.from(operation.invokeTime);
+      if (later.least <= toExceed) continue;
+      worst = later;
+      covered = operation.invokeTime + later.most;
+    }
+    return worst;
   }
 
   /** From a fault's end until no node has an outage. While only a quorum is healed, the others get no chance. */
-  recovery(fault: FaultSpan): Nanos {
+  recovery(fault: FaultSpan): Wait {
     const { until } = fault;
     const isolation = this.#isolation;
     const since =
       isolation !== undefined && until >= isolation.from ? Math.max(until, isolation.until) : until;
     const window = this.#windowOf(fault, since);
-    const shortfalls = this.#ofNodes.map((node) => node.since(since, window).most);
-    return Math.max(this.#service.everywhereAfter(since) - since, ...shortfalls);
+    const shortfalls = this.#ofNodes.map((node) => node.since(since, window));
+    return longest([this.#service.waitEverywhereFrom(since), ...shortfalls]);
   }
 
   /** A kind that is first tried under a later fault says nothing about this one. */
   #windowOf({ from, until }: Pick<FaultSpan, "from" | "until">, since: Nanos): Window {
-    const next = this.#starts.find((start) => start > since) ?? Number.POSITIVE_INFINITY;
-    return { usual: from, tried: Math.max(until, next) };
+    return { usual: from, tried: Math.max(until, this.#nextStart(since)) };
+  }
+
+  #nextStart(time: Nanos): Nanos {
+    return this.#starts.find((start) => start > time) ?? Number.POSITIVE_INFINITY;
   }
 }
 

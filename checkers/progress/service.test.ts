@@ -33,8 +33,8 @@ describe("service", () => {
     expect(service.after(5)).toBe(40);
     expect(service.after(30)).toBe(40);
     expect(service.after(31)).toBe(Number.POSITIVE_INFINITY);
-    expect(service.everywhereAfter(0)).toBe(90);
-    expect(service.everywhereAfter(1)).toBe(Number.POSITIVE_INFINITY);
+    expect(service.waitEverywhereFrom(0).most).toBe(90);
+    expect(service.waitEverywhereFrom(1).most).toBe(Number.POSITIVE_INFINITY);
   });
 
   it("is what a look at every operation says", () => {
@@ -55,7 +55,9 @@ describe("service", () => {
           );
         expect(service.after(time)).toBe(answers());
         const serving = new Set(all.filter(([, , type]) => type === "ok").map(([, , , node]) => node));
-        expect(service.everywhereAfter(time)).toBe(Math.max(answers(), ...[...serving].map(answers)));
+        expect(time + service.waitEverywhereFrom(time).most).toBe(
+          Math.max(answers(), ...[...serving].map(answers)),
+        );
       }),
     );
   });

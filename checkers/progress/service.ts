@@ -99,9 +99,16 @@ export class Service {
     return worst;
   }
 
-  /** When clients of every member that ever served had been served again. */
-  everywhereAfter(time: Nanos): Nanos {
-    return Math.max(this.after(time), ...[...this.#byNode.values()].map((served) => first(served, time)));
+  /** How long it took from `time` on until every node that ever served had served again. */
+  waitEverywhereFrom(time: Nanos): Wait {
+    const back = Math.max(this.after(time), ...[...this.#byNode.values()].map((each) => first(each, time)));
+    const signs = this.#requests.map((own) => {
+      if (!own.some(({ type }) => type === "ok")) return time;
+      const asked = own.slice(indexAt(own, time));
+      const served = asked.findIndex(({ type }) => type === "ok");
+      return (served < 0 ? asked.at(-1) : asked[served - 1])?.invokeTime ?? time;
+    });
+    return { least: Math.max(time, ...signs) - time, most: back - time };
   }
 }
 

@@ -49,7 +49,7 @@ export class Shortfall {
   since(from: Nanos, window: Window): Wait {
     const back = new Map([...this.#kinds].map(([f, { service }]) => [f, service.after(from)]));
     const backAt = (f: string): Nanos => back.get(f) as Nanos;
-    const unserved = this.#unserved(from, window, backAt);
+    const { unserved, ofLaggards } = this.#unserved(from, window, backAt);
     const interrupted = [...new Set(unserved.map(({ f }) => f))].map(backAt);
     let wait: Wait = { least: 0, most: 0 };
     for (const operation of unserved) {
@@ -58,7 +58,8 @@ export class Shortfall {
       const rivals = type === "ok" ? [backAt(f)] : interrupted.filter((time) => time > invokeTime);
       const end = Math.min(...rivals, this.#service.after(completeTime));
       // An error that may be an answer, such as "sold out", proves no outage.
-      const seen = type === "ok" ? Math.min(end, completeTime) : isServed(operation) ? from : invokeTime;
+      const shown = type === "ok" ? Math.min(end, completeTime) : isServed(operation) ? from : invokeTime;
+      const seen = ofLaggards.has(operation) ? from : shown;
       const most = Math.max(wait.most, end - from);
       wait = seen - from > wait.least ? { least: seen - from, most, f } : { ...wait, most };
     }
@@ -66,13 +67,27 @@ export class Shortfall {
     return { ...wait, least: Math.min(wait.least, least) };
   }
 
-  /** The requests that failed or were held up before their kind was back, except on a node that lags behind the others. */
-  #unserved(from: Nanos, window: Window, backAt: (f: string) => Nanos): readonly Operation[] {
+  /** How long it takes until a request of this one's kind succeeds that was sent no earlier. */
+  waitOf({ f, invokeTime }: Operation): Nanos {
+    return (this.#kinds.get(f)?.service.after(invokeTime) ?? invokeTime) - invokeTime;
+  }
+
+  /**
+   * The requests that failed or were held up before their kind was back, except on a node that lags behind the others.
+   * `ofLaggards` are those whose node turned out to lag only afterwards, as a dead one does. They prove nothing.
+   */
+  #unserved(
+    from: Nanos,
+    window: Window,
+    backAt: (f: string) => Nanos,
+  ): { readonly unserved: readonly Operation[]; readonly ofLaggards: ReadonlySet<Operation> } {
     const patience = this.#patience(from, window);
     const end = indexAt(this.#operations, Math.max(from, ...[...patience.keys()].map(backAt)));
     /** By node, the kinds whose last request it did not serve. */
     const failing = new Map<NodeId | undefined, Set<string>>();
-    const found: Operation[] = [];
+    /** By node, its unserved requests since it last served any. */
+    const streaks = new Map<NodeId | undefined, Operation[]>();
+    const [unserved, ofLaggards] = [[] as Operation[], new Set<Operation>()];
     for (let i = indexAt(this.#operations, from); i < end; i++) {
       const operation = this.#operations[i] as Operation;
       const { f, node, type, invokeTime, completeTime } = operation;
@@ -82,12 +97,18 @@ export class Shortfall {
       failing.set(node, kinds);
       if (type === "ok" && completeTime - invokeTime <= longest) {
         kinds.delete(f);
+        streaks.delete(node);
         continue;
       }
       kinds.add(f);
-      if ([...kinds].every((each) => invokeTime < backAt(each))) found.push(operation);
+      const streak = streaks.get(node) ?? [];
+      streaks.set(node, streak);
+      if ([...kinds].every((each) => invokeTime < backAt(each))) {
+        unserved.push(operation);
+        streak.push(operation);
+      } else for (const each of streak.splice(0)) ofLaggards.add(each);
     }
-    return found;
+    return { unserved, ofLaggards };
   }
 
   /** For each kind that is waited for, the longest latency that is usual. */

@@ -1,9 +1,9 @@
 /** The panel "Faults": what was injected, the evidence that it took effect, and how long service was interrupted. */
 
 import { isPrecise, Outages } from "../../checkers/progress/outages.ts";
+import type { Wait } from "../../checkers/progress/service.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
-import type { Nanos } from "../../core/history/op.ts";
 import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd } from "../../core/result.ts";
 import { describeSpan, faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -65,24 +65,19 @@ function evidence(spans: readonly FaultSpan[], summary: FaultSummary, healed: bo
 function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | undefined {
   if (spans.length === 0) return undefined;
   const costs = new Outages(history);
-  const outageOf = (span: FaultSpan): string => {
-    const { least, most } = costs.of(span);
+  const waited = ({ least, most }: Wait): string => {
     if (isPrecise({ least, most })) return lasting(most);
     if (Number.isFinite(most)) return `${lasting(least)} to ${lasting(most)}`;
     return least > 0 ? `over ${lasting(least)}` : "no request";
-  };
-  const waited = (from: Nanos, time: Nanos): string => {
-    if (Number.isFinite(time)) return lasting(time);
-    return history.client.some(({ invokeTime }) => invokeTime >= from) ? "never" : "no request";
   };
   const rows = spans
     .slice(0, MOST_ROWS)
     .map(
       (span) =>
-        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${outageOf(span)}</td><td class="num">${span.isOpen ? "" : waited(span.until, costs.recovery(span))}</td></tr>`,
+        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${waited(costs.of(span))}</td><td class="num">${span.isOpen ? "" : waited(costs.recovery(span))}</td></tr>`,
     );
   const numbers = ["Effects", "Outage", "Recovery"].map((name) => ({ numbers: name }));
-  return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: from the moment at which the fault took effect until a request sent since then succeeded, and no kind of operation was still unserved. It is a range if no client was asking when it ended. Recovery: from its end until that was so on every node.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;
+  return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: the longest time, beginning during the fault, until a new request succeeded and no kind of operation was still unserved. Recovery: from the end of the fault until that was so on every node. Either is a range if no client was asking when it ended, or if the errors may have been answers.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;
 }
 
 function exitTable(ends: readonly NodeEnd[]): Html | undefined {

@@ -20,6 +20,6 @@ export function isServingAgain({ availability }: Plan, history: History): boolea
   return (
     (asked === undefined || Number.isFinite(outages.from(asked).most)) &&
     (last === undefined || last.from + outages.of(last).most <= settled) &&
-    (availability.awaits !== "recovery" || !healed || healed.until + outages.recovery(healed) <= settled)
+    (availability.awaits !== "recovery" || !healed || healed.until + outages.recovery(healed).most <= settled)
   );
 }

@@ -118,8 +118,8 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
           amount(all.filter(({ samples }) => samples.outage?.isRough).length, "run").map(
             (runs) => `the end of an outage in ${runs}`,
           ),
-          "no client was asking, so the figure is rough",
-          "raise concurrency or rate",
+          "no client saw it, so the figure is rough",
+          "raise concurrency, rate or duration",
         ),
         ...omitted(unmeasured, "no run measured it"),
         ...undecided("run", all.filter(({ validity }) => validity === "unknown").length),

@@ -129,6 +129,7 @@ describe("a fault under several kinds of operation", () => {
 
   it.each<[string, number, ...Kind[]]>([
     ["one kind needs no leader", 5, local, led],
+    ["it begins only later", 5, local, ["b", 0.1, (at) => [isDown(at - 2) ? "UNAVAILABLE" : "ok"]]],
     ["no kind needs a leader", 0, local, ["b", 0.1, () => ["ok"]]],
     ["requests wait for the leader", 5, local, ["b", 0.1, (at) => ["ok", isDown(at) ? 15 - at : 0.01]]],
     ["requests time out", 5, local, ["b", 0.1, (at) => (isDown(at) ? ["timeout", 9] : ["ok"])]],

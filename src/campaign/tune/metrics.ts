@@ -209,7 +209,7 @@ export const metrics: readonly Metric[] = [
     // After the load, only the final reads would show it.
     measure: (measured) =>
       measured.meanOver(
-        (fault) => measured.outages.recovery(fault),
+        (fault) => measured.outages.recovery(fault).most,
         measured.faults.filter(({ until }) => measured.during(until)),
       ),
   },
