@@ -6,13 +6,16 @@ import { sshBackend } from "../cluster/ssh/backend.ts";
 import type { Backend } from "../core/backend.ts";
 import type { SystemDefinition } from "../systems/define.ts";
 import { attachedBackend } from "./attached/backend.ts";
+import { forProjects } from "./project/laid-out.ts";
 
 const startingNodes: readonly Backend<SystemDefinition>[] = [
   simulatorWithGuests,
   processBackend,
   dockerBackend,
   sshBackend,
-].map(orOwnPlace);
+]
+  .map(forProjects)
+  .map(orOwnPlace);
 
 export const backends: readonly Backend<SystemDefinition>[] = [
   ...startingNodes,

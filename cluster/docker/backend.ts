@@ -22,7 +22,7 @@ import { lacks, mayPatch, REAPER, requireDaemon, surveyNow } from "./abilities.t
 import { reasonOf, statusOf } from "./daemon/engine.ts";
 import { survey } from "./daemon/survey.ts";
 import type { ContainerSystem } from "./definition.ts";
-import { commandsOfNodes, layoutOf, sampleSpec, serviceOf } from "./layout.ts";
+import { commandsOfNodes, isLaidOutLocally, layoutOf, sampleSpec, serviceOf } from "./layout.ts";
 import { DockerMachines } from "./machines.ts";
 import type { Layout } from "./service.ts";
 
@@ -39,11 +39,12 @@ export const dockerBackend: Backend<ContainerSystem> = {
   name: general.name,
   summary: general.summary,
   deterministic: false,
-  // A service without an image runs its program in one that has Node.
+  // A service without an image runs its program in one that has Node, and so do nodes with a port each.
   runs: (system) =>
     definitionsOf(system).every(({ image, compose, program }) =>
       [image, compose, system.services && program].some((given) => given !== undefined),
-    ),
+    ) ||
+    (system.services === undefined && isLaidOutLocally(system)),
   place: <Api>(system: ContainerSystem, connect: (context: ClientContext) => Api): Place<Api> => ({
     ...general,
     systems: [system.name],

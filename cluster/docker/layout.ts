@@ -3,12 +3,14 @@ import fs from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
+import { unlessThrown } from "../../core/attempt.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { type Plan, parse } from "../../core/plan.ts";
 import { hostNames, nodesOf } from "../../core/services.ts";
-import { optionsOf } from "../../core/system.ts";
+import { completePlan, optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { launchOf, type MemberSpec } from "../services/launch.ts";
+import { hasOwnPorts } from "../services/layout.ts";
 import { servicesOf } from "../services/services.ts";
 import { hiddenIn } from "../services/start/stores.ts";
 import { planOfNode } from "../services/versions.ts";
@@ -55,6 +57,13 @@ export function serviceOf({ nodes, upgraded }: Layout, node: NodeId, isUpgraded 
   return ((isUpgraded && upgraded) || nodes).find(({ name }) => name === node) as Service;
 }
 
+/** Whether the system's nodes have a port each, as those of a project do that runs them all on one machine. */
+export function isLaidOutLocally(system: ContainerSystem): boolean {
+  const layoutAt = () =>
+    servicesOf(system, completePlan({ nodes: 3, ...system.defaults }, system))[0]?.layout?.();
+  return hasOwnPorts(unlessThrown(layoutAt) ?? new Map());
+}
+
 /** A node with addresses and a directory that stand in for the real ones. */
 export function sampleSpec(plan: Plan, name: NodeId): MemberSpec {
   const cluster = nodesOf(plan).map((node, i) => ({ name: node, address: `10.214.0.${i + 11}` }));
@@ -77,7 +86,7 @@ function layoutOfServices(system: ContainerSystem, plan: Plan): Layout {
   const what = `compose of system ${system.name}`;
   const layout = source === undefined ? undefined : composeLayout(parse(ComposeFields, source, what), named);
   const nodes = (upgraded: boolean): Service[] =>
-    services.flatMap(({ label, definition, plan: own, nodes: names }) => {
+    services.flatMap(({ label, definition, plan: own, nodes: names, layout: differing }) => {
       if (definition.compose !== undefined)
         return layout?.nodes.filter(({ name }) => names.includes(name)) ?? [];
       return names.map((name) => {
@@ -90,7 +99,7 @@ function layoutOfServices(system: ContainerSystem, plan: Plan): Layout {
           ...containerOf(image ?? projectImage(), label),
           name,
           hostname: name,
-          aliases: hostNames(name),
+          aliases: [...hostNames(name), ...(differing?.().get(name)?.aliases ?? [])],
         };
       });
     });
@@ -115,11 +124,12 @@ function projectImage(): Image {
   };
 }
 
-function uniformLayout(system: ContainerSystem, plan: Plan): Layout {
+/** The layout if all nodes run the plan's version. Throws UsageError. */
+export function uniformLayout(system: ContainerSystem, plan: Plan): Layout {
   const [image, compose] = [system.image, system.compose].map((given) => configured(given, system, plan));
   if (image !== undefined && compose !== undefined)
     throw new UsageError(`system ${system.name} has both image and compose: keep one`);
-  if (compose === undefined) return imageLayout(system, plan, image);
+  if (compose === undefined) return imageLayout(system, plan, image ?? projectImage());
   const given = typeof compose === "string" || compose instanceof URL ? { file: compose } : compose;
   return composeLayout(parse(ComposeFields, given, `compose of system ${system.name}`));
 }
@@ -130,7 +140,13 @@ function configured(given: Configured<unknown, unknown>, system: ContainerSystem
 
 function imageLayout(system: ContainerSystem, plan: Plan, image: unknown): Layout {
   const container = containerOf(image, `system ${system.name}`);
-  const nodes = nodesOf(plan).map((node) => ({ ...container, name: node, hostname: node, aliases: [] }));
+  const layout = servicesOf(system, plan)[0]?.layout?.();
+  const nodes = nodesOf(plan).map((node) => ({
+    ...container,
+    name: node,
+    hostname: node,
+    aliases: layout?.get(node)?.aliases ?? [],
+  }));
   return { nodes, helpers: [], ports: [] };
 }
 

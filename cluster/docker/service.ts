@@ -29,6 +29,8 @@ export interface Service extends Host {
   readonly dependsOn?: { readonly [service: string]: Condition };
   /** As in an image: "CMD" or "CMD-SHELL" and its words. */
   readonly healthcheck?: readonly string[] | undefined;
+  /** The TCP ports that a compose file declares for it, those that it publishes first. */
+  readonly ports?: readonly number[];
   /** A helper that fails is started again. */
   readonly restarts?: boolean;
 }

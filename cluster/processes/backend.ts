@@ -95,9 +95,15 @@ async function machinesFor(
     lacksNamespaces() === undefined
       ? await Namespaces.create(nodes, resources.mark)
       : await loopback(nodes, resources.mark, ports.length > 0 ? ports : undefined, proxied);
+  const aliases = new Map(
+    servicesOf(system, plan)
+      .flatMap(({ layout }) => [...(layout?.() ?? [])])
+      .flatMap(([node, { aliases }]) => (aliases.length > 0 ? [[node, aliases] as const] : [])),
+  );
   return processMachines(resources, {
     nodes,
-    named: plan.services && nodes,
+    named: plan.services !== undefined || aliases.size > 0 ? nodes : undefined,
+    aliases,
     fabric,
     disks,
     losesPower: needs.has("power"),

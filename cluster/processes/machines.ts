@@ -22,6 +22,8 @@ export interface Parts {
   readonly nodes: readonly NodeId[];
   /** The nodes that can be resolved by name, if any can. */
   readonly named: readonly NodeId[] | undefined;
+  /** Their further host names. */
+  readonly aliases?: ReadonlyMap<NodeId, readonly string[]>;
   readonly fabric: Fabric;
   readonly disks: ServedDisks | undefined;
   /** A fault of the run needs `power`. */
@@ -35,7 +37,7 @@ export interface Parts {
 export async function processMachines(resources: RunResources, parts: Parts): Promise<Machines> {
   const { mark } = resources;
   const { nodes, named, fabric, disks, losesPower } = parts;
-  const hosts = named && writeHosts(resources.directory, named, fabric);
+  const hosts = named && writeHosts(resources.directory, named, parts);
   const ipc = await Promise.all(nodes.map(() => ipcNamespace(mark, hosts)));
   if (ipc.includes(undefined)) trackSharedMemory(resources.directory);
   const directory = (node: NodeId): string => join(disks?.path(node) ?? resources.directory, node);
@@ -94,9 +96,11 @@ export async function processMachines(resources: RunResources, parts: Parts): Pr
 }
 
 /** Writes the machine's /etc/hosts with the names of nodes and services before its own. Returns the file. */
-function writeHosts(directory: string, nodes: readonly NodeId[], fabric: Fabric): string {
+function writeHosts(directory: string, nodes: readonly NodeId[], { fabric, aliases }: Parts): string {
   const file = join(directory, "hosts");
-  const lines = nodes.map((node) => `${fabric.address(node)} ${hostNames(node).join(" ")}\n`);
+  const lines = nodes.map(
+    (node) => `${fabric.address(node)} ${[...hostNames(node), ...(aliases?.get(node) ?? [])].join(" ")}\n`,
+  );
   fs.writeFileSync(file, lines.join("") + fs.readFileSync("/etc/hosts", "utf8"), { mode: 0o644 });
   return file;
 }

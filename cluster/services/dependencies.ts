@@ -1,10 +1,11 @@
 /** Finds the dependencies between services: those that are declared, or else the addresses that each program reads. */
+import { unlessThrown } from "../../core/attempt.ts";
 import { suggestion } from "../../core/plan.ts";
 import type { ServiceAddresses } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemOfServices } from "./definition.ts";
-import type { NumberedPeer, ServiceNodeContext } from "./program.ts";
+import type { NumberedPeer, Program, ServiceNodeContext } from "./program.ts";
 import type { Service } from "./services.ts";
 
 type Graph = Map<string, string[]>;
@@ -64,11 +65,22 @@ function addressesRead(service: Service, addresses: ServiceAddresses): Set<strin
 }
 
 /** The program of a service's first node, as JSON. */
-export function programText({ definition, nodes: names, plan }: Service, services: ServiceAddresses): string {
+export function programText(service: Sampled, services: ServiceAddresses): string {
+  return unlessThrown(() => JSON.stringify(sampleProgram(service, services, 0) ?? null), "");
+}
+
+type Sampled = Pick<Service, "definition" | "nodes" | "plan">;
+
+/** The program of the node at this position, with names in place of addresses. Undefined if there is none. */
+export function sampleProgram(
+  { definition, nodes: names, plan }: Sampled,
+  services: ServiceAddresses,
+  position: number,
+): Program | undefined {
   const nodes = names.map((name, i) => ({ name, id: i + 1, address: name })) as [NumberedPeer];
-  const [node] = nodes;
+  const node = nodes[position] as NumberedPeer;
   try {
-    const program = (definition as { program?(node: ServiceNodeContext): unknown }).program?.({
+    return (definition as { program?(node: ServiceNodeContext): Program }).program?.({
       ...node,
       listen: node.address,
       directory: "/node",
@@ -79,9 +91,8 @@ export function programText({ definition, nodes: names, plan }: Service, service
       plan,
       services,
     });
-    return JSON.stringify(program ?? null);
   } catch {
     // The backend calls the program again, and reports what is wrong with it.
-    return "";
+    return undefined;
   }
 }

@@ -9,10 +9,11 @@ import { replicaNumber } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { textOf } from "../files.ts";
-import { addressesOf, serviceAt, servicesOf } from "../services/services.ts";
+import { addressesOf, portsAt, serviceAt, servicesOf } from "../services/services.ts";
+import { requireOrder } from "./layout.ts";
 import type { NodeContext, NumberedPeer, Peer, RealSystem, ServiceNodeContext } from "./program.ts";
 import { type Job, stepsOf } from "./start/job.ts";
-import { withLocalhostExposed } from "./start/localhost.ts";
+import { withOwnNetwork } from "./start/localhost.ts";
 import { commandsOf, inProject, jobOf, type Project, readsPwd } from "./start/project.ts";
 import { withWorkingDirectory } from "./start/working-directory.ts";
 import { planOfNode } from "./versions.ts";
@@ -36,6 +37,15 @@ export const ProgramFields = z.strictObject({
   setup: z.array(Words).default([]).describe("commands that run once, when the cluster is up"),
   ready: Words.optional().describe("a command that succeeds when the node serves"),
   env: z.record(z.string(), Word).default({}).describe("environment variables"),
+  ports: z
+    .array(z.coerce.number().int().min(1).max(65_535))
+    .optional()
+    .describe("the TCP ports of this node alone"),
+  aliases: z
+    .array(z.string().regex(/^\w[\w.-]*$/, "expected a host name"))
+    .optional()
+    .describe("further host names of this node"),
+  startsAfter: z.array(z.string()).optional().describe("the nodes that are up before this one first starts"),
   hosts: z
     .record(
       z.string().regex(/^[a-z\d.-]+$/),
@@ -113,7 +123,7 @@ export function nodeContext(
   return {
     ...numbered({ name, address }),
     listen,
-    port: service.definition.ports?.[0],
+    port: portsAt(service, name)[0],
     directory,
     nodes: replicas.map(numbered) as [NumberedPeer, ...NumberedPeer[]],
     founding,
@@ -132,7 +142,8 @@ export function launchOf(
   backend: NodeContext["backend"],
   spec: MemberSpec,
 ): Launch {
-  const { label, definition } = serviceAt(servicesOf(system, plan), spec.name);
+  const service = serviceAt(servicesOf(system, plan), spec.name);
+  const { label, definition } = service;
   const what = `program of ${label}`;
   const context = nodeContext(system, plan, backend, spec);
   let program: unknown;
@@ -143,8 +154,10 @@ export function launchOf(
     throw error instanceof TypeError ? new UsageError(`${what}: ${error.message}`, { cause: error }) : error;
   }
   const { command, commands, prepare, init, ...others } = parse(ProgramFields, program, what);
+  const ports = [...portsAt(service, spec.name)];
   const rest = {
     ...others,
+    ...(ports.length > 0 && { ports }),
     init: [...prepare, ...init],
     ...(prepare.length > 0 && { prepared: prepare.length }),
   };
@@ -172,9 +185,9 @@ export function launchOf(
     if (plan.place === "simulated" && fitted.project === undefined && commandsOf(launch).some(readsPwd))
       fitted = inProject({ ...launch, worksIn: "directory" }, plan);
     noteSecrets(fitted);
-    return fitted.exposesLocalhost && plan.place !== "simulated"
-      ? withLocalhostExposed(fitted, definition.ports ?? [], context)
-      : fitted;
+    const layout = service.layout?.() ?? new Map();
+    requireOrder(layout, spec.name);
+    return plan.place === "simulated" ? fitted : withOwnNetwork(fitted, layout, context);
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${what}: ${error.message}`) : error;
   }

@@ -15,8 +15,16 @@ export interface RealSystem<Options = unknown> extends SystemOfServices<Options>
   program?(node: NodeContext<Options>): Program;
   /** The command that is suggested if a program is missing, such as "apt-get install redis-server". */
   readonly install?: string;
-  /** TCP ports that a node listens on. A node is up when the first accepts connections. */
+  /**
+   * TCP ports that a node listens on. A node is up when the first accepts connections. If each node's command or `env`
+   * has one of them that no other node's has, the nodes have a port each.
+   */
   readonly ports?: readonly number[];
+  /**
+   * A command that builds the project, such as `["npm", "run", "build"]`. It runs on this machine before the first run,
+   * and again whenever a file of the project has changed.
+   */
+  readonly build?: Command;
   readonly logs?: LogPatterns;
   /** Events that no log shows, and that clients report by `context.report`. */
   readonly clientEvents?: readonly string[];
@@ -89,14 +97,20 @@ export interface Program {
   /** A command that exits with 0 if the node serves. The system's `ready` has to succeed as well. */
   readonly ready?: Command;
   readonly env?: { readonly [name: string]: string | number };
+  /** The TCP ports of this node alone. Clients connect to the first, unless the system has `ports` too. */
+  readonly ports?: readonly number[];
+  /** Further host names by which the other nodes reach this one. */
+  readonly aliases?: readonly string[];
+  /** The nodes that this one joins. It first starts three seconds after they have opened their ports. */
+  readonly startsAfter?: readonly NodeId[];
   /**
    * The services that stand in for outside hosts, as in `{ "api.example.com": services.payments.url }`. Connections to
    * such a host, also with `https`, reach the service as plain text. It needs a Node program in the simulator.
    */
   readonly hosts?: { readonly [name: string]: string };
   /**
-   * Lets clients and other nodes reach the service's `ports` although the program listens only on `localhost`. On real
-   * backends it needs a Node program.
+   * Lets clients and other nodes reach the service's `ports` although the program listens only on `localhost`. If each
+   * node has its own ports, it also finds its peers at `localhost`. On real backends it needs a Node program.
    */
   readonly exposesLocalhost?: boolean;
   /** The user that commands run as if Faultline is root: a name, or `uid[:gid]`. The node's directory belongs to this user. */

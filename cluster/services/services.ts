@@ -10,7 +10,8 @@ import { type ClientContext, optionsOf, type ServiceContext } from "../../core/s
 import { UsageError } from "../../core/usage-error.ts";
 import { providedAbilities } from "./admin/provided.ts";
 import type { ServiceBase, ServiceSettings, SystemOfServices } from "./definition.ts";
-import { dependenciesOf, programText, whollyKnown } from "./dependencies.ts";
+import { dependenciesOf, programText, sampleProgram, whollyKnown } from "./dependencies.ts";
+import { type Layout, layoutOf } from "./layout.ts";
 import { isPortFree } from "./ports.ts";
 import { respondsAt } from "./probes.ts";
 
@@ -22,6 +23,8 @@ export interface Service<System = SystemOfServices> extends ServiceNodes {
   readonly plan: Plan;
   /** Whether clients connect to this service. */
   readonly isEntry: boolean;
+  /** How its nodes differ, which their programs say. */
+  layout?(): Layout;
 }
 
 const known = new WeakMap<Plan, WeakMap<object, readonly Service[]>>();
@@ -35,7 +38,8 @@ export function servicesOf<System extends SystemOfServices>(
   if (declared === undefined) {
     const label = `system ${name}`;
     const nodes = system.nodeNames?.(plan) ?? nodesOf(plan);
-    return [{ name, label, definition: system, plan, nodes, dependsOn: [], isEntry: true }];
+    const service = { name, label, definition: system, plan, nodes, dependsOn: [], isEntry: true };
+    return [withLayout(service, () => addressesOf([service], (node) => node))];
   }
   const ofPlan = known.get(plan) ?? new WeakMap();
   known.set(plan, ofPlan);
@@ -54,7 +58,30 @@ export function entryOf<System>(services: readonly Service<System>[]): Service<S
 }
 
 export function portsOf(services: readonly Service[]): number[] {
-  return [...new Set(services.flatMap(({ definition }) => definition.ports ?? []))];
+  return [...new Set(services.flatMap((service) => service.nodes.flatMap((node) => portsAt(service, node))))];
+}
+
+/** The ports of one node. Clients connect to the first. */
+export function portsAt({ definition, layout }: Service, node: NodeId): readonly number[] {
+  return layout?.().get(node)?.ports ?? definition.ports ?? [];
+}
+
+const layouts = new WeakMap<Plan, WeakMap<object, Layout>>();
+
+/** The programs are called at the first use. Servers in lock-step and nodes written for the simulator are all alike. */
+function withLayout<Each extends Service>(service: Each, addresses: () => ServiceAddresses): Each {
+  const { definition, nodes, plan } = service;
+  const { program, lockstep, node, simulation } = Object(definition);
+  if (program === undefined || (lockstep ?? node ?? simulation?.attach) !== undefined) return service;
+  const layout = (): Layout => {
+    const ofPlan = layouts.get(plan) ?? new WeakMap();
+    if (!ofPlan.has(definition)) {
+      const programs = nodes.map((name, i) => [name, sampleProgram(service, addresses(), i)] as const);
+      layouts.set(plan, ofPlan.set(definition, layoutOf(definition.ports ?? [], new Map(programs))));
+    }
+    return ofPlan.get(definition);
+  };
+  return { ...service, layout };
 }
 
 /** The definitions of a system's services as a backend finds them, or the system itself. */
@@ -68,14 +95,18 @@ export function addressesOf(
   services: readonly Service[],
   addressOf: (node: NodeId) => string,
 ): ServiceAddresses {
-  const entries = services.map(({ name, nodes: names, definition, plan }) => {
-    const [port = 0] = definition.ports ?? [];
+  const entries = services.map((service) => {
+    const { name, nodes: names, definition, plan } = service;
+    const ports = names.map((node) => portsAt(service, node)[0] ?? 0);
     const nodes = names.map((node) => ({ name: node, address: addressOf(node) }));
-    const urls = nodes.map(
-      ({ address }) =>
+    const urls = nodes.map(({ address }, i) => {
+      const port = ports[i] as number;
+      return (
         definition.url?.({ address, port, options: optionsOf(definition, plan) }) ??
-        `http://${address}:${port}`,
-    );
+        `http://${address}:${port}`
+      );
+    });
+    const [port = 0] = ports;
     const tls = definition.tls?.(optionsOf(definition, plan));
     return [name, { address: nodes[0]?.address, port, url: urls[0], urls, nodes, ...(tls && { tls }) }];
   });
@@ -84,11 +115,11 @@ export function addressesOf(
 
 /** The context for the clients and probes of one node of the service. */
 export function contextIn(
-  { name, definition }: Service,
+  service: Service,
   services: ServiceAddresses,
   context: ClientContext,
 ): ServiceContext {
-  return { ...context, service: name, port: definition.ports?.[0] ?? 0, services };
+  return { ...context, service: service.name, port: portsAt(service, context.node)[0] ?? 0, services };
 }
 
 function namedServices(system: SystemOfServices, plan: Plan): readonly Service[] {
@@ -99,7 +130,8 @@ function namedServices(system: SystemOfServices, plan: Plan): readonly Service[]
   const dependencies = dependenciesOf(plain, system, addresses);
   const linked = plain.map((service) => {
     const dependsOn = dependencies.get(service.name) ?? [];
-    return { ...service, dependsOn, knowsAllOf: whollyKnown(service, dependsOn, addresses) };
+    const knowsAllOf = whollyKnown(service, dependsOn, addresses);
+    return withLayout({ ...service, dependsOn, knowsAllOf }, () => addresses);
   });
   const entry = chooseEntry(linked, system);
   return linked.map((service) => (service === entry ? asEntry(service, system, plan) : service));

@@ -16,10 +16,11 @@ export interface Incarnation {
   readonly age: Nanos;
 }
 
-/** Most programs exit if their database is down when they start, and rely on a supervisor for that. */
+/** Most programs exit if their database, or the node that they join, is down when they start, and rely on a supervisor for that. */
 export function isRestarted(
-  { definition, dependsOn }: Service,
+  { definition, dependsOn, layout }: Service,
   { startedAmidFaults, age }: Incarnation,
 ): boolean {
-  return definition.restart ?? (dependsOn.length > 0 && startedAmidFaults && age < STARTING);
+  const joins = [...(layout?.().values() ?? [])].some(({ startsAfter }) => startsAfter.length > 0);
+  return definition.restart ?? ((dependsOn.length > 0 || joins) && startedAmidFaults && age < STARTING);
 }

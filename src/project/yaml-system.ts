@@ -29,6 +29,11 @@ export const SystemFile = z.strictObject({
   bugs: z.record(z.string(), z.string()).default({}).describe("summaries by name, for `--bug`"),
   defaults: Fields.default({}).describe("plan settings"),
   ...NodeFields.shape,
+  build: z
+    .array(z.string())
+    .min(1)
+    .optional()
+    .describe("a command that builds the project before the first run"),
   compose: z.unknown().optional().describe("a compose file, or `file`, `nodes` and `env`"),
   services: z
     .union([z.string(), Fields], "expected services by name, or a compose file")

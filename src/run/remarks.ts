@@ -9,6 +9,7 @@ import { hasNode, hasOnlyNodePrograms } from "../../cluster/simulator/programs/l
 import type { Plan } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
+import { remarksOnCompose } from "../project/laid-out.ts";
 
 export function remarksOn(system: SystemDefinition, plan: Plan): string[] {
   // Somebody else has set an attached server up.
@@ -20,6 +21,7 @@ export function remarksOn(system: SystemDefinition, plan: Plan): string[] {
   );
   return [
     ...ofOptions,
+    ...remarksOnCompose(system, plan),
     ...services.flatMap(onPort),
     ...services.flatMap((service) => onCommands(system, plan, service)),
   ];

@@ -207,6 +207,7 @@ function servicesOf(name: string, { file, used, names }: Surroundings): readonly
     dependsOn: Object.fromEntries(dependencies),
     healthcheck: healthcheck?.disable ? ["NONE"] : healthcheck?.test,
     restarts: restarts(service),
+    ports: [...new Set([...service.ports, ...service.expose].flat())],
   };
   const own = names.get(name) ?? [];
   return replicasOf(name, service, own.length).map((replica, i) => ({

@@ -8,6 +8,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { PROBE_PAUSE } from "../../services/admin/requests.ts";
 import { bootFailure, bootTimeoutOf, inOrder, Setups } from "../../services/boot.ts";
+import { JOIN_PAUSE } from "../../services/layout.ts";
 import type { RealSystem } from "../../services/program.ts";
 import type { Service } from "../../services/services.ts";
 import { listensOnlyOnLoopback } from "./listeners.ts";
@@ -43,18 +44,29 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
     }
   }
 
+  const opening = new Map<NodeId, Promise<void>>();
+  function opened(node: NodeId): Promise<void> {
+    if (!opening.has(node)) opening.set(node, open(node));
+    return opening.get(node) as Promise<void>;
+  }
+
+  async function open(node: NodeId): Promise<void> {
+    const { startsAfter = [] } = nodes.get(node).service.layout?.().get(node) ?? {};
+    if (startsAfter.length > 0) {
+      await Promise.all(startsAfter.map(opened));
+      await nodes.sleep(JOIN_PAUSE);
+    }
+    waiting.set(node, "has not finished its init");
+    await nodes.start(node);
+    const requireReachable = loopbackWatch(nodes, node);
+    await until(node, "has not opened its port", () => {
+      requireReachable();
+      return probes.listens(node);
+    });
+  }
+
   async function steps({ nodes: names, definition }: Service<RealSystem>): Promise<void> {
-    await Promise.all(
-      names.map(async (node) => {
-        waiting.set(node, "has not finished its init");
-        await nodes.start(node);
-        const requireReachable = loopbackWatch(nodes, node);
-        await until(node, "has not opened its port", () => {
-          requireReachable();
-          return probes.listens(node);
-        });
-      }),
-    );
+    await Promise.all(names.map(opened));
     for (const node of names)
       for (const command of nodes.launch(node).setup)
         await until(node, "fails its setup", () => probes.exec(node, command, SETUP_TIMEOUT));
@@ -88,9 +100,8 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
 
 /** Returns a check that throws UsageError once the project's program has listened only on loopback for a while. */
 function loopbackWatch(nodes: Nodes, node: NodeId): () => void {
-  const { member, service } = nodes.get(node);
-  const [port] = service.definition.ports ?? [];
-  const { project, commands, exposesLocalhost } = nodes.launch(node);
+  const { member } = nodes.get(node);
+  const { project, commands, exposesLocalhost, ports: [port] = [] } = nodes.launch(node);
   const isPlain = project && commands.length === 1 && !commands.flat().some((word) => word.endsWith(".sh"));
   // An installed or wrapped server may do so while it initialises, and a shared network has the servers of others.
   if (!port || !isPlain || nodes.machines.address(node).startsWith("127.")) return () => {};

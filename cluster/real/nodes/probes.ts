@@ -6,7 +6,7 @@ import type { ServiceAddresses } from "../../../core/services.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { PROBE_PAUSE, Requests, TIMEOUT, TIMEOUTS_PER_PROBE } from "../../services/admin/requests.ts";
-import { addressesOf, contextIn } from "../../services/services.ts";
+import { addressesOf, contextIn, portsAt } from "../../services/services.ts";
 import type { Nodes } from "./nodes.ts";
 
 /** A tunnel accepts every connection, and closes it if nothing listens behind it. */
@@ -50,9 +50,12 @@ export class Probes extends Requests {
     await member.exec(command, this.acrossRegions(timeout) / MILLISECOND);
   }
 
-  /** Rejects unless the service's first port, if it has any, accepts a connection. */
+  /** Rejects unless the node's first port, if it has any, accepts a connection. */
   async listens(node: NodeId): Promise<void> {
-    const [port] = this.#nodes.get(node).service.definition.ports ?? [];
+    const { service } = this.#nodes.get(node);
+    // A container need not open all that its Compose file publishes, such as a debugger's port.
+    const isOnlyPublished = "compose" in service.definition && service.definition.ports === undefined;
+    const [port] = isOnlyPublished && this.#nodes.backend === "docker" ? [] : portsAt(service, node);
     if (port !== undefined)
       await accepts(
         this.#nodes.machines.listen?.(node) ?? this.context(node).address,

@@ -97,6 +97,12 @@ export class Addresses {
     return (from && host && this.#network.moves.lookUp(from, host)) || address;
   }
 
+  /** From now on, these names resolve to the host too, unless they are taken. */
+  alias(host: string, names: readonly string[]): void {
+    for (const name of names.map((each) => each.toLowerCase()))
+      if (!this.#ofNames.has(name)) this.#ofNames.set(name, this.of(host));
+  }
+
   /** From now on, `from` reaches these URLs in place of the outside hosts. */
   redirect(from: string, urls: { readonly [name: string]: string }): void {
     for (const [name, url] of Object.entries(urls)) this.#standIns.set(`${from} ${name}`, new URL(url));
@@ -131,7 +137,12 @@ export class Addresses {
     if (!isLocal(address) && this.#network.moves.isStale(from, host, destinationOf(address)))
       return { host, port: `${port}@${destinationOf(address)}` };
     if (!this.isOpen(host, port)) this.#explainRefusal(host, transport, number, address);
-    else if (isLocal(address) && host !== from && from !== CLIENTS)
+    else if (
+      isLocal(address) &&
+      host !== from &&
+      from !== CLIENTS &&
+      !this.#exposed.get(host)?.includes(number)
+    )
       this.#remarks.add(
         "shared loopback",
         `${from} reached ${host} at ${address} port ${number}, which works only where nodes share one network interface; give the program the addresses of its peers.`,
@@ -193,9 +204,12 @@ export class Addresses {
       this.isOpen(host, portAt(transport, number, each)),
     );
     if (bound.length === 0) return;
+    const exposure = this.#exposed.has(host)
+      ? `${number} to its ports`
+      : "exposesLocalhost: true to its program";
     const remedy = isLocal(address)
       ? `use ${bound[0]} to reach it`
-      : `let it listen on the \`listen\` address that \`program\` is given, or on 0.0.0.0${transport === "tcp" && bound.includes(LOOPBACK) ? ", or add exposesLocalhost: true to its program" : ""}`;
+      : `let it listen on the \`listen\` address that \`program\` is given, or on 0.0.0.0${transport === "tcp" && bound.includes(LOOPBACK) ? `, or add ${exposure}` : ""}`;
     this.#remarks.add(
       `bound ${transport}/${number}`,
       `${host} listens on ${transport.toUpperCase()} port ${number} only at ${bound.join(" and ")}, so it cannot be reached at ${address}; ${remedy}.`,

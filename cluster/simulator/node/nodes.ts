@@ -7,6 +7,7 @@ import type { UsageError } from "../../../core/usage-error.ts";
 import { isLasting } from "../../disk/faults.ts";
 import { bootFailure, directoryAdvice } from "../../services/boot.ts";
 import type { Launch } from "../../services/launch.ts";
+import { JOIN_PAUSE } from "../../services/layout.ts";
 import type { RealSystem } from "../../services/program.ts";
 import { serviceAt, servicesOf } from "../../services/services.ts";
 import type { Step } from "../../services/start/job.ts";
@@ -75,9 +76,10 @@ export class GuestNodes {
         disk: "sound",
       });
     const { addresses } = this.guests.surroundings;
-    for (const [node, { hosts = {}, exposesLocalhost }] of launches) {
+    for (const [node, { hosts = {}, exposesLocalhost, ports = [], aliases = [] }] of launches) {
       addresses.redirect(node, hosts);
-      if (exposesLocalhost) addresses.expose(node, serviceAt(services, node).definition.ports ?? []);
+      addresses.alias(node, aliases);
+      if (exposesLocalhost) addresses.expose(node, ports);
     }
     simulation.onEvent(({ node, kind }) => {
       this.#isUp ||= kind === "phase-load";
@@ -85,7 +87,7 @@ export class GuestNodes {
       if (kind === "process-ended" || kind === "power-lost") this.#nodes.get(node)?.stopped?.();
     });
     this.hooks = {
-      node: (runtime) => this.#start(runtime),
+      node: (runtime) => this.#startInTurn(runtime),
       stop: (node) => this.#stop(node),
       onDiskFault: (node, fault) => this.#onDiskFault(node, fault),
       givenFiles: (node) => Object.keys(this.launch(node).files).map(normalize),
@@ -114,6 +116,19 @@ export class GuestNodes {
   /** What its disk has met, which a new disk resets. */
   health(node: NodeId): Pick<GuestNode, "disk"> {
     return this.#node(node);
+  }
+
+  /** At the boot, a node waits for those that it joins. */
+  #startInTurn(runtime: NodeRuntime): void {
+    const { startsAfter = [] } = this.launch(runtime.node);
+    const { addresses } = this.guests.surroundings;
+    const isOpen = (node: NodeId): boolean => {
+      const [port] = this.launch(node).ports ?? [];
+      return port ? addresses.isOpen(node, `tcp/${port}`) : this.logs.latest(node) !== undefined;
+    };
+    if (this.#isUp || startsAfter.length === 0) this.#start(runtime);
+    else if (startsAfter.every(isOpen)) runtime.timer(JOIN_PAUSE, () => this.#start(runtime));
+    else runtime.timer(SECOND / 10, () => this.#startInTurn(runtime));
   }
 
   #start(runtime: NodeRuntime): void {

@@ -156,16 +156,18 @@ function programOf(
 ): Partial<SimulatedSystem> {
   /** `later` are the nodes that are probed after this one. */
   const listens = async (
-    { runtime, addressOf, port }: ServiceContext,
+    { runtime, addressOf }: ServiceContext,
     node: string,
     later: readonly string[] = [],
   ): Promise<void> => {
     // The runner makes its first probes before the simulation runs, when sockets are still real.
     await wait(runtime, 0);
+    const portAt = (each: string): number => guests().launch(each).ports?.[0] ?? 0;
+    const port = portAt(node);
     if (port === 0) return;
     await accepts(addressOf(node), port).catch((error: unknown) => {
       const { addresses } = guests().guests.surroundings;
-      const closed = later.filter((other) => !addresses.isOpen(other, `tcp/${port}`));
+      const closed = later.filter((other) => !addresses.isOpen(other, `tcp/${portAt(other)}`));
       throw new Stuck([node, ...closed], `has not opened its port ${port}`, error);
     });
   };

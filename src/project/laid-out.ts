@@ -1,0 +1,104 @@
+/** Lets a backend run a project as it is laid out: from its compose file, and after its build. */
+
+import { buildStepsOf, EMPTY } from "../../cluster/docker/compose/dockerfile.ts";
+import { imageOf, portsOfService, programOfService } from "../../cluster/docker/compose/programs.ts";
+import { uniformLayout } from "../../cluster/docker/layout.ts";
+import type { Layout } from "../../cluster/docker/service.ts";
+import type { NodeContext, Program } from "../../cluster/services/program.ts";
+import { unlessThrown } from "../../core/attempt.ts";
+import type { Backend } from "../../core/backend.ts";
+import type { Plan, PlanInput } from "../../core/plan.ts";
+import { completePlan } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { build } from "./build.ts";
+
+export function forProjects(backend: Backend<SystemDefinition>): Backend<SystemDefinition> {
+  const needsPrograms = (system: SystemDefinition): boolean =>
+    backend.name !== "docker" && isComposed(system);
+  return {
+    ...backend,
+    runs: (system) => (needsPrograms(system) ? obstacleOf(system) === undefined : backend.runs(system)),
+    obstacles: (system) => (needsPrograms(system) ? obstacleOf(system) : backend.obstacles?.(system)),
+    // Docker stays the default of a compose file.
+    isOptional: (system) => needsPrograms(system) || backend.isOptional?.(system) === true,
+    complete(input, system) {
+      if (system.build !== undefined) build(system.build);
+      const sized = isComposed(system) ? withSize(input, system) : input;
+      return backend.complete?.(sized, system) ?? sized;
+    },
+    place(system, connect) {
+      if (system.build !== undefined) build(system.build);
+      return backend.place(isComposed(system) ? withPrograms(system) : system, connect);
+    },
+  };
+}
+
+/** Whether only the compose file says what the nodes run. */
+function isComposed({ compose, program, node, simulation, lockstep, places }: SystemDefinition): boolean {
+  return compose !== undefined && (program ?? node ?? simulation?.attach ?? lockstep ?? places) === undefined;
+}
+
+/** The file gives the number of nodes. What is wrong with it is reported when the run is checked. */
+function withSize(input: PlanInput, system: SystemDefinition): PlanInput {
+  if ((input.nodes ?? system.defaults?.nodes) !== undefined) return input;
+  const layout = unlessThrown(() =>
+    uniformLayout(system, completePlan({ ...system.defaults, ...input }, system)),
+  );
+  return layout === undefined ? input : { ...input, nodes: layout.nodes.length };
+}
+
+/** Each plan asks several times. */
+const obstacles = new WeakMap<SystemDefinition, string | undefined>();
+
+/** Why the file needs containers, as far as the system's defaults tell. */
+function obstacleOf(system: SystemDefinition): string | undefined {
+  if (obstacles.has(system)) return obstacles.get(system);
+  try {
+    const layout = uniformLayout(system, completePlan({ ...system.defaults }, system));
+    for (const service of layout.nodes) imageOf(service, layout);
+    obstacles.set(system, undefined);
+  } catch (error) {
+    obstacles.set(system, error instanceof Error ? error.message : String(error));
+  }
+  return obstacles.get(system);
+}
+
+const composed = new WeakMap<SystemDefinition, SystemDefinition>();
+
+/** What the output says if a backend without containers leaves out a part of the compose file. */
+export function remarksOnCompose(system: SystemDefinition, plan: Plan): string[] {
+  if (plan.place === "docker" || !isComposed(system)) return [];
+  const remarks = (): string[] => {
+    const layout = uniformLayout(system, plan);
+    const helpers = layout.helpers.map(({ hostname }) => hostname);
+    const [step] = system.build ? [] : layout.nodes.flatMap((node) => buildStepsOf(imageOf(node, layout)));
+    return [
+      ...(helpers.length > 0 ? [`only --place docker runs ${helpers.join(", ")}`] : []),
+      ...(step
+        ? [`skipped ${step.line} of the Dockerfile: build again after a change, or give the system a build`]
+        : []),
+    ];
+  };
+  return unlessThrown(remarks, []).map((text) => `${system.name}: ${text}`);
+}
+
+/** The system with a `program` for each service of its file. In a container, that only names the ports. */
+function withPrograms(system: SystemDefinition): SystemDefinition {
+  const layouts = new WeakMap<Plan, Layout>();
+  const program = ({ id, plan, backend }: NodeContext): Program => {
+    const layout = layouts.get(plan) ?? uniformLayout(system, plan);
+    layouts.set(plan, layout);
+    const { length } = layout.nodes;
+    const service = layout.nodes[id - 1];
+    if (service === undefined || length !== plan.nodes)
+      throw new UsageError(
+        `the compose file of system ${system.name} has ${length} nodes, not ${plan.nodes}: say --nodes ${length}`,
+      );
+    if (backend !== "docker") return programOfService(service, layout, plan.place === "simulated");
+    const image = unlessThrown(() => imageOf(service, layout), EMPTY);
+    return { ports: portsOfService(service, image).filter((port) => port > 0 && port < 2 ** 16) };
+  };
+  if (!composed.has(system)) composed.set(system, { ...system, program });
+  return composed.get(system) as SystemDefinition;
+}
