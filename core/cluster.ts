@@ -25,6 +25,40 @@ export interface Cluster<Api> {
   /** Resolves when a client could write through every one of `nodes`; keeps trying as long as it takes. */
   ready(nodes: readonly NodeId[]): Promise<void>;
   stop(): Promise<void>;
+  /**
+   * What `leaders` falls back on if no node says that it leads.
+   *
+   * @hidden
+   */
+  readonly search?: { inferred: () => readonly NodeId[] };
+  /**
+   * Returns the end of a node's log, if it has one.
+   *
+   * @hidden
+   */
+  logOf?(node: NodeId): readonly string[] | undefined;
+  /**
+   * Calls `listener` with each message between hosts, where the backend sees them.
+   *
+   * @hidden
+   */
+  onMessage?(listener: (delivery: Delivery) => void): void;
+}
+
+/**
+ * A message between two hosts, of which one may be that of the clients.
+ *
+ * @hidden
+ */
+export interface Delivery {
+  readonly from: string;
+  readonly to: string;
+  readonly message: unknown;
+  /** The same for all messages of one connection; undefined for a datagram. */
+  readonly connection: object | undefined;
+  readonly sentAt: Nanos;
+  /** Undefined if it was dropped. */
+  readonly deliveredAt: Nanos | undefined;
 }
 
 /** What can be done to a cluster. A fault whose ability is missing is not offered. */

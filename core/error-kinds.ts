@@ -53,6 +53,26 @@ export function isMalfunction(kind: ErrorClass["kind"]): kind is Malfunction {
   return (MALFUNCTIONS as readonly string[]).includes(kind);
 }
 
+/** How `fetch` reports a connection that was refused, or that broke during the response. */
+const FETCH_FAILURE = /^TypeError: (fetch failed|terminated)\b/;
+
+/** Whether an error is one of the language itself, or says that a client broke its contract. */
+export function namesDefect(error: string): boolean {
+  return /^(Type|Range|Reference|Syntax|Client)Error\b/.test(error) && !FETCH_FAILURE.test(error);
+}
+
+/** How gRPC and `fetch` report that no response arrived. */
+const SILENCE =
+  /\bDEADLINE_EXCEEDED\b|No connection established|Connection dropped|RST_STREAM|\bE(?:HOST|NET)UNREACH\b|^TypeError: terminated/;
+
+/** Whether an error is the node's own answer, as a follower's refusal is, whatever its status. */
+export function isResponse(outcome: Parameters<typeof classify>[0]): boolean {
+  const { error = "" } = outcome;
+  if (namesDefect(error) || namesAssertion(error)) return false;
+  const { kind, status } = classify({ type: "info", error: error.replace(DECLARED, "") }, true);
+  return status !== undefined || (kind === "other" && !SILENCE.test(error));
+}
+
 /** Whether the request succeeded, or was refused for what it asks. */
 export function isServed(outcome: Parameters<typeof classify>[0]): boolean {
   return outcome.type === "ok" || classify(outcome, true).kind === "refusal";

@@ -90,12 +90,18 @@ export interface SystemBase<Options = unknown> {
    */
   workloadDefaults?(workload: string, options: Options): Plan["workloadOptions"];
   readonly bugs?: readonly Bug[];
+  /**
+   * False if nodes keep nothing on disk. Faults that restart a node or hit its disk are then left out, and the scope of
+   * each verdict says so.
+   */
+  readonly durable?: boolean;
   /** Throws UsageError if the plan asks for what the system cannot do, on any backend. */
   check?(plan: Plan, options: Options): void;
   /** Returns lines for the output that say where these options are kinder than the stock settings. */
   remarks?(options: Options): readonly string[];
   /**
-   * Resolves if the node serves clients, and rejects otherwise. The default is a read through the workload's client.
+   * Resolves if the node serves clients, and rejects otherwise. The default is a read through the workload's client,
+   * which followers may refuse.
    */
   ready?(context: ClientContext<Options>): Promise<unknown>;
   /**
@@ -104,8 +110,8 @@ export interface SystemBase<Options = unknown> {
    */
   setup?(context: ClientContext<Options>): Promise<unknown>;
   /**
-   * Resolves to whether the node believes that it is the leader, or to its term as leader. A system without a leader
-   * omits it.
+   * Resolves to whether the node believes that it is the leader, or to its term as leader. Without it, Faultline
+   * infers the leader of a replicated store from its responses and its heartbeats.
    */
   leads?(context: ClientContext<Options>): Promise<boolean | number | undefined>;
 }

@@ -49,6 +49,12 @@ export interface Workload<S extends Signature, Api> {
   /** Whether more load may follow `quiet` and `final`, as it does in a plan with `roundsPerBoot`. */
   readonly isResumable?: boolean;
   /**
+   * Whether a node may serve reads from an old state, as it does while there is no leader.
+   *
+   * @hidden
+   */
+  readonly allowsStaleReads?: boolean;
+  /**
    * How long `final` waits for a state that does not change. The limit on the length of the run grows with it.
    *
    * @hidden
@@ -143,6 +149,18 @@ export interface Probe {
   readonly isChecked?: boolean;
   /** How long it may go on failing, if that is longer than the backend's bound on a recovery. */
   readonly within?: Nanos;
+  /**
+   * For a write before the final reads: a key that the load does not use.
+   *
+   * @hidden
+   */
+  readonly spareKey?: string;
+  /**
+   * Whether it would replace what the final reads look for.
+   *
+   * @hidden
+   */
+  readonly overwrites?: boolean;
   /** Draws the argument, which is otherwise null. `serial` is above the number of operations so far. */
   draw?(serial: number, random: Random): { readonly value: Json; readonly key?: string };
 }

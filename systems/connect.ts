@@ -2,6 +2,7 @@
 import { SECOND } from "../core/runtime/runtime.ts";
 import { SETUP_TIMEOUT, type ServiceContext } from "../core/system.ts";
 import { UsageError } from "../core/usage-error.ts";
+import { httpClient } from "../workloads/http/client.ts";
 
 /** The fields with which a system connects to a node. */
 export interface Connecting<Options = unknown, Name extends string = string, Connection = unknown> {
@@ -23,6 +24,19 @@ export interface Connected<Connection> {
 type User = (context: ServiceContext & Connected<unknown>) => unknown;
 
 const HOOKS = ["setup", "ready", "leads"] as const;
+
+/** The system whose `setup`, `ready` and `leads` have `http` in their context, as its clients do. */
+export function withHttp<System extends object>(system: System): System {
+  const hooks = HOOKS.flatMap((name) => {
+    const use: unknown = Object(system)[name];
+    if (typeof use !== "function") return [];
+    function hook(this: unknown, context: ServiceContext): unknown {
+      return (use as User).call(this, { ...context, http: httpClient(context) } as never);
+    }
+    return [[name, hook]];
+  });
+  return hooks.length === 0 ? system : { ...system, ...Object.fromEntries(hooks) };
+}
 
 /** The system without `connect`, whose functions each open and close their connection. Throws UsageError. */
 export function withConnections<System extends { readonly name: string; readonly clients: object }>(

@@ -15,7 +15,7 @@ import type { ExplainedSystem } from "../reports/explain/explainer.ts";
 import type { Clients } from "../workloads/clients.ts";
 import type { HttpContext } from "../workloads/connection.ts";
 import { withComposeServices } from "./compose.ts";
-import { type Connected, type Connecting, withConnections } from "./connect.ts";
+import { type Connected, type Connecting, withConnections, withHttp } from "./connect.ts";
 
 /** A system under test, as {@link defineSystem} returns it. */
 export interface SystemDefinition<Options = unknown>
@@ -45,10 +45,10 @@ export interface SystemDescription<Options = unknown, Name extends string = stri
   readonly services?: { readonly [name in Name]: ServiceDefinition<NoInfer<Options>, NoInfer<Name>> };
   /** The clients through which workloads talk to the system. Each enables the built-in workloads that need it. */
   readonly clients?: Clients<Options, HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>>;
-  ready?(context: ServiceContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>): Promise<unknown>;
-  setup?(context: ServiceContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>): Promise<unknown>;
+  ready?(context: HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>): Promise<unknown>;
+  setup?(context: HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>): Promise<unknown>;
   leads?(
-    context: ServiceContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>,
+    context: HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>,
   ): Promise<boolean | number | undefined>;
 }
 
@@ -123,14 +123,14 @@ export function defineSystem(
   const named = Object.entries(services ?? {}).map(([name, service]) => [name, normalized(service)]);
   return withComposeServices(
     withConnections({
-      ...normalized(system),
+      ...withHttp(normalized(system)),
       ...(isObject(services) && { services: Object.fromEntries(named) }),
       clients: clients ?? {},
     }),
   );
 }
 
-const SWITCHES: readonly string[] = ["restart", "syncsDirectories"];
+const SWITCHES: readonly string[] = ["restart", "syncsDirectories", "durable"];
 
 /** Takes fields as untyped code gives them: `failoverMs` as in YAML, digits from `process.env`, and `isCi && value`. */
 function normalized<Definition>(definition: Definition): Definition {

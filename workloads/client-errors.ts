@@ -2,10 +2,11 @@
  * Distinguishes a client's own defects from failures of the system. A defect is recorded under the name of its error
  * class, by which the `stats` checker keeps the run from being valid.
  */
-import { namesDefect } from "../checkers/progress/stats.ts";
+
 import { describeAssertion } from "../core/assertions/thrown.ts";
 import { unlessThrown } from "../core/attempt.ts";
 import { isDefinite } from "../core/client.ts";
+import { namesDefect } from "../core/error-kinds.ts";
 
 const LONGEST_VALUE = 120;
 

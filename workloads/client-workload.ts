@@ -1,8 +1,8 @@
 /** A workload over a small client, written once, whether the client is a system's own or an adapter. */
 
-import { namesDefect } from "../checkers/progress/stats.ts";
 import { namesAssertion } from "../core/assertions/thrown.ts";
 import type { Handlers } from "../core/client.ts";
+import { namesDefect } from "../core/error-kinds.ts";
 import type { OpGenerator } from "../core/generator/generator.ts";
 import { empty } from "../core/generator/source.ts";
 import type { Process, Signature } from "../core/history/op.ts";
@@ -13,7 +13,15 @@ import type { Connection, SystemConnection } from "./connection.ts";
 export interface ClientWorkload<S extends Signature, Client>
   extends Pick<
     Workload<S, unknown>,
-    "name" | "generator" | "final" | "readBack" | "probes" | "checkers" | "settlesWithin"
+    | "name"
+    | "generator"
+    | "final"
+    | "readBack"
+    | "probes"
+    | "checkers"
+    | "settlesWithin"
+    | "allowsStaleReads"
+    | "omissions"
   > {
   handlers(connection: Connection<Client>, process: Process, runtime: Runtime): Handlers<S>;
   /** With a system's client, before the first operation: calls its `setup`, and sees which optional methods it has. */

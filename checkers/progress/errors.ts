@@ -10,6 +10,7 @@ import {
   type ErrorClass,
   faultStarts,
   isMalfunction,
+  isResponse,
   MALFUNCTIONS,
   type Malfunction,
 } from "../../core/error-kinds.ts";
@@ -31,6 +32,8 @@ export interface ErrorRules {
   readonly timeout: Nanos;
   /** Whether the run is a race of warm nodes, in which the nemesis only orders the calls. Then every error counts. */
   readonly isRace?: boolean;
+  /** Whether the nodes are replicas of one program, which may have to elect a leader and refuse clients until they lead. */
+  readonly isCluster?: boolean;
 }
 
 const NAME = "errors";
@@ -53,7 +56,7 @@ interface Ended {
   readonly error: ErrorClass | undefined;
 }
 
-export function errors({ reads, failOn, timeout, isRace }: ErrorRules): Checker {
+export function errors({ reads, failOn, timeout, isRace, isCluster }: ErrorRules): Checker {
   const faultless = (history: History) =>
     isRace ? history.client.filter(({ f }) => f !== FINAL) : beforeFaults(history);
   return {
@@ -100,7 +103,7 @@ export function errors({ reads, failOn, timeout, isRace }: ErrorRules): Checker 
         .sort(([, a], [, b]) => malfunctions(b) - malfunctions(a))
         .flatMap(([f, own]) => tally(f, own));
       const verdict = findings.verdict(NAME, ended.length, "operations", {
-        doubt: tooFew(warm),
+        doubt: tooFew(isCluster ? withoutFollowers(warm, reads) : warm),
         evidence: { failed },
       });
       const passed = warm.flatMap(({ operation, error }) =>
@@ -181,6 +184,22 @@ function afterWarmUp(ended: readonly Ended[], history: History): readonly Ended[
     if (error === undefined) warm.add(pairOf(operation));
     return operation.invokeTime >= warmAt || warm.has(pairOf(operation));
   });
+}
+
+/** Leaves out the errors before the first acknowledged write, and the refusals of other nodes if only one has had any. */
+function withoutFollowers(ended: readonly Ended[], reads: readonly string[]): readonly Ended[] {
+  const writes = ended.flatMap(({ operation, error }) =>
+    error || reads.includes(operation.f) ? [] : operation,
+  );
+  const [first] = writes;
+  if (first === undefined) return ended;
+  const hasOneWriter = writes.every(({ node }) => node === first.node);
+  return ended.filter(
+    ({ operation, error }) =>
+      error === undefined ||
+      (operation.invokeIndex > first.invokeIndex &&
+        !(hasOneWriter && operation.node !== first.node && isResponse(operation))),
+  );
 }
 
 /** A node may refuse everything because of its role, so for such a node only malfunctions count. */

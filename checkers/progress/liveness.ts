@@ -8,17 +8,17 @@
  */
 
 import type { Checker } from "../../core/checker.ts";
-import { classify, mayBeRole, TIMED_OUT } from "../../core/error-kinds.ts";
+import { classify, mayBeRole, namesDefect, TIMED_OUT } from "../../core/error-kinds.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields, strings } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
+import { AWAIT_MAJORITY } from "../../core/history/minority.ts";
 import type { Json, Nanos, NodeId, Op } from "../../core/history/op.ts";
 import { PROBE, probedIn } from "../../core/history/probed.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
 import { FINAL, FINAL_TIMEOUT } from "../properties/settling.ts";
 import { type Excused, excusing } from "./excused.ts";
-import { namesDefect } from "./stats.ts";
 
 const HEALS: readonly string[] = ["heal-core", "heal-all"];
 
@@ -90,7 +90,7 @@ export const liveness: Checker = {
     );
     // A later round, or a script, may inject faults again.
     const relapse = history.nemesis.find(
-      ({ f, index }) => index > event.index && faultCall(f).verb === "start",
+      ({ f, index }) => index > event.index && (faultCall(f).verb === "start" || f === AWAIT_MAJORITY),
     );
     // What never succeeded anywhere is in the scope already.
     const excused: Excused[] = (probedIn(history)?.refused ?? []).filter(({ f }) =>

@@ -1,6 +1,7 @@
 /**
  * While a minority of a dependency stays broken, its callers must serve again and catch up, within a bound. The minority
- * is blamed only for what works again once it is back. Anything else is for the other checkers.
+ * is blamed only for what works again once it is back. Anything else is for the other checkers. The same holds for a
+ * store and the minorities of its own nodes.
  */
 import type { Budget, Checker, Verdict } from "../../core/checker.ts";
 import { checkAll } from "../../core/compose.ts";
@@ -11,7 +12,7 @@ import {
   CONTROL_STREAK,
   lateLimit,
   type MinorityStage,
-  minorityStageIn,
+  minorityStagesIn,
 } from "../../core/history/minority.ts";
 import { Findings } from "../findings.ts";
 import { FINAL, seconds } from "../properties/settling.ts";
@@ -24,16 +25,16 @@ const STATES: { readonly [fault: string]: string } = { partition: "cut off", pau
 export function minority(properties: readonly Checker[]): Checker {
   return {
     name: NAME,
-    appliesTo: (history) => minorityStageIn(history) !== undefined,
+    appliesTo: (history) => minorityStagesIn(history).length > 0,
     check(history, budget) {
-      const stage = minorityStageIn(history) as MinorityStage;
-      const { begin, end, service, bound } = stage;
+      const stages = minorityStagesIn(history);
+      const stage = stages.at(-1) as MinorityStage;
+      if (stage.isOwn) return checkStore(history, stages);
+      const { service, bound } = stage;
       if (!stage.hasMajority)
         return undecided(`the other members of ${service} did not serve while ${outage(stage)}`);
       const findings = new Findings();
-      const during = history.client.filter(
-        ({ invokeIndex }) => invokeIndex > begin.index && invokeIndex < end.index,
-      );
+      const during = operationsIn(history, stage);
       const doubt =
         checkServing(history, stage, during, findings) ??
         checkState(history, stage, properties, budget, findings);
@@ -49,6 +50,63 @@ export function minority(properties: readonly Checker[]): Checker {
       return findings.none ? { ...verdict, reason } : verdict;
     },
   };
+}
+
+function operationsIn({ client }: History, { begin, end }: MinorityStage): readonly Operation[] {
+  return client.filter(({ invokeIndex }) => invokeIndex > begin.index && invokeIndex < end.index);
+}
+
+/**
+ * A store that does not say that a majority suffices is never convicted. There is a doubt if it serves without some of its
+ * followers but not without others, since no design explains that.
+ */
+function checkStore(history: History, stages: readonly MinorityStage[]): Verdict {
+  const turns = stages.map((stage) => ({ stage, during: operationsIn(history, stage) }));
+  const failed = turns.find(({ during }) => during.at(-1)?.type !== "ok");
+  const checked = turns.reduce((sum, { during }) => sum + during.length, 0);
+  const findings = new Findings();
+  if (failed === undefined) {
+    const reason = `a write and a read were served without ${stages.map(({ away }) => away.join(" and ")).join(", without ")}`;
+    return { ...findings.verdict(NAME, checked, "operations"), reason };
+  }
+  const { stage, during } = failed;
+  const { begin, end, bound, entry, undeclared } = stage;
+  const last = during.at(-1);
+  const failures = during.filter(({ f }) => f === last?.f);
+  const next = stages[stages.indexOf(stage) + 1]?.begin.index ?? Infinity;
+  const servesAgain = history.client.some(
+    ({ f, type, invokeIndex }) =>
+      f === last?.f && type === "ok" && invokeIndex > end.index && invokeIndex < next,
+  );
+  if (
+    last === undefined ||
+    !servesAgain ||
+    !entry.every((node) => failures.some((each) => each.node === node))
+  )
+    return undecided(`no node served while ${outage(stage)}, perhaps for another reason`);
+  // Followers only say that they do not lead, so the rarest error tells the most.
+  const timesOf = ({ error }: Operation): number => failures.filter((each) => each.error === error).length;
+  const telling = failures.slice(-entry.length).sort((a, b) => timesOf(a) - timesOf(b))[0] as Operation;
+  const { f, node, error } = telling;
+  const lack = `no node served a ${f} for ${seconds(bound)} while ${outage(stage)}`;
+  if (undeclared === undefined) {
+    findings.add(
+      "no failover",
+      GUARANTEE,
+      [begin.index, telling.invokeIndex, telling.completeIndex],
+      () => `${lack}, although ${entry.join(", ")} are a majority; on ${node}: ${error}`,
+      { against: undefined, f, signature: f, replica: node, error, outage: outage(stage), limitNs: bound },
+    );
+    return findings.verdict(NAME, checked, "operations");
+  }
+  const served = turns.find((turn) => turn.during.at(-1)?.type === "ok")?.stage;
+  const remedy = 'quorum: "majority" makes that a violation, and "all" allows it';
+  if (undeclared === "followers" && served !== undefined)
+    return findings.verdict(NAME, checked, "operations", {
+      doubt: `${lack}, but one did while ${outage(served)}. In the system, ${remedy}`,
+    });
+  const omission = { what: "serving without a minority", why: "it did not", detail: lack, remedy };
+  return { ...undecided(lack), notCompared: [omission] };
 }
 
 /** It does not count as checked, and leaves the run's verdict to the others. */

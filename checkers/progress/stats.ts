@@ -1,16 +1,10 @@
 /** How often each function succeeded. A run in which something never worked has not tested it. */
 import type { Checker, Verdict } from "../../core/checker.ts";
+import { namesDefect } from "../../core/error-kinds.ts";
 import type { Json } from "../../core/history/op.ts";
 
 /** A function tried at least this often without a single success makes the verdict `unknown`. */
 const OFTEN = 10;
-/** How `fetch` reports a connection that was refused, or that broke during the response. */
-const FETCH_FAILURE = /^TypeError: (fetch failed|terminated)\b/;
-
-/** Whether an error is one of the language itself, or says that a client broke its contract. */
-export function namesDefect(error: string): boolean {
-  return /^(Type|Range|Reference|Syntax|Client)Error\b/.test(error) && !FETCH_FAILURE.test(error);
-}
 
 type Counts = { ok: number; fail: number; info: number };
 

@@ -18,6 +18,8 @@ import type { Nodes } from "./nodes/nodes.ts";
 import { Probes } from "./nodes/probes.ts";
 import { type RealRecovery, recoveryOf } from "./recovery.ts";
 
+const LOG_LINES = 15;
+
 export class RealCluster<Api> implements Cluster<Api> {
   readonly nodes: readonly NodeId[];
   readonly services: readonly ServiceNodes[] | undefined;
@@ -85,6 +87,10 @@ export class RealCluster<Api> implements Cluster<Api> {
   async compareStates(): Promise<Verdict | undefined> {
     const { admin } = this.#nodes.system;
     return admin?.state && compareStates(this.#nodes, this.#probes, admin.state.bind(admin));
+  }
+
+  logOf(node: NodeId): readonly string[] {
+    return this.#nodes.get(node).log.tail(LOG_LINES);
   }
 
   stop(): Promise<void> {

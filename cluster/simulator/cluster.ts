@@ -104,6 +104,14 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     this.#readyAt ??= this.#machines.world.now;
   }
 
+  logOf(node: NodeId): readonly string[] | undefined {
+    return this.#machines.hooks.bootLog?.(node);
+  }
+
+  onMessage(listener: Parameters<Machines["links"]["onMessage"]>[0]): void {
+    this.#machines.links.onMessage(listener);
+  }
+
   async stop(): Promise<void> {
     this.#machines.world.stop();
   }

@@ -1,6 +1,9 @@
 /**
  * The record of the stage in which a minority of a dependency stays broken, and all else is healed. It lies between two
  * calls of the nemesis. Clients first repeat each operation on each node, and then make the final reads.
+ *
+ * A store has such a stage for each minority of its own nodes. The first call cuts them off and the second heals that, and
+ * clients repeat a write and a read until some other node serves them.
  */
 import { fields, strings } from "./fault-spans.ts";
 import { History } from "./history.ts";
@@ -20,6 +23,10 @@ export type Minority = {
   readonly fault: string;
   /** Whether a caller still reaches one of them. It responds to pings then, so a correct driver may go on using it. */
   readonly isReachable: boolean;
+  /** Set if they are nodes of the store that clients connect to. */
+  readonly isOwn?: boolean;
+  /** Set if that store does not say that a majority suffices, with the role of these nodes. */
+  readonly undeclared?: "followers" | "leader";
 };
 
 /** A node does not serve an operation if, after the bound, so many of the next `calls` fail. */
@@ -39,13 +46,23 @@ export interface MinorityStage extends Minority {
   readonly isBypassed: boolean;
 }
 
-export function minorityStageIn({ nemesis }: History): MinorityStage | undefined {
-  const [begin, end] = [AWAIT_MAJORITY, END_MINORITY].map((name) =>
-    nemesis.findLast(({ f, type }) => f === name && type === "ok"),
+export function minorityStagesIn({ nemesis }: History): MinorityStage[] {
+  const calls = nemesis.filter(
+    ({ f, type }) => (f === AWAIT_MAJORITY || f === END_MINORITY) && type === "ok",
   );
-  if (begin === undefined || end === undefined) return undefined;
-  const { service, away, fault, isReachable, bound, entry, recovered } = fields(begin.value);
+  return calls.flatMap((begin, i) => {
+    const end = calls[i + 1];
+    return begin.f === AWAIT_MAJORITY && end?.f === END_MINORITY ? [stageOf(begin, end)] : [];
+  });
+}
+
+function stageOf(begin: Op, end: Op): MinorityStage {
+  const { service, away, fault, isReachable, isOwn, undeclared, bound, entry, recovered } = fields(
+    begin.value,
+  );
   return {
+    isOwn: isOwn === true,
+    ...((undeclared === "followers" || undeclared === "leader") && { undeclared }),
     begin,
     end,
     service: String(service),

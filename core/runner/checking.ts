@@ -34,7 +34,7 @@ export function checkedRun<Api>(
   stray: readonly Verdict[],
 ): Run {
   const { plan, workload } = test;
-  const { events } = recorded;
+  const { events, store } = recorded;
   const observed = stage.observed();
   recorded.close();
   const known = new History(events);
@@ -43,7 +43,7 @@ export function checkedRun<Api>(
   const checked = checkAll(checkers, history, new Budget(plan.budget));
   const found = [...withoutStarved(checked, history, observed.trace), ...observed.verdicts];
   const { assertions = new AssertionLog() } = observed;
-  found.push(...assertionVerdicts(assertions), ...stray);
+  found.push(...assertionVerdicts(assertions), ...stray, ...(store?.verdicts() ?? []));
   const { summaries } = assertions;
   if (stuck !== undefined) found.push(cutShort(stuck, events.length));
   const verdicts = withLostHost(found, observed.trace);
@@ -61,6 +61,7 @@ export function checkedRun<Api>(
   const result: RunResult = {
     ...overall,
     scope: scopeOfRun({ verdicts, faults, standIns }, [
+      store?.omissions(history),
       scopeOfOperations(history),
       scopeOfUnsuccessful(unsuccessful),
       test.omissions,
@@ -89,13 +90,14 @@ export function checkedRun<Api>(
     ...(observed.platform && { platform: observed.platform }),
     phases: recorded.phases,
     notes: [],
+    ...(store && store.remarks.length > 0 && { remarks: store.remarks }),
     ...(standIns.length > 0 && { standIns }),
   };
   const { trace, files, firstReached, coverage = [] } = observed;
   return {
     history,
     result: withOutOfMemory(result, recorded.memory?.outOfMemory),
-    trace,
+    trace: store?.leaders.addedTo(trace) ?? trace,
     messages: observed.messages,
     ...(recorded.course && {
       course: recorded.course,

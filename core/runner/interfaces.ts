@@ -14,6 +14,19 @@ import type { Clocks } from "../search/waits.ts";
 import type { ListedOperation, Workload } from "../workload.ts";
 import type { Ending } from "./ending.ts";
 
+/**
+ * What a user's replicated store declares.
+ *
+ * @hidden
+ */
+export interface StoreTraits {
+  readonly quorum: "all" | "majority" | undefined;
+  /** Whether it says which node leads. */
+  readonly hasLeads: boolean;
+  /** How long it may take to acknowledge its first write. */
+  readonly formsWithin: Nanos;
+}
+
 /** Everything that a run needs, as {@link assemble} returns it. */
 export interface Test<Api> {
   readonly plan: Plan;
@@ -26,6 +39,12 @@ export interface Test<Api> {
   readonly remarks?: readonly string[];
   /** What the verdict will not cover, whatever happens in the run. */
   readonly omissions?: Omissions;
+  /**
+   * Set if the system is a user's replicated store.
+   *
+   * @hidden
+   */
+  readonly store?: StoreTraits | undefined;
   /**
    * What is done around the probes.
    *

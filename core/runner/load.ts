@@ -1,9 +1,10 @@
 /** The load of each round of a run: the workload's operations at the plan's rate, and the schedules of its faults. */
 import type { Fault, FaultOptions } from "../fault.ts";
 import { any } from "../generator/combinators.ts";
-import type { OpGenerator } from "../generator/generator.ts";
+import type { Context, OpGenerator, Step } from "../generator/generator.ts";
 import { clients, nemesis } from "../generator/threads.ts";
 import { stagger, timeLimit } from "../generator/timing.ts";
+import { Wrapper } from "../generator/wrappers.ts";
 import type { Nanos, Signature } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import type { Plan } from "../plan.ts";
@@ -42,8 +43,17 @@ export class Load {
   readonly #stage: Stage<unknown>;
   /** A round continues the workload's generator, so that unique values stay unique. */
   #operations: OpGenerator;
+  readonly #isStalled: (() => boolean) | undefined;
 
-  constructor(plan: Plan, operations: OpGenerator, faults: readonly Fault[], stage: Stage<unknown>) {
+  /** A load that `isStalled` ends at once, and can begin again. */
+  constructor(
+    plan: Plan,
+    operations: OpGenerator,
+    faults: readonly Fault[],
+    stage: Stage<unknown>,
+    isStalled?: () => boolean,
+  ) {
+    this.#isStalled = isStalled;
     this.#plan = plan;
     this.#operations = operations;
     this.#faults = faults;
@@ -52,6 +62,11 @@ export class Load {
 
   /** Rounds count from 0, and none depends on how many follow it. */
   of(round: number, from: Nanos, isServing: () => boolean): OpGenerator {
+    const whole = this.#whole(round, from, isServing);
+    return this.#isStalled ? new Unless(whole, this.#isStalled, null) : whole;
+  }
+
+  #whole(round: number, from: Nanos, isServing: () => boolean): OpGenerator {
     const plan = this.#plan;
     const { cluster, runtime } = this.#stage;
     const duration = Math.round(plan.duration * SECOND);
@@ -76,7 +91,9 @@ export class Load {
     const schedules: OpGenerator[] = faults.map((fault) => fault.schedule(optionsOf(fault)));
     if (plan.faultSchedule !== undefined) schedules.push(fixedSchedule(plan, this.#faults, from, optionsOf));
     const operations =
-      plan.roundsPerBoot === undefined ? this.#operations : this.#remembering(this.#operations);
+      (plan.roundsPerBoot ?? this.#isStalled) === undefined
+        ? this.#operations
+        : this.#remembering(this.#operations);
     const load = [clients(paced(operations, plan))];
     const end = from + duration;
     const awaits = (plan.availability.awaits ?? plan.availability.outage) !== undefined;
@@ -98,6 +115,13 @@ export class Load {
         return this.#remembering(this.#operations);
       },
     };
+  }
+}
+
+/** Ends a generator once a condition holds. The generator still hears how its pending operations end. */
+class Unless extends Wrapper<Signature, () => boolean> {
+  next(context: Context): Step {
+    return this.settings() ? { kind: "done" } : this.pass(this.inner.next(context));
   }
 }
 

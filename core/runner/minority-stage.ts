@@ -1,17 +1,20 @@
-/** Plays the stage of a run in which a minority of a dependency stays broken; history/minority.ts describes its record. */
-import { linksOf } from "../abilities.ts";
+/** Plays the stage of a run in which a minority of a dependency or a store stays broken; history/minority.ts describes its record. */
+import { abilityOf, linksOf } from "../abilities.ts";
 import type { Cluster, LinkHandle } from "../cluster.ts";
+import { faultStarts } from "../error-kinds.ts";
 import { fields } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import { AWAIT_MAJORITY, asIfHealed, END_MINORITY, type Minority } from "../history/minority.ts";
 import type { Call, Json, Nanos, NodeId, Op } from "../history/op.ts";
 import { CLIENTS } from "../regions.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import type { Probe } from "../workload.ts";
 import type { Test } from "./interfaces.ts";
-import { brokenMinority, drawMinorityFaults, tolerantOf } from "./minority.ts";
+import { brokenMinority, drawMinorityFaults, minoritiesOf, tolerantOf } from "./minority.ts";
 import { endOfBackoff, LONGEST_BACKOFF } from "./patience.ts";
 import type { Healer } from "./recovery.ts";
 import { type Caller, Serving } from "./serving.ts";
+import type { Store } from "./store/store.ts";
 
 /** Seconds, unless the plan has `availability.minority`. */
 const USUAL_BOUND = 60;
@@ -19,6 +22,7 @@ const USUAL_BOUND = 60;
 interface Setting extends Caller {
   readonly cluster: Cluster<unknown>;
   readonly healer: Healer;
+  readonly store: Store | undefined;
   history(): History;
   /** Resolves to the completion. */
   nemesis(call: Call): Promise<Op>;
@@ -34,6 +38,8 @@ export class MinorityStage {
   /** Refuses the clients that dial a broken member themselves, and counts them. */
   #refusal: { readonly away: readonly NodeId[]; readonly handle: LinkHandle } | undefined;
   #dialled = 0;
+  /** Brings the nodes of a store back. */
+  #rejoin: (() => Promise<unknown>) | undefined;
 
   constructor(test: Test<unknown>, setting: Setting) {
     this.#test = test;
@@ -41,7 +47,9 @@ export class MinorityStage {
   }
 
   get bound(): Nanos {
-    return Math.round((this.#test.plan.availability.minority || USUAL_BOUND) * SECOND);
+    const { store, healer } = this.#setting;
+    const usual = store === undefined ? USUAL_BOUND : healer.bound / SECOND;
+    return Math.round((this.#test.plan.availability.minority || usual) * SECOND);
   }
 
   get isPossible(): boolean {
@@ -90,8 +98,67 @@ export class MinorityStage {
     await this.play();
   }
 
+  /** Whether the system is a store that has had a fault, and that should serve without a minority, or has a leader. */
+  get isDueForStore(): boolean {
+    const { store, nodes, history, cluster } = this.#setting;
+    if (store === undefined || nodes.length < 3 || this.#test.plan.availability.minority === false)
+      return false;
+    const { traits, leaders, probes } = store;
+    const isExpected =
+      traits.quorum === undefined ? leaders.leader !== undefined : traits.quorum === "majority";
+    const isPossible = probes.write && probes.read && cluster.can.processes && store.hasWritten;
+    return isExpected && Boolean(isPossible) && faultStarts(history()).length > 0;
+  }
+
+  /** Cuts off each minority of a store's nodes in turn, while clients repeat a write and a read on the others. */
+  async playStore({ traits, probes, anyNode }: Store): Promise<void> {
+    const { nodes, cluster, nemesis, now } = this.#setting;
+    const [write, read] = [probes.write, probes.read] as [Probe, Probe];
+    const { links } = cluster.can;
+    // To the others, a paused node is as good as cut off.
+    const fault = links === undefined || links.onlyClients ? "pause" : "partition";
+    let hasFailed = false;
+    for (const away of minoritiesOf(nodes, (await cluster.leaders())[0])) {
+      const isLeaderAway = (await cluster.leaders()).some((node) => away.includes(node));
+      if (hasFailed && (isLeaderAway || traits.quorum !== undefined)) return;
+      const minority: Minority = {
+        service: this.#test.plan.system,
+        away,
+        fault,
+        isReachable: fault === "partition",
+        isOwn: true,
+        ...(traits.quorum === undefined && { undeclared: isLeaderAway ? "leader" : "followers" }),
+      };
+      const begin = await nemesis({ f: AWAIT_MAJORITY, value: minority });
+      const rest = nodes.filter((node) => !away.includes(node));
+      let unserved: Probe | undefined;
+      for (const probe of begin.type === "ok" ? [write, read] : [])
+        if (!unserved && !(await anyNode.serves(probe, rest, now() + this.bound))) unserved = probe;
+      await nemesis({ f: END_MINORITY, value: null });
+      hasFailed ||= unserved !== undefined;
+      if (unserved && !(await anyNode.serves(unserved, nodes, now() + this.bound))) return;
+    }
+  }
+
+  async #cutOff(minority: Minority): Promise<Json> {
+    const { cluster, nodes } = this.#setting;
+    const { away, fault } = minority;
+    const entry = nodes.filter((node) => !away.includes(node));
+    if (fault === "partition") {
+      const pairs = away.flatMap((a) => entry.flatMap((b) => [[a, b] as const, [b, a] as const]));
+      const handle = await linksOf(cluster).inject(pairs, { cut: true });
+      this.#rejoin = () => handle.heal();
+    } else {
+      const processes = abilityOf(cluster, "processes");
+      this.#rejoin = () => Promise.all(away.map((node) => processes.resume(node)));
+      for (const node of away) await processes.pause(node);
+    }
+    return { ...minority, entry, bound: this.bound };
+  }
+
   /** The nemesis's first call. */
   async awaitMajority(minority: Minority): Promise<Json> {
+    if (minority.isOwn) return this.#cutOff(minority);
     const { cluster, healer, nodes: entry, history, now } = this.#setting;
     const { service, away, fault } = minority;
     const members = cluster.services?.find(({ name }) => name === service)?.nodes ?? [];
@@ -104,6 +171,8 @@ export class MinorityStage {
 
   /** The nemesis's second call. */
   async end(): Promise<Json> {
+    if (this.#rejoin !== undefined) await this.#rejoin();
+    this.#rejoin = undefined;
     this.#dialled += (await this.#refusal?.handle.heal())?.refused ?? 0;
     this.#refusal = undefined;
     return { dialled: this.#dialled };

@@ -98,6 +98,18 @@ export function drawMinorityFaults(
   return [first, ...calls.filter((call) => call !== first), ...later];
 }
 
+/**
+ * Minorities of a store's nodes, such that each node is in one and outside of another. The leader's comes last, since it
+ * takes an election.
+ */
+export function minoritiesOf(nodes: readonly NodeId[], leader: NodeId | undefined): NodeId[][] {
+  const size = (nodes.length - 1) >> 1;
+  const order = nodes.toSorted((a, b) => Number(a === leader) - Number(b === leader));
+  return Array.from({ length: Math.ceil(nodes.length / size) }, (_, i) =>
+    [...order, ...order].slice(i * size, (i + 1) * size),
+  );
+}
+
 /** A minority that one active fault keeps away from its peers, and `others`, the rest of the active faults. */
 export function brokenMinority(
   history: History,

@@ -5,7 +5,7 @@
  * reads stay final for every checker, the history gets only the result.
  */
 import { namesAssertion } from "../assertions/thrown.ts";
-import { classify, faultStarts, isMalfunction, mayBeRole } from "../error-kinds.ts";
+import { classify, faultStarts, isMalfunction, isResponse, mayBeRole } from "../error-kinds.ts";
 import type { History, Operation } from "../history/history.ts";
 import type { Call, Nanos, NodeId, Outcome } from "../history/op.ts";
 import type { Probed, ProbeResponse, Unserved } from "../history/probed.ts";
@@ -21,6 +21,8 @@ export interface Probing {
   readonly runtime: Runtime;
   readonly bound: Nanos;
   readonly timeout: Nanos;
+  /** Whether the nodes are those of a replicated store, whose followers may refuse clients with any status. */
+  readonly isStore?: boolean;
   invoke(node: NodeId, call: Call): Promise<Outcome>;
   /** Whether the run has failed anyway, so that waiting is not worth its time. */
   isOver(): boolean;
@@ -100,7 +102,8 @@ export async function probeAll(probing: Probing): Promise<Probed> {
 }
 
 /** Undefined if the node serves the operation, or refuses it as a correct system may. */
-function unservedOf(pair: Pair, all: readonly Pair[], { history, timeout }: Probing): Unserved | undefined {
+function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserved | undefined {
+  const { history, timeout, isStore = false } = probing;
   const { probe, node, earlier, attempts, succeeded, needed, failure } = pair;
   if (needed === 0 || failure === undefined) return undefined;
   const unserved = (certain: boolean): Unserved => ({
@@ -117,13 +120,16 @@ function unservedOf(pair: Pair, all: readonly Pair[], { history, timeout }: Prob
   const serving = all.filter((other) => other.probe === probe && other.succeeded > 0).length;
   // An operation that never worked anywhere may be the workload's mistake.
   const hasWorked = serving > 0 || successes.length > 0;
+  const together = (): number => servedTogether(earlier, history, isStore);
+  if (isStore && succeeded === 0 && serving === 1 && isResponse(failure) && together() === 1)
+    return undefined;
   if (isMalfunction(error.kind)) {
     const slow = successes.filter(({ invokeTime, completeTime }) => completeTime - invokeTime > timeout / 4);
     const mayBeSlow = error.kind === "timeout" && 2 * slow.length > successes.length;
     return unserved(succeeded === 0 && hasWorked && !mayBeSlow);
   }
   if (succeeded > 0) return undefined;
-  const servesElsewhere = serving > 0 && serving >= servedTogether(successes, history);
+  const servesElsewhere = serving > 0 && serving >= together();
   if (servesElsewhere) return mayBeRole(error) ? undefined : unserved(false);
   if (error.kind !== "refusal") return unserved(hasWorked && faultStarts(history).length > 0);
   // The state may rightly have changed for good, as when an item is sold out, but seldom just at a fault.
@@ -132,12 +138,24 @@ function unservedOf(pair: Pair, all: readonly Pair[], { history, timeout }: Prob
 }
 
 /** The most nodes that have served by turns. It is 1 where only a leader serves, however often that changed. */
-function servedTogether(successes: readonly Operation[], { nemesis }: History): number {
+export function servedTogether(
+  operations: readonly Operation[],
+  { nemesis }: History,
+  isStore: boolean,
+): number {
   let most = 1;
   let next = 0;
-  /** The nodes that served since the nemesis last acted, the most recent first. */
+  /** The nodes that served since the nemesis last acted or one of them took over, the most recent first. */
   let recent: (NodeId | undefined)[] = [];
-  for (const { node, invokeIndex, completeIndex } of successes) {
+  const failing = new Set<NodeId | undefined>();
+  for (const operation of operations) {
+    const { node, type, invokeIndex, completeIndex } = operation;
+    if (type !== "ok") {
+      if (isStore || classify(operation, true).kind !== "refusal") failing.add(node);
+      continue;
+    }
+    // A node that begins to serve may have won an election, and leadership may come back without a new fault.
+    if (failing.delete(node)) recent = [];
     for (; (nemesis[next]?.index ?? Infinity) < invokeIndex; next++) recent = [];
     if ((nemesis[next]?.index ?? Infinity) < completeIndex) continue;
     most = Math.max(most, recent.indexOf(node) + 1);

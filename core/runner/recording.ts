@@ -41,10 +41,16 @@ import { MinorityStage } from "./minority-stage.ts";
 import { endOfBackoff, longestWaiting, redeliveryTime } from "./patience.ts";
 import { probeAll } from "./probes.ts";
 import { Healer } from "./recovery.ts";
+import { InferredLeaders } from "./store/leaders.ts";
+import { Store } from "./store/store.ts";
 import { Worker, type WorkerOptions } from "./worker.ts";
 
 /** How often a workload's setup is tried. */
 const SETUPS = 30;
+/** After so many attempts, the setup of a store goes to its nodes in turn, since the first may be a follower. */
+const SETUPS_ON_FIRST = 5;
+/** The share of a recovery's bound for which the final reads of a store wait. They need the rest for themselves. */
+const AWAITING_WRITE = 3 / 4;
 /** The share of the plan's budget that a check in mid-run may take. */
 const MID_RUN = 1 / 20;
 
@@ -54,10 +60,13 @@ interface Listening {
   readonly calls: CallEvents;
   readonly injectors: Map<string, Injector>;
   player?: CasePlayer;
+  leaders?: InferredLeaders;
 }
 
 export class Recording<Api> {
   readonly listening: Listening;
+  /** Undefined unless the system is a user's replicated store. */
+  readonly store: Store | undefined;
   readonly #test: Test<Api>;
   readonly #stage: Stage<Api>;
   readonly #driver: Driver;
@@ -121,6 +130,7 @@ export class Recording<Api> {
         events.push(event);
         calls.record(event);
         this.#player?.record(event);
+        this.store?.record(event, this.#isLoading);
         const { final } = this.phases;
         if (final !== undefined && (event.type === "fail" || event.type === "info"))
           this.#healer.finalFailed(event.time - final - this.#timeout(event.f));
@@ -132,14 +142,24 @@ export class Recording<Api> {
         this.#driver.cease();
       },
     });
-    this.#minority = new MinorityStage(test as Test<unknown>, {
+    const caller = {
       cluster: stage.cluster,
       runtime: stage.runtime,
-      healer: this.#healer,
       nodes,
       now: () => this.now(),
       history: () => this.#history(),
-      invoke: (node, call) => this.#clientDoes(node, call),
+      invoke: (node: NodeId, call: Call) => this.#clientDoes(node, call),
+    };
+    if (test.store !== undefined) {
+      listening.leaders ??= test.store.hasLeads
+        ? new InferredLeaders(nodes)
+        : InferredLeaders.of(stage.cluster);
+      this.store = new Store(test as Test<unknown>, test.store, { ...caller, leaders: listening.leaders });
+    }
+    this.#minority = new MinorityStage(test as Test<unknown>, {
+      ...caller,
+      healer: this.#healer,
+      store: this.store,
       nemesis: (call) => this.#nemesisDoes(call),
       readUntil: (deadline, view) =>
         this.#readUntil(deadline, (events) => this.#check(view(events)).some(isInvalid)),
@@ -191,7 +211,7 @@ export class Recording<Api> {
     const { cluster } = this.#stage;
     await cluster.ready(cluster.nodes);
     const first = this.#nodes[0] as NodeId;
-    if (workload.setup !== undefined) await this.#setUp(workload.setup.bind(workload, cluster.api(first)));
+    if (workload.setup !== undefined) await this.#setUp(workload.setup.bind(workload));
     const own = branch?.() ?? this;
     const { plan, faults, skipped, skip } = own.#test;
     if (skipped) await skip?.(cluster.api(first), skipped);
@@ -202,8 +222,12 @@ export class Recording<Api> {
       await own.#settle();
     } else if (plan.script !== undefined) {
       await own.#driver.phase(scripted(plan.script));
-      if (concludes(plan.script) && !own.#hasFailed && (await own.#settle(true))) await own.#endWithProbes();
-    } else await own.#playRounds(new Load(plan, workload.generator, faults, this.#stage), sink);
+      if (concludes(plan.script) && !own.#hasFailed && (await own.#settle(true))) await own.#end();
+    } else {
+      const { store } = own;
+      const isStalled = store && (() => store.isStalled);
+      await own.#playRounds(new Load(plan, workload.generator, faults, this.#stage, isStalled), sink);
+    }
     own.#enter("end");
     own.#driver.close();
   }
@@ -212,10 +236,14 @@ export class Recording<Api> {
     const { plan, workload } = this.#test;
     const minorities = this.#minority.drawFaults();
     for (let round = 0; ; round++) {
-      this.#isLoading = true;
-      const isServing = (): boolean => this.#test.isServingAgain?.(plan, this.#history()) ?? true;
-      await this.#driver.phase(load.of(round, this.#driver.now(), isServing));
-      this.#isLoading = false;
+      await this.#playLoad(load, round);
+      if (this.store?.isPremature && !this.#hasFailed) {
+        for (const [name, starts] of this.#starts)
+          if (starts > 0) await this.#nemesisDoes({ f: `heal-${name}`, value: null });
+        await this.store.awaitFirstWrite();
+        this.#moveClientsTo(0);
+        await this.#playLoad(load, round);
+      }
       // After a violation the verdict is known, so recovery and final reads are skipped.
       if (this.#hasFailed) return;
       if (this.memory?.outOfMemory !== undefined) {
@@ -243,7 +271,14 @@ export class Recording<Api> {
       }
       break;
     }
-    await this.#endWithProbes();
+    await this.#end();
+  }
+
+  async #playLoad(load: Load, round: number): Promise<void> {
+    const isServing = (): boolean => this.#test.isServingAgain?.(this.#test.plan, this.#history()) ?? true;
+    this.#isLoading = true;
+    await this.#driver.phase(load.of(round, this.#driver.now(), isServing));
+    this.#isLoading = false;
   }
 
   /** Resolves to the verdict so far. A failing round is the last, so the stored history gives the same verdict. */
@@ -282,10 +317,13 @@ export class Recording<Api> {
   }
 
   /** Setup is retried: no fault is active yet, but a request to a slow cluster may time out. */
-  async #setUp(setup: () => Promise<void>): Promise<void> {
+  async #setUp(setup: (api: Api) => Promise<void>): Promise<void> {
+    const apis: Api[] = [];
     for (let attempt = 1; ; attempt++) {
+      const turn = this.store ? Math.max(0, attempt - SETUPS_ON_FIRST) % this.#nodes.length : 0;
+      apis[turn] ??= this.#stage.cluster.api(this.#nodes[turn] as NodeId);
       try {
-        return await setup();
+        return await setup(apis[turn]);
       } catch (error) {
         if (attempt === SETUPS || error instanceof UsageError) throw error;
         await new Promise<void>((resolve) => this.#stage.runtime.timer(SECOND, resolve));
@@ -312,15 +350,32 @@ export class Recording<Api> {
     this.#enter("final");
     if (
       (workload.final ?? workload.readBack) !== undefined &&
-      !(await this.#healer.outlast(this.#readFinal(backoff)))
+      !(await this.#healer.outlast(this.store ? this.#readStore(this.store) : this.#readFinal(backoff)))
     )
       this.#enter("abandoned");
     return this.phases.abandoned === undefined && this.#healer.isHealthy;
   }
 
-  async #endWithProbes(): Promise<void> {
+  /** A store that has recovered must survive the next fault. The probes come last, since the history lacks their writes. */
+  async #end(): Promise<void> {
     const { workload, ending } = this.#test;
+    if (this.store && this.#minority.isDueForStore && this.#nextRound() !== "invalid") {
+      await this.#minority.playStore(this.store);
+      if (!(await this.#settle())) return;
+    }
     if (ending || workload.probes?.().length) await this.#nemesisDoes({ f: PROBE, value: null });
+  }
+
+  /** Nodes that are up may still lack a leader. Unless that is known to matter, it is waited for if no read succeeds. */
+  async #readStore(store: Store): Promise<void> {
+    const deadline = this.now() + AWAITING_WRITE * this.#healer.bound;
+    const { readsNeedLeader } = store;
+    if (readsNeedLeader) await store.awaitWrite(deadline);
+    const from = this.events.length;
+    await this.#readFinal(0);
+    const outcomes = this.events.slice(from);
+    if (readsNeedLeader || outcomes.length === 0 || outcomes.some(({ type }) => type === "ok")) return;
+    if (await store.awaitWrite(deadline)) await this.#readFinal(0);
   }
 
   /** A wrong state is read again while callers may still be backing off, or a queue may still redeliver. */
@@ -399,7 +454,12 @@ export class Recording<Api> {
   #probe(): Promise<Json> {
     const { plan, workload, ending } = this.#test;
     return this.#inScene((scene) => {
-      const probing = { ...scene, probes: workload.probes?.() ?? [], timeout: plan.timeout * SECOND };
+      const probing = {
+        ...scene,
+        probes: workload.probes?.() ?? [],
+        timeout: plan.timeout * SECOND,
+        isStore: this.store !== undefined,
+      };
       return ending?.play(scene, () => probeAll(probing)) ?? probeAll(probing);
     });
   }
@@ -463,6 +523,11 @@ export class Recording<Api> {
   /** The most that a round may wait on purpose. A broken minority takes two more recoveries, and its own bound thrice. */
   get longestWaiting(): Nanos {
     const once = longestWaiting(this.#test.workload, this.#stage.cluster.services !== undefined);
+    if (this.store !== undefined) {
+      // Its load may begin twice, and each minority may take a write, a read and their control.
+      const twice = this.store.traits.formsWithin + Math.round(this.#test.plan.duration * SECOND);
+      return 2 * once + twice + 4 * this.#healer.bound + 3 * this.#nodes.length * this.#minority.bound;
+    }
     return this.#minority.isPossible ? 3 * (once + this.#minority.bound) : once;
   }
 

@@ -94,7 +94,7 @@ async function bootAndRun<Api>(
     throw error;
   }
   const remarked = (run: Run): Run => {
-    const remarks = [...(test.remarks ?? []), ...(stage.remarks?.() ?? [])];
+    const remarks = [test.remarks, stage.remarks?.(), run.result.remarks].flatMap((each) => each ?? []);
     return remarks.length === 0 ? run : { ...run, result: { ...run.result, remarks } };
   };
   let failed = true;

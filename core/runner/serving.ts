@@ -128,3 +128,38 @@ export class Serving {
     return true;
   }
 }
+
+/** Repeats an operation on the nodes of a store in turn, since only one of them may serve it. */
+export class AnyNode {
+  /** The node that has served last. It is asked first. */
+  server: NodeId | undefined;
+  readonly #caller: Caller;
+  #serial = FIRST_SERIAL;
+
+  constructor(caller: Caller) {
+    this.#caller = caller;
+  }
+
+  /** Resolves to whether one of `nodes` has served it. It invokes nothing after the deadline. */
+  async serves({ f, draw, spareKey }: Probe, nodes: readonly NodeId[], deadline: Nanos): Promise<boolean> {
+    const { runtime, now, invoke } = this.#caller;
+    const order = new Set([...nodes.filter((node) => node === this.server), ...nodes]);
+    for (let pause = SECOND / 8; ; pause = Math.min(2 * pause, SECOND)) {
+      for (const node of order) {
+        if (now() >= deadline) return false;
+        const serial = this.#serial++;
+        const drawn = draw?.(serial, runtime.random.fork("serving").fork(serial));
+        const { type, node: server } = await invoke(node, {
+          f,
+          value: null,
+          ...drawn,
+          ...(spareKey && { key: spareKey }),
+        });
+        if (type !== "ok") continue;
+        this.server = server;
+        return true;
+      }
+      await wait(runtime, pause);
+    }
+  }
+}

@@ -18,11 +18,12 @@ import { concludes, type Plan } from "../../core/plan.ts";
 import { longestRoundTripMs } from "../../core/regions.ts";
 import { whyOneRound } from "../../core/runner/load.ts";
 import type { Test } from "../../core/runner/run.ts";
+import { allowingFollowers } from "../../core/runner/store/readiness.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
 import { nodeNames } from "../../core/services.ts";
-import { optionsOf } from "../../core/system.ts";
+import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Workload, WorkloadFactory } from "../../core/workload.ts";
 import { withinService } from "../../nemesis/dependency/within.ts";
@@ -49,6 +50,7 @@ import { remarksOn } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
 import { isServingAgain } from "./serving-again.ts";
+import { scopeOfDurability, storeOf } from "./stores.ts";
 
 /** The checkers that every run gets, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];
@@ -143,7 +145,8 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
         named(other).map((fault) => table.rowOf(fault, other)),
       ),
     remarks: [...remarksOn(system, plan), ...ignored],
-    ...(isBlind && { omissions: NO_PROPERTY }),
+    store: storeOf(system, factory, plan),
+    omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfDurability(system) },
   };
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
   const whole = withEndState(withRestart(test), services, project, testFor);
@@ -205,7 +208,7 @@ export function resolveNames(plan: Plan, registry = builtins): Resolved {
       if (table !== undefined && !options?.thorough) return table;
       const place = placeOf(resolved);
       if (options?.thorough) place.tryAbilities?.(plan);
-      table = new FaultTable(plan, place, registry.faults, services);
+      table = new FaultTable(plan, place, registry.faults, services, system.durable);
       return table;
     },
   };
@@ -213,7 +216,7 @@ export function resolveNames(plan: Plan, registry = builtins): Resolved {
 }
 
 /** The system on its backend, with the workload's client, for one run. Throws UsageError. */
-export function placeOf({ system, backend, workload: factory }: Resolved): Place<unknown> {
+export function placeOf({ system, backend, workload: factory, plan }: Resolved): Place<unknown> {
   const connect = connectorOf(system, factory);
   if (connect === undefined)
     throw new UsageError(
@@ -222,7 +225,10 @@ export function placeOf({ system, backend, workload: factory }: Resolved): Place
   const { probe } = factory;
   let served = withEntry(system, factory);
   // A system without a readiness probe is ready when the workload's client gets a response.
-  if (probe && !system.ready) served = { ...served, ready: (context) => probe(connect(context)) };
+  if (probe && !system.ready) {
+    const read = (context: ClientContext): Promise<unknown> => probe(connect(context));
+    served = { ...served, ready: storeOf(system, factory, plan) ? allowingFollowers(read) : read };
+  }
   return backend.place(served, connect);
 }
 
@@ -274,9 +280,10 @@ export function checkersFor(
   if (probes !== undefined && (script === undefined || failOn.length > 0)) {
     const reads = probes().flatMap(({ f, isRead }) => (isRead ? [f] : []));
     const isRace = plan.exploredCase !== undefined && isFaultlessRace(plan.exploredCase);
-    asked.push(errors({ reads, failOn, timeout: plan.timeout * SECOND, isRace }));
+    const isCluster = plan.services === undefined && plan.nodes > 1;
+    asked.push(errors({ reads, failOn, timeout: plan.timeout * SECOND, isRace, isCluster }));
   }
-  if (plan.services !== undefined) asked.push(minority(checkers));
+  if (plan.services !== undefined || probes !== undefined) asked.push(minority(checkers));
   if (probes !== undefined) asked.push(newReplica, settledKeys);
   if (script === undefined)
     return [...(isGenerated ? [statsExcusing(isGenerated), liveness] : everyRun), ...asked, ...added];

@@ -38,7 +38,7 @@ export function withEndState(
   testFor: (plan: Plan) => Promise<Test<unknown>>,
 ): Test<unknown> {
   const { plan, workload } = test;
-  const isBlind = test.omissions !== undefined;
+  const isBlind = test.omissions?.notCompared !== undefined;
   const isWanted = workload.comparesEndState ?? (isBlind && services.some(listsKeys));
   const hasEnd = plan.exploredCase === undefined && (plan.script === undefined || concludes(plan.script));
   if (!isWanted || plan.services === undefined || !hasEnd) return test;

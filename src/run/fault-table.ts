@@ -15,6 +15,15 @@ import { targets } from "../../nemesis/targets.ts";
 /** Why the faults of regions cannot be injected into any other plan. */
 export const NO_REGIONS = "only in plans with regions";
 
+const NOT_DURABLE = "the system says durable: false";
+const OF_STORAGE: readonly Ability[] = ["processes", "power", "disks", "quotas", "upgrades", "backups"];
+/** The faults that control processes only to pause them. */
+const PAUSING: readonly string[] = ["pause", "depose"];
+
+function needsDurability(name: string, needs: readonly Ability[]): boolean {
+  return !PAUSING.includes(name) && needs.some((ability) => OF_STORAGE.includes(ability));
+}
+
 export interface FaultRow {
   readonly name: string;
   /** The fault on this backend, whatever the cluster's size and the target. Searches draw those, so they go by this. */
@@ -37,6 +46,7 @@ export class FaultTable {
   /** The plan's services, with what each of them lacks on this backend. */
   readonly services: readonly ServiceNodes[];
   readonly #plan: Plan;
+  readonly #isDurable: boolean;
   readonly #place: Place<unknown>;
   readonly #abilities: ReadonlySet<Ability>;
   readonly #lacks = new Map<Ability, string>([["regions", NO_REGIONS]]);
@@ -47,7 +57,9 @@ export class FaultTable {
     place: Place<unknown>,
     faults: readonly Fault[],
     services: readonly ServiceNodes[] = [{ name: plan.system, nodes: nodesOf(plan), dependsOn: [] }],
+    isDurable = true,
   ) {
+    this.#isDurable = isDurable;
     this.#plan = plan;
     this.#place = place;
     this.#abilities = place.abilities(plan);
@@ -127,6 +139,11 @@ export class FaultTable {
       return because(
         `waits for ${awaits.join(" or ")}, which system ${system} does not report on backend ${backend}; give a pattern for it in logs.events, or use call-hunt or ack-hunt, which need none`,
       );
+    if (missing.length === 0 && !this.#isDurable && needsDurability(name, needs))
+      return {
+        lack: NOT_DURABLE,
+        refusal: `fault ${name} restarts nodes or hits their disks, and ${NOT_DURABLE}; leave the fault out, or remove that line`,
+      };
     if (missing.length === 0) return undefined;
     const remedy =
       lack === ""

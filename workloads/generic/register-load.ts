@@ -123,15 +123,16 @@ export function readsOf<S extends Signature>(keys: readonly Json[]): Call<S>[] {
 
 /**
  * The checkers of linearizability and durability. `resultOf` gives what a read has found, and whether a cas has swapped.
- * A stale read is no operation on a linearizable register.
+ * A read that may be stale is no operation on a linearizable register.
  */
 export function registerCheckers<S extends RegisterCalls = RegisterSignature>(
   resultOf: (operation: Operation<S>) => Json | undefined = ({ output }) => output as Json | undefined,
   revisionOf?: (operation: Operation<S>) => number | undefined,
+  freshness: "fresh" | "eventual" = "fresh",
 ): readonly [Checker<S>, Durability<S>] {
   const called = (operation: Operation<S>): Called<RegisterCall, Json> | undefined => {
     const { f, input } = operation as Operation;
-    if (f === "stale-read") return undefined;
+    if (f === "stale-read" || (f === "read" && freshness !== "fresh")) return undefined;
     return { input: { f, value: input } as RegisterCall, output: f === "write" ? null : resultOf(operation) };
   };
   const ledger = registerLedger<S>((operation) => {
@@ -140,7 +141,7 @@ export function registerCheckers<S extends RegisterCalls = RegisterSignature>(
     if (f === "write") return { writes: input };
     return f === "read" ? { reads: resultOf(operation) } : {};
   });
-  return [linearizable(register(), called, revisionOf), durability(ledger)];
+  return [linearizable(register(), called, revisionOf), durability(ledger, freshness)];
 }
 
 /** A cas is a read and a write in one, and a write may be there only for what it returns. */

@@ -1,6 +1,7 @@
 /** Registers: read, write and compare-and-set of single keys, each of which must be linearizable. */
 
 import { z } from "zod";
+import type { Json } from "../../core/history/op.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Probe, WorkloadFactory } from "../../core/workload.ts";
 import { boolean, integerOrNull, returned } from "../client-errors.ts";
@@ -19,10 +20,21 @@ import {
   registerStandIns,
   requireWeight,
 } from "./register-load.ts";
+import { withStaleReads } from "./register-stale.ts";
 
-const Options = z.strictObject(registerOptions);
+const Options = z.strictObject({
+  ...registerOptions,
+  consistency: z
+    .enum(["linearizable", "sequential", "eventual"])
+    .default("linearizable")
+    .describe(
+      "with `eventual`, reads may be stale until 30 s after the faults; with `sequential` too, but no client goes back in time",
+    ),
+});
 
 const FIRST_KEY = "r0";
+/** No load reaches it. */
+const SPARE_KEY = "r999999999";
 
 const PROBES: readonly (Probe & { readonly f: keyof RegisterSignature })[] = [
   { f: "read", isRead: true, draw: () => ({ key: FIRST_KEY, value: null }) },
@@ -47,12 +59,19 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
       used.add(key);
       return key;
     };
+    const readAll = (keys: readonly Json[]) => onEachReplica<RegisterSignature>(nodes.length, readsOf(keys));
     return overClient<RegisterSignature, RegisterClient>({
       name: "register",
       generator: deferred(() => registerLoad(load, run)),
-      final: deferred(() => onEachReplica<RegisterSignature>(nodes.length, readsOf([...used]))),
-      probes: () => PROBES.filter(({ f }) => load[f] > 0),
-      checkers: registerCheckers(),
+      ...(asked.consistency === "linearizable"
+        ? { final: deferred(() => readAll([...used])), checkers: registerCheckers() }
+        : withStaleReads(asked.consistency, readAll)),
+      probes() {
+        // A store with one register may ignore keys.
+        const hasOneKey = load.keys === 1 && (load.opsPerKey === Infinity || "opsPerKey" in options);
+        const aside = hasOneKey ? { overwrites: true } : { spareKey: SPARE_KEY };
+        return PROBES.filter(({ f }) => load[f] > 0).map((probe) => ({ ...probe, ...aside }));
+      },
       setup(client) {
         if (client.cas === undefined && options.cas !== undefined && asked.cas > 0)
           throw new UsageError("the option cas requires a method cas, which it does not have");

@@ -13,6 +13,7 @@ import { bodyOf, encoded } from "./bodies.ts";
 import { Credentials, OWN_SERVICE, withCookies } from "./credentials.ts";
 import { dataOf } from "./graphql.ts";
 import { type Http, HttpError, type HttpOptions, type HttpResponse, merged, resultOf } from "./protocol.ts";
+import { type Peers, redirectOf } from "./redirects.ts";
 
 export type HttpTarget = Pick<ClientContext, "address" | "timeout" | "runtime" | "network" | "endpoint"> & {
   readonly port?: number | undefined;
@@ -88,10 +89,12 @@ export interface Sender {
 
 /** The requests of one client. */
 export class HttpSession {
-  readonly #target: HttpTarget;
+  readonly #target: HttpTarget & Peers;
   readonly #open = new Set<ClientRequest>();
   #operation = new OperationRequests();
   readonly #sender: Sender;
+  /** Whether the last operation was sent on to another node. */
+  #isRedirected = false;
   /** Why a response was too large to read. It ends the run even if the caller has caught it. */
   refusal: UsageError | undefined;
 
@@ -107,6 +110,7 @@ export class HttpSession {
       body: unknown,
       own: HttpOptions | undefined,
       read: (response: HttpResponse, options: HttpOptions) => unknown,
+      follows = false,
     ): Promise<Result> => {
       const options = merged(defaults, own);
       const url = this.#urlOf(path, options, own?.query);
@@ -121,15 +125,29 @@ export class HttpSession {
         own?.otherCookies,
       );
       return this.#operation.follow(method, async () => {
-        const response = await this.#exchange(method, url, body, whole, endpoint);
+        let response = await this.#exchange(method, url, body, whole, endpoint);
+        const visited = [this.#target.node];
+        while (follows && isOwn && endpoint === undefined) {
+          const next = redirectOf(response, options, this.#target, visited);
+          if (next === undefined) break;
+          visited.push(next.node);
+          this.#isRedirected = true;
+          this.#target.servedBy?.(next.node);
+          response = await this.#exchange(method, next.url, body, whole, undefined);
+        }
         credentials.keep(host, url.pathname, response, now);
         observe?.({ request: `${method} ${path}`, sent: body, response, isOwn });
         return read(response, options) as Result;
       });
     };
     const call = <Result>(method: string, path: string, body: unknown, own?: HttpOptions) =>
-      send<Result>(method, path, body, own, (response, options) =>
-        resultOf(`${method} ${path}`, response, options),
+      send<Result>(
+        method,
+        path,
+        body,
+        own,
+        (response, options) => resultOf(`${method} ${path}`, response, options),
+        true,
       );
     return {
       get: (path, options) => call("GET", path, undefined, options),
@@ -152,6 +170,9 @@ export class HttpSession {
 
   /** Call it right before the operation's own code runs. */
   beginOperation(): void {
+    const { node, servedBy } = this.#target;
+    if (this.#isRedirected && node !== undefined) servedBy?.(node);
+    this.#isRedirected = false;
     this.#operation = new OperationRequests();
     this.#operation.watchForWait();
   }

@@ -3,7 +3,8 @@ import type { Json } from "../../core/history/op.ts";
 import { shortened } from "../client-errors.ts";
 
 /**
- * Sends requests to one node, each exactly once: no retry, no redirect. A path goes to the first port of the node's
+ * Sends requests to one node, each exactly once. Only a redirect to another node of the same cluster is followed, and
+ * not by `request` or `graphql`. A path goes to the first port of the node's
  * service, and a URL wherever it says. A method resolves to the body of a 2xx response, parsed if it is JSON, and
  * otherwise rejects with an {@link HttpError}. An integer that is too long for a number arrives as a string of its
  * digits, and a bigint is sent as a JSON number. Cookies are kept and sent back.

@@ -5,6 +5,8 @@ import type { Plan } from "../../../core/plan.ts";
 import type { Omission } from "../../../core/scope.ts";
 
 export class LeaderSearch {
+  /** The leaders of a system that has no `leads`, as far as the runner can tell. */
+  inferred: () => readonly NodeId[] = () => [];
   #found: boolean | undefined;
   #defect: Error | undefined;
 
@@ -18,11 +20,12 @@ export class LeaderSearch {
 
   /** The same, for what `leads` has returned for each node. */
   claimed(nodes: readonly NodeId[], claims: readonly unknown[]): readonly NodeId[] {
-    const leaders = nodes
+    const claiming = nodes
       .map((node, i) => ({ node, term: termOf(claims[i]) }))
       .filter(({ term }) => term !== undefined)
       .sort((a, b) => Number(b.term) - Number(a.term))
       .map(({ node }) => node);
+    const leaders = claiming.length > 0 ? claiming : this.inferred();
     this.#found ||= leaders.length > 0;
     return leaders;
   }

@@ -27,11 +27,14 @@ const IN_TIME = 3 / 4;
 const LOAD = { rate: 10, mostOperations: 400 };
 
 /** The targets for the leader of each service of programs. Built-in systems and stores have trials of their own. */
-function leadersIn({ system, fixed, nodes, replicas = {}, deterministic }: Space): string[] {
+function leadersIn(
+  { system, fixed, nodes, replicas = {}, deterministic }: Space,
+  isInferred: boolean,
+): string[] {
   if (!deterministic || fixed.target !== undefined || builtins.systems.includes(system)) return [];
-  // If only a log shows promotions, the target is a random node, but the fault is still long enough.
+  // If only a log shows promotions, the target may be a random node, but the fault is still long enough.
   const hasLeader = ({ program, leads, logs }: Partial<SystemDefinition>): boolean =>
-    program !== undefined && (leads ?? logs?.events?.["become-leader"]) !== undefined;
+    isInferred || (program !== undefined && (leads ?? logs?.events?.["become-leader"]) !== undefined);
   if (system.services === undefined) return hasLeader(system) && Math.min(...nodes) > 1 ? ["leaders"] : [];
   return Object.entries(system.services).flatMap(([name, given]) => {
     const service = given as Partial<SystemDefinition>;
@@ -41,6 +44,8 @@ function leadersIn({ system, fixed, nodes, replicas = {}, deterministic }: Space
 }
 
 export class Failovers {
+  /** Whether a trial has found a leader in a store that names none. */
+  hasInferredLeader = false;
   /** For each target and each length of a partition that was tried, whether one has outlasted the failover. */
   readonly #outlasts = new Map<string, boolean>();
   #turn = 0;
@@ -52,7 +57,7 @@ export class Failovers {
 
   /** The next of each leader's faults that `isPossible`. It has the shortest length that is not known to be too short. */
   next(space: Space, isPossible: (aimed: Aimed) => boolean): Aimed | undefined {
-    const leaders = leadersIn(space);
+    const leaders = leadersIn(space, this.hasInferredLeader);
     const shortest = LENGTHS[0] as number;
     const all = FAULTS.flatMap((fault): Aimed[] =>
       fault === "power"

@@ -99,7 +99,7 @@ export class Outlaster {
 
   /** `done` is set for one of its own trials. */
   absorb(
-    { clocks, counts, hasFailedOver = false }: Observation,
+    { clocks, counts, hasFailedOver = false, hasInferredLeader = false }: Observation,
     cost: number,
     done: Outlasting | undefined,
   ): void {
@@ -107,6 +107,7 @@ export class Outlaster {
       for (const wait of clocks?.[kind] ?? []) this.#seen[kind].add(wait);
     if (counts.virtualSeconds > 0)
       this.#eventsPerSecond = Math.min(this.#eventsPerSecond, counts.events / counts.virtualSeconds);
+    this.#failovers.hasInferredLeader ||= hasInferredLeader;
     const ordinary = this.#ordinary;
     if (done === undefined) {
       ordinary.trials++;

@@ -5,6 +5,7 @@ import type { Verdict } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { hasInferredLeader } from "../../../core/runner/store/leaders.ts";
 import type { Clocks } from "../../../core/search/waits.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { kindOf, violationsOf } from "../../findings/violation.ts";
@@ -44,6 +45,8 @@ export interface Observation extends TrialResult, Pick<RunResult, "rounds">, Fea
   readonly clocks?: Clocks;
   /** Another node took over while a leader was cut off. */
   readonly hasFailedOver?: boolean;
+  /** The system names no leader, but has shown one. */
+  readonly hasInferredLeader?: boolean;
   readonly cost?: Cost;
   /** Only in journals of release 0.3.0: "used" if it began at a copy of the nodes' files. */
   readonly snapshot?: unknown;
@@ -111,6 +114,7 @@ async function simulated(task: HuntTask, context: TrialContext): Promise<Observa
   const seen = {
     ...observe(draft.workload, first),
     ...report,
+    ...(hasInferredLeader(first.trace) && { hasInferredLeader: true }),
     ...(draft.target !== undefined && { hasFailedOver: hasFailedOver(first, draft.target) }),
   };
   if (!isNew(seen, known)) return seen;

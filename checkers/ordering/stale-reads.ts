@@ -1,0 +1,102 @@
+/** Checks the reads of registers that may be stale. Every value is written at most once, so a read names its write. */
+import type { Checker } from "../../core/checker.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import { Findings, who } from "../findings.ts";
+
+const WRITTEN = "reads return written values";
+const SEQUENTIAL = "sequential consistency";
+
+/** A value that a process has read or written. `write` is undefined for an empty register. */
+interface Seen {
+  readonly by: Operation;
+  readonly value: Json;
+  readonly write: Operation | undefined;
+}
+
+/**
+ * A read must return a value that a write may have stored by then. With "sequential", it must also be no older than
+ * what its process has read or written in that key.
+ */
+export function staleReads(consistency: "sequential" | "eventual"): Checker {
+  const name = `${consistency}-reads`;
+  return {
+    name,
+    check({ client }) {
+      const findings = new Findings();
+      const writes = new Map<string, Operation[]>();
+      for (const each of client) {
+        const id = JSON.stringify([each.key, writtenBy(each)]);
+        if (each.f !== "read") writes.set(id, [...(writes.get(id) ?? []), each]);
+      }
+      const sessions = new Map<string, Seen[]>();
+      let reads = 0;
+      for (const by of client) {
+        if (by.type !== "ok" || !mayHaveWorked(by)) continue;
+        const isRead = by.f === "read";
+        const value = isRead ? by.output : writtenBy(by);
+        const writers = writes.get(JSON.stringify([by.key, value])) ?? [];
+        if (isRead) reads++;
+        if (isRead && value !== null && !isExplained(by, writers, findings)) continue;
+        // A script may write a value twice, which then has no place in the order.
+        if (consistency === "eventual" || writers.length > (value === null ? 0 : 1)) continue;
+        const seen = { by, value, write: writers[0] };
+        const session = sessions.get(`${by.process} ${by.key}`) ?? [];
+        sessions.set(`${by.process} ${by.key}`, session);
+        if (isRead) checkOrder(seen, session, findings);
+        if (session.at(-1)?.value !== value) session.push(seen);
+      }
+      return findings.verdict(name, reads, "reads");
+    },
+  };
+}
+
+function writtenBy({ f, input }: Operation): Json {
+  return f === "cas" && Array.isArray(input) ? (input[1] ?? null) : input;
+}
+
+function mayHaveWorked({ f, type, output }: Operation): boolean {
+  return type !== "fail" && !(f === "cas" && output === false);
+}
+
+function isExplained(read: Operation, writers: readonly Operation[], findings: Findings): boolean {
+  const earlier = writers.filter(({ invokeIndex }) => invokeIndex < read.completeIndex);
+  if (earlier.some(mayHaveWorked)) return true;
+  const [write] = [...earlier, ...writers];
+  const [name, why] =
+    write === undefined
+      ? ["value never written", "which nobody wrote"]
+      : earlier.length > 0
+        ? ["aborted read", `whose write by ${who(write)} had failed`]
+        : ["read from the future", `before ${who(write)} began to write it`];
+  findings.add(
+    name,
+    WRITTEN,
+    [...(write ? [write.invokeIndex, write.completeIndex] : []), read.invokeIndex, read.completeIndex],
+    () => `${who(read)} read ${JSON.stringify(read.output)} from ${read.key}, ${why}.`,
+    { key: read.key, value: read.output },
+  );
+  return false;
+}
+
+/** A value is older than one that the process saw after it, and than one whose write began after its own had ended. */
+function checkOrder({ by: read, value, write }: Seen, session: readonly Seen[], findings: Findings): void {
+  const before = session.findIndex((each) => each.value === value);
+  const newer = session.findLast(
+    (each, i) =>
+      each.value !== value &&
+      each.write !== undefined &&
+      (write === undefined ||
+        (before >= 0 && i > before) ||
+        (write.type === "ok" && write.completeIndex < each.write.invokeIndex)),
+  );
+  if (newer === undefined) return;
+  const verb = newer.by.f === "read" ? "read" : "written";
+  findings.add(
+    "stale read",
+    SEQUENTIAL,
+    [newer.by.invokeIndex, newer.by.completeIndex, read.invokeIndex, read.completeIndex],
+    () => `${who(read)} had ${verb} ${newer.value} in ${read.key}, and then read the older ${value}.`,
+    { key: read.key, value, newerValue: newer.value },
+  );
+}

@@ -1,0 +1,58 @@
+/** The readiness probe of a store that has none of its own: a read, which followers may refuse. */
+import { isResponse } from "../../error-kinds.ts";
+import type { Nanos, NodeId } from "../../history/op.ts";
+import { SECOND } from "../../runtime/runtime.ts";
+import type { ClientContext } from "../../system.ts";
+import { describeError } from "../worker.ts";
+
+/** A node that refuses for so long while another serves is a follower. Until then it may only be warming up. */
+const WARM_UP: Nanos = 5 * SECOND;
+
+type Read = (context: ClientContext) => Promise<unknown>;
+
+/**
+ * The boot shows whether every node serves. If so, each has to again after the faults. Otherwise a node counts as up once
+ * it responds. Use one probe for one run.
+ */
+export function allowingFollowers(read: Read): Read {
+  const served = new Map<NodeId, ClientContext>();
+  const refusals = new Map<NodeId, { readonly since: Nanos; readonly error: string }>();
+  let firstServed: Nanos = Infinity;
+  let hasFollowers = false;
+
+  /** Leadership may have moved during the boot. */
+  async function servesAlone(): Promise<boolean> {
+    if (served.size === 1) return true;
+    const again = await Promise.allSettled([...served.values()].map(read));
+    return again.filter(({ status }) => status === "fulfilled").length === 1;
+  }
+
+  return async (context) => {
+    const { node, nodes, runtime } = context;
+    try {
+      await read(context);
+    } catch (thrown) {
+      const error = describeError(thrown).replace(/^HttpError: /, "");
+      if (!isResponse({ type: "fail", error })) throw thrown;
+      if (hasFollowers) return;
+      if (served.size === nodes.length) throw thrown;
+      const now = runtime.clock.monotonic();
+      const { since = now } = refusals.get(node) ?? {};
+      refusals.set(node, { since, error });
+      if (served.size === 0 && refusals.size === nodes.length)
+        throw new Error(`the cluster never formed: no node serves a read (${byError(refusals)})`);
+      if (now - Math.max(since, firstServed) < WARM_UP || !(await servesAlone())) throw thrown;
+      hasFollowers = true;
+      return;
+    }
+    served.set(node, context);
+    firstServed = Math.min(firstServed, runtime.clock.monotonic());
+  };
+}
+
+/** Each error once, after the nodes that had it: "n1, n2: GET /a: 503; n3: GET /a: 404". */
+export function byError(errors: ReadonlyMap<NodeId, { readonly error: string }>): string {
+  const nodes = new Map<string, NodeId[]>();
+  for (const [node, { error }] of errors) nodes.set(error, [...(nodes.get(error) ?? []), node]);
+  return [...nodes].map(([error, all]) => `${all.sort().join(", ")}: ${error}`).join("; ");
+}

@@ -1,0 +1,156 @@
+/**
+ * What the runner does for a replicated store. Which of its nodes serve, and from when, is only known by trying. A store
+ * that acknowledges its first write and its final reads gets no operation beyond those of its workload.
+ */
+import type { Verdict } from "../../checker.ts";
+import type { Cluster } from "../../cluster.ts";
+import { classify, faultStarts, isResponse, namesDefect } from "../../error-kinds.ts";
+import type { History } from "../../history/history.ts";
+import { type Nanos, NEMESIS, type NodeId, type Op } from "../../history/op.ts";
+import { SECOND } from "../../runtime/runtime.ts";
+import type { Omissions } from "../../scope.ts";
+import { UsageError } from "../../usage-error.ts";
+import type { Probe } from "../../workload.ts";
+import type { StoreTraits, Test } from "../interfaces.ts";
+import { AnyNode, type Caller } from "../serving.ts";
+import type { InferredLeaders } from "./leaders.ts";
+import { byError } from "./readiness.ts";
+
+interface Setting extends Caller {
+  readonly cluster: Cluster<unknown>;
+  readonly leaders: InferredLeaders;
+  history(): History;
+}
+
+export class Store {
+  readonly traits: StoreTraits;
+  readonly leaders: InferredLeaders;
+  readonly anyNode: AnyNode;
+  /** What goes with the verdict. */
+  readonly remarks: string[] = [];
+  readonly #test: Test<unknown>;
+  readonly #setting: Setting;
+  #writes: readonly string[] | undefined;
+  /** The outcomes of the load's writes. */
+  readonly #load = { acknowledged: 0, failed: 0 };
+  #hasWritten = false;
+  #hasWaited = false;
+  #hasHadFault = false;
+  #unformed: string | undefined;
+
+  constructor(test: Test<unknown>, traits: StoreTraits, setting: Setting) {
+    this.#test = test;
+    this.traits = traits;
+    this.#setting = setting;
+    this.leaders = setting.leaders;
+    this.anyNode = new AnyNode(setting);
+  }
+
+  /** A write and a read that fit into any history of the workload. They are known after its setup. */
+  get probes(): { readonly write: Probe | undefined; readonly read: Probe | undefined } {
+    const all = this.#test.workload.probes?.() ?? [];
+    return { write: all.find(({ isRead, draw }) => !isRead && draw), read: all.find(({ isRead }) => isRead) };
+  }
+
+  record(event: Op, isLoading: boolean): void {
+    const { process, f } = event;
+    this.#writes ??= this.probes.write ? writesOf(this.#test.workload.probes?.() ?? []) : [];
+    const isWrite = process !== NEMESIS && this.#writes.includes(f);
+    this.leaders.record(event, isWrite);
+    this.#hasHadFault ||= process === NEMESIS && f.startsWith("start-");
+    if (!isWrite || event.type === "invoke") return;
+    this.#hasWritten ||= event.type === "ok";
+    if (!isLoading) return;
+    if (event.type === "ok") this.#load.acknowledged++;
+    else if (!namesDefect(event.error)) this.#load.failed++;
+  }
+
+  get hasWritten(): boolean {
+    return this.#hasWritten;
+  }
+
+  /** Whether the load has begun before the store took writes. */
+  get isPremature(): boolean {
+    return !this.#hasWritten && !this.#hasWaited && this.#load.failed > 0;
+  }
+
+  /** Whether the load should stop for that. Once a fault has begun, that may be the reason. */
+  get isStalled(): boolean {
+    return this.isPremature && !this.#hasHadFault;
+  }
+
+  /** Repeats a write until a node acknowledges it. Rejects with UsageError if the cluster serves nothing at all. */
+  async awaitFirstWrite(): Promise<void> {
+    const { nodes, now, history, cluster } = this.#setting;
+    const { formsWithin } = this.traits;
+    const { write, read } = this.probes;
+    this.#hasWaited = true;
+    if (await this.anyNode.serves(write as Probe, nodes, now() + formsWithin)) return;
+    const errors = new Map<NodeId, { readonly error: string }>();
+    for (const { f, node, error } of history().client)
+      if (f === write?.f && node !== undefined && error !== undefined) errors.set(node, { error });
+    this.#unformed = `no node acknowledged a write within ${formsWithin / SECOND} s (${byError(errors)})`;
+    const logs = nodes.flatMap((node) => logOf(node, cluster));
+    const servesReads =
+      history().succeeded > 0 || (read && (await this.anyNode.serves(read, nodes, now() + SECOND)));
+    if (servesReads || this.#hasHadFault) return void this.remarks.push(...logs);
+    const advice = "Check the addresses of the peers, and the client. bootTimeoutMs sets the limit.";
+    const what = `the cluster of system ${this.#test.plan.system} never formed: ${this.#unformed}`;
+    throw new UsageError([what, ...logs, advice].join("\n"));
+  }
+
+  /** Whether the final reads are known to need a leader: followers refuse them, or serve them from an old state. */
+  get readsNeedLeader(): boolean {
+    return this.leaders.followersRefuse || this.#test.workload.allowsStaleReads === true;
+  }
+
+  /** After the faults. It waits for a read if the write would replace what the final reads look for. */
+  async awaitWrite(deadline: Nanos): Promise<boolean> {
+    const { write, read } = this.probes;
+    const probe = write?.overwrites ? read : write;
+    return (
+      this.#hasWritten && probe !== undefined && this.anyNode.serves(probe, this.#setting.nodes, deadline)
+    );
+  }
+
+  /** The writes with which the runner waits are no test of the store. */
+  verdicts(): Verdict[] {
+    const { acknowledged, failed } = this.#load;
+    if (acknowledged > 0 || failed === 0) return [];
+    const reason =
+      this.#unformed === undefined
+        ? `none of its ${failed} writes succeeded`
+        : `the cluster never formed, or the client's write is wrong: ${this.#unformed}`;
+    return [{ checker: "load", validity: "unknown", reason, checked: 0, anomalies: [] }];
+  }
+
+  /** Offers the declaration that makes a follower's refusal a definite failure. */
+  omissions(history: History): Omissions {
+    const firstFault = faultStarts(history)[0]?.index ?? Infinity;
+    const refusal = history.client.find(
+      (each) =>
+        each.type === "info" &&
+        each.completeIndex < firstFault &&
+        isResponse(each) &&
+        !classify(each, false).isDeclared,
+    );
+    if (refusal === undefined || !(this.leaders.followersRefuse || this.#hasWaited)) return {};
+    const { status } = classify(refusal, false);
+    const remedy = status
+      ? `if they cannot, add { fail: [${status}] }`
+      : "if they cannot, throw new DefiniteError()";
+    return { notCompared: [{ what: "refused writes", why: "they may still take effect", remedy }] };
+  }
+}
+
+function writesOf(probes: readonly Probe[]): string[] {
+  return probes.flatMap(({ f, isRead }) => (isRead ? [] : f));
+}
+
+function logOf(node: NodeId, cluster: Cluster<unknown>): string[] {
+  const lines = cluster.logOf?.(node);
+  if (lines === undefined) return [];
+  return lines.length === 0
+    ? [`${node} logged nothing.`]
+    : [`The log of ${node} ends:`, ...lines.map((line) => `  ${line}`)];
+}

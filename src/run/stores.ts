@@ -1,0 +1,37 @@
+/** Recognises a user's replicated store, and reads what it declares. */
+import { simulatedBackend } from "../../cluster/simulator/backend.ts";
+import type { Plan } from "../../core/plan.ts";
+import type { StoreTraits } from "../../core/runner/interfaces.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import type { Omissions } from "../../core/scope.ts";
+import type { WorkloadFactory } from "../../core/workload.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { builtins } from "../registry.ts";
+
+/** How long the first election may take, unless the system has `bootTimeoutMs`. */
+const FORMS_WITHIN_MS = 60_000;
+/** A run has to end, even if a boot may take forever. */
+const LONGEST_MS = 3_600_000;
+
+/** Undefined unless the system is one program on several nodes, with a client for a built-in workload. */
+export function storeOf(
+  system: SystemDefinition,
+  workload: WorkloadFactory<unknown>,
+  plan: Plan,
+): StoreTraits | undefined {
+  const isCluster = system.services === undefined && plan.nodes > 1 && plan.place !== "attached";
+  const isUsers = !builtins.systems.includes(system) && !simulatedBackend.runs(system);
+  if (!isCluster || !isUsers || workload.probe === undefined || !builtins.workloads.includes(workload))
+    return undefined;
+  return {
+    quorum: system.quorum,
+    hasLeads: system.leads !== undefined,
+    formsWithin: Math.round(Math.min(system.bootTimeoutMs ?? FORMS_WITHIN_MS, LONGEST_MS) * MILLISECOND),
+  };
+}
+
+/** What a system that keeps nothing on disk is spared. */
+export function scopeOfDurability({ durable }: SystemDefinition): Omissions {
+  if (durable !== false) return {};
+  return { notTried: [{ what: "restarts and disk faults", why: "the system says durable: false" }] };
+}

@@ -1,0 +1,3 @@
+import { variant } from "./variant.mjs";
+
+export default variant({ quorum: "majority" });

@@ -1,0 +1,34 @@
+/** The redirect with which a follower sends a client to its leader. */
+import type { NodeId } from "../../core/history/op.ts";
+import type { ServiceContext } from "../../core/system.ts";
+import type { HttpOptions, HttpResponse } from "./protocol.ts";
+
+/** Not 303, which says that the request was processed. */
+const REDIRECTS: readonly number[] = [301, 302, 307, 308];
+
+export type Peers = Partial<Pick<ServiceContext, "node" | "service" | "services" | "plan" | "servedBy">>;
+
+/**
+ * The other node of the cluster that a response redirects to, with the URL at which a client reaches it. Undefined if it
+ * leads anywhere else, or if the request says what its status means.
+ */
+export function redirectOf(
+  { status, headers: { location } }: HttpResponse,
+  { results = {}, fail = [], unknown = [] }: HttpOptions,
+  { service = "", services, plan }: Peers,
+  visited: readonly (NodeId | undefined)[],
+): { readonly node: NodeId; readonly url: URL } | undefined {
+  if (!REDIRECTS.includes(status) || status in results || [...fail, ...unknown].includes(status))
+    return undefined;
+  const cluster = plan?.services === undefined ? services?.[service] : undefined;
+  const url = typeof location === "string" && URL.canParse(location) ? new URL(location) : undefined;
+  if (cluster === undefined || url?.protocol !== "http:") return undefined;
+  const { nodes, urls } = cluster;
+  const named = nodes.filter(({ name, address }) => [name, address].includes(url.hostname));
+  // Where each node has a port of its own, peers call each other localhost, or by other names.
+  const [peer, other] =
+    named.length === 1 ? named : nodes.filter((_, i) => urls[i]?.endsWith(`:${url.port}`));
+  if (peer === undefined || other !== undefined || visited.includes(peer.name)) return undefined;
+  url.hostname = peer.address;
+  return url.hostname === peer.address ? { node: peer.name, url } : undefined;
+}
