@@ -32,3 +32,50 @@ it.each([
 ])("an operation that %s", (_name, stage, verdict) => {
   expect(check(stage)).toBe(verdict);
 });
+
+/** Each turn cuts a node of a store off, and `!` marks one in which the others do not serve. */
+function checkStore(turns, { undeclared, servesAgain = true }) {
+  const events = turns.flatMap((turn) => {
+    const away = turn.replace("!", "");
+    const entry = ["a", "b", "c"].filter((node) => node !== away);
+    const call = (f, value) => ["invoke", "ok"].map((type) => ({ process: -1, type, f, value }));
+    const write = (node, isServed) =>
+      [{ type: "invoke" }, isServed ? { type: "ok" } : { type: "fail", error: "PUT /a: 503" }].map(
+        (outcome) => ({
+          process: 0,
+          f: "write",
+          value: 1,
+          node,
+          ...outcome,
+        }),
+      );
+    const role = undeclared && { undeclared: away === "c" ? "leader" : "followers" };
+    return [
+      ...call("await-majority", {
+        away: [away],
+        entry,
+        fault: "partition",
+        bound: 60e9,
+        isOwn: true,
+        ...role,
+      }),
+      ...entry.flatMap((node) => write(node, away === turn)),
+      ...call("end-minority", { dialled: 0 }),
+      ...write("a", servesAgain),
+    ];
+  });
+  const history = new History(events.map((event, index) => ({ ...event, index, time: index })));
+  const { validity, checked, notCompared } = minority([]).check(history, new Budget(0));
+  return checked > 0 ? validity : notCompared ? "not compared" : "undecided";
+}
+
+it.each([
+  ["serves without each node", ["a", "b", "c"], {}, "valid"],
+  ["promises a majority, and needs one node", ["a", "b!"], {}, "invalid"],
+  ["does not serve with that node either", ["a", "b!"], { servesAgain: false }, "undecided"],
+  ["promises nothing, and needs one follower", ["a!", "b"], { undeclared: true }, "unknown"],
+  ["promises nothing, and needs all nodes", ["a!", "b!"], { undeclared: true }, "not compared"],
+  ["promises nothing, and needs its leader", ["a", "b", "c!"], { undeclared: true }, "not compared"],
+])("a store that %s", (_name, turns, store, verdict) => {
+  expect(checkStore(turns, store)).toBe(verdict);
+});

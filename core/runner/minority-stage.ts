@@ -98,16 +98,11 @@ export class MinorityStage {
     await this.play();
   }
 
-  /** Whether the system is a store that has had a fault, and that should serve without a minority, or has a leader. */
+  /** Whether the system is a store that has had a fault, and that should serve without a minority. */
   get isDueForStore(): boolean {
-    const { store, nodes, history, cluster } = this.#setting;
-    if (store === undefined || nodes.length < 3 || this.#test.plan.availability.minority === false)
-      return false;
-    const { traits, leaders, probes } = store;
-    const isExpected =
-      traits.quorum === undefined ? leaders.leader !== undefined : traits.quorum === "majority";
-    const isPossible = probes.write && probes.read && cluster.can.processes && store.hasWritten;
-    return isExpected && Boolean(isPossible) && faultStarts(history()).length > 0;
+    const { store, history } = this.#setting;
+    if (store === undefined || !store.shouldServeByMajority || store.exemption !== undefined) return false;
+    return store.hasWritten && faultStarts(history()).length > 0;
   }
 
   /** Cuts off each minority of a store's nodes in turn, while clients repeat a write and a read on the others. */

@@ -21,8 +21,8 @@ export interface Probing {
   readonly runtime: Runtime;
   readonly bound: Nanos;
   readonly timeout: Nanos;
-  /** Whether the nodes are those of a replicated store, whose followers may refuse clients with any status. */
-  readonly isStore?: boolean;
+  /** Set for a replicated store, whose followers may refuse clients with any status. */
+  readonly store?: { readonly followersRefuse: boolean } | undefined;
   invoke(node: NodeId, call: Call): Promise<Outcome>;
   /** Whether the run has failed anyway, so that waiting is not worth its time. */
   isOver(): boolean;
@@ -103,7 +103,7 @@ export async function probeAll(probing: Probing): Promise<Probed> {
 
 /** Undefined if the node serves the operation, or refuses it as a correct system may. */
 function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserved | undefined {
-  const { history, timeout, isStore = false } = probing;
+  const { history, timeout, store } = probing;
   const { probe, node, earlier, attempts, succeeded, needed, failure } = pair;
   if (needed === 0 || failure === undefined) return undefined;
   const unserved = (certain: boolean): Unserved => ({
@@ -120,9 +120,10 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
   const serving = all.filter((other) => other.probe === probe && other.succeeded > 0).length;
   // An operation that never worked anywhere may be the workload's mistake.
   const hasWorked = serving > 0 || successes.length > 0;
-  const together = (): number => servedTogether(earlier, history, isStore);
-  if (isStore && succeeded === 0 && serving === 1 && isResponse(failure) && together() === 1)
-    return undefined;
+  const together = (): number => servedTogether(earlier, history, store !== undefined);
+  // A leader that was replaced may have served beside its successor.
+  const mayFollow = store && succeeded === 0 && serving === 1 && isResponse(failure);
+  if (mayFollow && (store.followersRefuse || together() === 1)) return undefined;
   if (isMalfunction(error.kind)) {
     const slow = successes.filter(({ invokeTime, completeTime }) => completeTime - invokeTime > timeout / 4);
     const mayBeSlow = error.kind === "timeout" && 2 * slow.length > successes.length;
@@ -138,11 +139,7 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
 }
 
 /** The most nodes that have served by turns. It is 1 where only a leader serves, however often that changed. */
-export function servedTogether(
-  operations: readonly Operation[],
-  { nemesis }: History,
-  isStore: boolean,
-): number {
+function servedTogether(operations: readonly Operation[], { nemesis }: History, isStore: boolean): number {
   let most = 1;
   let next = 0;
   /** The nodes that served since the nemesis last acted or one of them took over, the most recent first. */

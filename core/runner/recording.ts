@@ -151,9 +151,7 @@ export class Recording<Api> {
       invoke: (node: NodeId, call: Call) => this.#clientDoes(node, call),
     };
     if (test.store !== undefined) {
-      listening.leaders ??= test.store.hasLeads
-        ? new InferredLeaders(nodes)
-        : InferredLeaders.of(stage.cluster);
+      listening.leaders ??= InferredLeaders.of(stage.cluster, test.store.hasLeads);
       this.store = new Store(test as Test<unknown>, test.store, { ...caller, leaders: listening.leaders });
     }
     this.#minority = new MinorityStage(test as Test<unknown>, {
@@ -458,7 +456,7 @@ export class Recording<Api> {
         ...scene,
         probes: workload.probes?.() ?? [],
         timeout: plan.timeout * SECOND,
-        isStore: this.store !== undefined,
+        store: this.store?.leaders,
       };
       return ending?.play(scene, () => probeAll(probing)) ?? probeAll(probing);
     });

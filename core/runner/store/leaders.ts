@@ -1,5 +1,5 @@
 /**
- * Infers who leads a store that has no `leads`: the node that serves while the others refuse, or the one that sends the
+ * Infers who leads a store: the node that serves while the others refuse, or the one that sends the
  * heartbeats. The result aims faults and explains findings, and no checker convicts by it.
  */
 import type { Cluster, ClusterEvent, Delivery } from "../../cluster.ts";
@@ -28,20 +28,17 @@ export class InferredLeaders {
   #writer: NodeId | undefined;
   readonly #refusing = new Set<NodeId>();
   #hasRefused = false;
-  /** False for a store that has `leads`, of which only `followersRefuse` is inferred. */
-  #isAsked = false;
 
   constructor(nodes: readonly NodeId[]) {
     this.#nodes = nodes;
     this.#heartbeats = new Heartbeats(nodes);
   }
 
-  /** Listens to the messages of a cluster, and answers for it when a fault asks who leads. */
-  static of(cluster: Cluster<unknown>): InferredLeaders {
+  /** Listens to the messages of a cluster. Unless the system `hasLeads`, it also answers when a fault asks who leads. */
+  static of(cluster: Cluster<unknown>, hasLeads: boolean): InferredLeaders {
     const leaders = new InferredLeaders(cluster.nodes);
-    leaders.#isAsked = true;
-    cluster.onMessage?.((delivery) => leaders.#hear(delivery));
-    if (cluster.search !== undefined)
+    cluster.onMessage?.((delivery) => leaders.hear(delivery));
+    if (cluster.search !== undefined && !hasLeads)
       cluster.search.inferred = () => {
         const { leader } = leaders;
         return leader === undefined || cluster.can.processes?.state(leader) === "dead" ? [] : [leader];
@@ -53,7 +50,7 @@ export class InferredLeaders {
     return this.#leaderships.at(-1)?.node;
   }
 
-  #hear(delivery: Delivery): void {
+  hear(delivery: Delivery): void {
     const since = this.#heartbeats.hear(delivery);
     if (since === undefined) return;
     this.#elect(delivery.from, since);
@@ -79,12 +76,14 @@ export class InferredLeaders {
     this.followersRefuse ||= this.#writer === node && 2 * this.#refusing.size >= this.#nodes.length;
     if (this.#writer !== node) this.#refusing.clear();
     this.#writer = node;
-    if (this.followersRefuse && this.#isAsked) this.#elect(node, time);
+    if (this.followersRefuse) this.#elect(node, time);
   }
 
-  /** The trace with the leaderships as changes of role, unless the logs have told who leads. */
+  /** The trace with the leaderships as changes of role, unless the logs or the nodes have told who leads. */
   addedTo(trace: readonly ClusterEvent[]): readonly ClusterEvent[] {
-    const isTold = trace.some(({ kind, detail }) => kind === "role" || detail.event === "become-leader");
+    const isTold = trace.some(
+      ({ kind, detail }) => kind === "role" || kind === "seen-leading" || detail.event === "become-leader",
+    );
     if (isTold || this.#leaderships.length === 0) return trace;
     const roles = this.#leaderships.flatMap(({ node, from, until }) => [
       roleAt(from, node, true),
@@ -118,7 +117,7 @@ function roleAt(time: Nanos, node: NodeId, leads: boolean): ClusterEvent {
   return { time, node, kind: "role", detail: { leads, term: 0, isInferred: true } };
 }
 
-/** Whether a run has inferred a leader. */
-export function hasInferredLeader(trace: readonly ClusterEvent[]): boolean {
-  return trace.some(({ kind, detail }) => kind === "role" && detail.isInferred === true);
+/** Whether an event of a trace is an inferred change of role. */
+export function isInferred({ kind, detail }: ClusterEvent): boolean {
+  return kind === "role" && detail.isInferred === true;
 }

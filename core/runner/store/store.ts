@@ -8,7 +8,7 @@ import { classify, faultStarts, isResponse, namesDefect } from "../../error-kind
 import type { History } from "../../history/history.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op } from "../../history/op.ts";
 import { SECOND } from "../../runtime/runtime.ts";
-import type { Omissions } from "../../scope.ts";
+import type { Omission, Omissions } from "../../scope.ts";
 import { UsageError } from "../../usage-error.ts";
 import type { Probe } from "../../workload.ts";
 import type { StoreTraits, Test } from "../interfaces.ts";
@@ -113,6 +113,23 @@ export class Store {
     );
   }
 
+  /** Whether it says that a majority suffices, or says nothing of that and has shown a leader. */
+  get shouldServeByMajority(): boolean {
+    const { quorum, hasLeads } = this.traits;
+    const hasShownLeader = !hasLeads && this.leaders.leader !== undefined;
+    return this.#setting.nodes.length > 2 && (quorum === undefined ? hasShownLeader : quorum === "majority");
+  }
+
+  /** Why its minorities are not cut off at the end, if they are not. */
+  get exemption(): string | undefined {
+    const { plan, workload } = this.#test;
+    const { write, read } = this.probes;
+    if (plan.availability.minority === false) return "availability.minority is false";
+    if (!write || !read) return `workload ${workload.name} has no single write and read`;
+    const { links, processes } = this.#setting.cluster.can;
+    return (links && !links.onlyClients) || processes ? undefined : "this backend cannot cut a node off";
+  }
+
   /** The writes with which the runner waits are no test of the store. */
   verdicts(): Verdict[] {
     const { acknowledged, failed } = this.#load;
@@ -124,8 +141,16 @@ export class Store {
     return [{ checker: "load", validity: "unknown", reason, checked: 0, anomalies: [] }];
   }
 
-  /** Offers the declaration that makes a follower's refusal a definite failure. */
   omissions(history: History): Omissions {
+    const why = this.shouldServeByMajority && this.#hasHadFault ? this.exemption : undefined;
+    return {
+      notCompared: this.#undeclaredRefusals(history),
+      notTried: why === undefined ? [] : [{ what: "serving without a minority", why }],
+    };
+  }
+
+  /** Offers the declaration that makes a follower's refusal a definite failure. */
+  #undeclaredRefusals(history: History): Omission[] {
     const firstFault = faultStarts(history)[0]?.index ?? Infinity;
     const refusal = history.client.find(
       (each) =>
@@ -134,12 +159,12 @@ export class Store {
         isResponse(each) &&
         !classify(each, false).isDeclared,
     );
-    if (refusal === undefined || !(this.leaders.followersRefuse || this.#hasWaited)) return {};
+    if (refusal === undefined || !(this.leaders.followersRefuse || this.#hasWaited)) return [];
     const { status } = classify(refusal, false);
     const remedy = status
       ? `if they cannot, add { fail: [${status}] }`
       : "if they cannot, throw new DefiniteError()";
-    return { notCompared: [{ what: "refused writes", why: "they may still take effect", remedy }] };
+    return [{ what: "refused writes", why: "they may still take effect", remedy }];
   }
 }
 

@@ -3,6 +3,7 @@ import type { ClusterEvent } from "../../../core/cluster.ts";
 import { type FaultSpan, FOUND_LEADING, faultSpans } from "../../../core/history/fault-spans.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { isInferred } from "../../../core/runner/store/leaders.ts";
 import { WAITS } from "../../../core/search/waits.ts";
 import { namesLeaders } from "../../../nemesis/network/partition.ts";
 import { leadersOf } from "../../../reports/explain/leadership.ts";
@@ -29,12 +30,12 @@ const LOAD = { rate: 10, mostOperations: 400 };
 /** The targets for the leader of each service of programs. Built-in systems and stores have trials of their own. */
 function leadersIn(
   { system, fixed, nodes, replicas = {}, deterministic }: Space,
-  isInferred: boolean,
+  hasShownOne: boolean,
 ): string[] {
   if (!deterministic || fixed.target !== undefined || builtins.systems.includes(system)) return [];
   // If only a log shows promotions, the target may be a random node, but the fault is still long enough.
   const hasLeader = ({ program, leads, logs }: Partial<SystemDefinition>): boolean =>
-    isInferred || (program !== undefined && (leads ?? logs?.events?.["become-leader"]) !== undefined);
+    hasShownOne || (program !== undefined && (leads ?? logs?.events?.["become-leader"]) !== undefined);
   if (system.services === undefined) return hasLeader(system) && Math.min(...nodes) > 1 ? ["leaders"] : [];
   return Object.entries(system.services).flatMap(([name, given]) => {
     const service = given as Partial<SystemDefinition>;
@@ -95,8 +96,9 @@ export function hasFailedOver(run: Run, target: string): boolean {
   if (span === undefined) return false;
   const isConcerned = ({ node }: Pick<ClusterEvent, "node">): boolean =>
     target === "leaders" || node.replace(/-\d+$/, ":leaders") === target;
-  const promotions = leadersOf(run, run.history.end).filter(isConcerned);
   const probes = run.trace.filter((event) => event.kind === FOUND_LEADING && isConcerned(event));
+  const trace = probes.length > 0 ? run.trace.filter((event) => !isInferred(event)) : run.trace;
+  const promotions = leadersOf({ ...run, trace }, run.history.end).filter(isConcerned);
   return (
     promotions.some(({ from, isElected }) => isElected !== false && isInTime(span, from)) ||
     new Set(probes.map(({ node }) => node)).size > 1

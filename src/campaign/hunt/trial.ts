@@ -5,7 +5,7 @@ import type { Verdict } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { hasInferredLeader } from "../../../core/runner/store/leaders.ts";
+import { isInferred } from "../../../core/runner/store/leaders.ts";
 import type { Clocks } from "../../../core/search/waits.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { kindOf, violationsOf } from "../../findings/violation.ts";
@@ -114,7 +114,7 @@ async function simulated(task: HuntTask, context: TrialContext): Promise<Observa
   const seen = {
     ...observe(draft.workload, first),
     ...report,
-    ...(hasInferredLeader(first.trace) && { hasInferredLeader: true }),
+    ...(first.trace.some(isInferred) && { hasInferredLeader: true }),
     ...(draft.target !== undefined && { hasFailedOver: hasFailedOver(first, draft.target) }),
   };
   if (!isNew(seen, known)) return seen;

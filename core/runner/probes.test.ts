@@ -1,0 +1,57 @@
+import { expect, it } from "vitest";
+import { History } from "../history/history.ts";
+import { NEMESIS } from "../history/op.ts";
+import { seededRandom } from "../runtime/random.ts";
+import { SECOND } from "../runtime/runtime.ts";
+import { probeAll } from "./probes.ts";
+
+const NODES = ["n1", "n2", "n3"];
+
+/** `rounds` names the nodes that served a read in each round of one long fault. In the end only n1 serves. */
+async function unserved(rounds: string[], status: number, store?: { followersRefuse: boolean }) {
+  const error = `GET /a: ${status} (declared)`.replace("500 (declared)", "500");
+  const events = [
+    ...["invoke", "ok"].map((type) => ({ process: NEMESIS, type, f: "start-restart" })),
+    ...rounds.flatMap((serving) =>
+      NODES.flatMap((node) => [
+        { process: 0, type: "invoke", f: "read", node },
+        {
+          process: 0,
+          f: "read",
+          node,
+          ...(serving.includes(node) ? { type: "ok" } : { type: "fail", error }),
+        },
+      ]),
+    ),
+  ];
+  let now = 0;
+  const timer = (delay: number, body: () => void) => {
+    now += delay;
+    body();
+  };
+  const probed = await probeAll({
+    probes: [{ f: "read", isRead: true }],
+    nodes: NODES,
+    history: new History(events.map((event, index) => ({ ...event, index, time: index, value: null }))),
+    runtime: { clock: { monotonic: () => now }, timer, random: seededRandom(1) },
+    bound: 2 * SECOND,
+    timeout: SECOND,
+    store,
+    invoke: async (node) => (node === "n1" ? { type: "ok", value: 1 } : { type: "fail", error }),
+    isOver: () => false,
+  });
+  return probed.unserved.filter(({ certain }) => certain).map(({ node }) => node);
+}
+
+const STORE = { followersRefuse: false };
+
+it.each([
+  ["leadership has moved away and back", ["n1", "n2", "n1"], 503, undefined, []],
+  ["two nodes have served together", ["n1 n2", "n1 n2"], 503, undefined, ["n2", "n3"]],
+  ["the followers of a store refuse with 500", ["n1", "n2", "n1"], 500, STORE, []],
+  ["all nodes of a store have served", ["n1 n2 n3", "n1 n2 n3"], 500, STORE, ["n2", "n3"]],
+  ["a former leader has served beside its successor", ["n1 n2", "n1 n2"], 503, { followersRefuse: true }, []],
+  ["replicas of a service fail with 500", ["n1", "n1"], 500, undefined, ["n2", "n3"]],
+])("blames the right nodes if %s", async (_name, rounds, status, store, blamed) => {
+  expect(await unserved(rounds, status, store)).toEqual(blamed);
+});
