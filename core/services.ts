@@ -38,7 +38,12 @@ export interface ServiceAddress {
   readonly url: string;
   /** The URL of each node. */
   readonly urls: readonly string[];
-  readonly nodes: readonly { readonly name: NodeId; readonly address: string }[];
+  /** Each node, with the other host names by which its peers know it, if it has any. */
+  readonly nodes: readonly {
+    readonly name: NodeId;
+    readonly address: string;
+    readonly aliases?: readonly string[];
+  }[];
   /** What a client needs if the service speaks TLS. */
   readonly tls?: ServiceTls | undefined;
 }

@@ -1,7 +1,7 @@
 /** Checks the reads of registers that may be stale. Every value is written at most once, so a read names its write. */
 import type { Checker } from "../../core/checker.ts";
-import type { Operation } from "../../core/history/history.ts";
-import type { Json } from "../../core/history/op.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import type { Json, Signature } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 
 const WRITTEN = "reads return written values";
@@ -18,11 +18,12 @@ interface Seen {
  * A read must return a value that a write may have stored by then. With "sequential", it must also be no older than
  * what its process has read or written in that key.
  */
-export function staleReads(consistency: "sequential" | "eventual"): Checker {
+export function staleReads<S extends Signature>(consistency: "sequential" | "eventual"): Checker<S> {
   const name = `${consistency}-reads`;
   return {
     name,
-    check({ client }) {
+    check(history) {
+      const { client } = history as unknown as History;
       const findings = new Findings();
       const writes = new Map<string, Operation[]>();
       for (const each of client) {
@@ -46,7 +47,12 @@ export function staleReads(consistency: "sequential" | "eventual"): Checker {
         if (isRead) checkOrder(seen, session, findings);
         if (session.at(-1)?.value !== value) session.push(seen);
       }
-      return findings.verdict(name, reads, "reads");
+      const why = `consistency is ${consistency}`;
+      const acrossKeys = consistency === "sequential" ? [{ what: "their order across keys", why }] : [];
+      return {
+        ...findings.verdict(name, reads, "reads"),
+        notCompared: [{ what: "stale reads", why }, ...acrossKeys],
+      };
     },
   };
 }

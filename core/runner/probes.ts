@@ -86,9 +86,15 @@ export async function probeAll(probing: Probing): Promise<Probed> {
     const unserved = found.filter((each) => each !== undefined);
     const isDoubt = !hadFaults && round >= ROUNDS_OF_DOUBT && !unserved.some(({ certain }) => certain);
     const isViolated = unserved.some(({ error }) => namesAssertion(error));
-    const refused = pairs.flatMap(({ probe: { f }, node, succeeded, failure }, i) =>
-      failure && succeeded === 0 && found[i] === undefined ? { f, node, error: failure.error } : [],
-    );
+    // That a store's followers refuse is known from the load, and not guessed from the text of their errors.
+    const isExplained = ({ probe }: Pair): boolean =>
+      probing.store?.followersRefuse === true &&
+      pairs.some((each) => each.probe === probe && each.succeeded > 0);
+    const refused = pairs.flatMap((pair, i) => {
+      const { probe, node, succeeded, failure } = pair;
+      const isExcused = failure && succeeded === 0 && found[i] === undefined && !isExplained(pair);
+      return isExcused ? { f: probe.f, node, error: failure.error } : [];
+    });
     if (open.length === 0 || isViolated || isLate || isDoubt || probing.isOver())
       return {
         bound,

@@ -6,11 +6,11 @@ import { projectsOf, testCases } from "./testing/cases.ts";
 const open = projectsOf("own-store");
 const RUN = "run --shrink-budget 0 --system";
 const CALM = "--faults none --duration 4s --rate 10 --seed 1";
-const VARIANT = `${RUN} ./variant.mjs --faults none`;
+const VARIANT = `${RUN} ./variant.mjs --faults none --seed 1`;
 const CUT_OFF = `${RUN} fourth --set electionMs=3000 --plan cut-off.yaml`;
 const REJOIN = "--plan rejoin.yaml --set availability.minority=8s";
 const LEADERLESS = `${RUN} fourth --faults kill --target all --fault-interval 4s --duration 10s --rate 10 --seed 1`;
-const LOCAL_READS = `${VARIANT} --set reads=local`;
+const LOCAL_READS = `${VARIANT} --set reads=local --rate 30`;
 const DECLARE = "{ fail: [503] }";
 
 testCases(open, {
@@ -32,7 +32,7 @@ testCases(open, {
     prints: ["It logged nothing"],
   },
   "the nodes are ready, and never elect a leader": {
-    args: `${RUN} ./probed.mjs --faults none --set peerPort=1`,
+    args: `${RUN} ./probed.mjs --faults none --seed 1 --set peerPort=1`,
     code: 254,
     reason: "never formed",
     prints: ["n3 logged nothing"],
@@ -67,7 +67,7 @@ testCases(open, {
     prints: ["sequential-reads", "stale reads", "consistency is sequential"],
   },
   "a store in memory is not restarted": {
-    args: `${RUN} ./memory.mjs --fault-interval 1s`,
+    args: `${RUN} ./memory.mjs --fault-interval 2s --duration 8s --seed 1`,
     code: 0,
     prints: ["durable: false"],
     omits: ["kill"],
@@ -78,7 +78,7 @@ testCases(open, {
 it.each(["307", "forward"])("finds the leader if followers send clients on (%s)", async (followers) => {
   const project = open();
   const { result } = await project.check({
-    args: `${RUN} ./variant.mjs --set followers=${followers} --faults kill --target leaders --fault-interval 3s --duration 5s`,
+    args: `${RUN} ./variant.mjs --set followers=${followers} --faults kill --target leaders --fault-interval 3s --duration 5s --seed 1`,
     code: 0,
     omits: ["no node ever said"],
   });

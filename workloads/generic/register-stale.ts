@@ -12,7 +12,7 @@ const WRITES = "linearizable-writes";
 export function withStaleReads(
   consistency: "sequential" | "eventual",
   readAll: (keys: readonly Json[]) => OpGenerator<RegisterSignature>,
-): Pick<Workload<RegisterSignature, unknown>, "readBack" | "checkers" | "allowsStaleReads" | "omissions"> {
+): Pick<Workload<RegisterSignature, unknown>, "readBack" | "checkers" | "allowsStaleReads"> {
   const [linearizable, durability] = registerCheckers(undefined, undefined, "eventual");
   const writes: Checker<RegisterSignature> = {
     name: WRITES,
@@ -20,12 +20,9 @@ export function withStaleReads(
     appliesTo: (history) => history.byFunction("cas").some(({ type }) => type === "ok"),
     check: (history, budget) => ({ ...linearizable.check(history, budget), checker: WRITES }),
   };
-  const why = `consistency is ${consistency}`;
-  const acrossKeys = consistency === "sequential" ? [{ what: "the order of reads across keys", why }] : [];
   return {
     readBack: readingBack(durability, readAll),
-    checkers: [staleReads(consistency) as Checker<RegisterSignature>, writes, durability],
+    checkers: [staleReads<RegisterSignature>(consistency), writes, durability],
     allowsStaleReads: true,
-    omissions: () => ({ notCompared: [{ what: "stale reads", why }, ...acrossKeys] }),
   };
 }

@@ -24,8 +24,10 @@ export function redirectOf(
   const url = typeof location === "string" && URL.canParse(location) ? new URL(location) : undefined;
   if (cluster === undefined || url?.protocol !== "http:") return undefined;
   const { nodes, urls } = cluster;
-  const named = nodes.filter(({ name, address }) => [name, address].includes(url.hostname));
-  // Where each node has a port of its own, peers call each other localhost, or by other names.
+  const named = nodes.filter(({ name, address, aliases = [] }) =>
+    [name, address, ...aliases].includes(url.hostname),
+  );
+  // Where each node has a port of its own, peers call each other localhost.
   const [peer, other] =
     named.length === 1 ? named : nodes.filter((_, i) => urls[i]?.endsWith(`:${url.port}`));
   if (peer === undefined || other !== undefined || visited.includes(peer.name)) return undefined;

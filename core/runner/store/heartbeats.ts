@@ -78,7 +78,10 @@ export class Heartbeats {
     if (this.#leader === undefined && own.every(({ to }) => to === beat.to)) return undefined;
     const predecessor = beats.findLastIndex(({ from }) => from === this.#leader && from !== beat.from);
     this.#leader = beat.from;
-    return beats.slice(predecessor + 1).find(({ from }) => from === beat.from)?.time;
+    const toPeer = beats
+      .slice(predecessor + 1)
+      .filter(({ from, to }) => from === beat.from && to === beat.to);
+    return startOfRhythm(toPeer.map(({ time }) => time));
   }
 
   #hearClient({ from, to, connection, message }: Delivery, time: Nanos): void {
@@ -96,6 +99,12 @@ export class Heartbeats {
     this.#links.set(`${from} ${to}`, link);
     return link;
   }
+}
+
+/** The first of the last times that follow each other steadily. Before it, the node was a follower or a candidate. */
+function startOfRhythm(times: readonly Nanos[]): Nanos | undefined {
+  const gaps = times.slice(1).map((time, i) => time - (times[i] as Nanos));
+  return times[gaps.findLastIndex((gap) => gap > 3 * Math.min(...gaps)) + 1];
 }
 
 function sizeOf(message: unknown): number {

@@ -36,6 +36,7 @@ describe("in the messages", () => {
       ask("n2", ["n1", "n3"], at);
       if (at % 1_000 === 500) ask("n1", ["n3"], at + 50);
     });
+    ask("n3", ["n1"], 2_200);
     every100(3_000, 4_000, (at) => ask("n3", ["n1"], at));
     expect(roles()).toEqual([
       ["n2", 0, true],
@@ -100,7 +101,7 @@ describe("in the responses", () => {
     write(5, "n2");
     leaders.record({ process: 1, type: "ok", f: "read", node: "n1", time: 9 * MILLISECOND }, false);
     expect(roles()).toEqual([
-      ["n1", 2, true],
+      ["n1", 1, true],
       ["n2", 5, true],
       ["n1", 9, false],
     ]);

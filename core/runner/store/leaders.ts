@@ -76,7 +76,7 @@ export class InferredLeaders {
     this.followersRefuse ||= this.#writer === node && 2 * this.#refusing.size >= this.#nodes.length;
     if (this.#writer !== node) this.#refusing.clear();
     this.#writer = node;
-    if (this.followersRefuse) this.#elect(node, time);
+    if (this.followersRefuse || (asked !== node && this.leader === undefined)) this.#elect(node, time);
   }
 
   /** The trace with the leaderships as changes of role, unless the logs or the nodes have told who leads. */

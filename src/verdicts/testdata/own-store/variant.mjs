@@ -11,7 +11,7 @@ export const variant = (fields) =>
       reads: z.string().default("leader"),
       peerPort: z.number().default(4100),
     }),
-    defaults: { place: "simulated", nodes: 3, duration: 4, rate: 10, seed: 1 },
+    defaults: { place: "simulated", nodes: 3, duration: 4, rate: 10 },
     bootTimeoutMs: 10_000,
     ports: [4100],
     program: ({ name, nodes, options }) => ({
