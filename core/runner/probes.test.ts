@@ -50,7 +50,7 @@ it.each([
   ["two nodes have served together", ["n1 n2", "n1 n2"], 503, undefined, ["n2", "n3"]],
   ["the followers of a store refuse with 500", ["n1", "n2", "n1"], 500, STORE, []],
   ["all nodes of a store have served", ["n1 n2 n3", "n1 n2 n3"], 500, STORE, ["n2", "n3"]],
-  ["a former leader has served beside its successor", ["n1 n2", "n1 n2"], 503, { followersRefuse: true }, []],
+  ["a former leader has served beside its successor", ["n1 n2", "n1 n2"], 503, STORE, []],
   ["replicas of a service fail with 500", ["n1", "n1"], 500, undefined, ["n2", "n3"]],
 ])("blames the right nodes if %s", async (_name, rounds, status, store, blamed) => {
   expect(await unserved(rounds, status, store)).toEqual(blamed);

@@ -109,7 +109,7 @@ export async function probeAll(probing: Probing): Promise<Probed> {
 
 /** Undefined if the node serves the operation, or refuses it as a correct system may. */
 function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserved | undefined {
-  const { history, timeout, store } = probing;
+  const { history, timeout, store, nodes } = probing;
   const { probe, node, earlier, attempts, succeeded, needed, failure } = pair;
   if (needed === 0 || failure === undefined) return undefined;
   const unserved = (certain: boolean): Unserved => ({
@@ -129,7 +129,7 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
   const together = (): number => servedTogether(earlier, history, store !== undefined);
   // A leader that was replaced may have served beside its successor.
   const mayFollow = store && succeeded === 0 && serving === 1 && isResponse(failure);
-  if (mayFollow && (store.followersRefuse || together() === 1)) return undefined;
+  if (mayFollow && together() <= Math.min(2, nodes.length - 1)) return undefined;
   if (isMalfunction(error.kind)) {
     const slow = successes.filter(({ invokeTime, completeTime }) => completeTime - invokeTime > timeout / 4);
     const mayBeSlow = error.kind === "timeout" && 2 * slow.length > successes.length;

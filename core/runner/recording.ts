@@ -274,6 +274,7 @@ export class Recording<Api> {
 
   async #playLoad(load: Load, round: number): Promise<void> {
     const isServing = (): boolean => this.#test.isServingAgain?.(this.#test.plan, this.#history()) ?? true;
+    if (this.store?.needsLeader) await this.store.awaitLeader();
     this.#isLoading = true;
     await this.#driver.phase(load.of(round, this.#driver.now(), isServing));
     this.#isLoading = false;

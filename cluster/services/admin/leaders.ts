@@ -2,6 +2,7 @@
 import type { Verdict } from "../../../core/checker.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import type { Plan } from "../../../core/plan.ts";
+import { aimsAtLeaders } from "../../../core/runner/store/leaders.ts";
 import type { Omission } from "../../../core/scope.ts";
 
 export class LeaderSearch {
@@ -49,12 +50,6 @@ export class LeaderSearch {
       { what: "faults on a leader", why, remedy: "give the system a `leads` that is true for its leader" },
     ];
   }
-}
-
-function aimsAtLeaders({ target, faultSchedule = [] }: Plan): boolean {
-  return [target, ...faultSchedule.map((each) => each.target)].some((each) =>
-    /(^|:)(leaders|followers|isolate-leader)$/.test(each ?? ""),
-  );
 }
 
 /** The term in the result of a system's `leads`, which is 0 in a system without terms. */

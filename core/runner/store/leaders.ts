@@ -5,6 +5,7 @@
 import type { Cluster, ClusterEvent, Delivery } from "../../cluster.ts";
 import { isResponse } from "../../error-kinds.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op, type Process } from "../../history/op.ts";
+import type { Plan } from "../../plan.ts";
 import { Heartbeats } from "./heartbeats.ts";
 
 interface Leadership {
@@ -120,4 +121,11 @@ function roleAt(time: Nanos, node: NodeId, leads: boolean): ClusterEvent {
 /** Whether an event of a trace is an inferred change of role. */
 export function isInferred({ kind, detail }: ClusterEvent): boolean {
   return kind === "role" && detail.isInferred === true;
+}
+
+/** Whether the plan's targets depend on who leads. */
+export function aimsAtLeaders({ target, faultSchedule = [] }: Plan): boolean {
+  return [target, ...faultSchedule.map((each) => each.target)].some((each) =>
+    /(^|:)(leaders|followers|isolate-leader)$/.test(each ?? ""),
+  );
 }

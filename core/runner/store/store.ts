@@ -8,13 +8,17 @@ import { classify, faultStarts, isResponse, namesDefect } from "../../error-kind
 import type { History } from "../../history/history.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op } from "../../history/op.ts";
 import { SECOND } from "../../runtime/runtime.ts";
+import { wait } from "../../runtime/wait.ts";
 import type { Omission, Omissions } from "../../scope.ts";
 import { UsageError } from "../../usage-error.ts";
 import type { Probe } from "../../workload.ts";
 import type { StoreTraits, Test } from "../interfaces.ts";
 import { AnyNode, type Caller } from "../serving.ts";
-import type { InferredLeaders } from "./leaders.ts";
+import { aimsAtLeaders, type InferredLeaders } from "./leaders.ts";
 import { byError } from "./readiness.ts";
+
+/** How long a load that aims at the leader waits for its heartbeats. */
+const LISTENING: Nanos = 5 * SECOND;
 
 interface Setting extends Caller {
   readonly cluster: Cluster<unknown>;
@@ -77,6 +81,18 @@ export class Store {
   /** Whether the load should stop for that. Once a fault has begun, that may be the reason. */
   get isStalled(): boolean {
     return this.isPremature && !this.#hasHadFault;
+  }
+
+  /** Whether the first fault of a load would have to guess who leads, although heartbeats may soon tell. */
+  get needsLeader(): boolean {
+    const { cluster, nodes } = this.#setting;
+    const mayHear = cluster.onMessage !== undefined && nodes.length > 2 && !this.traits.hasLeads;
+    return mayHear && this.leaders.leader === undefined && aimsAtLeaders(this.#test.plan);
+  }
+
+  async awaitLeader(): Promise<void> {
+    const { now, runtime } = this.#setting;
+    for (const end = now() + LISTENING; this.needsLeader && now() < end; ) await wait(runtime, SECOND / 4);
   }
 
   /** Repeats a write until a node acknowledges it. Rejects with UsageError if the cluster serves nothing at all. */
