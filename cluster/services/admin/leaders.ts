@@ -2,9 +2,12 @@
 import type { Verdict } from "../../../core/checker.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import type { Plan } from "../../../core/plan.ts";
+import { aimsAtLeaders } from "../../../core/runner/store/leaders.ts";
 import type { Omission } from "../../../core/scope.ts";
 
 export class LeaderSearch {
+  /** The leaders of a system that has no `leads`, as far as the runner can tell. */
+  inferred: () => readonly NodeId[] = () => [];
   #found: boolean | undefined;
   #defect: Error | undefined;
 
@@ -18,11 +21,12 @@ export class LeaderSearch {
 
   /** The same, for what `leads` has returned for each node. */
   claimed(nodes: readonly NodeId[], claims: readonly unknown[]): readonly NodeId[] {
-    const leaders = nodes
+    const claiming = nodes
       .map((node, i) => ({ node, term: termOf(claims[i]) }))
       .filter(({ term }) => term !== undefined)
       .sort((a, b) => Number(b.term) - Number(a.term))
       .map(({ node }) => node);
+    const leaders = claiming.length > 0 ? claiming : this.inferred();
     this.#found ||= leaders.length > 0;
     return leaders;
   }
@@ -46,12 +50,6 @@ export class LeaderSearch {
       { what: "faults on a leader", why, remedy: "give the system a `leads` that is true for its leader" },
     ];
   }
-}
-
-function aimsAtLeaders({ target, faultSchedule = [] }: Plan): boolean {
-  return [target, ...faultSchedule.map((each) => each.target)].some((each) =>
-    /(^|:)(leaders|followers|isolate-leader)$/.test(each ?? ""),
-  );
 }
 
 /** The term in the result of a system's `leads`, which is 0 in a system without terms. */
