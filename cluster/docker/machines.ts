@@ -16,6 +16,7 @@ import { diskSettings } from "../real/storage/disk-settings.ts";
 import { mountDisks } from "../real/storage/storage.ts";
 import type { MemberSpec } from "../services/launch.ts";
 import { type Launch, launchOf } from "../services/launch.ts";
+import { hasOrder } from "../services/layout.ts";
 import { portsOf, servicesOf } from "../services/services.ts";
 import { ContainerClocks } from "./clock/clocks.ts";
 import { ContainerMember } from "./containers/member.ts";
@@ -151,7 +152,8 @@ export class DockerMachines implements Machines {
     };
     const member = new ContainerMember(container, options);
     this.#members.set(node, member);
-    const [startup, { plan }] = [this.#startup, this.#order];
+    const [startup, { plan, system }] = [this.#startup, this.#order];
+    const startsInTurn = plan.services !== undefined || hasOrder(servicesOf(system, plan)[0]?.layout?.());
     startup.track(container, member);
     // A boot ends with the first node that does.
     this.#endBoot ??= () => this.#booting && options.ended("a service failed");
@@ -165,8 +167,8 @@ export class DockerMachines implements Machines {
       pids: () => member.pids(),
       async start(spec) {
         const evidence = await startup.start(node, async () => member.start(await prepare(spec)));
-        // Named services start one after the other, so none can wait for all.
-        if (plan.services === undefined) await startup.complete(node);
+        // Named services, and nodes that join others, start one after the other, so none can wait for all.
+        if (!startsInTurn) await startup.complete(node);
         return evidence;
       },
       exec: (command, timeoutMs) => member.exec(command, timeoutMs),

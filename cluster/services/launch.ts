@@ -63,6 +63,7 @@ export const ProgramFields = z.strictObject({
     .default("SIGTERM")
     .describe("the signal for a graceful stop"),
   createDirectory: z.boolean().default(true).describe("false if the program makes its directory itself"),
+  hides: z.array(Path).optional().describe("paths within the project that the node does not see"),
   worksIn: z
     .enum(["project", "directory"])
     .optional()

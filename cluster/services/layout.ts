@@ -5,7 +5,7 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Program } from "./program.ts";
 
-export interface NodeLayout {
+interface NodeLayout {
   /** Clients connect to the first. */
   readonly ports: readonly number[];
   readonly aliases: readonly string[];
@@ -48,6 +48,11 @@ export function layoutOf(
 /** Whether some node has a port that another lacks. */
 export function hasOwnPorts(layout: Layout): boolean {
   return new Set([...layout.values()].map(({ ports }) => ports.join())).size > 1;
+}
+
+/** Whether some node joins another. */
+export function hasOrder(layout: Layout | undefined): boolean {
+  return [...(layout?.values() ?? [])].some(({ startsAfter }) => startsAfter.length > 0);
 }
 
 /** Throws UsageError if the node would wait forever. */

@@ -127,6 +127,8 @@ export interface Program {
    * programs get the former, and installed servers the latter.
    */
   readonly worksIn?: "project" | "directory";
+  /** Paths within the project that the node does not see, such as the data that your own runs have left there. */
+  readonly hides?: readonly string[];
 }
 
 /** A node of the cluster, with its address. */

@@ -79,7 +79,7 @@ function withLayout<Each extends Service>(service: Each, addresses: () => Servic
       const programs = nodes.map((name, i) => [name, sampleProgram(service, addresses(), i)] as const);
       layouts.set(plan, ofPlan.set(definition, layoutOf(definition.ports ?? [], new Map(programs))));
     }
-    return ofPlan.get(definition);
+    return ofPlan.get(definition) as Layout;
   };
   return { ...service, layout };
 }
@@ -98,7 +98,10 @@ export function addressesOf(
   const entries = services.map((service) => {
     const { name, nodes: names, definition, plan } = service;
     const ports = names.map((node) => portsAt(service, node)[0] ?? 0);
-    const nodes = names.map((node) => ({ name: node, address: addressOf(node) }));
+    const nodes = names.map((node) => {
+      const aliases = service.layout?.().get(node)?.aliases ?? [];
+      return { name: node, address: addressOf(node), ...(aliases.length > 0 && { aliases }) };
+    });
     const urls = nodes.map(({ address }, i) => {
       const port = ports[i] as number;
       return (

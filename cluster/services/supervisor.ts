@@ -4,6 +4,7 @@
  */
 import type { Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { hasOrder } from "./layout.ts";
 import type { Service } from "./services.ts";
 
 export const RESTART_DELAY: Nanos = SECOND;
@@ -21,6 +22,6 @@ export function isRestarted(
   { definition, dependsOn, layout }: Service,
   { startedAmidFaults, age }: Incarnation,
 ): boolean {
-  const joins = [...(layout?.().values() ?? [])].some(({ startsAfter }) => startsAfter.length > 0);
+  const joins = hasOrder(layout?.());
   return definition.restart ?? ((dependsOn.length > 0 || joins) && startedAmidFaults && age < STARTING);
 }

@@ -21,6 +21,7 @@ import type { SshOptions } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { versionOf } from "../../systems/etcd/versions.ts";
 import type { Project } from "../project/config.ts";
+import { withPrograms } from "../project/laid-out.ts";
 import type { Resolved } from "../run/assemble.ts";
 import { resolveAll } from "../run/resolve.ts";
 
@@ -106,7 +107,7 @@ export function supportOf(backend: string, system: string, project: Project): Su
 /** The simulator itself notices a missing program only when it starts it. */
 export function checkPrograms({ system, plan, services, costly }: Resolved): void {
   if (plan.place !== "simulated" || !costly) return;
-  for (const [node, launch] of launchesOf(system, plan)) {
+  for (const [node, launch] of launchesOf(withPrograms(system), plan)) {
     const { label, definition } = serviceAt(services, node);
     if (launch.isLinux)
       checkLaunch(label, definition.install, { ...launch, user: undefined }, directoryOf(node));

@@ -29,7 +29,7 @@ export function forProjects(backend: Backend<SystemDefinition>): Backend<SystemD
     },
     place(system, connect) {
       if (system.build !== undefined) build(system.build);
-      return backend.place(isComposed(system) ? withPrograms(system) : system, connect);
+      return backend.place(withPrograms(system), connect);
     },
   };
 }
@@ -83,8 +83,9 @@ export function remarksOnCompose(system: SystemDefinition, plan: Plan): string[]
   return unlessThrown(remarks, []).map((text) => `${system.name}: ${text}`);
 }
 
-/** The system with a `program` for each service of its file. In a container, that only names the ports. */
-function withPrograms(system: SystemDefinition): SystemDefinition {
+/** The system with a `program` for each service of its compose file, if it needs one. In a container, that only gives its ports and names. */
+export function withPrograms(system: SystemDefinition): SystemDefinition {
+  if (!isComposed(system)) return system;
   const layouts = new WeakMap<Plan, Layout>();
   const program = ({ id, plan, backend }: NodeContext): Program => {
     const layout = layouts.get(plan) ?? uniformLayout(system, plan);
@@ -97,7 +98,10 @@ function withPrograms(system: SystemDefinition): SystemDefinition {
       );
     if (backend !== "docker") return programOfService(service, layout, plan.place === "simulated");
     const image = unlessThrown(() => imageOf(service, layout), EMPTY);
-    return { ports: portsOfService(service, image).filter((port) => port > 0 && port < 2 ** 16) };
+    return {
+      ports: portsOfService(service, image).filter((port) => port > 0 && port < 2 ** 16),
+      aliases: service.aliases.filter((name) => /^\w[\w.-]*$/.test(name)),
+    };
   };
   if (!composed.has(system)) composed.set(system, { ...system, program });
   return composed.get(system) as SystemDefinition;

@@ -34,6 +34,7 @@ export const SystemFile = z.strictObject({
     .min(1)
     .optional()
     .describe("a command that builds the project before the first run"),
+  durable: z.boolean().optional().describe("false if the nodes keep nothing on disk"),
   compose: z.unknown().optional().describe("a compose file, or `file`, `nodes` and `env`"),
   services: z
     .union([z.string(), Fields], "expected services by name, or a compose file")

@@ -17,6 +17,7 @@ import { CLIENTS } from "../../core/regions.ts";
 import type { RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { withPrograms } from "../project/laid-out.ts";
 import { isDeterministic } from "../registry.ts";
 import { givenSecrets } from "../store/masks.ts";
 import { freshTest, type Resolved } from "./assemble.ts";
@@ -86,13 +87,15 @@ export async function withCallSites(
     return isDeepStrictEqual(courseOf(traced.result), courseOf(result)) ? traced : undefined;
   };
   const traced = await trace([]);
-  const guests = [...launchesOf(resolved.system, resolved.plan)].filter(([, { isLinux }]) => !isLinux);
+  const guests = [...launchesOf(withPrograms(resolved.system), resolved.plan)].filter(
+    ([, { isLinux }]) => !isLinux,
+  );
   const applications = applicationsIn(guests, traced?.messages ?? [], result.phases.load ?? 0);
   return (applications.length > 0 && (await trace(applications))) || traced;
 }
 
 function mayHaveSites({ system, plan }: Resolved): boolean {
-  return [...launchesOf(system, plan).values()].some(
+  return [...launchesOf(withPrograms(system), plan).values()].some(
     ({ isLinux, project }) => !isLinux || project !== undefined,
   );
 }

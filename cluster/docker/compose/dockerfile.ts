@@ -122,7 +122,7 @@ export function isWithin(folder: string, path: string): boolean {
 }
 
 function instructionsOf(text: string): (readonly [instruction: string, rest: string])[] {
-  const joined = text.replace(/^\s*#.*\r?\n/gm, "").replace(/\\[ \t]*\r?\n/g, " ");
+  const joined = text.replace(/^[ \t]*#.*\r?\n/gm, "").replace(/\\[ \t]*\r?\n/g, " ");
   return [...joined.matchAll(/^[ \t]*([A-Za-z]+)[ \t]+(.*\S)/gm)].map(([, name = "", rest = ""]) => [
     name.toUpperCase(),
     rest,

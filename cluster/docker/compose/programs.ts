@@ -1,7 +1,7 @@
 /** The services of a compose file as programs of this machine, for the backends that have no containers. */
 import { dirname, posix, relative, resolve } from "node:path";
 import { UsageError } from "../../../core/usage-error.ts";
-import { isFile, slashed, textOf } from "../../files.ts";
+import { isFile, namesIn, slashed, textOf } from "../../files.ts";
 import { isNodeCommand } from "../../services/command.ts";
 import type { Program } from "../../services/program.ts";
 import { isInside } from "../../services/start/project.ts";
@@ -95,6 +95,7 @@ export function programOfService(
     aliases: [...new Set([hostname, ...service.aliases])],
     startsAfter: Object.keys(dependsOn),
     worksIn: "project",
+    hides: paths.covered.map((path) => relative(here, path)),
   };
 }
 
@@ -102,6 +103,8 @@ export function programOfService(
 class ContainerPaths {
   /** What the node has beside the project's files, by absolute path. */
   readonly files = new Map<string, string>();
+  /** The project's folders that a volume or a mount covers. */
+  readonly covered: string[];
   readonly #image: Stage;
   readonly #folder: string;
   /** The volumes that do not hold the project. */
@@ -117,10 +120,20 @@ class ContainerPaths {
     this.#volumes = volumes.map(({ path }) => path).filter(isData);
     for (const path of [...this.#volumes, ...image.folders.filter(isData)])
       if (isWithin(image.workdir, path)) this.#create(path);
-    for (const [path, local] of Object.entries(copy)) {
-      const text = isWithin(image.workdir, path) ? textOf(local) : undefined;
-      if (text !== undefined && this.#own(path) !== local) this.files.set(this.#own(path), text);
-    }
+    const isElsewhere = (path: string): boolean =>
+      isWithin(image.workdir, path) && isData(path) && this.#own(path) !== copy[path];
+    const mounted = Object.keys(copy).filter(isElsewhere);
+    const folders = [
+      ...this.#volumes.filter(isElsewhere),
+      ...mounted.filter((path) => !isFile(copy[path] ?? "")),
+    ];
+    this.covered = [...new Set(folders.map((path) => this.#own(path)))];
+    // Settings are mounted as single files, or as folders that cannot be written.
+    for (const path of mounted.filter((each) => !this.#volumes.includes(each)))
+      for (const name of ["", ...namesIn(copy[path] ?? "")]) {
+        const text = textOf(resolve(copy[path] ?? "", name));
+        if (text !== undefined) this.files.set(resolve(this.#own(path), name), text);
+      }
   }
 
   /** A program or a script, which the image may have at another path than the project. */

@@ -1,7 +1,7 @@
 /** Decides whether a node works in a view of the project, or in its bare directory. */
 import { existsSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Plan } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -44,7 +44,9 @@ export function withWorkingDirectory(
     const hasTwoPaths = plan.place !== "simulated" && isGiven(launch, directory);
     if (isSelfContained(launch, hasTwoPaths, here)) return { ...launch, remarks: [...remarks, APART] };
   }
-  return { ...launch, project: { folder: here, hidden: hiddenIn(here) } };
+  const unseen = (launch.hides ?? []).map((path) => relative(here, resolve(here, path)));
+  const hidden = [...hiddenIn(here), ...unseen.filter((path) => existsSync(join(here, path)))];
+  return { ...launch, project: { folder: here, hidden } };
 }
 
 /** Whether the program is told the path. */

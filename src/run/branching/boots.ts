@@ -2,6 +2,7 @@
 import { kindOf, launchesOf, needsOperator } from "../../../cluster/simulator/programs/launch.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { needsOf, type Test } from "../../../core/runner/run.ts";
+import { withPrograms } from "../../project/laid-out.ts";
 import { builtins, isDeterministic, type Registry } from "../../registry.ts";
 import { resolveNames } from "../assemble.ts";
 
@@ -35,7 +36,7 @@ export function bootKindOf(test: Test<unknown>, project: Registry): BootKind | u
     [plan.exploredCase === undefined, test.ending === undefined],
     [needs.has("traffic"), needsOperator(system, plan, needs)],
     // A definition's `program` gets the whole plan.
-    [...launchesOf(system, plan)],
+    [...launchesOf(withPrograms(system), plan)],
   ]);
   return {
     key,
