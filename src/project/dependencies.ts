@@ -13,6 +13,7 @@ const PACKAGE = fileURLToPath(new URL("../", built));
 const COPIES = ".faultline";
 const MANIFEST = "package.json";
 const LOCK = "package-lock.json";
+const IN_REGISTRY = /^(npm:|[\^~]?\d+\.\d)/;
 
 const ranges = z.record(z.string(), z.string()).optional();
 const manifestSchema = z.looseObject({ dependencies: ranges, devDependencies: ranges });
@@ -46,9 +47,16 @@ export function packageManager(): "npm" | "pnpm" | "yarn" {
   return existsSync("yarn.lock") ? "yarn" : "npm";
 }
 
+/** The command that installs the project's copy of Faultline without naming it in package.json, if it has one. */
+export function installationOfCopy(paths: readonly string[]): string | undefined {
+  const tarball = paths.find((path) => path.endsWith(".tgz"));
+  // npm must not rearrange the packages of another manager.
+  return tarball && `npm install ${packageManager() === "npm" ? "--no-save" : "--global"} ./${tarball}`;
+}
+
 /** Whether another machine can install this: a version in a registry of the user's, or a tarball that git keeps. */
 function isPortable(specifier: string): boolean {
-  if (/^(npm:|[\^~]?\d+\.\d)/.test(specifier)) return true;
+  if (IN_REGISTRY.test(specifier)) return true;
   const path = normalize(specifier.replace(/^file:/, ""));
   if (!path.endsWith(".tgz") || isAbsolute(path) || path.startsWith("..")) return false;
   return existsSync(path) && spawnSync("git", ["check-ignore", "--", path]).status !== 0;
@@ -70,9 +78,13 @@ async function pack(files: readonly string[], tarball: string): Promise<void> {
 
 /**
  * Declares Faultline and these packages, at the versions that Faultline is tested with, in the working directory.
- * Uses no network. Returns the paths that it wrote. Throws UsageError.
+ * Uses no network. Returns the paths that it wrote. Throws UsageError. If `isUndeclared`, the project gets only the
+ * copy: `npm ci` in a Dockerfile would fail over a tarball that the image does not have.
  */
-export async function declareDependencies(packages: readonly string[]): Promise<readonly string[]> {
+export async function declareDependencies(
+  packages: readonly string[],
+  isUndeclared = false,
+): Promise<readonly string[]> {
   const own: { version: string; files: string[]; devDependencies: Record<string, string> } = JSON.parse(
     readFileSync(join(PACKAGE, MANIFEST), "utf8"),
   );
@@ -87,13 +99,18 @@ export async function declareDependencies(packages: readonly string[]): Promise<
   };
 
   for (const name of packages) if (!(name in declared)) declare(name, `^${own.devDependencies[name]}`);
-  if (!isPortable(declared.faultline ?? "")) {
+  if (isUndeclared ? !IN_REGISTRY.test(declared.faultline ?? "") : !isPortable(declared.faultline ?? "")) {
     const tarball = `${COPIES}/faultline-${own.version}.tgz`;
     mkdirSync(COPIES, { recursive: true });
     // Many projects ignore all tarballs.
     writeFileSync(`${COPIES}/.gitignore`, "!*.tgz\n");
     await pack(own.files, tarball);
-    declare("faultline", `file:${tarball}`);
+    if (!isUndeclared) declare("faultline", `file:${tarball}`);
+    else if (declared.faultline !== undefined) {
+      for (const each of [manifest.value, lock.value.packages?.[""]])
+        for (const section of ["dependencies", "devDependencies"]) delete Object(each?.[section]).faultline;
+      written.add(MANIFEST);
+    }
     written.add(tarball);
 
     // npm would look for the former source, which only this machine has.

@@ -7,7 +7,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { versionOf } from "../../systems/etcd/versions.ts";
 import type { Application } from "./application/definition.ts";
 import { isSource } from "./application/tree.ts";
-import { declareDependencies, packageManager } from "./dependencies.ts";
+import { declareDependencies, installationOfCopy, packageManager } from "./dependencies.ts";
 import { withKnownBugs } from "./etcd-suite.ts";
 import { findConfig } from "./load.ts";
 
@@ -177,14 +177,18 @@ export function starterFiles(
   ]);
 }
 
-function applicationFiles({ files, databases, toolchain }: Application): ReadonlyMap<string, string> {
-  const { action, build, node } = toolchain;
+/** `installation` is a command that installs Faultline, if the project's own packages do not include it. */
+function applicationFiles(
+  { files, databases, toolchain, isCluster }: Application,
+  installation?: string,
+): ReadonlyMap<string, string> {
+  const { action, build = installation, node } = toolchain;
   const preparation = [
     databases.length > 0 ? servers(databases.map((name) => SERVER_PACKAGES[name])) : NAMESPACES,
     action ? `      - uses: ${action[0]}\n        with: ${action[1]}\n` : "",
   ];
   const nightly = new Map([
-    ["suite.yaml", suite(HUNT)],
+    ["suite.yaml", suite(isCluster ? withFaults("[partition], [kill], [pause], [power]") + HUNT : HUNT)],
     [WORKFLOW, workflow(preparation.join(""), build && `      - run: ${JSON.stringify(build)}\n`, node)],
   ]);
   return [...nightly.keys()].some((path) => existsSync(path)) ? files : new Map([...files, ...nightly]);
@@ -204,8 +208,9 @@ export async function writeStarter(
     const remedy = isOwn ? "or define the application here, by init without a starter" : "or move them away";
     throw new UsageError(`init would overwrite ${taken.join(", ")}; run it in another folder, ${remedy}`);
   }
-  const declared = await declareDependencies(starter === "service" ? ["ioredis", "pg"] : []);
-  for (const [path, text] of files) {
+  const isUndeclared = typeof starter !== "string" && starter.isUndeclared === true;
+  const declared = await declareDependencies(starter === "service" ? ["ioredis", "pg"] : [], isUndeclared);
+  for (const [path, text] of isUndeclared ? applicationFiles(starter, installationOfCopy(declared)) : files) {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text, { flag: "wx", mode: text.startsWith("#!") ? 0o777 : 0o666 });
   }

@@ -13,6 +13,10 @@ export interface Application {
   readonly notes: readonly Note[];
   readonly toolchain: Toolchain;
   readonly databases: readonly Database["use"][];
+  /** Whether it is a replicated store, and no service. */
+  readonly isCluster?: boolean;
+  /** Whether package.json must not name Faultline, because an image installs the project's packages. */
+  readonly isUndeclared?: boolean;
 }
 
 /** A function of more lines gets a file of its own. */
@@ -117,7 +121,7 @@ function functionOf(open: string, items: readonly string[], close: string): stri
 }
 
 /** The last part of a package's name, unless a plan has a field of that name. */
-function nameOf(given: string): string {
+export function nameOf(given: string): string {
   const name = /[A-Za-z\d][\w-]*$/.exec(given)?.[0] ?? "app";
   return name in PlanFields.shape || ["raftkv", "etcd"].includes(name) ? `${name}-app` : name;
 }

@@ -7,7 +7,7 @@ import pc from "picocolors";
 import { installAdvice } from "../../../../cluster/installation.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { Application } from "../../../project/application/definition.ts";
-import { packageManager } from "../../../project/dependencies.ts";
+import { installationOfCopy, packageManager } from "../../../project/dependencies.ts";
 import {
   type ClusterSystem,
   clusterSystems,
@@ -82,6 +82,13 @@ const NEXT_WITH_APPLICATION = `
 
 `;
 
+const NEXT_WITH_STORE = `
+  npx faultline run                  checks linearizability under faults
+  npx faultline hunt                 looks for bugs at random
+  npx faultline run --place docker   runs the same nodes in containers
+
+`;
+
 function guessesOf({ notes }: Application): string {
   const about = (wanted: string): string[] =>
     notes.flatMap(([subject, text]) => (subject === wanted ? text : []));
@@ -94,6 +101,7 @@ function guessesOf({ notes }: Application): string {
 }
 
 function nextFor(starter: Starter | Application, system: ClusterSystem = "raftkv"): string {
+  if (typeof starter !== "string" && starter.isCluster) return NEXT_WITH_STORE;
   if (typeof starter !== "string")
     return (
       (starter.toolchain.build ? `\n  ${printable(starter.toolchain.build)}` : "") + NEXT_WITH_APPLICATION
@@ -118,7 +126,7 @@ GitHub reads workflows only at the top of a repository. Move .github there, give
 
 export function initCommand(): Command {
   return new Command("init")
-    .description("define the application in this folder, or create a starter project")
+    .description("define the application or the replicated store in this folder, or create a starter project")
     .addArgument(
       new Argument("[kind]", "a starter; simulated, if the folder has no project").choices(starters),
     )
@@ -133,11 +141,17 @@ export function initCommand(): Command {
           `--system is for the starter cluster; run faultline init cluster --system ${system}`,
         );
       const { applicationIn } = await import("../../../project/application/definition.ts");
-      const starter = kind ?? (await applicationIn(process.cwd())) ?? "simulated";
+      const { replicatedStoreHere } = await import("../../../project/replicated/definition.ts");
+      const starter =
+        kind ?? (await replicatedStoreHere()) ?? (await applicationIn(process.cwd())) ?? "simulated";
       const paths = await writeStarter(starter, system);
       if (kind === undefined && typeof starter === "string") stdout.write(NO_APPLICATION);
       for (const path of paths) stdout.write(`${pc.green("wrote")} ${path}\n`);
       if (typeof starter !== "string") stdout.write(guessesOf(starter));
-      stdout.write(`\nNext:\n  ${packageManager()} install${nextFor(starter, system)}${commitAdvice()}\n`);
+      const copy = typeof starter !== "string" && starter.isUndeclared && installationOfCopy(paths);
+      if (copy)
+        stdout.write("\npackage.json does not name Faultline, since your Dockerfile could not install it.\n");
+      const installation = `${packageManager()} install${copy ? `\n  ${copy}` : ""}`;
+      stdout.write(`\nNext:\n  ${installation}${nextFor(starter, system)}${commitAdvice()}\n`);
     });
 }

@@ -1,0 +1,215 @@
+/** The definition that `init` writes for a replicated store. */
+import { rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { basename, join } from "node:path";
+import { packageAt } from "../../../cluster/services/start/packages.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { runInMemory } from "../../run/stored-run.ts";
+import { type Application, nameOf } from "../application/definition.ts";
+import type { Note } from "../application/server.ts";
+import { type Field, fieldOf, literal, objectOf } from "../application/source.ts";
+import { codeIn, isSource, type Tree, treeAt } from "../application/tree.ts";
+import { loadProject } from "../load.ts";
+import { GRPC_PACKAGES, grpcClientIn } from "./grpc-client.ts";
+import { type Client, httpClientOf, UNFINISHED } from "./http-client.ts";
+import { clusterIn, type FoundCluster, portsIn } from "./nodes.ts";
+import { candidatesIn } from "./requests.ts";
+import { type Trial, tryCluster } from "./trial.ts";
+
+const MOST_PORTS = 300;
+const TRIAL_FILE = "faultline.trial.mjs";
+/** A step of a Dockerfile that would look for Faultline's tarball, which the image does not have. */
+const INSTALLING = /^\s*RUN\b.*\b(npm (ci|i|install)|pnpm|yarn)\b/im;
+
+/** Undefined unless the working directory has a cluster. It runs the project's build, and its nodes in the simulator. */
+export async function replicatedStoreHere(): Promise<Application | undefined> {
+  const tree = treeAt(process.cwd());
+  // There `init` refuses anyway.
+  const cluster = tree.files.some((file) => file.startsWith("faultline.config."))
+    ? undefined
+    : clusterIn(tree);
+  if (cluster === undefined) return undefined;
+  const textOf = (pattern: RegExp): string =>
+    codeIn(
+      tree,
+      tree.files.filter((file) => pattern.test(file) && !/lock/.test(file)),
+    );
+  const [documents, code] = [textOf(/\.(md|sh)$/i), codeIn(tree, tree.files.filter(isSource))];
+  const possible = possiblePorts(cluster, [textOf(/\.(json|ya?ml|toml)$/), documents, code]);
+  const trial = await tryCluster(cluster, possible, candidatesIn(documents, code));
+  const name = nameOf(String(packageAt(tree.root).manifest.name ?? basename(tree.root)));
+  const configOf = (client: Client, ports: readonly number[]): string =>
+    config(name, cluster, client, ports, trial);
+  const { client, ports } = trial.routes
+    ? { client: httpClientOf(trial.routes), ports: trial.routes.ports }
+    : await withoutRoutes(tree, cluster, trial, configOf);
+  const { build, source } = cluster;
+  const notes: Note[] = [
+    ["nodes", `${source}, at port ${[...new Set(ports)].join(", ")}`],
+    ...(build ? [["build", build.join(" ")] as const] : []),
+    ...failureOf(trial),
+    ...(ports.includes(0) ? [["to do", "give the nodes their ports: none was found"] as const] : []),
+    ...client.notes,
+  ];
+  const outputs = build?.join(" ").match(/\bfaultline-[\w.-]+/g) ?? [];
+  return {
+    files: new Map([["faultline.config.mjs", configOf(client, ports)]]),
+    notes,
+    databases: [],
+    isCluster: true,
+    isUndeclared: INSTALLING.test(textOf(/Dockerfile[^/]*$/i)),
+    toolchain: {
+      outputs: outputs.map((file) => `/${file}`),
+      ...(tree.files.includes("go.mod") && {
+        action: ["actions/setup-go@v6", "{ go-version-file: go.mod }"],
+      }),
+    },
+  };
+}
+
+/** A program may compute its port from one that is written somewhere, and from its number. */
+function possiblePorts({ nodes }: FoundCluster, texts: readonly string[]): number[] {
+  const given = nodes.flatMap(({ ports, text }) => [...ports, ...portsIn(text)]);
+  const written = [...given, ...texts.flatMap(portsIn)];
+  const near = (offsets: readonly number[], ports: readonly number[]): number[] =>
+    ports.flatMap((port) => offsets.map((offset) => port + offset));
+  const all = [
+    ...given,
+    ...near([100, 1000, -1000], given),
+    ...near([0, ...nodes.map((_, i) => i + 1)], written),
+  ];
+  return [...new Set(all)].filter((port) => port > 0 && port < 2 ** 16).slice(0, MOST_PORTS);
+}
+
+function failureOf({ failure, routes }: Trial): Note[] {
+  if (failure === undefined || routes !== undefined) return [];
+  const [first, ...rest] = failure.split("\n");
+  return [`the cluster does not run yet: ${first}`, ...rest.map((line) => `  ${line}`)].map((line) => [
+    "to do",
+    line,
+  ]);
+}
+
+/** A client for gRPC, at the first of the nodes' ports at which it works, or else one to fill in. */
+async function withoutRoutes(
+  tree: Tree,
+  { nodes }: FoundCluster,
+  trial: Trial,
+  configOf: (client: Client, ports: readonly number[]) => string,
+): Promise<{ client: Client; ports: readonly number[] }> {
+  const grpc = grpcClientIn(tree);
+  const lists = nodes.map(({ ports, text }, i) => {
+    const { open = [], http = [] } = trial.ports[i] ?? {};
+    const fitting = grpc ? open.filter((port) => !http.includes(port)) : http;
+    return [fitting, open, ports, portsIn(text).slice(0, 1)].find(({ length }) => length > 0) ?? [];
+  });
+  const columns = (lists[0] ?? []).map((_, i) => lists.map((ports) => ports[i] ?? 0));
+  const [ports = nodes.map(() => 0)] = columns;
+  if (grpc === undefined) return { client: UNFINISHED, ports };
+  const noting = (note: Note): Client => ({ ...grpc, notes: [...grpc.notes, note] });
+  const { resolve } = createRequire(join(tree.root, TRIAL_FILE));
+  if (!GRPC_PACKAGES.every((name) => unlessThrown(() => resolve(name))))
+    return {
+      client: noting([
+        "to do",
+        `the client was not tried; it needs npm install --save-dev ${GRPC_PACKAGES.join(" ")}`,
+      ]),
+      ports,
+    };
+  for (const column of trial.failure === undefined ? columns : [])
+    if (await readsBack(configOf(grpc, column), column))
+      return { client: noting(["tried", "a read returned what a write had written"]), ports: column };
+  return {
+    client: noting(["to do", "correct the client's write and read: no read returned what was written"]),
+    ports,
+  };
+}
+
+/** Whether a short run of this definition reads a written value. Modules are cached by path, so each has its own. */
+async function readsBack(text: string, [port]: readonly number[]): Promise<boolean> {
+  const configFile = TRIAL_FILE.replace("trial", `trial-${port}`);
+  writeFileSync(configFile, text, { flag: "wx" });
+  try {
+    let isRead = false;
+    const plan = { seed: 1, faults: [], duration: 10, rate: 10, workloadOptions: { keys: 1 } };
+    await runInMemory(plan, await loadProject({ configFile }), ({ type, f, value }) => {
+      isRead ||= type === "ok" && f === "read" && value !== null;
+    });
+    return isRead;
+  } catch (error) {
+    if (error instanceof UsageError) return false;
+    throw error;
+  } finally {
+    rmSync(configFile);
+  }
+}
+
+/** `ports` has the port of each node's clients. */
+function config(
+  name: string,
+  cluster: FoundCluster,
+  client: Client,
+  ports: readonly number[],
+  trial: Trial,
+): string {
+  const { compose, nodes, build } = cluster;
+  const rows = nodes.flatMap(({ program }, i) => {
+    if (program === undefined) return [];
+    const { command = [], env, startsAfter } = program;
+    const own = [...new Set([ports[i] ?? 0, ...(trial.ports[i]?.open ?? [])])].filter(Boolean);
+    const fields: Field[] = [
+      ["command", literal(command.map(String))],
+      ...(env
+        ? [
+            [
+              "env",
+              objectOf(Object.entries(env).map(([key, value]) => [key, literal(String(value))])),
+            ] as const,
+          ]
+        : []),
+      ["ports", `[${own.join(", ")}]`],
+      ...(startsAfter ? [["startsAfter", literal(startsAfter)] as const] : []),
+    ];
+    return `  ${objectOf(fields)},\n`;
+  });
+  const isDeclared = ports.includes(0) || nodes.every((node, i) => node.ports[0] === ports[i]);
+  const running: Field[] = compose
+    ? [
+        ["defaults", '{ place: "simulated" }'],
+        [
+          "compose",
+          compose.nodes
+            ? objectOf([
+                ["file", literal(compose.file)],
+                ["nodes", literal(compose.nodes)],
+              ])
+            : literal(compose.file),
+        ],
+        ...(isDeclared ? [] : [["ports", `[${[...new Set(ports)].join(", ")}]`] as const]),
+      ]
+    : [
+        ["defaults", '{ place: "simulated", nodes: nodes.length }'],
+        ["program", '({ id }) => ({ ...nodes[id - 1], exposesLocalhost: true, worksIn: "project" })'],
+      ];
+  const imported = ["defineConfig", "defineSystem", ...(client === UNFINISHED ? ["UsageError"] : [])];
+  return [
+    [...(client.imports ?? []), `import { ${imported.join(", ")} } from "faultline";`].join("\n"),
+    ...(rows.length > 0 ? [`const nodes = [\n${rows.join("")}];`] : []),
+    ...client.helpers,
+    [
+      "const system = defineSystem({",
+      ...[
+        ["name", literal(name)] as const,
+        ...running,
+        ...(build ? [["build", literal(build)] as const] : []),
+      ].map((field) => `  ${fieldOf(field)},`),
+      '  // quorum: "majority", // if a majority of the nodes has to serve while the others are gone',
+      "  clients: {",
+      `    register: ${client.lines.join("\n    ")},`,
+      "  },",
+      "});",
+    ].join("\n"),
+    "export default defineConfig({ systems: [system] });\n",
+  ].join("\n\n");
+}

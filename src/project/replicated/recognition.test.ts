@@ -1,0 +1,84 @@
+import { describe, expect, it } from "vitest";
+import { folderWith } from "../../../cluster/services/start/testing/folder.ts";
+import { treeAt } from "../application/tree.ts";
+import { clusterIn } from "./nodes.ts";
+import { candidatesIn } from "./requests.ts";
+
+const found = (files: Parameters<typeof folderWith>[0]) => clusterIn(treeAt(folderWith(files)));
+const composed = (services: object) => found({ "compose.yaml": { services } });
+const built = (environment: object = {}, more: object = {}) => ({ build: ".", environment, ...more });
+
+describe("a cluster", () => {
+  const withUi = composed({
+    nodeA: built({ P: "nodeB:1" }),
+    nodeB: built({ P: "nodeA:1" }),
+    ui: { image: "nginx" },
+  });
+  it("is the services that repeat and know each other", () => {
+    expect(withUi?.compose).toEqual({ file: "compose.yaml", nodes: ["nodeA", "nodeB"] });
+  });
+
+  const documented = found({
+    "README.md": `$ go run ./cmd -id 1 -http :8001
+      go run ./cmd -id 2 -http :8002 -join :8001 &
+      go run ./cmd -id 3 -http :8003 -join :8001 # the last
+      curl localhost:8001/kv/a`,
+  });
+  it("is the commands of a README, which may join in an order", () => {
+    expect(documented?.build).toEqual(["go", "build", "-o", "faultline-app", "./cmd"]);
+    expect(documented?.nodes.map(({ program }) => program?.startsAfter)).toEqual([undefined, ["n1"], ["n2"]]);
+    expect(documented?.nodes[0].program?.command).toEqual(["./faultline-app", "-id", "1", "-http", ":8001"]);
+  });
+
+  const replica = built({ DATABASE_URL: "postgres://db/app" });
+  const worker = (command: string) => built({ API: "http://api" }, { command });
+  it.each([
+    [
+      "replicas on a database",
+      composed({ app1: replica, app2: replica, app3: replica, db: { image: "postgres" } }),
+    ],
+    [
+      "an API with its workers",
+      composed({ api: built(), mail: worker("node mail.js"), cron: worker("node cron.js") }),
+    ],
+    [
+      "numbered tests",
+      found({ "package.json": { scripts: { test1: "node t 1", test2: "node t 2", test3: "node t 3" } } }),
+    ],
+    [
+      "one server, started in three ways",
+      found({ "README.md": "node a -p 3000\nnode a -p 3000 -v\nnode a -p 3000 -q" }),
+    ],
+  ])("is not %s", (_, cluster) => expect(cluster).toBeUndefined());
+});
+
+it.each([
+  [
+    `-X PUT localhost:1/kv/a -H 'a: b' -d '{"value":5}'`,
+    { method: "PUT", path: "/kv/<key>", body: { value: "<value>" }, isNumeric: true },
+  ],
+  [
+    `http://h:1/do \\\n -d '{"op":"set","key":"a","value":"b"}'`,
+    { method: "POST", path: "/do", body: { op: "set", key: "<key>", value: "<value>" } },
+  ],
+  [`-XPOST h:1/key -d '{"foo": "bar"}'`, { method: "POST", path: "/key", body: { "<key>": "<value>" } }],
+  [`-L -X PUT http://127.0.0.1:1/my-key -d hello`, { method: "PUT", path: "/<key>", body: "<value>" }],
+  [
+    `-X POST http://h:1/set\\?key\\=a\\&value\\=1 # comment`,
+    { method: "POST", path: "/set?key=<key>&value=<value>" },
+  ],
+  [`-X PUT h:1/set/a/b`, { method: "PUT", path: "/set/<key>/<value>" }],
+  [
+    `h:1/run -d '{"command":"SET x 1"}'`,
+    { method: "POST", path: "/run", body: { command: "SET <key> <value>" } },
+  ],
+])("takes curl %s for a write", (line, request) => {
+  expect(candidatesIn(`curl ${line}`, "").writes).toEqual([request]);
+});
+
+it("takes no request that deletes for a read", () => {
+  const lines = [`h:1/kv/a`, `-X DELETE h:1/kv/a`, `h:1/do -d '{"op":"delete","key":"a"}'`];
+  expect(candidatesIn(lines.map((line) => `curl ${line}`).join("\n"), "").reads).toEqual([
+    { method: "GET", path: "/kv/<key>" },
+  ]);
+});

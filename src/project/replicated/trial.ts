@@ -1,0 +1,252 @@
+/** Boots a cluster in the simulator, sees which ports its nodes open, and tries requests until a read returns what was written. */
+import { accepts } from "../../../cluster/services/probes.ts";
+import { isObject } from "../../../core/history/json.ts";
+import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { wait } from "../../../core/runtime/wait.ts";
+import type { ClientContext } from "../../../core/system.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import type { SystemDefinition } from "../../../systems/define.ts";
+import { httpClient } from "../../../workloads/http/client.ts";
+import type { HttpResponse } from "../../../workloads/http/protocol.ts";
+import { runInMemory } from "../../run/stored-run.ts";
+import { projectOf } from "../config.ts";
+import type { FoundCluster } from "./nodes.ts";
+import { type Candidates, filled, KEY, type Request } from "./requests.ts";
+
+/** A write and a read that belong together, and what the nodes responded. */
+export interface Routes {
+  readonly write: Request;
+  readonly read: Request;
+  /** The port of each node. */
+  readonly ports: readonly number[];
+  /** The names that lead to the value in the body of a read. KEY stands for the key. */
+  readonly valueAt: readonly string[];
+  readonly acknowledgement: HttpResponse;
+  /** The response to a read of UNWRITTEN. */
+  readonly missing: HttpResponse | undefined;
+  /** The responses of nodes to a write that had no effect, and to a read that did not return the value. */
+  readonly refusedWrites: readonly HttpResponse[];
+  readonly refusedReads: readonly HttpResponse[];
+}
+
+export interface Trial {
+  /** For each node, the ports that it has opened, and those of them that speak HTTP/1. */
+  ports: readonly { readonly open: readonly number[]; readonly http: readonly number[] }[];
+  routes?: Routes;
+  /** Why the cluster did not start, or did not last. */
+  failure?: string;
+}
+
+export const UNWRITTEN = "unwritten";
+const TIMEOUT: Nanos = 3 * SECOND;
+/** Between two rounds, in which a leader may be elected. */
+const PAUSE: Nanos = 5 * SECOND;
+const ROUNDS = 5;
+const LIMIT_SECONDS = 600;
+/** A node may crash over a request that it does not expect. The next boot leaves that request out. */
+const BOOTS = 4;
+
+/** `ports` are those that nodes may open. No request leaves the simulator. */
+export async function tryCluster(
+  cluster: FoundCluster,
+  ports: readonly number[],
+  candidates: Candidates,
+): Promise<Trial> {
+  const trial: Trial = { ports: [] };
+  const harmful = new Set<Request>();
+  for (let boot = 0; boot < BOOTS; boot++) {
+    let explorer: Explorer | undefined;
+    const system = systemOf(cluster, ports, async (context) => {
+      explorer = new Explorer(context, harmful);
+      trial.ports = await explorer.ports(ports);
+      const routes = await explorer.routes(trial.ports, candidates);
+      if (routes !== undefined) trial.routes = routes;
+    });
+    try {
+      const plan = {
+        system: system.name,
+        workload: "none",
+        seed: 1,
+        faults: [],
+        duration: 0.1,
+        timeout: LIMIT_SECONDS,
+      };
+      await runInMemory(plan, projectOf({ systems: [system] }, "init"));
+      delete trial.failure;
+      break;
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      trial.failure = error.message;
+      if (explorer?.latest === undefined) break;
+      harmful.add(explorer.latest);
+    }
+  }
+  return trial;
+}
+
+function systemOf(
+  { compose, nodes, build }: FoundCluster,
+  ports: readonly number[],
+  setup: (context: ClientContext) => Promise<void>,
+): SystemDefinition {
+  const program: SystemDefinition["program"] = ({ id }) => ({
+    ...nodes[id - 1]?.program,
+    ports,
+    exposesLocalhost: true,
+    worksIn: "project",
+  });
+  return {
+    name: "trial",
+    defaults: { place: "simulated", ...(compose === undefined && { nodes: nodes.length }) },
+    ...(compose === undefined ? { program } : { compose }),
+    ...(build && { build }),
+    // The boot waits for no port.
+    ports: [0],
+    bootTimeoutMs: LIMIT_SECONDS * 1000,
+    setup,
+    ready: async () => {},
+    clients: { register: () => ({ read: () => null, write: () => {} }) },
+  };
+}
+
+class Explorer {
+  /** The request that was sent last. */
+  latest: Request | undefined;
+  readonly #context: ClientContext;
+  readonly #harmful: ReadonlySet<Request>;
+  #value = 7_000_000;
+
+  constructor(context: ClientContext, harmful: ReadonlySet<Request>) {
+    this.#context = context;
+    this.#harmful = harmful;
+  }
+
+  async ports(possible: readonly number[]): Promise<Trial["ports"]> {
+    const { nodes, addressOf, runtime } = this.#context;
+    const those = async (
+      ports: readonly number[],
+      works: (port: number) => Promise<unknown>,
+    ): Promise<number[]> =>
+      (
+        await Promise.all(
+          ports.map((port) =>
+            works(port).then(
+              () => [port],
+              () => [],
+            ),
+          ),
+        )
+      ).flat();
+    const found = [];
+    for (const [i, node] of nodes.entries()) {
+      let open: number[] = [];
+      for (let round = 0; round < ROUNDS && open.length === 0; round++) {
+        if (round > 0 || i === 0) await wait(runtime, PAUSE);
+        open = await those(possible, (port) => accepts(addressOf(node), port));
+      }
+      found.push({ open, http: await those(open, (port) => this.#http(node, port).request("GET", "/")) });
+    }
+    return found;
+  }
+
+  async routes(ports: Trial["ports"], { writes, reads }: Candidates): Promise<Routes | undefined> {
+    const columns = (ports[0]?.http ?? []).map((_, i) => ports.map(({ http }) => http[i] ?? 0));
+    let left = writes.flatMap((write) => columns.map((column) => ({ write, column })));
+    for (let round = 0; round < ROUNDS && left.length > 0; round++) {
+      if (round > 0) await wait(this.#context.runtime, PAUSE);
+      for (const each of [...left]) {
+        const found = await this.#tryWrite(each.write, reads, each.column);
+        if (typeof found === "object") return found;
+        if (found === "unknown route") left = left.filter((other) => other !== each);
+      }
+    }
+    return undefined;
+  }
+
+  async #tryWrite(
+    write: Request,
+    reads: readonly Request[],
+    ports: readonly number[],
+  ): Promise<Routes | "unknown route" | "no effect"> {
+    const writes = await this.#writeToAll(write, ports);
+    if (writes.every(({ response }) => [404, 405].includes(response?.status ?? 0))) return "unknown route";
+    for (const { at, value, response } of writes)
+      for (const read of isSuccess(response) ? reads : []) {
+        const body = (await this.#send(at, ports, read, keyOf(value)))?.body;
+        const valueAt = pathTo(value, body);
+        if (valueAt === undefined) continue;
+        const refusedWrites: (HttpResponse | undefined)[] = [];
+        const refusedReads: (HttpResponse | undefined)[] = [];
+        for (const other of writes) {
+          if (!pathTo(other.value, (await this.#send(at, ports, read, keyOf(other.value)))?.body))
+            refusedWrites.push(other.response);
+          const elsewhere = await this.#send(other.at, ports, read, keyOf(value));
+          if (!pathTo(value, elsewhere?.body)) refusedReads.push(elsewhere);
+        }
+        return {
+          write,
+          read,
+          ports,
+          valueAt,
+          acknowledgement: response as HttpResponse,
+          missing: await this.#send(at, ports, read, UNWRITTEN),
+          refusedWrites: refusedWrites.filter((each) => each !== undefined),
+          refusedReads: refusedReads.filter((each) => each !== undefined),
+        };
+      }
+    return "no effect";
+  }
+
+  /** Each node gets a key and a value of its own. */
+  async #writeToAll(
+    write: Request,
+    ports: readonly number[],
+  ): Promise<{ at: number; value: number; response: HttpResponse | undefined }[]> {
+    const writes = [];
+    for (const at of ports.keys()) {
+      const value = ++this.#value;
+      writes.push({ at, value, response: await this.#send(at, ports, write, keyOf(value), value) });
+    }
+    // A store may respond before it has applied the write.
+    if (writes.some(({ response }) => isSuccess(response))) await wait(this.#context.runtime, TIMEOUT);
+    return writes;
+  }
+
+  /** `at` is the position of the node. Undefined if it does not respond. */
+  async #send(
+    at: number,
+    ports: readonly number[],
+    request: Request,
+    key: string,
+    value = 0,
+  ): Promise<HttpResponse | undefined> {
+    if (this.#harmful.has(request)) return undefined;
+    this.latest = request;
+    const { path, body } = filled(request, key, value);
+    const http = this.#http(this.#context.nodes[at] as NodeId, ports[at] as number);
+    return http.request(request.method, path, body).catch(() => undefined);
+  }
+
+  #http(node: NodeId, port: number): ReturnType<typeof httpClient> {
+    return httpClient({ ...this.#context, address: this.#context.addressOf(node), port, timeout: TIMEOUT });
+  }
+}
+
+export function isSuccess(response: HttpResponse | undefined): boolean {
+  return response !== undefined && response.status >= 200 && response.status < 300;
+}
+
+function keyOf(value: number): string {
+  return `k${value % 10_000}`;
+}
+
+/** Undefined unless the body has the value. */
+function pathTo(value: number, body: unknown): string[] | undefined {
+  if (!isObject(body) && !Array.isArray(body)) return String(body).trim() === String(value) ? [] : undefined;
+  for (const [name, part] of Object.entries(body)) {
+    const rest = pathTo(value, part);
+    if (rest !== undefined) return [name === keyOf(value) ? KEY : name, ...rest];
+  }
+  return undefined;
+}
