@@ -4,6 +4,7 @@
  */
 import type { Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { hasOrder } from "./layout.ts";
 import type { Service } from "./services.ts";
 
 export const RESTART_DELAY: Nanos = SECOND;
@@ -16,10 +17,11 @@ export interface Incarnation {
   readonly age: Nanos;
 }
 
-/** Most programs exit if their database is down when they start, and rely on a supervisor for that. */
+/** Most programs exit if their database, or the node that they join, is down when they start, and rely on a supervisor for that. */
 export function isRestarted(
-  { definition, dependsOn }: Service,
+  { definition, dependsOn, layout }: Service,
   { startedAmidFaults, age }: Incarnation,
 ): boolean {
-  return definition.restart ?? (dependsOn.length > 0 && startedAmidFaults && age < STARTING);
+  const joins = hasOrder(layout?.());
+  return definition.restart ?? ((dependsOn.length > 0 || joins) && startedAmidFaults && age < STARTING);
 }
