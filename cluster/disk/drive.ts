@@ -7,6 +7,7 @@
 import type { DiskFault } from "../../core/cluster.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
+import { codeCacheOf } from "./code-caches.ts";
 import { type Damage, damageOne } from "./damage.ts";
 import { DiskFaults, isLasting } from "./faults.ts";
 import type { Inode } from "./inode.ts";
@@ -23,6 +24,8 @@ export type DiskLoss = {
   readonly files: readonly string[];
   /** The files that have lost their names, and with them all that they held. */
   readonly gone: readonly string[];
+  /** The tools whose caches of compiled code were not durable, and were kept whole. */
+  readonly spared?: readonly string[];
 };
 
 /** The open file description through which a sync is requested. */
@@ -116,7 +119,7 @@ export class Drive {
 
   #dataIn(part: string): [Inode, string][] {
     return [...this.names.survivors()].filter(
-      ([inode, path]) => path.includes(part) && !inode.hollow && !this.isSpared(inode),
+      ([inode, path]) => path.includes(part) && !inode.hollow && !this.isSpared(inode) && !codeCacheOf(path),
     );
   }
 
@@ -180,7 +183,14 @@ export class Drive {
     const { lostNames, gone } = this.names.powerOff(this.#random, this.journal !== undefined);
     let [lostPages, tornPages] = [0, 0];
     const files: string[] = [];
+    const spared = new Set<string>();
     for (const [inode, path] of this.names.survivors()) {
+      const tool = inode.isDurable ? undefined : codeCacheOf(path);
+      if (tool !== undefined) {
+        // Unlike a sync, this commits no journal, so the program's own files gain nothing by it.
+        inode.endSync(inode.beginSync());
+        spared.add(tool);
+      }
       const { lost, torn } = inode.powerOff(this.#random);
       lostPages += lost;
       tornPages += torn;
@@ -189,7 +199,14 @@ export class Drive {
     this.faults.count("lostPages", lostPages);
     this.faults.count("tornPages", tornPages);
     this.faults.count("lostNames", lostNames);
-    return { lostPages, tornPages, lostNames, files, gone };
+    return {
+      lostPages,
+      tornPages,
+      lostNames,
+      files,
+      gone: gone.filter((path) => !codeCacheOf(path)),
+      ...(spared.size > 0 && { spared: [...spared] }),
+    };
   }
 
   /** Shows what a power loss has left. No file may be open. */

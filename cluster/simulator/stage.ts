@@ -1,11 +1,12 @@
 /** A simulated cluster for the runner: it advances virtual time, and reports what was observed inside. */
 
+import { strings } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Observed, SavedPrograms, Stage } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { NodeEnd } from "../../core/result.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
-import { mergeScopes } from "../../core/scope.ts";
+import { mergeScopes, type Omission } from "../../core/scope.ts";
 import type { Clocks } from "../../core/search/waits.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -142,7 +143,11 @@ export class SimulatedStage<Api> implements Stage<Api> {
       reached: machines.reached,
       firstReached: world.firstReached,
       coverage: machines.hooks.coverage?.() ?? [],
-      omissions: mergeScopes([{ notTried: search.notTried(machines.plan) }, machines.hooks.omissions?.()]),
+      omissions: mergeScopes([
+        { notTried: search.notTried(machines.plan) },
+        machines.hooks.omissions?.(),
+        { notTried: sparedCaches(machines) },
+      ]),
       assertions: world.assertions,
       events: world.events,
       platform: machines.hooks.platform?.(),
@@ -167,6 +172,13 @@ export class SimulatedStage<Api> implements Stage<Api> {
  */
 export function eventsPerSecond(plan: Plan, { simulation }: SimulatedSystem): number {
   return simulation?.eventsPerSecond?.(plan) ?? (plan.rate > 0 ? 20_000 + 100 * plan.rate : 10_000_000);
+}
+
+/** Caches are known by their names, so the verdict says which ones a power loss has left whole. */
+function sparedCaches({ trace }: Machines): Omission[] {
+  return trace
+    .flatMap(({ kind, detail }) => (kind === "power-lost" ? strings(detail.spared) : []))
+    .map((tool) => ({ what: `tearing ${tool}'s cache of compiled code`, why: "not the program's data" }));
 }
 
 /** Names only: paths and lines would make a result differ from one machine to the next. */
