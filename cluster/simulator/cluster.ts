@@ -75,12 +75,15 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     const machines = this.#machines;
     const live = this.nodes.filter((node) => machines.state(node) !== "dead");
     const handles = live.map((node) => machines.handle(node) as NodeHandle | null | undefined);
-    const leaders =
-      machines.services.every(({ definition }) => definition.leads === undefined) ||
-      handles.some((handle) => handle?.leads !== undefined)
+    const leaders = handles.some((handle) => handle?.leads !== undefined)
+      ? this.search.claimed(
+          live,
+          handles.map((handle) => handle?.leads?.()),
+        )
+      : machines.services.every(({ definition }) => definition.leads === undefined)
         ? this.search.claimed(
             live,
-            handles.map((handle) => handle?.leads?.()),
+            live.map((node) => isLastElected(machines, node)),
           )
         : await this.search.among(live, (node) =>
             this.#attempt(node, (context) => machines.service(node).definition.leads?.(context)),
@@ -260,8 +263,26 @@ function inWords(stuck: readonly (readonly [NodeId, Stuck])[]): string {
   return stuck.map(([node, { step }]) => `${node} ${step}`).join(", ");
 }
 
+/** Whether the node was the last of its service to log that it leads, and has not restarted since. */
+function isLastElected(machines: Machines, node: NodeId): boolean {
+  const { nodes, definition } = machines.service(node);
+  if (!logsLeaders(definition as RealSystem)) return false;
+  const last = machines.trace.findLast((event) =>
+    event.kind === "process-started"
+      ? event.node === node
+      : nodes.includes(event.node) &&
+        ((event.kind === "logged" && event.detail.event === "become-leader") ||
+          (event.kind === "role" && event.detail.leads === true)),
+  );
+  return last?.node === node && last.kind !== "process-started";
+}
+
 /** Whether a service of programs has a leader that its logs do not name. */
 function isOnlyAsked({ nodes, definition }: SimulatedService): boolean {
-  const { leads, program, logs } = definition as RealSystem;
-  return nodes.length > 1 && !!leads && !!program && !logs?.role && !logs?.events?.["become-leader"];
+  const { leads, program } = definition as RealSystem;
+  return nodes.length > 1 && !!leads && !!program && !logsLeaders(definition as RealSystem);
+}
+
+function logsLeaders({ logs }: RealSystem): boolean {
+  return !!(logs?.role ?? logs?.events?.["become-leader"]);
 }

@@ -185,6 +185,12 @@ export interface SimulationHooks
    * services get one verdict.
    */
   checkedLogs?(): readonly CheckedLog[] | undefined;
+  /**
+   * The events of guests, which their logs and clients report.
+   *
+   * @hidden
+   */
+  readonly events?: Abilities["events"];
   /** For Linux programs: returns their administration, given the simulator's abilities and the contexts of probes. */
   operate?(
     can: Abilities,

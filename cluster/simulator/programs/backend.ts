@@ -12,6 +12,7 @@ import { simulatedBackend, simulatedPlace } from "../backend.ts";
 import { checkLockstep, LOCKSTEP_LACKS } from "../lockstep/check.ts";
 import {
   canSimulate,
+  hasGuestEvents,
   hasOnlyNodePrograms,
   isOperated,
   kindOf,
@@ -52,6 +53,7 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
     ...idle,
     ...(events.length > 0 && { events }),
     lacks(ability) {
+      if (ability === "events" && events.length === 0) return "the system has to declare logs.events";
       if (ability === "recovery") return 'the system has to say quorum: "majority"';
       const [name] = Object.entries(system.services ?? {}).find(([, { admin }]) => admin?.backup) ?? [];
       return ability === "backups" && name
@@ -60,7 +62,8 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
     },
     services: (plan) => servicesOf(system, plan).map((service) => withLimits(system, plan, service)),
     abilities(plan) {
-      const isAdministered = isOperated(system, launchesOf(system, plan));
+      const launches = launchesOf(system, plan);
+      const isAdministered = isOperated(system, launches);
       if (isAdministered || system.services !== undefined)
         checkVersions(system, plan, "processes", nodesOf(plan), (node, upgraded) =>
           launchOf(system, plan, "processes", { ...specOf(plan, node), upgraded }),
@@ -72,7 +75,10 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
       for (const { definition, plan: own } of servers)
         checkLockstep(definition, optionsOf(definition, own), own);
       const lacking = system.services === undefined && servers.length > 0 ? LOCKSTEP_LACKS : {};
-      return new Set([...idle.abilities(plan), ...admin].filter((ability) => !(ability in lacking)));
+      const logged = hasGuestEvents(system, launches) ? (["events"] as const) : [];
+      return new Set(
+        [...idle.abilities(plan), ...admin, ...logged].filter((ability) => !(ability in lacking)),
+      );
     },
     async boot(plan, watching, needs) {
       // Loaded late: most runs have no guests.

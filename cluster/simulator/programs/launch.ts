@@ -7,6 +7,7 @@ import { type Plan, statedFaultCalls, suggestion } from "../../../core/plan.ts";
 import { nodesOf, providedBy } from "../../../core/services.ts";
 import { completePlan, optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { eventsOf } from "../../services/admin/provided.ts";
 import { isNodeCommand } from "../../services/command.ts";
 import { type Launch, launchOf, type MemberSpec } from "../../services/launch.ts";
 import type { RealSystem } from "../../services/program.ts";
@@ -38,6 +39,16 @@ export function isOperated(system: System, launches: ReadonlyMap<NodeId, Simulat
     system.services === undefined &&
     launches.size > 0 &&
     [...launches.values()].every(({ isLinux }) => isLinux)
+  );
+}
+
+/** Whether the system is one program that runs as a guest, and declares events. */
+export function hasGuestEvents(system: System, launches: ReadonlyMap<NodeId, SimulatedLaunch>): boolean {
+  return (
+    system.services === undefined &&
+    launches.size > 0 &&
+    !isOperated(system, launches) &&
+    eventsOf(system).length > 0
   );
 }
 

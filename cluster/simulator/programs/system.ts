@@ -23,7 +23,16 @@ import type { Guests } from "../node/guests.ts";
 import { GuestNodes } from "../node/nodes.ts";
 import { runTool, startTool } from "../node/tools.ts";
 import { runOrFallBack } from "./fallback.ts";
-import { isOperated, kindOf, launchesOf, needsOperator, type System, withLimits } from "./launch.ts";
+import {
+  hasGuestEvents,
+  isOperated,
+  kindOf,
+  launchesOf,
+  needsOperator,
+  type System,
+  withLimits,
+} from "./launch.ts";
+import { afterTheCall, eventsOfGuests } from "./logged-events.ts";
 import { SimulatedNodes } from "./managed.ts";
 import { operatorHooks } from "./operator.ts";
 import { interiors } from "./visit/interior.ts";
@@ -72,6 +81,11 @@ export async function guestSystem(
         const watched = [...(isAdministered ? launches : ofLinux).keys()];
         managed =
           watched.length > 0 ? new SimulatedNodes(system, guests, linux, ofLinux, watched) : undefined;
+        const { machines } = guests.guests;
+        const others = [...launches.keys()].filter((node) => !watched.includes(node));
+        const logged = eventsOfGuests(system, machines, others);
+        const hasEvents = hasGuestEvents(system, launches);
+        const reported = hasEvents ? logged : managed?.events;
         guests.launcher = linux;
         interiors.set(simulation, (node) => ({
           wire: guests.guests.surroundings,
@@ -84,6 +98,7 @@ export async function guestSystem(
         };
         return {
           ...(managed && (isAdministered || isOperated(system, launches)) && operatorHooks(managed)),
+          ...(hasEvents && { events: afterTheCall(logged, machines) }),
           save: () => linux.save(),
           platform: () => linux.platform(),
           context: (context): ContextWithGuests => ({
@@ -91,7 +106,7 @@ export async function guestSystem(
             address: addressOf(context.node),
             addressOf,
             startChild,
-            ...(managed && { report: (event, at) => managed?.events.report(context.node, event, at) }),
+            ...(reported && { report: (event, at) => reported.report(context.node, event, at) }),
           }),
           systemCalls: guests.guests.hooks.systemCalls,
           coverage: guests.guests.hooks.coverage,
