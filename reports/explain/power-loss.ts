@@ -15,6 +15,8 @@ export interface DataLoss {
   readonly files: readonly string[];
   /** The first of them lost its name. */
   readonly isGone: boolean;
+  /** Those of them that lost their names. */
+  readonly gone?: readonly string[];
 }
 
 /**
@@ -41,6 +43,7 @@ export function dataLosses({ trace }: Traced, spans: readonly FaultSpan[]): Data
               text,
               files: [...strings(detail.gone), ...strings(detail.files)],
               isGone: strings(detail.gone).length > 0,
+              gone: strings(detail.gone),
             },
           ];
     },
@@ -61,8 +64,16 @@ function taken({ lostPages = 0, tornPages = 0, lostNames = 0, files, gone }: Fie
 
 function named(files: readonly string[]): string {
   return listed(
-    files.length > 2 ? [literal(files[0] as string), `${files.length - 1} other files`] : files.map(literal),
+    files.length > 2
+      ? [shortPath(files[0] as string), `${files.length - 1} other files`]
+      : files.map(shortPath),
   );
+}
+
+/** A long path keeps its file's name. */
+export function shortPath(path: string): string {
+  const slash = path.lastIndexOf("/");
+  return literal(path) === path || slash < 0 ? literal(path) : `…/${literal(path.slice(slash + 1))}`;
 }
 
 /** Which call on the loss's first file was not made durable, if its line is known: "written without fsync at db.js:7". */

@@ -12,6 +12,7 @@ import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { CRASH } from "../../core/result.ts";
 import { at, counted, listed, where } from "../html/format.ts";
 import { hasTimes } from "../picture/diagram.ts";
+import { lossBeforeCrash } from "./crash.ts";
 import { faultLabel, outageBy, victimsOf } from "./fault-effects.ts";
 import { isCausedBy } from "./fault-outages.ts";
 import { factsOf, type Incident, type Recording } from "./incident.ts";
@@ -107,10 +108,12 @@ function weigher(incident: Incident<Recording>, isLoss: boolean): (span: FaultSp
   );
   const elections = scene.leaderships.filter(({ from, isElected }) => isElected !== false && isInside(from));
   const dropped = window.subject?.isId ? window.messages.filter(({ arrived }) => arrived === null) : [];
+  const fatal = lossBeforeCrash(incident);
   return (span) => {
     const victims = victimsOf(span);
     const hits = (node: NodeId, time: Nanos): boolean =>
       victims.includes(node) && time >= span.from && time <= span.until;
+    if (fatal !== undefined && isCausedBy(span, fatal.node, fatal.time)) return 3;
     if (isLoss && losses.some((loss) => isCausedBy(span, loss.node, loss.time))) return 3;
     const isPart =
       losses.some((loss) => isCausedBy(span, loss.node, loss.time)) ||
@@ -224,9 +227,13 @@ export function effectOf(incident: Incident<Recording>, span: FaultSpan, { withC
   const losses = own.filter(
     ({ time }) => span.nodes.length > 0 || (time >= incident.window.from && time <= incident.window.until),
   );
-  const loss = losses.find(({ files }) => files.length > 0) ?? losses[0];
+  const fatal = lossBeforeCrash(incident);
+  const loss =
+    fatal !== undefined && isCausedBy(span, fatal.node, fatal.time)
+      ? fatal
+      : (losses.find(({ files }) => files.length > 0) ?? losses[0]);
   if (loss !== undefined) {
-    const alike = new Set(losses.filter(({ text }) => text === loss.text).map(({ node }) => node));
+    const alike = new Set([loss, ...losses].filter(({ text }) => text === loss.text).map(({ node }) => node));
     const call = unsyncedCall(loss, run.files);
     const on = alike.size === victimsOf(span).length ? "" : ` on ${listed([...alike])}`;
     return `; ${loss.text}${on}${call === undefined ? "" : `, ${call}`}`;

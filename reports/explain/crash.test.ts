@@ -1,0 +1,33 @@
+import { expect, it } from "vitest";
+import type { ClusterEvent } from "../../core/cluster.ts";
+import { parseHistory } from "../../core/history/notation.ts";
+import { event } from "../testdata/trace.ts";
+import { storyOf } from "./story.ts";
+
+const powerLoss = (seconds: number, node: string, files: string[]): ClusterEvent[] => [
+  event(seconds, node, "power-lost", { lostPages: files.length, files, gone: [] }),
+  event(seconds + 1, node, "process-started"),
+];
+
+function headline(trace: ClusterEvent[], seconds: number, reason = "SyntaxError"): string | undefined {
+  const nodeEnds = [{ kind: "crash", node: "n2", time: seconds * 1e9, reason }];
+  const result = { verdicts: [], nodeEnds };
+  return storyOf({ history: parseHistory(""), trace, messages: [], result } as never)?.headline;
+}
+
+it("names the file that the crashed node lost, and not those of others", () => {
+  const trace = [...powerLoss(1, "n1", ["a"]), ...powerLoss(1, "n2", ["b"]), ...powerLoss(1, "n3", ["c"])];
+  expect(headline(trace, 2.1)).toMatch(/n2 .*SyntaxError.*its b lost a page/);
+  expect(headline(powerLoss(1, "n1", ["a"]), 2.1)).not.toMatch(/lost/);
+});
+
+it("prefers the file that the error names", () => {
+  const trace = powerLoss(1, "n2", ["data/a", "data/b", "data/wal.0"]);
+  expect(headline(trace, 2.1, "cannot open /srv/data/wal.0: bad checksum")).toMatch(/its data\/wal\.0 lost/);
+});
+
+it("names no file with which the node has since started well", () => {
+  const twice = (again: number) => [...powerLoss(1, "n2", ["b"]), ...powerLoss(again, "n2", [])];
+  expect(headline(twice(9), 10.1)).not.toMatch(/lost/);
+  expect(headline(twice(2.05), 3.15)).toMatch(/its b lost/);
+});
