@@ -190,6 +190,9 @@ export type {
   SetClient,
   TransactionClient,
   UniqueIdsClient,
+  WatchClient,
+  WatchEvent,
+  WatchOptions,
 } from "../workloads/clients.ts";
 export type { HttpContext } from "../workloads/connection.ts";
 export {

@@ -83,6 +83,47 @@ export interface LogClient extends Omit<BaseClient, "setup"> {
   poll(from: number, key: string): Result<readonly (readonly [offset: number, message: number])[]>;
 }
 
+/**
+ * A client that writes integers to keys and watches them, or publishes them to channels and subscribes. A watch must get
+ * every write to its key, once and in order, for as long as it lasts. It stays open while the client writes.
+ *
+ * @example
+ * const client = ({ http }: HttpContext): WatchClient => ({
+ *   write: (key, value) => http.put(`/kv/${key}`, { value }),
+ *   async *watch(key, { lines }) {
+ *     for await (const line of lines(`/watch/${key}`)) yield JSON.parse(line).value;
+ *   },
+ * });
+ */
+export interface WatchClient extends BaseClient {
+  /**
+   * True if `write` returns an integer that orders the writes to all keys, such as their index in the log. Only then do
+   * writes to one key overlap.
+   */
+  readonly hasRevisions?: boolean;
+  write(key: string, value: number): unknown;
+  /** Yields the values that are written to the key. It ends or throws when its connection breaks, and never reconnects. */
+  watch(key: string, options: WatchOptions): Result<AsyncIterable<WatchEvent>>;
+}
+
+/**
+ * A value that a {@link WatchClient} has received; null is ignored. With a `cursor`, a later watch on any node must be
+ * able to resume after this event, or else throw.
+ */
+export type WatchEvent = number | null | { readonly value: number | null; readonly cursor?: number | string };
+
+/** What a {@link WatchClient} gets for one watch. */
+export interface WatchOptions {
+  /** The cursor of the event after which it resumes; undefined if it begins now. */
+  readonly after: number | string | undefined;
+  /** Is aborted when the watch has to end. */
+  readonly signal: AbortSignal;
+  /** Call it when the store has confirmed the watch. It then owes every later write, even before its first event. */
+  confirm(): void;
+  /** Sends a GET to the client's node, and yields each line of the response as it arrives, except for empty ones. */
+  lines(path: string): AsyncIterable<string>;
+}
+
 /** A client of accounts between which money is transferred. */
 export interface BankClient extends Omit<BaseClient, "setup"> {
   /** Creates the accounts that do not exist, each with `balance`. */
@@ -188,12 +229,13 @@ export interface Clients<Options = unknown, Context = ClientContext<Options>> {
   readonly lock?: ClientFactory<LockClient, Options, Context>;
   /**
    * Opens a {@link JobsClient}. It may return any other object for a project's own workload that asks for this kind,
-   * and so may `outbox`, `log` and `ack-queue`.
+   * and so may `outbox`, `log`, `ack-queue` and `watch`.
    */
   readonly jobs?: ClientFactory<JobsClient | object, Options, Context>;
   readonly outbox?: ClientFactory<OutboxClient | object, Options, Context>;
   readonly log?: ClientFactory<LogClient | object, Options, Context>;
   readonly "ack-queue"?: ClientFactory<AckQueueClient | object, Options, Context>;
+  readonly watch?: ClientFactory<WatchClient | object, Options, Context>;
   etcd?(context: Context): KvApi;
   readonly [kind: string]: ClientFactory<unknown, Options, Context> | undefined;
 }
@@ -210,6 +252,7 @@ export const requiredMethods: { readonly [kind: string]: readonly string[] } = {
   queue: ["enqueue", "dequeue"],
   "ack-queue": ["enqueue", "dequeue", "ack"],
   log: ["send", "poll"],
+  watch: ["write", "watch"],
   bank: ["setup", "transfer", "read"],
   "list-append": ["txn"],
   "rw-register": ["txn"],

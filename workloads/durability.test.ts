@@ -26,6 +26,7 @@ const EXCEPTED: Record<string, string> = {
   "own leader": "writes nothing",
   "jobs jobs": "needs an effects service; its own tests lose a job",
   "outbox outbox": "needs an effects service; its own tests lose a message",
+  "watch watch": "sees only changes, and says that a lost write may pass",
   "etcd-server lapse": "needs real nodes, and says that it does not read back",
   "zookeeper-server sequential": "its own tests lose writes on a model of ZooKeeper",
   "zookeeper-server watch": "likewise",

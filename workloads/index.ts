@@ -39,6 +39,7 @@ import { genericQueue } from "./generic/queue.ts";
 import { genericRegister } from "./generic/register.ts";
 import { genericSet } from "./generic/set.ts";
 import { genericUniqueIds } from "./generic/unique-ids.ts";
+import { genericWatch } from "./generic/watch/workload.ts";
 import { genericBank } from "./transactions/bank.ts";
 import { genericIsolation } from "./transactions/isolation.ts";
 import { genericAppend, genericWr } from "./transactions/txn.ts";
@@ -81,6 +82,7 @@ export const serverWorkloads: readonly WorkloadFactory<unknown>[] = [lapseWorklo
 export const replaceableWorkloads: readonly WorkloadFactory<unknown>[] = [
   genericLog,
   genericAckQueue,
+  genericWatch,
   jobs,
   outbox,
   leader,

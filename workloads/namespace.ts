@@ -13,6 +13,7 @@ import type {
   RegisterClient,
   SetClient,
   TransactionClient,
+  WatchClient,
 } from "./clients.ts";
 
 const LARGEST_KEY = 2_147_483_647;
@@ -55,6 +56,13 @@ function changes(kind: string, given: object, namespace: string): object {
         write: (key, value) => client.write(prefix + key, value),
         ...(cas && { cas: (key, from, to) => cas.call(client, prefix + key, from, to) }),
       } satisfies RegisterClient;
+    }
+    case "watch": {
+      const client = given as WatchClient;
+      return {
+        write: (key, value) => client.write(prefix + key, value),
+        watch: (key, options) => client.watch(prefix + key, options),
+      } satisfies WatchClient;
     }
     case "list-append":
     case "rw-register":

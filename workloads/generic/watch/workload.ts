@@ -1,0 +1,204 @@
+/** Writes unique values to a few keys, and watches them: each watch gets every write to its key, once and in order. */
+import { z } from "zod";
+import { watchChecker } from "../../../checkers/watch/checker.ts";
+import { between, int, share } from "../../../core/bounds.ts";
+import type { Checker } from "../../../core/checker.ts";
+import type { Handlers } from "../../../core/client.ts";
+import type { Outcome } from "../../../core/history/op.ts";
+import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
+import type { Omissions } from "../../../core/scope.ts";
+import type { WorkloadFactory } from "../../../core/workload.ts";
+import { describeFailure, type Expected, isDefect, isInteger, returned } from "../../client-errors.ts";
+import { overClient } from "../../client-workload.ts";
+import type { WatchClient } from "../../clients.ts";
+import type { Connection, SystemConnection } from "../../connection.ts";
+import { parseOptions, settlingMs } from "../../options.ts";
+import { ending, GRACE, load, PROBE_VALUES, type Shape, type Signature } from "./generators.ts";
+import { linesOf } from "./lines.ts";
+import { cancellation, type Gaps, Subscription } from "./subscription.ts";
+import { Writes } from "./writes.ts";
+
+const Options = z.strictObject({
+  keys: int(1, 20).default(2).describe("how many keys there are, named k0, k1, …"),
+  reconnects: share.default(0.1).describe("share of the looks at a watch after which its client closes it"),
+  settleMs: between(0, 600_000)
+    .default(5_000)
+    .describe("how long an event may take once all faults are healed"),
+});
+
+/** No watch is on it. */
+const PROBE_KEY = "probe";
+
+const revision: Expected<number> = {
+  description: "the write's revision, an integer from 1, since the client has `hasRevisions`",
+  matches: (value): value is number => isInteger(value) && value > 0,
+};
+
+export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
+  name: "watch",
+  summary: "writes keys and watches them: no event is lost, repeated or reordered",
+  client: "watch",
+  // No method of such a client both ends and leaves the store as it was.
+  probe: (connection) => connection.probe(() => undefined),
+  swarm: { options: { keys: [1, 2], reconnects: [0.02, 0.1, 0.5] } },
+  create(run) {
+    const options = parseOptions("watch", Options, run.options);
+    const writes = new Writes();
+    const gaps: Gaps = { isUnconfirmed: false, hasUnknownWrites: false };
+    const watchers = new WeakMap<Connection<WatchClient>, Watcher>();
+    const shape: Shape = {
+      keys: Array.from({ length: options.keys }, (_, i) => `k${i}`),
+      reconnects: options.reconnects,
+      settle: Math.round(settlingMs(run, options.settleMs) * MILLISECOND),
+      writers: Math.min(run.nodes.length, run.concurrency),
+      overlaps: () => writes.hasRevisions,
+    };
+    const workload = overClient<Signature, WatchClient>({
+      name: "watch",
+      generator: load(shape),
+      readBack: (history, pass) => ending(shape, history, pass),
+      settlesWithin: shape.settle,
+      probes: () => [
+        {
+          f: "put",
+          isRead: false,
+          draw: (serial) => ({ value: { key: PROBE_KEY, value: String(PROBE_VALUES + serial) } }),
+        },
+      ],
+      checkers: [watchChecker as unknown as Checker<Signature>],
+      setup(client) {
+        writes.hasRevisions = client.hasRevisions === true;
+        return client.setup?.();
+      },
+      handlers(connection, _, runtime) {
+        const watcher = new Watcher(connection as SystemConnection<WatchClient>, writes, gaps, runtime);
+        watchers.set(connection, watcher);
+        return { put: (call) => put(connection, writes, call), watch: (call) => watcher.watch(call) };
+      },
+    });
+    return {
+      ...workload,
+      open(connection, process, runtime) {
+        const client = workload.open(connection, process, runtime);
+        const close = (): void => {
+          watchers.get(connection)?.close();
+          client.close();
+        };
+        return { ...client, close };
+      },
+      timeouts: { watch: run.timeout + Math.max(shape.settle, GRACE) },
+      omissions: () => omissionsOf(writes, gaps),
+    };
+  },
+};
+
+async function put(
+  connection: Connection<WatchClient>,
+  writes: Writes,
+  { key, value }: Signature["put"]["in"],
+): ReturnType<Handlers<Signature>["put"]> {
+  const write =
+    key === PROBE_KEY ? { revision: writes.number(), outcome: "" } : writes.begin(key, Number(value));
+  if (typeof write === "string") return { type: "fail", error: write };
+  const outcome = await connection.write(async (client) => {
+    const result = await client.write(key, Number(value));
+    return { revision: writes.hasRevisions ? returned("write", result, revision) : write.revision };
+  });
+  write.outcome = outcome.type;
+  if (outcome.type === "ok") write.revision = outcome.value.revision;
+  return outcome;
+}
+
+type Watched = Outcome<Signature["watch"]["out"]>;
+
+/** The one watch of a process. A script may continue one that was never opened, which then counts as ended. */
+class Watcher {
+  readonly #connection: SystemConnection<WatchClient>;
+  readonly #around: { readonly writes: Writes; readonly gaps: Gaps; readonly runtime: Runtime };
+  #current: Subscription | undefined;
+
+  constructor(connection: SystemConnection<WatchClient>, writes: Writes, gaps: Gaps, runtime: Runtime) {
+    this.#connection = connection;
+    this.#around = { writes, gaps, runtime };
+  }
+
+  async watch({
+    watches: [request],
+    lifetime,
+    until,
+    continues,
+    keep,
+  }: Signature["watch"]["in"]): Promise<Watched> {
+    const { writes, runtime } = this.#around;
+    const invoked = runtime.clock.monotonic();
+    if (!continues || this.#current?.key !== request?.key) this.close();
+    if (request === undefined) return { type: "fail", error: "no key to watch" };
+    const failure = continues ? undefined : await this.#open(request.key, Math.max(0, request.start - 1));
+    if (failure !== undefined) return failure;
+    const own = this.#current;
+    await own?.listen(lifetime, until);
+    const error = own?.end?.error;
+    if (error !== undefined && (isDefect(error) || !(continues || own?.hasEvents))) {
+      this.close();
+      return this.#connection.read(() => Promise.reject(error));
+    }
+    const responses = own?.take(invoked) ?? [];
+    const reached = own?.reached ?? 0;
+    const ended = error !== undefined ? describeFailure(error) : own && !own.end && keep ? "" : "closed";
+    if (ended !== "") this.close();
+    // The checker sees how far a watch had to get only in an operation with a response.
+    if (ended !== "" && until > 0) responses.push(cancellation(runtime.clock.monotonic() - invoked, reached));
+    return {
+      type: "ok",
+      value: { watches: [{ responses, ended, reached, canResume: writes.cursors.has(reached) }] },
+    };
+  }
+
+  close(): void {
+    this.#current?.close();
+    this.#current = undefined;
+  }
+
+  /** Resolves to the outcome if it could not be opened. */
+  async #open(key: string, after: number): Promise<Watched | undefined> {
+    const { writes } = this.#around;
+    if (after > 0 && !writes.cursors.has(after))
+      return { type: "fail", error: `no event of revision ${after} has come with a cursor` };
+    const own = new Subscription(key, after, this.#around);
+    const outcome = await this.#connection.read((client) => {
+      own.open(client, (path, signal) => linesOf(this.#connection.context, path, signal));
+      return null;
+    });
+    if (outcome.type !== "ok") return outcome;
+    this.#current = own;
+    return undefined;
+  }
+}
+
+function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps): Omissions {
+  const unresumed = {
+    what: "events between two watches",
+    why: "a watch cannot resume",
+    remedy: "a `cursor` in each event",
+  };
+  const unconfirmed = {
+    what: "events before the first of a watch",
+    why: "it is not known when it began",
+    remedy: "a call of `confirm`",
+  };
+  const unknown = { what: "events of writes with an unknown outcome", why: "their order is not known" };
+  const overlapping = {
+    what: "concurrent writes to a key",
+    why: "their order would not be known",
+    remedy: "`hasRevisions` in the client",
+  };
+  return {
+    notCompared: [
+      ...(cursors.size === 0 ? [unresumed] : []),
+      ...(gaps.isUnconfirmed ? [unconfirmed] : []),
+      ...(gaps.hasUnknownWrites ? [unknown] : []),
+      { what: "the stored values", why: "a watch shows only changes, so a lost write may pass" },
+    ],
+    notTried: hasRevisions ? [] : [overlapping],
+  };
+}
