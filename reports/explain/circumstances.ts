@@ -10,7 +10,7 @@ import { at, counted, listed, where } from "../html/format.ts";
 import { faultLabel } from "./fault-effects.ts";
 import { isCausedBy } from "./fault-outages.ts";
 import type { Incident, Recording } from "./incident.ts";
-import { type Leadership, type Overlap, overlapsOf } from "./leadership.ts";
+import { type Leadership, leaderLabel, type Overlap, overlapsOf } from "./leadership.ts";
 import { CAUSES, type Outage, returnOf } from "./outages.ts";
 import { type NodeEvent, RANK, type Row } from "./row.ts";
 import { concernedIn, MOST_DRAWN, type Suspects } from "./suspects.ts";
@@ -58,7 +58,7 @@ export function isSplit(
 }
 
 function leaderSteps(incident: Incident<Recording>): Row[] {
-  const { scene, window, from, until } = incident;
+  const { run, scene, window, from, until } = incident;
   const rivals = rivalsOf(incident);
   const since = window.lastRight ? window.from : from - SHORTLY;
   const recent = scene.leaderships
@@ -68,8 +68,11 @@ function leaderSteps(incident: Incident<Recording>): Row[] {
     )
     .slice(-2);
   // Without terms, a node that restarts and leads again has not been promoted.
+  const previousOf = (leadership: Leadership): Leadership | undefined =>
+    scene.leaderships[scene.leaderships.indexOf(leadership) - 1];
   const isChange = (leadership: Leadership): boolean => {
-    const previous = scene.leaderships[scene.leaderships.indexOf(leadership) - 1];
+    const previous = previousOf(leadership);
+    if (isFoundInstead(leadership, run.plan?.services ? undefined : previous)) return true;
     return (
       leadership.isElected !== false &&
       (leadership.term > 0
@@ -83,23 +86,46 @@ function leaderSteps(incident: Incident<Recording>): Row[] {
       const { from: time, term } = leadership;
       const otherwise = incident.witness.length === 0 ? 9 : RANK.detail;
       const rank = time >= since && isChange(leadership) ? (term > 0 ? 3.5 : 1.4) : otherwise;
-      return { text: beginningOf(leadership), time, rank, marks: [elected(leadership)] };
+      return {
+        text: beginningOf(leadership, run.plan?.services ? undefined : previousOf(leadership)),
+        time,
+        rank,
+        marks: [elected(leadership)],
+      };
     });
   if (rivals === undefined) return single;
   const { older, newer } = rivals;
   const isOneTerm = older.term === newer.term;
-  const text =
-    newer.term === 0 && newer.isElected !== false
-      ? `Two leaders: ${newer.node} is promoted at ${at(newer.from)} while ${older.node} still leads.`
-      : isOneTerm
-        ? `Two leaders: ${older.node} and ${newer.node} both lead${older.term > 0 ? ` term ${older.term}` : ""}.`
-        : `Two leaders: ${newer.node} ${newer.isElected === false ? "leads" : "wins"} term ${newer.term} while ${older.node} still leads term ${older.term}.`;
   const conflict = isOneTerm && older.term > 0 ? "same term" : undefined;
   const rank = conflict !== undefined || isSplit(incident, rivals) ? 0.5 : 2.5;
-  return [{ text, time: rivals.from, rank, marks: [elected(newer), elected(older)], conflict }, ...single];
+  return [
+    { text: rivalryOf(rivals), time: rivals.from, rank, marks: [elected(newer), elected(older)], conflict },
+    ...single,
+  ];
 }
 
-function beginningOf({ node, term, from, isElected }: Leadership): string {
+function rivalryOf({ older, newer }: Overlap): string {
+  if (newer.isInferred)
+    return `Two leaders (inferred): ${newer.node} takes over at ${at(newer.from)} while ${older.node} still leads.`;
+  const how = older.isEndInferred ? " (inferred: it goes on serving)" : "";
+  if (newer.term === 0 && newer.isElected !== false)
+    return `Two leaders: ${newer.node} is promoted at ${at(newer.from)} while ${older.node} still leads${how}.`;
+  return older.term === newer.term
+    ? `Two leaders: ${older.node} and ${newer.node} both lead${older.term > 0 ? ` term ${older.term}` : how}.`
+    : `Two leaders: ${newer.node} ${newer.isElected === false ? "leads" : "wins"} term ${newer.term} while ${older.node} still leads term ${older.term}.`;
+}
+
+/** Whether a probe has found another leader than before, in a system without terms. */
+function isFoundInstead({ node, term, isElected }: Leadership, previous: Leadership | undefined): boolean {
+  return isElected === false && term === 0 && previous?.term === 0 && previous.node !== node;
+}
+
+function beginningOf(leadership: Leadership, previous: Leadership | undefined): string {
+  const { node, term, from, isElected, isInferred } = leadership;
+  if (isInferred)
+    return `${node} ${previous ? `takes over from ${previous.node} at` : "leads from"} ${at(from)} (inferred).`;
+  if (isFoundInstead(leadership, previous))
+    return `${node} has taken over from ${previous?.node} by ${at(from)}.`;
   if (isElected === false)
     return `${node} is seen as leader${term > 0 ? ` of term ${term}` : ""} at ${at(from)}.`;
   return term > 0
@@ -107,8 +133,8 @@ function beginningOf({ node, term, from, isElected }: Leadership): string {
     : `${node} is promoted to leader at ${at(from)}.`;
 }
 
-export function elected({ node, term, from }: Leadership): NodeEvent {
-  return { node, time: from, kind: "elected", label: term > 0 ? `leader, term ${term}` : "leader" };
+export function elected(leadership: Leadership): NodeEvent {
+  return { node: leadership.node, time: leadership.from, kind: "elected", label: leaderLabel(leadership) };
 }
 
 /**

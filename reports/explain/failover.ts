@@ -151,7 +151,7 @@ function unreachable({ cut, nodes }: FaultSpan, replicas: readonly NodeId[], nod
   return replicas.filter((other) => !reached.has(other));
 }
 
-/** Who took over, by the best evidence: a log, a probe, or else where the read was redirected. */
+/** Who took over, by the best evidence: a log, a probe, an inference, or else where the read was redirected. */
 function successorOf(
   { run, scene }: Incident<Recording>,
   taker: NodeId,
@@ -169,7 +169,7 @@ function successorOf(
   // Of several, such as those of other shards, only the reader is known to matter.
   const isOne = new Set(promotions.map(({ node }) => node)).size === 1;
   const promotion = promotions.find(({ node }) => isOne || node === reader);
-  if (promotion !== undefined) {
+  if (promotion !== undefined && !promotion.isInferred) {
     const { node, from } = promotion;
     return {
       node,
@@ -192,7 +192,15 @@ function successorOf(
     const text = `Failover: ${node} takes over from ${taker}, without that write. ${both} found leading at ${at(time)}.`;
     return { node, text, mark };
   }
-  const isRedirected = isOverTcp && reader !== read.node && scene.leaderships.length === 0;
+  if (promotion !== undefined) {
+    const { node, from } = promotion;
+    const text = `Failover (inferred): ${node} takes over at ${at(from)}, without that write.`;
+    return { node, text, mark: elected(promotion) };
+  }
+  const isTold = scene.leaderships.some(
+    ({ from, isInferred }) => !isInferred && !probes.some(({ time }) => time === from),
+  );
+  const isRedirected = isOverTcp && reader !== read.node && !isTold;
   if (reader === undefined || !isRedirected || !others.includes(reader)) return undefined;
   const mark = { node: reader, time: read.completeTime, kind: "other", label: "answers" } as const;
   return { node: reader, text: `${reader} answers the read, without that write.`, mark };

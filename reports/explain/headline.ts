@@ -48,7 +48,7 @@ export function headlineOf(
   narrative: Pick<Narrative, "title" | "clause"> | undefined,
   own: Explanation,
 ): Headline {
-  const hasTwoSides = allRivals(incident).some((pair) => isSplit(incident, pair));
+  const hasTwoSides = allRivals(incident).some((pair) => !pair.newer.isInferred && isSplit(incident, pair));
   const named = own.title ?? (hasTwoSides ? said.ofTwoLeaders : undefined) ?? narrative?.title;
   const isLost = !narrative && MISSES.includes(said.standard ?? "") && isMissedToTheEnd(incident);
   const title = named ?? (isLost ? "Lost write" : said.title);
@@ -159,7 +159,7 @@ function leaderChange(incident: Incident<Recording>, standard: string | undefine
     const isOld = allRivals(incident).some(
       ({ older, newer, from, until }) =>
         older.node === culprit.node &&
-        older.term < newer.term &&
+        (older.term < newer.term || older.isEndInferred) &&
         from <= culprit.invokeTime &&
         culprit.invokeTime <= until,
     );
@@ -167,7 +167,11 @@ function leaderChange(incident: Incident<Recording>, standard: string | undefine
   }
   const last = incident.scene.leaderships.findLast(({ from }) => from <= culprit.completeTime);
   const isPromoted =
-    last?.term === 0 && last.from > 0 && last.isElected !== false && last.node === culprit.node;
+    last?.term === 0 &&
+    last.from > 0 &&
+    last.isElected !== false &&
+    !last.isInferred &&
+    last.node === culprit.node;
   return standard === "lost write" &&
     isPromoted &&
     (last.from > against.invokeTime || rivalsOf(incident)?.older.node === against.node)

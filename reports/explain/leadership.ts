@@ -1,7 +1,7 @@
 /** Finds which node was leader when, in a system that has leaders. */
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { outagesOf, type Traced } from "./outages.ts";
+import { type Outage, outagesOf, type Traced } from "./outages.ts";
 
 /** One node leading one term. `term` is 0 in a system without terms. */
 export interface Leadership {
@@ -11,6 +11,10 @@ export interface Leadership {
   readonly until: Nanos;
   /** False if `from` is only when it was first seen: by a probe, or when the run began. */
   readonly isElected?: boolean;
+  /** Set if no node said so: it follows from who served clients, or sent heartbeats. */
+  readonly isInferred?: boolean;
+  /** Set if only its operations show that it still led after its successor's election. */
+  readonly isEndInferred?: boolean;
   readonly end: "gave up" | "ended" | "taken down" | "fell silent" | "end of run";
 }
 
@@ -51,30 +55,37 @@ export function leadersOf(run: Traced, end: Nanos, roleOf: RoleOf = () => undefi
     open.delete(node);
     if (!role.leads) continue;
     open.set(node, leaderships.length);
-    const seen = kind === "role" && time <= loaded && { isElected: false };
+    const isInferred = kind === "role" && event.detail.isInferred === true;
+    const isFirstSeen = kind === "role" && (time <= loaded || (isInferred && leaderships.length === 0));
     leaderships.push({
       node,
       term: role.term,
       from: time,
       until: Math.max(time, end),
       end: "end of run",
-      ...seen,
+      ...(isFirstSeen && { isElected: false }),
+      ...(isInferred && { isInferred }),
     });
   }
-  return (leaderships.length > 0 ? leaderships : probed(trace)).map((leadership) => {
-    // A line of a log may be read only after its node has gone down.
-    const down = outages.find(
-      ({ node, from, until }) =>
-        node === leadership.node && until > leadership.from && from < leadership.until,
-    );
-    if (down === undefined) return leadership;
-    const isOwn = down.cause === "crashed" || down.cause === "exited";
-    return {
-      ...leadership,
-      until: Math.max(leadership.from, down.from),
-      end: isOwn ? "ended" : "taken down",
-    };
-  });
+  const hasTerms = trace.some(({ kind, detail }) => kind === "seen-leading" && Number(detail.term) > 0);
+  const isProbed = leaderships.every(({ isInferred }) => isInferred && hasTerms);
+  return (isProbed ? probed(trace) : leaderships).map((leadership) => endedByOutage(leadership, outages));
+}
+
+/** A leadership up to the first of these outages of its node. */
+export function endedByOutage(leadership: Leadership, outages: readonly Outage[]): Leadership {
+  // A line of a log may be read only after its node has gone down.
+  const down = outages.find(
+    ({ node, from, until }) => node === leadership.node && until > leadership.from && from < leadership.until,
+  );
+  if (down === undefined) return leadership;
+  const isOwn = down.cause === "crashed" || down.cause === "exited";
+  return { ...leadership, until: Math.max(leadership.from, down.from), end: isOwn ? "ended" : "taken down" };
+}
+
+/** For its bar: "leader, term 3". */
+export function leaderLabel({ term, isInferred }: Leadership): string {
+  return term > 0 ? `leader, term ${term}` : isInferred ? "leader (inferred)" : "leader";
 }
 
 /**

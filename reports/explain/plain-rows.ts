@@ -38,8 +38,13 @@ export function sceneRows(scene: Scene): PlainRow[] {
     ...outages.map((outage) => plainRow("node", outage.until, outage.node, returnOf(outage))),
     ...leaderships
       .filter(({ isElected }) => isElected !== false)
-      .map(({ from, node, term }) =>
-        plainRow("node", from, node, `becomes leader${term > 0 ? ` of term ${term}` : ""}`),
+      .map(({ from, node, term, isInferred }) =>
+        plainRow(
+          "node",
+          from,
+          node,
+          `becomes leader${term > 0 ? ` of term ${term}` : isInferred ? " (inferred)" : ""}`,
+        ),
       ),
   ].filter(({ time }) => Number.isFinite(time));
 }

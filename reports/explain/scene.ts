@@ -6,6 +6,7 @@ import { faultsInForce } from "./in-force.ts";
 import { type Leadership, leadersOf } from "./leadership.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";
 import { type DataLoss, dataLosses } from "./power-loss.ts";
+import { successionOf } from "./succession.ts";
 
 export interface Scene {
   readonly nodes: readonly NodeId[];
@@ -22,16 +23,18 @@ export interface Scene {
 /** Reads from a run who led when. `end` is the end of the run. */
 export type Leaders = (run: FinishedRun, faults: readonly FaultSpan[], end: Nanos) => readonly Leadership[];
 
-/** Without `leaders`, they are those that a real backend has recorded. */
-export function sceneOf<Run extends Traced & Pick<FinishedRun, "history">>(
-  run: Run,
-  leaders?: (run: Run, faults: readonly FaultSpan[], end: Nanos) => readonly Leadership[],
-): Scene {
+/** Without `leaders`, they are those that the trace shows. */
+export function sceneOf<
+  Run extends Traced & Pick<FinishedRun, "history"> & Partial<Pick<FinishedRun, "plan">>,
+>(run: Run, leaders?: (run: Run, faults: readonly FaultSpan[], end: Nanos) => readonly Leadership[]): Scene {
   const outages = outagesOf(run);
   const spans = faultsInForce(run, outages);
   // Without a single operation the history is over before it began, but not the run.
   const end = Math.max(run.history.end, run.trace.at(-1)?.time ?? 0);
-  const leaderships = leaders?.(run, spans, end) ?? leadersOf(run, end);
+  // Each service has a leader of its own, so one does not succeed another.
+  const succession = leaders || run.plan?.services ? [] : successionOf(run, spans, outages, end);
+  const leaderships =
+    leaders?.(run, spans, end) ?? (succession.length > 0 ? succession : leadersOf(run, end));
   const losses = dataLosses(run, spans);
   return { spans, nodes: membersOf(run, spans), leaderships, reigns: leaderships, outages, losses };
 }

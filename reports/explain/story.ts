@@ -15,6 +15,7 @@ import type { Explainer, Explanation } from "./explainer.ts";
 import { failoverOf } from "./failover.ts";
 import { type Headline, headlineOf, type Statement, statementOf } from "./headline.ts";
 import { factsOf, type Incident, incidentOf, listedOperations, type Recording } from "./incident.ts";
+import { turnStep, turnsIn } from "./last-stage.ts";
 import { narrativeOf } from "./narratives/index.ts";
 import { contradictionIn, type Narrative } from "./narratives/narrative.ts";
 import { best, type Edge, type Labelled, MOST_STEPS, marksIn, type NodeEvent, type Row } from "./row.ts";
@@ -95,6 +96,7 @@ function storyAbout<Run extends Recording>(
   const rows = account?.rows ?? [
     ...(known && suspects.likeliest.length === 0 ? [] : faultSteps(incident, suspects)),
     ...(isComplete || failover ? [] : [...circumstancesOf(incident, suspects), ...causes]),
+    ...(narrative ? [] : turnSteps(incident)),
     ...(failover ?? contradiction).rows,
     ...(narrative
       ? []
@@ -132,6 +134,14 @@ function within(period: Narrative["period"], incident: Incident<Recording>): Inc
     until,
     window: { ...incident.window, from, until, isBounded: true, lastRight: undefined },
   };
+}
+
+/** The last turn of a store's last stage that began between the last right result and the first wrong one. */
+function turnSteps({ run, window }: Incident<Recording>): Row[] {
+  const turn = turnsIn(run.history).findLast(
+    ({ begin, end }) => begin.time <= window.until && end.time >= window.from,
+  );
+  return turn === undefined ? [] : [turnStep(turn, 0.9)];
 }
 
 /** The rows that a system supplies. */

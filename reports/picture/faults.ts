@@ -6,6 +6,7 @@ import { coreIsolationOf, type FaultSpan, spanOf, tookEffect } from "../../core/
 import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
+import { turnsIn } from "../explain/last-stage.ts";
 import type { Story } from "../explain/story.ts";
 import { counted } from "../html/format.ts";
 import { type Html, html } from "../html/html.ts";
@@ -51,7 +52,9 @@ export function faultsDuring(story: Story, first: Nanos, last: Nanos): FaultSpan
   ];
   // A partition was in force even if it dropped nothing.
   const spans = scene.spans.filter((span) => tookEffect(span) || span.cut.length > 0);
-  return [...spans, ...recoveryOf(story)].filter(({ from, until }) => from <= end && until >= since);
+  return [...spans, ...recoveryOf(story), ...turnsOf(story)].filter(
+    ({ from, until }) => from <= end && until >= since,
+  );
 }
 
 /** The line under a picture for the faults that it does not draw. `areMore` if it draws some. */
@@ -77,4 +80,13 @@ function recoveryOf({ run, scene }: Story): FaultSpan[] {
   return cut.length === 0
     ? []
     : [{ ...spanOf(RECOVERY, { time: from, index: -1, value: null }, until), cut }];
+}
+
+/** The turns of a store's last stage, which are drawn as the recovery is. */
+function turnsOf({ run }: Story): FaultSpan[] {
+  return turnsIn(run.history).map(({ begin, end, away, entry, fault }) => {
+    const span = spanOf(RECOVERY, { ...begin, value: null }, end.time);
+    const cut = away.flatMap((a) => entry.flatMap((b) => [[a, b] as const, [b, a] as const]));
+    return fault === "pause" ? { ...span, nodes: away } : { ...span, cut };
+  });
 }

@@ -4,6 +4,7 @@ import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import { faultLabel } from "../explain/fault-effects.ts";
 import { isCausedBy } from "../explain/fault-outages.ts";
+import { leaderLabel } from "../explain/leadership.ts";
 import {
   type Edge,
   eventsIn,
@@ -224,9 +225,7 @@ function stretchesOf(
   return [
     ...within(leaderships)
       .filter((leadership) => !isDrawn(leadership))
-      .map((leadership) =>
-        itemOf("leader", leadership, leadership.term > 0 ? `leader, term ${leadership.term}` : "leader"),
-      ),
+      .map((leadership) => itemOf("leader", leadership, leaderLabel(leadership))),
     ...within(outages).map((outage) => itemOf(outage.kind, outage, outage.kind)),
   ];
 }

@@ -6,6 +6,7 @@ import type { MessageRecord } from "../../core/result.ts";
 import { allRivals } from "../explain/circumstances.ts";
 import type { Moment } from "../explain/explainer.ts";
 import { faultLabel } from "../explain/fault-effects.ts";
+import { leaderLabel } from "../explain/leadership.ts";
 import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { SHORTLY } from "../explain/window.ts";
@@ -104,7 +105,10 @@ function moments(run: FinishedRun, scene: Scene, story: Story | undefined): Mome
     const load = run.result?.phases.load ?? 0;
     const change = scene.leaderships.find((leadership) => leadership.from > load) ?? scene.leaderships[0];
     if (change !== undefined)
-      wanted.push({ title: `${change.node} becomes leader of term ${change.term}`, time: change.from });
+      wanted.push({
+        title: `${change.node} becomes ${change.term > 0 ? `leader of term ${change.term}` : leaderLabel(change)}`,
+        time: change.from,
+      });
     else {
       const fault = scene.spans.find(({ refused }) => refused === undefined);
       wanted.push(

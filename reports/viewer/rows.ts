@@ -5,6 +5,8 @@ import { CLOCK_SET, KEYS_CHANGED } from "../../core/history/node-state.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { LOOKED_AT } from "../../core/wire/text.ts";
 import { describeSpan, faultLabel } from "../explain/fault-effects.ts";
+import { stateIn, turnsIn } from "../explain/last-stage.ts";
+import { leaderLabel } from "../explain/leadership.ts";
 import { CAUSES, returnOf } from "../explain/outages.ts";
 import { eventsIn } from "../explain/row.ts";
 import { endOf } from "../explain/scene.ts";
@@ -108,10 +110,15 @@ export function sceneEvents({ run: { history }, scene, story, faults }: ViewerIn
         return { kind: "fault", ...span(fault.from, endOf(fault)), text, more, colour, event: fault.index };
       }),
     ...scene.leaderships.map((leadership): Row => {
-      const { node, term, from } = leadership;
-      const text = term > 0 ? `leader, term ${term}` : "leader";
-      return { kind: "leader", ...span(from, endOf(leadership)), from: node, text };
+      const { node, from } = leadership;
+      return { kind: "leader", ...span(from, endOf(leadership)), from: node, text: leaderLabel(leadership) };
     }),
+    ...turnsIn(history).flatMap((turn) =>
+      turn.away.map((node): Row => {
+        const text = `${stateIn(turn)}, to test whether the other nodes serve alone`;
+        return { kind: "event", ...span(turn.begin.time, turn.end.time), from: node, text };
+      }),
+    ),
     ...scene.outages.map((outage): Row => {
       const { node, cause, from, until } = outage;
       const more = Number.isFinite(until) ? `It ${returnOf(outage)} at ${at(until)}.` : undefined;

@@ -1,16 +1,19 @@
 /** Outages and slow recoveries: the whole period, and what leaders and clients did in it. */
-import { faultSpans } from "../../../core/history/fault-spans.ts";
+import { faultSpans, tookEffect } from "../../../core/history/fault-spans.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { CLIENTS } from "../../../core/regions.ts";
-import { at, lasting } from "../../html/format.ts";
+import { at, lasting, listed } from "../../html/format.ts";
 import { elected } from "../circumstances.ts";
 import type { Recording } from "../incident.ts";
+import { stateIn, turnStep, turnsIn } from "../last-stage.ts";
 import type { Row } from "../row.ts";
 import type { Scene } from "../scene.ts";
+import { clipped } from "../values.ts";
 import { eventStep, type Narrator, operationStep } from "./narrative.ts";
 
 /** In a retry storm, clients send at least this many times as much as before: per operation, and per second. */
 const STORM = 2;
+const ERROR_LENGTH = 70;
 
 export const outage: Narrator = ({ scene, anomaly }, { invokeTime: from }) => {
   const { elapsedNs, limitNs, unserved = "request" } = anomaly.facts ?? {};
@@ -18,7 +21,7 @@ export const outage: Narrator = ({ scene, anomaly }, { invokeTime: from }) => {
   const until = from + elapsedNs;
   const deaf = deafLeader(scene, from, until);
   const hasElection = scene.leaderships.some(
-    (each) => each.isElected !== false && each.from > from && each.from <= until,
+    (each) => each.isElected !== false && !each.isInferred && each.from > from && each.from <= until,
   );
   const during = deaf
     ? " under a leader that could not receive"
@@ -44,7 +47,7 @@ function deafLeader({ leaderships, spans, nodes }: Scene, from: Nanos, until: Na
   const covers = (each: { from: Nanos; until: Nanos }): boolean =>
     2 * (Math.min(until, each.until) - Math.max(from, each.from)) > until - from;
   const [leader, rival] = leaderships.filter(covers);
-  if (leader === undefined || rival !== undefined) return undefined;
+  if (leader === undefined || leader.isInferred || rival !== undefined) return undefined;
   const span = spans
     .filter(covers)
     .find(
@@ -61,6 +64,29 @@ function deafLeader({ leaderships, spans, nodes }: Scene, from: Nanos, until: Na
   const text = `${leader.node} can send but not receive, and stays the only leader until ${at(end)}.`;
   return { text, time: span.from, rank: 0, marks: [elected(leader)] };
 }
+
+/** The node that is away need not be the leader, so this is no failed failover. */
+export const fragileMajority: Narrator = ({ run, scene }, failed) => {
+  const turn = turnsIn(run.history).findLast(({ begin }) => begin.index < failed.invokeIndex);
+  if (turn === undefined) return undefined;
+  const { begin, bound, away, entry } = turn;
+  const { f, node, error = "" } = failed;
+  const without = `${listed(away)} ${stateIn(turn)}`;
+  return {
+    title: "Majority unavailable",
+    clause: `${listed(entry)} served no ${f} for ${lasting(bound)} with ${without}`,
+    steps: [
+      turnStep(turn, 0),
+      operationStep(
+        failed,
+        { call: f, result: failed.type === "fail" ? "failed" : "unknown" },
+        `At ${at(failed.invokeTime)}, a ${f} on ${node} still fails: ${clipped(error, ERROR_LENGTH)}`,
+      ),
+    ],
+    period: [begin.time, failed.invokeTime],
+    faults: scene.spans.filter(tookEffect).slice(-2),
+  };
+};
 
 export const slowRecovery: Narrator = ({ run, scene, anomaly }, last) => {
   const { elapsedNs, limitNs } = anomaly.facts ?? {};

@@ -1,6 +1,6 @@
 /** Which anomalies have a narrative. All others are shown by the operations of their witness. */
 import type { Incident, Recording } from "../incident.ts";
-import { outage, slowRecovery } from "./availability.ts";
+import { fragileMajority, outage, slowRecovery } from "./availability.ts";
 import { blindRetry, pausedHolder } from "./counter.ts";
 import { lockNeverReleased, lockOutlived } from "./lock.ts";
 import type { Narrative, Narrator } from "./narrative.ts";
@@ -19,6 +19,7 @@ const NARRATORS = new Map<string, readonly Narrator[]>([
   ["isolation", [interleaving]],
   ["linearizable: stale read", [cachedRead]],
   ["liveness: no progress", [lockNeverReleased]],
+  ["minority: no failover", [fragileMajority]],
   ["mutual-exclusion: lost update under lock", [lockOutlived]],
   ["mutual-exclusion: write behind the fence", [lockOutlived]],
   ["registry: lingering entry", [lingeringEntry]],
