@@ -31,3 +31,15 @@ it("names no file with which the node has since started well", () => {
   expect(headline(twice(9), 10.1)).not.toMatch(/lost/);
   expect(headline(twice(2.05), 3.15)).toMatch(/its b lost/);
 });
+
+it("gives the crash a step if a wrong result is the finding", () => {
+  const anomalies = [{ name: "x", guarantee: "g", explanation: "it broke", witness: [], time: 3e9 }];
+  const result = {
+    verdicts: [{ checker: "c", validity: "invalid", anomalies }],
+    nodeEnds: [{ kind: "crash", node: "n2", time: 2.1e9, reason: "SyntaxError" }],
+  };
+  const run = { history: parseHistory(""), trace: powerLoss(1, "n2", ["b"]), messages: [], result };
+  expect(storyOf(run as never)?.steps.map(({ text }) => text)).toContainEqual(
+    expect.stringMatching(/n2 crashes .* its b lost/),
+  );
+});

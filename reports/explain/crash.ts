@@ -1,20 +1,42 @@
 /** Finds what a node had lost from its disk when it crashed. */
-import { CRASH } from "../../core/result.ts";
+import { CRASH, type NodeEnd } from "../../core/result.ts";
+import { at } from "../html/format.ts";
 import type { Incident, Recording } from "./incident.ts";
 import { type DataLoss, shortPath } from "./power-loss.ts";
+import type { Row } from "./row.ts";
+import type { Scene } from "./scene.ts";
 
 /** The anomalies in which a node gives up. */
 const ENDS: readonly string[] = [CRASH, "fatal log entry"];
 
-/**
- * The last loss of a file that its error names. Otherwise its last loss of any file, unless it has since run for longer
- * than it took to crash. Undefined if the violation is no crash.
- */
+/** Undefined if the violation is no crash, or its node had lost nothing. */
 export function lossBeforeCrash({ run, scene, anomaly }: Incident<Recording>): DataLoss | undefined {
   const crash = run.result?.nodeEnds.find(
     ({ kind, node }) => kind === "crash" && node === anomaly.facts?.node,
   );
-  if (crash === undefined || !ENDS.includes(anomaly.name)) return undefined;
+  return crash && ENDS.includes(anomaly.name) ? lossBefore(crash, scene) : undefined;
+}
+
+/** What follows the words for a crash: ", after its db.json lost a page in a power loss". */
+export function afterLoss(loss: DataLoss | undefined): string {
+  return loss === undefined ? "" : `, after its ${loss.text} in a power loss`;
+}
+
+/** A wrong result is reported before a crash. If the crashed node had lost a file, that is still worth a step. */
+export function crashSteps(incident: Incident<Recording>): Row[] {
+  const crash = incident.run.result?.nodeEnds.find(({ kind }) => kind === "crash");
+  const loss = crash && !lossBeforeCrash(incident) && lossBefore(crash, incident.scene);
+  if (!loss) return [];
+  const { node, time } = crash;
+  const text = `${node} crashes at ${at(time)}${afterLoss(loss)}.`;
+  return [{ text, time, rank: 0.85, marks: [{ node, time, kind: "crash", label: "crash" }] }];
+}
+
+/**
+ * The node's last loss of a file that its error names. Otherwise its last loss of any file, unless it has since run for
+ * longer than it took to crash.
+ */
+export function lossBefore(crash: NodeEnd, scene: Scene): DataLoss | undefined {
   const losses = scene.losses.filter(
     ({ node, time, files }) => node === crash.node && time <= crash.time && files.length > 0,
   );

@@ -5,7 +5,7 @@ import type { Anomaly } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { capital } from "../html/format.ts";
 import { allRivals, isSplit, rivalsOf } from "./circumstances.ts";
-import { lossBeforeCrash } from "./crash.ts";
+import { afterLoss, lossBeforeCrash } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
 import { type Wording, wordingOf } from "./glossary.ts";
 import type { Incident, Recording } from "./incident.ts";
@@ -54,8 +54,7 @@ export function headlineOf(
   const title = named ?? (isLost ? "Lost write" : said.title);
   const clause =
     narrative?.clause ?? leaderChange(incident, isLost ? "lost write" : said.standard) + said.clause;
-  const loss = lossBeforeCrash(incident);
-  const after = loss === undefined ? "" : `, after its ${loss.text} in a power loss`;
+  const after = afterLoss(lossBeforeCrash(incident));
   return { title, headline: own.headline ?? `${title}: ${clause}${after}` };
 }
 

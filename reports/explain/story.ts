@@ -11,6 +11,7 @@ import { accountOf } from "../account/account.ts";
 import { at, sentence } from "../html/format.ts";
 import { circumstancesOf } from "./circumstances.ts";
 import { contradictionOf } from "./contradiction.ts";
+import { crashSteps } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
 import { failoverOf } from "./failover.ts";
 import { type Headline, headlineOf, type Statement, statementOf } from "./headline.ts";
@@ -97,6 +98,7 @@ function storyAbout<Run extends Recording>(
     ...(known && suspects.likeliest.length === 0 ? [] : faultSteps(incident, suspects)),
     ...(isComplete || failover ? [] : [...circumstancesOf(incident, suspects), ...causes]),
     ...(narrative ? [] : turnSteps(incident)),
+    ...(isExplained ? [] : crashSteps(incident)),
     ...(failover ?? contradiction).rows,
     ...(narrative
       ? []

@@ -45,7 +45,7 @@ export function successionOf(
   const lasting = all.map((leadership, i): Leadership => {
     const next = all[i + 1];
     // A probe finds a successor only some time after its election.
-    if (leadership.end === "gave up" || !leadership.isElected || next?.isElected === false) return leadership;
+    if (leadership.end === "gave up" || next?.isElected === false) return leadership;
     if (next === undefined)
       return { ...leadership, until: Math.max(leadership.until, end), end: "end of run" };
     return { ...leadership, until: Math.max(leadership.until, next.from) };

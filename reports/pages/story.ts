@@ -6,6 +6,7 @@ import { IDLE } from "../../core/history/op.ts";
 import { CRASH } from "../../core/result.ts";
 import { counterexample } from "../certificate/counterexample.ts";
 import { describeContrasts } from "../explain/contrasts.ts";
+import { afterLoss, lossBefore } from "../explain/crash.ts";
 import type { Explainer, Table } from "../explain/explainer.ts";
 import { describeSpan } from "../explain/fault-effects.ts";
 import { definitionOf } from "../explain/guarantees.ts";
@@ -26,6 +27,7 @@ export function storyPanel(story: Story, glossary: Explainer["anomalies"], areFa
   const { run, anomaly, verdict, witness, rest, certificate, own } = story;
   const { history } = run;
   const crash = run.result?.nodeEnds.find(({ kind }) => kind === "crash");
+  const loss = crash && lossBefore(crash, story.scene);
   const paragraphs = (sentences: readonly string[] = []): Content =>
     sentences.length === 0 ? undefined : sentences.map((each) => html`<p>${shortened(each, 2_000)}</p>`);
   const parts: (readonly [title: string, content: Content])[] = [
@@ -44,6 +46,7 @@ export function storyPanel(story: Story, glossary: Explainer["anomalies"], areFa
     ],
     ["Other anomalies", paragraphs(others(story, glossary))],
     ["Configuration", paragraphs(own.setting)],
+    ["Before the crash", paragraphs(loss && [`${loss.node} crashed${afterLoss(loss)} at ${at(loss.time)}.`])],
     [
       `Stack of ${crash?.node}`,
       crash?.stack?.length

@@ -8,7 +8,7 @@ const RUN = "run --seed 1 --shrink-budget 0";
 
 testCases(open, {
   bytecode: {
-    args: `${RUN} --system ./cached/system.mjs --faults power --target all --fault-interval 1s --duration 5s --rate 5`,
+    args: `${RUN} --system ./cached/system.mjs --faults power --target all --fault-interval 1s --duration 3s --rate 5`,
     code: 0,
     prints: ["Python's cache of compiled code"],
   },
@@ -25,16 +25,29 @@ it("log-events", async () => {
 
 it("torn-file", async () => {
   const project = open();
-  const power = `${RUN} --system fourth --faults power --target all --fault-interval 2s --duration 8s --rate 5`;
-  const { result } = await project.check({
+  const power = `${RUN} --system fourth --faults power --target all --fault-interval 2s --duration 4s --rate 5`;
+  const lost = /n2 crashe[ds][^<\n]*after its state\.json lost/;
+  await project.check({
     args: `${power} --set mistake=in-place`,
     code: 1,
-    anomaly: "crash: SyntaxError",
-    prints: [/Crash: .*its state\.json lost/],
+    anomaly: "linearizable: stale read",
+    prints: [lost],
   });
-  const step = new RegExp(`state\\.json lost [^<]* on [^<]*${result.nodeEnds?.[0]?.node}`);
-  expect(project.read("store/latest/report.html")).toMatch(step);
+  expect(project.read("store/latest/report.html")).toMatch(lost);
   await project.check({ args: power, code: 0 });
+});
+
+it.each([
+  ["fourth", /Two leaders \(inferred\): n\d takes over at [^<]* while n2 still leads/],
+  ["logged", /Two leaders: n\d is promoted at [^<]* while n2 still leads/],
+])("the steps of %s say that the old leader still led", async (system, step) => {
+  const project = open();
+  await project.check({
+    args: `${RUN} --system ${system} --set mistake=leader-reads --set electionMs=3000 --plan cut-off.yaml`,
+    code: 1,
+    anomaly: "linearizable: stale read",
+  });
+  expect(project.read("store/latest/report.html")).toMatch(step);
 });
 
 describe("the example of a watch", () => {
@@ -47,7 +60,7 @@ describe("the example of a watch", () => {
     const project = open();
     for (const file of ["system.mjs", "server.mjs"])
       project.write(file, readFileSync(new URL(`../../examples/watch/${file}`, import.meta.url), "utf8"));
-    const faults = "--faults kill,power,pause --fault-interval 1s --timeout 0.5s";
+    const faults = "--faults kill,power,pause --fault-interval 1s --timeout 0.5s --duration 4s";
     await project.check({
       args: `${RUN} --system ./system.mjs ${faults} --set mistake=${mistake}`,
       ...expected,

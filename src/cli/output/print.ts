@@ -10,6 +10,7 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { injectionsOf, type RunResult } from "../../../core/result.ts";
 import { scopeOfResult } from "../../../core/runner/run-scope.ts";
 import { accountLines } from "../../../reports/account/text.ts";
+import { afterLoss, lossBefore } from "../../../reports/explain/crash.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { omissionsBeside } from "../../../reports/scope/words.ts";
 import { marked } from "../../campaign/output/terminal.ts";
@@ -32,6 +33,8 @@ const EVENTS = 40;
 interface Explained {
   readonly headline: string;
   readonly account: readonly string[] | undefined;
+  /** What the first node that crashed had lost, as the end of a sentence. */
+  readonly loss: string;
 }
 
 /** Reading a run again is costly, and both kinds of output want its words. A story would keep the run in memory. */
@@ -40,7 +43,9 @@ const explained = new WeakMap<RunSummary, Explained | undefined>();
 function explain(run: RunSummary & RunParts): Explained | undefined {
   if (run.result.validity === "invalid" && !explained.has(run)) {
     const story = storedStory(dirname(run.report), project(), run);
-    explained.set(run, story && { headline: story.headline, account: accountLines(story) });
+    const crash = run.result.nodeEnds.find(({ kind }) => kind === "crash");
+    const loss = afterLoss(story && crash && lossBefore(crash, story.scene));
+    explained.set(run, story && { headline: story.headline, account: accountLines(story), loss });
   }
   return explained.get(run);
 }
@@ -80,7 +85,7 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
   const colour = vacuous ? pc.yellow : VERDICT_COLOURS[result.validity];
   const label = vacuous ? "valid, but vacuous" : result.validity;
   const crash = result.nodeEnds.find(({ kind }) => kind === "crash");
-  const whole = error || (crash ? `${crash.node} crashed: ${crash.reason}` : "");
+  const whole = error || (crash ? `${crash.node} crashed: ${crash.reason}${explain(run)?.loss ?? ""}` : "");
   const [common] = result.verdicts.flatMap((verdict) => commonestError(verdict) ?? []);
   const faults = result.faults.filter((each) => injectionsOf(each) > 0);
   const { operations, succeeded, virtualSeconds } = result.counts;
