@@ -1,5 +1,6 @@
 /** Finds what a node had lost from its disk when it crashed. */
 import { CRASH, type NodeEnd } from "../../core/result.ts";
+import { mentions } from "../../core/wire/decoded.ts";
 import { at } from "../html/format.ts";
 import type { Incident, Recording } from "./incident.ts";
 import { type DataLoss, shortPath } from "./power-loss.ts";
@@ -40,9 +41,8 @@ export function lossBefore(crash: NodeEnd, scene: Scene): DataLoss | undefined {
   const losses = scene.losses.filter(
     ({ node, time, files }) => node === crash.node && time <= crash.time && files.length > 0,
   );
-  const words = crash.reason.split(/[^\w.-]+/).map((word) => word.replace(/\.$/, ""));
   for (const loss of losses.toReversed()) {
-    const file = loss.files.find((path) => words.includes(path.slice(path.lastIndexOf("/") + 1)));
+    const file = loss.files.find((path) => mentions(crash.reason, path.slice(path.lastIndexOf("/") + 1)));
     if (file !== undefined) return ofOneFile(loss, file);
   }
   const last = losses.at(-1);

@@ -65,12 +65,14 @@ export function load({ keys, reconnects, overlaps }: Shape): OpGenerator<Signatu
       const busy = overlaps() ? [] : Object.values(memory.writing);
       // Most writes go to one key, since only events in quick succession overtake each other.
       const key = random.chance(0.5) ? (keys[0] as string) : random.pick(keys);
-      if (!busy.includes(key) && random.chance(memory.isServed[process] === false ? 0.2 : 0.7))
+      const own = memory.open[process];
+      // A client without a watch soon opens one, since its node may be the only one that serves.
+      const share = memory.isServed[process] === false ? 0.2 : own ? 0.8 : 0.4;
+      if (!busy.includes(key) && random.chance(share))
         return {
           call: { f: "put", value: { key, value: String(memory.next) } },
           memory: { ...memory, next: memory.next + 1, writing: { ...memory.writing, [process]: key } },
         };
-      const own = memory.open[process];
       const after = random.chance(0.8) ? memory.ended[key] : undefined;
       const call = own ? continued(own, { keep: !random.chance(reconnects) }) : opened(key, after, OPENING);
       return { call, memory };
@@ -111,7 +113,9 @@ export function ending(
   const awaitRest = () =>
     byEach((own) => {
       const until = own ? lastBurstTo(own.request.key, history) : 0;
-      return own && own.reached < until ? continued(own, { lifetime: shape.settle, until, keep: false }) : undefined;
+      return own && own.reached < until
+        ? continued(own, { lifetime: shape.settle, until, keep: false })
+        : undefined;
     });
   return [write, collect, resume, reopen, write, collect, awaitRest][pass]?.();
 }

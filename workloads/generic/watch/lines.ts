@@ -1,5 +1,4 @@
 /** Reads a response as it arrives, which `http` cannot: it waits for the whole body. */
-import { isIPv6 } from "node:net";
 import { DefiniteError } from "../../../core/client.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { ClientError, shortened } from "../../client-errors.ts";
@@ -14,7 +13,7 @@ export async function* linesOf(
 ): AsyncGenerator<string> {
   if (!path.startsWith("/"))
     throw new ClientError(`lines got ${shortened(path)}, but needs a path that begins with /`);
-  const origin = `${endpoint?.tls ? "https" : "http"}://${isIPv6(address) ? `[${address}]` : address}:${port}`;
+  const origin = `${endpoint?.tls ? "https" : "http"}://${address.includes(":") ? `[${address}]` : address}:${port}`;
   const response = await fetch(`${origin}${endpoint?.path ?? ""}${path}`, { signal, redirect: "manual" });
   if (!response.ok)
     throw new DefiniteError(
