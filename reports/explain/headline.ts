@@ -5,6 +5,7 @@ import type { Anomaly } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { capital } from "../html/format.ts";
 import { allRivals, isSplit, rivalsOf } from "./circumstances.ts";
+import { afterLoss, lossBeforeCrash } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
 import { type Wording, wordingOf } from "./glossary.ts";
 import type { Incident, Recording } from "./incident.ts";
@@ -47,13 +48,14 @@ export function headlineOf(
   narrative: Pick<Narrative, "title" | "clause"> | undefined,
   own: Explanation,
 ): Headline {
-  const hasTwoSides = allRivals(incident).some((pair) => isSplit(incident, pair));
+  const hasTwoSides = allRivals(incident).some((pair) => !pair.newer.isInferred && isSplit(incident, pair));
   const named = own.title ?? (hasTwoSides ? said.ofTwoLeaders : undefined) ?? narrative?.title;
   const isLost = !narrative && MISSES.includes(said.standard ?? "") && isMissedToTheEnd(incident);
   const title = named ?? (isLost ? "Lost write" : said.title);
   const clause =
     narrative?.clause ?? leaderChange(incident, isLost ? "lost write" : said.standard) + said.clause;
-  return { title, headline: own.headline ?? `${title}: ${clause}` };
+  const after = afterLoss(lossBeforeCrash(incident));
+  return { title, headline: own.headline ?? `${title}: ${clause}${after}` };
 }
 
 /** It says how much is affected, and whether the checker only inferred what happened. */
@@ -156,7 +158,7 @@ function leaderChange(incident: Incident<Recording>, standard: string | undefine
     const isOld = allRivals(incident).some(
       ({ older, newer, from, until }) =>
         older.node === culprit.node &&
-        older.term < newer.term &&
+        (older.term < newer.term || older.isEndInferred) &&
         from <= culprit.invokeTime &&
         culprit.invokeTime <= until,
     );
@@ -164,7 +166,11 @@ function leaderChange(incident: Incident<Recording>, standard: string | undefine
   }
   const last = incident.scene.leaderships.findLast(({ from }) => from <= culprit.completeTime);
   const isPromoted =
-    last?.term === 0 && last.from > 0 && last.isElected !== false && last.node === culprit.node;
+    last?.term === 0 &&
+    last.from > 0 &&
+    last.isElected !== false &&
+    !last.isInferred &&
+    last.node === culprit.node;
   return standard === "lost write" &&
     isPromoted &&
     (last.from > against.invokeTime || rivalsOf(incident)?.older.node === against.node)
