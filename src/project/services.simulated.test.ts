@@ -57,12 +57,15 @@ describe("two services", () => {
     });
   });
 
-  it.each(["run", "hunt --jobs 1"])("%s ends with the cause if a port never opens", async (command) => {
-    expect(await cli(`${command} --system ./system.ts --set mistake=wrong-port`)).toMatchObject({
-      status: 254,
-      stderr: expect.stringMatching(/node api-1 .* has not opened its port 8080/),
-    });
-  });
+  it.each(["run", "hunt --jobs 1 --budget 1h"])(
+    "%s ends with the cause if a port stays shut",
+    async (command) => {
+      expect(await cli(`${command} -s 1 --system ./system.ts --set mistake=wrong-port`)).toMatchObject({
+        status: 254,
+        stderr: expect.stringMatching(/node api-1 .* has not opened its port 8080/),
+      });
+    },
+  );
 
   it("are tuned by the setting of one service", async () => {
     const base = { faults: [], duration: 1, rate: 20 };

@@ -28,7 +28,7 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
   });
 
   const [, more] = /not tried: .*\bone-way\b.*does not declare.*(--faults [\w,-]+)/.exec(hunted.stdout) ?? [];
-  const wider = await call(`hunt ${more} --trials 1 --jobs 1 --no-corpus`);
+  const wider = await call(`hunt ${more} --trials 1 --seed 1 --jobs 1 --no-corpus`);
   expect(wider.stdout).toMatch(/^1 trial: /m);
   expect(wider.stdout).not.toContain("does not declare");
 
@@ -42,7 +42,7 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
 
 it("gives its summary when it is interrupted", async () => {
   const words =
-    "hunt --system raftkv --bug txn-sees-own-puts -w bank --keep-going --budget 1h --jobs 1 --store cut";
+    "hunt --system raftkv --bug txn-sees-own-puts -w bank -s 1 --keep-going --budget 1h --jobs 1 --store cut";
   const child = started(words.split(" "), home);
   let out = "";
   child.stdout?.on("data", (piece) => {
