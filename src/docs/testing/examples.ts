@@ -116,6 +116,8 @@ function testPage(page: string): void {
     );
     // Each further thread would load and warm up the whole program again, for the same result.
     if (PARALLEL.includes(words[2] ?? "") && !words.includes("--jobs")) words.push("--jobs", "1");
+    // An exploration that runs out of time is unknown, and a busy machine must fail nothing.
+    if (words[2] === "explore" && !words.includes("--budget")) words.push("--budget", "2h");
     // No later line reads a shrunk run.
     if (words[2] === "run" && exit === 1 && !words.includes("--shrink-budget"))
       words.push("--shrink-budget", "0");
