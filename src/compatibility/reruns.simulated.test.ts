@@ -144,7 +144,7 @@ it.each([
   ["0.3.0/tuned", "study.yaml", `store/${TUNING}/tuning.json`, "raftkv.tickMs=50, lan"],
   [
     "0.4.0/projects/cluster",
-    "tuning.yaml --trials 2 --set rate=2",
+    "tuning.yaml",
     "store/tunings/timeouts/2026-12-30-104150/tuning.json",
     "raftkv.electionTicks=10",
   ],
