@@ -6,7 +6,7 @@ import { type Check, DOWNLOADS, laneOf } from "./costs.ts";
 export const MAX_GATE_MINUTES = 18;
 /** For the checks of the full tier that the gate adds because their folders have changed. */
 const MAX_ADDED_MINUTES = 2;
-export const MAX_FULL_CPU_MINUTES = 190;
+export const MAX_FULL_CPU_MINUTES = 200;
 export const MAX_SHARD_MINUTES = 25;
 
 const CORES = 2;
