@@ -55,7 +55,12 @@ export default defineConfig({
       // These share their processes: importing everything again for each file takes longer than most of them.
       {
         extends: true,
-        test: { name: "shared", include: [`${ANY}.test.ts`], exclude: [...PATCHING, SYSTEM], isolate: false },
+        test: {
+          name: "shared",
+          include: [`${ANY}.test.ts`, "bench/store-mistakes/*.test.ts"],
+          exclude: [...PATCHING, SYSTEM],
+          isolate: false,
+        },
       },
       { extends: true, test: { name: "isolated", include: PATCHING, exclude: [SYSTEM] } },
     ],
