@@ -7,9 +7,13 @@ import { z } from "zod";
 import { between, int, positive, share } from "./bounds.ts";
 import { Case } from "./case.ts";
 import { MALFUNCTIONS } from "./error-kinds.ts";
+import { faultCall } from "./history/fault-call.ts";
+import { fields } from "./history/fault-spans.ts";
+import { isObject } from "./history/json.ts";
 import type { Json } from "./history/op.ts";
 import { inert } from "./inert.ts";
 import { RegionOptions } from "./regions.ts";
+import { CUTS, isCondition, Step } from "./script/steps.ts";
 import { UsageError } from "./usage-error.ts";
 
 const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;
@@ -130,7 +134,7 @@ export const ScriptedCall = z.strictObject({
 });
 export type ScriptedCall = z.infer<typeof ScriptedCall>;
 
-/** One fault of a plan's `faultSchedule`. */
+/** One fault of a plan's `faultSchedule`. It is a step of a script that is played beside the load. */
 export const ScheduledFault = z.strictObject({
   at: between(0, 1_000_000).describe("seconds since the start of the load"),
   fault: z.string().describe("the fault"),
@@ -142,18 +146,42 @@ export const ScheduledFault = z.strictObject({
 });
 export type ScheduledFault = z.infer<typeof ScheduledFault>;
 
-/** The starts and heals that a plan spells out, each with its path in the plan. */
-export function statedFaultCalls({
+type Scripts = Pick<Plan, "script" | "steps" | "faultSchedule">;
+
+/** The steps that a plan plays, each with the path at which its user wrote it. */
+export function statedSteps({
   script,
+  steps = [],
   faultSchedule = [],
-}: Pick<Plan, "script" | "faultSchedule">): { path: string; f: string; value: Json }[] {
-  if (script !== undefined)
-    return script.flatMap(({ thread, f, value }, i) =>
-      thread === undefined ? { path: `script.${i}`, f, value } : [],
-    );
-  return faultSchedule.flatMap(({ fault, value }, i) =>
-    value === undefined ? [] : { path: `faultSchedule.${i}`, f: `start-${fault}`, value },
+}: Scripts): { path: string; step: Step }[] {
+  const [field, all] = script === undefined ? ["faultSchedule", faultSchedule] : ["script", steps];
+  return all.map((step, i) => ({ path: `${field}.${i}`, step }));
+}
+
+/** The starts and heals that a plan spells out, each with its path. Any nodes stand in for a target, which is not known yet. */
+export function statedFaultCalls(plan: Scripts): { path: string; f: string; value: Json }[] {
+  const ofSteps = statedSteps(plan).flatMap(({ path, step: { fault, target, value } }) => {
+    if (fault === undefined || value === undefined) return [];
+    const aim = CUTS.includes(fault) ? { shape: "halves" } : { target: "all" };
+    return { path, f: `start-${fault}`, value: target && isObject(value) ? { ...value, ...aim } : value };
+  });
+  const calls = (plan.script ?? []).flatMap(({ thread, f, value }, i) =>
+    thread === undefined ? { path: `script.${i}`, f, value } : [],
   );
+  return [...ofSteps, ...calls];
+}
+
+/** The events of nodes that a plan waits for, each with its path. It is undefined where the plan names none by mistake. */
+export function awaitedEvents(plan: Scripts): { path: string; event: Json | undefined }[] {
+  const ofFaults = statedFaultCalls(plan).flatMap(({ path, f, value }) => {
+    const { after } = fields(value);
+    const waits = faultCall(f).verb === "start" && after !== undefined;
+    return waits ? { path: `${path}.value.after`, event: fields(after).event } : [];
+  });
+  const ofSteps = statedSteps(plan).flatMap(({ path, step: { until } }) =>
+    until === undefined || isCondition(until) ? [] : { path: `${path}.until`, event: until },
+  );
+  return [...ofFaults, ...ofSteps];
 }
 
 export function concludes(script: readonly ScriptedCall[]): boolean {
@@ -256,7 +284,10 @@ export const PlanFields = z.strictObject({
     .describe("a list like `future`, of moments at which the run is reseeded"),
   script: inert(z.array(ScriptedCall))
     .optional()
-    .describe("invocations that replace the workload and the fault schedule"),
+    .describe("steps by roles, or calls at fixed times, in place of the workload and the fault schedule"),
+  steps: inert(z.array(Step).max(10_000))
+    .optional()
+    .describe("where a complete plan has a script by roles; its `script` then only concludes the run"),
   exploredCase: inert(Case).optional().describe("a case of `faultline explore`; its `script` is empty"),
   setupSnapshot: inert(z.boolean())
     .optional()
@@ -309,7 +340,11 @@ export interface BuiltinOptions extends Record<never, never> {}
 /** Everything that defines a run, with all defaults filled in. */
 export type Plan = z.infer<typeof PlanFields> & BuiltinOptions;
 /** A {@link Plan} as users write it, in which every field is optional. */
-export type PlanInput = Omit<z.input<typeof PlanFields>, "system"> & { system?: string | undefined } & {
+export type PlanInput = Omit<z.input<typeof PlanFields>, "system" | "script"> & {
+  system?: string | undefined;
+  /** Steps by roles, or calls at fixed times, in place of the workload and the fault schedule. */
+  script?: (z.input<typeof Step> & { thread?: number | undefined })[] | undefined;
+} & {
   [System in keyof BuiltinOptions]?:
     | { [Name in keyof BuiltinOptions[System]]?: BuiltinOptions[System][Name] | undefined }
     | undefined;

@@ -72,6 +72,12 @@ export interface Workload<S extends Signature, Api> {
    * `errors`, and its `final` runs again for the nodes that had no client thread.
    */
   readonly probes?: () => readonly Probe[];
+  /**
+   * A read and a write with which a script tests its conditions, if the workload has no `probes`.
+   *
+   * @hidden
+   */
+  readonly singleCalls?: readonly Probe[];
   /** By function, a limit that replaces the plan's `timeout` where that is shorter. */
   readonly timeouts?: { readonly [f: string]: Nanos };
   readonly checkers: readonly Checker<S>[];

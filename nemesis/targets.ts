@@ -91,7 +91,8 @@ export async function resolveTarget(
     case "all":
       return nodes;
   }
-  if (nodes.includes(target)) return [target];
+  const listed = target.split(",");
+  if (listed.every((node) => nodes.includes(node))) return nodes.filter((node) => listed.includes(node));
   if (cluster.can.regions?.names.includes(target)) return cluster.can.regions.nodesIn(target);
   throw new UsageError(
     `no node and no target is called ${target}; use ${targets.join(", ")}, or one of ${nodes.join(", ")}`,

@@ -49,7 +49,12 @@ function targetsOf({ nodes, services, regions }: Names): string[] {
 }
 
 const target: Rule = (value, names) =>
-  serviceTargets(names.services).includes(String(value)) ? undefined : oneOf(targetsOf(names))(value, names);
+  serviceTargets(names.services).includes(String(value)) ||
+  String(value)
+    .split(",")
+    .every((node) => names.nodes.includes(node))
+    ? undefined
+    : oneOf(targetsOf(names))(value, names);
 
 const RULES = {
   target,
@@ -117,6 +122,7 @@ type Taken = Field | `${Field}!`;
 
 const ENDS: readonly Taken[] = ["target", "from"];
 const ABRUPT: readonly Taken[] = ["target!", "aimMs", "atStartup", "afterSystemCall", "nth"];
+const AT_CRASH_POINT: readonly Taken[] = ["target!", "afterSystemCall", "nth", "downMs", "power"];
 const PACKETS: readonly Taken[] = ["target!", "oneWay"];
 const AT_EVENTS: readonly Taken[] = ["chance!", "holdMs", "lagMs", "event"];
 
@@ -129,7 +135,7 @@ function takenBy(fault: string, value: Fields): readonly Taken[] {
     [/^(kill|power)$/, ABRUPT],
     [/^compact-kill$/, ["target!", "afterMs!"]],
     [/^(stop|pause|disk-full|sync-error|lying-sync|disk-loss)$/, ["target!"]],
-    [/^restart$/, ["target!", "downMs!", "everyMs!", "power"]],
+    [/^restart$/, value.afterSystemCall ? AT_CRASH_POINT : ["target!", "downMs!", "everyMs!", "power"]],
     [/^rolling-restart$/, ["target", "downMs!"]],
     [/^clock$/, ["target!", "kind!", "rate", "byMs", value.kind === "drift" ? "rate!" : "byMs!"]],
     [/^region-/, ["target"]],
@@ -175,7 +181,7 @@ function namesOf(taken: readonly Taken[]): Field[] {
 
 /** The fields that the value of a built-in fault may have, for the reference. */
 export function fieldsOfFault(fault: string): string[] {
-  return namesOf([...takenBy(fault, {}), ...takenBy(fault, { calls: [] })]);
+  return namesOf([...takenBy(fault, {}), ...takenBy(fault, { calls: [], afterSystemCall: {} })]);
 }
 
 function complaint(field: string, value: Json | undefined, wanted: string): string {
@@ -190,8 +196,9 @@ export function requireValue(fault: string, given: Json, names: Names): string[]
   if (typeof given !== "object" || Array.isArray(given))
     throw new UsageError(`${JSON.stringify(given)} has no fields; write them as in { target: all }`);
   // The recorder adds `compacts`, so a script made from a history has it.
-  const { round = 0, after = null, compacts: _, ...value } = fields(given);
-  if (!Number.isInteger(round)) throw new UsageError(complaint("round", round, "a whole number"));
+  const { round = 0, after = null, span = 0, compacts: _, ...value } = fields(given);
+  for (const [field, number] of Object.entries({ round, span }))
+    if (!Number.isInteger(number)) throw new UsageError(complaint(field, number, "a whole number"));
   const { node } = fields(after);
   const otherNode = node === undefined ? undefined : oneOf(names.nodes)(node, names);
   if (otherNode !== undefined) throw new UsageError(complaint("after.node", node, otherNode));

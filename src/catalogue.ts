@@ -25,6 +25,7 @@ export function listCheckers(registry = builtins): Item[] {
     { name: "errors", summary: "checks runs of defined workloads, and of those over small clients" },
     { name: "availability", summary: "checks runs whose plan bounds availability" },
     { name: "minority", summary: "checks services while a minority of a dependency stays broken" },
+    { name: "conditions", summary: "checks scripts that wait for a condition in vain" },
     { name: "raft-invariants", summary: "checks Raft's invariants in every simulated run" },
     { name: "assertions", summary: "checks runs whose nodes have assertions" },
     { name: "client-assertions", summary: "reports the failed assertions of clients and workloads" },

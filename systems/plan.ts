@@ -2,7 +2,15 @@
 
 import { z } from "zod";
 import type { Fault } from "../core/fault.ts";
-import { PlanFields, type PlanInput, type Plan as PlanValue, parse, ScriptedCall } from "../core/plan.ts";
+import {
+  CONCLUDE,
+  PlanFields,
+  type PlanInput,
+  type Plan as PlanValue,
+  parse,
+  ScriptedCall,
+} from "../core/plan.ts";
+import { isByRoles } from "../core/script/steps.ts";
 import { drawSwarm } from "../core/search/swarm.ts";
 import { faults } from "../nemesis/index.ts";
 import { EtcdOptions } from "./etcd/options.ts";
@@ -27,7 +35,8 @@ const anyOptions = z.record(z.string(), z.json()).optional();
  * @example
  * const plan = parsePlan(JSON.parse('{ "workload": "set", "nodes": 3 }'));
  */
-export function parsePlan(value: unknown, source = "plan"): Plan {
+export function parsePlan(given: unknown, source = "plan"): Plan {
+  const value = withSteps(given, source);
   const { system, script, services } = Object(value) as { readonly [field: string]: unknown };
   // Only the first invalid call is reported: an error for each of a million calls would fill the heap.
   const wrong = Array.isArray(script)
@@ -43,6 +52,16 @@ export function parsePlan(value: unknown, source = "plan"): Plan {
   for (const other of BUILTIN_OPTIONS)
     if ({ ...Object(value) }[other] === undefined) hide(plan, other, plan[other]);
   return plan;
+}
+
+const ByRoles = z.object({ script: PlanFields.shape.steps });
+
+/** Moves a script by roles to `steps`, since released programs rely on each call of a plan's `script` having a time. */
+function withSteps(value: unknown, source: string): unknown {
+  const { script, steps } = Object(value) as { readonly [field: string]: unknown };
+  if (!isByRoles(script) && (steps === undefined || script !== undefined)) return value;
+  const own = isByRoles(script) ? parse(ByRoles, { script }, source).script : steps;
+  return { ...Object(value), script: [{ at: 0, f: CONCLUDE }], steps: own };
 }
 
 /** zod compiles each new schema, which costs far more than parsing a plan. */

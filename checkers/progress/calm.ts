@@ -1,6 +1,7 @@
 /** When no fault was active, by what the nemesis recorded. */
-import { faultCall } from "../../core/history/fault-call.ts";
+import { endsSpan, faultCall, spanKey } from "../../core/history/fault-call.ts";
 import type { History } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
 
 /**
@@ -10,12 +11,14 @@ import { lowerBound } from "../bisect.ts";
 export function calmSince(history: Pick<History, "nemesis">): (index: number) => number {
   const inForce = new Set<string>();
   const changes: { readonly index: number; readonly isCalm: boolean }[] = [];
-  for (const { f, type, index } of history.nemesis) {
+  let asked: Json = null;
+  for (const { f, type, index, value } of history.nemesis) {
+    if (type === "invoke") asked = value;
     const { verb, fault } = faultCall(f);
     if (fault === "" || (verb !== "start" && verb !== "heal")) continue;
-    if (verb === "start" || fault === "core") inForce.add(fault);
+    if (verb === "start" || fault === "core") inForce.add(spanKey(fault, asked));
     else if (type === "ok" && fault === "all") inForce.clear();
-    else if (type === "ok") inForce.delete(fault);
+    else if (type === "ok") for (const key of inForce) if (endsSpan(fault, asked, key)) inForce.delete(key);
     changes.push({ index, isCalm: inForce.size === 0 && type !== "invoke" });
   }
   return (index) => {

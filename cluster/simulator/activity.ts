@@ -23,6 +23,15 @@ export function activityOf(machines: Machines): SystemCalls {
               machines.disk(node).onDurable((target) => report({ node, name: "fsync", target })),
             ),
           ];
+      // Only a script names a kind of call, and a search would hit each message twice.
+      if (machines.plan.steps !== undefined)
+        ends.push(
+          links.traffic.subscribe(({ from, to, operation: target, isRoutine, onReply }) => {
+            if (isRoutine) return;
+            onReply(() => report({ node: to, name: "reply", target }));
+            report({ node: from, name: "request", target });
+          }),
+        );
       return () => {
         for (const end of ends) end();
       };

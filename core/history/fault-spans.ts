@@ -2,7 +2,7 @@
  * Reads from the nemesis's operations in a history which faults were injected, and on which nodes. The times are the
  * bounds that the history proves, for checkers. What is shown or measured has those of `reports/explain/in-force.ts`.
  */
-import { faultCall } from "./fault-call.ts";
+import { endsSpan, faultCall, spanKey } from "./fault-call.ts";
 import type { History } from "./history.ts";
 import type { Json, Nanos, NodeId, Op } from "./op.ts";
 
@@ -52,21 +52,22 @@ export type Fields = { readonly [field: string]: Json };
 export function faultSpans(history: History): FaultSpan[] {
   const end = history.end;
   const spans: FaultSpan[] = [];
-  /** The position of each fault's open span. */
+  /** The positions of the open spans, by their keys. */
   const open = new Map<string, number>();
-  /** When the nemesis invoked its current operation. */
+  /** When the nemesis invoked its current operation, and with which value. */
   let begunAt: Nanos = 0;
-  const close = (fault: string, until: Nanos, healed: Json): void => {
-    const position = open.get(fault);
+  let asked: Json = null;
+  const close = (key: string, until: Nanos, healed: Json): void => {
+    const position = open.get(key);
     if (position === undefined) return;
-    open.delete(fault);
+    open.delete(key);
     const span = spans[position] as FaultSpan;
     const { bites } = fields(healed);
     const hits = typeof bites === "number" ? bites : undefined;
     spans[position] = {
       ...span,
       // Links work as soon as the heal is invoked. A node that was down is back only when its start completes.
-      until: isInstant(fault, span.did) ? span.until : span.cut.length > 0 ? begunAt : until,
+      until: isInstant(span.fault, span.did) ? span.until : span.cut.length > 0 ? begunAt : until,
       healed,
       hits,
       bites: hits,
@@ -74,13 +75,13 @@ export function faultSpans(history: History): FaultSpan[] {
   };
   for (const event of history.nemesis) {
     const { verb, fault } = faultCall(event.f);
-    if (event.type === "invoke") begunAt = event.time;
+    if (event.type === "invoke") [begunAt, asked] = [event.time, event.value];
     if (verb === "start") {
       if (event.type === "invoke") {
-        close(fault, event.time, null);
-        open.set(fault, spans.length);
+        close(spanKey(fault, asked), event.time, null);
+        open.set(spanKey(fault, asked), spans.length);
         spans.push(spanOf(fault, event, end));
-      } else complete(spans, open, fault, event);
+      } else complete(spans, open, spanKey(fault, asked), event);
     } else if (verb === "heal" && event.type !== "invoke") {
       const healed = event.type === "ok" ? event.value : null;
       const ended = event.time - waited(healed);
@@ -89,11 +90,15 @@ export function faultSpans(history: History): FaultSpan[] {
         const core = strings(fields(healed).core);
         for (const [name, position] of [...open])
           if (isWithin(spans[position] as FaultSpan, core)) close(name, ended, null);
-      } else if (event.type === "ok") close(fault, event.time, healed);
+      } else if (event.type === "ok")
+        for (const key of [...open.keys()])
+          if (endsSpan(fault, asked, key))
+            close(key, event.time, key === spanKey(fault, asked) ? healed : null);
     }
   }
+  const unhealed = new Set(open.values());
   return spans.map((span, i) =>
-    open.get(span.fault) === i && !isInstant(span.fault, span.did) ? { ...span, isOpen: true } : span,
+    unhealed.has(i) && !isInstant(span.fault, span.did) ? { ...span, isOpen: true } : span,
   );
 }
 
@@ -165,12 +170,12 @@ export function spanOf(fault: string, event: Pick<Op, "time" | "index" | "value"
   };
 }
 
-function complete(spans: FaultSpan[], open: Map<string, number>, fault: string, event: Op): void {
-  const position = open.get(fault);
+function complete(spans: FaultSpan[], open: Map<string, number>, key: string, event: Op): void {
+  const position = open.get(key);
   if (position === undefined) return;
   const span = spans[position] as FaultSpan;
   if (event.type !== "ok") {
-    open.delete(fault);
+    open.delete(key);
     const error = event.type === "invoke" ? "" : event.error;
     spans[position] = { ...span, until: event.time, refused: error };
     return;
@@ -178,7 +183,7 @@ function complete(spans: FaultSpan[], open: Map<string, number>, fault: string, 
   // A fault that waited for an event had no effect before that event.
   const from = fields(span.did).after === undefined ? span.from : event.time;
   const did = fields(event.value);
-  const until = isInstant(fault, did) ? event.time : span.until;
+  const until = isInstant(span.fault, did) ? event.time : span.until;
   spans[position] = {
     ...span,
     from,

@@ -79,6 +79,11 @@ export class Driver {
     });
   }
 
+  /** Asks the generator again, since it has changed by itself. */
+  wake(): void {
+    this.#advance();
+  }
+
   /** Starts no more operations in this phase. The phase resolves when the pending ones have completed. */
   cease(): void {
     this.#schedule.follow(nothing);

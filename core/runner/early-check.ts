@@ -31,8 +31,12 @@ export class EarlyCheck {
     const now = events.at(-1)?.time ?? 0;
     if (now < this.#next) return false;
     this.#next = now * GROWTH;
-    const beginning = new History(events.slice()).unfinished();
-    const verdicts = checkAll(this.#checkers, beginning, new Budget(this.#budget));
-    return verdicts.some((verdict) => verdict.validity === "invalid");
+    return beginsInvalid(events, this.#checkers, this.#budget);
   }
+}
+
+/** Whether a history that begins with these events is invalid, whatever follows. */
+export function beginsInvalid(events: readonly Op[], checkers: readonly Checker[], budget: number): boolean {
+  const verdicts = checkAll(checkers, new History(events.slice()).unfinished(), new Budget(budget));
+  return verdicts.some((verdict) => verdict.validity === "invalid");
 }

@@ -46,6 +46,12 @@ export interface Test<Api> {
    */
   readonly store?: StoreTraits | undefined;
   /**
+   * Whether the system says that any majority of its nodes serves.
+   *
+   * @hidden
+   */
+  readonly servesByMajority?: boolean;
+  /**
    * What is done around the probes.
    *
    * @hidden

@@ -9,9 +9,10 @@ import type { Nanos, Signature } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import type { Plan } from "../plan.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import type { Player } from "../script/player.ts";
+import type { OptionsOf } from "../script/scene.ts";
 import { servicesFor } from "../services.ts";
 import type { Workload } from "../workload.ts";
-import { fixedSchedule } from "./fixed-schedule.ts";
 import { MAX_OVERTIME, onlyHealingFrom, untilServing } from "./overtime.ts";
 
 /** In a plan with `roundsPerBoot` the faults take turns, so many in each. */
@@ -43,6 +44,7 @@ export class Load {
   readonly #stage: Stage<unknown>;
   /** A round continues the workload's generator, so that unique values stay unique. */
   #operations: OpGenerator;
+  readonly #playerOf: (optionsOf: OptionsOf) => Player;
   readonly #isStalled: (() => boolean) | undefined;
 
   /** A load that `isStalled` ends at once, and can begin again. */
@@ -51,8 +53,10 @@ export class Load {
     operations: OpGenerator,
     faults: readonly Fault[],
     stage: Stage<unknown>,
+    playerOf: (optionsOf: OptionsOf) => Player,
     isStalled?: () => boolean,
   ) {
+    this.#playerOf = playerOf;
     this.#isStalled = isStalled;
     this.#plan = plan;
     this.#operations = operations;
@@ -66,15 +70,20 @@ export class Load {
     return this.#isStalled ? new Unless(whole, this.#isStalled, null) : whole;
   }
 
-  #whole(round: number, from: Nanos, isServing: () => boolean): OpGenerator {
+  /** The plan's script, and the workload's operations while that asks for them. */
+  scripted(from: Nanos): OpGenerator {
+    const plan = this.#plan;
+    const player = this.#playerOf(this.#optionsOf(this.#faults, 0, from));
+    player.playScript(plan);
+    if (!plan.steps?.some(({ load }) => load)) return player.feed;
+    return any(player.feed, new WhileLoading(clients(paced(this.#operations, plan)), player, null));
+  }
+
+  #optionsOf(faults: readonly Fault[], round: number, from: Nanos): OptionsOf {
     const plan = this.#plan;
     const { cluster, runtime } = this.#stage;
     const duration = Math.round(plan.duration * SECOND);
-    const random = this.#faults.filter(
-      ({ name }) => !plan.faultSchedule?.some(({ fault }) => fault === name),
-    );
-    const faults = plan.roundsPerBoot === undefined ? random : inTurn(random, round);
-    const optionsOf = (fault: Fault): FaultOptions => ({
+    return (fault): FaultOptions => ({
       nodes: cluster.nodes,
       services: servicesFor(fault.needs, cluster.services),
       regions: cluster.can.regions?.names,
@@ -88,8 +97,17 @@ export class Load {
       hasSystemCalls: cluster.can.systemCalls !== undefined,
       ...(plan.target === undefined ? {} : { target: plan.target }),
     });
-    const schedules: OpGenerator[] = faults.map((fault) => fault.schedule(optionsOf(fault)));
-    if (plan.faultSchedule !== undefined) schedules.push(fixedSchedule(plan, this.#faults, from, optionsOf));
+  }
+
+  #whole(round: number, from: Nanos, isServing: () => boolean): OpGenerator {
+    const plan = this.#plan;
+    const duration = Math.round(plan.duration * SECOND);
+    const random = this.#faults.filter(
+      ({ name }) => !plan.faultSchedule?.some(({ fault }) => fault === name),
+    );
+    const faults = plan.roundsPerBoot === undefined ? random : inTurn(random, round);
+    const optionsOf = this.#optionsOf(faults, round, from);
+    const schedules = faults.map((fault) => fault.schedule(optionsOf(fault)));
     const operations =
       (plan.roundsPerBoot ?? this.#isStalled) === undefined
         ? this.#operations
@@ -97,8 +115,13 @@ export class Load {
     const load = [clients(paced(operations, plan))];
     const end = from + duration;
     const awaits = (plan.availability.awaits ?? plan.availability.outage) !== undefined;
-    const timely = awaits ? schedules.map((each) => onlyHealingFrom(end, each)) : schedules;
-    if (timely.length > 0) load.push(nemesis(any(...timely)));
+    const timely = (each: OpGenerator): OpGenerator => (awaits ? onlyHealingFrom(end, each) : each);
+    if (schedules.length > 0) load.push(nemesis(any(...schedules.map(timely))));
+    if (plan.faultSchedule !== undefined) {
+      const player = this.#playerOf(optionsOf);
+      player.playSchedule(plan);
+      load.push(timely(player.feed));
+    }
     if (!awaits) return timeLimit(duration, any(...load));
     return untilServing(end, isServing, timeLimit(duration + MAX_OVERTIME, any(...load)));
   }
@@ -122,6 +145,15 @@ export class Load {
 class Unless extends Wrapper<Signature, () => boolean> {
   next(context: Context): Step {
     return this.settings() ? { kind: "done" } : this.pass(this.inner.next(context));
+  }
+}
+
+/** Pauses a load while its script does not ask for it, and ends it with the script. */
+class WhileLoading extends Wrapper<Signature, Player> {
+  next(context: Context): Step {
+    const { isLoading, feed } = this.settings;
+    if (!feed.isOpen) return { kind: "done" };
+    return isLoading ? this.pass(this.inner.next(context)) : { kind: "wait", rest: this };
   }
 }
 

@@ -2,12 +2,9 @@
 import { AT_CALL, type Course, isFaultlessRace } from "../case.ts";
 import { Budget, type Checker, type Validity, type Verdict } from "../checker.ts";
 import { checkAll, worst } from "../compose.ts";
-import { type Fault, type Injector, NotInjectedError } from "../fault.ts";
-import type { OpGenerator } from "../generator/generator.ts";
+import type { Fault, Injector } from "../fault.ts";
 import { script } from "../generator/script.ts";
 import { clients } from "../generator/threads.ts";
-import { faultCall } from "../history/fault-call.ts";
-import { announcingCompaction } from "../history/fault-compactions.ts";
 import { History } from "../history/history.ts";
 import { AWAIT_MAJORITY, END_MINORITY, type Minority } from "../history/minority.ts";
 import {
@@ -21,19 +18,23 @@ import {
   type Process,
 } from "../history/op.ts";
 import { PROBE } from "../history/probed.ts";
+import { UNMET } from "../history/unmet.ts";
 import type { Stage } from "../place.ts";
-import { CONCLUDE, concludes, type ScriptedCall } from "../plan.ts";
+import { concludes } from "../plan.ts";
 import type { FaultSummary } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
+import { lengthOfSteps, Player } from "../script/player.ts";
+import type { OptionsOf, Scene } from "../script/scene.ts";
 import { UsageError } from "../usage-error.ts";
 import { watchCalls } from "../wire/remote-calls.ts";
 import { CallEvents } from "./calls.ts";
 import { CasePlayer } from "./case.ts";
 import { markingContention } from "./contention.ts";
 import { Driver } from "./driver.ts";
-import { EarlyCheck } from "./early-check.ts";
+import { beginsInvalid, EarlyCheck } from "./early-check.ts";
 import type { EndingScene } from "./ending.ts";
+import { Injectors } from "./injectors.ts";
 import type { Sink, Test } from "./interfaces.ts";
 import { Load, whyFinalIsLast } from "./load.ts";
 import { MemoryGuard } from "./memory.ts";
@@ -72,9 +73,9 @@ export class Recording<Api> {
   readonly #driver: Driver;
   readonly #healer: Healer;
   readonly #minority: MinorityStage;
-  readonly #injectors = new Map<string, Injector>();
-  readonly #starts = new Map<string, number>();
-  readonly #failures = new Map<string, number>();
+  readonly #injectors: Injectors;
+  /** Plays the script, or this round's schedule of faults. */
+  #script: Player | undefined;
   /** A violation was found during the load, and the plan has `failFast`. */
   #hasFailed = false;
   /** The position of the node that thread 0 talks to. */
@@ -107,13 +108,9 @@ export class Recording<Api> {
     const { traffic } = stage.cluster.can;
     const isRace = plan.exploredCase !== undefined && isFaultlessRace(plan.exploredCase);
     const marked = traffic && plan.failOn?.length ? markingContention(traffic, isRace) : (event: Op) => event;
-    for (const fault of test.faults) {
-      const injector = injectors.get(fault.name) ?? fault.open(stage.cluster, stage.runtime, calls);
-      injectors.set(fault.name, injector);
-      this.#injectors.set(fault.name, injector);
-      this.#starts.set(fault.name, 0);
-    }
-    this.#healer = new Healer(stage.cluster, stage.runtime, test.faults, [...this.#injectors.values()]);
+    const open = (fault: Fault): Injector => fault.open(stage.cluster, stage.runtime, calls);
+    this.#injectors = new Injectors(test.faults, open, injectors);
+    this.#healer = new Healer(stage.cluster, stage.runtime, test.faults, () => this.#injectors.all);
     const { recovery } = stage.cluster.can;
     const early = plan.failFast ? new EarlyCheck(workload.checkers, plan.budget) : undefined;
     const { events } = this;
@@ -125,11 +122,12 @@ export class Recording<Api> {
       began,
       nemesis: (call) => this.#perform(call),
       record: (happened) => {
-        const event = announced(marked(stage.redact?.(happened) ?? happened), test.faults);
+        const event = this.#injectors.announced(marked(stage.redact?.(happened) ?? happened));
         record(event);
         events.push(event);
         calls.record(event);
         this.#player?.record(event);
+        this.#script?.feed.record(event);
         this.store?.record(event, this.#isLoading);
         const { final } = this.phases;
         if (final !== undefined && (event.type === "fail" || event.type === "info"))
@@ -176,7 +174,7 @@ export class Recording<Api> {
         runtime: stage.runtime,
         concurrency: plan.concurrency,
         operations: () => workload.operations?.() ?? [],
-        hits: () => this.#injectors.get(AT_CALL)?.bites() ?? 0,
+        hits: () => this.#injectors.hitsOf(AT_CALL),
         ready: (node) => stage.cluster.ready([node]),
       });
     if (this.#player === undefined) return;
@@ -211,7 +209,7 @@ export class Recording<Api> {
     const first = this.#nodes[0] as NodeId;
     if (workload.setup !== undefined) await this.#setUp(workload.setup.bind(workload));
     const own = branch?.() ?? this;
-    const { plan, faults, skipped, skip } = own.#test;
+    const { plan, skipped, skip } = own.#test;
     if (skipped) await skip?.(cluster.api(first), skipped);
     own.memory = new MemoryGuard(sink.replayed, () => workload.isFull?.() === true);
     own.#enter("load");
@@ -219,15 +217,44 @@ export class Recording<Api> {
       own.course = await own.#player.play();
       await own.#settle();
     } else if (plan.script !== undefined) {
-      await own.#driver.phase(scripted(plan.script));
+      await own.#driver.phase(own.#load().scripted(own.now()));
+      own.#script?.stop();
       if (concludes(plan.script) && !own.#hasFailed && (await own.#settle(true))) await own.#end();
-    } else {
-      const { store } = own;
-      const isStalled = store && (() => store.isStalled);
-      await own.#playRounds(new Load(plan, workload.generator, faults, this.#stage, isStalled), sink);
-    }
+    } else await own.#playRounds(own.#load(), sink);
     own.#enter("end");
     own.#driver.close();
+  }
+
+  #load(): Load {
+    const { plan, workload, faults, servesByMajority } = this.#test;
+    const { cluster, runtime } = this.#stage;
+    const { store } = this;
+    const scene: Scene = {
+      plan,
+      cluster,
+      runtime,
+      faults,
+      nodes: this.#nodes,
+      probes: workload.singleCalls ?? workload.probes?.() ?? [],
+      bound: this.#healer.bound,
+      servesByMajority: servesByMajority === true || store?.traits.quorum === "majority",
+      isLeaderInferred: store?.traits.hasLeads === false,
+      now: () => this.now(),
+      wake: () => this.#driver.wake(),
+      isViolated: () => beginsInvalid(this.events, workload.checkers, Math.ceil(plan.budget * MID_RUN)),
+    };
+    const playerOf = (optionsOf: OptionsOf): Player => {
+      this.#script = new Player(scene, optionsOf);
+      return this.#script;
+    };
+    return new Load(
+      plan,
+      workload.generator,
+      faults,
+      this.#stage,
+      playerOf,
+      store && (() => store.isStalled),
+    );
   }
 
   async #playRounds(load: Load, sink: Sink): Promise<void> {
@@ -236,8 +263,8 @@ export class Recording<Api> {
     for (let round = 0; ; round++) {
       await this.#playLoad(load, round);
       if (this.store?.isPremature && !this.#hasFailed) {
-        for (const [name, starts] of this.#starts)
-          if (starts > 0) await this.#nemesisDoes({ f: `heal-${name}`, value: null });
+        for (const name of this.#injectors.started)
+          await this.#nemesisDoes({ f: `heal-${name}`, value: null });
         await this.store.awaitFirstWrite();
         this.#moveClientsTo(0);
         await this.#playLoad(load, round);
@@ -278,6 +305,7 @@ export class Recording<Api> {
     this.#isLoading = true;
     await this.#driver.phase(load.of(round, this.#driver.now(), isServing));
     this.#isLoading = false;
+    this.#script?.stop();
   }
 
   /** Resolves to the verdict so far. A failing round is the last, so the stored history gives the same verdict. */
@@ -516,12 +544,15 @@ export class Recording<Api> {
   /** Stops recording. Operations that complete after an aborted run are not part of its history. */
   close(): void {
     this.#isClosed = true;
+    this.#script?.stop();
     this.#driver.close();
   }
 
   /** The most that a round may wait on purpose. A broken minority takes two more recoveries, and its own bound thrice. */
   get longestWaiting(): Nanos {
-    const once = longestWaiting(this.#test.workload, this.#stage.cluster.services !== undefined);
+    const once =
+      longestWaiting(this.#test.workload, this.#stage.cluster.services !== undefined) +
+      lengthOfSteps(this.#test.plan, this.#healer.bound);
     if (this.store !== undefined) {
       // Its load may begin twice, and each minority may take a write, a read and their control.
       const twice = this.store.traits.formsWithin + Math.round(this.#test.plan.duration * SECOND);
@@ -536,24 +567,7 @@ export class Recording<Api> {
   }
 
   faults(): FaultSummary[] {
-    // The errors of the history are free of secrets.
-    const errors = this.events.filter(({ process, type }) => process === NEMESIS && type === "info");
-    return this.#test.faults.map(({ name, colour }) => {
-      const injector = this.#injectors.get(name) as Injector;
-      const idle = injector.idle();
-      const failed = this.#failures.get(name) ?? 0;
-      const starts = (this.#starts.get(name) as number) - idle - failed;
-      const hits = injector.bites();
-      const summary = { fault: name, colour, starts, hits, bites: hits };
-      const first = errors.find(({ f }) => f === `start-${name}` || (hits === 0 && f === `heal-${name}`));
-      const [error] = first?.type === "info" ? first.error.trim().split("\n", 1) : [];
-      return {
-        ...summary,
-        ...(idle > 0 && { idle }),
-        ...(failed > 0 && { failed }),
-        ...(error && { error }),
-      };
-    });
+    return this.#injectors.summaries(this.events);
   }
 
   #enter(phase: string): void {
@@ -563,65 +577,21 @@ export class Recording<Api> {
 
   /** Resolves to the completion. */
   async #nemesisDoes(call: Call): Promise<Op> {
-    const once: OpGenerator = {
-      next: (context) => {
-        const thread = context.free[0];
-        // The nemesis has the lowest thread number, hence comes first when it is free.
-        if (thread === undefined || thread >= 0) return { kind: "wait", rest: once };
-        return { kind: "op", at: context.time, thread, call, rest: nothing };
-      },
-      update: () => once,
-    };
-    await this.#driver.phase(once);
+    await this.#driver.phase(script([{ at: 0, thread: NEMESIS, call }]));
     return this.events.at(-1) as Op;
   }
 
   async #perform(call: Call): Promise<Json> {
-    if (call.f === IDLE) return null;
+    if (call.f === IDLE || call.f === UNMET) return null;
     if (call.f === PROBE) return this.#probe();
     if (call.f === AWAIT_MAJORITY) return this.#minority.awaitMajority(call.value as Minority);
     if (call.f === END_MINORITY) return this.#minority.end();
     if (call.f === "heal-core") return this.#healer.healCore();
     if (call.f === "heal-all") return this.#healer.healAll();
-    const { verb, fault: name } = faultCall(call.f);
-    const injector = this.#injectors.get(name || verb);
-    if (injector === undefined) throw new Error(`no fault has the function ${call.f}`);
-    if (verb === "start") this.#starts.set(name, (this.#starts.get(name) ?? 0) + 1);
-    try {
-      return await injector.invoke(call.f, call.value);
-    } catch (error) {
-      if (verb === "start" && error instanceof NotInjectedError)
-        this.#failures.set(name, (this.#failures.get(name) ?? 0) + 1);
-      throw error;
-    }
+    return this.#injectors.invoke(call);
   }
 }
 
 function isInvalid({ validity }: Verdict): boolean {
   return validity === "invalid";
 }
-
-/** Marks the invocation of a fault that may compact the store, so that checkers know before it happens. */
-function announced(event: Op, faults: readonly Fault[]): Op {
-  if (event.process !== NEMESIS || event.type !== "invoke") return event;
-  const { verb, fault } = faultCall(event.f);
-  if (verb === "heal") return event;
-  const compacts = faults.some(({ name, needs }) => name === fault && needs.includes("admin"));
-  return compacts ? { ...event, value: announcingCompaction(event.value) } : event;
-}
-
-function scripted(calls: readonly ScriptedCall[]): OpGenerator {
-  return script(
-    calls.map(({ at, thread, f, key, value }) => ({
-      at: Math.round(at * SECOND),
-      thread: thread ?? NEMESIS,
-      call: {
-        f: thread === undefined && f === CONCLUDE ? IDLE : f,
-        ...(key !== undefined && { key }),
-        value,
-      },
-    })),
-  );
-}
-
-const nothing: OpGenerator = { next: () => ({ kind: "done" }), update: () => nothing };

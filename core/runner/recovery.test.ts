@@ -7,6 +7,6 @@ it("lets a fault settle after all faults are healed, and before recovery is chec
   const cluster = { nodes: ["n1"], can: {}, ready: step("ready") };
   const runtime = { clock: { monotonic: () => 0 }, timer: () => ({ cancel() {} }) };
   const injectors = [{ heal: step("heal demote"), settle: step("settle") }, { heal: step("heal pause") }];
-  await new Healer(cluster, runtime, [], injectors).healAll();
+  await new Healer(cluster, runtime, [], () => injectors).healAll();
   expect(steps).toEqual(["heal demote", "heal pause", "settle", "ready"]);
 });

@@ -22,7 +22,7 @@ type Ending = "done" | "late" | "abandoned";
 export class Healer {
   readonly #cluster: Cluster<unknown>;
   readonly #runtime: Runtime;
-  readonly #injectors: readonly Injector[];
+  readonly #injectors: () => readonly Injector[];
   readonly #faultyDisks: boolean;
   readonly #usualBound: Nanos;
   #bound: Nanos;
@@ -35,7 +35,7 @@ export class Healer {
     cluster: Cluster<unknown>,
     runtime: Runtime,
     faults: readonly Fault[],
-    injectors: readonly Injector[],
+    injectors: () => readonly Injector[],
   ) {
     this.#cluster = cluster;
     this.#runtime = runtime;
@@ -75,7 +75,7 @@ export class Healer {
     if (this.#patience === undefined) await this.#healInjectors();
     else if ((await this.#within(this.#healInjectors(), 2 * this.#bound)) !== "done")
       throw new Error("not every fault could be healed in time");
-    for (const settling of this.#injectors.flatMap((injector) => injector.settle?.() ?? [])) await settling;
+    for (const settling of this.#injectors().flatMap((injector) => injector.settle?.() ?? [])) await settling;
     const outcome = await this.#recovery(nodes);
     this.#allServe = typeof outcome.recovered === "number";
     return { nodes, ...outcome };
@@ -132,7 +132,7 @@ export class Healer {
 
   /** Heals every fault. One heal may depend on another, so those that fail are retried after the rest. */
   async #healInjectors(): Promise<void> {
-    let ailing = this.#injectors;
+    let ailing = this.#injectors();
     let broken: BrokenFaultError | undefined;
     for (let round = 1; ailing.length > 0; round++) {
       const failed: Injector[] = [];

@@ -12,6 +12,7 @@
 import { catchingAssertions, SetupAssertion, strayVerdict } from "../assertions/stray.ts";
 import { waitingOf } from "../case.ts";
 import type { Ability } from "../cluster.ts";
+import { fields } from "../history/fault-spans.ts";
 import type { Nanos, Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import { SECOND } from "../runtime/runtime.ts";
@@ -70,6 +71,7 @@ export function needsOf({
   const needs = new Set([...faults, ending].flatMap((each) => each?.needs ?? []));
   if (plan.regions !== undefined) needs.add("packets");
   if (plan.exploredCase !== undefined || (plan.services && plan.failOn?.length)) needs.add("traffic");
+  if (plan.steps?.some(({ value = null }) => "afterSystemCall" in fields(value))) needs.add("traffic");
   return needs;
 }
 

@@ -23,7 +23,7 @@ function isInvariants(checker: string): boolean {
 }
 
 /** Checkers of what a cluster may fail in for too many reasons to stand for what else broke. */
-export const LIVENESS: ReadonlySet<string> = new Set(["liveness", "progress"]);
+export const LIVENESS: ReadonlySet<string> = new Set(["liveness", "progress", "conditions"]);
 
 /** The checker that finds lost writes. The workload's own checker often sees the same as a wrong read. */
 export const DURABILITY = "durability";

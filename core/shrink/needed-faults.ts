@@ -6,6 +6,7 @@ import type { Plan, ScriptedCall } from "../plan.ts";
 import type { RunResult } from "../result.ts";
 import { pValue } from "../statistics.ts";
 import { unitsOf } from "./script.ts";
+import { withSteps } from "./steps.ts";
 
 /** The significance level: 0.05, and a little more for rounding. */
 const CHANCE = 0.051;
@@ -37,6 +38,11 @@ export function injectedBy({ f, thread }: ScriptedCall): string | undefined {
 }
 
 export function withoutFault(plan: Plan, fault: string): Plan {
+  if (plan.steps !== undefined)
+    return withSteps(
+      plan,
+      plan.steps.filter((step) => step.fault !== fault),
+    );
   if (plan.script === undefined) return { ...plan, faults: plan.faults.filter((name) => name !== fault) };
   return withoutInjections(plan, (call) => injectedBy(call) === fault);
 }

@@ -1,10 +1,11 @@
 /** Turns a history into a script that repeats it, and splits a script into units that can be removed. */
 
-import { faultCall } from "../history/fault-call.ts";
+import { faultCall, spanKey } from "../history/fault-call.ts";
 import type { History, Operation } from "../history/history.ts";
 import { AWAIT_MAJORITY } from "../history/minority.ts";
 import { type Json, NEMESIS } from "../history/op.ts";
 import { PROBE } from "../history/probed.ts";
+import { UNMET } from "../history/unmet.ts";
 import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { ShrinkHints } from "../workload.ts";
@@ -16,7 +17,7 @@ export const LINGER = 0.1;
 export function scriptOf(history: History, concurrency: number, end: number): readonly ScriptedCall[] {
   const script: ScriptedCall[] = [];
   for (const { index, type, time, process, f, key, value } of history.events) {
-    if (type !== "invoke" || index >= end) continue;
+    if (type !== "invoke" || index >= end || (process === NEMESIS && f === UNMET)) continue;
     // The calls from here on adapt to the run, and a conclusion makes them again.
     if (process === NEMESIS && f === AWAIT_MAJORITY)
       return [...script, { at: time / SECOND, f: CONCLUDE, value: null }];
@@ -84,7 +85,7 @@ export function unitsOf(script: readonly ScriptedCall[]): {
       continue;
     }
     const { verb, fault } = faultCall(call.f);
-    const name = fault || verb;
+    const name = spanKey(fault || verb, call.value);
     const span = verb === "heal" ? open.get(name) : undefined;
     if (span !== undefined) {
       span.push(call);
@@ -105,7 +106,7 @@ export function joined(units: readonly Unit[]): ScriptedCall[] {
 
 /** The plan with a script, in the order of its times, and only the faults that it uses. */
 export function scripted(
-  { roundsPerBoot: _, burstSize: __, faultSchedule: ___, ...plan }: Plan,
+  { roundsPerBoot: _, burstSize: __, faultSchedule: ___, steps: ____, ...plan }: Plan,
   script: readonly ScriptedCall[],
 ): Plan {
   const calls = script.flatMap(({ thread, f }) => (thread === undefined ? faultCall(f) : []));

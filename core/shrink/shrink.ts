@@ -11,6 +11,7 @@ import { finish } from "./finish.ts";
 import { Rounds } from "./rounds.ts";
 import { joined, scriptOf, sizeOf } from "./script.ts";
 import { Shrinking, type ShrinkOptions } from "./shrinking.ts";
+import { sizeOfSteps, thinSteps } from "./steps.ts";
 
 export type { ShrinkOptions };
 
@@ -46,8 +47,10 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   const sorted = plan.script === undefined ? plan : { ...plan, script: joined([plan.script]) };
   const shrinking = new Shrinking(options, failures, { plan: sorted, run: first, failure });
   if (plan.script === undefined && options.costly !== true) await new Rounds(shrinking).search();
-  await finish(shrinking, plan.script !== undefined);
+  await (plan.steps === undefined ? finish(shrinking, plan.script !== undefined) : thinSteps(shrinking));
   const { plan: smallest, failure: left, run } = shrinking.best;
-  const size = sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
+  const size = smallest.steps
+    ? sizeOfSteps(smallest.steps)
+    : sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
   return { plan: smallest, failure: left, size, runs: shrinking.runs, isCutShort: shrinking.isCutShort };
 }

@@ -11,6 +11,7 @@ import { atSystemCall, drawAim, namedCall } from "../aimed/system-calls.ts";
 import { compactionEvidence } from "../consensus/admin.ts";
 import { type Damage, goOn, type SpanFault, spanFault } from "../spans.ts";
 import { drawTarget, namesNodes, resolveTarget, type Target } from "../targets.ts";
+import { restartAtCall } from "./crash-point.ts";
 
 /**
  * Takes the victims down by `down`, brings them back by `up`; each victim that was up counts as an effect. `done` are
@@ -178,6 +179,8 @@ export const restart: Fault = spanFault({
     const ability = abilityOf(cluster, "processes");
     const { power } = cluster.can;
     const target = String(value.target);
+    if (value.afterSystemCall !== undefined)
+      return restartAtCall(cluster, await resolveTarget(target, cluster, random), value, runtime);
     const down = Number(value.downMs) * MILLISECOND;
     const every = Number(value.everyMs) * MILLISECOND;
     const victimsHit: NodeId[] = [];

@@ -28,7 +28,9 @@ function inALine(run: FinishedRun): string {
   const load =
     plan.script === undefined
       ? `${counted(plan.concurrency, "client")} ${rate} for ${plan.duration} s`
-      : `a script of ${counted(plan.script.length, "call")}${plan.script.some(({ thread }) => thread === undefined) ? ", those of the nemesis included" : ""}`;
+      : plan.steps !== undefined
+        ? `a script of ${counted(plan.steps.length, "step")}`
+        : `a script of ${counted(plan.script.length, "call")}${plan.script.some(({ thread }) => thread === undefined) ? ", those of the nemesis included" : ""}`;
   const all = [...plan.faults, ...(hasRecoveryPartition(run) ? ["a partition to test recovery"] : [])];
   const faults = all.length === 0 ? "no faults" : `faults: ${all.join(", ")}`;
   const bug = plan.bug === "" ? "" : `; planted bug: ${plan.bug}`;

@@ -1,6 +1,7 @@
 /** The kinds of trial that may come from a queue. */
 
 import type { TrialKind } from "./executor/executor.ts";
+import { scriptTrial } from "./explore/scripts/trial.ts";
 import { caseTrial } from "./explore/trial.ts";
 import { huntTrial } from "./hunt/trial.ts";
 import { realSuiteTrial, suiteTrial } from "./suite/trial-kind.ts";
@@ -13,5 +14,6 @@ export const trialKinds: readonly TrialKind[] = [
   realSuiteTrial,
   huntTrial,
   caseTrial,
+  scriptTrial,
   tuneTrial,
 ];

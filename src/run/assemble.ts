@@ -2,6 +2,7 @@
 
 import { newReplica, settledKeys } from "../../checkers/end-state/checkers.ts";
 import { availability } from "../../checkers/progress/availability.ts";
+import { conditions } from "../../checkers/progress/conditions.ts";
 import { errors } from "../../checkers/progress/errors.ts";
 import { liveness } from "../../checkers/progress/liveness.ts";
 import { minority } from "../../checkers/progress/minority.ts";
@@ -145,6 +146,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
         named(other).map((fault) => table.rowOf(fault, other)),
       ),
     remarks: [...remarksOn(system, plan), ...ignored],
+    servesByMajority: system.services === undefined && system.quorum === "majority",
     store: storeOf(system, factory, plan),
     omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfDurability(system) },
   };
@@ -284,6 +286,7 @@ export function checkersFor(
     asked.push(errors({ reads, failOn, timeout: plan.timeout * SECOND, isRace, isCluster }));
   }
   if (plan.services !== undefined || probes !== undefined) asked.push(minority(checkers));
+  if ((plan.steps ?? plan.faultSchedule) !== undefined) asked.push(conditions);
   if (probes !== undefined) asked.push(newReplica, settledKeys);
   if (script === undefined)
     return [...(isGenerated ? [statsExcusing(isGenerated), liveness] : everyRun), ...asked, ...added];

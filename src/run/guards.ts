@@ -3,9 +3,17 @@
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
-import { IDLE, type Json, type NodeId } from "../../core/history/op.ts";
+import { IDLE, type NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
-import { CONCLUDE, type Plan, type ScriptedCall, statedFaultCalls, suggestion } from "../../core/plan.ts";
+import {
+  awaitedEvents,
+  CONCLUDE,
+  type Plan,
+  type ScriptedCall,
+  statedFaultCalls,
+  suggestion,
+} from "../../core/plan.ts";
+import { CONDITIONS } from "../../core/script/steps.ts";
 import type { ServiceNodes } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { serviceForms } from "../../nemesis/dependency/store.ts";
@@ -18,6 +26,7 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import { lookUp } from "../registry.ts";
 import type { FaultRow, FaultTable } from "./fault-table.ts";
 import { requireRegions } from "./region-guards.ts";
+import { requireSteps } from "./step-guards.ts";
 
 /** Throws UsageError unless the `chosen` faults can be injected as the plan says. */
 export function requireFaults(chosen: readonly FaultRow[], plan: Plan, table: FaultTable): void {
@@ -31,10 +40,9 @@ export function requireFaults(chosen: readonly FaultRow[], plan: Plan, table: Fa
     if (refusal !== undefined) throw new UsageError(refusal);
   }
   requireTarget(plan, nodes, services);
-  for (const { fault, target } of plan.faultSchedule ?? []) {
-    lookUp("fault", fault, table.rows);
-    requireTarget({ ...plan, target }, nodes, services);
-  }
+  requireSteps({ ...plan, faults: chosen.map(({ name }) => name) }, table, (target) =>
+    requireTarget({ ...plan, target }, nodes, services),
+  );
   if (plan.script !== undefined)
     requireScript(plan.script, { ...plan, faults: chosen.map(({ name }) => name) });
 }
@@ -103,13 +111,13 @@ export function requireEvents(
 ): void {
   const known = place.events ?? simulation?.events?.map((event) => event.name);
   const field = place.events === undefined ? "simulation.events" : "logs.events";
-  for (const { path, f, value } of statedFaultCalls(plan)) {
-    const { after } = Object(value) as { readonly after?: Json };
-    if (faultCall(f).verb !== "start" || after === undefined) continue;
-    const where = `${path}.value.after`;
-    const { event } = Object(after) as { readonly event?: Json };
+  for (const { path: where, event } of awaitedEvents(plan)) {
     if (typeof event !== "string")
       throw new UsageError(`${where}: names no event; write { event: become-leader }`);
+    if (where.endsWith(".until") && !known?.includes(event))
+      throw new UsageError(
+        `${where}: there is no condition ${event}; ${suggestion(event, [...CONDITIONS, ...(known ?? [])])}`,
+      );
     if (event === CALL_BEGUN || event === CALL_ACKNOWLEDGED) continue;
     // A script that was shrunk in the simulator runs on real nodes too: it does not wait for what they cannot report.
     if (place.events !== undefined && simulation?.events?.some((kind) => kind.name === event)) continue;

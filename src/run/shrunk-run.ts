@@ -10,11 +10,13 @@ import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { NodeEnd, RunResult } from "../../core/result.ts";
 import { overallVerdict } from "../../core/runner/overall-verdict.ts";
 import type { Run, Sink } from "../../core/runner/run.ts";
+import { stepLine } from "../../core/script/steps.ts";
 import { masked } from "../../core/secrets/masking.ts";
 import { Secrets } from "../../core/secrets/secrets.ts";
 import { type Failure, shows } from "../../core/shrink/failure.ts";
 import { sizeOf } from "../../core/shrink/script.ts";
 import { type Shrunk, shrink } from "../../core/shrink/shrink.ts";
+import { sizeOfSteps } from "../../core/shrink/steps.ts";
 import { counted } from "../../reports/html/format.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
@@ -172,10 +174,10 @@ export function without(ignored: Ignored, result: RunResult): RunResult {
 }
 
 /** Describes the size of a plan. */
-export function extent({ nodes, faults, duration, rate, script }: Plan): string {
+export function extent({ nodes, faults, duration, rate, script, steps }: Plan): string {
   if (script === undefined)
     return `${nodes} nodes, faults ${faults.join("+") || "none"}, ${duration} s at ${rate} operations a second`;
-  const size = sizeOf(script);
+  const size = steps ? sizeOfSteps(steps) : sizeOf(script);
   return `${counted(nodes, "node")}, ${counted(size.faults, "fault")}, ${counted(size.operations, "operation")}`;
 }
 
@@ -185,6 +187,7 @@ export function scriptLines({
   directory,
   history,
 }: Pick<StoredRun, "plan" | "directory"> & Partial<Pick<StoredRun, "history">>): string[] {
+  if (plan.steps) return masked(plan.steps, new Secrets(directory.masks()?.texts)).map(stepLine);
   const { client } = history ?? directory.read({ trace: [], messages: [] }).history;
   const ofThreads = groupBy(client, ({ process }) => process % plan.concurrency);
   const script = masked(plan.script ?? [], new Secrets(directory.masks()?.texts));

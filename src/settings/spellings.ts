@@ -132,6 +132,8 @@ export const TIMES = [
 ];
 const TIMES_IN_LISTS = [
   ["script", "at"],
+  ["script", "wait"],
+  ["script", "duration"],
   ["faultSchedule", "at"],
   ["faultSchedule", "duration"],
 ] as const;

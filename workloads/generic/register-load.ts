@@ -15,6 +15,7 @@ import type { Operation } from "../../core/history/history.ts";
 import type { Call, Json, Signature } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import type { Probe } from "../../core/workload.ts";
 import { stateful } from "../stateful.ts";
 import { type Clients, reservingReaders } from "./reserved-readers.ts";
 
@@ -32,6 +33,16 @@ export type RegisterSignature = {
   /** [from, to]; null stands for a key that does not exist. Returns whether it swapped. */
   cas: { in: readonly [number | null, number]; out: boolean };
 };
+
+export const FIRST_KEY = "r0";
+/** No load reaches it. */
+export const SPARE_KEY = "r999999999";
+
+export const registerProbes: readonly (Probe & { readonly f: keyof RegisterSignature })[] = [
+  { f: "read", isRead: true, draw: () => ({ key: FIRST_KEY, value: null }) },
+  { f: "write", isRead: false, draw: (value) => ({ key: FIRST_KEY, value }) },
+  { f: "cas", isRead: false, draw: (value) => ({ key: FIRST_KEY, value: [value - 1, value] }) },
+];
 
 export const weight = z.number().int().min(0).max(1000);
 

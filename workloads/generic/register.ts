@@ -3,7 +3,7 @@
 import { z } from "zod";
 import type { Json } from "../../core/history/op.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { Probe, WorkloadFactory } from "../../core/workload.ts";
+import type { WorkloadFactory } from "../../core/workload.ts";
 import { boolean, integerOrNull, returned } from "../client-errors.ts";
 import { completed, overClient } from "../client-workload.ts";
 import type { RegisterClient } from "../clients.ts";
@@ -12,13 +12,16 @@ import { deferred } from "../deferred.ts";
 import { onEachReplica } from "../final-reads.ts";
 import { parseOptions } from "../options.ts";
 import {
+  FIRST_KEY,
   type RegisterSignature,
   readsOf,
   registerCheckers,
   registerLoad,
   registerOptions,
+  registerProbes,
   registerStandIns,
   requireWeight,
+  SPARE_KEY,
 } from "./register-load.ts";
 import { withStaleReads } from "./register-stale.ts";
 
@@ -31,16 +34,6 @@ const Options = z.strictObject({
       "with `eventual`, reads may be stale until 30 s after the faults; with `sequential` too, but no client goes back in time",
     ),
 });
-
-const FIRST_KEY = "r0";
-/** No load reaches it. */
-const SPARE_KEY = "r999999999";
-
-const PROBES: readonly (Probe & { readonly f: keyof RegisterSignature })[] = [
-  { f: "read", isRead: true, draw: () => ({ key: FIRST_KEY, value: null }) },
-  { f: "write", isRead: false, draw: (value) => ({ key: FIRST_KEY, value }) },
-  { f: "cas", isRead: false, draw: (value) => ({ key: FIRST_KEY, value: [value - 1, value] }) },
-];
 
 export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> = {
   name: "register",
@@ -70,7 +63,7 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
         // A store with one register may ignore keys.
         const hasOneKey = load.keys === 1 && (load.opsPerKey === Infinity || "opsPerKey" in options);
         const aside = hasOneKey ? { overwrites: true } : { spareKey: SPARE_KEY };
-        return PROBES.filter(({ f }) => load[f] > 0).map((probe) => ({ ...probe, ...aside }));
+        return registerProbes.filter(({ f }) => load[f] > 0).map((probe) => ({ ...probe, ...aside }));
       },
       setup(client) {
         if (client.cas === undefined && options.cas !== undefined && asked.cas > 0)

@@ -1,9 +1,8 @@
 /** How each service runs in the simulator. A program runs there what it runs as a process. */
 
 import type { Ability } from "../../../core/cluster.ts";
-import { fields } from "../../../core/history/fault-spans.ts";
 import type { NodeId } from "../../../core/history/op.ts";
-import { type Plan, statedFaultCalls, suggestion } from "../../../core/plan.ts";
+import { awaitedEvents, type Plan, suggestion } from "../../../core/plan.ts";
 import { nodesOf, providedBy } from "../../../core/services.ts";
 import { completePlan, optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -54,7 +53,7 @@ export function hasGuestEvents(system: System, launches: ReadonlyMap<NodeId, Sim
 
 /** Whether the run uses an ability that one of the services provides. */
 export function needsOperator(system: System, plan: Plan, needs: ReadonlySet<Ability>): boolean {
-  const awaitsEvent = statedFaultCalls(plan).some(({ value }) => "after" in fields(value));
+  const awaitsEvent = awaitedEvents(plan).length > 0;
   return providedBy(servicesOf(system, plan), [...needs, ...(awaitsEvent ? ["events"] : [])]).length > 0;
 }
 

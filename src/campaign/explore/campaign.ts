@@ -17,15 +17,15 @@ import { withPictures } from "../output/summary.ts";
 import type { Tally } from "../progress.ts";
 import { INTERRUPTED, unmet } from "../scope.ts";
 import { isInterrupted, type Session } from "../session.ts";
-import { CaseEntry, type Explorer, explorerOf } from "./explorer.ts";
+import { CaseEntry } from "./explorer.ts";
 import { summaryOfExploration } from "./output.ts";
-import { scopeOfExplorer } from "./scope.ts";
-import { coverageOf, doubtOf, type ExploreCoverage } from "./summary.ts";
+import { type CaseSource, explorerOf } from "./source.ts";
+import type { ExploreCoverage } from "./summary.ts";
 
 /** The result of {@link explore}. */
 export interface ExploreOutcome extends Pick<Review, "findings" | "earlier"> {
   readonly system: string;
-  /** It is "valid" only if every case was run. */
+  /** It is "valid" only if every case was run, apart from a store's scripts of two rounds. */
   readonly validity: Validity;
   /** Why it is unknown. */
   readonly reason?: string | undefined;
@@ -64,7 +64,7 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
   readonly budget: number;
   readonly #session: Session;
   readonly #scope: Scope;
-  readonly #explorer: Explorer;
+  readonly #explorer: CaseSource;
   readonly #keepsGoing: boolean;
   /** The most cases that run. */
   readonly #trials: number;
@@ -93,10 +93,10 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
       covers: ({ plans: [plan] }) =>
         plan?.exploredCase !== undefined &&
         input.faults === undefined &&
-        this.#explorer.subjects.some(({ workload }) => workload === plan.workload) &&
-        doubtOf(this.#explorer) === undefined,
+        this.#explorer.workloads.some((workload) => workload === plan.workload) &&
+        this.#explorer.doubt() === undefined,
       retest: ({ plans: [plan] }) =>
-        plan?.exploredCase === undefined ? undefined : { given: input, counts: false },
+        (plan?.exploredCase ?? plan?.steps) === undefined ? undefined : { given: input, counts: false },
     };
     this.#keepsGoing = keepGoing || hasAccepted(this.#scope);
   }
@@ -140,20 +140,20 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
     const fails = [...findings, ...earlier].some((finding) => finding.fails);
     const wasInterrupted = isInterrupted(this.#session);
     const limit = this.#cases >= this.#trials ? "trials" : "budget";
-    const reason = fails ? undefined : wasInterrupted ? INTERRUPTED : doubtOf(this.#explorer, limit);
+    const reason = fails ? undefined : wasInterrupted ? INTERRUPTED : this.#explorer.doubt(limit);
     const hasStopped = this.#counts.invalid > 0 && !this.#keepsGoing;
     const end = wasInterrupted ? "interruption" : hasStopped ? "finding" : limit;
     const runs = this.#explorer.finished.flatMap(({ result }) =>
       result.validity === "broken" ? [] : result,
     );
-    const scope = mergeScopes([scopeOfExplorer(this.#explorer, end), { notTried: unmet(runs) }]);
+    const scope = mergeScopes([this.#explorer.scope(end), { notTried: unmet(runs) }]);
     const { system, started } = this.#scope;
     const outcome: ExploreOutcome = {
       system,
       validity: fails ? "invalid" : reason === undefined ? "valid" : "unknown",
       reason,
       scope,
-      coverage: coverageOf(this.#explorer, scope),
+      coverage: this.#explorer.coverage(scope),
       findings,
       earlier,
       broken: this.#counts.broken,

@@ -4,8 +4,7 @@ import { z } from "zod";
 import { AT_CALL, type CallFault, Case, faultsOf, isOutside } from "../../../core/case.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
-import { UsageError } from "../../../core/usage-error.ts";
-import type { Registry } from "../../registry.ts";
+import type { Scope } from "../../../core/scope.ts";
 import { testOf } from "../../run/assemble.ts";
 import { log } from "../../run/branching/snapshots.ts";
 import { isOfWorkload, storedCase } from "../../run/gate/stored-plan.ts";
@@ -14,11 +13,15 @@ import { RunDirectory } from "../../store/run-directory.ts";
 import { ScopeOutline } from "../../store/stored-json.ts";
 import type { Engine, Spent } from "../engine.ts";
 import { ExecutorError } from "../executor/executor.ts";
-import { type Space, spaceOf } from "../hunt/space.ts";
+import type { Space } from "../hunt/space.ts";
+import type { End } from "../scope.ts";
 import { breakdown } from "../trial.ts";
 import { Cases, type Pending } from "./cases.ts";
 import { LONG_MS } from "./events.ts";
 import { briefly, failOnOf } from "./race-errors.ts";
+import { scopeOfCases, scopeOfExplorer } from "./scope.ts";
+import type { CaseSource, Left } from "./source.ts";
+import { coverageOf, doubtOf, type ExploreCoverage } from "./summary.ts";
 import { BARE, type CaseResult, caseTrial, Waits } from "./trial.ts";
 
 /**
@@ -57,12 +60,6 @@ export interface Job extends Pending {
   plan?: PlanInput | undefined;
 }
 
-/** What remains for exploring. */
-interface Left {
-  readonly seconds: number;
-  readonly cases: number;
-}
-
 export interface Finished {
   readonly job: Job;
   readonly plan: PlanInput;
@@ -88,7 +85,7 @@ const DECLARED_AS: { readonly [action in CallFault["action"]]: readonly string[]
   pause: ["pause"],
 };
 
-export class Explorer {
+export class Explorer implements CaseSource {
   readonly subjects: readonly Subject[];
   /** The cases without a result, by number. */
   readonly open = new Map<number, Job>();
@@ -110,6 +107,10 @@ export class Explorer {
     );
     this.subjects = subjectsOf(space, seed, trustsProperties);
     for (const subject of this.subjects) this.#survey(subject);
+  }
+
+  get workloads(): readonly string[] {
+    return this.subjects.map(({ workload }) => workload);
   }
 
   get seesWatches(): boolean {
@@ -195,6 +196,22 @@ export class Explorer {
     return finished;
   }
 
+  scopeOfCases(): Scope {
+    return scopeOfCases(this.finished);
+  }
+
+  scope(end: End): Scope {
+    return scopeOfExplorer(this, end);
+  }
+
+  coverage(scope?: Scope): ExploreCoverage {
+    return coverageOf(this, scope);
+  }
+
+  doubt(limit?: "budget" | "trials"): string | undefined {
+    return doubtOf(this, limit);
+  }
+
   /** The cases that a snapshot would serve; 0 if none may be used. */
   #roomFor({ base }: Subject, { seconds, cases }: Left): number {
     const affordable = Math.floor((BRANCHES_PER_BOOT * seconds) / this.quickest) || 0;
@@ -247,22 +264,6 @@ export class Explorer {
   #add(subject: Subject, pending: Pending): void {
     this.open.set(this.#count++, { ...pending, subject });
   }
-}
-
-/** Throws UsageError if there is nothing to explore. */
-export function explorerOf({ seed = 0, ...input }: PlanInput, registry: Registry): Explorer {
-  const space = spaceOf(input, registry);
-  const { name } = space.system;
-  if (!space.deterministic)
-    throw new UsageError(
-      `exploring needs the simulator, but the backend is ${space.place}; add --place simulated, or use faultline hunt`,
-    );
-  const explorer = new Explorer(space, seed);
-  if (explorer.subjects.length === 0)
-    throw new UsageError(
-      `exploring needs a service with a workload of defineWorkload, and ${name} has none to run; add one, or use faultline hunt`,
-    );
-  return explorer;
 }
 
 function digestOf({ workload, exploredCase }: PlanInput): string {

@@ -7,10 +7,14 @@ import { coverageLine } from "./summary.ts";
 
 export function summaryOfExploration(outcome: ExploreOutcome): Summary {
   const { system, validity, reason, coverage, scope, seconds, broken } = outcome;
-  const { cases, remaining, leftOut } = coverage;
+  const { cases, remaining, leftOut, rounds } = coverage;
   const findings = [...outcome.findings, ...outcome.earlier];
   const operations = scope.checked.filter(({ kind }) => kind === "operation").length;
-  const pass = `no ${outcome.findings.length > 0 ? "other " : ""}violation in ${counted(cases, "case")} of ${counted(operations, "operation")}`;
+  const extent =
+    rounds === undefined
+      ? ` of ${counted(operations, "operation")}`
+      : `, with every script of up to ${counted(rounds, "round")}`;
+  const pass = `no ${outcome.findings.length > 0 ? "other " : ""}violation in ${counted(cases, "case")}${extent}`;
   const headline = [reason ?? (validity === "valid" ? pass : ""), tallyOf(findings)]
     .filter(Boolean)
     .join("; ");

@@ -5,7 +5,8 @@ import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { defineSystem, defineWorkload, explore, runPlan, uniqueId } from "../../index.ts";
 import { builtins } from "../../registry.ts";
-import { explorerOf } from "./explorer.ts";
+import { spaceOf } from "../hunt/space.ts";
+import { Explorer } from "./explorer.ts";
 
 const FILE = fileURLToPath(new URL("testdata/outside.mjs", import.meta.url));
 const root = mkdtempSync(join(tmpdir(), "faultline-outside-"));
@@ -63,7 +64,7 @@ it("passes a service that exits at a failed start, and tries again in the next t
 /** The gaps of the cases that follow from all runs without faults. */
 async function gapsOf(form: string): Promise<number[]> {
   const project = { ...builtins, systems: [systemOf(form)] };
-  const explorer = explorerOf({ system: form, faults }, project);
+  const explorer = new Explorer(spaceOf({ system: form, faults }, project), 0);
   const engine = {
     spent: () => ({ seconds: 0, cpuSeconds: 0 }),
     record: (entry) => explorer.absorb(entry),

@@ -20,6 +20,9 @@ export interface ExploreCoverage {
   /** How many cases were checked, in all and by what happened in them, such as "lost-reply" or "race". */
   readonly cases: number;
   readonly events: { readonly [event: string]: number };
+  /** For a replicated store: up to how many rounds every script was run, and its cases in words. */
+  readonly rounds?: number;
+  readonly extent?: string;
   /** How many known cases were not run. Running them may discover more. */
   readonly remaining: number;
   /** The omissions of the scope, a sentence for each reason. */
@@ -37,8 +40,12 @@ export function coverageOf(explorer: Explorer, scope: Scope = scopeOfExplorer(ex
       [...groupBy(checked, ({ job }) => job.event ?? "")].map(([event, all]) => [event, all.length]),
     ),
     remaining: open.size,
-    leftOut: fullLines({ ...scope, checked: [] }).map(({ label, text }) => `${label}: ${text}`),
+    leftOut: leftOutOf(scope),
   };
+}
+
+export function leftOutOf(scope: Scope): string[] {
+  return fullLines({ ...scope, checked: [] }).map(({ label, text }) => `${label}: ${text}`);
 }
 
 /** How many kinds of call each operation makes, summed up. */
@@ -84,6 +91,7 @@ export function doubtOf(explorer: Explorer, limit: "budget" | "trials" = "budget
   return failing && maskedText(`${failing.operation.f} never succeeded: ${failing.error}`, secrets);
 }
 
-export function coverageLine({ operations, calls, cases }: ExploreCoverage): string {
+export function coverageLine({ operations, calls, cases, extent }: ExploreCoverage): string {
+  if (extent !== undefined) return `explored ${extent || "no script"}`;
   return `explored ${counted(operations, "operation")}, ${counted(calls, "call")}: ${counted(cases, "case")}`;
 }

@@ -12,7 +12,7 @@ import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import { TrialOutline } from "../../store/stored-json.ts";
 import { type Campaign, conduct, type Engine } from "../engine.ts";
 import { requireQueue } from "../executor/open.ts";
-import { explorerOf } from "../explore/explorer.ts";
+import { explorerOf } from "../explore/source.ts";
 import { Hunter } from "../hunt/hunter.ts";
 import { Sizer } from "../hunt/size.ts";
 import { spaceOf } from "../hunt/space.ts";

@@ -3,9 +3,9 @@ import { mergeAssertions } from "../../../core/assertions/summary.ts";
 import { kindOf } from "../../findings/violation.ts";
 import type { Engine } from "../engine.ts";
 import { OutOfTime } from "../executor/executor.ts";
-import { type CaseEntry, type Explorer, explorerOf } from "../explore/explorer.ts";
-import { scopeOfExplorer } from "../explore/scope.ts";
-import { coverageLine, coverageOf, doubtOf } from "../explore/summary.ts";
+import type { CaseEntry } from "../explore/explorer.ts";
+import { type CaseSource, explorerOf } from "../explore/source.ts";
+import { coverageLine } from "../explore/summary.ts";
 import type { End } from "../scope.ts";
 import { isInterrupted, type Session } from "../session.ts";
 import type { Cell } from "./suite.ts";
@@ -44,24 +44,24 @@ export function exploreCell(cell: Cell, seed: number, session: Session, engine: 
   return { done: explore(), soFar };
 }
 
-function runsOf({ finished }: Explorer) {
+function runsOf({ finished }: CaseSource) {
   return finished.flatMap(({ plan, result }) => (result.validity === "broken" ? [] : { ...result, plan }));
 }
 
-function resultOf(explorer: Explorer, end: End): Omit<Trial, "cell" | "seed" | "elapsed"> {
+function resultOf(explorer: CaseSource, end: End): Omit<Trial, "cell" | "seed" | "elapsed"> {
   const runs = runsOf(explorer);
   const failing = runs.filter(({ validity }) => validity === "invalid");
   const failures = distinct(
     failing.flatMap(({ violations }) => violations.map(({ failure, summary }) => ({ ...failure, summary }))),
   );
   const [first] = failing;
-  const doubt = doubtOf(explorer);
+  const doubt = explorer.doubt();
   const broken = explorer.finished.flatMap(({ result }) => (result.validity === "broken" ? result : []));
   const isBroken = broken.length > 0;
   return {
     status: first ? "invalid" : isBroken ? "broken" : doubt === undefined ? "valid" : "unknown",
     ...(!first && isBroken && broken.every(({ refused }) => refused) && { refused: true }),
-    summary: first?.summary ?? broken[0]?.summary ?? doubt ?? coverageLine(coverageOf(explorer)),
+    summary: first?.summary ?? broken[0]?.summary ?? doubt ?? coverageLine(explorer.coverage()),
     ...(first && {
       failures,
       seen: failing.map(({ violations, traits, plan }) => ({ violations, traits, plan: { ...plan } })),
@@ -71,6 +71,6 @@ function resultOf(explorer: Explorer, end: End): Omit<Trial, "cell" | "seed" | "
     seconds: runs.reduce((sum, { counts }) => sum + counts.virtualSeconds, 0),
     faults: [],
     assertions: mergeAssertions(runs.map(({ assertions }) => assertions)),
-    scope: scopeOfExplorer(explorer, end),
+    scope: explorer.scope(end),
   };
 }

@@ -13,8 +13,10 @@ import {
   registerCheckers,
   registerLoad,
   registerOptions,
+  registerProbes,
   registerStandIns,
   requireWeight,
+  SPARE_KEY,
   weight,
 } from "../../generic/register-load.ts";
 import { parseOptions } from "../../options.ts";
@@ -60,6 +62,8 @@ const Options = z.strictObject({
 });
 type Options = z.infer<typeof Options>;
 
+const SINGLE_CALLS = registerProbes.map((probe) => ({ ...probe, spareKey: SPARE_KEY }));
+
 export const registerWorkload: WorkloadFactory<KvApi> = {
   name: "register",
   summary: "reads, writes and compare-and-sets of single keys are linearizable",
@@ -78,6 +82,7 @@ export const registerWorkload: WorkloadFactory<KvApi> = {
       generator: registerLoad<RegisterSignature>(options, run, (seen) => seen.value),
       final: deferred(() => inTurn(readsOf<RegisterSignature>([...used]))),
       checkers: [linearizable, revisions(revisionEvidence, run.isShared), durable],
+      singleCalls: SINGLE_CALLS,
       open: (api) => open(api, options, used),
     });
   },

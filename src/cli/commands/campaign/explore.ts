@@ -1,4 +1,4 @@
-/** `faultline explore`: every fault at every call of a service. */
+/** `faultline explore`: every fault at every call of a service, and every small script of a store. */
 
 import { Command, Option } from "commander";
 import { type ExploreOutcome, explorations } from "../../../campaign/explore/campaign.ts";
@@ -22,12 +22,15 @@ interface ExploreFlags extends PlanFlags, CampaignFlags {
 const OF_PLANS = "--system --workload --faults --bug --allow".split(" ");
 
 const EXAMPLES = `
-It learns the calls of each operation, and tries at each: a lost request, a lost or late reply, an
-error, a killed or paused caller, and another operation in between. Each case must agree with some
-serial run without faults.
+Of a service, it learns the calls of each operation, and tries at each: a lost request, a lost or
+late reply, an error, a killed or paused caller, and another operation in between. Each case must
+agree with some serial run without faults.
+
+Of a replicated store, it tries every script of up to two faults on its leader and its followers,
+and a crash at each kind of message and sync of an election and a write.
 
 Examples:
-  npx faultline explore                           the project's service, until the first finding
+  npx faultline explore                           the project's system, until the first finding
   npx faultline explore --keep-going --budget 1h
   npx faultline explore --faults none             only races
 
@@ -35,7 +38,7 @@ Exit codes: 0 no violation, 1 a finding that is not accepted, 2 too little was c
 
 export function exploreCommand(): Command {
   const command = new Command("explore")
-    .description("try every fault and race at every call of a service; needs no property")
+    .description("try every small case: each call of a service, or each script of a store")
     .option("--keep-going", "do not stop at the first finding")
     .option("--jobs <count>", "parallel cases (default: one per core)");
   addTrialOptions(command, {

@@ -1,0 +1,98 @@
+/** The injectors of a run's faults. Spans of one fault that overlap have an injector each. */
+import { type Fault, type Injector, NotInjectedError } from "../fault.ts";
+import { faultCall, spanNumberOf } from "../history/fault-call.ts";
+import { announcingCompaction } from "../history/fault-compactions.ts";
+import { type Call, type Json, NEMESIS, type Op } from "../history/op.ts";
+import type { FaultSummary } from "../result.ts";
+
+interface Opened {
+  readonly fault: Fault;
+  /** By the number of their span. */
+  readonly injectors: Map<number, Injector>;
+  starts: number;
+  failures: number;
+}
+
+export class Injectors {
+  readonly #opened = new Map<string, Opened>();
+  readonly #open: (fault: Fault) => Injector;
+
+  /** It takes the first injector of a fault from `shared`, or adds it there. */
+  constructor(faults: readonly Fault[], open: (fault: Fault) => Injector, shared: Map<string, Injector>) {
+    this.#open = open;
+    for (const fault of faults) {
+      const first = shared.get(fault.name) ?? open(fault);
+      shared.set(fault.name, first);
+      this.#opened.set(fault.name, { fault, injectors: new Map([[0, first]]), starts: 0, failures: 0 });
+    }
+  }
+
+  get all(): Injector[] {
+    return [...this.#opened.values()].flatMap(({ injectors }) => [...injectors.values()]);
+  }
+
+  /** The names of the faults that have been started. */
+  get started(): string[] {
+    return [...this.#opened].flatMap(([name, { starts }]) => (starts > 0 ? name : []));
+  }
+
+  hitsOf(name: string): number {
+    return sum([...(this.#opened.get(name)?.injectors.values() ?? [])].map((each) => each.bites()));
+  }
+
+  /** A heal that names no span ends all. */
+  async invoke({ f, value }: Call): Promise<Json> {
+    const { verb, fault: name } = faultCall(f);
+    const opened = this.#opened.get(name || verb);
+    if (opened === undefined) throw new Error(`no fault has the function ${f}`);
+    const { fault, injectors } = opened;
+    const span = spanNumberOf(value);
+    if (verb === "heal" && span === undefined)
+      for (const [number, other] of injectors) if (number > 0) await other.heal();
+    const injector = injectors.get(span ?? 0) ?? this.#open(fault);
+    injectors.set(span ?? 0, injector);
+    if (verb === "start") opened.starts++;
+    try {
+      return await injector.invoke(f, value);
+    } catch (error) {
+      if (verb === "start" && error instanceof NotInjectedError) opened.failures++;
+      throw error;
+    }
+  }
+
+  /** Marks the invocation of a fault that may compact the store, so that checkers know before it happens. */
+  announced(event: Op): Op {
+    if (event.process !== NEMESIS || event.type !== "invoke") return event;
+    const { verb, fault } = faultCall(event.f);
+    const compacts = verb !== "heal" && this.#opened.get(fault)?.fault.needs.includes("admin");
+    return compacts ? { ...event, value: announcingCompaction(event.value) } : event;
+  }
+
+  /** The errors come from the history's `events`, which are free of secrets. */
+  summaries(events: readonly Op[]): FaultSummary[] {
+    const errors = events.filter(({ process, type }) => process === NEMESIS && type === "info");
+    return [...this.#opened].map(([name, { fault, injectors, starts, failures: failed }]) => {
+      const idle = sum([...injectors.values()].map((each) => each.idle()));
+      const hits = this.hitsOf(name);
+      const summary = {
+        fault: name,
+        colour: fault.colour,
+        starts: starts - idle - failed,
+        hits,
+        bites: hits,
+      };
+      const first = errors.find(({ f }) => f === `start-${name}` || (hits === 0 && f === `heal-${name}`));
+      const [error] = first?.type === "info" ? first.error.trim().split("\n", 1) : [];
+      return {
+        ...summary,
+        ...(idle > 0 && { idle }),
+        ...(failed > 0 && { failed }),
+        ...(error && { error }),
+      };
+    });
+  }
+}
+
+function sum(counts: readonly number[]): number {
+  return counts.reduce((a, b) => a + b, 0);
+}

@@ -1,0 +1,184 @@
+/** The calls that a script makes as a client: on given nodes, and on whichever node serves them. */
+import type { Delivery } from "../cluster.ts";
+import type { Call, Json, Nanos, NodeId, Op, Thread } from "../history/op.ts";
+import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import type { Probe } from "../workload.ts";
+import type { Damage } from "./damage.ts";
+import type { Feed } from "./feed.ts";
+import type { Scene } from "./scene.ts";
+import type { Step } from "./steps.ts";
+
+/** How long a call that may hang is waited for: so many usual latencies, within these limits. */
+const PATIENCE = { latencies: 4, least: 50 * MILLISECOND, most: SECOND };
+/** The most probes that may hang on one node. */
+const MOST_HANGING = 2;
+/** The most reads of one wait that follow a message between nodes. */
+const MOST_PROMPT_READS = 12;
+/** Above the serials of a load, and of the runner's own writes. */
+const BESIDE_LOAD = 2_000_000;
+
+export class Clients {
+  /** The node that has served last, unless it has failed since. */
+  server: NodeId | undefined;
+  readonly read: Probe | undefined;
+  readonly write: Probe | undefined;
+  readonly #scene: Scene;
+  readonly #feed: Feed;
+  readonly #damage: Damage;
+  readonly #sleep: (time: Nanos) => Promise<void>;
+  readonly #served = new Set<string>();
+  /** The keys that the script has written, the latest last. */
+  readonly #keys = new Set<string>();
+  #acknowledgedKey: string | undefined;
+  readonly #hanging = new Map<NodeId, number>();
+  #latency: Nanos = 0;
+  #serial: number;
+  #onMessage: ((delivery: Delivery) => void) | undefined;
+  #isListening = false;
+
+  constructor(scene: Scene, feed: Feed, damage: Damage, sleep: (time: Nanos) => Promise<void>) {
+    this.#scene = scene;
+    this.#feed = feed;
+    this.#damage = damage;
+    this.#sleep = sleep;
+    this.read = scene.probes.find(({ isRead }) => isRead);
+    this.write = scene.probes.find(({ isRead, draw }) => !isRead && draw);
+    const { steps } = scene.plan;
+    const given = steps?.flatMap(({ value }) => [value].flat().filter(Number.isSafeInteger)) ?? [];
+    const isAlone = steps?.every(({ load }) => !load) === true;
+    this.#serial = 1 + given.reduce<number>((a, b) => Math.max(a, Number(b)), isAlone ? 0 : BESIDE_LOAD);
+  }
+
+  get patience(): Nanos {
+    return Math.min(PATIENCE.most, Math.max(PATIENCE.least, PATIENCE.latencies * this.#latency));
+  }
+
+  hasServed({ f }: Probe): boolean {
+    return this.#served.has(f);
+  }
+
+  /** Makes the step's calls on each node. It does not wait long for a node that a fault holds. */
+  async callOn(nodes: readonly NodeId[], step: Step): Promise<void> {
+    const { rest } = this.#damage;
+    const calls = nodes.flatMap((node) =>
+      this.#callsOf(step).map((call) => {
+        const completion = this.#invoke(node, call);
+        return rest.includes(node) ? completion : Promise.race([completion, this.#sleep(this.patience)]);
+      }),
+    );
+    await Promise.all(calls);
+  }
+
+  /** Makes the step's calls on a node that serves. Resolves to the probe that no node has served, if there is one. */
+  async callAnywhere(step: Step): Promise<Probe | undefined> {
+    const { now, bound, probes } = this.#scene;
+    const isRead = probes.some((each) => each.f === step.f && each.isRead);
+    const probe = isRead ? this.read : this.write;
+    const deadline = now() + bound;
+    for (;;) {
+      if (!this.#damage.rest.some((node) => node === this.server)) this.server = undefined;
+      if (this.server === undefined && probe && !(await this.awaitService(probe))) return probe;
+      const node = this.server ?? this.#damage.rest[0] ?? (this.#scene.nodes[0] as NodeId);
+      const outcomes = await Promise.all(this.#callsOf(step).map((call) => this.#invoke(node, call)));
+      // A given value may be written only once.
+      const mayRepeat = isRead || step.value === undefined || outcomes.every(({ type }) => type === "fail");
+      if (outcomes.every(({ type }) => type === "ok") || !probe || !mayRepeat || now() >= deadline)
+        return undefined;
+      this.server = undefined;
+      await this.#sleep(this.patience);
+    }
+  }
+
+  /** Repeats a probe on the nodes that the faults leave. Resolves to whether one has served it within the bound. */
+  async awaitService(probe: Probe): Promise<boolean> {
+    const { now, bound } = this.#scene;
+    const began = now();
+    let isServed = false;
+    let notify = (): void => {};
+    const served = new Promise<void>((resolve) => {
+      notify = resolve;
+    });
+    const ask = async (node: NodeId): Promise<void> => {
+      if (isServed || !(await this.#probe(node, probe))) return;
+      isServed = true;
+      notify();
+    };
+    if (probe.isRead) this.#askAtMessages(ask);
+    while (!isServed && now() - began < bound) {
+      const { rest } = this.#damage;
+      for (const node of new Set([...rest.filter((each) => each === this.server), ...rest]))
+        if (!isServed) await Promise.race([ask(node), served, this.#sleep(this.patience)]);
+      const pause = Math.min(SECOND, Math.max(2 * this.patience, (now() - began) / 4));
+      if (!isServed) await Promise.race([served, this.#sleep(pause)]);
+    }
+    this.#onMessage = undefined;
+    return isServed;
+  }
+
+  /** Sends a write to each node, since the refusals of followers show who leads. */
+  async writeEverywhere(): Promise<void> {
+    const { write } = this;
+    for (const node of write ? this.#damage.rest : [])
+      await Promise.race([this.#probe(node, write as Probe), this.#sleep(this.patience)]);
+  }
+
+  /** Messages between the remaining nodes are an election, and a new leader's first reads are the likeliest to be stale. */
+  #askAtMessages(ask: (node: NodeId) => Promise<void>): void {
+    const { cluster, runtime } = this.#scene;
+    if (!this.#isListening) cluster.onMessage?.((delivery) => this.#onMessage?.(delivery));
+    this.#isListening = true;
+    const { rest } = this.#damage;
+    let left = MOST_PROMPT_READS;
+    this.#onMessage = ({ from, to, deliveredAt }) => {
+      if (deliveredAt !== undefined && from !== to && rest.includes(from) && rest.includes(to) && left-- > 0)
+        runtime.timer(0, () => void ask(to));
+    };
+  }
+
+  /** A write goes to a spare key, where it hides no lost value. */
+  async #probe(node: NodeId, probe: Probe): Promise<boolean> {
+    const hanging = this.#hanging.get(node) ?? 0;
+    if (hanging >= Math.max(1, Math.min(MOST_HANGING, this.#threadsOf(node).length - 1))) return false;
+    const key = probe.isRead ? this.#acknowledgedKey : probe.spareKey;
+    this.#hanging.set(node, hanging + 1);
+    const { type } = await this.#invoke(node, { ...this.#drawn(probe), ...(key !== undefined && { key }) });
+    this.#hanging.set(node, (this.#hanging.get(node) ?? 1) - 1);
+    return type === "ok";
+  }
+
+  #callsOf({ f = "", key, value }: Step): Call[] {
+    const probe = this.#scene.probes.find((each) => each.f === f);
+    const drawn = probe ? this.#drawn(probe, value) : { f, value: value ?? null };
+    // A store with one register ignores keys, so all calls must name the same.
+    const own = probe?.overwrites ? drawn.key : (key ?? drawn.key);
+    if (own === undefined) return [drawn];
+    if (!probe?.isRead) this.#keys.add(own);
+    const keys = probe?.isRead && key === undefined && this.#keys.size > 0 ? [...this.#keys] : [own];
+    return keys.map((each) => ({ ...drawn, key: each }));
+  }
+
+  #drawn({ f, isRead, draw }: Probe, value?: Json): Call {
+    const serial = isRead || value !== undefined ? 0 : this.#serial++;
+    const drawn = draw?.(serial, this.#scene.runtime.random.fork("script").fork(serial));
+    return { f, value: null, ...drawn, ...(value !== undefined && { value }) };
+  }
+
+  async #invoke(node: NodeId, call: Call): Promise<Op> {
+    const began = this.#scene.now();
+    const completion = await this.#feed.perform(this.#threadsOf(node), call);
+    if (completion.type !== "ok") return completion;
+    this.#served.add(call.f);
+    const server = completion.node ?? node;
+    if (this.#damage.rest.includes(server)) this.server = server;
+    if (call.f !== this.write?.f || call.key === undefined || !this.#keys.has(call.key)) return completion;
+    this.#acknowledgedKey = call.key;
+    if (this.#damage.spans.length === 0) this.#latency = completion.time - began;
+    return completion;
+  }
+
+  #threadsOf(node: NodeId): Thread[] {
+    const { nodes, plan } = this.#scene;
+    const all = Array.from({ length: plan.concurrency }, (_, thread) => thread);
+    return all.filter((thread) => nodes[thread % nodes.length] === node);
+  }
+}

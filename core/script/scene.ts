@@ -1,0 +1,32 @@
+/** What the player of a script gets from the runner. */
+import type { Cluster } from "../cluster.ts";
+import type { Fault, FaultOptions } from "../fault.ts";
+import type { Nanos, NodeId } from "../history/op.ts";
+import type { Plan } from "../plan.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import type { Probe } from "../workload.ts";
+
+export interface Scene {
+  readonly plan: Plan;
+  readonly cluster: Cluster<unknown>;
+  readonly runtime: Runtime;
+  /** The nodes that clients connect to, and that have roles. */
+  readonly nodes: readonly NodeId[];
+  readonly faults: readonly Fault[];
+  /** The workload's single operations, with which conditions are tested. */
+  readonly probes: readonly Probe[];
+  /** How long a condition is waited for. */
+  readonly bound: Nanos;
+  /** Whether the system says that any majority serves. */
+  readonly servesByMajority: boolean;
+  /** Whether its leader is known only from what it does. */
+  readonly isLeaderInferred: boolean;
+  /** The time of the history. */
+  now(): Nanos;
+  /** Makes the runner ask its generator again. */
+  wake(): void;
+  /** Whether the history so far violates a guarantee. */
+  isViolated(): boolean;
+}
+
+export type OptionsOf = (fault: Fault) => FaultOptions;

@@ -1,0 +1,91 @@
+/** A script by roles: steps that follow each other, and name nodes by what they are at that moment. */
+import { z } from "zod";
+import { between, int } from "../bounds.ts";
+import type { Json } from "../history/op.ts";
+
+const seconds = between(0, 1_000_000);
+
+export const Step = z
+  .strictObject({
+    f: z.string().optional().describe("a function of the workload, which a client calls"),
+    key: z
+      .string()
+      .optional()
+      .describe("its key; without one, a read reads every key that the script has written"),
+    value: (z.json() as z.ZodType<Json>)
+      .optional()
+      .describe("its argument, or the value of the fault; drawn if left out"),
+    on: z.string().optional().describe("the nodes that get the call; by default any node that serves it"),
+    times: int(1, 10_000).optional().describe("how often the call is made"),
+    fault: z.string().optional().describe("a fault to inject"),
+    target: z.string().optional().describe("the nodes that it hits, or a partition"),
+    duration: seconds.optional().describe("seconds until it is healed, while the next steps go on"),
+    heal: z.string().optional().describe("heals the fault with this name or `as`, or `all`"),
+    until: z.string().optional().describe("waits for a condition, or for an event that the system declares"),
+    wait: seconds.optional().describe("waits for so many seconds"),
+    load: z.boolean().optional().describe("starts or stops the workload's random load"),
+    as: z
+      .string()
+      .regex(/^[a-z][\w-]*$/i, "expected a name, such as old")
+      .optional()
+      .describe("a name for the fault and its nodes, or for the node that met the condition"),
+    at: seconds.optional().describe("the earliest time for the step, in seconds since the first"),
+  })
+  .superRefine((step, context) => {
+    const message = mistakeIn(step);
+    if (message !== undefined) context.addIssue({ code: "custom", message });
+  });
+/** One step of a script by roles. It has one of `f`, `fault`, `heal`, `until`, `wait` and `load`. */
+export type Step = z.infer<typeof Step>;
+
+/** The field that makes each kind of step, and the others that it may have besides `at`. */
+const KINDS: { readonly [kind: string]: readonly string[] } = {
+  f: ["key", "value", "on", "times"],
+  fault: ["target", "value", "duration", "as"],
+  heal: [],
+  until: ["as"],
+  wait: [],
+  load: [],
+};
+
+function mistakeIn(step: object): string | undefined {
+  const given = Object.entries(step).flatMap(([field, value]) => (value === undefined ? [] : field));
+  const [kind, other] = given.filter((field) => field in KINDS);
+  if (kind === undefined) return `a step needs one of ${Object.keys(KINDS).join(", ")}`;
+  if (other !== undefined) return `it has both ${kind} and ${other}; write a step for each`;
+  const stray = given.find((field) => ![kind, "at", ...(KINDS[kind] ?? [])].includes(field));
+  return stray && `a step with ${kind} has no ${stray}; leave it out`;
+}
+
+/** The roles that only a script knows. It also takes the targets of faults. */
+export const ROLES: readonly string[] = ["leader", "follower", "rest"];
+export const CONDITIONS = ["readable", "writable", "leader", "new-leader"] as const;
+export type Condition = (typeof CONDITIONS)[number];
+/** The faults whose target is cut off from all other nodes. */
+export const CUTS: readonly string[] = ["partition", "flapping"];
+
+export function isCondition(name: string): name is Condition {
+  return CONDITIONS.some((condition) => condition === name);
+}
+
+/** The roles, names and nodes in a target such as "leader,follower|rest". */
+export function wordsOf(target: string): string[] {
+  return target.split(/[|,]/).map((word) => word.trim());
+}
+
+/** Whether a script as it was written is one by roles: it has a step that is no call at a time. */
+export function isByRoles(script: unknown): script is readonly unknown[] {
+  const ofCalls = ["at", "thread", "f", "key", "value"];
+  const isStep = (entry: object): boolean =>
+    Object.keys(entry).some((field) => field in Step.shape && !ofCalls.includes(field)) ||
+    !("at" in entry || "thread" in entry);
+  return Array.isArray(script) && script.some((entry) => Object(entry) === entry && isStep(entry));
+}
+
+/** A step as a line of a file. */
+export function stepLine(step: Step): string {
+  const shown = (value: unknown): string =>
+    typeof value === "string" && /^[a-z][\w-]*$/i.test(value) ? value : JSON.stringify(value);
+  const fields = Object.entries(step).filter(([, value]) => value !== undefined);
+  return `- { ${fields.map(([field, value]) => `${field}: ${shown(value)}`).join(", ")} }`;
+}

@@ -1,0 +1,52 @@
+/** Restarts a node once, right after it has sent a message or synced a file. */
+import { abilityOf } from "../../core/abilities.ts";
+import { LOG_LINE } from "../../core/activity.ts";
+import type { Cluster, SystemCall } from "../../core/cluster.ts";
+import type { Fields } from "../../core/history/fault-spans.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
+import { wait } from "../../core/runtime/wait.ts";
+import { kindOf, namedCall } from "../aimed/system-calls.ts";
+import type { Damage } from "../spans.ts";
+
+/** How many kinds of call a span that never fired lists. */
+const MOST_KINDS = 100;
+
+/** The first of `victims` to make the call that `value` names is hit. If none does, the heal says what they did. */
+export function restartAtCall(
+  cluster: Cluster<unknown>,
+  victims: readonly NodeId[],
+  value: Fields,
+  runtime: Runtime,
+): Damage {
+  const { power, activity } = cluster.can;
+  const processes = abilityOf(cluster, "processes");
+  const losesPower = value.power === true && power !== undefined;
+  const isWanted = namedCall(value);
+  const seen = new Map<string, { name: string; target: string; count: number }>();
+  let hit: { readonly call: SystemCall; readonly restarted: Promise<unknown> } | undefined;
+  const restart = async (node: NodeId): Promise<void> => {
+    await (losesPower ? power.off(node) : processes.kill(node));
+    await wait(runtime, Number(value.downMs ?? 0) * MILLISECOND);
+    await processes.start(node);
+  };
+  const unsubscribe = activity?.subscribe((call) => {
+    const { node, name, target } = call;
+    if (hit !== undefined || !victims.includes(node) || processes.state(node) !== "running") return;
+    const kind = kindOf(call);
+    const own = seen.get(kind) ?? { name, target, count: 0 };
+    seen.set(kind, own);
+    if (isWanted?.(kind, ++own.count, runtime.random)) hit = { call, restarted: restart(node) };
+  });
+  return {
+    evidence: { awaits: value.afterSystemCall ?? null, power: losesPower },
+    hits: () => Number(hit !== undefined),
+    async heal() {
+      unsubscribe?.();
+      const kinds = [...seen.values()].filter(({ name }) => name !== LOG_LINE).slice(0, MOST_KINDS);
+      if (hit === undefined) return { evidence: { seen: kinds }, hits: 0, idle: true };
+      await hit.restarted;
+      return { evidence: { struck: [hit.call.node], after: [{ ...hit.call }] }, hits: 1 };
+    },
+  };
+}

@@ -1,0 +1,124 @@
+/** Lists the cases of a replicated store, the likeliest first. Some follow from the results of earlier ones. */
+import type { PlanInput } from "../../../../core/plan.ts";
+import { NO_LEADER } from "../../../../core/script/cast.ts";
+import type { Step } from "../../../../core/script/steps.ts";
+import { plainRounds, type Round, twoRounds, variedRounds } from "./rounds.ts";
+import type { ScriptResult } from "./trial.ts";
+import { type CrashPoint, ScriptWriter, type Situation, type Style } from "./writer.ts";
+
+/** The kinds of case, in their order. */
+export const KINDS = ["no fault", "one round", "election", "crash point", "two rounds"] as const;
+export type Kind = (typeof KINDS)[number];
+
+export interface Pending {
+  readonly workload: string;
+  /** Undefined for a run that only finds out which cases there are. */
+  readonly event?: Kind;
+  readonly rank: number;
+  readonly steps: readonly Step[];
+  readonly settings?: PlanInput;
+  readonly rounds?: readonly Round[];
+  learn?(result: Exclude<ScriptResult, { readonly validity: "broken" }>): void;
+}
+
+const REGISTER = "register";
+const SITUATIONS: readonly Situation[] = ["follower's write", "leader's write", "election"];
+/** The most calls of one kind at which a node crashes in a situation. A leader sends each message to two followers. */
+export const MOST_NTH = 2;
+/** Long enough for a write to be acknowledged while a sync that nothing waits for is still under way. */
+const SLOW_DISKS: PlanInput = { disk: { syncMs: 50 } };
+const LOAD: PlanInput = { rate: 20 };
+
+export class StoreCases {
+  style: Style;
+  readonly #workloads: readonly string[];
+  readonly #add: (pending: Pending) => void;
+
+  constructor(workloads: readonly string[], style: Style, add: (pending: Pending) => void) {
+    this.style = style;
+    this.#workloads = workloads;
+    this.#add = add;
+  }
+
+  /** The first case has no fault, and the second only the ending. Each is tried again until the style fits. */
+  begin(): void {
+    const [workload = REGISTER] = this.#workloads;
+    const writer = new ScriptWriter({ ...this.style, hasEnding: false });
+    const steps = workload === REGISTER ? writer.calm() : writer.underLoad([]);
+    const learn: Pending["learn"] = ({ validity, lack }) => {
+      const { hasLeader, readsFollowers } = this.style;
+      const isWrong = validity === "invalid" && workload === REGISTER && hasLeader && readsFollowers;
+      if (!isWrong && lack !== NO_LEADER) return validity === "valid" ? this.#tryEnding() : undefined;
+      this.style = { ...this.style, ...(isWrong ? { readsFollowers: false } : { hasLeader: false }) };
+      this.begin();
+    };
+    this.#add({
+      workload,
+      event: "no fault",
+      rank: 0,
+      steps,
+      ...(workload !== REGISTER && { settings: LOAD }),
+      learn,
+    });
+  }
+
+  #tryEnding(): void {
+    const learn: Pending["learn"] = ({ validity, lack }) => {
+      this.style = { ...this.style, hasEnding: validity === "valid", failsOver: lack === undefined };
+      this.#addAll();
+    };
+    if (!this.style.hasEnding || this.#workloads[0] !== REGISTER) this.#addAll();
+    else this.#add({ workload: REGISTER, rank: 0, steps: new ScriptWriter(this.style).calm(), learn });
+  }
+
+  #addAll(): void {
+    const { nodes, hasLeader, failsOver } = this.style;
+    const writer = new ScriptWriter(this.style);
+    for (const workload of this.#workloads.filter((name) => name !== REGISTER))
+      for (const rounds of plainRounds(nodes))
+        this.#add({ workload, event: "one round", rank: 4, steps: writer.underLoad(rounds), settings: LOAD });
+    if (!this.#workloads.includes(REGISTER)) return;
+    const add = (event: Kind, rank: number, rounds: readonly Round[]): void =>
+      this.#add({
+        workload: REGISTER,
+        event,
+        rank,
+        rounds,
+        steps: writer.ofRounds(rounds),
+        ...(rounds[0]?.variation === "slow disks" && { settings: SLOW_DISKS }),
+      });
+    for (const rounds of plainRounds(nodes)) add("one round", 1, rounds);
+    for (const rounds of variedRounds(nodes))
+      add("one round", rounds[0]?.variation === "many writes" ? 4 : 2, rounds);
+    for (const rounds of twoRounds(nodes)) add("two rounds", 5, rounds);
+    if (!hasLeader || !failsOver || nodes < 3) return;
+    for (const steps of writer.ofElections())
+      this.#add({ workload: REGISTER, event: "election", rank: 1, steps });
+    for (const situation of SITUATIONS) {
+      const learn: Pending["learn"] = ({ calls = [] }) => {
+        for (const point of crashPointsAt(calls))
+          this.#add({
+            workload: REGISTER,
+            event: "crash point",
+            rank: 3,
+            steps: writer.atCrashPoint(situation, point),
+          });
+      };
+      this.#add({ workload: REGISTER, rank: 3, steps: writer.atCrashPoint(situation), learn });
+    }
+  }
+}
+
+/** Decoded messages stand for the bytes that carry them, and a node's output changes nothing. */
+function crashPointsAt(calls: readonly { name: string; target: string; count: number }[]): CrashPoint[] {
+  const isDecoded = calls.some(({ name }) => name === "request" || name === "reply");
+  const isToPeer = ({ name, target }: (typeof calls)[number]): boolean =>
+    name === "send" && /^n\d+$/.test(target);
+  return calls
+    .filter((call) => !(isDecoded && isToPeer(call)) && !["stdout", "stderr", "pipe"].includes(call.target))
+    .flatMap(({ name, target, count }) =>
+      Array.from({ length: Math.min(count, MOST_NTH) }, (_, i) => i + 1).flatMap((nth) =>
+        [true, false].map((power) => ({ name, target, nth, power })),
+      ),
+    );
+}

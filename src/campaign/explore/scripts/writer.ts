@@ -1,0 +1,201 @@
+/** Writes the steps of the small scripts, in the style that the first cases have shown a store to allow. */
+import type { SystemCall } from "../../../../core/cluster.ts";
+import type { Step } from "../../../../core/script/steps.ts";
+import { type Round, strandsLeader } from "./rounds.ts";
+
+export interface Style {
+  readonly nodes: number;
+  /** Without a leader, nodes are named instead of roles. */
+  readonly hasLeader: boolean;
+  /** Whether the others serve while a minority is away. If not, scripts wait for a while instead. */
+  readonly failsOver: boolean;
+  /** False once the reads of followers have failed without a fault, which would hide all other failures. */
+  readonly readsFollowers: boolean;
+  /** Whether a script ends by cutting off its leader twice, so that each node has to take part in a majority. */
+  readonly hasEnding: boolean;
+  /** How many writes exceed the usual threshold of a snapshot. */
+  readonly manyWrites: number;
+}
+
+/** Where nodes crash at a call: while a bare majority replicates a write, or during an election. */
+export type Situation = "leader's write" | "follower's write" | "election";
+
+export interface CrashPoint extends Omit<SystemCall, "node"> {
+  readonly nth: number;
+  readonly power: boolean;
+}
+
+const WRITE: Step = { f: "write" };
+/** The keys of the writes that a stranded leader gets, and of many in a row. Those of `WRITE` must not hide them. */
+const [STRANDED_KEY, BULK_KEY] = ["r1", "r2"];
+/** More than the entries that its successors add, so that its log is the longer one. */
+const STRANDED_WRITES = 4;
+/** Seconds that outlast the usual election timeouts and leases. */
+const WHILE = 5;
+/** Shorter than the bound of a condition, so that a timer on the wall clock still fires within that. */
+const JUMP_MS = 20_000;
+const NAMES = ["first", "second"] as const;
+
+export class ScriptWriter {
+  readonly #style: Style;
+
+  constructor(style: Style) {
+    this.#style = style;
+  }
+
+  /** A write and reads, without any fault but those of the ending. */
+  calm(): Step[] {
+    return this.#script([this.#read("all")]);
+  }
+
+  /** Each fault comes right after an acknowledged write, of whose commit the followers have yet to hear. */
+  ofRounds(rounds: readonly Round[]): Step[] {
+    const steps = rounds.flatMap((round, i): Step[] => {
+      const isOverlaid = rounds[i + 1]?.join === "with";
+      const name = NAMES[i] as string;
+      const isBroken = round.lasts || (round.join !== "instead" && rounds[i - 1]?.lasts === true);
+      return [
+        ...(i > 0 && round.join !== "with" ? [this.#write(rounds[i - 1]?.lasts)] : []),
+        ...injectionOf(round, name),
+        ...(strandsLeader(round) && round.variation !== "no write" ? [strandedWrites(name)] : []),
+        ...(isOverlaid ? [] : this.#activity(round, isBroken)),
+      ];
+    });
+    return this.#script([...steps, ...(rounds.some(({ lasts }) => lasts) ? this.#healing() : [])]);
+  }
+
+  /** The same faults under a workload's random load, for one that has no single writes and reads. */
+  underLoad([round]: readonly Round[]): Step[] {
+    const { failsOver, hasLeader } = this.#style;
+    const outage: Step = round?.lasts && !(failsOver && hasLeader) ? { wait: WHILE } : this.#settled;
+    const fault = round ? [...injectionOf(round, NAMES[0]), outage, { wait: 1 }, { heal: "all" }] : [];
+    return this.#cast([this.#settled, { load: true }, { wait: 1 }, ...fault, { wait: 1 }]);
+  }
+
+  /** Without a `point`, it only lists the calls that the nodes make in this situation. */
+  atCrashPoint(situation: Situation, point?: CrashPoint): Step[] {
+    const { name = "none", target = "", nth = 1, power = false } = point ?? {};
+    const value = { afterSystemCall: { name, target }, nth, power };
+    const crash = (nodes: string): Step => ({ fault: "restart", target: nodes, value });
+    const followers = Array.from({ length: Math.floor((this.#style.nodes - 1) / 2) }, () => "follower");
+    const isLeaders = situation === "leader's write";
+    const steps: Step[] =
+      situation === "election"
+        ? [
+            { fault: "partition", target: "leader" },
+            crash("rest"),
+            { until: "writable" },
+            { heal: "restart" },
+          ]
+        : [
+            { fault: "partition", target: followers.join(","), as: "behind" },
+            { until: "leader", as: "writer" },
+            crash(isLeaders ? "writer" : "follower"),
+            { ...WRITE, on: "writer" },
+            { heal: "restart" },
+            // The node that has crashed is then the only one that can tell the others of the write.
+            { fault: "partition", target: isLeaders ? "follower" : "writer" },
+            { heal: "behind" },
+            { until: "readable" },
+          ];
+    if (point === undefined)
+      return this.#cast([this.#settled, WRITE, ...steps.slice(0, steps.findIndex(({ heal }) => heal) + 1)]);
+    return this.#script([...steps, this.#read("rest"), WRITE, ...this.#healing()]);
+  }
+
+  /** The winner of an election is cut off before it has replicated anything, and the others elect again. */
+  ofElections(): Step[][] {
+    const openings: Step[][] = [
+      [{ fault: "partition", target: "leader", as: "old" }, strandedWrites("old")],
+      // Two candidates that do not hear each other ask the same voter.
+      [
+        { fault: "partition", target: "leader|follower", as: "old" },
+        { fault: "kill", target: "old", duration: 0 },
+      ],
+    ];
+    return openings.flatMap((opening) =>
+      [[], [{ fault: "kill", target: "rest", duration: 0 }]].map((restart) =>
+        this.#script([
+          ...opening,
+          { until: "become-leader", as: "winner" },
+          { fault: "partition", target: "winner" },
+          { heal: "old" },
+          ...restart,
+          strandedWrites("winner"),
+          ...this.#activity({}, true),
+          ...this.#healing(),
+        ]),
+      ),
+    );
+  }
+
+  get #settled(): Step {
+    return { until: this.#style.hasLeader ? "leader" : "writable" };
+  }
+
+  #script(body: readonly Step[]): Step[] {
+    const target = this.#style.nodes > 4 ? "leader,follower" : "leader";
+    const turn = [{ fault: "partition", target }, { until: "writable" }, this.#read("rest"), { heal: "all" }];
+    return this.#cast([this.#settled, WRITE, ...body, ...(this.#style.hasEnding ? [...turn, ...turn] : [])]);
+  }
+
+  /** A successor is awaited by reads, since a write would hide a stale state. */
+  #activity({ variation }: Pick<Round, "variation">, isBroken: boolean): Step[] {
+    const write = this.#write(isBroken);
+    const bulk = { ...write, key: BULK_KEY, times: this.#style.manyWrites };
+    return [
+      isBroken && !this.#style.failsOver ? { wait: WHILE } : { until: "readable" },
+      this.#read("all"),
+      ...(variation === "many writes" ? [bulk] : []),
+      ...(variation === "no write" ? [] : [write, this.#read("all")]),
+      ...(variation === "long" ? [{ wait: WHILE }, write, this.#read("all")] : []),
+    ];
+  }
+
+  #healing(): Step[] {
+    return [{ heal: "all" }, this.#read("all"), { until: "readable" }, this.#read("all")];
+  }
+
+  #write(isBroken = false): Step {
+    return isBroken && !this.#style.failsOver ? { ...WRITE, on: "rest" } : WRITE;
+  }
+
+  #read(on: "all" | "rest"): Step {
+    return { f: "read", on: this.#style.readsFollowers ? on : "leader" };
+  }
+
+  #cast(steps: readonly Step[]): Step[] {
+    if (this.#style.hasLeader) return [...steps];
+    const others = Array.from({ length: this.#style.nodes - 1 }, (_, i) => `n${i + 2}`);
+    const nodes: { readonly [role: string]: string } = {
+      leader: "n1",
+      follower: "n2",
+      followers: others.join(","),
+    };
+    const named = (text: string): string => text.replace(/\w+/g, (word) => nodes[word] ?? word);
+    return steps.map(({ target, on, ...step }) => ({
+      ...step,
+      ...(target && { target: named(target) }),
+      ...(on && { on: named(on) }),
+    }));
+  }
+}
+
+function injectionOf({ fault, target, lasts, join, variation }: Round, name: string): Step[] {
+  const jump = (kind: string, nodes: string): Step => ({
+    fault: "clock",
+    target: nodes,
+    value: { kind, byMs: JUMP_MS },
+  });
+  return [
+    { fault, target: target === "former" ? NAMES[0] : target, ...(lasts ? { as: name } : { duration: 0 }) },
+    ...(join === "instead" ? [{ heal: NAMES[0] }] : []),
+    // Either keeps the leader within a lease that the others take for expired.
+    ...(variation === "clock back" ? [jump("jump-back", name)] : []),
+    ...(variation === "clock forward" ? [jump("jump-forward", "rest")] : []),
+  ];
+}
+
+function strandedWrites(on: string): Step {
+  return { ...WRITE, key: STRANDED_KEY, on, times: STRANDED_WRITES };
+}
