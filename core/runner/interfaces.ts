@@ -5,7 +5,7 @@ import type { Anomaly, Checker, Verdict } from "../checker.ts";
 import type { Coverage } from "../coverage.ts";
 import type { Fault } from "../fault.ts";
 import type { History } from "../history/history.ts";
-import type { Nanos, Op, Signature } from "../history/op.ts";
+import type { Nanos, NodeId, Op, Signature } from "../history/op.ts";
 import type { Place, Stage } from "../place.ts";
 import type { Plan } from "../plan.ts";
 import type { RunResult } from "../result.ts";
@@ -25,6 +25,8 @@ export interface StoreTraits {
   readonly hasLeads: boolean;
   /** How long it may take to acknowledge its first write. */
   readonly formsWithin: Nanos;
+  /** The readiness probe notes here which node has served while all others refused. */
+  readonly boot: { server?: NodeId };
 }
 
 /** Everything that a run needs, as {@link assemble} returns it. */

@@ -151,7 +151,7 @@ export class Recording<Api> {
       invoke: (node: NodeId, call: Call) => this.#clientDoes(node, call),
     };
     if (test.store !== undefined) {
-      listening.leaders ??= InferredLeaders.of(stage.cluster, test.store.hasLeads);
+      listening.leaders ??= InferredLeaders.of(stage.cluster, test.store);
       this.store = new Store(test as Test<unknown>, test.store, { ...caller, leaders: listening.leaders });
     }
     this.#minority = new MinorityStage(test as Test<unknown>, {

@@ -29,7 +29,8 @@ it("goes from init to a stale read, its report, the fix and a pass", async () =>
   await step(1, 1, "--shrink-budget=0");
   const anomalies = new Set(anomaliesIn(JSON.parse(project.latest("result.json"))));
   expect([...anomalies]).toEqual(["linearizable: stale read"]);
-  expect(project.latest("report.html")).toMatch(/Two leaders \(inferred\): n\d takes over/);
+  const takeover = /^Two leaders.*/m.exec(shown(/^text output$/)[0])?.[0];
+  expect(project.latest("report.html")).toContain(takeover);
 
   patch(project, "src/server.ts", fix);
   expect(lines[2]).toBe(lines[1]);

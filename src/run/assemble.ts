@@ -99,7 +99,8 @@ export async function freshTest(resolved: Resolved): Promise<Test<unknown>> {
  */
 export function testOf(resolved: Resolved, project = resolved.registry): Test<unknown> {
   const { plan, registry, system, services, workload: factory } = resolved;
-  const place = placeOf(resolved);
+  const store = storeOf(system, factory, plan);
+  const place = placeOf(resolved, store);
   const named = ({ faults }: Plan) => faults.map((name) => lookUp("fault", name, registry.faults));
   // Mistakes in the plan are reported before what the machine lacks.
   const asked = named(plan);
@@ -145,7 +146,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
         named(other).map((fault) => table.rowOf(fault, other)),
       ),
     remarks: [...remarksOn(system, plan), ...ignored],
-    store: storeOf(system, factory, plan),
+    store,
     omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfDurability(system) },
   };
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
@@ -216,7 +217,10 @@ export function resolveNames(plan: Plan, registry = builtins): Resolved {
 }
 
 /** The system on its backend, with the workload's client, for one run. Throws UsageError. */
-export function placeOf({ system, backend, workload: factory, plan }: Resolved): Place<unknown> {
+export function placeOf(
+  { system, backend, workload: factory, plan }: Resolved,
+  store = storeOf(system, factory, plan),
+): Place<unknown> {
   const connect = connectorOf(system, factory);
   if (connect === undefined)
     throw new UsageError(
@@ -227,7 +231,7 @@ export function placeOf({ system, backend, workload: factory, plan }: Resolved):
   // A system without a readiness probe is ready when the workload's client gets a response.
   if (probe && !system.ready) {
     const read = (context: ClientContext): Promise<unknown> => probe(connect(context));
-    served = { ...served, ready: storeOf(system, factory, plan) ? allowingFollowers(read) : read };
+    served = { ...served, ready: store ? allowingFollowers(read, store.boot) : read };
   }
   return backend.place(served, connect);
 }

@@ -27,6 +27,7 @@ export function storeOf(
     quorum: system.quorum,
     hasLeads: system.leads !== undefined,
     formsWithin: Math.round(Math.min(system.bootTimeoutMs ?? FORMS_WITHIN_MS, LONGEST_MS) * MILLISECOND),
+    boot: {},
   };
 }
 

@@ -14,6 +14,10 @@ const OLD: Nanos = SECOND;
 const LEAST_REQUEST = 32;
 /** A leader has sent this share of the heartbeats of the last so many rounds. */
 const DOMINANCE = { share: 3 / 4, rounds: 4 };
+/** A link that was silent for so many periods of the heartbeat had no leader at its end. */
+const SILENCE = 2;
+/** How many messages of each link are kept, to tell since when their sender has led. */
+const KEPT = 256;
 
 interface Beat {
   readonly from: NodeId;
@@ -24,7 +28,8 @@ interface Beat {
 class Link {
   /** When the last messages arrived. */
   arrivals: Nanos[] = [];
-  lastSent: Nanos = -Infinity;
+  /** When the last ones were sent. */
+  readonly sendings: Nanos[] = [];
 }
 
 class ClientTraffic {
@@ -45,6 +50,9 @@ export class Heartbeats {
   readonly #answered = new WeakSet<object>();
   #beats: Beat[] = [];
   #leader: NodeId | undefined;
+  #predecessor: NodeId | undefined;
+  /** Whether a heartbeat has used a connection. Datagrams are then taken for gossip, which goes on without a leader. */
+  #usesConnections = false;
 
   constructor(nodes: readonly NodeId[]) {
     this.#nodes = nodes;
@@ -53,19 +61,31 @@ export class Heartbeats {
 
   /** If the message is a heartbeat of a leader, returns since when its sender has led. */
   hear(delivery: Delivery): Nanos | undefined {
-    const { from, to, sentAt, deliveredAt } = delivery;
+    const { from, to, connection, sentAt, deliveredAt } = delivery;
     if (deliveredAt === undefined || from === to) return undefined;
     const [sender, receiver] = [this.#clients.get(from), this.#clients.get(to)];
     if (sender === undefined || receiver === undefined) return void this.#hearClient(delivery, deliveredAt);
+    if (this.#usesConnections && connection === undefined) return undefined;
     const link = this.#link(from, to);
     const isConsequence =
-      sentAt - link.lastSent < PROMPT ||
+      sentAt - (link.sendings.at(-1) ?? -Infinity) < PROMPT ||
       this.#link(to, from).arrivals.some((time) => time <= sentAt && sentAt - time < PROMPT);
-    link.lastSent = sentAt;
+    if (link.sendings.push(sentAt) > 2 * KEPT) link.sendings.splice(0, KEPT);
     link.arrivals = [...link.arrivals.slice(-7), deliveredAt];
     if (isConsequence || deliveredAt - sentAt > OLD || sender.isBusyAt(sentAt) || receiver.isBusyAt(sentAt))
       return undefined;
+    this.#usesConnections ||= connection !== undefined;
     return this.#count({ from, to, time: sentAt });
+  }
+
+  /** Whether a message of any kind has arrived since then. */
+  hasArrived(from: NodeId, to: NodeId, since: Nanos): boolean {
+    return (this.#link(from, to).arrivals.at(-1) ?? -Infinity) >= since;
+  }
+
+  /** Drops the heartbeats of a node that is known to lead no more. */
+  forget(node: NodeId): void {
+    this.#beats = this.#beats.filter(({ from }) => from !== node);
   }
 
   #count(beat: Beat): Nanos | undefined {
@@ -76,12 +96,11 @@ export class Heartbeats {
     if (own.length < DOMINANCE.share * window) return undefined;
     // A node that talks to one peer may be a replica that polls, unless the store is known to have heartbeats.
     if (this.#leader === undefined && own.every(({ to }) => to === beat.to)) return undefined;
-    const predecessor = beats.findLastIndex(({ from }) => from === this.#leader && from !== beat.from);
-    this.#leader = beat.from;
-    const toPeer = beats
-      .slice(predecessor + 1)
-      .filter(({ from, to }) => from === beat.from && to === beat.to);
-    return startOfRhythm(toPeer.map(({ time }) => time));
+    if (this.#leader !== beat.from) [this.#predecessor, this.#leader] = [this.#leader, beat.from];
+    const toPeer = own.flatMap(({ to, time }) => (to === beat.to ? time : []));
+    // Followers have little to say to each other, so their link also shows the heartbeats that clients have hidden.
+    const wasSilent = this.#predecessor !== undefined && this.#predecessor !== beat.to;
+    return startOfRhythm(wasSilent ? this.#link(beat.from, beat.to).sendings : toPeer, periodOf(toPeer));
   }
 
   #hearClient({ from, to, connection, message }: Delivery, time: Nanos): void {
@@ -102,9 +121,14 @@ export class Heartbeats {
 }
 
 /** The first of the last times that follow each other steadily. Before it, the node was a follower or a candidate. */
-function startOfRhythm(times: readonly Nanos[]): Nanos | undefined {
+function startOfRhythm(times: readonly Nanos[], period: Nanos): Nanos | undefined {
+  return times.findLast((time, i) => time - (times[i - 1] ?? -Infinity) > SILENCE * period);
+}
+
+/** The median gap. */
+function periodOf(times: readonly Nanos[]): Nanos {
   const gaps = times.slice(1).map((time, i) => time - (times[i] as Nanos));
-  return times[gaps.findLastIndex((gap) => gap > 3 * Math.min(...gaps)) + 1];
+  return gaps.sort((a, b) => a - b)[(gaps.length - 1) >> 1] ?? 0;
 }
 
 function sizeOf(message: unknown): number {

@@ -6,9 +6,11 @@ import { InferredLeaders } from "./leaders.ts";
 const NODES = ["n1", "n2", "n3"];
 
 /** Times are in milliseconds. */
-function cluster() {
-  const leaders = new InferredLeaders(NODES);
-  const send = (from: string, to: string, at: number, connection = {}) => {
+function cluster(boot = {}) {
+  const dead = new Set<string>();
+  const leaders = new InferredLeaders(NODES, { boot, isDead: (node) => dead.has(node) });
+  const send = (from: string, to: string, at: number, over: object | null = {}) => {
+    const connection = over ?? undefined;
     const [sentAt, deliveredAt] = [at * MILLISECOND, (at + 1) * MILLISECOND];
     leaders.hear({ from, to, connection, message: { data: Buffer.alloc(99) }, sentAt, deliveredAt });
   };
@@ -24,9 +26,11 @@ function cluster() {
     leaders.record({ ...event, type: "invoke" }, true);
     leaders.record({ ...event, node: server, ...(error ? { type: "info", error } : { type: "ok" }) }, true);
   };
+  const fault = (at: number) =>
+    leaders.record({ process: NEMESIS, type: "ok", f: "start-fault", time: at * MILLISECOND }, false);
   const roles = (trace = []) =>
     leaders.addedTo(trace).map(({ node, time, detail }) => [node, time / MILLISECOND, detail.leads]);
-  return { leaders, send, ask, every100, write, roles };
+  return { leaders, dead, send, ask, every100, write, fault, roles };
 }
 
 describe("in the messages", () => {
@@ -43,6 +47,41 @@ describe("in the messages", () => {
       ["n2", 3_000, false],
       ["n3", 3_000, true],
     ]);
+  });
+
+  it("takes no gossip for heartbeats while there is no leader", () => {
+    const { leaders, send, ask, every100 } = cluster();
+    every100(0, 1_000, (at) => ask("n2", ["n1", "n3"], at));
+    every100(1_000, 3_000, (at) => send("n1", "n3", at, null));
+    expect(leaders.leader).toBe("n2");
+  });
+
+  it("finds heartbeats that are datagrams", () => {
+    const { leaders, send, every100 } = cluster();
+    every100(0, 1_000, (at) => {
+      for (const to of ["n1", "n3"]) send("n2", to, at, null);
+    });
+    expect(leaders.leader).toBe("n2");
+  });
+
+  it("dates a takeover back over the heartbeats that a client's request has hidden", () => {
+    const { send, ask, every100, roles } = cluster();
+    every100(0, 1_000, (at) => ask("n2", ["n1", "n3"], at));
+    send("clients", "n3", 1_900);
+    every100(2_000, 4_000, (at) => ask("n3", ["n1"], at));
+    expect(roles().at(-1)).toEqual(["n3", 2_000, true]);
+  });
+
+  it("counts a leader that is elected again after its restart as a new one", () => {
+    const { leaders, dead, ask, every100, fault, roles } = cluster();
+    every100(0, 1_000, (at) => ask("n2", ["n1", "n3"], at));
+    dead.add("n2");
+    fault(1_000);
+    dead.clear();
+    ask("n2", ["n1", "n3"], 1_500);
+    expect(leaders.current()).toEqual([]);
+    every100(2_000, 3_000, (at) => ask("n2", ["n1", "n3"], at));
+    expect([leaders.current(), roles().at(-1)]).toEqual([["n2"], ["n2", 2_000, true]]);
   });
 
   it("takes no coordinator of a client's requests for a leader", () => {
@@ -109,4 +148,80 @@ describe("in the responses", () => {
       ["n3", 0, true],
     ]);
   });
+});
+
+describe("after the leader was cut off", () => {
+  const REFUSED = "PUT /a: 503";
+
+  function cutOff(boot = {}) {
+    const all = cluster(boot);
+    all.every100(0, 1_000, (at) => all.ask("n1", ["n2", "n3"], at));
+    all.fault(1_000);
+    return all;
+  }
+
+  it("a write makes its node the leader at once, if followers have refused at the boot", () => {
+    const { leaders, ask, every100, write, roles } = cutOff({ server: "n1" });
+    ask("n3", ["n2"], 2_000);
+    write(2_050, "n3");
+    expect([leaders.current(), roles().at(-1)]).toEqual([["n3"], ["n3", 2_050, true]]);
+    every100(2_100, 3_000, (at) => ask("n3", ["n2"], at));
+    expect(roles().at(-1)).toEqual(["n3", 2_000, true]);
+  });
+
+  it("the first write dates the takeover, once the other node is seen to refuse", () => {
+    const { leaders, write, roles } = cutOff();
+    write(2_000, "n3");
+    expect(leaders.current()).toEqual([]);
+    write(2_100, "n2", REFUSED);
+    write(2_500, "n3");
+    expect([leaders.current(), roles().at(-1)]).toEqual([["n3"], ["n3", 2_000, true]]);
+  });
+
+  it("a follower that forwards is no leader, although all refused during the election", () => {
+    const { leaders, ask, every100, write } = cutOff();
+    leaders.record({ process: 1, type: "invoke", f: "write", node: "n2", time: 0 }, true);
+    leaders.record({ process: 1, type: "ok", f: "write", node: "n2", time: 1_001 * MILLISECOND }, true);
+    for (const node of NODES) write(1_500, node, REFUSED);
+    write(2_000, "n2");
+    write(2_010, "n1", REFUSED);
+    write(2_020, "n2");
+    expect([leaders.current(), leaders.followersRefuse]).toEqual([[], false]);
+    every100(2_100, 3_000, (at) => ask("n3", ["n2"], at));
+    expect(leaders.current()).toEqual(["n3"]);
+  });
+
+  it("it does not go on leading by forwarding to its successor", () => {
+    const { leaders, ask, every100, write, roles } = cutOff();
+    write(1_500, "n2", REFUSED);
+    every100(2_000, 3_000, (at) => ask("n3", ["n2"], at));
+    const read = { process: 1, f: "read", node: "n1" };
+    leaders.record({ ...read, type: "invoke", time: 3_000 * MILLISECOND }, false);
+    ask("n1", ["n3"], 3_001);
+    leaders.record({ ...read, type: "ok", time: 3_010 * MILLISECOND }, false);
+    expect(roles()).toContainEqual(["n1", 2_000, false]);
+  });
+
+  it("its late acknowledgement does not bring it back", () => {
+    const { leaders, write } = cutOff({ server: "n1" });
+    const late = { process: 1, f: "write", node: "n1" };
+    leaders.record({ ...late, type: "invoke", time: 999 * MILLISECOND }, true);
+    write(2_000, "n3");
+    leaders.record({ ...late, type: "ok", time: 3_000 * MILLISECOND }, true);
+    expect(leaders.current()).toEqual(["n3"]);
+  });
+});
+
+it("a follower's write leaves a leader alone that has taken part in it", () => {
+  const { leaders, ask, every100 } = cluster();
+  every100(0, 1_000, (at) => ask("n1", ["n2", "n3"], at));
+  const write = { process: 0, f: "write", node: "n2" };
+  leaders.record({ ...write, type: "invoke", time: 1_000 * MILLISECOND }, true);
+  ask("n2", ["n1"], 1_001);
+  leaders.record({ ...write, type: "ok", time: 1_010 * MILLISECOND }, true);
+  expect(leaders.current()).toEqual(["n1"]);
+});
+
+it("the node that served alone at the boot leads before any operation", () => {
+  expect(cluster({ server: "n2" }).leaders.current()).toEqual(["n2"]);
 });

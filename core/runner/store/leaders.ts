@@ -6,78 +6,90 @@ import type { Cluster, ClusterEvent, Delivery } from "../../cluster.ts";
 import { isResponse } from "../../error-kinds.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op, type Process } from "../../history/op.ts";
 import type { Plan } from "../../plan.ts";
+import type { StoreTraits } from "../interfaces.ts";
 import { Heartbeats } from "./heartbeats.ts";
 
 interface Leadership {
   readonly node: NodeId;
-  readonly from: Nanos;
-  /** Unset while it has no successor. */
-  until?: Nanos;
-  /** Whether the node is known to have stepped down. */
+  /** Later evidence may date it back, as far as `earliest`. */
+  from: Nanos;
+  readonly earliest: Nanos;
+  /** The time of its first evidence. A write that was invoked earlier may be the work of a predecessor. */
+  readonly knownAt: Nanos;
+  /** The last time at which it sent a heartbeat or served as the leader, even after its successor's election. */
+  seenAt: Nanos;
+  /** Set once the others have served a write without it. */
+  isCutOff?: boolean;
+  diedAt?: Nanos;
+  /** Whether it has a successor, and is known to have stepped down. */
   isOver?: boolean;
 }
 
+type Sources = Pick<StoreTraits, "boot"> & { isDead(node: NodeId): boolean };
+
 export class InferredLeaders {
-  /** Whether a majority has turned clients away between two writes that one node acknowledged. */
+  /** Whether a majority has turned clients away, or was gone, between two writes that one node acknowledged. */
   followersRefuse = false;
   readonly #nodes: readonly NodeId[];
+  readonly #sources: Sources;
   readonly #heartbeats: Heartbeats;
   readonly #leaderships: Leadership[] = [];
-  /** For each process, the node to which it has sent its operation. */
-  readonly #asked = new Map<Process, NodeId | undefined>();
+  /** For each process, its pending operation. */
+  readonly #invoked = new Map<Process, Op>();
   /** The node of the last acknowledged write, and those that have refused or redirected a client since. */
   #writer: NodeId | undefined;
   readonly #refusing = new Set<NodeId>();
   #hasRefused = false;
+  /** When each node first acknowledged a write without the last leader. If it turns out to lead, it did by then. */
+  readonly #firstWrites = new Map<NodeId, Nanos>();
 
-  constructor(nodes: readonly NodeId[]) {
+  constructor(nodes: readonly NodeId[], sources: Sources) {
     this.#nodes = nodes;
+    this.#sources = sources;
     this.#heartbeats = new Heartbeats(nodes);
   }
 
   /** Listens to the messages of a cluster. Unless the system `hasLeads`, it also answers when a fault asks who leads. */
-  static of(cluster: Cluster<unknown>, hasLeads: boolean): InferredLeaders {
-    const leaders = new InferredLeaders(cluster.nodes);
+  static of(cluster: Cluster<unknown>, { hasLeads, boot }: StoreTraits): InferredLeaders {
+    const isDead = (node: NodeId): boolean => cluster.can.processes?.state(node) === "dead";
+    const leaders = new InferredLeaders(cluster.nodes, { boot, isDead });
     cluster.onMessage?.((delivery) => leaders.hear(delivery));
-    if (cluster.search !== undefined && !hasLeads)
-      cluster.search.inferred = () => {
-        const { leader } = leaders;
-        return leader === undefined || cluster.can.processes?.state(leader) === "dead" ? [] : [leader];
-      };
+    if (cluster.search !== undefined && !hasLeads) cluster.search.inferred = () => leaders.current();
     return leaders;
   }
 
+  /** The last node that was seen to lead. */
   get leader(): NodeId | undefined {
-    return this.#leaderships.at(-1)?.node;
+    return this.#leaderships.at(-1)?.node ?? this.#sources.boot.server;
+  }
+
+  /** That node, unless it has died since, or the others have served a write without it. */
+  current(): NodeId[] {
+    const { leader } = this;
+    return leader === undefined || this.#lost !== undefined || this.#sources.isDead(leader) ? [] : [leader];
   }
 
   hear(delivery: Delivery): void {
     const since = this.#heartbeats.hear(delivery);
     if (since === undefined) return;
-    this.#elect(delivery.from, since);
+    this.#elect(delivery.from, since, delivery.sentAt);
     this.#stepDown(delivery.to);
   }
 
   record(event: Op, isWrite: boolean): void {
     const { process, type, node, time } = event;
+    this.#update(time);
     // Nodes that fail because of a fault are no followers.
     if (process === NEMESIS) this.#writer = undefined;
     if (node === undefined) return;
-    if (type === "invoke") return void this.#asked.set(process, node);
-    const asked = this.#asked.get(process) ?? node;
-    this.#asked.delete(process);
+    if (type === "invoke") return void this.#invoked.set(process, event);
+    const { node: asked = node, time: invoked } = this.#invoked.get(process) ?? event;
+    this.#invoked.delete(process);
     if (asked !== node) this.#refuses(asked);
-    if (type !== "ok" && isResponse(event)) this.#refuses(node);
+    if (type !== "ok" && isResponse(event)) this.#refuses(node, invoked);
     if (type !== "ok") return;
-    const own = this.#leaderships.findLast((each) => each.node === node);
-    // A leader that was replaced and still serves does not know of its successor.
-    if (own?.until !== undefined && !own.isOver && this.#hasRefused) own.until = time;
-    if (!isWrite) return;
-    this.#refusing.delete(node);
-    this.followersRefuse ||= this.#writer === node && 2 * this.#refusing.size >= this.#nodes.length;
-    if (this.#writer !== node) this.#refusing.clear();
-    this.#writer = node;
-    if (this.followersRefuse || (asked !== node && this.leader === undefined)) this.#elect(node, time);
+    this.#serves(node, invoked, time);
+    if (isWrite) this.#acknowledges(node, invoked, time, asked !== node);
   }
 
   /** The trace with the leaderships as changes of role, unless the logs or the nodes have told who leads. */
@@ -86,31 +98,104 @@ export class InferredLeaders {
       ({ kind, detail }) => kind === "role" || kind === "seen-leading" || detail.event === "become-leader",
     );
     if (isTold || this.#leaderships.length === 0) return trace;
-    const roles = this.#leaderships.flatMap(({ node, from, until }) => [
-      roleAt(from, node, true),
-      ...(until === undefined ? [] : [roleAt(until, node, false)]),
-    ]);
+    const roles = this.#leaderships.flatMap(({ node, from, seenAt }, i) => {
+      const next = this.#leaderships[i + 1];
+      return [roleAt(from, node, true), ...(next ? [roleAt(Math.max(seenAt, next.from), node, false)] : [])];
+    });
     return [...trace, ...roles].sort((a, b) => a.time - b.time);
   }
 
-  #refuses(node: NodeId): void {
+  /** The last leader, if it is known to lead no more. */
+  get #lost(): NodeId | undefined {
+    const last = this.#leaderships.at(-1);
+    return last?.isCutOff || last?.diedAt !== undefined ? last.node : undefined;
+  }
+
+  /** Takes in what the boot has shown, and the death of the leader. */
+  #update(time: Nanos): void {
+    const { boot, isDead } = this.#sources;
+    if (this.#leaderships.length === 0 && boot.server !== undefined) this.#elect(boot.server, time, time);
+    const last = this.#leaderships.at(-1);
+    if (last && last.diedAt === undefined && isDead(last.node))
+      this.#lose(last, { diedAt: time, isOver: true });
+  }
+
+  /** Its heartbeats count no more, nor do the refusals during the election. */
+  #lose(leadership: Leadership, how: Partial<Leadership>): void {
+    Object.assign(leadership, how);
+    this.#heartbeats.forget(leadership.node);
+    this.#writer = undefined;
+  }
+
+  #refuses(node: NodeId, invoked = Infinity): void {
     this.#hasRefused = true;
-    this.#refusing.add(node);
+    // A request that has waited since the election fails on any follower.
+    if (this.#lost === undefined || invoked >= Math.min(...this.#firstWrites.values()))
+      this.#refusing.add(node);
     this.#stepDown(node);
   }
 
-  #elect(node: NodeId, since: Nanos): void {
+  /** A leader that was replaced, and serves without a word from its successor, does not know of it. */
+  #serves(node: NodeId, invoked: Nanos, time: Nanos): void {
+    const own = this.#replaced(node);
+    if (own === undefined || own.isOver) return;
+    if (this.#heartbeats.hasArrived(this.leader as NodeId, node, invoked)) own.isOver = true;
+    else if (this.#hasRefused) own.seenAt = time;
+  }
+
+  #acknowledges(node: NodeId, invoked: Nanos, time: Nanos, wasRedirected: boolean): void {
     const last = this.#leaderships.at(-1);
-    if (last?.node === node) return;
+    const isNews = last === undefined || invoked >= (last.diedAt ?? last.knownAt);
+    if (isNews && last && !last.isCutOff && last.node !== node && !this.#hasTakenPart(last.node, invoked))
+      this.#lose(last, { isCutOff: true });
+    const lost = this.#lost;
+    if (lost !== undefined && isNews && !this.#firstWrites.has(node)) this.#firstWrites.set(node, time);
+    this.#refusing.delete(node);
+    const away = new Set([...this.#refusing, lost].filter((other) => other !== undefined && other !== node));
+    this.followersRefuse ||=
+      this.#writer === node && this.#refusing.size > 0 && 2 * away.size >= this.#nodes.length;
+    if (this.#writer !== node) this.#refusing.clear();
+    this.#writer = node;
+    const servesAlone = this.followersRefuse || this.#sources.boot.server !== undefined;
+    // A follower would have refused the write when it arrived.
+    if (isNews && (servesAlone || (wasRedirected && this.current().length === 0)))
+      this.#elect(node, wasRedirected ? time : invoked, time);
+  }
+
+  /** Whether the node has both sent to and heard from its peers since then, as far as messages can be seen. */
+  #hasTakenPart(node: NodeId, since: Nanos): boolean {
+    return (
+      this.#nodes.some((peer) => this.#heartbeats.hasArrived(node, peer, since)) &&
+      this.#nodes.some((peer) => this.#heartbeats.hasArrived(peer, node, since))
+    );
+  }
+
+  /** Evidence at `time` shows that the node has led `since`. */
+  #elect(node: NodeId, since: Nanos, time: Nanos): void {
+    const last = this.#leaderships.at(-1);
+    const start = Math.min(since, this.#firstWrites.get(node) ?? since);
+    this.#firstWrites.clear();
+    if (last?.node === node && last.diedAt === undefined) {
+      last.from = Math.min(last.from, Math.max(start, last.earliest));
+      last.seenAt = Math.max(last.seenAt, time);
+      last.isCutOff = false;
+      return;
+    }
     const own = this.#leaderships.findLast((each) => each.node === node);
-    const from = Math.max(since, last?.from ?? 0, own?.until ?? 0);
-    if (last !== undefined) last.until = from;
-    this.#leaderships.push({ node, from });
+    const earliest = Math.max(last?.seenAt ?? 0, own?.diedAt ?? own?.seenAt ?? 0);
+    if (last !== undefined && last.node !== node) this.#heartbeats.forget(last.node);
+    const from = Math.max(start, earliest);
+    this.#leaderships.push({ node, from, earliest, knownAt: time, seenAt: Math.max(from, time) });
   }
 
   #stepDown(node: NodeId): void {
-    const own = this.#leaderships.findLast((each) => each.node === node);
-    if (own?.until !== undefined) own.isOver = true;
+    const own = this.#replaced(node);
+    if (own !== undefined) own.isOver = true;
+  }
+
+  /** The node's last leadership, if that has a successor. */
+  #replaced(node: NodeId): Leadership | undefined {
+    return node === this.leader ? undefined : this.#leaderships.findLast((each) => each.node === node);
   }
 }
 

@@ -6,12 +6,12 @@ const nodes = ["n1", "n2", "n3"];
 const REFUSED = "GET /a: 503";
 
 /** Each call probes every node at that second, and resolves to "up" or the error for each. */
-function store() {
+function store(boot = {}) {
   let [now, errors] = [0, [] as string[]];
   const runtime = { clock: { monotonic: () => now } };
   const ready = allowingFollowers(async ({ node }) => {
     if (errors[nodes.indexOf(node)]) throw new Error(errors[nodes.indexOf(node)]);
-  });
+  }, boot);
   return async (second: number, ...given: string[]) => {
     [now, errors] = [second * SECOND, given];
     const states: string[] = [];
@@ -41,12 +41,14 @@ it("demands a read of every node if all have served at the boot", async () => {
 });
 
 it.each([
-  ["two nodes serve", "", REFUSED],
-  ["leadership has moved", REFUSED, "up"],
-])("tells at the boot whether %s", async (_name, first, third) => {
-  const probe = store();
+  ["two nodes serve", "", REFUSED, {}],
+  ["leadership has moved", REFUSED, "up", { server: "n2" }],
+])("tells at the boot whether %s", async (_name, first, third, noted) => {
+  const boot = {};
+  const probe = store(boot);
   await probe(0, "", REFUSED, REFUSED);
   expect((await probe(9, first, "", REFUSED))[2]).toBe(third);
+  expect(boot).toEqual(noted);
 });
 
 it("says that the cluster never formed if no node serves", async () => {

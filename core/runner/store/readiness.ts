@@ -3,6 +3,7 @@ import { isResponse } from "../../error-kinds.ts";
 import type { Nanos, NodeId } from "../../history/op.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 import type { ClientContext } from "../../system.ts";
+import type { StoreTraits } from "../interfaces.ts";
 import { describeError } from "../worker.ts";
 
 /** A node that refuses for so long while another serves is a follower. Until then it may only be warming up. */
@@ -14,17 +15,18 @@ type Read = (context: ClientContext) => Promise<unknown>;
  * The boot shows whether every node serves. If so, each has to again after the faults. Otherwise a node counts as up once
  * it responds. Use one probe for one run.
  */
-export function allowingFollowers(read: Read): Read {
+export function allowingFollowers(read: Read, boot: StoreTraits["boot"]): Read {
   const served = new Map<NodeId, ClientContext>();
   const refusals = new Map<NodeId, { readonly since: Nanos; readonly error: string }>();
   let firstServed: Nanos = Infinity;
-  let hasFollowers = false;
 
   /** Leadership may have moved during the boot. */
-  async function servesAlone(): Promise<boolean> {
-    if (served.size === 1) return true;
+  async function soleServer(): Promise<NodeId | undefined> {
+    const nodes = [...served.keys()];
+    if (nodes.length === 1) return nodes[0];
     const again = await Promise.allSettled([...served.values()].map(read));
-    return again.filter(({ status }) => status === "fulfilled").length === 1;
+    const serving = nodes.filter((_, i) => again[i]?.status === "fulfilled");
+    return serving.length === 1 ? serving[0] : undefined;
   }
 
   return async (context) => {
@@ -34,15 +36,16 @@ export function allowingFollowers(read: Read): Read {
     } catch (thrown) {
       const error = describeError(thrown).replace(/^HttpError: /, "");
       if (!isResponse({ type: "fail", error })) throw thrown;
-      if (hasFollowers) return;
+      if (boot.server !== undefined) return;
       if (served.size === nodes.length) throw thrown;
       const now = runtime.clock.monotonic();
       const { since = now } = refusals.get(node) ?? {};
       refusals.set(node, { since, error });
       if (served.size === 0 && refusals.size === nodes.length)
         throw new Error(`the cluster never formed: no node serves a read (${byError(refusals)})`);
-      if (now - Math.max(since, firstServed) < WARM_UP || !(await servesAlone())) throw thrown;
-      hasFollowers = true;
+      const server = now - Math.max(since, firstServed) < WARM_UP ? undefined : await soleServer();
+      if (server === undefined) throw thrown;
+      boot.server = server;
       return;
     }
     served.set(node, context);
