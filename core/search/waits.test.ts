@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { SECOND } from "../runtime/runtime.ts";
-import { ClockLog } from "./waits.ts";
+import { ClockLog, leaseIn } from "./waits.ts";
 
 it("rounds timers and leases up, and leaves out the timers that any trial or none outlasts", () => {
   const log = new ClockLog();
@@ -34,4 +34,13 @@ it.each([
   const log = new ClockLog();
   log.request(text);
   expect(log.clocks).toEqual({ timers: [], leases: [], retries: [], ...clocks });
+});
+
+it.each([
+  ["SET lock a NX PX 300000", 300],
+  ["update jobs set until = now() + interval '10 minutes'", 600],
+  ["Lease/LeaseGrant {1: 5}", 5],
+  ["SET count 300", 0],
+])("reads the lease of %s", (text, seconds) => {
+  expect(leaseIn(text)).toBe(seconds);
 });

@@ -5,10 +5,8 @@ import { availableParallelism } from "node:os";
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
-import { mergeScopes } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { hasAccepted, hashOf, type Scope, scopeOf } from "../../findings/review.ts";
-import { kindOf } from "../../findings/violation.ts";
 import { ACCEPTED } from "../../project/accepted.ts";
 import { isDeterministic, lookUp, systemOf } from "../../registry.ts";
 import { shareOf } from "../../settings/shard.ts";
@@ -17,19 +15,17 @@ import { ScopeOutline } from "../../store/stored-json.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import { ExecutorError, OutOfTime } from "../executor/executor.ts";
 import { jobsIn } from "../executor/open.ts";
-import { CaseEntry, Explorer } from "../explore/explorer.ts";
-import { scopeOfCases } from "../explore/scope.ts";
-import { coverageOf } from "../explore/summary.ts";
 import { type CampaignKind, type Joint, type Origin, originOfAll, type Part } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
-import { amount, omitted } from "../scope.ts";
 import type { Session } from "../session.ts";
 import { breakdown } from "../trial.ts";
 import { concludeHunt, type HuntEvent, type HuntOutcome } from "./conclusion.ts";
+import { SEEDS } from "./draft.ts";
 import { Hunter } from "./hunter.ts";
 import { Sizer } from "./size.ts";
 import { type Space, spaceOf } from "./space.ts";
 import { StoredCorpus } from "./stored-corpus.ts";
+import { CaseEntry, Exploring } from "./strategies/exploring.ts";
 import { type HuntResult, type HuntTask, huntTrial } from "./trial.ts";
 
 const HuntFields = z.object({
@@ -59,12 +55,6 @@ const REAL_JOBS_PER_CORE = 1.5;
 const MOST_REAL_JOBS = 12;
 /** If this many trials at the start all break, the others would too. */
 const HOPELESS = 3;
-/**
- * The share of the budget in which a service is explored, if it is enough for so many runs. A hunt of so many trials or
- * more gets as many cases; one of fewer is a quick check, in which exploring would not get far.
- */
-const EXPLORING = { share: 1 / 3, leastRuns: 10, leastTrials: 100 };
-const SEEDS = 1_000_000_000;
 
 const named = z.array(z.object({ name: z.string() }));
 
@@ -114,14 +104,9 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
       },
       conclude({ cpuSeconds }) {
         corpus?.remember(hunter);
-        const isComplete = hunter.ledger.total >= (settings.trials ?? Number.POSITIVE_INFINITY);
-        return concludeHunt(
-          hunter,
-          scope,
-          session,
-          cpuSeconds,
-          isComplete ? undefined : budgetOf(settings, space),
-        );
+        const budget =
+          hunter.ledger.total >= (settings.trials ?? Infinity) ? undefined : budgetOf(settings, space);
+        return concludeHunt(hunter, scope, session, cpuSeconds, budget);
       },
     };
   },
@@ -148,25 +133,23 @@ class OpenTrials {
   }
 }
 
-class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
+export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   readonly plans: readonly PlanInput[];
   readonly budget: number | undefined;
   readonly jobs: number | undefined;
   readonly overlaps: boolean;
+  readonly hunter: Hunter;
   readonly #scope: Scope;
   readonly #keepsGoing: boolean;
   readonly #session: Session<HuntEvent>;
   readonly #corpus: StoredCorpus | undefined;
   readonly #recalled: number;
-  readonly #hunter: Hunter;
-  readonly #explorer: Explorer | undefined;
+  readonly #exploring: Exploring;
   readonly #open: OpenTrials;
   readonly #planned: number | undefined;
   readonly #seeds = new Set<number>();
   #interrupted: (readonly [number, HuntTask])[] = [];
   #begun = 0;
-  /** The seconds that had passed when the last of the opening trials began. */
-  #opened = 0;
 
   constructor(settings: HuntSettings, session: Session<HuntEvent>, space: Space, origin: Origin) {
     const { input, trials, corpus } = settings;
@@ -183,14 +166,14 @@ class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     this.#corpus = corpus ? new StoredCorpus(space, session) : undefined;
     const memory = this.#corpus?.recall(origin.shard);
     this.#recalled = memory === undefined ? 0 : memory.failing.length + memory.useful.length;
-    this.#hunter = new Hunter(space, seedOf(settings, origin), memory, new Sizer());
-    this.#open = new OpenTrials(this.#hunter);
-    this.#explorer = explores(space, origin) ? new Explorer(space, this.#hunter.seed, true) : undefined;
+    this.hunter = new Hunter(space, seedOf(settings, origin), memory, new Sizer());
+    this.#open = new OpenTrials(this.hunter);
+    this.#exploring = new Exploring(this.hunter, origin.shard.count);
   }
 
   get tally(): Tally {
-    const { total, trials } = this.#hunter.ledger;
-    const cases = this.#explorer?.finished.filter(({ result }) => result.validity !== "invalid").length ?? 0;
+    const { total, trials } = this.hunter.ledger;
+    const cases = this.#exploring.passed;
     return {
       done: total + cases,
       planned: this.#planned && this.#planned + cases,
@@ -200,49 +183,21 @@ class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   }
 
   absorb(entry: Entry): void {
-    if ("begun" in entry || "case" in entry) this.#absorbCase(entry);
+    if ("begun" in entry || "case" in entry) this.#exploring.absorb(entry);
     else this.#open.absorb(entry);
     if (!("task" in entry)) return;
     this.#begun = Math.max(this.#begun, entry.trial);
     this.#seeds.add(entry.task.draft.seed);
   }
 
-  /** Only a case that fails counts as a trial, since the others are too small to say what a trial says. */
-  #absorbCase(entry: CaseEntry): void {
-    const { job, plan, result } = this.#explorer?.absorb(entry) ?? {};
-    if (!job || !plan || result?.validity !== "invalid") return;
-    const { ledger } = this.#hunter;
-    ledger.trials.invalid++;
-    ledger.sightings.add(ledger.total, job.subject.workload, plan, result);
-  }
-
-  #nextCase(engine: Engine<Entry>): Promise<void> | undefined {
-    const explorer = this.#explorer;
-    const seconds = EXPLORING.share * (this.budget ?? Infinity);
-    if (explorer === undefined) return undefined;
-    if (explorer.seesWatches && this.#hunter.isOpening) {
-      this.#opened = engine.spent().seconds;
-      return undefined;
-    }
-    if (engine.spent().seconds >= this.#opened + seconds) return undefined;
-    const most = this.#planned ?? Infinity;
-    if (most < EXPLORING.leastTrials || explorer.finished.length >= most) return undefined;
-    // The first run also fills caches, so it does not show what a case costs.
-    if (explorer.finished.length > 1 && explorer.quickest * EXPLORING.leastRuns > seconds) return undefined;
-    return explorer.next(
-      engine,
-      this.#hunter.ledger.sightings.all.map(({ violation }) => kindOf(violation)),
-      { seconds: this.#opened + seconds - engine.spent().seconds, cases: most - explorer.finished.length },
-    );
-  }
-
-  start({ record }: Engine<Entry>): void {
-    const { space, seed } = this.#hunter;
+  start(engine: Engine<Entry>): void {
+    const { space, seed, scheduler } = this.hunter;
     const { system, place, workloads, leftOut, fixed } = space;
     const faults = space.faults.map(({ name }) => name);
-    this.#hunter.resume(this.#begun, this.#seeds);
+    this.hunter.resume(this.#begun, this.#seeds);
+    scheduler.strategies.set("exploring", this.#exploring.strategy(engine, this.budget, this.#planned));
     this.#interrupted = [...this.#open.tasks];
-    if (this.#open.space === undefined) record({ space: { place, workloads, leftOut, faults } });
+    if (this.#open.space === undefined) engine.record({ space: { place, workloads, leftOut, faults } });
     this.#session.notify({
       kind: "hunting",
       system: system.name,
@@ -262,29 +217,22 @@ class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   }
 
   next(engine: Engine<Entry>): Promise<void> | undefined {
-    const { ledger } = this.#hunter;
+    const { ledger } = this.hunter;
     const isFound = !this.#keepsGoing && ledger.trials.invalid > 0;
     const isHopeless = ledger.trials.broken === ledger.total && ledger.total >= HOPELESS;
-    if (
-      isFound ||
-      isHopeless ||
-      ledger.total + this.#open.tasks.size >= (this.#planned ?? Number.POSITIVE_INFINITY)
-    )
-      return undefined;
-    const exploring = this.#nextCase(engine);
-    if (exploring !== undefined) return exploring;
+    const isDrawn = ledger.total + this.#open.tasks.size >= (this.#planned ?? Infinity);
+    if (isFound || isHopeless || isDrawn) return undefined;
+    const drawn = this.hunter.next(engine.remaining(), this.#planned);
+    if (drawn instanceof Promise) return drawn;
     const trial = this.#begun + 1;
     // Without a budget, nothing may depend on the speed of the machine.
-    const task = {
-      ...this.#hunter.next(engine.remaining(), this.#planned),
-      isEstimated: this.budget === undefined,
-    };
+    const task = { ...drawn, isEstimated: this.budget === undefined };
     engine.record({ trial, task });
     return this.#run(trial, task, engine);
   }
 
   async #run(trial: number, task: HuntTask, engine: Engine<Entry>): Promise<void> {
-    const { ledger } = this.#hunter;
+    const { ledger } = this.hunter;
     const result = await engine.executor.run(huntTrial, task).catch((error: unknown) => {
       if (error instanceof OutOfTime) engine.record({ abandoned: trial, ...engine.spent() });
       if (error instanceof ExecutorError) throw error;
@@ -292,7 +240,7 @@ class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     });
     const unseen = result.validity === "invalid" ? ledger.sightings.unseen(result.violations) : [];
     engine.record({ trial, result, ...engine.spent() });
-    const goesOn = this.#keepsGoing || (this.#hunter.space.deterministic && this.#session.shrinkBudget !== 0);
+    const goesOn = this.#keepsGoing || (this.hunter.space.deterministic && this.#session.shrinkBudget !== 0);
     if (result.validity !== "invalid" || !goesOn || unseen.length === 0) return;
     const signatures = unseen.map(({ signature }) => signature);
     const { seconds } = engine.spent();
@@ -300,36 +248,17 @@ class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   }
 
   save(): void {
-    this.#corpus?.remember(this.#hunter);
+    this.#corpus?.remember(this.hunter);
   }
 
   async conclude({ cpuSeconds }: Spent): Promise<HuntOutcome | undefined> {
-    const { broken, trials, total } = this.#hunter.ledger;
+    const { broken, trials, total } = this.hunter.ledger;
     if (broken[0]?.refused && trials.broken === total) throw new UsageError(broken[0].summary);
-    if (this.#explorer?.finished.length) {
-      const { finished, open } = this.#explorer;
-      const left = amount(open.size, "case").map((cases) => `at least ${cases}`);
-      const notTried = omitted(left, "beyond the hunt's share for exploring", "faultline explore");
-      this.#hunter.ledger.explored = coverageOf(this.#explorer);
-      this.#hunter.ledger.exploredScope = mergeScopes([scopeOfCases(finished), { notTried }]);
-    }
-    const isComplete = total >= (this.#planned ?? Number.POSITIVE_INFINITY);
-    return this.#planned === 0
-      ? undefined
-      : concludeHunt(
-          this.#hunter,
-          this.#scope,
-          this.#session,
-          cpuSeconds,
-          isComplete ? undefined : this.budget,
-        );
+    if (this.#planned === 0) return undefined;
+    this.#exploring.conclude();
+    const budget = total >= (this.#planned ?? Infinity) ? undefined : this.budget;
+    return concludeHunt(this.hunter, this.#scope, this.#session, cpuSeconds, budget);
   }
-}
-
-/** Cases cannot be dealt out to shards, and would go beyond what these settings allow. */
-function explores({ fixed, faults }: Space, { shard }: Origin): boolean {
-  const isNarrowed = fixed.target !== undefined || fixed.concurrency === 1 || faults.length === 0;
-  return shard.count === 1 && !isNarrowed;
 }
 
 function budgetOf({ budget, trials }: HuntSettings, { deterministic }: Space): number | undefined {

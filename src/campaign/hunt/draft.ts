@@ -7,6 +7,9 @@ import type { Json } from "../../../core/history/op.ts";
 import { Reseed } from "../../../core/plan.ts";
 import { NO_WAIT, WAITS } from "../../../core/search/waits.ts";
 
+/** Seeds are drawn below this. */
+export const SEEDS = 1_000_000_000;
+
 /** How large a trial is: the operations of each round, and how many of them start together. */
 const Size = z.object({
   operations: z.number().int().min(1),

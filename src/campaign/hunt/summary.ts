@@ -13,7 +13,7 @@ import type { Hunter } from "./hunter.ts";
 import type { BrokenTrials, CheckerTally, Ledger } from "./ledger.ts";
 import { scopeOfHunt } from "./scope.ts";
 import { applies, type LeftOut } from "./space.ts";
-import type { UnreachedLines } from "./unreached.ts";
+import { linesOf, type UnreachedLines } from "./unreached.ts";
 
 /** The verdict and the statistics of a hunt. */
 export interface HuntSummary {
@@ -153,7 +153,7 @@ function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCovera
   return undefined;
 }
 
-function coverageOf({ space, ledger, coverage, growth, unreached }: Hunter): HuntCoverage {
+function coverageOf({ space, ledger, corpus, growth, unreached }: Hunter): HuntCoverage {
   const tallies = [...ledger.workloads];
   const workloads = space.workloads.map(({ name }) => name);
   const effective = tallies.flatMap(([, { faults }]) =>
@@ -198,8 +198,9 @@ function coverageOf({ space, ledger, coverage, growth, unreached }: Hunter): Hun
       checked === 0 && reason !== undefined ? [{ workload, reason }] : [],
     ),
     leftOut: space.leftOut,
-    ...coverage,
-    unreachedLines: unreached,
+    features: corpus.features,
+    lastGrowth: growth.at(-1)?.trial ?? 0,
+    unreachedLines: linesOf(unreached),
     growth: growth.filter(
       (_, i) => i % Math.ceil(growth.length / GROWTH_POINTS) === 0 || i === growth.length - 1,
     ),

@@ -2,7 +2,6 @@
 import type { PlanInput } from "../../../core/plan.ts";
 import { SLOW_FAULTS, WAITS } from "../../../core/search/waits.ts";
 import type { Chooser } from "./draw.ts";
-import type { Observation } from "./trial.ts";
 
 const SPECIAL_DATE = "special date";
 const DATES = [
@@ -14,11 +13,9 @@ const DATES = [
   ...["2024-01-31T23:59:55Z", "2024-02-29T23:59:55Z", "2024-12-31T23:59:55Z"],
 ];
 /** The waits that are longer than an idle timeout of a minute. */
-const LONG_WAITS = WAITS.filter((wait) => wait > 60);
+export const LONG_WAITS: readonly number[] = WAITS.filter((wait) => wait > 60);
 /** A slow trial has a few operations after each wait. */
-const SLOW = { waits: 12, burstSize: 3 };
-/** The share of a hunt's cost that slow trials may take. */
-const SHARE = 1 / 4;
+export const SLOW = { waits: 12, burstSize: 3 };
 
 export function drawClock({ pick }: Chooser, fixed: PlanInput): PlanInput {
   const start = pick(SPECIAL_DATE, [false, true]) && pick("date", DATES);
@@ -44,31 +41,4 @@ export function slowed(plan: PlanInput, { pick, waits }: Chooser, fixed: PlanInp
     burstSize: fixed.burstSize ?? SLOW.burstSize,
     faultInterval: fixed.faultInterval ?? wait / 5,
   };
-}
-
-/** Learns the waits of the programs, and what a second costs: next to nothing, unless they poll. */
-export class Waits {
-  readonly #seen = new Set(LONG_WAITS.slice(0, 1));
-  #eventsPerSecond = Infinity;
-  #credit = 0;
-  #hasLeases = false;
-
-  /** `cost` is in events. */
-  absorb(plan: PlanInput, { clocks, counts }: Observation, cost: number): void {
-    const { timers = [], leases = [] } = clocks ?? {};
-    for (const wait of LONG_WAITS) if ([...timers, ...leases].includes(wait)) this.#seen.add(wait);
-    this.#hasLeases ||= leases.length > 0;
-    if (counts.virtualSeconds > 0)
-      this.#eventsPerSecond = Math.min(this.#eventsPerSecond, counts.events / counts.virtualSeconds);
-    this.#credit += (SHARE - Number(isSlow(plan))) * cost;
-  }
-
-  /** A program with leases gets more of the pauses that outlast them. */
-  weight(fault: string): number {
-    return this.#hasLeases && fault === "long-pause" ? 5 : 1;
-  }
-
-  get affordable(): readonly number[] {
-    return [...this.#seen].filter((wait) => SLOW.waits * wait * this.#eventsPerSecond <= this.#credit);
-  }
 }

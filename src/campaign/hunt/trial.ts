@@ -16,8 +16,8 @@ import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { type Breakdown, breakdown, resultOf, type TrialResult } from "../trial.ts";
 import { type Allowance, type Cost, runMetered } from "./cost.ts";
 import { Draft } from "./draft.ts";
-import { hasFailedOver } from "./failovers.ts";
 import { type Features, featuresOf } from "./features.ts";
+import { hasFailedOver } from "./strategies/failovers.ts";
 import { type Unreached, unreachedOf } from "./unreached.ts";
 
 export interface HuntTask {
@@ -85,7 +85,7 @@ export function asRun(
 }
 
 /** The task as release 0.3.0 ran it on a copy of the nodes' files. */
-export function restarted(task: HuntTask): HuntTask {
+export function restarted<Task extends Pick<HuntTask, "plan" | "draft">>(task: Task): Task {
   return {
     ...task,
     plan: { ...task.plan, beginsAtSnapshot: true },
@@ -114,7 +114,6 @@ async function simulated(task: HuntTask, context: TrialContext): Promise<Observa
   const seen = {
     ...observe(draft.workload, first),
     ...report,
-    ...(first.trace.some(isInferred) && { hasInferredLeader: true }),
     ...(draft.target !== undefined && { hasFailedOver: hasFailedOver(first, draft.target) }),
   };
   if (!isNew(seen, known)) return seen;
@@ -150,6 +149,7 @@ export function observe(
     ...resultOf(run),
     ...(rounds && { rounds }),
     ...(run.clocks && Object.values(run.clocks).flat().length > 0 && { clocks: run.clocks }),
+    ...(run.trace.some(isInferred) && { hasInferredLeader: true }),
     ...(run.cost && { cost: run.cost }),
     verdicts: run.result.verdicts.map(({ checker, validity, checked }) => ({ checker, validity, checked })),
     successes: Object.fromEntries(successes),

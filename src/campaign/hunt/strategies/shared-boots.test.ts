@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import type { SnapshotOutcome } from "../../run/branching/snapshots.ts";
-import { Ledger } from "./ledger.ts";
-import { SharedBoots } from "./shared-boots.ts";
-import type { Space } from "./space.ts";
-import type { HuntTask, Observation } from "./trial.ts";
+import type { SnapshotOutcome } from "../../../run/branching/snapshots.ts";
+import { Ledger } from "../ledger.ts";
+import type { Space } from "../space.ts";
+import type { HuntTask, Observation } from "../trial.ts";
+import { SharedBoots, withBoot } from "./shared-boots.ts";
 
 function observed(boot: number, branching?: SnapshotOutcome): Observation {
   const empty = { violations: [], faults: [], points: [], successes: {} };
@@ -20,21 +20,24 @@ function hunted({
   fixed = {},
   outcomes = [] as string[],
 }) {
-  const boots = new SharedBoots({ deterministic: true, fixed } as Space);
+  const space = { deterministic: true, fixed } as Space;
+  const boots = new SharedBoots(space);
   const ledger = new Ledger();
   const tasks = Array.from({ length: trials }, (_, seed) => {
     const doubted = boots.nextDoubted();
-    const shared = doubted ? undefined : boots.next("w", isCostly, { seconds, trials: trials - seed }, 0);
+    const shared = doubted
+      ? undefined
+      : boots.next("w", isCostly, { seconds, trials: trials - seed, running: 0 });
     const choices = { rate: seed, timeout: seed, ...shared?.choices };
     const drawn: HuntTask = {
       plan: { seed },
       draft: { seed, workload: "w", faults: [], choices },
       known: [],
     };
-    const task = doubted ?? (shared ? { ...boots.withBoot(drawn, shared.boot), mayBranch: true } : drawn);
+    const task = doubted ?? (shared ? { ...withBoot(space, drawn, shared.boot), mayBranch: true } : drawn);
     const branching = task.mayBranch ? ((outcomes.shift() ?? "used") as SnapshotOutcome) : undefined;
     const result = observed(branching === "used" ? 0 : boot, branching);
-    boots.absorb(task, result);
+    boots.absorb(task, result, 2 / 3);
     ledger.absorb(task, result);
     return task;
   });

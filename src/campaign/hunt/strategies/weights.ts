@@ -4,15 +4,7 @@
  * violation. Choices are then weighted by their recent record, within bounds: none is ever dropped, since coverage is
  * only a proxy for bugs.
  */
-import type { Json } from "../../../core/history/op.ts";
-import type { Draft } from "./draft.ts";
-
-export interface Yield {
-  readonly novelty: number;
-  readonly cost: number;
-  /** Whether it ended with a known violation, or could not be run. */
-  readonly wasted: boolean;
-}
+import type { Finished, Proposal, Strategy } from "./strategy.ts";
 
 interface Account {
   trials: number;
@@ -31,11 +23,17 @@ export const workloadKey = (name: string): string => `workload ${name}`;
 export const faultKey = (name: string): string => `fault ${name}`;
 export const choiceKey = (label: string, value: unknown): string => `${label}=${JSON.stringify(value)}`;
 
-export class Effort {
+export class Weights implements Strategy {
   readonly #accounts = new Map<string, Account>();
   readonly #all: Account = { trials: 0, novelty: 0, cost: 0, wasted: 0 };
 
-  credit({ workload, faults, choices }: Draft, { novelty, cost, wasted }: Yield): void {
+  propose(): Proposal {
+    return { weight: (key) => this.of(key) };
+  }
+
+  absorb({ task, isOrdinary, novelty, cost, wasted }: Finished): void {
+    if (!isOrdinary) return;
+    const { workload, faults, choices } = task.draft;
     add(this.#all, { novelty, cost, wasted });
     // The reward is relative to the trials of the same time, since the first ones find everything new.
     const { trials } = this.#all;
@@ -47,7 +45,7 @@ export class Effort {
     const keys = [
       workloadKey(workload),
       ...faults.map(faultKey),
-      ...Object.entries<Json>(choices).map(([label, value]) => choiceKey(label, value)),
+      ...Object.entries(choices).map(([label, value]) => choiceKey(label, value)),
     ];
     for (const key of keys) {
       const record = this.#accounts.get(key) ?? { trials: 0, novelty: 0, cost: 0, wasted: 0 };
@@ -57,7 +55,7 @@ export class Effort {
   }
 
   /** Returns 1 for an average choice. */
-  weight(key: string): number {
+  of(key: string): number {
     const record = this.#accounts.get(key);
     if (record === undefined) return 1;
     const growth = Math.min(MOST, Math.max(LEAST, (record.novelty + PRIOR) / (record.cost + PRIOR)));
@@ -66,7 +64,10 @@ export class Effort {
   }
 }
 
-function add(record: Account, { novelty, cost, wasted }: Yield): void {
+function add(
+  record: Account,
+  { novelty, cost, wasted }: Pick<Finished, "novelty" | "cost" | "wasted">,
+): void {
   record.trials = record.trials * MEMORY + 1;
   record.novelty = record.novelty * MEMORY + novelty;
   record.cost = record.cost * MEMORY + cost;

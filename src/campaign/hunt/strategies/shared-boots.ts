@@ -2,18 +2,17 @@
  * Decides which trials of a hunt share a boot, so that they can be branches of one snapshot. Such a trial has the settings
  * of an earlier one, and its seed as `bootSeed`. It draws its own load and faults.
  */
-import type { Json } from "../../../core/history/op.ts";
-import { PAYS } from "../../run/branching/snapshots.ts";
-import { resolve } from "../../run/resolve.ts";
-import { totalOf } from "./cost.ts";
-import type { Draft } from "./draft.ts";
-import { type Space, whyRefused } from "./space.ts";
-import type { HuntResult, HuntTask } from "./trial.ts";
+import { PAYS } from "../../../run/branching/snapshots.ts";
+import { resolve } from "../../../run/resolve.ts";
+import { totalOf } from "../cost.ts";
+import type { Draft } from "../draft.ts";
+import type { Hunter } from "../hunter.ts";
+import { type Space, whyRefused } from "../space.ts";
+import type { HuntTask, Observation } from "../trial.ts";
+import type { Strategy, Trial, Turn } from "./strategy.ts";
 
 /** Sharing begins after so many trials, if the hunt has room for so many more boots. */
 const BEGINS = { after: 3, room: 15 };
-/** The share of the time for trials with a boot of their own, which alone draw new settings. */
-const OWN_BOOTS = 1 / 3;
 /** How many trials of each thread share one boot. */
 const TRIALS_PER_BOOT = 100;
 /** Each takes a snapshot in each thread. */
@@ -21,16 +20,10 @@ const MOST_WORKLOADS = 2;
 /** The choices that do not change the boot. */
 const OF_LOAD = ["rate", "duration", "fault-interval", "wait"];
 
-/** What a trial takes over. */
-export interface SharedBoot {
-  readonly boot: NonNullable<Draft["boot"]>;
-  readonly choices: { readonly [label: string]: Json };
-}
-
 /** The trials of one workload. */
 interface Group {
   trials: number;
-  /** The CPU-seconds of its quickest boot, and those that are due to trials with their own. */
+  /** The CPU-seconds of its quickest boot, and those that are due to trials with their own, which draw new settings. */
   boot: number;
   credit: number;
   /** The latest trial that is fit to be shared, the one that is, and by how many so far. */
@@ -38,6 +31,14 @@ interface Group {
   shared?: Draft;
   sharers: number;
 }
+
+export const sharedBoots = ({ boots, sizer }: Hunter): Strategy => ({
+  propose: ({ workload, left }) => ({ shared: boots.next(workload.name, sizer?.isCostly === true, left) }),
+  absorb: ({ task, seen, isOrdinary }, work) => seen && isOrdinary && boots.absorb(task, seen, work),
+});
+
+/** Once a branch has differed from its run from the start, all branches run again from the start. */
+export const doubts = ({ boots }: Hunter): Strategy => ({ propose: () => ({ trial: boots.nextDoubted() }) });
 
 export class SharedBoots {
   readonly #space: Space;
@@ -53,20 +54,13 @@ export class SharedBoots {
     this.#isOff = !space.deterministic || space.fixed.setupSnapshot === false;
   }
 
-  /** After a doubt, a trial that has to run again from the start. */
   nextDoubted(): HuntTask | undefined {
     const [task] = this.#isDoubted ? this.#branches.values() : [];
     if (task !== undefined) this.#branches.delete(task.draft.seed);
     return task && { ...task, mayBranch: undefined };
   }
 
-  /** `left` is what remains of the hunt, and `running` counts the trials in progress. */
-  next(
-    workload: string,
-    isCostly: boolean,
-    left: { readonly seconds: number; readonly trials: number },
-    running: number,
-  ): SharedBoot | undefined {
+  next(workload: string, isCostly: boolean, left: Turn["left"]): Turn["shared"] {
     const group = this.#groupOf(workload);
     const { trials, boot, credit, latest, shared, sharers } = group;
     if (this.#isOff || credit > 0) return undefined;
@@ -79,7 +73,8 @@ export class SharedBoots {
       boot >= PAYS.boot &&
       room >= BEGINS.room;
     const others = [...this.#groups.values()].filter((each) => each !== group && each.shared).length;
-    const isDue = shared === undefined ? others < MOST_WORKLOADS : sharers >= TRIALS_PER_BOOT * (running + 1);
+    const isDue =
+      shared === undefined ? others < MOST_WORKLOADS : sharers >= TRIALS_PER_BOOT * (left.running + 1);
     const draft = isDue && (mayPay || this.#space.fixed.setupSnapshot) ? latest : shared;
     if (draft === undefined) return undefined;
     Object.assign(group, { shared: draft, sharers: draft === shared ? sharers + 1 : 1 });
@@ -91,17 +86,17 @@ export class SharedBoots {
     };
   }
 
-  absorb(task: HuntTask, result: HuntResult): void {
+  absorb(task: HuntTask, result: Observation, work: number): void {
     const { draft, plan, mayBranch } = task;
     const group = this.#groupOf(draft.workload);
-    if (result.validity === "broken" || result.cost === undefined) return;
+    if (result.cost === undefined) return;
     const { cost, branching, linuxPrograms } = result;
     if (branching === "used") this.#branches.set(draft.seed, task);
     else this.#branches.delete(draft.seed);
     this.#isDoubted ||= branching === "differs";
     this.#isOff ||= this.#isDoubted || branching === "useless";
     this.#linuxPrograms ??= linuxPrograms;
-    if (group.shared) group.credit += (OWN_BOOTS - Number(!mayBranch)) * totalOf(cost);
+    if (group.shared) group.credit += (Number(mayBranch === true) - work) * totalOf(cost);
     if (draft.boot !== undefined) return;
     group.trials++;
     group.boot = Math.min(group.boot, cost.boot);
@@ -115,20 +110,20 @@ export class SharedBoots {
     return this.#groupOf(workload).boot;
   }
 
-  /** The task with the boot of its draft, which may also come from an earlier hunt. */
-  withBoot(task: HuntTask, boot: SharedBoot["boot"]): HuntTask {
-    const space = this.#space;
-    const plan = { ...task.plan, bootSeed: boot.seed };
-    const draft = { ...task.draft, boot };
-    if (boot.linuxPrograms === undefined || plan.linuxPrograms !== undefined) return { ...task, plan, draft };
-    const needed = resolve(plan, space.registry).linuxPrograms ?? [];
-    const changed = { ...plan, linuxPrograms: [...new Set([...needed, ...boot.linuxPrograms])].sort() };
-    return { ...task, plan: whyRefused(space, changed) === undefined ? changed : plan, draft };
-  }
-
   #groupOf(workload: string): Group {
     const group = this.#groups.get(workload) ?? { trials: 0, boot: Infinity, credit: 0, sharers: 0 };
     this.#groups.set(workload, group);
     return group;
   }
+}
+
+/** The trial with a boot, which may also come from an earlier hunt. */
+export function withBoot(space: Space, trial: Trial, boot: Draft["boot"]): Trial {
+  if (boot === undefined || !space.deterministic) return trial;
+  const plan = { ...trial.plan, bootSeed: boot.seed };
+  const draft = { ...trial.draft, boot };
+  if (boot.linuxPrograms === undefined || plan.linuxPrograms !== undefined) return { ...trial, plan, draft };
+  const needed = resolve(plan, space.registry).linuxPrograms ?? [];
+  const changed = { ...plan, linuxPrograms: [...new Set([...needed, ...boot.linuxPrograms])].sort() };
+  return { ...trial, plan: whyRefused(space, changed) === undefined ? changed : plan, draft };
 }

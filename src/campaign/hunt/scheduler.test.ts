@@ -1,0 +1,74 @@
+/** The strategies that wait, against invented results: no plan is run. */
+import { expect, it } from "vitest";
+import { defineSystem } from "../../../systems/define.ts";
+import { etcd } from "../../../systems/etcd/service.ts";
+import { defineWorkload } from "../../../workloads/defined/define.ts";
+import { projectOf } from "../../project/config.ts";
+import { Hunter } from "./hunter.ts";
+import { spaceOf } from "./space.ts";
+
+const api = { ports: [80], program: () => ({ command: ["node", "-e", "0"] }) };
+const led = { ...api, replicas: 3, leads: async () => true };
+const calls = defineWorkload({ name: "calls", operations: ({ read }) => ({ get: read({ run() {} }) }) });
+
+/** The drafts of a hunt in which a virtual second costs ten events, and an ordinary trial a few thousand. */
+function hunted(system, input, trials, seen = (_draft) => ({})) {
+  const systems = [defineSystem({ name: "shop", workloads: [calls], ...system })];
+  const hunter = new Hunter(spaceOf({ place: "simulated", ...input }, projectOf({ systems }, "config")), 1);
+  return Array.from({ length: trials }, () => {
+    const task = hunter.next();
+    const counts = { operations: 0, events: 10 * task.plan.duration, virtualSeconds: task.plan.duration };
+    const empty = { violations: [], faults: [], successes: {}, points: [], features: [] };
+    hunter.absorb(task, { validity: "valid", ...empty, counts, ...seen(task.draft) });
+    return task.draft;
+  });
+}
+const waitsIn = (drafts) =>
+  drafts.flatMap(({ faults, target, outlasts }) =>
+    outlasts === undefined ? [] : [...faults, ...(target ? [target] : []), outlasts].join(" "),
+  );
+const service = { services: { db: api, api } };
+const clocks = (seen) => () => ({ clocks: { timers: [], leases: [], retries: [], ...seen } });
+
+it("outlasts the longest clock that it can afford, among those that have had no trial", () => {
+  const outlasted = (faults) =>
+    waitsIn(hunted(service, { faults }, 18, clocks({ leases: [8], retries: [150, 1_100] })));
+  expect(outlasted(["outage", "partition"])).toEqual(["outage 150", "partition 8", "outage 1100"]);
+  expect(outlasted(["kill"])).toEqual([]);
+});
+
+it("opens with the lease and the watches of a program, but only if it watches or its store lists keys", () => {
+  const opening = (system, seen) =>
+    waitsIn(hunted(system, { faults: ["partition", "outage"] }, 5, clocks(seen)));
+  expect(opening(service, { leases: [8] })).toEqual([]);
+  expect(opening(service, { leases: [8], watches: [0] })).toEqual(["outage 8", "partition 0"]);
+  expect(opening({ services: { store: etcd(), api } }, { leases: [8] })).toEqual(["outage 8"]);
+});
+
+it("has many long waits once the hunt can pay for them, and only those that it has seen", () => {
+  const waits = hunted(service, {}, 150, clocks({ timers: [40, 150] })).map(({ choices }) => choices.wait);
+  expect(new Set(waits.slice(0, 10))).toEqual(new Set([undefined]));
+  expect(new Set(waits)).toEqual(new Set([undefined, 75, 150]));
+});
+
+it("lengthens the partitions of each leader until they outlast its failover", () => {
+  const seen = ({ target, outlasts }) => ({ hasFailedOver: outlasts > (target === "db:leaders" ? 20 : 1) });
+  const trials = waitsIn(
+    hunted({ services: { db: led, store: led, api } }, { faults: ["partition", "power"] }, 24, seen),
+  );
+  const ofDb = trials.filter((trial) => trial.includes("db"));
+  expect(ofDb).toEqual([8, 15, 40].map((wait) => `partition db:leaders ${wait}`));
+  expect(new Set(trials)).toEqual(new Set([...ofDb, "partition store:leaders 8", "power all 8"]));
+});
+
+it.each([
+  ["whose log shows promotions", { logs: { events: { "become-leader": /promoted/ } } }, {}, false, 1],
+  ["that has shown a leader", {}, {}, true, 1],
+  ["that has shown none", { logs: { events: { snapshot: /saved/ } } }, {}, false, 0],
+  ["whose user has set a target", {}, { target: "one" }, true, 0],
+])("counts the trials that cut off the leader of a store %s", (_, more, input, hasInferredLeader, count) => {
+  const drafts = hunted({ ...api, ...more }, { nodes: 3, faults: ["partition"], ...input }, 2, () => ({
+    hasInferredLeader,
+  }));
+  expect(waitsIn(drafts)).toEqual(Array(count).fill("partition leaders 8"));
+});

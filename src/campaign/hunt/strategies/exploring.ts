@@ -1,0 +1,78 @@
+/** Opens a hunt with the small cases of `faultline explore`. They run on the engine, and have entries of their own. */
+import { mergeScopes } from "../../../../core/scope.ts";
+import { kindOf } from "../../../findings/violation.ts";
+import type { Engine } from "../../engine.ts";
+import { CaseEntry, Explorer } from "../../explore/explorer.ts";
+import { scopeOfCases } from "../../explore/scope.ts";
+import { coverageOf } from "../../explore/summary.ts";
+import { amount, omitted } from "../../scope.ts";
+import type { Hunter } from "../hunter.ts";
+import type { Strategy } from "./strategy.ts";
+
+export { CaseEntry };
+
+/** Exploring would not get far in a share of the budget that allows fewer runs, or in a hunt of fewer trials. */
+const LEAST = { runs: 10, trials: 100 };
+/** At most so many trials of a program with watches come before exploring. */
+const OPENING = 4;
+
+export class Exploring {
+  readonly #hunter: Hunter;
+  readonly #explorer: Explorer | undefined;
+
+  /** Cases cannot be dealt out to shards, and would go beyond what some settings allow. */
+  constructor(hunter: Hunter, shards: number) {
+    const { space, seed } = hunter;
+    const isNarrowed =
+      space.fixed.target !== undefined || space.fixed.concurrency === 1 || space.faults.length === 0;
+    this.#hunter = hunter;
+    this.#explorer = shards === 1 && !isNarrowed ? new Explorer(space, seed, true) : undefined;
+  }
+
+  /** The cases that do not count as trials. */
+  get passed(): number {
+    return this.#explorer?.finished.filter(({ result }) => result.validity !== "invalid").length ?? 0;
+  }
+
+  /** A hunt of `most` trials gets as many cases. */
+  strategy(engine: Engine<CaseEntry>, budget = Infinity, most = Infinity): Strategy {
+    const [explorer, { ledger, scheduler }] = [this.#explorer, this.#hunter];
+    let began = 0;
+    return {
+      applies(turn) {
+        const hasWatchesDue = turn.number <= OPENING && scheduler.strategies.get("watches")?.applies?.(turn);
+        if (!explorer?.seesWatches || (ledger.total > 0 && !hasWatchesDue)) return most >= LEAST.trials;
+        began = engine.spent().seconds;
+        return false;
+      },
+      propose(_, work) {
+        const done = explorer?.finished.length ?? most;
+        const left = { seconds: began + work * budget - engine.spent().seconds, cases: most - done };
+        if (explorer === undefined || left.seconds <= 0 || left.cases <= 0) return undefined;
+        // The first run also fills caches, so it does not show what a case costs.
+        if (done > 1 && explorer.quickest * LEAST.runs > work * budget) return undefined;
+        const known = ledger.sightings.all.map(({ violation }) => kindOf(violation));
+        return { trial: explorer.next(engine, known, left) };
+      },
+    };
+  }
+
+  /** Only a case that fails counts as a trial, since the others are too small to say what a trial says. */
+  absorb(entry: CaseEntry): void {
+    const { job, plan, result } = this.#explorer?.absorb(entry) ?? {};
+    if (!job || !plan || result?.validity !== "invalid") return;
+    const { ledger } = this.#hunter;
+    ledger.trials.invalid++;
+    ledger.sightings.add(ledger.total, job.subject.workload, plan, result);
+  }
+
+  /** Tells the ledger what the cases have covered. */
+  conclude(): void {
+    const [explorer, { ledger }] = [this.#explorer, this.#hunter];
+    if (!explorer?.finished.length) return;
+    const left = amount(explorer.open.size, "case").map((cases) => `at least ${cases}`);
+    const notTried = omitted(left, "beyond the hunt's share for exploring", "faultline explore");
+    ledger.explored = coverageOf(explorer);
+    ledger.exploredScope = mergeScopes([scopeOfCases(explorer.finished), { notTried }]);
+  }
+}

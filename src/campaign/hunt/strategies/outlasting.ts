@@ -1,0 +1,131 @@
+/** Trials with one kind of fault, which outlasts a clock or a failover of the programs, or breaks their watches. */
+import type { Fault } from "../../../../core/fault.ts";
+import type { PlanInput } from "../../../../core/plan.ts";
+import { seededRandom } from "../../../../core/runtime/random.ts";
+import { type Clocks, NO_WAIT } from "../../../../core/search/waits.ts";
+import { namesLeaders } from "../../../../nemesis/network/partition.ts";
+import { WeightedChooser } from "../chooser.ts";
+import { type Draft, SEEDS } from "../draft.ts";
+import { drawPlan } from "../draw.ts";
+import type { Hunter } from "../hunter.ts";
+import { applies, type Space, whyRefused, withMembers } from "../space.ts";
+import type { Observation } from "../trial.ts";
+import type { Trial, Turn } from "./strategy.ts";
+
+export interface Outlasting {
+  /** Seconds. */
+  readonly wait: number;
+  /** Undefined for an idle period. */
+  readonly fault: string | undefined;
+  /** Set for a trial of a failover. */
+  readonly target?: string | undefined;
+}
+
+/** Whether the hunt has this fault for the trial's workload, or may leave a trial idle. */
+export type IsAllowed = (fault: string | undefined) => boolean;
+
+/** Beyond their share of the work, such trials get that of so many ordinary ones in advance. */
+const ADVANCE = 2;
+/** Seconds of load beside the fault's. */
+const MARGIN = 6;
+const BURSTS = { size: 3, inOutage: 8 };
+/** A leader that is cut off may take writes for only a second. */
+const FAILOVER = { rate: 10, mostOperations: 400 };
+/** A later write repairs what a watch has missed. So each fault lasts to the end of a short round, and its check. */
+const WATCHED = { duration: 1.5, rate: 10, faultInterval: 1, faultDuration: 1.5 };
+/** After a partition, a minority is broken once for each round. Four are enough to cut off each of three members. */
+const ROUNDS: { readonly [fault: string]: number } = { compact: 20, partition: 4, power: 8 };
+
+/** Learns the clocks, and what waiting costs. Costs are in events. */
+export class Outlaster {
+  clocks: Required<Clocks> = { watches: [], retries: [], leases: [], timers: [] };
+  #eventsPerSecond = Infinity;
+  #ordinary = { trials: 0, cost: 0 };
+  /** What such trials have cost beyond ordinary ones in their place. */
+  #spent = 0;
+
+  absorb({ clocks, counts }: Observation, cost: number, isOrdinary: boolean): void {
+    for (const kind of Object.keys(this.clocks) as (keyof Clocks)[])
+      this.clocks = {
+        ...this.clocks,
+        [kind]: [...new Set([...this.clocks[kind], ...(clocks?.[kind] ?? [])])],
+      };
+    if (counts.virtualSeconds > 0)
+      this.#eventsPerSecond = Math.min(this.#eventsPerSecond, counts.events / counts.virtualSeconds);
+    const ordinary = this.#ordinary;
+    if (isOrdinary) this.#ordinary = { trials: ordinary.trials + 1, cost: ordinary.cost + cost };
+    else this.#spent += Math.max(0, cost - ordinary.cost / Math.max(1, ordinary.trials));
+  }
+
+  /** A repeated wait leaves half of the credit, so that the turn of a longer one comes. */
+  affords({ wait, fault }: Outlasting, work: number, isRepeated = false): boolean {
+    const { trials, cost } = this.#ordinary;
+    const mean = cost / trials;
+    const extra = (fault === undefined ? 3 : 1) * wait * this.#eventsPerSecond - mean;
+    return extra <= 0 || this.#spent + extra <= (work * cost + ADVANCE * mean) / (isRepeated ? 2 : 1);
+  }
+}
+
+/** Whether the user has left the time of trials open. The rate in a system's defaults is meant for usual loads. */
+export function mayOutlast({ deterministic, system, fixed }: Space, what: "clock" | "failover"): boolean {
+  const { duration, faultDuration, maxFaultDuration, roundsPerBoot, rate } = fixed;
+  if (!deterministic || (duration ?? faultDuration ?? maxFaultDuration ?? roundsPerBoot) !== undefined)
+    return false;
+  return (
+    what === "failover" ||
+    (system.services !== undefined && [undefined, system.defaults?.rate].includes(rate))
+  );
+}
+
+/** Undefined if nothing is chosen, or its plan cannot be run. */
+export function drawOutlasting(
+  { space, seed: huntSeed }: Hunter,
+  turn: Turn,
+  choose: (isAllowed: IsAllowed) => Outlasting | undefined,
+  recalled?: Draft,
+): Trial | undefined {
+  const random = seededRandom(huntSeed).fork("outlasting").fork(turn.number);
+  const seed = recalled?.seed ?? random.below(SEEDS);
+  const workload =
+    space.workloads.find(({ name }) => name === recalled?.workload) ?? random.pick(space.workloads);
+  const named = (name: string | undefined): Fault[] =>
+    space.faults.filter((fault) => fault.name === name && applies(space, fault, workload.name));
+  const mayIdle = !space.namedFaults || space.faults.length === 0;
+  const { wait, fault, target } =
+    choose((name) => (name === undefined ? mayIdle : named(name).length > 0)) ?? {};
+  if (wait === undefined || !mayOutlast(space, target === undefined ? "clock" : "failover")) return undefined;
+  const chooser = new WeightedChooser(
+    { faults: named(fault), faultWeight: () => 1, choiceWeight: () => 1, calm: false, longest: 0 },
+    random,
+    recalled && { draft: recalled, change: 0 },
+  );
+  // A watch on a member that is cut off needs several members.
+  const sized = withMembers(space, wait === NO_WAIT && fault === "partition" ? Math.max : Math.min);
+  const drawn = drawPlan(sized, workload, seed, chooser);
+  const plan = { ...drawn, ...timing(drawn, wait, target, space.fixed) };
+  const draft = { seed, workload: workload.name, faults: plan.faults ?? [], choices: chooser.choices };
+  if (whyRefused(space, plan) !== undefined) return undefined;
+  return { plan, draft: { ...draft, outlasts: wait, ...(target !== undefined && { target }) } };
+}
+
+/** What changes in a plan with at most one fault. */
+function timing(plan: PlanInput, wait: number, target: string | undefined, fixed: PlanInput): PlanInput {
+  const [duration, faultInterval] = [wait + MARGIN, fixed.faultInterval ?? MARGIN / 2];
+  if (target !== undefined) {
+    const rate = fixed.rate ?? Math.min(FAILOVER.rate, Math.ceil(FAILOVER.mostOperations / duration));
+    return { target, duration, rate, faultInterval, ...(namesLeaders(target) && { faultDuration: wait }) };
+  }
+  if (wait === NO_WAIT) {
+    const roundsPerBoot = ROUNDS[plan.faults?.[0] ?? ""] ?? 1;
+    // Under packet loss, no minority is left broken.
+    return { ...WATCHED, roundsPerBoot, network: { ...plan.network, loss: 0, ...fixed.network } };
+  }
+  const isIdle = plan.faults?.length === 0;
+  // The gap between two bursts is at least half of the mean, and at most one and a half times it.
+  const gap = isIdle ? 2 * wait : duration / BURSTS.inOutage;
+  const bursts = { rate: Number((BURSTS.size / gap).toPrecision(3)), burstSize: BURSTS.size };
+  return {
+    ...bursts,
+    ...(isIdle ? { duration: 1.5 * gap + 1 } : { duration, faultDuration: wait, faultInterval }),
+  };
+}

@@ -1,0 +1,116 @@
+/** The ordinary trials: all that other strategies have left open is drawn by weight. */
+import type { Fault } from "../../../../core/fault.ts";
+import { FAULTS_PER_ROUND } from "../../../../core/runner/load.ts";
+import { SLOW_FAULTS } from "../../../../core/search/waits.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
+import { type Preferences, WeightedChooser } from "../chooser.ts";
+import { SEEDS, type Size } from "../draft.ts";
+import { drawPlan, loadOf, plainChooser } from "../draw.ts";
+import type { Hunter } from "../hunter.ts";
+import { sized } from "../size.ts";
+import { applies, type Space, whyRefused, withMembers } from "../space.ts";
+import { withBoot } from "./shared-boots.ts";
+import type { Strategy, Trial, Turn } from "./strategy.ts";
+import { choiceKey, faultKey } from "./weights.ts";
+
+/** The share of its parent's choices that a mutation draws again. */
+const CHANGE = 0.15;
+/** No run is longer than this share of all runs before it together. */
+const LONGEST = 1 / 20;
+/** How many plans are drawn for one trial at most, since the system and the workload may refuse combinations. */
+const ATTEMPTS = 200;
+
+export const random = (hunter: Hunter): Strategy => ({
+  propose: (turn) => ({ trial: drawTrial(hunter, turn) }),
+});
+
+/** A trial without faults, so that even a short hunt of services sees the errors that need none. */
+export const baseline = ({ space }: Hunter): Strategy => ({
+  applies: ({ shared }) => space.system.services !== undefined && !space.namedFaults && shared === undefined,
+  propose: () => ({ isCalm: true }),
+});
+
+/** Varies a draft that has reached rare features. */
+export const mutations = ({ corpus }: Hunter): Strategy => ({
+  propose({ workload, random }) {
+    const draft = corpus.parent(workload.name, random);
+    return draft && { parent: { draft, change: CHANGE } };
+  },
+});
+
+/** If the parent `hasFailed`, its size stays, whatever it costs. Throws UsageError if no plan can be run. */
+export function drawTrial(hunter: Hunter, turn: Turn, hasFailed = false): Trial {
+  const { space, ordinary } = hunter;
+  const { workload, random, parent, shared, isCalm, left, slow: { waits = [] } = {}, weight } = turn;
+  const recalled = parent?.change === 0 ? parent.draft : undefined;
+  const seed = recalled?.seed ?? random.below(SEEDS);
+  const sizer = hasFailed ? undefined : hunter.sizer;
+  const size = possible(hasFailed ? recalled?.size : sizer?.next(random.fork("size")), space, turn);
+  const { rounds = 1 } = size ?? {};
+  const apt = space.faults.filter((fault) => !isCalm && applies(space, fault, workload.name));
+  const mayBeSlow = waits.length > 0 || space.namedFaults || recalled !== undefined;
+  const affordable = apt.filter((fault) =>
+    SLOW_FAULTS.includes(fault.name) ? mayBeSlow : (sizer?.affords(fault) ?? true),
+  );
+  // A real cluster also has to boot and to recover.
+  const fitting = space.deterministic ? Infinity : left.seconds / 2;
+  const preferences: Preferences = {
+    faults: apt.length === 0 && space.namedFaults ? space.faults : affordable.length > 0 ? affordable : apt,
+    faultWeight: (fault) => faultWeight(hunter, turn, fault),
+    // The length of runs follows its own schedule: by coverage for its cost, the shortest would always win.
+    choiceWeight: (label, value) => (label === "duration" ? 1 : (weight?.(choiceKey(label, value)) ?? 1)),
+    calm: shared === undefined && !space.namedFaults && ordinary.total >= space.workloads.length,
+    longest: Math.min(fitting, Math.max(loadOf(space).short, ordinary.seconds * LONGEST)),
+    waits,
+    given: shared?.choices,
+    room: size && sizer && { least: rounds >> 1, most: FAULTS_PER_ROUND * rounds },
+  };
+  for (let attempt = 0; ; attempt++) {
+    const chooser = new WeightedChooser(preferences, random.fork(attempt), attempt < 3 ? parent : undefined);
+    const { choices } = chooser;
+    let plan = drawPlan(space, workload, seed, chooser);
+    if ("wait" in choices) plan = drawPlan(withMembers(space, Math.min), workload, seed, chooser);
+    else if (size !== undefined) plan = sized(plan, size, space.fixed);
+    const refusal = whyRefused(space, plan);
+    if (refusal !== undefined && attempt === ATTEMPTS) throw new UsageError(refusal);
+    if (refusal !== undefined) continue;
+    const draft = {
+      seed,
+      workload: workload.name,
+      faults: plan.faults ?? [],
+      choices,
+      ...(size && { size }),
+    };
+    const trial = { plan, draft, ...(size?.rounds && sizer && { allowance: sizer.allowance(left.seconds) }) };
+    return { ...withBoot(space, trial, (shared ?? recalled)?.boot), ...(shared && { mayBranch: true }) };
+  }
+}
+
+/** Rounds make up for a costly boot, which a branch does not have. A workload that cannot have several gets one long one. */
+function possible(size: Size | undefined, space: Space, { workload, shared }: Turn): Size | undefined {
+  if (size?.rounds === undefined) return size;
+  const { operations, burst, rounds } = size;
+  const { fixed } = space;
+  if (shared || fixed.roundsPerBoot !== undefined || (fixed.duration && fixed.rate !== undefined))
+    return { operations, burst };
+  const plan = { ...drawPlan(space, workload, 0, plainChooser(0, [])), roundsPerBoot: rounds };
+  return whyRefused(space, plan) === undefined ? size : { operations: operations * rounds, burst };
+}
+
+/** Prefers faults that the workload has not met yet, and those that take effect under it more than under others. */
+function faultWeight({ space, ordinary }: Hunter, { workload, weight, slow }: Turn, { name }: Fault): number {
+  const here = ordinary.workloads.get(workload.name)?.faults.get(name) ?? { drawn: 0, effective: 0 };
+  let [drawn, effective] = [0, 0];
+  for (const { faults } of ordinary.workloads.values()) {
+    drawn += faults.get(name)?.drawn ?? 0;
+    effective += faults.get(name)?.effective ?? 0;
+  }
+  const usual = (effective + 1) / (drawn + 1);
+  const rate = (here.effective + 1) / (here.drawn + 1);
+  const affinity = space.system.swarm?.onlyFor?.[name] === undefined ? rate / Math.sqrt(usual) : 3 * rate;
+  // A hunt of services has few trials, so each fault gets its first one early.
+  const untried = space.system.services === undefined ? 4 : 50;
+  const unmet = drawn === 0 ? untried : here.drawn === 0 ? 1.5 : 1;
+  const outlastsLeases = slow?.hasLeases && name === "long-pause" ? 5 : 1;
+  return (weight?.(faultKey(name)) ?? 1) * Math.min(3, affinity) * unmet * outlastsLeases;
+}

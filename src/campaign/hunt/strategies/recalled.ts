@@ -1,0 +1,40 @@
+/** Repeats the drafts that earlier hunts have kept: those that failed, and those that reached rare features. */
+import type { Draft } from "../draft.ts";
+import type { Hunter } from "../hunter.ts";
+import type { Space } from "../space.ts";
+import { restarted } from "../trial.ts";
+import { drawOutlasting } from "./outlasting.ts";
+import { drawTrial } from "./random.ts";
+import type { Strategy, Trial, Turn } from "./strategy.ts";
+
+export const failures = (hunter: Hunter): Strategy => ({
+  propose: (turn) => ({ trial: repeat(hunter, turn, hunter.recalled.failing, true) }),
+});
+
+export const corpus = (hunter: Hunter): Strategy => ({
+  propose: (turn) => ({ trial: repeat(hunter, turn, hunter.recalled.useful, false) }),
+});
+
+/** Takes the first of the `drafts` that can still be run. */
+function repeat(hunter: Hunter, turn: Turn, drafts: Draft[], hasFailed: boolean): Trial | undefined {
+  const { space } = hunter;
+  const draft = drafts.shift();
+  if (draft === undefined) return undefined;
+  const { outlasts: wait, faults, target, isRestored, branches } = draft;
+  if (wait !== undefined) {
+    const outlasting = drawOutlasting(hunter, turn, () => ({ wait, fault: faults[0], target }), draft);
+    return outlasting ?? repeat(hunter, turn, drafts, hasFailed);
+  }
+  const workload = space.workloads.find(({ name }) => name === draft.workload) ?? turn.workload;
+  const drawn = drawTrial(hunter, { ...turn, workload, parent: { draft, change: 0 } }, hasFailed);
+  const trial = hasFailed && isRestored && mayRestart(space) ? restarted(drawn) : drawn;
+  if (branches === undefined || !space.deterministic) return trial;
+  return { ...trial, plan: { ...trial.plan, branches: [...branches] }, draft: { ...trial.draft, branches } };
+}
+
+/** A failure that needs a restart of all nodes counts only where the hunt may restart them anyway. */
+function mayRestart({ fixed, faults, system }: Space): boolean {
+  const restarts = (name: string) =>
+    ["stop", "kill", "power"].includes(name) && !system.swarm?.onlyFor?.[name];
+  return fixed.target === undefined && faults.some(({ name }) => restarts(name));
+}

@@ -1,0 +1,54 @@
+/** A strategy is a source of a hunt's trials. It proposes a whole trial, or a part that later strategies complete. */
+import type { Random } from "../../../../core/runtime/random.ts";
+import type { Parent } from "../chooser.ts";
+import type { Draft } from "../draft.ts";
+import type { WorkloadChoice } from "../space.ts";
+import type { HuntTask, Observation } from "../trial.ts";
+
+export interface Strategy {
+  /** Without it, the strategy applies in each of its turns. */
+  applies?(turn: Turn): boolean;
+  /** `work` is its share in the scheduler's table. */
+  propose(turn: Turn, work: number): Proposal | undefined;
+  /** Gets the trials of all strategies. */
+  absorb?(trial: Finished, work: number): void;
+}
+
+export type Trial = Omit<HuntTask, "known">;
+
+export interface Proposal {
+  /** It ends the turn. A promise stands for a case that is running, and records its own result. */
+  readonly trial?: Trial | Promise<void> | undefined;
+  readonly parent?: Parent | undefined;
+  /** The boot to share, and the choices that it depends on. */
+  readonly shared?: Required<Pick<Draft, "boot" | "choices">> | undefined;
+  readonly isCalm?: boolean;
+  /** The seconds between the bursts of a slow trial that can be afforded, and whether programs take leases. */
+  readonly slow?: { readonly waits: readonly number[]; readonly hasLeases: boolean };
+  readonly weight?: (key: string) => number;
+}
+
+/** The next trial, with what has been proposed for it so far. */
+export interface Turn extends Proposal {
+  /** Its number among all trials, and among the ordinary ones, which outlast nothing. */
+  readonly number: number;
+  readonly ordinary: number;
+  readonly random: Random;
+  /** The workload that is due. */
+  readonly workload: WorkloadChoice;
+  /** What remains of the hunt, and how many trials are in progress. */
+  readonly left: { readonly seconds: number; readonly trials: number; readonly running: number };
+}
+
+export interface Finished {
+  readonly task: HuntTask;
+  /** Undefined if it could not be run. */
+  readonly seen: Observation | undefined;
+  readonly isOrdinary: boolean;
+  /** In events. */
+  readonly cost: number;
+  /** How many features were new. */
+  readonly novelty: number;
+  /** Whether it ended with a known violation, or could not be run. */
+  readonly wasted: boolean;
+}
