@@ -92,6 +92,7 @@ export {
 } from "../core/generator/timing.ts";
 export type { Observed, Place, Stage } from "../core/place.ts";
 export type { Plan, PlanInput } from "../core/plan.ts";
+export type { RaftField, RaftProtocol, RaftReader } from "../core/raft/declaration.ts";
 export { CLIENTS, type Regions } from "../core/regions.ts";
 export type { RunResult } from "../core/result.ts";
 export type { Run, Sink, Test } from "../core/runner/run.ts";

@@ -8,6 +8,7 @@ import type { SimulatedSystem } from "../cluster/simulator/definition.ts";
 import type { LockstepSystem } from "../cluster/simulator/lockstep/definition.ts";
 import { isObject } from "../core/history/json.ts";
 import type { Place } from "../core/place.ts";
+import { raftOf, withQuorum } from "../core/raft/declaration.ts";
 import type { SearchableSystem } from "../core/search/hints.ts";
 import type { ClientContext, ServiceContext } from "../core/system.ts";
 import type { WorkloadFactory } from "../core/workload.ts";
@@ -120,10 +121,11 @@ export function defineSystem(
   system: Omit<SystemDefinition, "clients"> & Partial<SystemDefinition>,
 ): SystemDefinition {
   const { services, clients } = system;
+  if (system.protocol) raftOf(system);
   const named = Object.entries(services ?? {}).map(([name, service]) => [name, normalized(service)]);
   return withComposeServices(
     withConnections({
-      ...withHttp(normalized(system)),
+      ...withHttp(withQuorum(normalized(system))),
       ...(isObject(services) && { services: Object.fromEntries(named) }),
       clients: clients ?? {},
     }),

@@ -14,6 +14,7 @@ import type { RealSystem } from "../services/program.ts";
 import { addressesOf, contextIn, entryOf } from "../services/services.ts";
 import { abilitiesOf } from "./abilities.ts";
 import type { NodeHandle, SimulationHooks } from "./definition.ts";
+import { joined } from "./events.ts";
 import type { Machines } from "./machines.ts";
 import type { SimulatedService } from "./services.ts";
 
@@ -58,7 +59,8 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     this.operator = machines.hooks.operate?.(can, (node) =>
       this.#context(node, undefined, machines.service(node)),
     );
-    this.can = { ...can, ...this.operator?.can };
+    const all = { ...can, ...this.operator?.can };
+    this.can = machines.raft ? { ...all, events: joined(all.events, machines.raft.events) } : all;
   }
 
   canIn(service: string): Abilities {
@@ -74,6 +76,10 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   async leaders(): Promise<readonly NodeId[]> {
     const machines = this.#machines;
     const live = this.nodes.filter((node) => machines.state(node) !== "dead");
+    const terms = machines.raft?.terms(live);
+    // Between two leaders there is none, whichever node was last seen to serve.
+    if (terms !== undefined)
+      return terms.some((term) => term !== undefined) ? this.search.claimed(live, terms) : [];
     const handles = live.map((node) => machines.handle(node) as NodeHandle | null | undefined);
     const leaders = handles.some((handle) => handle?.leads !== undefined)
       ? this.search.claimed(

@@ -6,6 +6,7 @@ import type { Coverage } from "../../core/coverage.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { SavedPrograms } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";
+import type { RaftProtocol } from "../../core/raft/declaration.ts";
 import type { MessageFields, MessageRecord, RunResult } from "../../core/result.ts";
 import type { Network, NodeRuntime, Runtime } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
@@ -24,6 +25,11 @@ export interface SimulatedSystem<Options = unknown> extends SystemOfServices<Opt
    */
   node?(runtime: NodeRuntime, context: NodeContext<Options>): unknown;
   readonly simulation?: SimulationSettings<Options>;
+  /**
+   * Declares that the nodes speak Raft, in JSON or gRPC. The simulator then checks its rules on their messages, and
+   * knows the elections. `quorum` becomes "majority" by default.
+   */
+  readonly protocol?: "raft" | RaftProtocol;
 }
 
 /** What a simulated node knows of its cluster. */

@@ -18,6 +18,7 @@ import type { SimulatedDisk } from "./files/disk.ts";
 import { MessageLog } from "./message-log.ts";
 import { crash } from "./models/async-nodes.ts";
 import { CLIENTS, SimulatedNetwork } from "./network/network.ts";
+import { SimulatedRaft } from "./raft.ts";
 import { attachService, type SimulatedService } from "./services.ts";
 import { appendTo } from "./trace-limit.ts";
 import { Host } from "./world/host.ts";
@@ -57,6 +58,8 @@ export class Machines implements Simulation {
   /** The system's, which are also those of its service if it has only one. */
   readonly hooks: SimulationHooks;
   readonly services: readonly SimulatedService[];
+  /** Only if the system declares that protocol. */
+  readonly raft: SimulatedRaft | undefined;
   readonly calm: CalmTracker;
   readonly newLogLines = new NewLogLines();
   readonly clockLog = new ClockLog();
@@ -121,6 +124,7 @@ export class Machines implements Simulation {
     this.services = services.map((service) =>
       attachService(service, this, service.definition === system ? this.hooks : undefined),
     );
+    this.raft = system.protocol && this.nodes.length > 1 ? new SimulatedRaft(this) : undefined;
   }
 
   /** Those of the system and of each service. */
@@ -243,6 +247,7 @@ export class Machines implements Simulation {
     const own = this.allHooks.flatMap((hooks) => hooks.verdicts?.() ?? []);
     const logs = this.allHooks.map((hooks) => hooks.checkedLogs?.()).filter((each) => each !== undefined);
     if (logs.length > 0) own.push(logsVerdict(logs.flat()));
+    if (this.raft !== undefined) own.push(this.raft.verdict());
     const anomalies = [...this.#violations.values()];
     if (anomalies[0] === undefined) return own;
     const reason = `${anomalies[0].name}: ${anomalies[0].explanation}`;

@@ -7,7 +7,7 @@ import type { Decoded } from "./decoded.ts";
 import { Http1Parser } from "./http1.ts";
 import { Http2Parser } from "./http2.ts";
 import { MysqlParser } from "./mysql.ts";
-import type { Output, Parser, Side } from "./parser.ts";
+import type { Content, Output, Parser, Side } from "./parser.ts";
 import { PostgresParser } from "./postgres.ts";
 import type { Schemas } from "./protobuf.ts";
 import { RespParser } from "./resp.ts";
@@ -34,7 +34,10 @@ export interface Listener<Tag> {
   /** Whether messages get their `fields`, which takes time. */
   readonly wantsFields?: boolean;
   nextExchange(): number;
-  heard(message: Message<Tag>): void;
+  /** Without it, messages get no text, which takes time. */
+  heard?(message: Message<Tag>): void;
+  /** Gets the bodies of HTTP and gRPC, and all bytes of a connection whose protocol is not understood. */
+  readonly content?: (content: Content) => void;
 }
 
 /** A longer message is not decoded. */
@@ -63,6 +66,8 @@ export class Conversation<Tag> {
   readonly #tags: { [side in Side]?: Tag } = {};
   #side: Side = "client";
   #parser: Parser | "none" | undefined;
+  #wasUnderstood = false;
+  readonly #output: Output;
   /** The conversation inside TLS. */
   #inner: Conversation<Tag> | undefined;
 
@@ -70,6 +75,7 @@ export class Conversation<Tag> {
   constructor(listener: Listener<Tag>, framed?: (side: Side, frame: Buffer) => void) {
     this.#listener = listener;
     this.#framed = framed;
+    this.#output = { ...this.#messages, content: listener.content };
   }
 
   /** Whether the rest of the connection is not understood. */
@@ -132,7 +138,11 @@ export class Conversation<Tag> {
       const bytes = this.#unread[side];
       this.#side = side;
       this.#unread[side] = Buffer.alloc(0);
-      if (bytes.length > 0) this.#say(isPrivate ? `${bytes.length} bytes of a message` : summaryOf(bytes));
+      if (bytes.length === 0) continue;
+      if (!this.#wasUnderstood)
+        this.#output.content?.({ protocol: "tcp", side, stream: 0, route: "", bytes });
+      if (this.#listener.heard)
+        this.#say(isPrivate ? `${bytes.length} bytes of a message` : summaryOf(bytes));
     }
   }
 
@@ -141,6 +151,7 @@ export class Conversation<Tag> {
     while (this.#unread[side].length > 0) {
       this.#parser ??= this.#recognise();
       const parser = this.#parser;
+      this.#wasUnderstood ||= typeof parser === "object";
       const taken = typeof parser === "object" ? parser.read(side, this.#unread[side]) : 0;
       if (taken === 0) return;
       this.#framed?.(side, this.#unread[side].subarray(0, taken));
@@ -177,7 +188,7 @@ export class Conversation<Tag> {
     return end;
   }
 
-  readonly #output: Output = {
+  readonly #messages: Output = {
     request: ({ protocol, operation, text, isRoutine, stream, source, fields }) => {
       const exchange = this.#listener.nextExchange();
       const request = { protocol, operation: finished(operation), exchange, ...(isRoutine && { isRoutine }) };
@@ -203,11 +214,12 @@ export class Conversation<Tag> {
   };
 
   #sayMasked(text: string, details: Omit<Message<Tag>, "tag" | "what">): void {
+    if (this.#listener.heard === undefined) return;
     const { what, ...more } = messageText(text);
     this.#say(what, { ...more, ...details });
   }
 
   #say(what: string, details: Omit<Message<Tag>, "tag" | "what"> = {}): void {
-    this.#listener.heard({ tag: this.#tags[this.#side] as Tag, what, ...details });
+    this.#listener.heard?.({ tag: this.#tags[this.#side] as Tag, what, ...details });
   }
 }

@@ -39,6 +39,10 @@ export function headerOf(headers: readonly Field[], name: string): string | unde
   return headers.find((header) => header[0] === name)?.[1];
 }
 
+export function isCompressed(headers: readonly Field[]): boolean {
+  return (headerOf(headers, "content-encoding") ?? "identity") !== "identity";
+}
+
 interface Message {
   /** Method and target, or status and reason. */
   readonly start: readonly string[];
@@ -55,6 +59,10 @@ export class Http1Parser implements Parser {
   readonly #output: Output;
   readonly #open: { [side in Side]?: Message | undefined } = {};
   readonly #unanswered: Request[] = [];
+  /** How many messages each side has completed. */
+  readonly #counts = { client: 0, server: 0 };
+  /** The targets of the requests that have no complete response. */
+  readonly #routes: string[] = [];
 
   constructor(output: Output) {
     this.#output = output;
@@ -66,6 +74,15 @@ export class Http1Parser implements Parser {
     if (message.left > 0) {
       const part = bytes.subarray(0, Math.min(bytes.length, message.left));
       message.body.add(part);
+      this.#output.content?.({
+        protocol: "http",
+        side,
+        stream: this.#counts[side],
+        route: (side === "client" ? message.start[1] : this.#routes[0]) ?? "",
+        bytes: part,
+        isError: side === "server" && Number(message.start[0]) >= 400,
+        isCompressed: isCompressed(message.headers),
+      });
       message.left -= part.length;
       if (message.left === 0 && !message.isChunked) this.#end(side, message);
       else if (side === "server" && isEndless(message)) this.#respond(message);
@@ -100,6 +117,7 @@ export class Http1Parser implements Parser {
     const left = isEmpty || isChunked ? 0 : lengthOf(length);
     const message = { start, headers, body: new Body(), isChunked, left, isAtTrailers: false };
     this.#open[side] = message;
+    if (side === "client") this.#routes.push(start[1] as string);
     if (left === 0 && !isChunked) this.#end(side, message);
     else if (side === "server" && isEndless(message)) this.#respond(message);
     return end + 4;
@@ -112,9 +130,12 @@ export class Http1Parser implements Parser {
     if (side === "client") {
       const text = httpText(`${first} ${second}`, body, headers);
       this.#unanswered.push(this.#output.request(httpRequest(first, second, text)));
+      this.#counts.client++;
     } else if (first === "101" || !first.startsWith("1")) {
       this.#respond(message);
       this.#unanswered.shift();
+      this.#routes.shift();
+      this.#counts.server++;
       this.isOver = first === "101";
     }
   }

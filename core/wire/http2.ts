@@ -3,7 +3,7 @@ import { ErrorCode, Flag, FRAME_HEADER, FrameType, MAX_WINDOW, PREFACE, unpadded
 import { type Field, HeaderDecoder } from "../http2/hpack.ts";
 import type { MessageFields } from "../result.ts";
 import { etcdStreamEnd } from "./etcd/messages.ts";
-import { Body, headerOf, httpRequest, httpText } from "./http1.ts";
+import { Body, headerOf, httpRequest, httpText, isCompressed } from "./http1.ts";
 import type { Output, Parser, Request, Side } from "./parser.ts";
 import type { Schemas } from "./protobuf.ts";
 
@@ -128,13 +128,24 @@ export class Http2Parser implements Parser {
 
   #data(side: Side, stream: Stream, bytes: Buffer): void {
     const own = stream[side];
-    if (!isGrpc(own)) return void own.body.add(bytes);
     const path = headerOf(stream.client.headers, ":path") ?? "";
+    const place = { side, stream: stream.id, route: path };
+    if (!isGrpc(own)) {
+      this.#output.content?.({
+        ...place,
+        protocol: "http",
+        bytes,
+        isError: Number(headerOf(own.headers, ":status")) >= 400,
+        isCompressed: isCompressed(own.headers),
+      });
+      return void own.body.add(bytes);
+    }
     const operation = path.replace(/^\/(.*\.)?/, "");
     own.rest = Buffer.concat([own.rest, bytes]);
     while (own.rest.length >= PREFIX && own.rest.length >= PREFIX + own.rest.readUInt32BE(1)) {
       const message = own.rest.subarray(PREFIX, PREFIX + own.rest.readUInt32BE(1));
       const isPlain = own.rest[0] === 0;
+      this.#output.content?.({ ...place, protocol: "grpc", bytes: message, isCompressed: !isPlain });
       const text = isPlain ? this.#schemas.text(path, side, message) : `${message.length} bytes, compressed`;
       const fields =
         isPlain && this.#wantsFields ? this.#schemas.fields(path, side, stream.id, message) : undefined;

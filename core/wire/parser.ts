@@ -18,6 +18,21 @@ export interface RequestDetails extends Pick<Decoded, "protocol" | "operation"> 
   readonly fields?: MessageFields | undefined;
 }
 
+/** A piece of what the programs have sent, without the framing of its protocol. */
+export interface Content {
+  readonly protocol: "http" | "grpc" | "tcp";
+  readonly side: Side;
+  /** The same within a connection for a request and its responses. */
+  readonly stream: number;
+  /** The path of the request; empty for "tcp". */
+  readonly route: string;
+  /** A whole message of gRPC, and otherwise any part of a body. */
+  readonly bytes: Buffer;
+  /** Whether it belongs to a response with the status of an error. */
+  readonly isError?: boolean;
+  readonly isCompressed?: boolean;
+}
+
 /** Where a parser puts each message when its last byte has been read. */
 export interface Output {
   request(details: RequestDetails): Request;
@@ -25,6 +40,8 @@ export interface Output {
   response(to: Request | Decoded["protocol"], text: string, isError?: boolean, fields?: MessageFields): void;
   /** What belongs to the connection and to no exchange. */
   note(text: string, fields?: MessageFields): void;
+  /** Is called before the message that the content belongs to is complete. */
+  readonly content?: ((content: Content) => void) | undefined;
 }
 
 export interface Parser {

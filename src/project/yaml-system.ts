@@ -4,6 +4,7 @@ import { dirname, resolve } from "node:path";
 import { z } from "zod";
 import { Attachment } from "../../cluster/attached/definition.ts";
 import { type PlanInput, parse } from "../../core/plan.ts";
+import { raftOf, withQuorum } from "../../core/raft/declaration.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { withComposeServices } from "../../systems/compose.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
@@ -45,6 +46,10 @@ export const SystemFile = z.strictObject({
     .enum(["all", "majority"])
     .optional()
     .describe("the nodes that must be up for the system to serve"),
+  protocol: z
+    .union([z.literal("raft"), Fields], "expected raft, or its name, fields, proto and membership")
+    .optional()
+    .describe("`raft`, or `name: raft` with `fields`, `proto` and `membership`"),
   versions: z
     .strictObject({ isFinal: z.boolean() })
     .optional()
@@ -91,7 +96,9 @@ export function readSystemFile(path: string): SystemDefinition {
     }),
     ...yamlClients(clients, path, here),
   };
-  return typeof compose === "string" ? withComposeServices(system, resolve(here, compose)) : system;
+  if (system.protocol) raftOf(system);
+  const whole = withQuorum(system);
+  return typeof compose === "string" ? withComposeServices(whole, resolve(here, compose)) : whole;
 }
 
 function readText(path: string): string {

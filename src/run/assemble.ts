@@ -50,7 +50,7 @@ import { remarksOn } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
 import { isServingAgain } from "./serving-again.ts";
-import { scopeOfDurability, storeOf } from "./stores.ts";
+import { scopeOfStore, storeOf } from "./stores.ts";
 
 /** The checkers that every run gets, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];
@@ -146,7 +146,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
       ),
     remarks: [...remarksOn(system, plan), ...ignored],
     store: storeOf(system, factory, plan),
-    omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfDurability(system) },
+    omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfStore(system, plan) },
   };
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
   const whole = withEndState(withRestart(test), services, project, testFor);

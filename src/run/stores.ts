@@ -30,8 +30,17 @@ export function storeOf(
   };
 }
 
-/** What a system that keeps nothing on disk is spared. */
-export function scopeOfDurability({ durable }: SystemDefinition): Omissions {
-  if (durable !== false) return {};
-  return { notTried: [{ what: "restarts and disk faults", why: "the system says durable: false" }] };
+/** What a system that keeps nothing on disk is spared, and whether its protocol goes unchecked. */
+export function scopeOfStore({ durable, protocol }: SystemDefinition, { place, nodes }: Plan): Omissions {
+  const unseen =
+    place !== simulatedBackend.name
+      ? { why: `backend ${place} does not show the nodes' messages`, remedy: "--place simulated" }
+      : nodes === 1 && { why: "a single node sends no messages" };
+  const notTried = [
+    ...(durable === false
+      ? [{ what: "restarts and disk faults", why: "the system says durable: false" }]
+      : []),
+    ...(protocol && unseen ? [{ what: "Raft's rules", ...unseen }] : []),
+  ];
+  return notTried.length > 0 ? { notTried } : {};
 }

@@ -29,6 +29,7 @@ export const PAGES: readonly Page[] = [
       "systems/connect.ts",
       "src/project/config.ts",
       "core/system.ts",
+      "core/raft/",
       "cluster/services/program.ts",
       "cluster/docker/definition.ts",
       "cluster/attached/",

@@ -1,5 +1,6 @@
 /** A drive whose requests take virtual time. */
-import type { Nanos } from "../../../core/history/op.ts";
+import type { DiskFault } from "../../../core/cluster.ts";
+import type { Json, Nanos } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import {
   type Disk,
@@ -48,6 +49,8 @@ export interface SyncRequest {
 
 export class SimulatedDisk extends Drive {
   copy: DiskCopy | undefined;
+  /** Is called before a fault is injected, and with "loss" before the disk is wiped. */
+  onFault: ((kind: DiskFault["kind"]) => void) | undefined;
   readonly #world: World;
   readonly #lane: Lane;
   readonly #random: Random;
@@ -85,6 +88,16 @@ export class SimulatedDisk extends Drive {
     return () => {
       this.#listeners = this.#listeners.filter((other) => other !== listener);
     };
+  }
+
+  override apply(fault: DiskFault): Json {
+    if (fault.kind !== "loss") this.onFault?.(fault.kind);
+    return super.apply(fault);
+  }
+
+  override wipe(): void {
+    this.onFault?.("loss");
+    super.wipe();
   }
 
   get faulty(): boolean {

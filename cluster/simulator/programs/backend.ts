@@ -1,6 +1,7 @@
 /** The simulator for all kinds of services: those written for it, guests, Linux programs, and servers in lock-step. */
 import type { Backend } from "../../../core/backend.ts";
 import type { Place } from "../../../core/place.ts";
+import { RAFT_EVENTS } from "../../../core/raft/roles.ts";
 import { nodesOf } from "../../../core/services.ts";
 import { type ClientContext, optionsOf } from "../../../core/system.ts";
 import { abilitiesOf } from "../../services/admin/abilities.ts";
@@ -48,7 +49,7 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
       })),
   );
   const own = system.services && system.simulation?.events?.map(({ name }) => name);
-  const events = own ?? eventsOf(system);
+  const events = [...new Set([...(own ?? eventsOf(system)), ...(system.protocol ? RAFT_EVENTS : [])])];
   return {
     ...idle,
     ...(events.length > 0 && { events }),

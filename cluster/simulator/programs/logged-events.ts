@@ -1,5 +1,4 @@
 /** The events that guests report in their logs or through their clients, in a run that does not administer them. */
-import type { Events } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import { LoggedEvents } from "../../services/admin/events.ts";
 import type { RealSystem } from "../../services/program.ts";
@@ -22,24 +21,4 @@ export function eventsOfGuests(
     if (logs !== undefined) events.logged(node, String(detail.line), logs);
   });
   return events;
-}
-
-/** `events` for faults, which must not end a guest amid the call that writes the line. */
-export function afterTheCall(events: Events, { runtime, world }: Machines): Events {
-  return {
-    ...(events.kinds && { kinds: events.kinds }),
-    subscribe(kinds, listener) {
-      let isWanted = true;
-      const unsubscribe = events.subscribe(kinds, (event) =>
-        runtime.timer(0, () => {
-          if (isWanted) listener(event);
-          world.touch();
-        }),
-      );
-      return () => {
-        isWanted = false;
-        unsubscribe();
-      };
-    },
-  };
 }

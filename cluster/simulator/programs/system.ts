@@ -14,6 +14,7 @@ import type { Launch } from "../../services/launch.ts";
 import { accepts } from "../../services/probes.ts";
 import { type Service, servicesOf } from "../../services/services.ts";
 import type { SimulatedSystem } from "../definition.ts";
+import { afterTheCall } from "../events.ts";
 import type { Neighbourhood } from "../linux/computer.ts";
 import { LinuxNodes } from "../linux/nodes.ts";
 import { lockstepSystem, prepareLockstep } from "../lockstep/system.ts";
@@ -32,7 +33,7 @@ import {
   type System,
   withLimits,
 } from "./launch.ts";
-import { afterTheCall, eventsOfGuests } from "./logged-events.ts";
+import { eventsOfGuests } from "./logged-events.ts";
 import { SimulatedNodes } from "./managed.ts";
 import { operatorHooks } from "./operator.ts";
 import { interiors } from "./visit/interior.ts";
@@ -69,6 +70,8 @@ export async function guestSystem(
     name: system.name,
     ...(system.options && { options: system.options }),
     ...(system.bootTimeoutMs !== undefined && { bootTimeoutMs: system.bootTimeoutMs }),
+    ...(system.protocol && { protocol: system.protocol }),
+    ...(system.durable !== undefined && { durable: system.durable }),
     simulation: {
       ...system.simulation,
       ...(system.quorum === "majority" && { quorum: (size) => Math.floor(size / 2) + 1 }),

@@ -71,6 +71,8 @@ export const UNDECLARED = "not declared in swarm.faults";
 const SIZES = { simulated: [3, 3, 3, 3, 5, 5, 4, 7], real: [3, 3, 3, 3, 5] };
 /** Aimed variants of the usual faults. A system that survives the usual ones survives these too. */
 const AIMED = ["call-hunt", "ack-hunt", "io-hunt"];
+/** The same for the events that Raft's messages show. */
+const OF_RAFT = ["leader-hunt", "commit-hunt", "voter-restart", "truncation-hunt", "event-hunt"];
 /** Not every service gives these anything to hit. A hunt learns that, and a sweep does not. */
 const OF_DEPENDENCIES = ["error-reply", "split-reply", "cut-reply", "demote", "new-address", ...SLOW_FAULTS];
 /** What an operator does to a store. Only a service with that part of `admin`, or a plan with an upgrade, has them. */
@@ -193,7 +195,14 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
     return { ...space, faults };
   }
   const plain = system.services ? OF_SERVICES : deterministic ? USUAL : parsePlan({}).faults;
-  const usual = [...plain, ...REGIONAL, ...AIMED, ...OF_DEPENDENCIES, ...(system.services ? OF_STORES : [])];
+  const usual = [
+    ...plain,
+    ...REGIONAL,
+    ...AIMED,
+    ...(system.protocol ? OF_RAFT : []),
+    ...OF_DEPENDENCIES,
+    ...(system.services ? OF_STORES : []),
+  ];
   const survived = survivedFaults(system, known, usual);
   for (const name of survived) lookUp("fault", name, registry.faults);
   const sample = { ...quiet, nodes: Math.max(...space.nodes) };

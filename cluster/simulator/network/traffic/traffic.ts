@@ -7,6 +7,8 @@ import type { End } from "../stream.ts";
 import { type Shared, Wiretap } from "./wiretap.ts";
 
 export class SimulatedTraffic implements Traffic {
+  /** Gets all that live processes write, before any fault can act on it. */
+  onWrite: ((end: End, bytes: Buffer) => void) | undefined;
   #shared: Omit<Shared, "listeners"> | undefined;
   readonly #network: SimulatedNetwork;
   readonly #listeners = new Set<(call: WireCall) => void>();
@@ -33,6 +35,8 @@ export class SimulatedTraffic implements Traffic {
 
   /** Gets what a process writes to `end`, and returns what is to be sent. */
   written(end: End, bytes: Buffer): Buffer {
+    // A process that was killed within a call may run on to the end of its turn, without any effect.
+    if (!end.closed) this.onWrite?.(end, bytes);
     if (this.#shared === undefined) return bytes;
     const { dialler } = end;
     const from = dialler.endpoint.name;

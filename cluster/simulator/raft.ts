@@ -1,0 +1,96 @@
+/** Shows an observer of Raft what simulated nodes write to each other. Reading takes no turn of the world. */
+import type { Verdict } from "../../core/checker.ts";
+import type { ClusterEvent, DiskFault, Events } from "../../core/cluster.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import { raftOf } from "../../core/raft/declaration.ts";
+import { RaftObserver } from "../../core/raft/observer.ts";
+import { RAFT_EVENTS } from "../../core/raft/roles.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { ProtoFiles } from "../../core/wire/proto-files.ts";
+import { textOf } from "../files.ts";
+import type { RealSystem } from "../services/program.ts";
+import { afterTheCall } from "./events.ts";
+import type { Machines } from "./machines.ts";
+import type { End } from "./network/stream.ts";
+
+/** After these, a node may lack what it has synced, through no fault of its own. */
+const DESTRUCTIVE: readonly DiskFault["kind"][] = [
+  "sync-error",
+  "lying-sync",
+  "bit-flip",
+  "truncate",
+  "damage",
+  "loss",
+];
+
+export class SimulatedRaft {
+  readonly events: Events;
+  readonly #observer: RaftObserver;
+  readonly #listeners = new Set<(event: ClusterEvent) => void>();
+
+  /** Throws UsageError. */
+  constructor(machines: Machines) {
+    const { system, nodes, world, links } = machines;
+    const { admin, logs }: Pick<RealSystem, "admin" | "logs"> = Object(machines.services[0]?.definition);
+    const declared = raftOf(system);
+    const observer = new RaftObserver({
+      nodes,
+      protocol: admin?.members ? { ...declared, membership: "dynamic" } : declared,
+      schema: new ProtoFiles([declared.proto ?? []].flat().map((file) => protoAt(file, system.name))),
+      now: () => world.now,
+      emit: (event) => {
+        if (event.kind !== "role" || logs?.role === undefined) machines.note(event);
+        if (event.kind !== "role") machines.reach(event.kind);
+        for (const listener of [...this.#listeners]) listener(event);
+      },
+    });
+    this.#observer = observer;
+    this.events = afterTheCall({ kinds: RAFT_EVENTS, subscribe: this.#subscribe }, machines);
+    const connections = new WeakMap<End, ReturnType<RaftObserver["connection"]>>();
+    links.traffic.onWrite = (end, bytes) => {
+      const { dialler } = end;
+      const [from, to] = [dialler.endpoint.name, dialler.peer];
+      if (from === to || !nodes.includes(from) || !nodes.includes(to)) return;
+      const write = connections.get(dialler) ?? observer.connection(from, to);
+      connections.set(dialler, write);
+      write(end === dialler ? "client" : "server", bytes);
+    };
+    machines.onEvent(({ node, kind }) => {
+      if (kind !== "process-ended" && kind !== "power-lost") return;
+      observer.ended(node);
+      if (system.durable === false) observer.forgets("restart without a disk");
+    });
+    for (const node of nodes)
+      machines.disk(node).onFault = (kind) => {
+        // A disk is also wiped before its node first starts.
+        if (kind === "loss" && !observer.hasHeard(node)) return;
+        if (DESTRUCTIVE.includes(kind)) observer.forgets(`disk fault (${kind})`);
+        else if (kind !== "slow") observer.mayRefuse(node);
+      };
+  }
+
+  /** The term that each of `nodes` leads, if it does. Undefined until the messages have shown a leader. */
+  terms(nodes: readonly NodeId[]): (number | undefined)[] | undefined {
+    const { roles } = this.#observer;
+    return roles.hasShownLeader ? nodes.map((node) => roles.termLedBy(node)) : undefined;
+  }
+
+  verdict(): Verdict {
+    return this.#observer.verdict();
+  }
+
+  readonly #subscribe: Events["subscribe"] = (kinds, listener) => {
+    const filtered = (event: ClusterEvent): void => void (kinds.includes(event.kind) && listener(event));
+    this.#listeners.add(filtered);
+    return () => void this.#listeners.delete(filtered);
+  };
+}
+
+function protoAt(file: string, system: string): string {
+  const text = textOf(file);
+  if (text !== undefined && /\b(message|service)\s+\w+\s*\{/.test(text)) return text;
+  const why = text === undefined ? "cannot be read" : "defines no message and no service";
+  throw new UsageError(
+    `system ${system}: protocol.proto: ${file} ${why}; give the path of the .proto file from the project's folder`,
+  );
+}
