@@ -4,17 +4,17 @@ import { precedence, type Validity, type Verdict } from "../checker.ts";
 import { worst } from "../compose.ts";
 import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd, type RunResult } from "../result.ts";
 
-/** In a `scripted` run, the script decides which faults are started. */
+/** In a `scripted` run, the script decides which faults are started. One by roles also needs those that wait for a moment. */
 export function overallVerdict(
   verdicts: readonly Verdict[],
   faults: readonly FaultSummary[],
   nodeEnds: readonly NodeEnd[],
-  scripted = false,
+  scripted: boolean | "by roles" = false,
 ): Pick<RunResult, "validity" | "vacuous" | "summary"> {
   const crashed = nodeEnds.filter((end) => end.kind === "crash");
   const validity = crashed.length > 0 ? "invalid" : worst(verdicts.map((verdict) => verdict.validity));
-  const started = faults.filter((fault) => fault.starts > 0);
-  const missing = shortfalls(scripted && started.length > 0 ? started : faults, scripted);
+  const started = faults.filter(({ starts, idle }) => starts > 0 || (idle && scripted === "by roles"));
+  const missing = shortfalls(scripted && started.length > 0 ? started : faults, scripted !== false);
   return {
     validity,
     vacuous: missing.length > 0,
@@ -36,7 +36,7 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
     ),
     ...say(
       unstarted.filter(({ idle }) => idle !== undefined),
-      "waited for an event that never came (add a fault or choose a workload that causes it, or raise --duration)",
+      `waited for an event that never came (add a fault or choose a workload that causes it${scripted ? "" : ", or raise --duration"})`,
     ),
     ...say(
       vain.filter(({ starts, failed }) => starts === 0 && failed !== undefined),

@@ -45,12 +45,12 @@ export interface CaseSource {
   doubt(limit?: "budget" | "trials"): string | undefined;
 }
 
-/** Undefined if there is nothing to explore. With `trustsProperties`, a service's own properties replace serial runs. */
-export function caseSourceOf(space: Space, seed: number, trustsProperties = false): CaseSource | undefined {
+/** Undefined if there is nothing to explore. A hunt's opening has fewer cases, and cheaper ones. */
+export function caseSourceOf(space: Space, seed: number, isOpening = false): CaseSource | undefined {
   if (!space.deterministic) return undefined;
   const source = space.system.services
-    ? new Explorer(space, seed, trustsProperties)
-    : new ScriptExplorer(space, seed);
+    ? new Explorer(space, seed, isOpening)
+    : new ScriptExplorer(space, seed, isOpening);
   return source.workloads.length > 0 ? source : undefined;
 }
 

@@ -21,6 +21,8 @@ export interface Pending {
   learn?(result: Exclude<ScriptResult, { readonly validity: "broken" }>): void;
 }
 
+export const RANKS = { first: 0, plain: 1, varied: 2, crashPoint: 3, costly: 4, twoRounds: 5 };
+
 const REGISTER = "register";
 const SITUATIONS: readonly Situation[] = ["follower's write", "leader's write", "election"];
 /** The most calls of one kind at which a node crashes in a situation. A leader sends each message to two followers. */
@@ -55,7 +57,7 @@ export class StoreCases {
     this.#add({
       workload,
       event: "no fault",
-      rank: 0,
+      rank: RANKS.first,
       steps,
       ...(workload !== REGISTER && { settings: LOAD }),
       learn,
@@ -68,7 +70,7 @@ export class StoreCases {
       this.#addAll();
     };
     if (!this.style.hasEnding || this.#workloads[0] !== REGISTER) this.#addAll();
-    else this.#add({ workload: REGISTER, rank: 0, steps: new ScriptWriter(this.style).calm(), learn });
+    else this.#add({ workload: REGISTER, rank: RANKS.first, steps: new ScriptWriter(this.style).calm(), learn });
   }
 
   #addAll(): void {
@@ -76,7 +78,7 @@ export class StoreCases {
     const writer = new ScriptWriter(this.style);
     for (const workload of this.#workloads.filter((name) => name !== REGISTER))
       for (const rounds of plainRounds(nodes))
-        this.#add({ workload, event: "one round", rank: 4, steps: writer.underLoad(rounds), settings: LOAD });
+        this.#add({ workload, event: "one round", rank: RANKS.costly, steps: writer.underLoad(rounds), settings: LOAD });
     if (!this.#workloads.includes(REGISTER)) return;
     const add = (event: Kind, rank: number, rounds: readonly Round[]): void =>
       this.#add({
@@ -87,24 +89,24 @@ export class StoreCases {
         steps: writer.ofRounds(rounds),
         ...(rounds[0]?.variation === "slow disks" && { settings: SLOW_DISKS }),
       });
-    for (const rounds of plainRounds(nodes)) add("one round", 1, rounds);
+    for (const rounds of plainRounds(nodes)) add("one round", RANKS.plain, rounds);
     for (const rounds of variedRounds(nodes))
-      add("one round", rounds[0]?.variation === "many writes" ? 4 : 2, rounds);
-    for (const rounds of twoRounds(nodes)) add("two rounds", 5, rounds);
+      add("one round", rounds[0]?.variation === "many writes" ? RANKS.costly : RANKS.varied, rounds);
+    for (const rounds of twoRounds(nodes)) add("two rounds", RANKS.twoRounds, rounds);
     if (!hasLeader || !failsOver || nodes < 3) return;
     for (const steps of writer.ofElections())
-      this.#add({ workload: REGISTER, event: "election", rank: 1, steps });
+      this.#add({ workload: REGISTER, event: "election", rank: RANKS.plain, steps });
     for (const situation of SITUATIONS) {
       const learn: Pending["learn"] = ({ calls = [] }) => {
         for (const point of crashPointsAt(calls))
           this.#add({
             workload: REGISTER,
             event: "crash point",
-            rank: 3,
+            rank: RANKS.crashPoint,
             steps: writer.atCrashPoint(situation, point),
           });
       };
-      this.#add({ workload: REGISTER, rank: 3, steps: writer.atCrashPoint(situation), learn });
+      this.#add({ workload: REGISTER, rank: RANKS.crashPoint, steps: writer.atCrashPoint(situation), learn });
     }
   }
 }

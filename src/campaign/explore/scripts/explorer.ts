@@ -12,7 +12,7 @@ import { breakdown } from "../../trial.ts";
 import type { CaseEntry } from "../explorer.ts";
 import type { CaseSource } from "../source.ts";
 import type { ExploreCoverage } from "../summary.ts";
-import { type Pending, StoreCases } from "./cases.ts";
+import { type Pending, RANKS, StoreCases } from "./cases.ts";
 import { contains } from "./rounds.ts";
 import { coverageOfScripts, doubtOfScripts, scopeOfRuns, scopeOfScripts } from "./scope.ts";
 import { type ScriptResult, scriptTrial } from "./trial.ts";
@@ -57,12 +57,12 @@ export class ScriptExplorer implements CaseSource {
   readonly #running = new Map<number, Promise<void>>();
   #count = 0;
 
-  constructor(space: Space, seed: number) {
+  constructor(space: Space, seed: number, isOpening = false) {
     const { system, fixed } = space;
     const nodes = fixed.nodes ?? (space.nodes.includes(3) ? 3 : Math.min(...space.nodes));
     const names = space.workloads.map(({ name }) => name);
-    const usual = WORKLOADS.filter((name) => names.includes(name));
-    this.workloads = nodes < 2 ? [] : usual.length > 0 ? usual : names.slice(0, 1);
+    const usual = WORKLOADS.slice(0, isOpening ? 1 : undefined).filter((name) => names.includes(name));
+    this.workloads = nodes < 2 ? [] : usual.length > 0 || isOpening ? usual : names.slice(0, 1);
     this.#space = space;
     this.#seed = seed;
     const failsOver = nodes > 2 && system.quorum !== "all";
@@ -74,7 +74,9 @@ export class ScriptExplorer implements CaseSource {
       hasEnding: failsOver && this.#allows("partition"),
       manyWrites: MANY_WRITES[simulatedBackend.runs(system) ? "models" : "programs"],
     };
-    this.#cases = new StoreCases(this.workloads, style, (pending) => this.#add(pending));
+    this.#cases = new StoreCases(this.workloads, style, (pending) => {
+      if (!isOpening || pending.rank <= RANKS.crashPoint) this.#add(pending);
+    });
     if (this.workloads.length > 0) this.#cases.begin();
   }
 

@@ -2,9 +2,8 @@
 import { mergeScopes } from "../../../../core/scope.ts";
 import { kindOf } from "../../../findings/violation.ts";
 import type { Engine } from "../../engine.ts";
-import { CaseEntry, Explorer } from "../../explore/explorer.ts";
-import { scopeOfCases } from "../../explore/scope.ts";
-import { coverageOf } from "../../explore/summary.ts";
+import { CaseEntry } from "../../explore/explorer.ts";
+import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
 import { amount, omitted } from "../../scope.ts";
 import type { Hunter } from "../hunter.ts";
 import type { Strategy } from "./strategy.ts";
@@ -18,7 +17,7 @@ const OPENING = 4;
 
 export class Exploring {
   readonly #hunter: Hunter;
-  readonly #explorer: Explorer | undefined;
+  readonly #explorer: CaseSource | undefined;
 
   /** Cases cannot be dealt out to shards, and would go beyond what some settings allow. */
   constructor(hunter: Hunter, shards: number) {
@@ -26,7 +25,7 @@ export class Exploring {
     const isNarrowed =
       space.fixed.target !== undefined || space.fixed.concurrency === 1 || space.faults.length === 0;
     this.#hunter = hunter;
-    this.#explorer = shards === 1 && !isNarrowed ? new Explorer(space, seed, true) : undefined;
+    this.#explorer = shards === 1 && !isNarrowed ? caseSourceOf(space, seed, true) : undefined;
   }
 
   /** The cases that do not count as trials. */
@@ -72,7 +71,7 @@ export class Exploring {
     if (!explorer?.finished.length) return;
     const left = amount(explorer.open.size, "case").map((cases) => `at least ${cases}`);
     const notTried = omitted(left, "beyond the hunt's share for exploring", "faultline explore");
-    ledger.explored = coverageOf(explorer);
-    ledger.exploredScope = mergeScopes([scopeOfCases(explorer.finished), { notTried }]);
+    ledger.explored = explorer.coverage();
+    ledger.exploredScope = mergeScopes([explorer.scopeOfCases(), { notTried }]);
   }
 }
