@@ -119,6 +119,8 @@ export class Recording<Api> {
         (process) => nodes[((process % plan.concurrency) + this.#firstNode) % nodes.length] as NodeId,
       ),
       concurrency: plan.concurrency,
+      // The player paces its own attempts, and a client's pause would make them miss their moments.
+      renewsClients: plan.workload === "register" && plan.steps?.every(({ load }) => !load) === true,
       began,
       nemesis: (call) => this.#perform(call),
       record: (happened) => {
@@ -385,12 +387,14 @@ export class Recording<Api> {
 
   /** A store that has recovered must survive the next fault. The probes come last, since the history lacks their writes. */
   async #end(): Promise<void> {
-    const { workload, ending } = this.#test;
+    const { plan, workload, ending } = this.#test;
     if (this.store && this.#minority.isDueForStore && this.#nextRound() !== "invalid") {
       await this.#minority.playStore(this.store);
       if (!(await this.#settle())) return;
     }
-    if (ending || workload.probes?.().length) await this.#nemesisDoes({ f: PROBE, value: null });
+    // A store's script has had each operation served by then.
+    const isProbed = workload.probes?.().length && !(this.store && plan.steps);
+    if (ending || isProbed) await this.#nemesisDoes({ f: PROBE, value: null });
   }
 
   /** Nodes that are up may still lack a leader. Unless that is known to matter, it is waited for if no read succeeds. */

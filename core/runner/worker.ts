@@ -15,6 +15,8 @@ export interface WorkerOptions {
   ) => { readonly client: Client<Signature>; readonly node: NodeId };
   /** How long to wait for a handler before the outcome counts as unknown. */
   readonly timeout: (f: string) => Nanos;
+  /** Whether a failure closes the client too. A new one does not pause before its first call. */
+  readonly renewsClients?: boolean;
 }
 
 /** The message of a thrown value. The stack is left out, since its paths differ between machines. */
@@ -72,7 +74,7 @@ export class Worker {
       if (settled) return;
       settled = true;
       timer.cancel();
-      if (outcome.type === "info") this.close();
+      if (outcome.type === "info" || (outcome.type === "fail" && this.#options.renewsClients)) this.close();
       done(outcome);
     };
     const timer = this.#options.runtime.timer(this.#options.timeout(call.f), () =>

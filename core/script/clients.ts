@@ -108,7 +108,7 @@ export class Clients {
       const { rest } = this.#damage;
       for (const node of new Set([...rest.filter((each) => each === this.server), ...rest]))
         if (!isServed) await Promise.race([ask(node), served, this.#sleep(this.patience)]);
-      const pause = Math.min(SECOND, Math.max(2 * this.patience, (now() - began) / 4));
+      const pause = Math.min(SECOND, Math.max(4 * this.patience, (now() - began) / 4));
       if (!isServed) await Promise.race([served, this.#sleep(pause)]);
     }
     this.#onMessage = undefined;

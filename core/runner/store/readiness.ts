@@ -8,6 +8,8 @@ import { describeError } from "../worker.ts";
 
 /** A node that refuses for so long while another serves is a follower. Until then it may only be warming up. */
 const WARM_UP: Nanos = 5 * SECOND;
+/** A script by roles waits for what it needs, and is too short to pay for that much. */
+export const SCRIPTS_WARM_UP: Nanos = SECOND;
 
 type Read = (context: ClientContext) => Promise<unknown>;
 
@@ -15,7 +17,7 @@ type Read = (context: ClientContext) => Promise<unknown>;
  * The boot shows whether every node serves. If so, each has to again after the faults. Otherwise a node counts as up once
  * it responds. Use one probe for one run.
  */
-export function allowingFollowers(read: Read, boot: StoreTraits["boot"]): Read {
+export function allowingFollowers(read: Read, boot: StoreTraits["boot"], warmUp = WARM_UP): Read {
   const served = new Map<NodeId, ClientContext>();
   const refusals = new Map<NodeId, { readonly since: Nanos; readonly error: string }>();
   let firstServed: Nanos = Infinity;
@@ -43,7 +45,7 @@ export function allowingFollowers(read: Read, boot: StoreTraits["boot"]): Read {
       refusals.set(node, { since, error });
       if (served.size === 0 && refusals.size === nodes.length)
         throw new Error(`the cluster never formed: no node serves a read (${byError(refusals)})`);
-      const server = now - Math.max(since, firstServed) < WARM_UP ? undefined : await soleServer();
+      const server = now - Math.max(since, firstServed) < warmUp ? undefined : await soleServer();
       if (server === undefined) throw thrown;
       boot.server = server;
       return;
