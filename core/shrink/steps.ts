@@ -2,10 +2,12 @@
 import type { Plan } from "../plan.ts";
 import { type Step, wordsOf } from "../script/steps.ts";
 import { ddmin } from "./ddmin.ts";
+import { hasSymptom } from "./failure.ts";
 import type { Shrinking } from "./shrinking.ts";
 
 /** Removes the faults that the failure does not need, and then calls. It keeps the waits, which make the rest reliable. */
 export async function thinSteps(shrinking: Shrinking): Promise<void> {
+  shrinking.needsSymptom = hasSymptom(shrinking.best.run.result);
   const isFault = ({ fault }: Step): boolean => fault !== undefined;
   const present = (): readonly Step[] => shrinking.plan.steps ?? [];
   const accept = (steps: readonly Step[]): Promise<boolean> =>

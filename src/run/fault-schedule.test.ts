@@ -35,6 +35,19 @@ it("injects a schedule's faults at their times of the load, and no others", asyn
   ]);
 });
 
+it("lets a second node die while the first is down, and merges a target into a value", async () => {
+  const faultSchedule = [
+    { at: 1, fault: "kill", target: "n1", duration: 3 },
+    { at: 2, fault: "kill", target: "leader", duration: 4 },
+    { at: 7, fault: "clock", target: "n2", value: { kind: "jump-forward", byMs: 30_000 }, duration: 0.5 },
+  ];
+  expect(await spansOf({ faultSchedule, nodes: 5, seed: 2 })).toMatchObject([
+    { fault: "kill", from: 1, until: 4, victims: 1 },
+    { fault: "kill", until: 6, victims: 1 },
+    { fault: "clock", from: 7, until: 7.5, victims: 1 },
+  ]);
+});
+
 it("lets random faults last exactly as long as the plan says", async () => {
   const spans = await spansOf({ faults: ["pause"], faultInterval: 1, faultDuration: 2, maxFaultDuration: 2 });
   const lengths = spans.slice(0, 2).map(({ from, until }) => until - from);
@@ -42,10 +55,6 @@ it("lets random faults last exactly as long as the plan says", async () => {
 });
 
 it.each<[PlanInput, RegExp]>([
-  [
-    { faultSchedule: [1, 2].map((at) => ({ at, fault: "kill", duration: 3 })) },
-    /faultSchedule.1.*still active/,
-  ],
   [{ faultSchedule: [{ at: 1, fault: "kil" }] }, /kil\b.*kill/],
   [{ faultSchedule: [{ at: 1, fault: "kill", target: "n9" }] }, /n9/],
   [{ faultSchedule: [{ at: 1, fault: "kill", value: {} }] }, /faultSchedule.0.value: target is missing/],

@@ -130,7 +130,7 @@ export const TIMES = [
   "availability.minority",
   "future.at",
 ];
-const TIMES_IN_LISTS = [
+export const TIMES_IN_LISTS = [
   ["script", "at"],
   ["script", "wait"],
   ["script", "duration"],

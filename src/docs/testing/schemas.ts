@@ -17,7 +17,7 @@ import { Deployment, OwnService } from "../../project/yaml-services.ts";
 import { Choice, SystemFile } from "../../project/yaml-system.ts";
 import { Splice } from "../../project/yaml-templates.ts";
 import { builtins } from "../../registry.ts";
-import { FLAG_NAMES, LISTS, NUMBER, NUMBERS, TIME_PART, TIMES } from "../../settings/spellings.ts";
+import { FLAG_NAMES, LISTS, NUMBER, NUMBERS, TIME_PART, TIMES, TIMES_IN_LISTS } from "../../settings/spellings.ts";
 import { names } from "./pages.ts";
 import { type JsonSchema, jsonSchemaOf, propertiesOf, systemOptions } from "./parts/fields.ts";
 import { variants } from "./parts/workloads.ts";
@@ -59,6 +59,10 @@ function planFields(): JsonSchema {
     delete group.required;
     if (group.properties !== undefined) group.additionalProperties = false;
   }
+  // A script may have the fields of calls and of steps, and none is required.
+  const call = at(plan, "script.*");
+  call.properties = { ...call.properties, ...at(jsonSchemaOf(PlanFields), "steps.*").properties };
+  delete call.required;
   // A project may add names of its own, so editors only suggest these.
   const suggested = {
     system: names(builtins.systems),
@@ -71,7 +75,7 @@ function planFields(): JsonSchema {
   const time = text(`^(\\d+(\\.\\d+)?|(${TIME_PART.source})+)$`);
   const spelled: [readonly string[], JsonSchema][] = [
     [
-      [...TIMES, "script.*.at", "faultSchedule.*.at", "faultSchedule.*.duration", "regions.roundTripMs"],
+      [...TIMES, ...TIMES_IN_LISTS.map((path) => path.join(".*.")), "regions.roundTripMs"],
       time,
     ],
     [NUMBERS, text(NUMBER.source)],

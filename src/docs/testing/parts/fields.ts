@@ -1,6 +1,7 @@
 /** Tables of the fields of plans, suites and studies. */
 import { z } from "zod";
 import { PlanFields, ScheduledFault, ScriptedCall } from "../../../../core/plan.ts";
+import { Step } from "../../../../core/script/steps.ts";
 import { MaelstromOptions } from "../../../../systems/maelstrom/options.ts";
 import { patterns } from "../../../../systems/patterns/index.ts";
 import { Plan } from "../../../../systems/plan.ts";
@@ -80,6 +81,7 @@ export function fieldParts(): Parts {
     "plan-groups": fields(plan.filter(([name]) => name.includes("."))),
     "fault-schedule": fieldsOf(ScheduledFault),
     script: fieldsOf(ScriptedCall),
+    steps: fieldsOf(Step),
     ...Object.fromEntries(systemOptions.map(([name, options]) => [`options:${name}`, fieldsOf(options)])),
     suite: fieldsOf(Suite),
     matrix: fieldsOf(Matrix),
