@@ -57,13 +57,14 @@ export class Clients {
     return this.#served.has(f);
   }
 
-  /** Makes the step's calls on each node. It does not wait long for a node that a fault holds. */
-  async callOn(nodes: readonly NodeId[], step: Step): Promise<void> {
+  /** Makes the step's calls on each node. It waits only briefly for a node that a fault holds, and only the last time. */
+  async callOn(nodes: readonly NodeId[], step: Step, isLast: boolean): Promise<void> {
     const { rest } = this.#damage;
     const calls = nodes.flatMap((node) =>
       this.#callsOf(step).map((call) => {
         const completion = this.#invoke(node, call);
-        return rest.includes(node) ? completion : Promise.race([completion, this.#sleep(this.patience)]);
+        if (rest.includes(node)) return completion;
+        return isLast ? Promise.race([completion, this.#sleep(this.patience)]) : undefined;
       }),
     );
     await Promise.all(calls);

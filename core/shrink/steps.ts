@@ -20,6 +20,7 @@ export async function thinSteps(shrinking: Shrinking): Promise<void> {
       accept(all.filter((step) => !isCandidate(step) || kept.includes(step))),
     );
   }
+  for (const [i, { times, ...once }] of present().entries()) if (times) await accept(present().with(i, once));
   shrinking.isCutShort = shrinking.isOver;
 }
 

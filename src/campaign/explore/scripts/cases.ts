@@ -2,7 +2,7 @@
 import type { PlanInput } from "../../../../core/plan.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
 import type { Step } from "../../../../core/script/steps.ts";
-import { plainRounds, type Round, twoRounds, variedRounds } from "./rounds.ts";
+import { isTelling, plainRounds, type Round, twoRounds, variedRounds } from "./rounds.ts";
 import type { ScriptResult } from "./trial.ts";
 import { type CrashPoint, ScriptWriter, type Situation, type Style } from "./writer.ts";
 
@@ -21,7 +21,7 @@ export interface Pending {
   learn?(result: Exclude<ScriptResult, { readonly validity: "broken" }>): void;
 }
 
-export const RANKS = { first: 0, plain: 1, varied: 2, crashPoint: 3, costly: 4, twoRounds: 5 };
+export const RANKS = { first: 0, telling: 1, crashPoint: 2, varied: 3, costly: 4, twoRounds: 5 };
 
 const REGISTER = "register";
 const SITUATIONS: readonly Situation[] = ["follower's write", "leader's write", "election"];
@@ -70,7 +70,8 @@ export class StoreCases {
       this.#addAll();
     };
     if (!this.style.hasEnding || this.#workloads[0] !== REGISTER) this.#addAll();
-    else this.#add({ workload: REGISTER, rank: RANKS.first, steps: new ScriptWriter(this.style).calm(), learn });
+    else
+      this.#add({ workload: REGISTER, rank: RANKS.first, steps: new ScriptWriter(this.style).calm(), learn });
   }
 
   #addAll(): void {
@@ -78,7 +79,13 @@ export class StoreCases {
     const writer = new ScriptWriter(this.style);
     for (const workload of this.#workloads.filter((name) => name !== REGISTER))
       for (const rounds of plainRounds(nodes))
-        this.#add({ workload, event: "one round", rank: RANKS.costly, steps: writer.underLoad(rounds), settings: LOAD });
+        this.#add({
+          workload,
+          event: "one round",
+          rank: RANKS.costly,
+          steps: writer.underLoad(rounds),
+          settings: LOAD,
+        });
     if (!this.#workloads.includes(REGISTER)) return;
     const add = (event: Kind, rank: number, rounds: readonly Round[]): void =>
       this.#add({
@@ -89,20 +96,22 @@ export class StoreCases {
         steps: writer.ofRounds(rounds),
         ...(rounds[0]?.variation === "slow disks" && { settings: SLOW_DISKS }),
       });
-    for (const rounds of plainRounds(nodes)) add("one round", RANKS.plain, rounds);
-    for (const rounds of variedRounds(nodes))
-      add("one round", rounds[0]?.variation === "many writes" ? RANKS.costly : RANKS.varied, rounds);
+    for (const rounds of [...plainRounds(nodes), ...variedRounds(nodes)]) {
+      const rank = rounds[0]?.variation === "many writes" ? RANKS.costly : RANKS.varied;
+      add("one round", rounds.every(isTelling) ? RANKS.telling : rank, rounds);
+    }
     for (const rounds of twoRounds(nodes)) add("two rounds", RANKS.twoRounds, rounds);
     if (!hasLeader || !failsOver || nodes < 3) return;
+    this.#add({ workload: REGISTER, event: "one round", rank: RANKS.telling, steps: writer.withoutMajority() });
     for (const steps of writer.ofElections())
-      this.#add({ workload: REGISTER, event: "election", rank: RANKS.plain, steps });
+      this.#add({ workload: REGISTER, event: "election", rank: RANKS.telling, steps });
     for (const situation of SITUATIONS) {
       const learn: Pending["learn"] = ({ calls = [] }) => {
         for (const point of crashPointsAt(calls))
           this.#add({
             workload: REGISTER,
             event: "crash point",
-            rank: RANKS.crashPoint,
+            rank: point.power && point.nth === 1 ? RANKS.crashPoint : RANKS.varied,
             steps: writer.atCrashPoint(situation, point),
           });
       };

@@ -9,11 +9,20 @@ import { spaceOf, whyRefused } from "../../hunt/space.ts";
 import type { CaseEntry } from "../explorer.ts";
 import { ScriptExplorer } from "./explorer.ts";
 
-const PASS = { validity: "valid", isHit: true, summary: "", scope: { checked: [], notCompared: [], notTried: [] } };
+const PASS = {
+  validity: "valid",
+  isHit: true,
+  summary: "",
+  scope: { checked: [], notCompared: [], notTried: [] },
+};
 const CALLS = [{ name: "fsync", target: "log", count: 3 }];
 const space = spaceOf({ system: "raftkv", workload: "register" }, builtins);
 
-async function explored(outcomeOf: (steps: readonly Step[]) => object = () => ({}), most = Infinity, own = space) {
+async function explored(
+  outcomeOf: (steps: readonly Step[]) => object = () => ({}),
+  most = Infinity,
+  own = space,
+) {
   const explorer = new ScriptExplorer(own, 1);
   const run = async (_: unknown, { plan }: { plan: PlanInput }) => ({
     ...PASS,
@@ -28,7 +37,8 @@ async function explored(outcomeOf: (steps: readonly Step[]) => object = () => ({
 }
 
 const stepsOf = (explorer: ScriptExplorer) => explorer.finished.flatMap(({ job }) => job.steps);
-const omissions = (explorer: ScriptExplorer) => explorer.scope("budget").notTried.map(({ what, why }) => `${what}: ${why}`);
+const omissions = (explorer: ScriptExplorer) =>
+  explorer.scope("budget").notTried.map(({ what, why }) => `${what}: ${why}`);
 
 it.each([3, 5])("writes different scripts that can all be run on %i nodes", async (nodes) => {
   const own = { ...space, fixed: { ...space.fixed, nodes } };
@@ -39,11 +49,19 @@ it.each([3, 5])("writes different scripts that can all be run on %i nodes", asyn
 });
 
 it("passes with the size up to which everything was tried", async () => {
-  const [early, most, all] = [await explored(undefined, 20), await explored(undefined, 100), await explored()];
+  const [early, most, all] = [
+    await explored(undefined, 20),
+    await explored(undefined, 100),
+    await explored(),
+  ];
   expect(early.doubt()).toMatch(/did not run/);
   expect([most.doubt(), most.coverage().rounds]).toEqual([undefined, 1]);
   expect(omissions(most)).toContainEqual(expect.stringMatching(/^\d+ scripts of two rounds: out of time/));
-  expect([all.doubt(), all.coverage().rounds, all.coverage().events["crash point"]]).toEqual([undefined, 2, 12]);
+  expect([all.doubt(), all.coverage().rounds, all.coverage().events["crash point"]]).toEqual([
+    undefined,
+    2,
+    12,
+  ]);
 });
 
 it("does not count a script whose fault found nothing to hit", async () => {
@@ -60,7 +78,9 @@ it("is unknown if a script is", async () => {
 });
 
 it("leaves out the scripts that contain a failing round", async () => {
-  const explorer = await explored((steps) => (steps.some(({ fault }) => fault === "pause") ? { validity: "invalid" } : {}));
+  const explorer = await explored((steps) =>
+    steps.some(({ fault }) => fault === "pause") ? { validity: "invalid" } : {},
+  );
   expect(explorer.finished.filter(({ result }) => result.validity === "invalid")).toHaveLength(2);
   expect(explorer.superseded.length).toBeGreaterThan(20);
 });
@@ -75,13 +95,19 @@ it("names nodes if no leader is known", async () => {
 });
 
 it("reads only from the leader if followers fail without a fault", async () => {
-  const explorer = await explored((steps) => (steps.some(({ on }) => on === "all") ? { validity: "invalid" } : {}));
+  const explorer = await explored((steps) =>
+    steps.some(({ on }) => on === "all") ? { validity: "invalid" } : {},
+  );
   expect(explorer.finished.filter(({ result }) => result.validity === "invalid")).toHaveLength(1);
   expect(explorer.finished.length).toBeGreaterThan(300);
 });
 
 it("has only the faults that were named", async () => {
-  const explorer = await explored(undefined, Infinity, spaceOf({ system: "raftkv", faults: ["kill"] }, builtins));
+  const explorer = await explored(
+    undefined,
+    Infinity,
+    spaceOf({ system: "raftkv", faults: ["kill"] }, builtins),
+  );
   expect(new Set(stepsOf(explorer).flatMap(({ fault }) => fault ?? []))).toEqual(new Set(["kill"]));
   expect(omissions(explorer)).toContainEqual(expect.stringMatching(/^partition: /));
 });

@@ -34,7 +34,7 @@ export interface FinishedScript {
 /** Those that are explored unless the user names another. */
 const WORKLOADS = ["register", "watch"];
 /** A stranded leader keeps several calls waiting, beside the reads of each key. */
-const THREADS_PER_NODE = 12;
+const THREADS_PER_NODE = 24;
 /** Seconds. Such a call should still wait when its leader comes back. */
 const TIMEOUT = 10;
 /** A write costs a program a hundred times as much as a node that is written for the simulator. */
@@ -75,7 +75,7 @@ export class ScriptExplorer implements CaseSource {
       manyWrites: MANY_WRITES[simulatedBackend.runs(system) ? "models" : "programs"],
     };
     this.#cases = new StoreCases(this.workloads, style, (pending) => {
-      if (!isOpening || pending.rank <= RANKS.crashPoint) this.#add(pending);
+      if (!isOpening || pending.rank <= RANKS.varied) this.#add(pending);
     });
     if (this.workloads.length > 0) this.#cases.begin();
   }

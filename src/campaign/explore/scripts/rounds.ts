@@ -13,6 +13,8 @@ export interface Round extends Hit {
   readonly join?: "after" | "with" | "instead";
   /** What differs from the usual round, which has one write. */
   readonly variation?: "no write" | "many writes" | "long" | "slow disks" | "clock back" | "clock forward";
+  /** Whether the ending begins by cutting off another follower, and not the leader. */
+  readonly keepsLeader?: boolean;
 }
 
 const lasting = (fault: Hit["fault"], target: string): Hit => ({ fault, target, lasts: true });
@@ -40,6 +42,12 @@ export function strandsLeader({ fault, target, lasts }: Hit): boolean {
   return lasts && fault !== "kill" && target.startsWith("leader");
 }
 
+/** Whether it says the most among the rounds like it: a partition leaves a node running, and a power loss is a kill too. */
+export function isTelling({ fault, target, lasts, variation, keepsLeader }: Round): boolean {
+  if (variation === undefined && !keepsLeader) return lasts || fault === "power" || target === "all";
+  return fault === "partition" && target !== CUT_LINK && (variation === (keepsLeader ? "long" : "clock back"));
+}
+
 export function plainRounds(nodes: number): Round[][] {
   return hitsOf(nodes).map((hit) => [hit]);
 }
@@ -55,6 +63,10 @@ export function variedRounds(nodes: number): Round[][] {
     ...varied("no write", ({ lasts }) => lasts),
     ...varied("long", ({ lasts }) => lasts),
     ...varied("many writes", ({ lasts }) => lasts),
+    ...hits.filter(({ lasts }) => lasts).flatMap((hit) => [
+      [{ ...hit, keepsLeader: true }],
+      [{ ...hit, keepsLeader: true, variation: "long" } as const],
+    ]),
   ];
 }
 
@@ -89,6 +101,7 @@ export function contains(script: readonly Round[], smaller: readonly Round[]): b
     own.fault === other.fault &&
     own.target === other.target &&
     own.lasts === other.lasts &&
+    (!other.keepsLeader || own.keepsLeader === true) &&
     (other.variation === undefined ? own.variation !== "no write" : own.variation === other.variation);
   return smaller.length === 1 && script.some((own) => isLike(own, smaller[0] as Round));
 }

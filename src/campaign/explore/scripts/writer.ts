@@ -11,7 +11,7 @@ export interface Style {
   readonly failsOver: boolean;
   /** False once the reads of followers have failed without a fault, which would hide all other failures. */
   readonly readsFollowers: boolean;
-  /** Whether a script ends by cutting off its leader twice, so that each node has to take part in a majority. */
+  /** Whether a script has its `Ending`. */
   readonly hasEnding: boolean;
   /** How many writes exceed the usual threshold of a snapshot. */
   readonly manyWrites: number;
@@ -25,16 +25,27 @@ export interface CrashPoint extends Omit<SystemCall, "node"> {
   readonly power: boolean;
 }
 
+/** A script ends with two turns. Each cuts a minority off and heals all else, so that the stalest nodes are needed. */
+interface Ending {
+  /** The names of the faults that last until then. */
+  readonly active?: readonly string[];
+  readonly keepsLeader?: boolean | undefined;
+  /** Whether a write comes right before the first turn. */
+  readonly hasWrite?: boolean;
+  readonly turns?: number;
+}
+
 const WRITE: Step = { f: "write" };
 /** The keys of the writes that a stranded leader gets, and of many in a row. Those of `WRITE` must not hide them. */
 const [STRANDED_KEY, BULK_KEY] = ["r1", "r2"];
 /** More than the entries that its successors add, so that its log is the longer one. */
-const STRANDED_WRITES = 4;
+const STRANDED_WRITES = 16;
 /** Seconds that outlast the usual election timeouts and leases. */
 const WHILE = 5;
 /** Shorter than the bound of a condition, so that a timer on the wall clock still fires within that. */
 const JUMP_MS = 20_000;
 const NAMES = ["first", "second"] as const;
+const TURNS = ["next", "last"] as const;
 
 export class ScriptWriter {
   readonly #style: Style;
@@ -50,18 +61,34 @@ export class ScriptWriter {
 
   /** Each fault comes right after an acknowledged write, of whose commit the followers have yet to hear. */
   ofRounds(rounds: readonly Round[]): Step[] {
+    let active: string[] = [];
     const steps = rounds.flatMap((round, i): Step[] => {
-      const isOverlaid = rounds[i + 1]?.join === "with";
       const name = NAMES[i] as string;
-      const isBroken = round.lasts || (round.join !== "instead" && rounds[i - 1]?.lasts === true);
+      const write = i > 0 && round.join !== "with" ? [this.#write(active.length > 0)] : [];
+      const injection = injectionOf(round, name);
+      active = [...(round.join === "instead" ? [] : active), ...injection.flatMap(({ as }) => as ?? [])];
       return [
-        ...(i > 0 && round.join !== "with" ? [this.#write(rounds[i - 1]?.lasts)] : []),
-        ...injectionOf(round, name),
+        ...write,
+        ...injection,
         ...(strandsLeader(round) && round.variation !== "no write" ? [strandedWrites(name)] : []),
-        ...(isOverlaid ? [] : this.#activity(round, isBroken)),
+        ...(rounds[i + 1]?.join === "with" ? [] : this.#activity(round, active.length > 0)),
       ];
     });
-    return this.#script([...steps, ...(rounds.some(({ lasts }) => lasts) ? this.#healing() : [])]);
+    const { variation, keepsLeader } = rounds.at(-1) ?? {};
+    return this.#script(steps, { active, keepsLeader, hasWrite: variation !== "no write" });
+  }
+
+  /** No majority is left for a while. The old leader then comes back first, with the writes that it has stranded. */
+  withoutMajority(): Step[] {
+    const steps: Step[] = [
+      { fault: "partition", target: "leader", as: "old" },
+      { fault: "partition", target: this.#minority("follower"), as: "others" },
+      strandedWrites("old"),
+      { wait: WHILE },
+      { heal: "old" },
+      ...this.#activity({}, true),
+    ];
+    return this.#script(steps, { active: ["others"] });
   }
 
   /** The same faults under a workload's random load, for one that has no single writes and reads. */
@@ -77,30 +104,29 @@ export class ScriptWriter {
     const { name = "none", target = "", nth = 1, power = false } = point ?? {};
     const value = { afterSystemCall: { name, target }, nth, power };
     const crash = (nodes: string): Step => ({ fault: "restart", target: nodes, value });
-    const followers = Array.from({ length: Math.floor((this.#style.nodes - 1) / 2) }, () => "follower");
     const isLeaders = situation === "leader's write";
     const steps: Step[] =
       situation === "election"
         ? [
-            { fault: "partition", target: "leader" },
+            { fault: "partition", target: "leader", as: "away" },
             crash("rest"),
             { until: "writable" },
             { heal: "restart" },
           ]
         : [
-            { fault: "partition", target: followers.join(","), as: "behind" },
+            { fault: "partition", target: this.#minority("follower"), as: "behind" },
             { until: "leader", as: "writer" },
             crash(isLeaders ? "writer" : "follower"),
             { ...WRITE, on: "writer" },
             { heal: "restart" },
             // The node that has crashed is then the only one that can tell the others of the write.
-            { fault: "partition", target: isLeaders ? "follower" : "writer" },
+            { fault: "partition", target: isLeaders ? "follower" : "writer", as: "away" },
             { heal: "behind" },
             { until: "readable" },
           ];
     if (point === undefined)
       return this.#cast([this.#settled, WRITE, ...steps.slice(0, steps.findIndex(({ heal }) => heal) + 1)]);
-    return this.#script([...steps, this.#read("rest"), WRITE, ...this.#healing()]);
+    return this.#script([...steps, this.#read("rest")], { active: ["away"], turns: 1 });
   }
 
   /** The winner of an election is cut off before it has replicated anything, and the others elect again. */
@@ -118,13 +144,12 @@ export class ScriptWriter {
         this.#script([
           ...opening,
           { until: "become-leader", as: "winner" },
-          { fault: "partition", target: "winner" },
+          { fault: "partition", target: "winner", as: "away" },
           { heal: "old" },
           ...restart,
           strandedWrites("winner"),
           ...this.#activity({}, true),
-          ...this.#healing(),
-        ]),
+        ], { active: ["away"] }),
       ),
     );
   }
@@ -133,10 +158,23 @@ export class ScriptWriter {
     return { until: this.#style.hasLeader ? "leader" : "writable" };
   }
 
-  #script(body: readonly Step[]): Step[] {
-    const target = this.#style.nodes > 4 ? "leader,follower" : "leader";
-    const turn = [{ fault: "partition", target }, { until: "writable" }, this.#read("rest"), { heal: "all" }];
-    return this.#cast([this.#settled, WRITE, ...body, ...(this.#style.hasEnding ? [...turn, ...turn] : [])]);
+  #script(body: readonly Step[], { active = [], keepsLeader, hasWrite = true, turns = 2 }: Ending = {}): Step[] {
+    const ending = TURNS.slice(0, turns).flatMap((name, i): Step[] => [
+      ...(hasWrite || i > 0 ? [WRITE] : []),
+      { fault: "partition", target: this.#minority(keepsLeader && i === 0 ? "follower" : "leader"), as: name },
+      ...(i === 0 ? active : TURNS.slice(0, 1)).map((heal) => ({ heal })),
+      { until: "readable" },
+      this.#read("rest"),
+    ]);
+    const healing = [{ heal: "all" }, this.#read("all"), { until: "readable" }, this.#read("all")];
+    const last = this.#style.hasEnding ? [...ending, WRITE] : active.length > 0 ? healing : [];
+    return this.#cast([this.#settled, WRITE, ...body, ...last]);
+  }
+
+  /** As many nodes as may be missing, the first with this role. */
+  #minority(first: string): string {
+    const others = Math.max(0, Math.floor((this.#style.nodes - 1) / 2) - 1);
+    return [first, ...Array.from({ length: others }, () => "follower")].join(",");
   }
 
   /** A successor is awaited by reads, since a write would hide a stale state. */
@@ -152,10 +190,6 @@ export class ScriptWriter {
     ];
   }
 
-  #healing(): Step[] {
-    return [{ heal: "all" }, this.#read("all"), { until: "readable" }, this.#read("all")];
-  }
-
   #write(isBroken = false): Step {
     return isBroken && !this.#style.failsOver ? { ...WRITE, on: "rest" } : WRITE;
   }
@@ -167,15 +201,15 @@ export class ScriptWriter {
   #cast(steps: readonly Step[]): Step[] {
     if (this.#style.hasLeader) return [...steps];
     const others = Array.from({ length: this.#style.nodes - 1 }, (_, i) => `n${i + 2}`);
-    const nodes: { readonly [role: string]: string } = {
-      leader: "n1",
-      follower: "n2",
-      followers: others.join(","),
+    // Without a leader, each turn of the ending takes other nodes.
+    const named = (text: string, isLast = false): string => {
+      const [leader, ...followers] = isLast ? [...others.toReversed(), "n1"] : ["n1", ...others];
+      const roles = text.replace("followers", followers.join(",")).replace("leader", leader as string);
+      return roles.replace(/follower/g, () => followers.shift() as string);
     };
-    const named = (text: string): string => text.replace(/\w+/g, (word) => nodes[word] ?? word);
     return steps.map(({ target, on, ...step }) => ({
       ...step,
-      ...(target && { target: named(target) }),
+      ...(target && { target: named(target, step.as === TURNS[1]) }),
       ...(on && { on: named(on) }),
     }));
   }
@@ -186,6 +220,7 @@ function injectionOf({ fault, target, lasts, join, variation }: Round, name: str
     fault: "clock",
     target: nodes,
     value: { kind, byMs: JUMP_MS },
+    as: "jump",
   });
   return [
     { fault, target: target === "former" ? NAMES[0] : target, ...(lasts ? { as: name } : { duration: 0 }) },
