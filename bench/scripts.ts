@@ -27,7 +27,10 @@ const [subject = "", seeds = "1,2,3", ...names] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), "faultline-bench-"));
 
 /** Resolves to a line about the first finding, which includes the time to store its report. */
-async function search(command: typeof explore | typeof hunt, request: PlanRequest): Promise<string | undefined> {
+async function search(
+  command: typeof explore | typeof hunt,
+  request: PlanRequest,
+): Promise<string | undefined> {
   const [stop, before] = [new AbortController(), process.cpuUsage()];
   let [cpuSeconds, cases] = [0, 0];
   const onEvent = (event: CampaignEvent): void => {
@@ -49,7 +52,9 @@ async function search(command: typeof explore | typeof hunt, request: PlanReques
   return `${command.name}, ${cpuSeconds.toFixed(0)} CPU-s, ${cases} runs: ${first.headline}`;
 }
 
-async function count(requests: readonly (readonly [name: string, request: () => PlanRequest])[]): Promise<void> {
+async function count(
+  requests: readonly (readonly [name: string, request: () => PlanRequest])[],
+): Promise<void> {
   const chosen = requests.filter(([name]) => names.length === 0 || names.includes(name));
   let found = 0;
   for (const [name, make] of chosen) {
@@ -72,7 +77,9 @@ try {
     Object.assign(simulation, { attach: blind });
     await count(BUGS.map((bug) => [bug, () => ({ system: "raftkv", workload: "register", bug })]));
   } else if (subject === "tutorial") {
-    await count(mistakes.map(({ name, edits }) => [name, () => ({ system: tutorialStore(join(folder, name), edits) })]));
+    await count(
+      mistakes.map(({ name, edits }) => [name, () => ({ system: tutorialStore(join(folder, name), edits) })]),
+    );
   } else {
     const options = { store: join(folder, "store"), budget: 86_400, keepGoing: true };
     const { validity, reason = "", coverage } = await explore({ system: tutorialStore(folder) }, options);

@@ -16,7 +16,13 @@ export function tutorialStore(folder: string, edits: Mistake["edits"] = []): Sys
     writeFileSync(join(folder, file), source.split(from).join(to));
   }
   const outfile = join(folder, "server.mjs");
-  esbuild.buildSync({ entryPoints: [join(folder, "src/server.ts")], outfile, bundle: true, format: "esm", platform: "node" });
+  esbuild.buildSync({
+    entryPoints: [join(folder, "src/server.ts")],
+    outfile,
+    bundle: true,
+    format: "esm",
+    platform: "node",
+  });
   return defineSystem({
     name: "kv",
     defaults: { place: "simulated", nodes: 3 },

@@ -52,7 +52,12 @@ export function checkedRun<Api>(
   const standIns = (stage.cluster.services ?? []).flatMap(({ name, standIn }) =>
     standIn === undefined ? [] : [{ service: name, ...standIn }],
   );
-  const overall = overallVerdict(verdicts, faults, nodeEnds, plan.steps ? "by roles" : plan.script !== undefined);
+  const overall = overallVerdict(
+    verdicts,
+    faults,
+    nodeEnds,
+    plan.steps ? "by roles" : plan.script !== undefined,
+  );
   const rounds = [...recorded.earlierRounds, overall.validity];
   const unsuccessful =
     workload.operations && plan.script === undefined

@@ -34,12 +34,13 @@ import { markingContention } from "./contention.ts";
 import { Driver } from "./driver.ts";
 import { beginsInvalid, EarlyCheck } from "./early-check.ts";
 import type { EndingScene } from "./ending.ts";
+import { FinalReads } from "./final-reads.ts";
 import { Injectors } from "./injectors.ts";
 import type { Sink, Test } from "./interfaces.ts";
 import { Load, whyFinalIsLast } from "./load.ts";
 import { MemoryGuard } from "./memory.ts";
 import { MinorityStage } from "./minority-stage.ts";
-import { endOfBackoff, longestWaiting, redeliveryTime } from "./patience.ts";
+import { endOfBackoff, longestWaiting } from "./patience.ts";
 import { probeAll } from "./probes.ts";
 import { Healer } from "./recovery.ts";
 import { InferredLeaders } from "./store/leaders.ts";
@@ -50,8 +51,6 @@ import { Worker, type WorkerOptions } from "./worker.ts";
 const SETUPS = 30;
 /** After so many attempts, the setup of a store goes to its nodes in turn, since the first may be a follower. */
 const SETUPS_ON_FIRST = 5;
-/** The share of a recovery's bound for which the final reads of a store wait. They need the rest for themselves. */
-const AWAITING_WRITE = 3 / 4;
 /** The share of the plan's budget that a check in mid-run may take. */
 const MID_RUN = 1 / 20;
 
@@ -72,6 +71,7 @@ export class Recording<Api> {
   readonly #stage: Stage<Api>;
   readonly #driver: Driver;
   readonly #healer: Healer;
+  readonly #reads: FinalReads;
   readonly #minority: MinorityStage;
   readonly #injectors: Injectors;
   /** Plays the script, or this round's schedule of faults. */
@@ -154,13 +154,23 @@ export class Recording<Api> {
       listening.leaders ??= InferredLeaders.of(stage.cluster, test.store);
       this.store = new Store(test as Test<unknown>, test.store, { ...caller, leaders: listening.leaders });
     }
+    this.#reads = new FinalReads(test as Test<unknown>, {
+      ...caller,
+      stage,
+      events,
+      driver: this.#driver,
+      healer: this.#healer,
+      check: (history) => this.#check(history),
+      moveClientsTo: (firstNode) => this.#moveClientsTo(firstNode),
+      isClosed: () => this.#isClosed,
+    });
     this.#minority = new MinorityStage(test as Test<unknown>, {
       ...caller,
       healer: this.#healer,
       store: this.store,
       nemesis: (call) => this.#nemesisDoes(call),
       readUntil: (deadline, view) =>
-        this.#readUntil(deadline, (events) => this.#check(view(events)).some(isInvalid)),
+        this.#reads.until(deadline, (events) => this.#check(view(events)).some(isInvalid)),
       lag: async (minority, bound) => {
         const { lag } = test.ending ?? {};
         // Nothing may have been healed yet.
@@ -379,7 +389,7 @@ export class Recording<Api> {
     this.#enter("final");
     if (
       (workload.final ?? workload.readBack) !== undefined &&
-      !(await this.#healer.outlast(this.store ? this.#readStore(this.store) : this.#readFinal(backoff)))
+      !(await this.#healer.outlast(this.store ? this.#reads.ofStore(this.store) : this.#reads.ofAny(backoff)))
     )
       this.#enter("abandoned");
     return this.phases.abandoned === undefined && this.#healer.isHealthy;
@@ -397,66 +407,6 @@ export class Recording<Api> {
     if (ending || isProbed) await this.#nemesisDoes({ f: PROBE, value: null });
   }
 
-  /** Nodes that are up may still lack a leader. Unless that is known to matter, it is waited for if no read succeeds. */
-  async #readStore(store: Store): Promise<void> {
-    const deadline = this.now() + AWAITING_WRITE * this.#healer.bound;
-    const { readsNeedLeader } = store;
-    if (readsNeedLeader) await store.awaitWrite(deadline);
-    const from = this.events.length;
-    await this.#readFinal(0);
-    const outcomes = this.events.slice(from);
-    if (readsNeedLeader || outcomes.length === 0 || outcomes.some(({ type }) => type === "ok")) return;
-    if (await store.awaitWrite(deadline)) await this.#readFinal(0);
-  }
-
-  /** A wrong state is read again while callers may still be backing off, or a queue may still redeliver. */
-  async #readFinal(backoff: Nanos): Promise<void> {
-    const { workload } = this.#test;
-    const began = this.now();
-    const isResumable = whyFinalIsLast(workload) === undefined;
-    if (backoff > 0 && !isResumable) await wait(this.#stage.runtime, backoff);
-    const isUnsettled = (events: readonly Op[]): boolean =>
-      this.#check(new History(events)).some(({ validity }) => validity !== "valid");
-    await this.#readUntil(backoff > 0 && isResumable ? began + this.#healer.bound : 0, isUnsettled);
-    const redelivery = redeliveryTime(workload.redeliversAfter, this.#stage.clocks?.());
-    const isMissing = (events: readonly Op[]): boolean => {
-      const anomalies = this.#check(new History(events)).flatMap((verdict) => verdict.anomalies);
-      return anomalies.length > 0 && anomalies.every(({ facts }) => facts?.quietNs !== undefined);
-    };
-    if (redelivery > 0) await this.#readAgain(began + redelivery, isMissing, this.now() - began);
-  }
-
-  async #readUntil(deadline: Nanos, isWrong: (events: readonly Op[]) => boolean): Promise<void> {
-    const began = this.now();
-    await this.#readAll();
-    await this.#readAgain(deadline, isWrong, this.now() - began);
-  }
-
-  /** While the state is wrong, it is read again, until a read begins after the deadline. The last reads `took` so long. */
-  async #readAgain(deadline: Nanos, isWrong: (events: readonly Op[]) => boolean, took: Nanos): Promise<void> {
-    const isLate = (): boolean =>
-      (this.events.findLast(({ type }) => type === "invoke")?.time ?? 0) >= deadline;
-    for (
-      let lead = Math.round(0.9 * took);
-      !this.#isClosed && !isLate() && isWrong(this.events.slice());
-      lead = 0
-    ) {
-      await wait(this.#stage.runtime, Math.max(0, deadline - lead - this.now()));
-      await this.#readAll();
-    }
-  }
-
-  /** With fewer threads than nodes, the threads move on to the next nodes and read again. */
-  async #readAll(): Promise<void> {
-    const { plan, workload } = this.#test;
-    this.#moveClientsTo(0);
-    await this.#read();
-    while (workload.probes !== undefined && this.#firstNode + plan.concurrency < this.#nodes.length) {
-      this.#moveClientsTo(this.#firstNode + plan.concurrency);
-      await this.#read();
-    }
-  }
-
   #moveClientsTo(firstNode: number): void {
     if (firstNode !== this.#firstNode) this.#driver.retireClients();
     this.#firstNode = firstNode;
@@ -469,17 +419,6 @@ export class Recording<Api> {
     this.#moveClientsTo(position - thread);
     await this.#driver.phase(script([{ at: 0, thread, call }]));
     return this.events.at(-1) as Op;
-  }
-
-  /** A case has reads of its own. */
-  async #read(): Promise<void> {
-    const { plan, workload } = this.#test;
-    if (workload.final !== undefined) await this.#driver.phase(clients(workload.final));
-    for (let pass = 0; workload.readBack && plan.exploredCase === undefined && !this.#isClosed; pass++) {
-      const reads = workload.readBack(this.#history(), pass);
-      if (reads === undefined) return;
-      await this.#driver.phase(clients(reads));
-    }
   }
 
   #probe(): Promise<Json> {

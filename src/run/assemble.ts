@@ -233,7 +233,10 @@ export function placeOf(
   // A system without a readiness probe is ready when the workload's client gets a response.
   if (probe && !system.ready) {
     const read = (context: ClientContext): Promise<unknown> => probe(connect(context));
-    served = { ...served, ready: store ? allowingFollowers(read, store.boot, plan.steps && SCRIPTS_WARM_UP) : read };
+    served = {
+      ...served,
+      ready: store ? allowingFollowers(read, store.boot, plan.steps && SCRIPTS_WARM_UP) : read,
+    };
   }
   return backend.place(served, connect);
 }

@@ -32,12 +32,18 @@ describe("the script of a deposed leader", () => {
     [3, 5, 40],
   ])("does the same with seed %i, %i nodes and %i election ticks", async (seed, nodes, electionTicks) => {
     const plan = { seed, nodes, raftkv: { checkQuorum: false, electionTicks } };
-    expect(failuresOf((await play(DEPOSED, { ...plan, bug: "read-without-quorum" })).result)).toContainEqual(STALE);
+    expect(failuresOf((await play(DEPOSED, { ...plan, bug: "read-without-quorum" })).result)).toContainEqual(
+      STALE,
+    );
     expect(exitCode((await play(DEPOSED, plan)).result)).toBe(0);
   });
 
   it("shrinks to the steps that it needs, and stays a script by roles", async () => {
-    const script = [{ fault: "kill", target: "follower", duration: 0 }, ...DEPOSED, { fault: "pause", target: "all" }];
+    const script = [
+      { fault: "kill", target: "follower", duration: 0 },
+      ...DEPOSED,
+      { fault: "pause", target: "all" },
+    ];
     const plan = resolve({ nodes: 3, script, bug: "read-without-quorum", raftkv: { checkQuorum: false } });
     const small = await shrink(plan, { run: (each) => runInMemory(each, builtins), spent: () => 0 });
     expect(small.plan.faults).toEqual(["partition"]);
@@ -60,7 +66,9 @@ it("lets two spans of one fault overlap, and heals each by itself", async () => 
   );
   const [first, second] = faultSpans(history);
   expect(first?.nodes).not.toEqual(second?.nodes);
-  expect([first, second].map((span) => Math.round(((span?.until ?? 0) - (span?.from ?? 0)) / 1e9))).toEqual([2, 3]);
+  expect([first, second].map((span) => Math.round(((span?.until ?? 0) - (span?.from ?? 0)) / 1e9))).toEqual([
+    2, 3,
+  ]);
   expect(result).toMatchObject({ validity: "valid", faults: [{ fault: "kill", starts: 2, hits: 2 }] });
 });
 
@@ -72,13 +80,17 @@ describe("a condition that never holds", () => {
     const refusing = { write: async () => ({ type: "fail", error: "no leader" }) as const };
     const open: typeof test.workload.open = (...given) => {
       const client = test.workload.open(...given);
-      const write: typeof client.invoke.write = (...call) => (isStuck ? refusing : client.invoke).write?.(...call);
+      const write: typeof client.invoke.write = (...call) =>
+        (isStuck ? refusing : client.invoke).write?.(...call);
       return { ...client, invoke: { ...client.invoke, write } };
     };
     const record = ({ f }: { f: string }) => {
       isStuck ||= f === "start-kill";
     };
-    const { result } = await run({ ...test, workload: { ...test.workload, open } }, { record, messages: false });
+    const { result } = await run(
+      { ...test, workload: { ...test.workload, open } },
+      { record, messages: false },
+    );
     expect(failuresOf(result)).toContainEqual({ checker: "conditions", anomaly: "no failover" });
     expect(exitCode((await play(script)).result)).toBe(0);
   });
@@ -116,7 +128,9 @@ describe("a restart at a call", () => {
 it("runs the workload's load only while the script asks for it", async () => {
   const script = [{ wait: 1 }, { load: true }, { wait: 2 }, { load: false }, { wait: 2 }];
   const { history, result } = await play(script, { workload: "set" });
-  const times = history.byFunction("add").map(({ invokeTime }) => (invokeTime - Number(result.phases.load)) / 1e9);
+  const times = history
+    .byFunction("add")
+    .map(({ invokeTime }) => (invokeTime - Number(result.phases.load)) / 1e9);
   expect([Math.round(Math.min(...times)), Math.round(Math.max(...times))]).toEqual([1, 3]);
 });
 

@@ -102,7 +102,12 @@ export class StoreCases {
     }
     for (const rounds of twoRounds(nodes)) add("two rounds", RANKS.twoRounds, rounds);
     if (!hasLeader || !failsOver || nodes < 3) return;
-    this.#add({ workload: REGISTER, event: "one round", rank: RANKS.telling, steps: writer.withoutMajority() });
+    this.#add({
+      workload: REGISTER,
+      event: "one round",
+      rank: RANKS.telling,
+      steps: writer.withoutMajority(),
+    });
     for (const steps of writer.ofElections())
       this.#add({ workload: REGISTER, event: "election", rank: RANKS.telling, steps });
     for (const situation of SITUATIONS) {

@@ -45,7 +45,7 @@ export function strandsLeader({ fault, target, lasts }: Hit): boolean {
 /** Whether it says the most among the rounds like it: a partition leaves a node running, and a power loss is a kill too. */
 export function isTelling({ fault, target, lasts, variation, keepsLeader }: Round): boolean {
   if (variation === undefined && !keepsLeader) return lasts || fault === "power" || target === "all";
-  return fault === "partition" && target !== CUT_LINK && (variation === (keepsLeader ? "long" : "clock back"));
+  return fault === "partition" && target !== CUT_LINK && variation === (keepsLeader ? "long" : "clock back");
 }
 
 export function plainRounds(nodes: number): Round[][] {
@@ -63,10 +63,12 @@ export function variedRounds(nodes: number): Round[][] {
     ...varied("no write", ({ lasts }) => lasts),
     ...varied("long", ({ lasts }) => lasts),
     ...varied("many writes", ({ lasts }) => lasts),
-    ...hits.filter(({ lasts }) => lasts).flatMap((hit) => [
-      [{ ...hit, keepsLeader: true }],
-      [{ ...hit, keepsLeader: true, variation: "long" } as const],
-    ]),
+    ...hits
+      .filter(({ lasts }) => lasts)
+      .flatMap((hit) => [
+        [{ ...hit, keepsLeader: true }],
+        [{ ...hit, keepsLeader: true, variation: "long" } as const],
+      ]),
   ];
 }
 

@@ -141,15 +141,18 @@ export class ScriptWriter {
     ];
     return openings.flatMap((opening) =>
       [[], [{ fault: "kill", target: "rest", duration: 0 }]].map((restart) =>
-        this.#script([
-          ...opening,
-          { until: "become-leader", as: "winner" },
-          { fault: "partition", target: "winner", as: "away" },
-          { heal: "old" },
-          ...restart,
-          strandedWrites("winner"),
-          ...this.#activity({}, true),
-        ], { active: ["away"] }),
+        this.#script(
+          [
+            ...opening,
+            { until: "become-leader", as: "winner" },
+            { fault: "partition", target: "winner", as: "away" },
+            { heal: "old" },
+            ...restart,
+            strandedWrites("winner"),
+            ...this.#activity({}, true),
+          ],
+          { active: ["away"] },
+        ),
       ),
     );
   }
@@ -158,10 +161,17 @@ export class ScriptWriter {
     return { until: this.#style.hasLeader ? "leader" : "writable" };
   }
 
-  #script(body: readonly Step[], { active = [], keepsLeader, hasWrite = true, turns = 2 }: Ending = {}): Step[] {
+  #script(
+    body: readonly Step[],
+    { active = [], keepsLeader, hasWrite = true, turns = 2 }: Ending = {},
+  ): Step[] {
     const ending = TURNS.slice(0, turns).flatMap((name, i): Step[] => [
       ...(hasWrite || i > 0 ? [WRITE] : []),
-      { fault: "partition", target: this.#minority(keepsLeader && i === 0 ? "follower" : "leader"), as: name },
+      {
+        fault: "partition",
+        target: this.#minority(keepsLeader && i === 0 ? "follower" : "leader"),
+        as: name,
+      },
       ...(i === 0 ? active : TURNS.slice(0, 1)).map((heal) => ({ heal })),
       { until: "readable" },
       this.#read("rest"),
