@@ -1,5 +1,5 @@
 /** Reads a Dockerfile without building it: what the image runs, and which files of this machine it has where. */
-import { join, posix, resolve } from "node:path";
+import { dirname, join, posix, resolve } from "node:path";
 import { split } from "shlex";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -41,7 +41,8 @@ export const EMPTY: Stage = {
 /** The stage that becomes the image. Throws UsageError. */
 export function readDockerfile({ context, dockerfile, args, target }: Build): Stage {
   const file = resolve(context, dockerfile);
-  const text = textOf(file);
+  // Docker also takes the default name in lower case.
+  const text = textOf(file) ?? textOf(file.replace(/(?<=[\\/])Dockerfile$/, "dockerfile"));
   if (text === undefined) throw new UsageError(`${file} does not exist; correct the service's build`);
   const stages = new Map<string, Stage>();
   let variables: Variables = {};
@@ -140,20 +141,29 @@ function assigned(words: readonly string[]): Variables {
 
 /** A compiler's output may lie anywhere in an image, so on this machine it is a file beside the sources. */
 function run(stage: Stage, whole: string, context: string): void {
-  const folder = localPathIn(stage, stage.workdir);
-  for (const part of whole.split("&&").map((each) => each.trim())) {
+  let inside = stage.workdir;
+  // A build step runs on this machine, so it must not bring along what follows it, such as `; rm -r src`.
+  for (const part of whole.split(/&&|[;|]/).map((each) => each.replace(/\s[\d&]?>.*|\s&\s.*/, "").trim())) {
+    inside = posix.resolve(inside, /^cd (\S+)$/.exec(part)?.[1] ?? ".");
+    const folder = localFolderIn(stage, inside);
     const [, made = ""] = /^mkdir (.*)/.exec(part) ?? [];
     stage.folders = [
       ...stage.folders,
-      ...(made.match(/(?<!\S)[^-\s]\S*/g) ?? []).map((path) => posix.resolve(stage.workdir, path)),
+      ...(made.match(/(?<!\S)[^-\s]\S*/g) ?? []).map((path) => posix.resolve(inside, path)),
     ];
     const line = part.replace(/(?<=\bgo build\b.* -o[ =])\S+/, (output) => {
       const name = `faultline-${posix.basename(output)}`;
-      stage.copies = [...stage.copies, [posix.resolve(stage.workdir, output), join(folder ?? context, name)]];
+      stage.copies = [...stage.copies, [posix.resolve(inside, output), join(folder ?? context, name)]];
       return name;
     });
     stage.steps = [...stage.steps, { line, folder }];
   }
+}
+
+/** A folder of the image may have been filled file by file. */
+function localFolderIn(stage: Stage, folder: string): string | undefined {
+  const [, file] = stage.copies.find(([inside]) => posix.dirname(inside) === folder) ?? [];
+  return localPathIn(stage, folder) ?? (file && dirname(file));
 }
 
 function copy(stage: Stage, source: Stage, operands: readonly string[]): void {

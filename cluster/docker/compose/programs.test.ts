@@ -22,6 +22,7 @@ const services = {
   fixed: { build: ".", volumes: ["/var/kv"] },
   nested: { build: "./server" },
   pulled: { image: "redis" },
+  piecemeal: { build: "./lower" },
 };
 const here = folderWith({
   "compose.yaml": { services },
@@ -51,6 +52,14 @@ RUN CGO_ENABLED=0 go build -o /out/kv ./cmd/kv
 FROM scratch
 COPY --from=build /out/kv /usr/local/bin/
 ENTRYPOINT ["kv"]`,
+  "lower/package.json": {},
+  "lower/dockerfile": `FROM node
+WORKDIR /app
+COPY package.json .
+COPY ui ./ui
+RUN npm run build > /app/log; rm -r src
+RUN cd ui && npx tsc || rm -r .
+CMD ["npm", "start"]`,
   "server/package.json": {},
   "server/Dockerfile": 'FROM node\nWORKDIR /app\nCOPY . .\nCMD ["npm", "start"]',
 });
@@ -96,4 +105,11 @@ it("refuses a volume that processes would share, and an image from elsewhere", (
   expect(programOf("fixed", true).command).toEqual(["sh", "-c", "node other.js"]);
   expect(() => programOf("fixed")).toThrow(/volume at \/var\/kv, which all nodes would share/);
   expect(() => programOf("pulled")).toThrow(/image redis, which is not built from the project/);
+});
+
+it("finds the build steps of a dockerfile that copies single files, without the commands around them", () => {
+  expect(buildStepsOf(imageOf(serviceOf("piecemeal"), layout))).toEqual([
+    { line: "npm run build", folder: join(here, "lower") },
+    { line: "npx tsc", folder: join(here, "lower/ui") },
+  ]);
 });
