@@ -22,8 +22,19 @@ const TRIAL_FILE = "faultline.trial.mjs";
 /** A step of a Dockerfile that would look for Faultline's tarball, which the image does not have. */
 const INSTALLING = /^\s*RUN\b.*\b(npm (ci|i|install)|pnpm|yarn)\b/im;
 
-/** Undefined unless the working directory has a cluster. It runs the project's build, and its nodes in the simulator. */
-export async function replicatedStoreHere(): Promise<Application | undefined> {
+const FILL_IN = `const fillIn = (what) => {
+  throw new UsageError(\`the definition cannot \${what} yet; complete the lines marked FILL IN in faultline.config.mjs\`);
+};`;
+const UNKNOWN_NODES = `// What the nodes 1, 2 and 3 run. They find each other on localhost, and clients connect to the first port.
+const node = (id) => fillIn("start a node"); // FILL IN, as in: ({ command: ["node", "server.js", id], env: { PORT: 3000 + id }, ports: [3000 + id] })`;
+
+/**
+ * Undefined unless the working directory has a cluster. It runs the project's build on this machine and the nodes in the
+ * simulator, and calls `announce` before.
+ */
+export async function replicatedStoreHere(
+  announce: (line: string) => void,
+): Promise<Application | undefined> {
   const tree = treeAt(process.cwd());
   // There `init` refuses anyway.
   const cluster = tree.files.some((file) => file.startsWith("faultline.config."))
@@ -36,25 +47,36 @@ export async function replicatedStoreHere(): Promise<Application | undefined> {
       tree.files.filter((file) => pattern.test(file) && !/lock/.test(file)),
     );
   const [documents, code] = [textOf(/\.(md|sh)$/i), codeIn(tree, tree.files.filter(isSource))];
-  const possible = possiblePorts(cluster, [textOf(/\.(json|ya?ml|toml)$/), documents, code]);
-  const trial = await tryCluster(cluster, possible, candidatesIn(documents, code));
+  const { build, source, nodes } = cluster;
+  const settings = textOf(/\.(json|ya?ml|toml|conf|cfg|ini)$/);
+  const isStartable = nodes.length > 0;
+  if (isStartable && build) announce(`Building the project on this machine: ${build.join(" ")}`);
+  if (isStartable) announce(`Starting ${nodes.length} nodes in the simulator, to try a write and a read.`);
+  const trial: Trial = isStartable
+    ? await tryCluster(
+        cluster,
+        possiblePorts(cluster, [settings, documents, code]),
+        candidatesIn(documents, code),
+      )
+    : { ports: [] };
   const name = nameOf(String(packageAt(tree.root).manifest.name ?? basename(tree.root)));
+  // The project has been built by now.
   const configOf = (client: Client, ports: readonly number[]): string =>
-    config(name, cluster, client, ports, trial);
+    config(name, { ...cluster, build: undefined }, client, ports, trial);
   const { client, ports } = trial.routes
     ? { client: httpClientOf(trial.routes), ports: trial.routes.ports }
     : await withoutRoutes(tree, cluster, trial, configOf);
-  const { build, source } = cluster;
   const notes: Note[] = [
-    ["nodes", `${source}, at port ${[...new Set(ports)].join(", ")}`],
+    ["nodes", isStartable ? `${source}, at port ${[...new Set(ports)].join(", ")}` : source],
     ...(build ? [["build", build.join(" ")] as const] : []),
     ...failureOf(trial),
     ...(ports.includes(0) ? [["to do", "give the nodes their ports: none was found"] as const] : []),
+    ...(isStartable ? [] : [["to do", "say what a node runs: the first line marked FILL IN"] as const]),
     ...client.notes,
   ];
   const outputs = build?.join(" ").match(/\bfaultline-[\w.-]+/g) ?? [];
   return {
-    files: new Map([["faultline.config.mjs", configOf(client, ports)]]),
+    files: new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial)]]),
     notes,
     databases: [],
     isCluster: true,
@@ -85,10 +107,9 @@ function possiblePorts({ nodes }: FoundCluster, texts: readonly string[]): numbe
 function failureOf({ failure, routes }: Trial): Note[] {
   if (failure === undefined || routes !== undefined) return [];
   const [first, ...rest] = failure.split("\n");
-  return [`the cluster does not run yet: ${first}`, ...rest.map((line) => `  ${line}`)].map((line) => [
-    "to do",
-    line,
-  ]);
+  const again = "once that is corrected, delete faultline.config.mjs and run init again, or:";
+  const lines = [`the cluster does not run yet: ${first}`, ...rest.map((line) => `  ${line}`), again];
+  return lines.map((line) => ["to do", line]);
 }
 
 /** A client for gRPC, at the first of the nodes' ports at which it works, or else one to fill in. */
@@ -98,7 +119,9 @@ async function withoutRoutes(
   trial: Trial,
   configOf: (client: Client, ports: readonly number[]) => string,
 ): Promise<{ client: Client; ports: readonly number[] }> {
-  const grpc = grpcClientIn(tree);
+  const offered = grpcClientIn(tree);
+  // Its peers may speak gRPC, and its clients HTTP.
+  const grpc = offered?.isUnfinished && trial.ports.some(({ http }) => http.length > 0) ? undefined : offered;
   const lists = nodes.map(({ ports, text }, i) => {
     const { open = [], http = [] } = trial.ports[i] ?? {};
     const fitting = grpc ? open.filter((port) => !http.includes(port)) : http;
@@ -109,15 +132,19 @@ async function withoutRoutes(
   if (grpc === undefined) return { client: UNFINISHED, ports };
   const noting = (note: Note): Client => ({ ...grpc, notes: [...grpc.notes, note] });
   const { resolve } = createRequire(join(tree.root, TRIAL_FILE));
-  if (!GRPC_PACKAGES.every((name) => unlessThrown(() => resolve(name))))
+  const missing = GRPC_PACKAGES.filter((name) => !unlessThrown(() => resolve(name)));
+  if (missing.length > 0)
     return {
       client: noting([
         "to do",
-        `the client was not tried; it needs npm install --save-dev ${GRPC_PACKAGES.join(" ")}`,
+        `the client was not tried; it needs npm install --save-dev ${missing.join(" ")}`,
       ]),
       ports,
     };
-  for (const column of trial.failure === undefined ? columns : [])
+  if (grpc.isUnfinished) return { client: grpc, ports };
+  if (trial.failure !== undefined || nodes.length === 0)
+    return { client: noting(["to do", "check the client's write and read, which were not tried"]), ports };
+  for (const column of columns)
     if (await readsBack(configOf(grpc, column), column))
       return { client: noting(["tried", "a read returned what a write had written"]), ports: column };
   return {
@@ -128,7 +155,7 @@ async function withoutRoutes(
 
 /** Whether a short run of this definition reads a written value. Modules are cached by path, so each has its own. */
 async function readsBack(text: string, [port]: readonly number[]): Promise<boolean> {
-  const configFile = TRIAL_FILE.replace("trial", `trial-${port}`);
+  const configFile = TRIAL_FILE.replace("trial", `trial-${process.pid}-${port}`);
   writeFileSync(configFile, text, { flag: "wx" });
   try {
     let isRead = false;
@@ -174,6 +201,8 @@ function config(
     return `  ${objectOf(fields)},\n`;
   });
   const isDeclared = ports.includes(0) || nodes.every((node, i) => node.ports[0] === ports[i]);
+  const isStartable = nodes.length > 0;
+  const [count, program] = isStartable ? ["nodes.length", "nodes[id - 1]"] : ["3", "node(id)"];
   const running: Field[] = compose
     ? [
         ["defaults", '{ place: "simulated" }'],
@@ -189,12 +218,15 @@ function config(
         ...(isDeclared ? [] : [["ports", `[${[...new Set(ports)].join(", ")}]`] as const]),
       ]
     : [
-        ["defaults", '{ place: "simulated", nodes: nodes.length }'],
-        ["program", '({ id }) => ({ ...nodes[id - 1], exposesLocalhost: true, worksIn: "project" })'],
+        ["defaults", `{ place: "simulated", nodes: ${count} }`],
+        ["program", `({ id }) => ({ ...${program}, exposesLocalhost: true, worksIn: "project" })`],
       ];
-  const imported = ["defineConfig", "defineSystem", ...(client === UNFINISHED ? ["UsageError"] : [])];
+  const isUnfinished = client.isUnfinished || !isStartable;
+  const imported = ["defineConfig", "defineSystem", ...(isUnfinished ? ["UsageError"] : [])];
   return [
     [...(client.imports ?? []), `import { ${imported.join(", ")} } from "faultline";`].join("\n"),
+    ...(isUnfinished ? [FILL_IN] : []),
+    ...(isStartable ? [] : [UNKNOWN_NODES]),
     ...(rows.length > 0 ? [`const nodes = [\n${rows.join("")}];`] : []),
     ...client.helpers,
     [

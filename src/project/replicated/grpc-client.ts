@@ -1,8 +1,9 @@
 /** Writes the `register` client for a gRPC service, from the project's .proto file. */
 import { posix } from "node:path";
+import type { Note } from "../application/server.ts";
 import { literal } from "../application/source.ts";
 import type { Tree } from "../application/tree.ts";
-import type { Client } from "./http-client.ts";
+import { type Client, UNFINISHED } from "./http-client.ts";
 
 export const GRPC_PACKAGES = ["@grpc/grpc-js", "@grpc/proto-loader"];
 
@@ -17,32 +18,61 @@ interface Method {
   readonly response: readonly Field[];
 }
 
-/** Undefined unless a service has a method that takes a key and a value, and one that returns the value. */
-export function grpcClientIn({ files, text }: Tree): Client | undefined {
-  for (const file of files.filter((each) => each.endsWith(".proto"))) {
-    const source = text(file).replace(/\/\/.*|\/\*[\s\S]*?\*\//g, "");
-    const [, space] = /\bpackage\s+([\w.]+)/.exec(source) ?? [];
-    for (const [, service, body = ""] of source.matchAll(
-      /\bservice\s+(\w+)\s*\{((?:[^{}]|\{[^{}]*\})*)\}/g,
-    )) {
-      const methods = [
-        ...body.matchAll(/\brpc\s+(\w+)\s*\(\s*([\w.]+)\s*\)\s*returns\s*\(\s*([\w.]+)\s*\)/g),
-      ].map(([, name = "", request = "", response = ""]) => ({
-        name,
-        request: fieldsOf(request, source),
-        response: fieldsOf(response, source),
-      }));
-      const keyed = methods.filter(({ request }) => named(request, /^key$/i));
-      const write = keyed.find(
-        ({ name, request }) => /put|set|write/i.test(name) && named(request, /^val(ue)?$/i),
-      );
-      const read = keyed.find(
-        ({ name, response }) => /get|read/i.test(name) && named(response, /^val(ue)?$/i),
-      );
-      if (write && read) return clientOf(file, [space, service].filter(Boolean).join("."), write, read);
-    }
+interface Service {
+  readonly file: string;
+  /** With its package. */
+  readonly name: string;
+  readonly methods: readonly Method[];
+}
+
+const BY_NAMES: Note = [
+  "unsure",
+  "the client tells a refusal by the names of the reply's fields; compare that with your server",
+];
+const OF_PEERS = /vote|append|snapshot|heartbeat|replicat|timeout|ping|join|leader|status|member|peer/i;
+
+/**
+ * For a method that takes a key and a value, and one that returns the value. Other methods for clients leave two lines
+ * to fill in. Undefined if there are none.
+ */
+export function grpcClientIn(tree: Tree): Client | undefined {
+  const services = servicesIn(tree);
+  for (const service of services) {
+    const keyed = service.methods.filter(({ request }) => named(request, /^key$/i));
+    const write = keyed.find(
+      ({ name, request }) => /put|set|write/i.test(name) && named(request, /^val(ue)?$/i),
+    );
+    const read = keyed.find(({ name, response }) => /get|read/i.test(name) && named(response, /^val(ue)?$/i));
+    if (write && read) return clientOf(service, write, read);
+  }
+  for (const service of services) {
+    const [first, ...rest] = service.methods.filter(
+      ({ name, request }) => request.length > 0 && !OF_PEERS.test(name),
+    );
+    if (first !== undefined) return unfinishedClientOf(service, [first, ...rest]);
   }
   return undefined;
+}
+
+function servicesIn({ files, text }: Tree): Service[] {
+  return files
+    .filter((file) => file.endsWith(".proto"))
+    .flatMap((file) => {
+      const source = text(file).replace(/\/\/.*|\/\*[\s\S]*?\*\//g, "");
+      const [, space] = /\bpackage\s+([\w.]+)/.exec(source) ?? [];
+      const services = source.matchAll(/\bservice\s+(\w+)\s*\{((?:[^{}]|\{[^{}]*\})*)\}/g);
+      return [...services].map(([, service, body = ""]) => ({
+        file,
+        name: [space, service].filter(Boolean).join("."),
+        methods: [...body.matchAll(/\brpc\s+(\w+)\s*\(\s*([\w.]+)\s*\)\s*returns\s*\(\s*([\w.]+)\s*\)/g)].map(
+          ([, name = "", request = "", response = ""]) => ({
+            name,
+            request: fieldsOf(request, source),
+            response: fieldsOf(response, source),
+          }),
+        ),
+      }));
+    });
 }
 
 function fieldsOf(message: string, source: string): Field[] {
@@ -77,7 +107,7 @@ function refusalOf({ response }: Method, isRead: boolean): string {
   return conditions.join(" || ");
 }
 
-function clientOf(file: string, service: string, write: Method, read: Method): Client {
+function clientOf(service: Service, write: Method, read: Method): Client {
   const requestOf = ({ request }: Method): string => {
     const fields = [named(request, /^key$/i), named(request, /^val(ue)?$/i)].flatMap((field, i) => {
       const argument = i === 0 ? "key" : "value";
@@ -92,22 +122,8 @@ function clientOf(file: string, service: string, write: Method, read: Method): C
     refusal ? [`      if (${refusal}) throw new Error(JSON.stringify(reply));`] : [];
   const value = `reply.${named(read.response, /^val(ue)?$/i)?.name}`;
   const found = named(read.response, /^(found|exists)$/i);
-  const options = `{ keepCase: true, defaults: true, enums: String, includeDirs: [${literal(posix.dirname(file))}, "."] }`;
   return {
-    imports: ['import grpc from "@grpc/grpc-js";', 'import protoLoader from "@grpc/proto-loader";'],
-    helpers: [
-      `const proto = protoLoader.loadSync(${literal(posix.basename(file))}, ${options});\nconst Service = grpc.loadPackageDefinition(proto).${service};`,
-    ],
-    lines: [
-      "({ address, port, timeoutMs }) => {",
-      "  // Each request is sent once, on a connection of this client's own.",
-      '  const options = { "grpc.enable_retries": 0, "grpc.use_local_subchannel_pool": 1 };',
-      `  const client = new Service(\`\${address}:\${port}\`, grpc.credentials.createInsecure(), options);`,
-      "  const call = (method, request) =>",
-      "    new Promise((resolve, reject) =>",
-      "      client[method](request, { deadline: Date.now() + timeoutMs }, (error, reply) => (error ? reject(error) : resolve(reply))),",
-      "    );",
-      "  return {",
+    ...connected(service, [
       "    async write(key, value) {",
       `      const reply = await call(${literal(write.name)}, ${requestOf(write)});`,
       ...check(refusalOf(write, false)),
@@ -120,16 +136,64 @@ function clientOf(file: string, service: string, write: Method, read: Method): C
       ...check(refusalOf(read, true)),
       `      return ${found ? `reply.${found.name}` : `/^\\d+$/.test(${value})`} ? Number(${value}) : null;`,
       "    },",
+    ]),
+    notes: [["client", `${write.name} and ${read.name} of ${service.name} in ${service.file}`], BY_NAMES],
+  };
+}
+
+function unfinishedClientOf(service: Service, methods: readonly [Method, ...Method[]]): Client {
+  const [first] = methods;
+  const namesOf = (fields: readonly Field[]): string => `{ ${fields.map(({ name }) => name).join(", ")} }`;
+  const refusal = refusalOf(first, false);
+  const call = `call(${literal(first.name)}, { ${first.request.map(({ name }) => `${name}: …`).join(", ")} })`;
+  const reply = refusal ? `accepted(await ${call})` : `(await ${call})`;
+  const { imports, helpers, lines } = connected(service, [
+    ...methods.map(
+      ({ name, request, response }) =>
+        `    // ${name} takes ${namesOf(request)}, and replies ${namesOf(response)}.`,
+    ),
+    `    write: async (key, value) => fillIn("write"), // FILL IN, and throw at a refusal, as in: ${reply}`,
+    `    read: async (key) => fillIn("read"), // FILL IN, as in: numberIn(${reply}.…)`,
+  ]);
+  const accepted = `function accepted(reply) {\n  if (${refusal}) throw new Error(JSON.stringify(reply));\n  return reply;\n}`;
+  return {
+    isUnfinished: true,
+    imports,
+    helpers: [...helpers, ...UNFINISHED.helpers, ...(refusal ? [accepted] : [])],
+    lines,
+    notes: [
+      ["client", `${service.name} in ${service.file}`],
+      ...(refusal ? [BY_NAMES] : []),
+      ...UNFINISHED.notes,
+    ],
+  };
+}
+
+/** A client whose `methods` may use `call`. */
+function connected(
+  { file, name }: Service,
+  methods: readonly string[],
+): Required<Pick<Client, "imports" | "helpers" | "lines">> {
+  const options = `{ keepCase: true, defaults: true, enums: String, includeDirs: [${literal(posix.dirname(file))}, "."] }`;
+  return {
+    imports: ['import grpc from "@grpc/grpc-js";', 'import protoLoader from "@grpc/proto-loader";'],
+    helpers: [
+      `const proto = protoLoader.loadSync(${literal(posix.basename(file))}, ${options});\nconst Service = grpc.loadPackageDefinition(proto).${name};`,
+    ],
+    lines: [
+      "({ address, port, timeoutMs }) => {",
+      "  // Each request is sent once, on a connection of this client's own.",
+      '  const options = { "grpc.enable_retries": 0, "grpc.use_local_subchannel_pool": 1 };',
+      `  const client = new Service(\`\${address}:\${port}\`, grpc.credentials.createInsecure(), options);`,
+      "  const call = (method, request) =>",
+      "    new Promise((resolve, reject) =>",
+      "      client[method](request, { deadline: Date.now() + timeoutMs }, (error, reply) => (error ? reject(error) : resolve(reply))),",
+      "    );",
+      "  return {",
+      ...methods,
       "    close: () => client.close(),",
       "  };",
       "}",
-    ],
-    notes: [
-      ["client", `${write.name} and ${read.name} of ${service} in ${file}`],
-      [
-        "unsure",
-        "the client tells a refusal by the names of the reply's fields; compare that with your server",
-      ],
     ],
   };
 }

@@ -14,6 +14,8 @@ export interface Client {
   /** The lines of the function that opens the client. */
   readonly lines: readonly string[];
   readonly notes: readonly Note[];
+  /** Whether it has lines that call `fillIn`, which throws, so that it cannot pass. */
+  readonly isUnfinished?: boolean;
 }
 
 /** What a body has to be like, as code and as a function. */
@@ -21,20 +23,24 @@ type Condition = readonly [code: string, holds: (body: unknown) => boolean];
 
 const TELLING = /^(ok|success|status|result|error|message|msg|code)$/i;
 
-/** Its two marked lines throw, so that it cannot pass. */
 export const UNFINISHED: Client = {
+  isUnfinished: true,
   helpers: [
-    `const fillIn = (what) => {
-  throw new UsageError(\`the client cannot \${what} yet; complete the lines marked FILL IN in faultline.config.mjs\`);
-};`,
+    `// A read returns the number that was written, or null if the key is missing.
+const numberIn = (value) => ([undefined, null, ""].includes(value) ? null : Number(value));`,
   ],
   lines: [
     "({ http }) => ({",
-    `  write: (key, value) => fillIn("write"), // FILL IN, as in: http.put(\`/kv/\${key}\`, { value })`,
-    `  read: async (key) => fillIn("read"), // FILL IN with the number or null, as in: (await http.get(\`/kv/\${key}\`)).value`,
+    `  write: (key, value) => fillIn("write"), // FILL IN, and throw at a refusal, as in: http.put(\`/kv/\${key}\`, { value: String(value) })`,
+    `  read: async (key) => fillIn("read"), // FILL IN, as in: numberIn((await http.get(\`/kv/\${key}\`, { results: { 404: null } }))?.value)`,
     "})",
   ],
-  notes: [["to do", "fill in the write and the read: the two lines marked FILL IN in faultline.config.mjs"]],
+  notes: [
+    [
+      "to do",
+      "fill in the write and the read: the lines marked FILL IN in the client of faultline.config.mjs",
+    ],
+  ],
 };
 
 export function httpClientOf(routes: Routes): Client {

@@ -58,7 +58,9 @@ describe("init", () => {
   const unreadable = folder(`${STORE}/project`);
   const joining = folder("src/project/testdata/joining");
   const grpc = folder("src/project/testdata/grpc");
-  for (const project of [composed, unreadable])
+  const unlisted = folder(`${STORE}/project`);
+  const built = folder(`${STORE}/project`);
+  for (const project of [composed, unreadable, unlisted, built])
     edit(project, "package.json", (text) =>
       text.replace("{", '{ "devDependencies": { "faultline": "^0.4.0" },'),
     );
@@ -85,6 +87,27 @@ describe("init", () => {
       text.replace(/fillIn\("\w+"\), \/\/ FILL IN.*as in: (.*)/g, "$1,").replaceAll("/kv/", "/zz/"),
     );
     await expectValid(unreadable, filled);
+  });
+
+  it("leaves the node to fill in too if the project has Raft but no commands, and nothing passes without it", async () => {
+    for (const file of ["README.md", "docker-compose.yml"]) rmSync(join(unlisted.home, file));
+    edit(unlisted, "server.mjs", (text) => `${text}\n// RequestVote, AppendEntries`);
+    await expectEnd(unlisted, "init", 0, /To do:\n.*what a node runs/);
+    for (const line of [`run ${CALM}`, "hunt --jobs 1"])
+      await expectEnd(unlisted, line, 254, /cannot start a node yet; complete the lines marked FILL IN/);
+  });
+
+  it("says that it builds the project before it does", async () => {
+    edit(built, "Dockerfile", (text) => `${text}\nRUN npm run build`);
+    edit(built, "package.json", (text) =>
+      JSON.stringify({ ...JSON.parse(text), scripts: { build: "exit 1" } }),
+    );
+    await expectEnd(
+      built,
+      "init",
+      0,
+      /^Building the project on this machine: npm run build\n.*the build failed/s,
+    );
   });
 
   it("takes a script for each node, their order, and refusals that have the status 200", async () => {

@@ -1,4 +1,4 @@
-/** Recognises a cluster: services that repeat in a Compose file, or a command for each node. */
+/** Recognises a cluster: services that repeat in a Compose file, a command for each node, or Raft in the source. */
 import { join, posix, relative } from "node:path";
 import { split } from "shlex";
 import { parse } from "yaml";
@@ -11,7 +11,7 @@ import { ASSIGNMENT } from "../../../cluster/services/start/shell.ts";
 import { quoted } from "../../../cluster/shell.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { type Part, partOf } from "../../../workloads/openapi/parts.ts";
-import type { Tree } from "../application/tree.ts";
+import { codeIn, isSource, type Tree } from "../application/tree.ts";
 
 interface FoundNode {
   /** What starts it, as the project has it. */
@@ -25,6 +25,7 @@ interface FoundNode {
 export interface FoundCluster {
   /** Where the nodes were found, for the output. */
   readonly source: string;
+  /** Empty if the project does not show how they are started. */
   readonly nodes: readonly FoundNode[];
   /** `nodes` is left out if all services are nodes. */
   readonly compose?: { readonly file: string; readonly nodes?: readonly string[] };
@@ -41,7 +42,26 @@ export function clusterIn(tree: Tree): FoundCluster | undefined {
   const [composed] = tree.files
     .filter((file) => COMPOSE_FILE.test(file))
     .flatMap((file) => inCompose(tree, file) ?? []);
-  return composed ?? inScripts(tree) ?? inLines(tree);
+  const found = composed ?? inScripts(tree) ?? inLines(tree, (line) => portsIn(line).length > 0);
+  if (found !== undefined || !hasRaft(tree)) return found;
+  // Elsewhere, numbered commands without ports are more likely steps or workers.
+  return inLines(tree, (line) => /\d|\b[A-E]$/.test(line)) ?? withoutCommands(tree);
+}
+
+/** Whether the source names both of Raft's requests, or imports a library of that name. */
+function hasRaft(tree: Tree): boolean {
+  const code = codeIn(tree, tree.files.filter(isSource));
+  const hasRequests = /append[_-]?entr(y|ies)/i.test(code) && /request[_-]?vote|vote[_-]?request/i.test(code);
+  return hasRequests || /^\s*(import )?(\w+ )?"[\w.-]+\.\w+\/[\w./-]*\braft(\/v\d+)?"$/m.test(code);
+}
+
+function withoutCommands(tree: Tree): FoundCluster {
+  const main = tree.files.includes("package.json") ? packageAt(tree.root).manifest.main : undefined;
+  return {
+    source: "the source has Raft, so it is taken for a replicated store",
+    nodes: [],
+    build: buildFor(tree, [main, ...scriptsIn(tree).values()].join(" ")),
+  };
 }
 
 /** The numbers of a text that may be ports. */
@@ -142,15 +162,15 @@ function inScripts(tree: Tree): FoundCluster | undefined {
   };
 }
 
-/** Lines of a shell script or the README that start one program, each with other ports. */
-function inLines(tree: Tree): FoundCluster | undefined {
+/** Lines of a shell script or the README that start one program, each with other ports or another number. */
+function inLines(tree: Tree, mayStart: (line: string) => boolean): FoundCluster | undefined {
   for (const file of tree.files.filter((each) => /^([\w-]+\/)?[\w.-]+\.sh$|^readme\.md$/i.test(each))) {
     const all = tree
       .text(file)
       .replaceAll("\\\n", " ")
       .split("\n")
       .map((line) => line.replace(/^\s*\$ |\s+(#|\d?>|&>?).*/g, "").trim());
-    const starting = [...new Set(all)].filter((line) => portsIn(line).length > 0 && !/[$|;<`]/.test(line));
+    const starting = [...new Set(all)].filter((line) => mayStart(line) && !/[$|;<`]/.test(line));
     const lines = groups(starting, (line) => {
       const words = programIn(line)?.command?.map(String) ?? [];
       const stem =
@@ -192,6 +212,8 @@ function inLines(tree: Tree): FoundCluster | undefined {
 /** A page may show a lone node before the cluster, and the later line for the same first port counts. */
 function distinctNodes(lines: readonly string[]): string[] {
   const isDistinct = (keys: readonly string[]): boolean => new Set(keys).size > 2;
+  if (lines.every((line) => portsIn(line).length === 0))
+    return groups(lines, withoutNumbers).find((group) => group.length > 2) ?? [];
   const firsts = lines.map((line) => String(portsIn(line)[0]));
   return isDistinct(firsts)
     ? [...new Map(lines.map((line, i) => [firsts[i], line])).values()]
@@ -228,7 +250,7 @@ function commandOf(line: string): string[] {
 function withoutNumbers(text: string): string {
   return text
     .replace(/^(node|server|peer|replica)[a-e]$/, "$1#")
-    .replace(/\d+|(?<=[-_])[a-e]$|(?<=[a-z_-])[A-E]$/g, "#");
+    .replace(/\d+|(?<=[-_])[a-e]$|(?<=[a-z_ -])[A-E]$/g, "#");
 }
 
 /** The groups of at least two items that have the same key. */

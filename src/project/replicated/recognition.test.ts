@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { folderWith } from "../../../cluster/services/start/testing/folder.ts";
 import { treeAt } from "../application/tree.ts";
+import { grpcClientIn } from "./grpc-client.ts";
 import { clusterIn } from "./nodes.ts";
 import { candidatesIn } from "./requests.ts";
 
@@ -30,6 +31,24 @@ describe("a cluster", () => {
     expect(documented?.nodes[0].program?.command).toEqual(["./faultline-app", "-id", "1", "-http", ":8001"]);
   });
 
+  const raft = "def append_entries(): pass\ndef request_vote(): pass";
+  const numbered = {
+    "start.sh": [1, 2, 3].map((id) => `python3 node${id}.py > ${id}.log 2>&1 &`).join("\n"),
+  };
+  const portless = found({ ...numbered, "raft.py": raft });
+  it("is numbered commands without ports, if the source has Raft", () => {
+    expect(portless?.nodes.map(({ program }) => program?.command)).toEqual(
+      [1, 2, 3].map((id) => ["python3", `node${id}.py`]),
+    );
+  });
+
+  it.each([
+    ["its requests", found({ "raft.py": raft })],
+    ["a library", found({ "main.go": 'import (\n\t"github.com/hashicorp/raft"\n)' })],
+  ])("has no nodes yet if the project shows only Raft, by %s", (_, cluster) =>
+    expect(cluster?.nodes).toEqual([]),
+  );
+
   const replica = built({ DATABASE_URL: "postgres://db/app" });
   const worker = (command: string) => built({ API: "http://api" }, { command });
   it.each([
@@ -41,6 +60,8 @@ describe("a cluster", () => {
       "an API with its workers",
       composed({ api: built(), mail: worker("node mail.js"), cron: worker("node cron.js") }),
     ],
+    ["numbered commands without ports", found(numbered)],
+    ["an application that mentions Raft", found({ "main.go": '// etcd has Raft.\nvar kind = "raft"' })],
     [
       "numbered tests",
       found({ "package.json": { scripts: { test1: "node t 1", test2: "node t 2", test3: "node t 3" } } }),
@@ -81,4 +102,24 @@ it("takes no request that deletes for a read", () => {
   expect(candidatesIn(lines.map((line) => `curl ${line}`).join("\n"), "").reads).toEqual([
     { method: "GET", path: "/kv/<key>" },
   ]);
+});
+
+describe("a gRPC service without methods for keys", () => {
+  const clientFor = (methods: string) =>
+    grpcClientIn(
+      treeAt(
+        folderWith({
+          "a.proto": `service S { rpc RequestVote (In) returns (Out); ${methods} }
+            message In { string command = 1; } message Out { bool success = 1; }`,
+        }),
+      ),
+    );
+  const [serving, internal] = [clientFor("rpc Serve (In) returns (Out);"), clientFor("")];
+
+  it("leaves two lines to fill in, which show its method for clients", () => {
+    const marked = serving?.lines.filter((line) => line.includes("FILL IN"));
+    expect(marked).toEqual(Array(2).fill(expect.stringMatching(/fillIn\(.*call\("Serve", \{ command: /)));
+  });
+
+  it("gets no client if only peers call it", () => expect(internal).toBeUndefined());
 });

@@ -142,8 +142,9 @@ export function initCommand(): Command {
         );
       const { applicationIn } = await import("../../../project/application/definition.ts");
       const { replicatedStoreHere } = await import("../../../project/replicated/definition.ts");
+      const announce = (line: string): void => void stdout.write(`${printable(line)}\n`);
       const starter =
-        kind ?? (await replicatedStoreHere()) ?? (await applicationIn(process.cwd())) ?? "simulated";
+        kind ?? (await replicatedStoreHere(announce)) ?? (await applicationIn(process.cwd())) ?? "simulated";
       const paths = await writeStarter(starter, system);
       if (kind === undefined && typeof starter === "string") stdout.write(NO_APPLICATION);
       for (const path of paths) stdout.write(`${pc.green("wrote")} ${path}\n`);
