@@ -29,6 +29,14 @@ export class Pen {
   "node_modules/ids/counter.ts": "export {};",
   "node_modules/mapped/package.json": '{ "exports": { "./*": "./src/*.js" } }',
   "node_modules/mapped/src/a.ts": "export {};",
+  // It stands for a release of the compiler that has an API, and shows that it was asked.
+  "old/node_modules/typescript/package.json": '{ "version": "5.0.0" }',
+  "old/node_modules/typescript/index.js":
+    "exports.transpileModule = () => ({ outputText: 'console.log(\"by tsc\")' });",
+  "old/tsconfig.json": "{}",
+  "old/main.ts": 'import * as emitter from "node:events"; console.log(typeof emitter);',
+  "old/interop/tsconfig.json": '{ "compilerOptions": { "esModuleInterop": true } }',
+  "old/interop/main.ts": 'import * as emitter from "node:events"; console.log(typeof emitter);',
   "runner.ts": `import { Colour, Pen, Shape } from "@/lib"; import "ids/counter"; import "ids/counter.js"; import "mapped/a";
 import * as again from "./lib/index.js";
 const shape: Shape = { sides: Colour.Red };
@@ -57,4 +65,10 @@ describe.each(NODES)("%s", (node) => {
     const output = await asGuest(node, ["--import", "tsx", join(home, "runner.ts")]);
     expect(output).toBe("1 true string\nindex.ts:9:11\n");
   });
+});
+
+it("leaves import * to the project's compiler if ts-node has no esModuleInterop", async () => {
+  const outputOf = (file: string) => asGuest(NODES[0], ["--require", "ts-node/register", join(home, file)]);
+  expect(await outputOf("old/main.ts")).toBe("by tsc\n");
+  expect(await outputOf("old/interop/main.ts")).toBe("object\n");
 });

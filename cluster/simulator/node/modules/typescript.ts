@@ -29,8 +29,12 @@ export function isTypeScript(file: string): boolean {
 
 /** JavaScript with an inline source map. Without `format`, imports stay as they are. Throws SyntaxError. */
 export function transpile(file: string, source: string, dialect: Dialect, format?: "cjs"): string {
-  const compilerOptions = tsconfigOf(file, dialect)?.config.compilerOptions ?? {};
-  if (dialect.runner === "ts-node" && compilerOptions.emitDecoratorMetadata === true) {
+  const config = tsconfigOf(file, dialect)?.config;
+  const compilerOptions = config?.compilerOptions ?? {};
+  const needsTsc = (): boolean =>
+    compilerOptions.emitDecoratorMetadata === true ||
+    (format === "cjs" && config !== undefined && importsExports(file, source, config));
+  if (dialect.runner === "ts-node" && needsTsc()) {
     const own = { ...compilerOptions, module: format === "cjs" ? "commonjs" : "esnext" };
     return cached(["tsc", tscVersion(file), file, JSON.stringify(own), source], () =>
       withTsc(file, source, own),
@@ -61,6 +65,16 @@ export function transpile(file: string, source: string, dialect: Dialect, format
       `${file} is TypeScript, which needs the package esbuild; install it: npm install esbuild@${version}`,
     );
   }
+}
+
+/** Without esModuleInterop, `import * as f` is what the module exports, which may be a function. esbuild always wraps it. */
+function importsExports(file: string, source: string, config: TsConfigResult["config"]): boolean {
+  const { esModuleInterop, module } = {
+    ...config.compilerOptions,
+    ...Object(config)["ts-node"]?.compilerOptions,
+  };
+  const hasInterop = esModuleInterop ?? /^(node|preserve)/i.test(module ?? "");
+  return !hasInterop && /\bimport\s*\*\s*as\b/.test(source) && /^[2-5]\./.test(tscVersion(file));
 }
 
 function tscVersion(file: string): string {
