@@ -46,7 +46,7 @@ export interface Sent {
   readonly time: Nanos;
 }
 
-/** What a breach contradicts, with a few words for a picture. */
+/** What a breach contradicts, with a few words that follow the name of its node. */
 export interface Earlier extends Sent {
   readonly label: string;
 }

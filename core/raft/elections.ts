@@ -63,11 +63,22 @@ export class Elections {
 
   binds(sent: Sent, term: number): void {
     if (term > (this.#floors.get(sent.node)?.term ?? 0))
-      this.#floors.set(sent.node, { ...sent, term, label: `in term ${term}` });
+      this.#floors.set(sent.node, { ...sent, term, label: `is in term ${term}` });
   }
 
-  asks(candidate: NodeId, voter: NodeId, term: number): void {
+  /** A node stands for a term above its own, and so above all that its earlier processes were bound to. */
+  asks(sent: Sent, voter: NodeId, term: number): void {
+    const { node: candidate } = sent;
     const { grants } = this.#of(term);
+    const floor = this.#inherited.get(candidate);
+    if (term === floor?.term)
+      this.#breaches.add(
+        "term regression",
+        sent,
+        term,
+        `${candidate} stood for term ${term}, which it had already reached`,
+        floor,
+      );
     if (!grants.has(candidate)) grants.set(candidate, new Set());
     this.voters.add(candidate).add(voter);
   }
@@ -103,7 +114,7 @@ export class Elections {
     const { leader } = election;
     if (leader?.node === node) return;
     this.#first ??= { node, term };
-    election.leader ??= { ...sent, label: `leader, term ${term}` };
+    election.leader ??= { ...sent, label: `leads term ${term}` };
     const votes = this.votesFor(node, term);
     if (leader !== undefined)
       this.#breaches.add(

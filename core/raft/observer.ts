@@ -158,7 +158,7 @@ export class RaftObserver implements Listener<Call> {
   #stands(sent: Sent, to: NodeId, request: Vote): void {
     const { term, last } = request;
     if (term >= (this.#campaigns.get(sent.node)?.term ?? 0)) this.#campaigns.set(sent.node, request);
-    this.#elections.asks(sent.node, to, term);
+    this.#elections.asks(sent, to, term);
     this.#followers.stands(sent, term, last);
     this.roles.once(sent, "become-candidate", term);
   }

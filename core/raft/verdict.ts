@@ -135,7 +135,7 @@ function doubtOf(
       ? "no leader was elected"
       : `${missing}: the nodes sent each other neither JSON nor gRPC; ${GUIDE}`;
   const error = fields.error === undefined ? "" : ` (a function of protocol threw ${finished(fields.error)})`;
-  return `${missing}${error}; the nodes sent ${seen}. Map their fields, as in protocol: { name: "raft", fields: { prevLogIndex: "NAME" } }; ${GUIDE}`;
+  return `${missing}${error}; the nodes sent ${seen}. Map their fields, as in protocol: { name: "raft", fields: { term: "NAME", prevLogIndex: "NAME" } }; ${GUIDE}`;
 }
 
 function lacking(

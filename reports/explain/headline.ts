@@ -10,6 +10,7 @@ import type { Explainer, Explanation } from "./explainer.ts";
 import { type Wording, wordingOf } from "./glossary.ts";
 import type { Incident, Recording } from "./incident.ts";
 import type { Narrative } from "./narratives/narrative.ts";
+import { inTerms } from "./raft.ts";
 import { filled, firstWords } from "./values.ts";
 
 export interface Headline {
@@ -55,7 +56,7 @@ export function headlineOf(
   const clause =
     narrative?.clause ?? leaderChange(incident, isLost ? "lost write" : said.standard) + said.clause;
   const after = afterLoss(lossBeforeCrash(incident));
-  return { title, headline: own.headline ?? `${title}: ${clause}${after}` };
+  return { title, headline: own.headline ?? `${title}: ${clause}${after}${inTerms(incident)}` };
 }
 
 /** It says how much is affected, and whether the checker only inferred what happened. */

@@ -6,6 +6,7 @@ import type { Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { type FaultSpan, strings } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
+import { RAFT_INVARIANTS } from "../../core/raft/breaches.ts";
 import { CRASH } from "../../core/result.ts";
 import { accountOf } from "../account/account.ts";
 import { at, sentence } from "../html/format.ts";
@@ -19,6 +20,7 @@ import { factsOf, type Incident, incidentOf, listedOperations, type Recording } 
 import { turnStep, turnsIn } from "./last-stage.ts";
 import { narrativeOf } from "./narratives/index.ts";
 import { contradictionIn, type Narrative } from "./narratives/narrative.ts";
+import { periodOfBreach, raftSteps } from "./raft.ts";
 import { best, type Edge, type Labelled, MOST_STEPS, marksIn, type NodeEvent, type Row } from "./row.ts";
 import { sceneOf } from "./scene.ts";
 import { faultSteps, MOST_DRAWN, suspectsOf, withEssential } from "./suspects.ts";
@@ -75,7 +77,7 @@ function storyAbout<Run extends Recording>(
   glossary?: Explainer["anomalies"],
 ): Story<Run> {
   const narrative = narrativeOf(whole);
-  const incident = within(own.period ?? narrative?.period, whole);
+  const incident = within(own.period ?? narrative?.period ?? periodOfBreach(whole), whole);
   const named = statementOf(whole.anomaly, glossary);
   const { cycle, ...contradiction } = narrative
     ? contradictionIn(narrative)
@@ -97,6 +99,7 @@ function storyAbout<Run extends Recording>(
   const rows = account?.rows ?? [
     ...(known && suspects.likeliest.length === 0 ? [] : faultSteps(incident, suspects)),
     ...(isComplete || failover ? [] : [...circumstancesOf(incident, suspects), ...causes]),
+    ...raftSteps(incident),
     ...(narrative ? [] : turnSteps(incident)),
     ...(isExplained ? [] : crashSteps(incident)),
     ...(failover ?? contradiction).rows,
@@ -165,6 +168,7 @@ function conclusion(incident: Incident<Recording>, { title, isWhole, isConcrete 
   const events = where.map(
     (each): NodeEvent => ({ node: each, time: until, kind, label: clipped(title, 24) }),
   );
+  if (incident.verdict.checker === RAFT_INVARIANTS) return [];
   if (isWhole === true || kind === "crash")
     return events.length === 0
       ? []

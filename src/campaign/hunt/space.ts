@@ -72,7 +72,7 @@ const SIZES = { simulated: [3, 3, 3, 3, 5, 5, 4, 7], real: [3, 3, 3, 3, 5] };
 /** Aimed variants of the usual faults. A system that survives the usual ones survives these too. */
 const AIMED = ["call-hunt", "ack-hunt", "io-hunt"];
 /** The same for the events that Raft's messages show. */
-const OF_RAFT = ["leader-hunt", "commit-hunt", "voter-restart", "truncation-hunt", "event-hunt"];
+const OF_RAFT = ["depose", "leader-hunt", "commit-hunt", "voter-restart", "truncation-hunt", "event-hunt"];
 /** Not every service gives these anything to hit. A hunt learns that, and a sweep does not. */
 const OF_DEPENDENCIES = ["error-reply", "split-reply", "cut-reply", "demote", "new-address", ...SLOW_FAULTS];
 /** What an operator does to a store. Only a service with that part of `admin`, or a plan with an upgrade, has them. */
@@ -225,7 +225,15 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
     if (reason === undefined) faults.push(fault);
     else leftOut.push({ kind: "fault", name: fault.name, reason });
   }
-  return { ...space, faults, leftOut };
+  return { ...space, faults: system.protocol ? withElections(faults) : faults, leftOut };
+}
+
+/** Where the leadership cannot be transferred, a fault that waits for an election gets one by deposing the leader. */
+function withElections(faults: readonly Fault[]): readonly Fault[] {
+  if (faults.some(({ name }) => name === "transfer")) return faults;
+  return faults.map((fault) =>
+    fault.provokedBy === "transfer" ? { ...fault, provokedBy: "depose" } : fault,
+  );
 }
 
 /** The space in which each replicated store has one size. Its members talk all the time, so waiting costs with each. */

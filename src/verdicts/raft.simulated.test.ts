@@ -1,0 +1,82 @@
+/** The tutorial's store with the line for Raft, as its guide has it, and with mistakes. */
+import { transformSync } from "esbuild";
+import { expect, it } from "vitest";
+import { blocks, read } from "../docs/testing/pages.ts";
+import { type Project, projectsOf } from "./testing/cases.ts";
+
+type Edit = readonly [from: string | RegExp, to: string];
+
+const open = projectsOf("raft");
+const GUIDE = read("docs/guides/raft.md");
+const [SYSTEM = "", FIELDS = ""] = [/^js raft$/, /^js raft-fields$/].map(
+  (info) => blocks(GUIDE, info)[0]?.body,
+);
+const RUN = "run --system ./system.mjs --shrink-budget 0 --set availability.minority=false";
+const POWER = `${RUN} --faults power --target all --fault-interval 2s --duration 3s --rate 10 --seed 1`;
+
+/** A copy of the example with these edits of its source. */
+function store(edits: readonly Edit[] = [], system = SYSTEM): Project {
+  const project = open().write("system.mjs", `import { defineSystem } from "faultline";\n${system}`);
+  for (const file of ["compose.yaml", "Dockerfile"]) project.write(file, read(`examples/own-store/${file}`));
+  const unused = new Set(edits);
+  for (const name of ["raft", "server", "storage"]) {
+    let source = read(`examples/own-store/src/${name}.ts`).replaceAll('.ts"', '.js"');
+    for (const edit of edits) {
+      const edited = source.replace(...edit);
+      if (edited !== source) unused.delete(edit);
+      source = edited;
+    }
+    project.write(`dist/${name}.js`, transformSync(source, { loader: "ts" }).code);
+  }
+  expect([...unused]).toEqual([]);
+  return project;
+}
+
+it("the store keeps every rule while its events trigger faults", async () => {
+  const { result } = await store().check({
+    args: `${RUN} --plan aimed.yaml`,
+    code: 0,
+    prints: ["raft-invariants"],
+  });
+  const effective = result.faults?.filter((each) => each.effective).map(({ fault }) => fault);
+  expect(effective?.sort()).toEqual(["kill", "leader-hunt", "voter-restart"]);
+  expect(result.verdicts?.find(({ checker }) => checker === "raft-invariants")?.notCompared).toBeUndefined();
+});
+
+it("a term that is not loaded, in a store with other names", async () => {
+  const edits: Edit[] = [
+    ["fs.closeSync(folder);", "this.currentTerm = 0;"],
+    [/voteGranted\?: boolean;|success\?: boolean;/g, ""],
+    [/voteGranted|success/g, "ok"],
+    [/prevLogIndex/g, "previous"],
+    ["leaderCommit: this.#commitIndex", "log: { commit: this.#commitIndex }"],
+    ["entries, leaderCommit }", "entries, log: { commit: leaderCommit } }"],
+  ];
+  const { result } = await store(edits, SYSTEM.replace('protocol: "raft",', FIELDS)).check({
+    args: POWER,
+    code: 1,
+    anomaly: "raft-invariants: term regression",
+    prints: [/n\d stood for term 1, which it had already reached, after a restart/],
+  });
+  expect(result.verdicts?.find(({ checker }) => checker === "raft-invariants")?.notCompared).toBeUndefined();
+});
+
+it("a lost write names the breach before it", async () => {
+  await store([["fs.appendFileSync", 'if ("currentTerm" in change) fs.appendFileSync']]).check({
+    args: POWER,
+    code: 1,
+    anomaly: "raft-invariants: vote for a stale log",
+    prints: [/Lost write: .*\(first, n\d had acknowledged entry/],
+  });
+});
+
+it("a stale read names the terms", async () => {
+  const project = store([["await raft.propose(null);", ""]]);
+  await project.check({
+    args: `${RUN} --plan cut-off.yaml`,
+    code: 1,
+    anomaly: "linearizable: stale read",
+    prints: [/n1 still led term 1 after n\d had won term 2/],
+  });
+  expect(project.read("store/latest/report.html")).toMatch(/n\d wins term 2 while n1 still leads term 1/);
+});
