@@ -61,9 +61,9 @@ export class Elections {
       );
   }
 
-  binds(sent: Sent, term: number): void {
+  binds(sent: Sent, term: number, how: "leads" | "votes in" | "follows in"): void {
     if (term > (this.#floors.get(sent.node)?.term ?? 0))
-      this.#floors.set(sent.node, { ...sent, term, label: `is in term ${term}` });
+      this.#floors.set(sent.node, { ...sent, term, label: `${how} term ${term}` });
   }
 
   /** A node stands for a term above its own, and so above all that its earlier processes were bound to. */

@@ -141,7 +141,7 @@ export class RaftObserver implements Listener<Call> {
     // A refusal may repeat the term of its request.
     if (isBinding || (call && shown > 0 && shown !== term)) this.#elections.shows(sent, shown, call?.floor);
     if (isBinding || call) this.roles.shows(sent, shown);
-    if (isBinding) this.#elections.binds(sent, term);
+    if (isBinding) this.#elections.binds(sent, term, reply.to === "vote" ? "votes in" : "follows in");
     if (request.kind === "append")
       this.#answers(sent, request, reply, isSure ? call : undefined, call === undefined);
     else if (reply.isOk) this.#grants(sent, to, request, isBinding);
@@ -175,7 +175,7 @@ export class RaftObserver implements Listener<Call> {
     const { node } = sent;
     const { term, entries, commit } = request;
     this.#elections.leads(sent, term);
-    this.#elections.binds(sent, term);
+    this.#elections.binds(sent, term, "leads");
     const isNew = this.roles.leads(sent, term, () => this.#elections.votesFor(node, term));
     const last = isNew ? this.#logAtElection(node, term) : undefined;
     if (last !== undefined) this.#logs.elected(sent, term, last);

@@ -62,7 +62,7 @@ export class Roles {
     const role = this.#of(sent.node);
     if (role.leads || term < role.term) return false;
     role.leads = this.hasShownLeader = true;
-    this.report(sent, "role", { leads: true, term });
+    this.report(sent, "role", { leads: true, term, isElected: true });
     this.report(sent, "become-leader", { term, votes: [...votes()] });
     return true;
   }

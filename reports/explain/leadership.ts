@@ -56,7 +56,10 @@ export function leadersOf(run: Traced, end: Nanos, roleOf: RoleOf = () => undefi
     if (!role.leads) continue;
     open.set(node, leaderships.length);
     const isInferred = kind === "role" && event.detail.isInferred === true;
-    const isFirstSeen = kind === "role" && (time <= loaded || (isInferred && leaderships.length === 0));
+    const isFirstSeen =
+      kind === "role" &&
+      event.detail.isElected !== true &&
+      (time <= loaded || (isInferred && leaderships.length === 0));
     leaderships.push({
       node,
       term: role.term,

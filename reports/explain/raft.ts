@@ -43,9 +43,11 @@ export function inTerms(incident: Incident<Recording>): string {
   const { anomaly, window } = incident;
   const breach = breachIn(incident);
   if (breach === anomaly) return "";
-  if (breach !== undefined) return ` (first, ${breach.explanation.slice(0, -1)})`;
+  if (breach !== undefined) return ` (first breach, in term ${breach.facts?.term}: ${breach.name})`;
   const [own, other] = [window.culprit, window.against].map((operation) => leadershipOf(operation, incident));
   if (own === undefined) return "";
+  const { node = own.node } = window.culprit ?? {};
+  if (node !== own.node) return ` (on ${node}, while ${own.node} led term ${own.term})`;
   if (other === undefined || other === own) return ` (in term ${own.term}, led by ${own.node})`;
   return own.term < other.term
     ? ` (${own.node} still led term ${own.term} after ${other.node} had won term ${other.term})`
@@ -74,12 +76,26 @@ function leadershipOf(
   );
 }
 
-function breachSteps({ name, explanation, time = 0, facts = {} }: Anomaly, isHeadline: boolean): Row[] {
+function breachSteps(
+  { name, guarantee, explanation, time = 0, facts = {} }: Anomaly,
+  isHeadline: boolean,
+): Row[] {
   const mark: NodeEvent = { node: String(facts.node), time, kind: "violation", label: name };
   const { node, time: then, label } = fields(facts.earlier ?? null);
   const earlier: NodeEvent[] =
-    typeof then === "number" ? [{ node: String(node), time: then, kind: "other", label: String(label) }] : [];
-  const text = isHeadline ? `${mark.node} breaks the rule at ${at(time)}.` : `At ${at(time)}, ${explanation}`;
+    typeof then === "number"
+      ? [
+          {
+            node: String(node),
+            time: then,
+            kind: String(label).startsWith("leads") ? "elected" : "other",
+            label: String(label),
+          },
+        ]
+      : [];
+  const text = isHeadline
+    ? `${mark.node} breaks the rule "${guarantee.replace("raft: ", "")}" at ${at(time)}.`
+    : `At ${at(time)}, ${explanation}`;
   const marks = [mark, ...earlier];
   return [
     ...earlier.map((event) => ({
@@ -92,6 +108,7 @@ function breachSteps({ name, explanation, time = 0, facts = {} }: Anomaly, isHea
       text,
       time,
       rank: RANK.essential,
+      isEssential: true,
       marks,
       conflict: earlier.length > 0 ? `term ${facts.term}` : undefined,
     },

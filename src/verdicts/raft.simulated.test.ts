@@ -66,7 +66,7 @@ it("a lost write names the breach before it", async () => {
     args: POWER,
     code: 1,
     anomaly: "raft-invariants: vote for a stale log",
-    prints: [/Lost write: .*\(first, n\d had acknowledged entry/],
+    prints: [/Lost write: .*\(first breach, in term 2: vote for a stale log/],
   });
 });
 
