@@ -96,8 +96,9 @@ export function readSystemFile(path: string): SystemDefinition {
     }),
     ...yamlClients(clients, path, here),
   };
-  if (system.protocol) raftOf(system);
-  const whole = withQuorum(system);
+  const raft = system.protocol && raftOf(system);
+  const proto = raft?.proto && [raft.proto].flat().map((file) => resolve(here, file));
+  const whole = withQuorum(raft && proto ? { ...system, protocol: { ...raft, proto } } : system);
   return typeof compose === "string" ? withComposeServices(whole, resolve(here, compose)) : whole;
 }
 
