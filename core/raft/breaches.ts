@@ -70,6 +70,7 @@ export class Breaches {
     const facts: Facts = {
       node,
       term,
+      rule: RULES[name].rule,
       ...(earlier && { earlier: { node: earlier.node, time: earlier.time, label: earlier.label } }),
     };
     const guarantee = `raft: ${RULES[name].rule}`;

@@ -76,10 +76,7 @@ function leadershipOf(
   );
 }
 
-function breachSteps(
-  { name, guarantee, explanation, time = 0, facts = {} }: Anomaly,
-  isHeadline: boolean,
-): Row[] {
+function breachSteps({ name, explanation, time = 0, facts = {} }: Anomaly, isHeadline: boolean): Row[] {
   const mark: NodeEvent = { node: String(facts.node), time, kind: "violation", label: name };
   const { node, time: then, label } = fields(facts.earlier ?? null);
   const earlier: NodeEvent[] =
@@ -94,7 +91,7 @@ function breachSteps(
         ]
       : [];
   const text = isHeadline
-    ? `${mark.node} breaks the rule "${guarantee.replace("raft: ", "")}" at ${at(time)}.`
+    ? `${mark.node} breaks the rule "${facts.rule}" at ${at(time)}.`
     : `At ${at(time)}, ${explanation}`;
   const marks = [mark, ...earlier];
   return [
