@@ -46,7 +46,7 @@ export interface Sent {
   readonly time: Nanos;
 }
 
-/** What a breach contradicts, with a few words for a picture. */
+/** What a breach contradicts, with a few words that follow the name of its node. */
 export interface Earlier extends Sent {
   readonly label: string;
 }
@@ -70,6 +70,7 @@ export class Breaches {
     const facts: Facts = {
       node,
       term,
+      rule: RULES[name].rule,
       ...(earlier && { earlier: { node: earlier.node, time: earlier.time, label: earlier.label } }),
     };
     const guarantee = `raft: ${RULES[name].rule}`;
