@@ -110,6 +110,12 @@ export interface Workload<S extends Signature, Api> {
    * @hidden
    */
   readonly comparesEndState?: boolean | undefined;
+  /**
+   * Whether it only reads although it should write, so that a pass under faults would say nothing.
+   *
+   * @hidden
+   */
+  readonly lacksWrites?: boolean | undefined;
   /** Whether nobody wrote the operation by hand, so that a run may be valid although it never succeeded. */
   isGenerated?(f: string): boolean;
   /** What the workload leaves out, for the scope of the verdict. It is called when the run has ended. */

@@ -3,6 +3,7 @@ import { assertionPoints, assertionVerdicts } from "../assertions/verdict.ts";
 import type { Course } from "../case.ts";
 import { Budget, type Verdict } from "../checker.ts";
 import { checkAll } from "../compose.ts";
+import { faultStarts } from "../error-kinds.ts";
 import { History } from "../history/history.ts";
 import type { Stage } from "../place.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
@@ -25,6 +26,14 @@ import {
 import { withoutStarved } from "./starvation.ts";
 import { scopeOfFinalReads } from "./unread.ts";
 
+const ONLY_READS: Verdict = {
+  checker: "writes",
+  validity: "unknown",
+  reason: "the workload only reads; add an operation that writes, or remove needsWrites",
+  checked: 0,
+  anomalies: [],
+};
+
 /** Closes the recording. `stuck` says why the run was cut off, and `stray` are assertions that failed outside of it. */
 export function checkedRun<Api>(
   test: Test<Api>,
@@ -44,6 +53,7 @@ export function checkedRun<Api>(
   const found = [...withoutStarved(checked, history, observed.trace), ...observed.verdicts];
   const { assertions = new AssertionLog() } = observed;
   found.push(...assertionVerdicts(assertions), ...stray, ...(store?.verdicts() ?? []));
+  if (workload.lacksWrites && faultStarts(history).length > 0) found.push(ONLY_READS);
   const { summaries } = assertions;
   if (stuck !== undefined) found.push(cutShort(stuck, events.length));
   const verdicts = withLostHost(found, observed.trace);

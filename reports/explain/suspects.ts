@@ -252,9 +252,11 @@ export function effectOf(incident: Incident<Recording>, span: FaultSpan, { withC
     name === "send"
       ? run.messages?.findLast(({ from, to, sent }) => from === node && to === target && sent === time)
       : run.files?.findLast((each) => each.node === node && each.time === time && each.call === name);
-  const what = `${name} ${name === "send" ? "to" : "of"} ${literal(target.slice(target.lastIndexOf("/") + 1))}`;
+  const what = `${name} ${PREPOSITIONS[name] ?? "of"} ${literal(target.slice(target.lastIndexOf("/") + 1))}`;
   return `, right after ${span.nodes.length > 1 ? `${node}'s` : "its"} ${what}${call?.site ? ` at ${where(call.site)}` : ""}`;
 }
+
+const PREPOSITIONS: { readonly [call: string]: string } = { send: "to", reply: "to", request: "for" };
 
 function sharedStep(incident: Incident<Recording>, spans: readonly FaultSpan[], others: number): Row {
   const { run, scene, window } = incident;

@@ -116,7 +116,7 @@ export function requireEvents(
       throw new UsageError(`${where}: names no event; write { event: become-leader }`);
     if (where.endsWith(".until") && !known?.includes(event))
       throw new UsageError(
-        `${where}: there is no condition ${event}; ${suggestion(event, [...CONDITIONS, ...(known ?? [])])}`,
+        `${where}: there is no condition ${event} on backend ${place.name}; ${suggestion(event, [...CONDITIONS, ...(known ?? [])])}`,
       );
     if (event === CALL_BEGUN || event === CALL_ACKNOWLEDGED) continue;
     // A script that was shrunk in the simulator runs on real nodes too: it does not wait for what they cannot report.

@@ -143,7 +143,7 @@ it.each<[Script, RegExp]>([
   [[{ fault: "depose", target: "leader" }], /takes no target/],
   [[{ fault: "kill", target: "leader", as: "rest" }], /rest is a role/],
   [[{ fault: "clock", target: "leader", value: { kind: "jump-back" } }], /script.0.value: byMs is missing/],
-  [[{ until: "new-leeder" }], /script.0.until: there is no condition new-leeder; did you mean new-leader/],
+  [[{ until: "new-leeder" }], /script.0.until: there is no condition new-leeder.*; did you mean new-leader/],
   [[{ heal: "old" }], /script.0: no earlier fault is called old/],
 ])("refuses %j", (script, error) => {
   expect(() => assemble(resolve({ script }))).toThrow(error);

@@ -153,6 +153,7 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
     isResumable: true,
     settlesWithin: within + stable,
     comparesEndState: parsed.compareEndState,
+    lacksWrites: parsed.needsWrites && openapi === undefined && !operations.some(({ writes }) => writes),
     get timeouts() {
       if ((login ?? connect) === undefined) return { [FINAL]: FINAL_TIMEOUT };
       const limits = shared.operations.map(({ f }) => [f, withLogins(run.timeout)]);

@@ -250,6 +250,8 @@ export interface WorkloadDefinition<
    * `etcd()`.
    */
   readonly compareEndState?: boolean;
+  /** If true, a run with faults is unknown as long as all operations only read. `init` sets it where it finds no write. */
+  readonly needsWrites?: boolean;
   /** A sequential specification of the operations. */
   readonly model?: ModelDefinition<NoInfer<Operations>, ModelState>;
 }

@@ -58,6 +58,7 @@ export interface ParsedWorkload {
     | undefined;
   readonly intended: Intended;
   readonly compareEndState: boolean | undefined;
+  readonly needsWrites: boolean | undefined;
   readonly model: SequentialModel | undefined;
 }
 
@@ -102,6 +103,7 @@ const WorkloadFields = z.object({
   model: z.unknown().optional(),
   intended: z.unknown().default({}),
   compareEndState: z.boolean("must be true or false").optional(),
+  needsWrites: z.boolean("must be true or false").optional(),
 });
 const Names = z.array(z.string("must be a string"), "must be a list of strings").default([]);
 const OpenApiFields = z.object({
@@ -188,6 +190,7 @@ export function parseWorkload(definition: unknown): ParsedWorkload {
     model,
     intended: fieldsOf(IntendedFields, given.intended, `${title}: intended`),
     compareEndState: given.compareEndState,
+    needsWrites: given.needsWrites,
   };
 }
 

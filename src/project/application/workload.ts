@@ -40,6 +40,7 @@ export function workloadOf(project: Survey): string[] {
   if (paths.length === 0) notes.push(["unsure", "no route was found, so the workload asks for /"]);
   notes.push(["to do", "write the operations: no OpenAPI document was found, so the workload only reads"]);
   return [
+    "needsWrites: true,",
     "operations: ({ read, write }) => ({",
     ...(paths.length > 0 ? paths : ["/"]).map(
       (path) => `  ${literal(`GET ${path}`)}: read({ run: ({ http }) => http.get(${literal(path)}) }),`,

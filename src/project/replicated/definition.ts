@@ -13,7 +13,7 @@ import { codeIn, isSource, type Tree, treeAt } from "../application/tree.ts";
 import { loadProject } from "../load.ts";
 import { GRPC_PACKAGES, grpcClientIn } from "./grpc-client.ts";
 import { type Client, httpClientOf, UNFINISHED } from "./http-client.ts";
-import { clusterIn, type FoundCluster, portsIn } from "./nodes.ts";
+import { clusterIn, type FoundCluster, hasRaft, portsIn } from "./nodes.ts";
 import { candidatesIn } from "./requests.ts";
 import { type Trial, tryCluster } from "./trial.ts";
 
@@ -62,7 +62,7 @@ export async function replicatedStoreHere(
   const name = nameOf(String(packageAt(tree.root).manifest.name ?? basename(tree.root)));
   // The project has been built by now.
   const configOf = (client: Client, ports: readonly number[]): string =>
-    config(name, { ...cluster, build: undefined }, client, ports, trial);
+    config(name, { ...cluster, build: undefined }, client, ports, trial, false);
   const { client, ports } = trial.routes
     ? { client: httpClientOf(trial.routes), ports: trial.routes.ports }
     : await withoutRoutes(tree, cluster, trial, configOf);
@@ -76,7 +76,7 @@ export async function replicatedStoreHere(
   ];
   const outputs = build?.join(" ").match(/\bfaultline-[\w.-]+/g) ?? [];
   return {
-    files: new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial)]]),
+    files: new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial, hasRaft(tree))]]),
     notes,
     databases: [],
     isCluster: true,
@@ -179,6 +179,7 @@ function config(
   client: Client,
   ports: readonly number[],
   trial: Trial,
+  isRaft: boolean,
 ): string {
   const { compose, nodes, build } = cluster;
   const rows = nodes.flatMap(({ program }, i) => {
@@ -237,6 +238,7 @@ function config(
         ...(build ? [["build", literal(build)] as const] : []),
       ].map((field) => `  ${fieldOf(field)},`),
       '  // quorum: "majority", // if a majority of the nodes has to serve while the others are gone',
+      ...(isRaft ? ['  // protocol: "raft", // also checks the rules of Raft on its messages (docs/guides/raft.md)'] : []),
       "  clients: {",
       `    register: ${client.lines.join("\n    ")},`,
       "  },",

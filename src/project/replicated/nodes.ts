@@ -49,7 +49,7 @@ export function clusterIn(tree: Tree): FoundCluster | undefined {
 }
 
 /** Whether the source names both of Raft's requests, or imports a library of that name. */
-function hasRaft(tree: Tree): boolean {
+export function hasRaft(tree: Tree): boolean {
   const code = codeIn(tree, tree.files.filter(isSource));
   const hasRequests = /append[_-]?entr(y|ies)/i.test(code) && /request[_-]?vote|vote[_-]?request/i.test(code);
   return hasRequests || /^\s*(import )?(\w+ )?"[\w.-]+\.\w+\/[\w./-]*\braft(\/v\d+)?"$/m.test(code);
