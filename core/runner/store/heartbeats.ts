@@ -18,6 +18,8 @@ const DOMINANCE = { share: 3 / 4, rounds: 4 };
 const SILENCE = 2;
 /** How many messages of each link are kept, to tell since when their sender has led. */
 const KEPT = 256;
+/** How many gaps between heartbeats tell their period. */
+const GAPS = 64;
 
 interface Beat {
   readonly from: NodeId;
@@ -49,8 +51,12 @@ export class Heartbeats {
   readonly #clients: ReadonlyMap<string, ClientTraffic>;
   readonly #answered = new WeakSet<object>();
   #beats: Beat[] = [];
+  /** The last gaps between two heartbeats of a leader to one peer. */
+  #gaps: Nanos[] = [];
   #leader: NodeId | undefined;
   #predecessor: NodeId | undefined;
+  /** Whether the leader is known to lead no more, although its messages may still arrive. */
+  #isVacant = false;
   /** Whether a heartbeat has used a connection. Datagrams are then taken for gossip, which goes on without a leader. */
   #usesConnections = false;
 
@@ -86,9 +92,11 @@ export class Heartbeats {
   /** Drops the heartbeats of a node that is known to lead no more. */
   forget(node: NodeId): void {
     this.#beats = this.#beats.filter(({ from }) => from !== node);
+    this.#isVacant ||= node === this.#leader;
   }
 
   #count(beat: Beat): Nanos | undefined {
+    if (this.#isOutvoted(beat)) return undefined;
     const window = DOMINANCE.rounds * (this.#nodes.length - 1);
     const beats = [...this.#beats.slice(1 - window), beat];
     this.#beats = beats;
@@ -97,10 +105,27 @@ export class Heartbeats {
     // A node that talks to one peer may be a replica that polls, unless the store is known to have heartbeats.
     if (this.#leader === undefined && own.every(({ to }) => to === beat.to)) return undefined;
     if (this.#leader !== beat.from) [this.#predecessor, this.#leader] = [this.#leader, beat.from];
+    this.#isVacant = false;
     const toPeer = own.flatMap(({ to, time }) => (to === beat.to ? time : []));
+    const previous = toPeer.at(-2);
+    if (previous !== undefined) this.#gaps = [...this.#gaps.slice(1 - GAPS), beat.time - previous];
     // Followers have little to say to each other, so their link also shows the heartbeats that clients have hidden.
     const wasSilent = this.#predecessor !== undefined && this.#predecessor !== beat.to;
-    return startOfRhythm(wasSilent ? this.#link(beat.from, beat.to).sendings : toPeer, periodOf(toPeer));
+    return startOfRhythm(wasSilent ? this.#link(beat.from, beat.to).sendings : toPeer, this.#silence);
+  }
+
+  /** The period is the lower quartile of the gaps, since clients hide some heartbeats. */
+  get #silence(): Nanos {
+    return SILENCE * (this.#gaps.toSorted((a, b) => a - b)[this.#gaps.length >> 2] ?? 0);
+  }
+
+  /** Whether the leader still reaches a majority without the sender, which may be working off the requests of an outage. */
+  #isOutvoted({ from, time }: Beat): boolean {
+    const leader = this.#leader;
+    if (leader === undefined || leader === from || this.#isVacant) return false;
+    const since = time - this.#silence;
+    const reached = this.#nodes.filter((node) => node !== from && this.hasArrived(leader, node, since));
+    return 2 * (reached.length + 1) > this.#nodes.length;
   }
 
   #hearClient({ from, to, connection, message }: Delivery, time: Nanos): void {
@@ -121,14 +146,8 @@ export class Heartbeats {
 }
 
 /** The first of the last times that follow each other steadily. Before it, the node was a follower or a candidate. */
-function startOfRhythm(times: readonly Nanos[], period: Nanos): Nanos | undefined {
-  return times.findLast((time, i) => time - (times[i - 1] ?? -Infinity) > SILENCE * period);
-}
-
-/** The median gap. */
-function periodOf(times: readonly Nanos[]): Nanos {
-  const gaps = times.slice(1).map((time, i) => time - (times[i] as Nanos));
-  return gaps.sort((a, b) => a - b)[(gaps.length - 1) >> 1] ?? 0;
+function startOfRhythm(times: readonly Nanos[], silence: Nanos): Nanos | undefined {
+  return times.findLast((time, i) => time - (times[i - 1] ?? -Infinity) > silence);
 }
 
 function sizeOf(message: unknown): number {

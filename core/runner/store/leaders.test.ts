@@ -56,6 +56,18 @@ describe("in the messages", () => {
     expect(leaders.leader).toBe("n2");
   });
 
+  it("takes no follower for the leader that works off a backlog", () => {
+    const { leaders, send, ask, every100 } = cluster();
+    every100(0, 1_000, (at) => ask("n2", ["n1", "n3"], at));
+    for (let at = 1_000; at < 1_400; at += 20) {
+      ask("n3", ["n2"], at);
+      send("n2", "n1", at + 2);
+      send("n1", "n2", at + 12);
+      send("n2", "n1", at + 14);
+    }
+    expect(leaders.leader).toBe("n2");
+  });
+
   it("finds heartbeats that are datagrams", () => {
     const { leaders, send, every100 } = cluster();
     every100(0, 1_000, (at) => {
