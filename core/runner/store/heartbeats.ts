@@ -16,6 +16,8 @@ const LEAST_REQUEST = 32;
 const DOMINANCE = { share: 3 / 4, rounds: 4 };
 /** A link that was silent for so many periods of the heartbeat had no leader at its end. */
 const SILENCE = 2;
+/** After such a pause, a node's earlier heartbeats belong to a past term, and its message may be a request for votes. */
+const LAPSE = { least: 5 * SECOND, silences: 10 };
 /** How many messages of each link are kept, to tell since when their sender has led. */
 const KEPT = 256;
 /** How many gaps between heartbeats tell their period. */
@@ -97,6 +99,9 @@ export class Heartbeats {
 
   #count(beat: Beat): Nanos | undefined {
     if (this.#isOutvoted(beat)) return undefined;
+    const last = this.#beats.findLast(({ from }) => from === beat.from)?.time ?? beat.time;
+    const lapse = Math.max(LAPSE.least, LAPSE.silences * this.#silence);
+    if (this.#gaps.length > 0 && beat.from !== this.#leader && beat.time - last > lapse) this.forget(beat.from);
     const window = DOMINANCE.rounds * (this.#nodes.length - 1);
     const beats = [...this.#beats.slice(1 - window), beat];
     this.#beats = beats;

@@ -68,6 +68,14 @@ describe("in the messages", () => {
     expect(leaders.leader).toBe("n2");
   });
 
+  it("does not add a later request for votes to the heartbeats of a brief term", () => {
+    const { leaders, ask, every100 } = cluster();
+    every100(0, 1_000, (at) => ask("n2", ["n1", "n3"], at));
+    every100(2_000, 2_500, (at) => ask("n1", ["n3"], at));
+    ask("n1", ["n3"], 20_000);
+    expect(leaders.leader).toBe("n2");
+  });
+
   it("finds heartbeats that are datagrams", () => {
     const { leaders, send, every100 } = cluster();
     every100(0, 1_000, (at) => {
