@@ -33,10 +33,10 @@ it.each([
   expect(check(stage)).toBe(verdict);
 });
 
-/** Each turn cuts a node of a store off, and `!` marks one in which the others do not serve. */
+/** Each turn cuts a node of a store off, and `!` marks one in which the others do not serve, and `+` a repeated one. */
 function checkStore(turns, { undeclared, servesAgain = true }) {
   const events = turns.flatMap((turn) => {
-    const away = turn.replace("!", "");
+    const away = turn[0];
     const entry = ["a", "b", "c"].filter((node) => node !== away);
     const call = (f, value) => ["invoke", "ok"].map((type) => ({ process: -1, type, f, value }));
     const write = (node, isServed) =>
@@ -57,9 +57,10 @@ function checkStore(turns, { undeclared, servesAgain = true }) {
         fault: "partition",
         bound: 60e9,
         isOwn: true,
+        isRepeated: turn.includes("+"),
         ...role,
       }),
-      ...entry.flatMap((node) => write(node, away === turn)),
+      ...entry.flatMap((node) => write(node, !turn.includes("!"))),
       ...call("end-minority", { dialled: 0 }),
       ...write("a", servesAgain),
     ];
@@ -72,6 +73,8 @@ function checkStore(turns, { undeclared, servesAgain = true }) {
 it.each([
   ["serves without each node", ["a", "b", "c"], {}, "valid"],
   ["promises a majority, and needs one node", ["a", "b!"], {}, "invalid"],
+  ["needs one node only until another has rejoined", ["a", "b!", "a+", "b+", "c+"], {}, "valid"],
+  ["still needs it after a wait", ["a", "b!", "a+", "b+!"], {}, "invalid"],
   ["does not serve with that node either", ["a", "b!"], { servesAgain: false }, "undecided"],
   ["promises nothing, and needs one follower", ["a!", "b"], { undeclared: true }, "unknown"],
   ["promises nothing, and needs all nodes", ["a!", "b!"], { undeclared: true }, "not compared"],

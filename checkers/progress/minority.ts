@@ -14,12 +14,17 @@ import {
   type MinorityStage,
   minorityStagesIn,
 } from "../../core/history/minority.ts";
+import type { Omission } from "../../core/scope.ts";
 import { Findings } from "../findings.ts";
 import { FINAL, seconds } from "../properties/settling.ts";
 
 const NAME = "minority";
 const GUARANTEE = "availability: a minority may stay broken";
 const STATES: { readonly [fault: string]: string } = { partition: "cut off", pause: "paused" };
+const REJOINING: Omission = {
+  what: "serving without a minority right after the faults",
+  why: "it did only after a wait, so a node may still have been rejoining",
+};
 
 /** `properties` are the workload's checkers. */
 export function minority(properties: readonly Checker[]): Checker {
@@ -60,14 +65,17 @@ function operationsIn({ client }: History, { begin, end }: MinorityStage): reado
  * A store that does not say that a majority suffices is never convicted. There is a doubt if it serves without some of its
  * followers but not without others, since no design explains that.
  */
-function checkStore(history: History, stages: readonly MinorityStage[]): Verdict {
+function checkStore(history: History, all: readonly MinorityStage[]): Verdict {
+  const isRepeated = all.some((stage) => stage.isRepeated);
+  const stages = isRepeated ? all.filter((stage) => stage.isRepeated) : all;
   const turns = stages.map((stage) => ({ stage, during: operationsIn(history, stage) }));
   const failed = turns.find(({ during }) => during.at(-1)?.type !== "ok");
   const checked = turns.reduce((sum, { during }) => sum + during.length, 0);
   const findings = new Findings();
   if (failed === undefined) {
     const reason = `a write and a read were served without ${stages.map(({ away }) => away.join(" and ")).join(", without ")}`;
-    return { ...findings.verdict(NAME, checked, "operations"), reason };
+    const verdict = { ...findings.verdict(NAME, checked, "operations"), reason };
+    return isRepeated ? { ...verdict, notCompared: [REJOINING] } : verdict;
   }
   const { stage, during } = failed;
   const { begin, end, bound, entry, undeclared } = stage;

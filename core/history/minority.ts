@@ -27,6 +27,8 @@ export type Minority = {
   readonly isOwn?: boolean;
   /** Set if that store does not say that a majority suffices, with the role of these nodes. */
   readonly undeclared?: "followers" | "leader";
+  /** Set in the second round of a store that has failed the first, and has then had time to rejoin. */
+  readonly isRepeated?: boolean;
 };
 
 /** A node does not serve an operation if, after the bound, so many of the next `calls` fail. */
@@ -57,11 +59,12 @@ export function minorityStagesIn({ nemesis }: History): MinorityStage[] {
 }
 
 function stageOf(begin: Op, end: Op): MinorityStage {
-  const { service, away, fault, isReachable, isOwn, undeclared, bound, entry, recovered } = fields(
+  const { service, away, fault, isReachable, isOwn, isRepeated, undeclared, bound, entry, recovered } = fields(
     begin.value,
   );
   return {
     isOwn: isOwn === true,
+    ...(isRepeated === true && { isRepeated }),
     ...((undeclared === "followers" || undeclared === "leader") && { undeclared }),
     begin,
     end,

@@ -8,6 +8,7 @@ import { AWAIT_MAJORITY, asIfHealed, END_MINORITY, type Minority } from "../hist
 import type { Call, Json, Nanos, NodeId, Op } from "../history/op.ts";
 import { CLIENTS } from "../regions.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { wait } from "../runtime/wait.ts";
 import type { Probe } from "../workload.ts";
 import type { Test } from "./interfaces.ts";
 import { brokenMinority, drawMinorityFaults, minoritiesOf, tolerantOf } from "./minority.ts";
@@ -105,23 +106,34 @@ export class MinorityStage {
     return store.hasWritten && faultStarts(history()).length > 0;
   }
 
-  /** Cuts off each minority of a store's nodes in turn, while clients repeat a write and a read on the others. */
-  async playStore({ traits, probes, anyNode }: Store): Promise<void> {
+  /** A node that serves again may still be rejoining, as a learner does. So only a failure after a wait counts. */
+  async playStore(store: Store): Promise<void> {
+    if (!(await this.#failsWithoutMinority(store, false))) return;
+    await wait(this.#setting.runtime, this.bound);
+    await this.#failsWithoutMinority(store, true);
+  }
+
+  /**
+   * Cuts off each minority of a store's nodes in turn, while clients repeat a write and a read on the others. Resolves to
+   * whether that has failed in a way that bears on the verdict.
+   */
+  async #failsWithoutMinority({ traits, probes, anyNode }: Store, isRepeated: boolean): Promise<boolean> {
     const { nodes, cluster, nemesis, now } = this.#setting;
     const [write, read] = [probes.write, probes.read] as [Probe, Probe];
     const { links } = cluster.can;
     // To the others, a paused node is as good as cut off.
     const fault = links === undefined || links.onlyClients ? "pause" : "partition";
-    let hasFailed = false;
+    let [hasFailed, hasServed] = [false, false];
     for (const away of minoritiesOf(nodes, (await cluster.leaders())[0])) {
       const isLeaderAway = (await cluster.leaders()).some((node) => away.includes(node));
-      if (hasFailed && (isLeaderAway || traits.quorum !== undefined)) return;
+      if (hasFailed && isLeaderAway) return false;
       const minority: Minority = {
         service: this.#test.plan.system,
         away,
         fault,
         isReachable: fault === "partition",
         isOwn: true,
+        ...(isRepeated && { isRepeated }),
         ...(traits.quorum === undefined && { undeclared: isLeaderAway ? "leader" : "followers" }),
       };
       const begin = await nemesis({ f: AWAIT_MAJORITY, value: minority });
@@ -130,9 +142,14 @@ export class MinorityStage {
       for (const probe of begin.type === "ok" ? [write, read] : [])
         if (!unserved && !(await anyNode.serves(probe, rest, now() + this.bound))) unserved = probe;
       await nemesis({ f: END_MINORITY, value: null });
+      if (unserved && !(await anyNode.serves(unserved, nodes, now() + this.bound))) return false;
+      if (unserved && traits.quorum !== undefined) return true;
+      if (unserved && isLeaderAway) return false;
       hasFailed ||= unserved !== undefined;
-      if (unserved && !(await anyNode.serves(unserved, nodes, now() + this.bound))) return;
+      hasServed ||= unserved === undefined;
+      if (hasFailed && hasServed) return true;
     }
+    return false;
   }
 
   async #cutOff(minority: Minority): Promise<Json> {

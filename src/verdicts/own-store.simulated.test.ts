@@ -52,7 +52,7 @@ testCases(open, {
   "a follower never rejoins": {
     args: `${RUN} fourth ${REJOIN} --set mistake=never-rejoins`,
     code: 2,
-    reason: "while n1 was cut off",
+    reason: /while n[12] was cut off, but/,
   },
   "it never rejoins, and the system promises a majority": {
     args: `${RUN} ./majority.mjs ${REJOIN} --set mistake=never-rejoins`,
@@ -60,6 +60,11 @@ testCases(open, {
     anomaly: "minority: no failover",
   },
   "it rejoins": { args: `${RUN} ./majority.mjs ${REJOIN}`, code: 0, prints: ["minority"] },
+  "it rejoins late": {
+    args: `${RUN} ./majority.mjs ${REJOIN} --set mistake=rejoins-late`,
+    code: 0,
+    prints: ["without a minority right after the faults"],
+  },
   "followers serve stale reads": { args: LOCAL_READS, code: 1, anomaly: "linearizable: stale read" },
   "the store documents them": {
     args: `${LOCAL_READS} --set workloadOptions.consistency=sequential`,
