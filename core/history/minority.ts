@@ -59,9 +59,8 @@ export function minorityStagesIn({ nemesis }: History): MinorityStage[] {
 }
 
 function stageOf(begin: Op, end: Op): MinorityStage {
-  const { service, away, fault, isReachable, isOwn, isRepeated, undeclared, bound, entry, recovered } = fields(
-    begin.value,
-  );
+  const { service, away, fault, isReachable, isOwn, isRepeated, undeclared, bound, entry, recovered } =
+    fields(begin.value);
   return {
     isOwn: isOwn === true,
     ...(isRepeated === true && { isRepeated }),

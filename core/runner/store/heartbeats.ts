@@ -101,7 +101,8 @@ export class Heartbeats {
     if (this.#isOutvoted(beat)) return undefined;
     const last = this.#beats.findLast(({ from }) => from === beat.from)?.time ?? beat.time;
     const lapse = Math.max(LAPSE.least, LAPSE.silences * this.#silence);
-    if (this.#gaps.length > 0 && beat.from !== this.#leader && beat.time - last > lapse) this.forget(beat.from);
+    if (this.#gaps.length > 0 && beat.from !== this.#leader && beat.time - last > lapse)
+      this.forget(beat.from);
     const window = DOMINANCE.rounds * (this.#nodes.length - 1);
     const beats = [...this.#beats.slice(1 - window), beat];
     this.#beats = beats;
