@@ -1,9 +1,11 @@
 /** Hunts in a replicated store that does not say who leads. */
+import { expect, it } from "vitest";
 import { projectsOf, testCases } from "./testing/cases.ts";
 
+const open = projectsOf("own-store");
 const HUNT = "hunt --system fourth --seed 1 --jobs 1 --no-corpus --shrink-budget 0";
 
-testCases(projectsOf("own-store"), {
+testCases(open, {
   "a former leader serves reads": {
     args: `${HUNT} --set mistake=leader-reads --set electionMs=3000 --trials 15`,
     code: 1,
@@ -16,4 +18,20 @@ testCases(projectsOf("own-store"), {
     anomaly: "liveness: no recovery",
   },
   "the correct store passes": { args: `${HUNT} --faults partition,kill,pause --trials 15`, code: 0 },
+});
+
+it("cuts off the inferred leader in the second trial, until the load reads from it after a failover", async () => {
+  const project = open();
+  await project.check({
+    args: `${HUNT} --set mistake=leader-reads --set electionMs=3000 --trials 2 --keep-going`,
+    code: 1,
+    anomaly: "linearizable: stale read",
+  });
+  const [journal = ""] = project.readAll("store/campaigns", "trials.jsonl");
+  const entries = journal.trim().split("\n");
+  // The last stage of a run, which cuts off each node in turn, uses a key of nine digits.
+  expect(entries.slice(-2).map((line) => JSON.parse(line))).toMatchObject([
+    { trial: 2, task: { plan: { faults: ["partition"], target: "leaders" } } },
+    { trial: 2, result: { hasFailedOver: true, summary: expect.stringMatching(/stale read\): On r\d,/) } },
+  ]);
 });

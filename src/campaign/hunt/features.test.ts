@@ -24,7 +24,7 @@ function features({ value = { found: [1] }, error, fault = "kill", reached = 5, 
     trace: [{ time: 5, node: "tester", kind: "fault-start", detail: { fault } }],
     result: { reached: { point: reached }, phases: {} } as unknown as RunResult,
   };
-  return featuresOf("register", run, [log]).features;
+  return featuresOf("register", run, [log]);
 }
 
 it.each<[Sketch, Sketch]>([

@@ -22,17 +22,13 @@ const DEPTH = 4;
 const MOST_LINES = 50_000;
 const MOST_TEMPLATES = 300;
 
-export interface Features {
-  readonly features: readonly number[];
-}
-
 type Add = (feature: number) => void;
 
 export function featuresOf(
   workload: string,
   run: Pick<Run, "history" | "trace" | "result" | "coverage" | "firstReached">,
   log: Iterable<string> = [],
-): Features {
+): readonly number[] {
   const { history, trace, result, coverage = [], firstReached } = run;
   const features = new Set<number>();
   const add: Add = (feature) => features.add(feature);
@@ -47,7 +43,7 @@ export function featuresOf(
   addBlocks(add, coverage);
   addLog(add, log);
   for (const name of firstReached?.keys() ?? []) add(hashLabel(6, name));
-  return { features: [...features] };
+  return [...features];
 }
 
 /** Puts counts into buckets that differ by a factor of about four. */

@@ -11,7 +11,6 @@ import { Scheduler } from "./scheduler.ts";
 import type { Sizer } from "./size.ts";
 import type { Space, WorkloadChoice } from "./space.ts";
 import { Outlaster } from "./strategies/outlasting.ts";
-import { SharedBoots } from "./strategies/shared-boots.ts";
 import { Weights, workloadKey } from "./strategies/weights.ts";
 import { asRun, type HuntResult, type HuntTask, type Observation } from "./trial.ts";
 import { type Unreached, unreachedInBoth } from "./unreached.ts";
@@ -39,7 +38,6 @@ export class Hunter {
   readonly corpus = new Corpus();
   readonly outlaster = new Outlaster();
   readonly weights = new Weights();
-  readonly boots: SharedBoots;
   readonly scheduler: Scheduler;
   /** The trials that added features, each with the number of features after it. */
   readonly growth: { readonly trial: number; readonly features: number }[] = [];
@@ -60,7 +58,6 @@ export class Hunter {
     this.sizer = deterministic && !simulatedBackend.runs(system) && !isCluster ? sizer : undefined;
     this.space = space;
     this.seed = seed;
-    this.boots = new SharedBoots(space);
     const fits = ({ workload }: Draft): boolean => space.workloads.some(({ name }) => name === workload);
     this.recalled = { failing: memory.failing.filter(fits), useful: memory.useful.filter(fits) };
     this.scheduler = new Scheduler(this);
@@ -121,8 +118,7 @@ export class Hunter {
     this.scheduler.absorb({ task, seen, isOrdinary, cost, novelty: discovered.length, wasted });
     if (!isOrdinary) return;
     const faults = this.space.faults.filter(({ name }) => draft.faults.includes(name));
-    const fullBoot = seen?.branching === "used" ? this.boots.bootOf(workload) : undefined;
-    if (seen?.cost) this.sizer?.absorb(seen.cost, seen.counts.operations, faults, fullBoot);
+    if (seen?.cost) this.sizer?.absorb(seen.cost, seen.counts.operations, faults, seen.branching === "used");
     this.#spent.set(workload, (this.#spent.get(workload) ?? 0) + cost / this.#share(workload));
     this.#running.set(workload, Math.max(0, (this.#running.get(workload) ?? 0) - 1));
     this.#cost += cost;

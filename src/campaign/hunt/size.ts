@@ -48,9 +48,12 @@ export class Sizer {
   #trials = 0;
   #spent = 0;
   #onRestarts = 0;
+  #quickestBoot = Infinity;
 
-  /** `fullBoot` is what the trial's boot would have cost if it had not been a branch. */
-  absorb(cost: Cost, operations: number, faults: readonly Fault[], fullBoot?: number): void {
+  /** A branch is taken to have had the quickest boot of the other trials. */
+  absorb(cost: Cost, operations: number, faults: readonly Fault[], isBranch: boolean): void {
+    if (!isBranch) this.#quickestBoot = Math.min(this.#quickestBoot, cost.boot);
+    const fullBoot = isBranch ? this.#quickestBoot : undefined;
     const share = cost.isCold ? 1 / COLD : 1;
     const [boot, load, end] = [share * cost.boot, share * cost.load, share * cost.end];
     if (this.#samples.push({ ...cost, boot: fullBoot ?? boot, load, end, operations }) > RECENT)

@@ -16,7 +16,7 @@ import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { type Breakdown, breakdown, resultOf, type TrialResult } from "../trial.ts";
 import { type Allowance, type Cost, runMetered } from "./cost.ts";
 import { Draft } from "./draft.ts";
-import { type Features, featuresOf } from "./features.ts";
+import { featuresOf } from "./features.ts";
 import { hasFailedOver } from "./strategies/failovers.ts";
 import { type Unreached, unreachedOf } from "./unreached.ts";
 
@@ -34,12 +34,13 @@ export interface HuntTask {
 }
 
 /** What a hunt learns from a run. */
-export interface Observation extends TrialResult, Pick<RunResult, "rounds">, Features, SnapshotReport {
+export interface Observation extends TrialResult, Pick<RunResult, "rounds">, SnapshotReport {
   /** Missing in the journals of earlier releases. */
   readonly verdicts?: readonly Pick<Verdict, "checker" | "validity" | "checked">[];
   /** For each function, how often it succeeded. */
   readonly successes: { readonly [f: string]: number };
   readonly points: readonly string[];
+  readonly features: readonly number[];
   /** The code of guests that did not run. */
   readonly unreached?: Unreached;
   readonly clocks?: Clocks;
@@ -154,7 +155,7 @@ export function observe(
     verdicts: run.result.verdicts.map(({ checker, validity, checked }) => ({ checker, validity, checked })),
     successes: Object.fromEntries(successes),
     points: Object.keys(reached),
-    ...featuresOf(workload, run, log),
+    features: featuresOf(workload, run, log),
     ...(run.coverage && { unreached: unreachedOf(run.coverage) }),
   };
 }

@@ -3,7 +3,7 @@ import type { SnapshotOutcome } from "../../../run/branching/snapshots.ts";
 import { Ledger } from "../ledger.ts";
 import type { Space } from "../space.ts";
 import type { HuntTask, Observation } from "../trial.ts";
-import { SharedBoots, withBoot } from "./shared-boots.ts";
+import { doubts, sharedBoots, withBoot } from "./shared-boots.ts";
 
 function observed(boot: number, branching?: SnapshotOutcome): Observation {
   const empty = { violations: [], faults: [], points: [], successes: {} };
@@ -21,13 +21,12 @@ function hunted({
   outcomes = [] as string[],
 }) {
   const space = { deterministic: true, fixed } as Space;
-  const boots = new SharedBoots(space);
+  const [boots, repeats] = [sharedBoots({ space, sizer: { isCostly } }), doubts()];
   const ledger = new Ledger();
   const tasks = Array.from({ length: trials }, (_, seed) => {
-    const doubted = boots.nextDoubted();
-    const shared = doubted
-      ? undefined
-      : boots.next("w", isCostly, { seconds, trials: trials - seed, running: 0 });
+    const turn = { workload: { name: "w" }, left: { seconds, trials: trials - seed, running: 0 } };
+    const doubted = repeats.applies() ? repeats.propose().trial : undefined;
+    const shared = boots.applies() ? boots.propose(turn)?.shared : undefined;
     const choices = { rate: seed, timeout: seed, ...shared?.choices };
     const drawn: HuntTask = {
       plan: { seed },
@@ -37,7 +36,7 @@ function hunted({
     const task = doubted ?? (shared ? { ...withBoot(space, drawn, shared.boot), mayBranch: true } : drawn);
     const branching = task.mayBranch ? ((outcomes.shift() ?? "used") as SnapshotOutcome) : undefined;
     const result = observed(branching === "used" ? 0 : boot, branching);
-    boots.absorb(task, result, 2 / 3);
+    for (const each of [boots, repeats]) each.absorb({ task, seen: result, isOrdinary: true }, 2 / 3);
     ledger.absorb(task, result);
     return task;
   });

@@ -8,8 +8,7 @@ import { totalOf } from "../cost.ts";
 import type { Draft } from "../draft.ts";
 import type { Hunter } from "../hunter.ts";
 import { type Space, whyRefused } from "../space.ts";
-import type { HuntTask, Observation } from "../trial.ts";
-import type { Strategy, Trial, Turn } from "./strategy.ts";
+import type { Strategy, Trial } from "./strategy.ts";
 
 /** Sharing begins after so many trials, if the hunt has room for so many more boots. */
 const BEGINS = { after: 3, room: 15 };
@@ -32,89 +31,62 @@ interface Group {
   sharers: number;
 }
 
-export const sharedBoots = ({ boots, sizer }: Hunter): Strategy => ({
-  propose: ({ workload, left }) => ({ shared: boots.next(workload.name, sizer?.isCostly === true, left) }),
-  absorb: ({ task, seen, isOrdinary }, work) => seen && isOrdinary && boots.absorb(task, seen, work),
-});
+export function sharedBoots({ space, sizer }: Hunter): Strategy {
+  const groups = new Map<string, Group>();
+  let linuxPrograms: readonly string[] | undefined;
+  let isOff = !space.deterministic || space.fixed.setupSnapshot === false;
+  return {
+    applies: () => !isOff,
+    propose({ workload, left }) {
+      const group = groups.get(workload.name);
+      if (group === undefined || group.credit > 0) return undefined;
+      const { trials, boot, latest, shared, sharers } = group;
+      // Without a budget, nothing may depend on a measurement.
+      const room = Number.isFinite(left.seconds) ? Math.min(left.trials, left.seconds / boot) : 0;
+      const mayPay = sizer?.isCostly && trials >= BEGINS.after && boot >= PAYS.boot && room >= BEGINS.room;
+      const others = [...groups.values()].filter((each) => each !== group && each.shared).length;
+      const isDue = shared ? sharers >= TRIALS_PER_BOOT * (left.running + 1) : others < MOST_WORKLOADS;
+      const draft = isDue && (mayPay || space.fixed.setupSnapshot) ? latest : shared;
+      if (draft === undefined) return undefined;
+      Object.assign(group, { shared: draft, sharers: draft === shared ? sharers + 1 : 1 });
+      const kept = Object.entries(draft.choices).filter(([label]) => !OF_LOAD.includes(label));
+      const booted = { seed: draft.seed, ...(linuxPrograms && { linuxPrograms }) };
+      return { shared: { boot: booted, choices: Object.fromEntries(kept) } };
+    },
+    absorb({ task: { draft, plan, mayBranch }, seen, isOrdinary }, work) {
+      if (seen?.cost === undefined || !isOrdinary) return;
+      const group = groups.get(draft.workload) ?? { trials: 0, boot: Infinity, credit: 0, sharers: 0 };
+      groups.set(draft.workload, group);
+      isOff ||= seen.branching === "differs" || seen.branching === "useless";
+      linuxPrograms ??= seen.linuxPrograms;
+      if (group.shared) group.credit += (Number(mayBranch === true) - work) * totalOf(seen.cost);
+      if (draft.boot !== undefined) return;
+      group.trials++;
+      group.boot = Math.min(group.boot, seen.cost.boot);
+      // With packet loss, no error before the first fault counts.
+      const isLossy = Boolean(plan.network?.loss) && space.fixed.network?.loss === undefined;
+      if (seen.validity === "valid" && !isLossy) group.latest = draft;
+    },
+  };
+}
 
 /** Once a branch has differed from its run from the start, all branches run again from the start. */
-export const doubts = ({ boots }: Hunter): Strategy => ({ propose: () => ({ trial: boots.nextDoubted() }) });
-
-export class SharedBoots {
-  readonly #space: Space;
-  readonly #groups = new Map<string, Group>();
-  /** By seed, the trials that were branches and have not run from the start. */
-  readonly #branches = new Map<number, HuntTask>();
-  #linuxPrograms: readonly string[] | undefined;
-  #isOff: boolean;
-  #isDoubted = false;
-
-  constructor(space: Space) {
-    this.#space = space;
-    this.#isOff = !space.deterministic || space.fixed.setupSnapshot === false;
-  }
-
-  nextDoubted(): HuntTask | undefined {
-    const [task] = this.#isDoubted ? this.#branches.values() : [];
-    if (task !== undefined) this.#branches.delete(task.draft.seed);
-    return task && { ...task, mayBranch: undefined };
-  }
-
-  next(workload: string, isCostly: boolean, left: Turn["left"]): Turn["shared"] {
-    const group = this.#groupOf(workload);
-    const { trials, boot, credit, latest, shared, sharers } = group;
-    if (this.#isOff || credit > 0) return undefined;
-    const room = Math.min(left.trials, left.seconds / boot);
-    // Without a budget, nothing may depend on a measurement.
-    const mayPay =
-      isCostly &&
-      Number.isFinite(left.seconds) &&
-      trials >= BEGINS.after &&
-      boot >= PAYS.boot &&
-      room >= BEGINS.room;
-    const others = [...this.#groups.values()].filter((each) => each !== group && each.shared).length;
-    const isDue =
-      shared === undefined ? others < MOST_WORKLOADS : sharers >= TRIALS_PER_BOOT * (left.running + 1);
-    const draft = isDue && (mayPay || this.#space.fixed.setupSnapshot) ? latest : shared;
-    if (draft === undefined) return undefined;
-    Object.assign(group, { shared: draft, sharers: draft === shared ? sharers + 1 : 1 });
-    const choices = Object.entries(draft.choices).filter(([label]) => !OF_LOAD.includes(label));
-    const linuxPrograms = this.#linuxPrograms;
-    return {
-      boot: { seed: draft.seed, ...(linuxPrograms && { linuxPrograms }) },
-      choices: Object.fromEntries(choices),
-    };
-  }
-
-  absorb(task: HuntTask, result: Observation, work: number): void {
-    const { draft, plan, mayBranch } = task;
-    const group = this.#groupOf(draft.workload);
-    if (result.cost === undefined) return;
-    const { cost, branching, linuxPrograms } = result;
-    if (branching === "used") this.#branches.set(draft.seed, task);
-    else this.#branches.delete(draft.seed);
-    this.#isDoubted ||= branching === "differs";
-    this.#isOff ||= this.#isDoubted || branching === "useless";
-    this.#linuxPrograms ??= linuxPrograms;
-    if (group.shared) group.credit += (Number(mayBranch === true) - work) * totalOf(cost);
-    if (draft.boot !== undefined) return;
-    group.trials++;
-    group.boot = Math.min(group.boot, cost.boot);
-    // With packet loss, no error before the first fault counts.
-    const isLossy = Boolean(plan.network?.loss) && this.#space.fixed.network?.loss === undefined;
-    if (result.validity === "valid" && !isLossy) group.latest = draft;
-  }
-
-  /** The CPU-seconds of a full boot. */
-  bootOf(workload: string): number {
-    return this.#groupOf(workload).boot;
-  }
-
-  #groupOf(workload: string): Group {
-    const group = this.#groups.get(workload) ?? { trials: 0, boot: Infinity, credit: 0, sharers: 0 };
-    this.#groups.set(workload, group);
-    return group;
-  }
+export function doubts(): Strategy {
+  const branches = new Map<number, Trial>();
+  let isDoubted = false;
+  return {
+    applies: () => isDoubted,
+    propose() {
+      const [trial] = branches.values();
+      if (trial !== undefined) branches.delete(trial.draft.seed);
+      return { trial };
+    },
+    absorb({ task, seen }) {
+      isDoubted ||= seen?.branching === "differs";
+      if (seen?.branching === "used") branches.set(task.draft.seed, { ...task, mayBranch: undefined });
+      else if (seen) branches.delete(task.draft.seed);
+    },
+  };
 }
 
 /** The trial with a boot, which may also come from an earlier hunt. */
