@@ -88,13 +88,8 @@ export class Hunter {
     const random = seededRandom(this.seed).fork("hunt").fork(ordinary);
     const running = [...this.#running.values()].reduce((sum, count) => sum + count, 0);
     const left = { seconds, trials: planned - total, running };
-    const trial = this.scheduler.next({
-      number,
-      ordinary,
-      random,
-      workload: this.#mostNeglected(random),
-      left,
-    });
+    const due = this.#mostNeglected(random);
+    const trial = this.scheduler.next({ number, ordinary, random, workload: due, left });
     if (trial instanceof Promise) return trial;
     this.#issued = number;
     const { workload, outlasts } = trial.draft;
@@ -114,7 +109,7 @@ export class Hunter {
     const cost = seen ? this.#costOf(seen) : this.#meanCost();
     const discovered = seen && isOrdinary ? this.corpus.count(seen.features) : [];
     const wasted = !seen || (seen.validity === "invalid" && this.ledger.signatures.length === known);
-    if (seen) this.outlaster.absorb(seen, cost, isOrdinary);
+    if (seen) this.outlaster.absorb(draft, seen, cost);
     this.scheduler.absorb({ task, seen, isOrdinary, cost, novelty: discovered.length, wasted });
     if (!isOrdinary) return;
     const faults = this.space.faults.filter(({ name }) => draft.faults.includes(name));

@@ -3,8 +3,8 @@ import type { Hunter } from "./hunter.ts";
 import { clocks, watches } from "./strategies/clocks.ts";
 import { failovers } from "./strategies/failovers.ts";
 import { longWaits } from "./strategies/long-waits.ts";
-import { baseline, mutations, random } from "./strategies/random.ts";
-import { corpus, failures } from "./strategies/recalled.ts";
+import { mutations, random } from "./strategies/random.ts";
+import { recalling } from "./strategies/recalled.ts";
 import { doubts, sharedBoots } from "./strategies/shared-boots.ts";
 import type { Finished, Proposal, Strategy, Turn } from "./strategies/strategy.ts";
 
@@ -23,13 +23,12 @@ export const SHARES: { readonly [name: string]: Share } = {
   doubts: { make: doubts },
   weights: { make: ({ weights }) => weights },
   "long-waits": { make: longWaits, work: 1 / 4 },
-  failures: { make: failures },
+  failures: { make: (hunter) => recalling(hunter, "failing") },
   watches: { make: watches },
   clocks: { make: clocks, turns: ({ number }) => number % 6 === 0, work: 1 / 5 },
   failovers: { make: failovers, turns: ({ number }) => [2, 4].includes(number % 6), work: 1 / 5 },
-  corpus: { make: corpus, turns: ({ ordinary }) => ordinary % 3 === 0 },
+  corpus: { make: (hunter) => recalling(hunter, "useful"), turns: ({ ordinary }) => ordinary % 3 === 0 },
   "shared-boots": { make: sharedBoots, work: 2 / 3 },
-  baseline: { make: baseline, turns: ({ ordinary }) => ordinary === 4 },
   mutations: { make: mutations, turns: ({ random }) => random.chance(0.3) },
   random: { make: random },
 };

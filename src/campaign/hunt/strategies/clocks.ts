@@ -2,7 +2,7 @@
 import { type Clocks, NO_WAIT } from "../../../../core/search/waits.ts";
 import type { Hunter } from "../hunter.ts";
 import { drawOutlasting, type IsAllowed, mayOutlast, type Outlasting } from "./outlasting.ts";
-import type { Finished, Strategy } from "./strategy.ts";
+import type { Strategy } from "./strategy.ts";
 
 /** What may go wrong when each kind of clock runs out, the likeliest first. */
 const FAULTS: { readonly [kind in keyof Clocks]-?: readonly (string | undefined)[] } = {
@@ -27,9 +27,9 @@ export function watches(hunter: Hunter): Strategy {
     const { watches, leases } = outlaster.clocks;
     const lease = { wait: Math.min(...leases), fault: ["outage", "partition"].find(has) };
     return [
-      ...(lease.wait <= SHORT_LEASE && (listsKeys || watches.length > 0) ? [lease] : []),
-      ...(watches.length > 0 ? FAULTS.watches : []).map((fault) => ({ wait: NO_WAIT, fault })),
-    ].find((each) => has(each.fault) && timesIn(begun, each) === 0);
+      ...(lease.wait <= SHORT_LEASE && (listsKeys || watches.size > 0) ? [lease] : []),
+      ...(watches.size > 0 ? FAULTS.watches : []).map((fault) => ({ wait: NO_WAIT, fault })),
+    ].find((each) => has(each.fault) && timesIn([...begun, ...outlaster.tried], each) === 0);
   };
   return {
     applies: () => mayOutlast(space, "clock") && due() !== undefined,
@@ -38,20 +38,17 @@ export function watches(hunter: Hunter): Strategy {
       begun.push(chosen);
       return { trial: drawOutlasting(hunter, turn, () => chosen) };
     },
-    absorb: (trial) => begun.push(...clockOf(trial)),
   };
 }
 
 /** Takes the longest of the waits that have had the fewest trials, among those that the hunt can afford. */
 export function clocks(hunter: Hunter): Strategy {
   const { space, outlaster } = hunter;
-  const tried: Outlasting[] = [];
+  const { clocks, tried } = outlaster;
   const trials = ({ wait }: Outlasting): number => tried.filter((each) => each.wait === wait).length;
   const choose = (isAllowed: IsAllowed, work: number): Outlasting | undefined =>
     (Object.keys(FAULTS) as (keyof Clocks)[])
-      .flatMap((kind) =>
-        outlaster.clocks[kind].flatMap((wait) => FAULTS[kind].map((fault) => ({ wait, fault }))),
-      )
+      .flatMap((kind) => [...clocks[kind]].flatMap((wait) => FAULTS[kind].map((fault) => ({ wait, fault }))))
       .filter((each) => isAllowed(each.fault) && outlaster.affords(each, work, trials(each) > 0))
       .sort((a, b) => trials(a) - trials(b) || b.wait - a.wait || timesIn(tried, a) - timesIn(tried, b))[0];
   return {
@@ -59,14 +56,7 @@ export function clocks(hunter: Hunter): Strategy {
     propose: (turn, work) => ({
       trial: drawOutlasting(hunter, turn, (isAllowed) => choose(isAllowed, work)),
     }),
-    absorb: (trial) => tried.push(...clockOf(trial)),
   };
-}
-
-/** The clock that the trial has outlasted, if any. */
-function clockOf({ task: { draft }, seen }: Finished): Outlasting[] {
-  const { outlasts: wait, faults, target } = draft;
-  return seen && wait !== undefined && target === undefined ? [{ wait, fault: faults[0] }] : [];
 }
 
 function timesIn(all: readonly Outlasting[], { wait, fault }: Outlasting): number {

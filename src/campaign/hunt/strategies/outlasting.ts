@@ -36,45 +36,43 @@ const WATCHED = { duration: 1.5, rate: 10, faultInterval: 1, faultDuration: 1.5 
 /** After a partition, a minority is broken once for each round. Four are enough to cut off each of three members. */
 const ROUNDS: { readonly [fault: string]: number } = { compact: 20, partition: 4, power: 8 };
 
-/** Learns the clocks, and what waiting costs. Costs are in events. */
+const waits = (): Set<number> => new Set();
+
+/** What the strategies that wait know: the clocks, those that were outlasted, and what waiting costs, in events. */
 export class Outlaster {
-  clocks: Required<Clocks> = { watches: [], retries: [], leases: [], timers: [] };
-  #eventsPerSecond = Infinity;
+  readonly clocks = { watches: waits(), retries: waits(), leases: waits(), timers: waits() };
+  readonly tried: Outlasting[] = [];
+  /** Next to nothing, unless the programs poll. */
+  eventsPerSecond = Infinity;
   #ordinary = { trials: 0, cost: 0 };
   /** What such trials have cost beyond ordinary ones in their place. */
   #spent = 0;
 
-  absorb({ clocks, counts }: Observation, cost: number, isOrdinary: boolean): void {
-    for (const kind of Object.keys(this.clocks) as (keyof Clocks)[])
-      this.clocks = {
-        ...this.clocks,
-        [kind]: [...new Set([...this.clocks[kind], ...(clocks?.[kind] ?? [])])],
-      };
+  absorb({ outlasts: wait, faults, target }: Draft, { clocks, counts }: Observation, cost: number): void {
+    for (const [kind, known] of Object.entries(this.clocks))
+      for (const each of clocks?.[kind as keyof Clocks] ?? []) known.add(each);
     if (counts.virtualSeconds > 0)
-      this.#eventsPerSecond = Math.min(this.#eventsPerSecond, counts.events / counts.virtualSeconds);
+      this.eventsPerSecond = Math.min(this.eventsPerSecond, counts.events / counts.virtualSeconds);
     const ordinary = this.#ordinary;
-    if (isOrdinary) this.#ordinary = { trials: ordinary.trials + 1, cost: ordinary.cost + cost };
+    if (wait === undefined) this.#ordinary = { trials: ordinary.trials + 1, cost: ordinary.cost + cost };
     else this.#spent += Math.max(0, cost - ordinary.cost / Math.max(1, ordinary.trials));
+    if (wait !== undefined && target === undefined) this.tried.push({ wait, fault: faults[0] });
   }
 
   /** A repeated wait leaves half of the credit, so that the turn of a longer one comes. */
   affords({ wait, fault }: Outlasting, work: number, isRepeated = false): boolean {
     const { trials, cost } = this.#ordinary;
     const mean = cost / trials;
-    const extra = (fault === undefined ? 3 : 1) * wait * this.#eventsPerSecond - mean;
+    const extra = (fault === undefined ? 3 : 1) * wait * this.eventsPerSecond - mean;
     return extra <= 0 || this.#spent + extra <= (work * cost + ADVANCE * mean) / (isRepeated ? 2 : 1);
   }
 }
 
 /** Whether the user has left the time of trials open. The rate in a system's defaults is meant for usual loads. */
 export function mayOutlast({ deterministic, system, fixed }: Space, what: "clock" | "failover"): boolean {
-  const { duration, faultDuration, maxFaultDuration, roundsPerBoot, rate } = fixed;
-  if (!deterministic || (duration ?? faultDuration ?? maxFaultDuration ?? roundsPerBoot) !== undefined)
-    return false;
-  return (
-    what === "failover" ||
-    (system.services !== undefined && [undefined, system.defaults?.rate].includes(rate))
-  );
+  const time = fixed.duration ?? fixed.faultDuration ?? fixed.maxFaultDuration ?? fixed.roundsPerBoot;
+  const mayStretch = system.services !== undefined && [undefined, system.defaults?.rate].includes(fixed.rate);
+  return deterministic && time === undefined && (what === "failover" || mayStretch);
 }
 
 /** Undefined if nothing is chosen, or its plan cannot be run. */
@@ -124,8 +122,6 @@ function timing(plan: PlanInput, wait: number, target: string | undefined, fixed
   // The gap between two bursts is at least half of the mean, and at most one and a half times it.
   const gap = isIdle ? 2 * wait : duration / BURSTS.inOutage;
   const bursts = { rate: Number((BURSTS.size / gap).toPrecision(3)), burstSize: BURSTS.size };
-  return {
-    ...bursts,
-    ...(isIdle ? { duration: 1.5 * gap + 1 } : { duration, faultDuration: wait, faultInterval }),
-  };
+  if (isIdle) return { ...bursts, duration: 1.5 * gap + 1 };
+  return { ...bursts, duration, faultDuration: wait, faultInterval };
 }

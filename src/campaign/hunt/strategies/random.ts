@@ -24,12 +24,6 @@ export const random = (hunter: Hunter): Strategy => ({
   propose: (turn) => ({ trial: drawTrial(hunter, turn) }),
 });
 
-/** A trial without faults, so that even a short hunt of services sees the errors that need none. */
-export const baseline = ({ space }: Hunter): Strategy => ({
-  applies: ({ shared }) => space.system.services !== undefined && !space.namedFaults && shared === undefined,
-  propose: () => ({ isCalm: true }),
-});
-
 /** Varies a draft that has reached rare features. */
 export const mutations = ({ corpus }: Hunter): Strategy => ({
   propose({ workload, random }) {
@@ -41,13 +35,13 @@ export const mutations = ({ corpus }: Hunter): Strategy => ({
 /** If the parent `hasFailed`, its size stays, whatever it costs. Throws UsageError if no plan can be run. */
 export function drawTrial(hunter: Hunter, turn: Turn, hasFailed = false): Trial {
   const { space, ordinary } = hunter;
-  const { workload, random, parent, shared, isCalm, left, slow: { waits = [] } = {}, weight } = turn;
+  const { workload, random, parent, shared, left, waits = [], weight } = turn;
   const recalled = parent?.change === 0 ? parent.draft : undefined;
   const seed = recalled?.seed ?? random.below(SEEDS);
   const sizer = hasFailed ? undefined : hunter.sizer;
   const size = possible(hasFailed ? recalled?.size : sizer?.next(random.fork("size")), space, turn);
   const { rounds = 1 } = size ?? {};
-  const apt = space.faults.filter((fault) => !isCalm && applies(space, fault, workload.name));
+  const apt = space.faults.filter((fault) => applies(space, fault, workload.name));
   const mayBeSlow = waits.length > 0 || space.namedFaults || recalled !== undefined;
   const affordable = apt.filter((fault) =>
     SLOW_FAULTS.includes(fault.name) ? mayBeSlow : (sizer?.affords(fault) ?? true),
@@ -74,13 +68,8 @@ export function drawTrial(hunter: Hunter, turn: Turn, hasFailed = false): Trial 
     const refusal = whyRefused(space, plan);
     if (refusal !== undefined && attempt === ATTEMPTS) throw new UsageError(refusal);
     if (refusal !== undefined) continue;
-    const draft = {
-      seed,
-      workload: workload.name,
-      faults: plan.faults ?? [],
-      choices,
-      ...(size && { size }),
-    };
+    const { faults = [] } = plan;
+    const draft = { seed, workload: workload.name, faults, choices, ...(size && { size }) };
     const trial = { plan, draft, ...(size?.rounds && sizer && { allowance: sizer.allowance(left.seconds) }) };
     return { ...withBoot(space, trial, (shared ?? recalled)?.boot), ...(shared && { mayBranch: true }) };
   }
@@ -98,7 +87,8 @@ function possible(size: Size | undefined, space: Space, { workload, shared }: Tu
 }
 
 /** Prefers faults that the workload has not met yet, and those that take effect under it more than under others. */
-function faultWeight({ space, ordinary }: Hunter, { workload, weight, slow }: Turn, { name }: Fault): number {
+function faultWeight(hunter: Hunter, { workload, weight }: Turn, { name }: Fault): number {
+  const { space, ordinary, outlaster } = hunter;
   const here = ordinary.workloads.get(workload.name)?.faults.get(name) ?? { drawn: 0, effective: 0 };
   let [drawn, effective] = [0, 0];
   for (const { faults } of ordinary.workloads.values()) {
@@ -111,6 +101,6 @@ function faultWeight({ space, ordinary }: Hunter, { workload, weight, slow }: Tu
   // A hunt of services has few trials, so each fault gets its first one early.
   const untried = space.system.services === undefined ? 4 : 50;
   const unmet = drawn === 0 ? untried : here.drawn === 0 ? 1.5 : 1;
-  const outlastsLeases = slow?.hasLeases && name === "long-pause" ? 5 : 1;
+  const outlastsLeases = outlaster.clocks.leases.size > 0 && name === "long-pause" ? 5 : 1;
   return (weight?.(faultKey(name)) ?? 1) * Math.min(3, affinity) * unmet * outlastsLeases;
 }

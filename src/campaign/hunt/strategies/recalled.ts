@@ -1,19 +1,15 @@
 /** Repeats the drafts that earlier hunts have kept: those that failed, and those that reached rare features. */
 import type { Draft } from "../draft.ts";
-import type { Hunter } from "../hunter.ts";
+import type { Hunter, Memory } from "../hunter.ts";
 import type { Space } from "../space.ts";
 import { restarted } from "../trial.ts";
 import { drawOutlasting } from "./outlasting.ts";
 import { drawTrial } from "./random.ts";
 import type { Strategy, Trial, Turn } from "./strategy.ts";
 
-export const failures = (hunter: Hunter): Strategy => ({
-  propose: (turn) => ({ trial: repeat(hunter, turn, hunter.recalled.failing, true) }),
-});
-
-export const corpus = (hunter: Hunter): Strategy => ({
-  propose: (turn) => ({ trial: repeat(hunter, turn, hunter.recalled.useful, false) }),
-});
+export function recalling(hunter: Hunter, kind: keyof Memory): Strategy {
+  return { propose: (turn) => ({ trial: repeat(hunter, turn, hunter.recalled[kind], kind === "failing") }) };
+}
 
 /** Takes the first of the `drafts` that can still be run. */
 function repeat(hunter: Hunter, turn: Turn, drafts: Draft[], hasFailed: boolean): Trial | undefined {

@@ -22,9 +22,8 @@ export interface Proposal {
   readonly parent?: Parent | undefined;
   /** The boot to share, and the choices that it depends on. */
   readonly shared?: Required<Pick<Draft, "boot" | "choices">> | undefined;
-  readonly isCalm?: boolean;
-  /** The seconds between the bursts of a slow trial that can be afforded, and whether programs take leases. */
-  readonly slow?: { readonly waits: readonly number[]; readonly hasLeases: boolean };
+  /** The seconds that a slow trial can afford between two bursts. */
+  readonly waits?: readonly number[];
   readonly weight?: (key: string) => number;
 }
 

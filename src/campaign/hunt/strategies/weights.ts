@@ -34,13 +34,14 @@ export class Weights implements Strategy {
   absorb({ task, isOrdinary, novelty, cost, wasted }: Finished): void {
     if (!isOrdinary) return;
     const { workload, faults, choices } = task.draft;
-    add(this.#all, { novelty, cost, wasted });
+    const added = { trials: 1, novelty, cost, wasted: Number(wasted) };
+    add(this.#all, added);
     // The reward is relative to the trials of the same time, since the first ones find everything new.
     const { trials } = this.#all;
     const relative = {
+      ...added,
       novelty: this.#all.novelty > 0 ? (novelty * trials) / this.#all.novelty : 1,
       cost: (cost * trials) / this.#all.cost,
-      wasted,
     };
     const keys = [
       workloadKey(workload),
@@ -64,12 +65,6 @@ export class Weights implements Strategy {
   }
 }
 
-function add(
-  record: Account,
-  { novelty, cost, wasted }: Pick<Finished, "novelty" | "cost" | "wasted">,
-): void {
-  record.trials = record.trials * MEMORY + 1;
-  record.novelty = record.novelty * MEMORY + novelty;
-  record.cost = record.cost * MEMORY + cost;
-  record.wasted = record.wasted * MEMORY + (wasted ? 1 : 0);
+function add(record: Account, added: Account): void {
+  for (const key of Object.keys(added) as (keyof Account)[]) record[key] = record[key] * MEMORY + added[key];
 }
