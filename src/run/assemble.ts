@@ -2,6 +2,7 @@
 
 import { newReplica, settledKeys } from "../../checkers/end-state/checkers.ts";
 import { availability } from "../../checkers/progress/availability.ts";
+import { conditions } from "../../checkers/progress/conditions.ts";
 import { errors } from "../../checkers/progress/errors.ts";
 import { liveness } from "../../checkers/progress/liveness.ts";
 import { minority } from "../../checkers/progress/minority.ts";
@@ -18,7 +19,7 @@ import { concludes, type Plan } from "../../core/plan.ts";
 import { longestRoundTripMs } from "../../core/regions.ts";
 import { whyOneRound } from "../../core/runner/load.ts";
 import type { Test } from "../../core/runner/run.ts";
-import { allowingFollowers } from "../../core/runner/store/readiness.ts";
+import { allowingFollowers, SCRIPTS_WARM_UP } from "../../core/runner/store/readiness.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
@@ -50,7 +51,7 @@ import { remarksOn } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
 import { isServingAgain } from "./serving-again.ts";
-import { scopeOfDurability, storeOf } from "./stores.ts";
+import { scopeOfStore, storeOf } from "./stores.ts";
 
 /** The checkers that every run gets, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];
@@ -99,7 +100,8 @@ export async function freshTest(resolved: Resolved): Promise<Test<unknown>> {
  */
 export function testOf(resolved: Resolved, project = resolved.registry): Test<unknown> {
   const { plan, registry, system, services, workload: factory } = resolved;
-  const place = placeOf(resolved);
+  const store = storeOf(system, factory, plan);
+  const place = placeOf(resolved, store);
   const named = ({ faults }: Plan) => faults.map((name) => lookUp("fault", name, registry.faults));
   // Mistakes in the plan are reported before what the machine lacks.
   const asked = named(plan);
@@ -145,8 +147,9 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
         named(other).map((fault) => table.rowOf(fault, other)),
       ),
     remarks: [...remarksOn(system, plan), ...ignored],
-    store: storeOf(system, factory, plan),
-    omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfDurability(system) },
+    servesByMajority: system.services === undefined && system.quorum === "majority",
+    store,
+    omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfStore(system, plan) },
   };
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
   const whole = withEndState(withRestart(test), services, project, testFor);
@@ -216,7 +219,10 @@ export function resolveNames(plan: Plan, registry = builtins): Resolved {
 }
 
 /** The system on its backend, with the workload's client, for one run. Throws UsageError. */
-export function placeOf({ system, backend, workload: factory, plan }: Resolved): Place<unknown> {
+export function placeOf(
+  { system, backend, workload: factory, plan }: Resolved,
+  store = storeOf(system, factory, plan),
+): Place<unknown> {
   const connect = connectorOf(system, factory);
   if (connect === undefined)
     throw new UsageError(
@@ -227,7 +233,7 @@ export function placeOf({ system, backend, workload: factory, plan }: Resolved):
   // A system without a readiness probe is ready when the workload's client gets a response.
   if (probe && !system.ready) {
     const read = (context: ClientContext): Promise<unknown> => probe(connect(context));
-    served = { ...served, ready: storeOf(system, factory, plan) ? allowingFollowers(read) : read };
+    served = { ...served, ready: store ? allowingFollowers(read, store.boot, plan.steps && SCRIPTS_WARM_UP) : read };
   }
   return backend.place(served, connect);
 }
@@ -284,6 +290,7 @@ export function checkersFor(
     asked.push(errors({ reads, failOn, timeout: plan.timeout * SECOND, isRace, isCluster }));
   }
   if (plan.services !== undefined || probes !== undefined) asked.push(minority(checkers));
+  if ((plan.steps ?? plan.faultSchedule) !== undefined) asked.push(conditions);
   if (probes !== undefined) asked.push(newReplica, settledKeys);
   if (script === undefined)
     return [...(isGenerated ? [statsExcusing(isGenerated), liveness] : everyRun), ...asked, ...added];

@@ -27,11 +27,21 @@ export function storeOf(
     quorum: system.quorum,
     hasLeads: system.leads !== undefined,
     formsWithin: Math.round(Math.min(system.bootTimeoutMs ?? FORMS_WITHIN_MS, LONGEST_MS) * MILLISECOND),
+    boot: {},
   };
 }
 
-/** What a system that keeps nothing on disk is spared. */
-export function scopeOfDurability({ durable }: SystemDefinition): Omissions {
-  if (durable !== false) return {};
-  return { notTried: [{ what: "restarts and disk faults", why: "the system says durable: false" }] };
+/** What a system that keeps nothing on disk is spared, and whether its protocol goes unchecked. */
+export function scopeOfStore({ durable, protocol }: SystemDefinition, { place, nodes }: Plan): Omissions {
+  const unseen =
+    place !== simulatedBackend.name
+      ? { why: `backend ${place} does not show the nodes' messages`, remedy: "--place simulated" }
+      : nodes === 1 && { why: "a single node sends no messages" };
+  const notTried = [
+    ...(durable === false
+      ? [{ what: "restarts and disk faults", why: "the system says durable: false" }]
+      : []),
+    ...(protocol && unseen ? [{ what: "Raft's rules", ...unseen }] : []),
+  ];
+  return notTried.length > 0 ? { notTried } : {};
 }

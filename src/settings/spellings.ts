@@ -130,8 +130,10 @@ export const TIMES = [
   "availability.minority",
   "future.at",
 ];
-const TIMES_IN_LISTS = [
+export const TIMES_IN_LISTS = [
   ["script", "at"],
+  ["script", "wait"],
+  ["script", "duration"],
   ["faultSchedule", "at"],
   ["faultSchedule", "duration"],
 ] as const;
