@@ -1,62 +1,218 @@
 /**
- * The CPU time until blind hunts find the mistakes of the examples, summed over five seeds:
- * `npm run bench -- hunts --against CHECKOUT`. Both builds get the examples of that built checkout, and take turns.
+ * How much blind hunts simulate until their first finding, with a strategy left out or with another build:
+ *
+ *   npm run bench -- hunts [PATTERN] [--without NAME,NAME] [--against CHECKOUT] [--seeds 1] [--budget 60]
+ *
+ * PATTERN selects among the mistakes of `MISTAKES`, and the names are those of src/campaign/hunt/scheduler.ts. Each hunt
+ * has `--budget` CPU-seconds. All run in one warm process, which runs a plan only once for each build, and neither stores
+ * nor shrinks. CHECKOUT must be built. The gateway needs Debian's libraries for Go, as in gateway.ts.
  */
-import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { chmodSync, cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
+import { cpuClock } from "../cluster/cpu-time.ts";
+import type { RunResult } from "../core/result.ts";
+import { hashLabel } from "../core/runtime/random.ts";
+import type { Engine } from "../src/campaign/engine.ts";
+import type { TrialContext, TrialKind } from "../src/campaign/executor/executor.ts";
+import type { Hunt } from "../src/campaign/hunt/campaign.ts";
+import { SHARES } from "../src/campaign/hunt/scheduler.ts";
+import type { Project } from "../src/project/config.ts";
+import { buildGo } from "../src/project/testing/languages.ts";
+import { edit, FIX, MISTAKES as GATEWAY, REPLICAS } from "../src/verdicts/testing/gateway.ts";
+import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 
-const SEEDS = [1, 2, 3, 4, 5];
-/** By example, the flags of each hunt. */
-const HUNTS: { readonly [example: string]: readonly string[] } = {
-  "starter-simulated": ["--system ./system.ts --set bug=true"],
-  "starter-guest": ["--system ./system.ts --set bug=true"],
-  "npm-raft": ["--system liferaft", "--system skiff"],
-  "etcd-service": ["watch", "lock", "registration"].map((bug) => `--system billing --set bug=${bug}`),
-};
-const BLIND = "--jobs 1 --no-corpus --shrink-budget 0 --trials 1000";
-
-const own = fileURLToPath(new URL("../..", import.meta.url));
-const { against } = parseArgs({ options: { against: { type: "string" } } }).values;
-const builds = against === undefined ? [own] : [own, resolve(against)];
-const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
-
-/** The example as a project in which `build` is installed. */
-function install(example: string, build: string): string {
-  const cwd = mkdtempSync(join(home, `${example}-`));
-  cpSync(join(builds.at(-1) as string, "examples", example), cwd, { recursive: true });
-  if (existsSync(join(cwd, "package.json"))) execFileSync("npm", ["install", "--ignore-scripts"], { cwd });
-  mkdirSync(join(cwd, "node_modules"), { recursive: true });
-  symlinkSync(build, join(cwd, "node_modules/faultline"));
-  return cwd;
+interface Mistake {
+  readonly name: string;
+  readonly input: object;
+  /** The project, and what makes a copy of it ready. */
+  readonly folder?: string;
+  readonly prepare?: () => void;
 }
 
-function cpuSecondsToFind(cwd: string, flags: string): number {
-  const words = ["node_modules/faultline/dist/src/cli/main.js", "hunt", ...flags.split(" ")];
-  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: "utf8" });
-  if (status !== 1) throw new Error(`hunt ${flags} found nothing: ${stdout}${stderr}`);
-  return Number(/virtual seconds, ([\d.]+) CPU-seconds/.exec(stdout)?.[1]);
+/** What a run or a whole hunt took. A hunt counts its cases as runs. */
+interface Took {
+  runs: number;
+  events: number;
+  cpuSeconds: number;
+  isFound: boolean;
+}
+
+const root = resolve();
+const VERDICTS = "src/verdicts/testdata";
+
+const inFolder = (folder: string, name: string, system: string, options: object = {}): Mistake => ({
+  name,
+  folder,
+  input: { system, [system]: options },
+});
+
+const MISTAKES: readonly Mistake[] = [
+  ...plantedBugs.map(({ name: bug }) => ({ name: `planted/${bug}`, input: { bug } })),
+  // Like most users' systems, these have one workload.
+  ...plantedBugs.map(({ name: bug, workload }) => ({ name: `workload/${bug}`, input: { bug, workload } })),
+  ...["simulated", "guest"].map((kind) =>
+    inFolder(`examples/starter-${kind}`, `starter/${kind}`, "quorum", { bug: true }),
+  ),
+  ...["liferaft", "skiff"].map((system) => ({
+    ...inFolder("examples/npm-raft", `npm-raft/${system}`, system),
+    prepare: () => execFileSync("npm", ["install", "--ignore-scripts", "--prefix", "."]),
+  })),
+  ...["leader-reads", "no-election", "in-place"].map((mistake) =>
+    inFolder(`${VERDICTS}/own-store`, `own-store/${mistake}`, "fourth", { mistake }),
+  ),
+  ...["watch", "lock", "registration"].map((bug) =>
+    inFolder("examples/etcd-service", `billing/${bug}`, "billing", { bug }),
+  ),
+  ...["quiet-errors", "new-address", "http-error", "calendar", "two-readings", "split", "half-reply"].map(
+    (system) => inFolder(`${VERDICTS}/missed`, `service/${system}`, system),
+  ),
+  ...Object.entries(GATEWAY).map(([name, { edits }]) => ({
+    name: `gateway/${name}`,
+    input: {},
+    folder: "examples/gateway",
+    prepare() {
+      execFileSync(process.execPath, [join(root, "dist/src/cli/main.js"), "init"]);
+      edit(".", [...REPLICAS, ...FIX, ...edits]);
+      buildGo(".", "faultline-app");
+    },
+  })),
+];
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    without: { type: "string" },
+    against: { type: "string" },
+    seeds: { type: "string", default: "1" },
+    budget: { type: "string", default: "60" },
+  },
+});
+const budget = Number(values.budget);
+const without = values.without?.split(",") ?? [];
+for (const name of without) if (!(name in SHARES)) throw new Error(`there is no strategy ${name}`);
+const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
+
+/** Returns a function that hunts in the project of the working directory, with the modules of a build. */
+async function hunterOf(
+  build: string,
+  input: object,
+): Promise<(seed: number, leftOut?: string) => Promise<Took>> {
+  const load = (file: string) => import(pathToFileURL(join(build, "dist/src", `${file}.js`)).href);
+  const { hunts } = await load("campaign/hunt/campaign");
+  const { findConfig, loadProject } = await load("project/load");
+  const configFile = findConfig(resolve());
+  const systemFile = configFile === undefined && existsSync("system.ts") ? resolve("system.ts") : undefined;
+  const project: Project = await loadProject({ configFile, systemFile });
+  const results = new Map<string, Took & { readonly result?: unknown }>();
+
+  /** A trial asks for its run to be kept once it has a finding, and is ended there. */
+  async function play(kind: TrialKind, task: unknown): Promise<Took & { readonly result?: unknown }> {
+    const [cpu, ending] = [cpuClock(), new AbortController()];
+    let failed: RunResult | undefined;
+    const keep: TrialContext["keep"] = (_, result) => {
+      failed = result;
+      ending.abort();
+      throw ending.signal.reason;
+    };
+    const result = await kind
+      .run(task, { project, signal: ending.signal, keep, keepIf: async () => undefined })
+      .catch((error: unknown) => ending.signal.aborted || Promise.reject(error));
+    const { counts } = failed ?? (result as Partial<RunResult>);
+    return {
+      runs: 1,
+      events: counts?.events ?? 0,
+      cpuSeconds: cpu(),
+      isFound: ending.signal.aborted,
+      result,
+    };
+  }
+
+  return async (seed, leftOut) => {
+    const took: Took = { runs: 0, events: 0, cpuSeconds: 0, isFound: false };
+    const settings = { input: { system: project.systems[0]?.name, ...input }, seed, budget };
+    const session = { project, store: join(home, "store"), notify() {} };
+    const hunt: Hunt = hunts.open(settings, session, { started: "", shard: { index: 1, count: 1 } });
+    async function run(kind: TrialKind, task: { readonly plan: unknown }): Promise<unknown> {
+      const key = JSON.stringify(task.plan);
+      const played = results.get(key) ?? (await play(kind, task));
+      results.set(key, played);
+      for (const count of ["runs", "events", "cpuSeconds"] as const) took[count] += played[count];
+      took.isFound = played.isFound;
+      if (played.isFound) throw new Error("found");
+      return JSON.parse(JSON.stringify(played.result));
+    }
+    const engine = {
+      executor: { machines: 1, run },
+      spent: () => ({ seconds: took.cpuSeconds, cpuSeconds: took.cpuSeconds }),
+      remaining: () => budget - took.cpuSeconds,
+      record: (entry) => hunt.absorb(entry),
+    } as Engine<Parameters<Hunt["absorb"]>[0]>;
+    hunt.start(engine);
+    if (leftOut !== undefined) hunt.hunter.scheduler.strategies.delete(leftOut);
+    while (!took.isFound && took.cpuSeconds < budget)
+      await (hunt.next(engine) ?? Promise.reject(new Error(hunt.hunter.ledger.broken[0]?.summary)));
+    return took;
+  };
+}
+
+/** A hunt that has missed counts with its events so far. If those are fewer than the other's, the two are a tie. */
+function logRatio([own, other]: readonly [Took, Took]): number {
+  const cheaper = own.events < other.events ? own : other;
+  return cheaper.isFound ? Math.log(other.events / own.events) : 0;
+}
+
+/** The ratio is a geometric mean. */
+function compare(pairs: readonly (readonly [own: Took, other: Took])[]): string {
+  const logs = pairs.map(logRatio);
+  const mean = logs.reduce((sum, each) => sum + each, 0) / logs.length;
+  const squares = logs.reduce((sum, each) => sum + (each - mean) ** 2, 0);
+  const error = 2 * Math.sqrt(squares / (logs.length - 1) / logs.length);
+  const [ratio, low, high] = [mean, mean - error, mean + error].map((each) => Math.exp(each).toFixed(2));
+  const found = (side: 0 | 1): number => pairs.filter((pair) => pair[side].isFound).length;
+  const cpu = (side: 0 | 1): string => pairs.reduce((sum, pair) => sum + pair[side].cpuSeconds, 0).toFixed(0);
+  return [
+    `found ${found(1)} against ${found(0)} of ${pairs.length}, in ${cpu(1)} against ${cpu(0)} CPU-s`,
+    `${logs.filter((each) => each < 0).length} sooner, ${logs.filter((each) => each > 0).length} later`,
+    `${ratio} times the events (${low} to ${high} within two standard errors)`,
+  ].join("; ");
+}
+
+function describe({ runs, events, cpuSeconds, isFound }: Took): string {
+  return `${isFound ? "found" : "MISSED"} in ${runs} runs, ${events} events, ${cpuSeconds.toFixed(1)} CPU-s`;
 }
 
 try {
-  const totals = builds.map(() => 0);
-  for (const [example, hunts] of Object.entries(HUNTS)) {
-    const projects = builds.map((build) => install(example, build));
-    for (const flags of hunts) {
-      const rows = SEEDS.map((seed) =>
-        projects.map((cwd) => cpuSecondsToFind(cwd, `${flags} ${BLIND} --seed ${seed}`)),
-      );
-      for (const [i, build] of builds.entries()) {
-        const times = rows.map((row) => row[i] as number);
-        totals[i] = times.reduce((sum, time) => sum + time, totals[i] as number);
-        console.log(`${example} ${flags}, ${build}: ${times.join(", ")} CPU-s`);
+  chmodSync(home, 0o755);
+  symlinkSync(join(root, "node_modules"), join(home, "node_modules"));
+  const against = values.against && resolve(values.against);
+  const variants = new Map<string, [Took, Took][]>();
+  for (const { name, input, folder, prepare } of MISTAKES) {
+    if (!new RegExp(positionals[0] ?? "").test(name)) continue;
+    const copy = mkdtempSync(join(home, "project-"));
+    if (folder !== undefined) cpSync(join(root, folder), copy, { recursive: true });
+    chmodSync(copy, 0o755);
+    process.chdir(copy);
+    prepare?.();
+    const hunt = await hunterOf(root, input);
+    const others = without.map((each) => [`without ${each}`, (seed: number) => hunt(seed, each)] as const);
+    const rivals = against ? [...others, [against, await hunterOf(against, input)] as const] : others;
+    for (const given of values.seeds.split(",")) {
+      // With one seed for all mistakes, their hunts would begin with the same plans, and be no independent samples.
+      const seed = hashLabel(Number(given), name);
+      const own = await hunt(seed);
+      console.log(`${name}, seed ${seed}: ${describe(own)}`);
+      for (const [variant, rival] of rivals) {
+        const other = await rival(seed);
+        variants.set(variant, [...(variants.get(variant) ?? []), [own, other]]);
+        if (other.events !== own.events) console.log(`  ${variant}: ${describe(other)}`);
       }
     }
   }
-  console.log(`in all: ${totals.map((total) => total.toFixed(1)).join(" against ")} CPU-s`);
+  for (const [variant, pairs] of variants) console.log(`${variant}: ${compare(pairs)}`);
 } finally {
   rmSync(home, { recursive: true });
 }
