@@ -23,10 +23,11 @@ testCases(open, {
 it("cuts off the inferred leader in the second trial, until the load reads from it after a failover", async () => {
   const project = open();
   await project.check({
-    args: `${HUNT} --set mistake=leader-reads --set electionMs=3000 --trials 2 --keep-going`,
+    args: `${HUNT} --set mistake=leader-reads --set electionMs=3000 --trials 2 --keep-going --shard 1/1`,
     code: 1,
     anomaly: "linearizable: stale read",
   });
+  // Only a shard has a journal.
   const [journal = ""] = project.readAll("store/campaigns", "trials.jsonl");
   const entries = journal.trim().split("\n");
   // The last stage of a run, which cuts off each node in turn, uses a key of nine digits.
