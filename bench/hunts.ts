@@ -4,10 +4,11 @@
  *   npm run bench -- hunts [PATTERN] [--without NAME,NAME] [--against CHECKOUT] [--seeds 1] [--budget 60]
  *
  * PATTERN selects among the mistakes of `MISTAKES`, and the names are those of src/campaign/hunt/scheduler.ts. Each hunt
- * has `--budget` CPU-seconds. All run in one warm process, which runs a plan only once for each build, and neither stores
+ * has `--budget` CPU-seconds. Each build has one warm process, which runs a plan only once, and neither stores
  * nor shrinks. CHECKOUT must be built. The gateway needs Debian's libraries for Go, as in gateway.ts.
  */
-import { execFileSync } from "node:child_process";
+import { execFileSync, fork } from "node:child_process";
+import { once } from "node:events";
 import { chmodSync, cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -87,6 +88,8 @@ const { values, positionals } = parseArgs({
   options: {
     without: { type: "string" },
     against: { type: "string" },
+    // The build that hunts, in the process that `--against` starts.
+    build: { type: "string" },
     seeds: { type: "string", default: "1" },
     budget: { type: "string", default: "60" },
   },
@@ -154,7 +157,8 @@ async function hunterOf(
     hunt.start(engine);
     if (leftOut !== undefined) hunt.hunter.scheduler.strategies.delete(leftOut);
     while (!took.isFound && took.cpuSeconds < budget)
-      await (hunt.next(engine) ?? Promise.reject(new Error(hunt.hunter.ledger.broken[0]?.summary)));
+      await (hunt.next(engine) ??
+        Promise.reject(new Error(JSON.stringify([...results.values()].at(-1)?.result))));
     return took;
   };
 }
@@ -188,7 +192,7 @@ function describe({ runs, events, cpuSeconds, isFound }: Took): string {
 try {
   chmodSync(home, 0o755);
   symlinkSync(join(root, "node_modules"), join(home, "node_modules"));
-  const against = values.against && resolve(values.against);
+  const hunts: Took[] = [];
   const variants = new Map<string, [Took, Took][]>();
   for (const { name, input, folder, prepare } of MISTAKES) {
     if (!new RegExp(positionals[0] ?? "").test(name)) continue;
@@ -197,20 +201,31 @@ try {
     chmodSync(copy, 0o755);
     process.chdir(copy);
     prepare?.();
-    const hunt = await hunterOf(root, input);
-    const others = without.map((each) => [`without ${each}`, (seed: number) => hunt(seed, each)] as const);
-    const rivals = against ? [...others, [against, await hunterOf(against, input)] as const] : others;
+    const hunt = await hunterOf(resolve(root, values.build ?? "."), input);
     for (const given of values.seeds.split(",")) {
       // With one seed for all mistakes, their hunts would begin with the same plans, and be no independent samples.
       const seed = hashLabel(Number(given), name);
       const own = await hunt(seed);
       console.log(`${name}, seed ${seed}: ${describe(own)}`);
-      for (const [variant, rival] of rivals) {
-        const other = await rival(seed);
+      hunts.push(own);
+      for (const leftOut of without) {
+        const [variant, other] = [`without ${leftOut}`, await hunt(seed, leftOut)];
         variants.set(variant, [...(variants.get(variant) ?? []), [own, other]]);
         if (other.events !== own.events) console.log(`  ${variant}: ${describe(other)}`);
       }
     }
+  }
+  if (values.build !== undefined) process.send?.(hunts);
+  if (values.against !== undefined) {
+    // Two builds in one process cannot both run Linux programs.
+    console.log(`${values.against}:`);
+    const flags = ["--build", values.against, "--seeds", values.seeds, "--budget", values.budget];
+    const child = fork(process.argv[1] as string, [...positionals, ...flags], { cwd: root });
+    const [others]: Took[][] = await once(child, "message");
+    variants.set(
+      values.against,
+      hunts.map((own, i) => [own, others?.[i] as Took]),
+    );
   }
   for (const [variant, pairs] of variants) console.log(`${variant}: ${compare(pairs)}`);
 } finally {
