@@ -75,8 +75,14 @@ export class RealCluster<Api> implements Cluster<Api> {
     return this.#probes.search;
   }
 
-  leaders(): Promise<readonly NodeId[]> {
-    return this.#probes.leaders();
+  /** Without `leads`, the last node that has logged its election leads as long as it lives. */
+  async leaders(): Promise<readonly NodeId[]> {
+    const { events, services } = this.#nodes;
+    const { elected } = events;
+    const isAsked = services.some(({ definition }) => definition.leads !== undefined);
+    if (isAsked || elected === undefined || this.#nodes.get(elected).member.state === "dead")
+      return this.#probes.leaders();
+    return this.search.claimed([elected], [true]);
   }
 
   async ready(nodes: readonly NodeId[]): Promise<void> {

@@ -128,7 +128,9 @@ export class Player {
     const { on = "any", times = 1 } = step;
     const nodes = on === "any" ? undefined : (await this.#cast.groupsOf(on)).flat();
     for (let i = 0; i < times; i++) {
-      const unserved = await (nodes ? this.#clients.callOn(nodes, step, i === times - 1) : this.#clients.callAnywhere(step));
+      const unserved = await (nodes
+        ? this.#clients.callOn(nodes, step, i === times - 1)
+        : this.#clients.callAnywhere(step));
       if (unserved) throw new NeverHeld(unserved);
     }
   }

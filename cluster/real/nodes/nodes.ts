@@ -181,6 +181,7 @@ export class Nodes implements ManagedNodes {
     if (own.member.state === "dead") await this.collectAssertions(node);
     if (this.#stopped) throw new Error("the cluster has been stopped");
     if (own.member.state === "dead") {
+      if (this.events.elected === node) this.events.elected = undefined;
       own.log.begin(own.disk !== "sound" || own.leaving);
       own.restartedAt = this.hasReached("load") && !this.hasReached("final") ? this.now() : undefined;
     }

@@ -20,7 +20,8 @@ export class LoggedEvents implements Events {
   readonly #runtime: Runtime;
   readonly #traceAt: Trace;
   readonly #subscriptions = new Set<Subscription>();
-  #elected: NodeId | undefined;
+  /** The last node that has logged its election. */
+  elected: NodeId | undefined;
 
   constructor(system: RealSystem, runtime: Runtime, trace: Trace) {
     this.kinds = eventsOf(system);
@@ -34,9 +35,9 @@ export class LoggedEvents implements Events {
     return () => void this.#subscriptions.delete(subscription);
   }
 
-  /** Of a client of `node`. The leader is the last node that has logged its election. */
+  /** Of a client of `node`. */
   report(node: NodeId, kind: string, at?: "leader"): void {
-    if (this.kinds.includes(kind)) this.#announce((at === "leader" && this.#elected) || node, kind);
+    if (this.kinds.includes(kind)) this.#announce((at === "leader" && this.elected) || node, kind);
   }
 
   logged(node: NodeId, line: string, patterns: LogPatterns): void {
@@ -44,7 +45,7 @@ export class LoggedEvents implements Events {
     if (role !== undefined) this.#traceAt(node, "role", { ...role });
     for (const [kind, pattern] of Object.entries(patterns.events ?? {})) {
       if (match(pattern, line) === undefined) continue;
-      if (kind === "become-leader") this.#elected = node;
+      if (kind === "become-leader") this.elected = node;
       // Not under its own kind: explainers would expect the details that the events of models have.
       this.#traceAt(node, "logged", { event: kind });
       this.#announce(node, kind);

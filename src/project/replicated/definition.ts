@@ -238,7 +238,9 @@ function config(
         ...(build ? [["build", literal(build)] as const] : []),
       ].map((field) => `  ${fieldOf(field)},`),
       '  // quorum: "majority", // if a majority of the nodes has to serve while the others are gone',
-      ...(isRaft ? ['  // protocol: "raft", // also checks the rules of Raft on its messages (docs/guides/raft.md)'] : []),
+      ...(isRaft
+        ? ['  // protocol: "raft", // also checks the rules of Raft on its messages (docs/guides/raft.md)']
+        : []),
       "  clients: {",
       `    register: ${client.lines.join("\n    ")},`,
       "  },",

@@ -75,7 +75,7 @@ export class ScriptExplorer implements CaseSource {
       manyWrites: MANY_WRITES[simulatedBackend.runs(system) ? "models" : "programs"],
     };
     this.#cases = new StoreCases(this.workloads, style, (pending) => {
-      if (!isOpening || pending.rank <= RANKS.varied) this.#add(pending);
+      if (!isOpening || pending.rank <= RANKS.telling) this.#add(pending);
     });
     if (this.workloads.length > 0) this.#cases.begin();
   }
