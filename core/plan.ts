@@ -146,15 +146,15 @@ export const ScheduledFault = z.strictObject({
 });
 export type ScheduledFault = z.infer<typeof ScheduledFault>;
 
-type Scripts = Pick<Plan, "script" | "steps" | "faultSchedule">;
+type Scripts = Pick<Plan, "script" | "scriptSteps" | "faultSchedule">;
 
 /** The steps that a plan plays, each with the path at which its user wrote it. */
 export function statedSteps({
   script,
-  steps = [],
+  scriptSteps = [],
   faultSchedule = [],
 }: Scripts): { path: string; step: Step }[] {
-  const [field, all] = script === undefined ? ["faultSchedule", faultSchedule] : ["script", steps];
+  const [field, all] = script === undefined ? ["faultSchedule", faultSchedule] : ["script", scriptSteps];
   return all.map((step, i) => ({ path: `${field}.${i}`, step }));
 }
 
@@ -285,7 +285,7 @@ export const PlanFields = z.strictObject({
   script: inert(z.array(ScriptedCall))
     .optional()
     .describe("steps by roles, or calls at fixed times, in place of the workload and the fault schedule"),
-  steps: inert(z.array(Step).max(10_000))
+  scriptSteps: inert(z.array(Step).max(10_000))
     .optional()
     .describe("where a complete plan has a script by roles; its `script` then only concludes the run"),
   exploredCase: inert(Case).optional().describe("a case of `faultline explore`; its `script` is empty"),

@@ -54,14 +54,14 @@ export function parsePlan(given: unknown, source = "plan"): Plan {
   return plan;
 }
 
-const ByRoles = z.object({ script: PlanFields.shape.steps });
+const ByRoles = z.object({ script: PlanFields.shape.scriptSteps });
 
-/** Moves a script by roles to `steps`, since released programs rely on each call of a plan's `script` having a time. */
+/** Moves a script by roles to `scriptSteps`, since released programs rely on each call of a plan's `script` having a time. */
 function withSteps(value: unknown, source: string): unknown {
-  const { script, steps } = Object(value) as { readonly [field: string]: unknown };
+  const { script, scriptSteps: steps } = Object(value) as { readonly [field: string]: unknown };
   if (!isByRoles(script) && (steps === undefined || script !== undefined)) return value;
   const own = isByRoles(script) ? parse(ByRoles, { script }, source).script : steps;
-  return { ...Object(value), script: [{ at: 0, f: CONCLUDE }], steps: own };
+  return { ...Object(value), script: [{ at: 0, f: CONCLUDE }], scriptSteps: own };
 }
 
 /** zod compiles each new schema, which costs far more than parsing a plan. */

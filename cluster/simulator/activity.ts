@@ -24,7 +24,7 @@ export function activityOf(machines: Machines): SystemCalls {
             ),
           ];
       // Only a script names a kind of call, and a search would hit each message twice.
-      if (machines.plan.steps !== undefined)
+      if (machines.plan.scriptSteps !== undefined)
         ends.push(
           links.traffic.subscribe(({ from, to, operation: target, isRoutine, onReply }) => {
             if (isRoutine) return;

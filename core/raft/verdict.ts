@@ -102,7 +102,7 @@ export function verdictOf(
     lacking("voters", messages, sightings, protocol, cluster) === undefined
   )
     notCompared.push({ what: "majorities of all nodes", why: "some nodes took part in no election" });
-  const common = { checker, checked, ...(notCompared.length > 0 && { notCompared }) };
+  const common = { checker, checked, evidence: ON_WIRE, ...(notCompared.length > 0 && { notCompared }) };
   return anomaly === undefined
     ? { ...common, validity: "valid", reason: `${checked} messages keep Raft's rules`, anomalies: [] }
     : {
@@ -110,8 +110,15 @@ export function verdictOf(
         validity: "invalid",
         reason: anomaly.explanation,
         anomalies: [anomaly],
-        evidence: { time: anomaly.time ?? 0 },
+        evidence: { ...ON_WIRE, time: anomaly.time ?? 0 },
       };
+}
+
+const ON_WIRE = { isOnWire: true };
+
+/** Whether it comes from the messages. The Raft KV's own observer has the same name. */
+export function isOfWire({ checker, evidence }: Verdict): boolean {
+  return checker === RAFT_INVARIANTS && Object(evidence).isOnWire === true;
 }
 
 /** Why the messages say nothing of the rules, if that is so. */

@@ -66,7 +66,7 @@ export function checkedRun<Api>(
     verdicts,
     faults,
     nodeEnds,
-    plan.steps ? "by roles" : plan.script !== undefined,
+    plan.scriptSteps ? "by roles" : plan.script !== undefined,
   );
   const rounds = [...recorded.earlierRounds, overall.validity];
   const unsuccessful =

@@ -75,7 +75,7 @@ export class Load {
     const plan = this.#plan;
     const player = this.#playerOf(this.#optionsOf(this.#faults, 0, from));
     player.playScript(plan);
-    if (!plan.steps?.some(({ load }) => load)) return player.feed;
+    if (!plan.scriptSteps?.some(({ load }) => load)) return player.feed;
     return any(player.feed, new WhileLoading(clients(paced(this.#operations, plan)), player, null));
   }
 

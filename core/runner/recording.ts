@@ -120,7 +120,7 @@ export class Recording<Api> {
       ),
       concurrency: plan.concurrency,
       // The player paces its own attempts, and a client's pause would make them miss their moments.
-      renewsClients: plan.workload === "register" && plan.steps?.every(({ load }) => !load) === true,
+      renewsClients: plan.workload === "register" && plan.scriptSteps?.every(({ load }) => !load) === true,
       began,
       nemesis: (call) => this.#perform(call),
       record: (happened) => {
@@ -403,7 +403,7 @@ export class Recording<Api> {
       if (!(await this.#settle())) return;
     }
     // A store's script has had each operation served by then.
-    const isProbed = workload.probes?.().length && !(this.store && plan.steps);
+    const isProbed = workload.probes?.().length && !(this.store && plan.scriptSteps);
     if (ending || isProbed) await this.#nemesisDoes({ f: PROBE, value: null });
   }
 

@@ -71,7 +71,7 @@ export function needsOf({
   const needs = new Set([...faults, ending].flatMap((each) => each?.needs ?? []));
   if (plan.regions !== undefined) needs.add("packets");
   if (plan.exploredCase !== undefined || (plan.services && plan.failOn?.length)) needs.add("traffic");
-  if (plan.steps?.some(({ value = null }) => "afterSystemCall" in fields(value))) needs.add("traffic");
+  if (plan.scriptSteps?.some(({ value = null }) => "afterSystemCall" in fields(value))) needs.add("traffic");
   return needs;
 }
 

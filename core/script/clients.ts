@@ -43,7 +43,7 @@ export class Clients {
     this.#sleep = sleep;
     this.read = scene.probes.find(({ isRead }) => isRead);
     this.write = scene.probes.find(({ isRead, draw }) => !isRead && draw);
-    const { steps } = scene.plan;
+    const steps = scene.plan.scriptSteps;
     const given = steps?.flatMap(({ value }) => [value].flat().filter(Number.isSafeInteger)) ?? [];
     const isAlone = steps?.every(({ load }) => !load) === true;
     this.#serial = 1 + given.reduce<number>((a, b) => Math.max(a, Number(b)), isAlone ? 0 : BESIDE_LOAD);

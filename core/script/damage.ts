@@ -70,7 +70,7 @@ export class Damage {
     const { nodes, servesByMajority, plan } = this.#scene;
     const active = this.#spans.filter(({ did }) => did.instant !== true && did.awaits === undefined);
     // A schedule runs beside random faults, and a service may lack what it depends on.
-    if (this.#hasDestroyed || plan.steps === undefined || plan.services !== undefined) return false;
+    if (this.#hasDestroyed || plan.scriptSteps === undefined || plan.services !== undefined) return false;
     const { rest } = this;
     if (active.length === 0 && rest.length === nodes.length) return true;
     const others = this.#running.filter((node) => !rest.includes(node));

@@ -48,7 +48,7 @@ export class Player {
   }
 
   /** Plays the plan's steps, heals their faults, and then makes its calls. */
-  playScript({ steps, script = [] }: Plan): void {
+  playScript({ scriptSteps: steps, script = [] }: Plan): void {
     const finish = async (): Promise<void> => {
       this.isLoading = false;
       for (const span of this.#damage.spans) await this.#damage.heal(span);
@@ -99,7 +99,7 @@ export class Player {
       const due = step.at === undefined ? undefined : start + Math.round(step.at * SECOND);
       await this.#sleepUntil(due ?? 0);
       // Further faults would only make the failure look as if it needed them.
-      if (step.fault !== undefined && plan.steps !== undefined && isViolated()) return;
+      if (step.fault !== undefined && plan.scriptSteps !== undefined && isViolated()) return;
       const [began, wasTolerable] = [now(), this.#damage.isTolerable];
       try {
         await this.#playStep(step, position, due);
@@ -237,7 +237,7 @@ function drawn(fault: Fault, options: FaultOptions): Fields {
 }
 
 /** The most that the steps of a plan may take, if a condition is waited for until `bound`. */
-export function lengthOfSteps({ steps = [], timeout }: Plan, bound: Nanos): Nanos {
+export function lengthOfSteps({ scriptSteps: steps = [], timeout }: Plan, bound: Nanos): Nanos {
   const each = ({ at = 0, wait = 0, times = 1 }: Step): Nanos =>
     3 * bound + Math.round((at + wait + times * (timeout + 1)) * SECOND);
   return steps.reduce((sum, step) => sum + each(step), 0);

@@ -44,7 +44,7 @@ export async function contrasts(
   const { script } = plan;
   const failure = failureOf(failed.result);
   const begun = failed.result.phases.load;
-  if (plan.steps !== undefined) return undefined;
+  if (plan.scriptSteps !== undefined) return undefined;
   if (script === undefined || script.length > MOST_CALLS || begun === undefined) return undefined;
   if (failure === undefined || LIVENESS.has(failure.checker)) return undefined;
   if (failed.result.counts.events > MOST_EVENTS) return undefined;

@@ -38,10 +38,10 @@ export function injectedBy({ f, thread }: ScriptedCall): string | undefined {
 }
 
 export function withoutFault(plan: Plan, fault: string): Plan {
-  if (plan.steps !== undefined)
+  if (plan.scriptSteps !== undefined)
     return withSteps(
       plan,
-      plan.steps.filter((step) => step.fault !== fault),
+      plan.scriptSteps.filter((step) => step.fault !== fault),
     );
   if (plan.script === undefined) return { ...plan, faults: plan.faults.filter((name) => name !== fault) };
   return withoutInjections(plan, (call) => injectedBy(call) === fault);

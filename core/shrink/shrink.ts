@@ -47,10 +47,12 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   const sorted = plan.script === undefined ? plan : { ...plan, script: joined([plan.script]) };
   const shrinking = new Shrinking(options, failures, { plan: sorted, run: first, failure });
   if (plan.script === undefined && options.costly !== true) await new Rounds(shrinking).search();
-  await (plan.steps === undefined ? finish(shrinking, plan.script !== undefined) : thinSteps(shrinking));
+  await (plan.scriptSteps === undefined
+    ? finish(shrinking, plan.script !== undefined)
+    : thinSteps(shrinking));
   const { plan: smallest, failure: left, run } = shrinking.best;
-  const size = smallest.steps
-    ? sizeOfSteps(smallest.steps)
+  const size = smallest.scriptSteps
+    ? sizeOfSteps(smallest.scriptSteps)
     : sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
   return { plan: smallest, failure: left, size, runs: shrinking.runs, isCutShort: shrinking.isCutShort };
 }

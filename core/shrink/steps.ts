@@ -9,7 +9,7 @@ import type { Shrinking } from "./shrinking.ts";
 export async function thinSteps(shrinking: Shrinking): Promise<void> {
   shrinking.needsSymptom = hasSymptom(shrinking.best.run.result);
   const isFault = ({ fault }: Step): boolean => fault !== undefined;
-  const present = (): readonly Step[] => shrinking.plan.steps ?? [];
+  const present = (): readonly Step[] => shrinking.plan.scriptSteps ?? [];
   const accept = (steps: readonly Step[]): Promise<boolean> =>
     shrinking.accept(withSteps(shrinking.plan, steps));
   for (let last = present().findLastIndex(isFault); last >= 0; last = present().findLastIndex(isFault))
@@ -26,7 +26,7 @@ export async function thinSteps(shrinking: Shrinking): Promise<void> {
 
 /** The plan with those of `steps` that refer to nothing that is gone, and only the faults that they use. */
 export function withSteps(plan: Plan, steps: readonly Step[]): Plan {
-  const declared = new Set(plan.steps?.flatMap(({ as }) => as ?? []));
+  const declared = new Set(plan.scriptSteps?.flatMap(({ as }) => as ?? []));
   const known = new Set(["all"]);
   const kept: Step[] = [];
   for (const step of steps) {
@@ -40,7 +40,7 @@ export function withSteps(plan: Plan, steps: readonly Step[]): Plan {
     kept.push(step);
     for (const name of [fault, as]) if (name !== undefined) known.add(name);
   }
-  return { ...plan, steps: kept, faults: plan.faults.filter((fault) => known.has(fault)) };
+  return { ...plan, scriptSteps: kept, faults: plan.faults.filter((fault) => known.has(fault)) };
 }
 
 export function sizeOfSteps(steps: readonly Step[]): {

@@ -3,7 +3,7 @@ import type { Anomaly, Verdict } from "../../core/checker.ts";
 import { fields, strings } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { RAFT_INVARIANTS } from "../../core/raft/breaches.ts";
+import { isOfWire } from "../../core/raft/verdict.ts";
 import { at, listed } from "../html/format.ts";
 import { elected, rivalsOf } from "./circumstances.ts";
 import type { Incident, Recording } from "./incident.ts";
@@ -35,7 +35,7 @@ export function raftSteps(incident: Incident<Recording>): Row[] {
 /** From what a node had sent to its breach, if the report is about that. The faults between the two are suspects. */
 export function periodOfBreach({ verdict, anomaly, until }: Incident<Recording>): [Nanos, Nanos] | undefined {
   const { time } = fields(anomaly.facts?.earlier ?? null);
-  return verdict.checker === RAFT_INVARIANTS && typeof time === "number" ? [time, until] : undefined;
+  return isOfWire(verdict) && typeof time === "number" ? [time, until] : undefined;
 }
 
 /** The end of a headline about what clients saw. */
@@ -55,7 +55,7 @@ export function inTerms(incident: Incident<Recording>): string {
 }
 
 function verdictIn({ result }: Recording): Verdict | undefined {
-  return result?.verdicts.find(({ checker }) => checker === RAFT_INVARIANTS);
+  return result?.verdicts.find(isOfWire);
 }
 
 /** A later breach explains nothing. */

@@ -6,7 +6,7 @@ import type { Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { type FaultSpan, strings } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
-import { RAFT_INVARIANTS } from "../../core/raft/breaches.ts";
+import { isOfWire } from "../../core/raft/verdict.ts";
 import { CRASH } from "../../core/result.ts";
 import { accountOf } from "../account/account.ts";
 import { at, sentence } from "../html/format.ts";
@@ -168,7 +168,7 @@ function conclusion(incident: Incident<Recording>, { title, isWhole, isConcrete 
   const events = where.map(
     (each): NodeEvent => ({ node: each, time: until, kind, label: clipped(title, 24) }),
   );
-  if (incident.verdict.checker === RAFT_INVARIANTS) return [];
+  if (isOfWire(incident.verdict)) return [];
   if (isWhole === true || kind === "crash")
     return events.length === 0
       ? []

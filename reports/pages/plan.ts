@@ -28,8 +28,8 @@ function inALine(run: FinishedRun): string {
   const load =
     plan.script === undefined
       ? `${counted(plan.concurrency, "client")} ${rate} for ${plan.duration} s`
-      : plan.steps !== undefined
-        ? `a script of ${counted(plan.steps.length, "step")}`
+      : plan.scriptSteps !== undefined
+        ? `a script of ${counted(plan.scriptSteps.length, "step")}`
         : `a script of ${counted(plan.script.length, "call")}${plan.script.some(({ thread }) => thread === undefined) ? ", those of the nemesis included" : ""}`;
   const all = [...plan.faults, ...(hasRecoveryPartition(run) ? ["a partition to test recovery"] : [])];
   const faults = all.length === 0 ? "no faults" : `faults: ${all.join(", ")}`;

@@ -91,7 +91,7 @@ export class Simulator {
       if (killed.some(({ violation }) => kindOf(violation) === wanted)) shows = killed;
     }
     const [first = failing, ...others] = [...shows.filter(own), ...shows.filter((each) => !own(each))];
-    const isMinimal = ((shrunk.plan.steps ?? shrunk.plan.script)?.length ?? Infinity) <= FEW;
+    const isMinimal = ((shrunk.plan.scriptSteps ?? shrunk.plan.script)?.length ?? Infinity) <= FEW;
     const isProven = isMinimal && shrunk.result.cause?.faults.every(({ isNeeded }) => isNeeded) === true;
     return { original, shrunk, shows: [first, ...others], isMinimal, isProven };
   }

@@ -235,7 +235,7 @@ export function placeOf(
     const read = (context: ClientContext): Promise<unknown> => probe(connect(context));
     served = {
       ...served,
-      ready: store ? allowingFollowers(read, store.boot, plan.steps && SCRIPTS_WARM_UP) : read,
+      ready: store ? allowingFollowers(read, store.boot, plan.scriptSteps && SCRIPTS_WARM_UP) : read,
     };
   }
   return backend.place(served, connect);
@@ -293,7 +293,7 @@ export function checkersFor(
     asked.push(errors({ reads, failOn, timeout: plan.timeout * SECOND, isRace, isCluster }));
   }
   if (plan.services !== undefined || probes !== undefined) asked.push(minority(checkers));
-  if ((plan.steps ?? plan.faultSchedule) !== undefined) asked.push(conditions);
+  if ((plan.scriptSteps ?? plan.faultSchedule) !== undefined) asked.push(conditions);
   if (probes !== undefined) asked.push(newReplica, settledKeys);
   if (script === undefined)
     return [...(isGenerated ? [statsExcusing(isGenerated), liveness] : everyRun), ...asked, ...added];

@@ -5,8 +5,8 @@ import { UsageError } from "../../core/usage-error.ts";
 
 /** A plan that names no faults has those of its steps. */
 export function withScheduledFaults(input: PlanInput): PlanInput {
-  const { faults, script, steps, faultSchedule } = input;
-  const stated = isByRoles(script) ? script : (steps ?? faultSchedule);
+  const { faults, script, scriptSteps, faultSchedule } = input;
+  const stated = isByRoles(script) ? script : (scriptSteps ?? faultSchedule);
   if (faults !== undefined || !Array.isArray(stated)) return input;
   const names = stated.flatMap((entry) => (typeof entry?.fault === "string" ? entry.fault : []));
   return { ...input, faults: [...new Set(names)] };

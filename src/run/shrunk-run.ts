@@ -174,7 +174,7 @@ export function without(ignored: Ignored, result: RunResult): RunResult {
 }
 
 /** Describes the size of a plan. */
-export function extent({ nodes, faults, duration, rate, script, steps }: Plan): string {
+export function extent({ nodes, faults, duration, rate, script, scriptSteps: steps }: Plan): string {
   if (script === undefined)
     return `${nodes} nodes, faults ${faults.join("+") || "none"}, ${duration} s at ${rate} operations a second`;
   const size = steps ? sizeOfSteps(steps) : sizeOf(script);
@@ -187,7 +187,7 @@ export function scriptLines({
   directory,
   history,
 }: Pick<StoredRun, "plan" | "directory"> & Partial<Pick<StoredRun, "history">>): string[] {
-  if (plan.steps) return masked(plan.steps, new Secrets(directory.masks()?.texts)).map(stepLine);
+  if (plan.scriptSteps) return masked(plan.scriptSteps, new Secrets(directory.masks()?.texts)).map(stepLine);
   const { client } = history ?? directory.read({ trace: [], messages: [] }).history;
   const ofThreads = groupBy(client, ({ process }) => process % plan.concurrency);
   const script = masked(plan.script ?? [], new Secrets(directory.masks()?.texts));

@@ -96,7 +96,7 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
         this.#explorer.workloads.some((workload) => workload === plan.workload) &&
         this.#explorer.doubt() === undefined,
       retest: ({ plans: [plan] }) =>
-        (plan?.exploredCase ?? plan?.steps) === undefined ? undefined : { given: input, counts: false },
+        (plan?.exploredCase ?? plan?.scriptSteps) === undefined ? undefined : { given: input, counts: false },
     };
     this.#keepsGoing = keepGoing || hasAccepted(this.#scope);
   }

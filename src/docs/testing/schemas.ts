@@ -17,7 +17,15 @@ import { Deployment, OwnService } from "../../project/yaml-services.ts";
 import { Choice, SystemFile } from "../../project/yaml-system.ts";
 import { Splice } from "../../project/yaml-templates.ts";
 import { builtins } from "../../registry.ts";
-import { FLAG_NAMES, LISTS, NUMBER, NUMBERS, TIME_PART, TIMES, TIMES_IN_LISTS } from "../../settings/spellings.ts";
+import {
+  FLAG_NAMES,
+  LISTS,
+  NUMBER,
+  NUMBERS,
+  TIME_PART,
+  TIMES,
+  TIMES_IN_LISTS,
+} from "../../settings/spellings.ts";
 import { names } from "./pages.ts";
 import { type JsonSchema, jsonSchemaOf, propertiesOf, systemOptions } from "./parts/fields.ts";
 import { variants } from "./parts/workloads.ts";
@@ -59,10 +67,11 @@ function planFields(): JsonSchema {
     delete group.required;
     if (group.properties !== undefined) group.additionalProperties = false;
   }
-  // A script may have the fields of calls and of steps, and none is required.
+  // A script may have the fields of calls and of steps, and needs the one that gives its kind.
   const call = at(plan, "script.*");
-  call.properties = { ...call.properties, ...at(jsonSchemaOf(PlanFields), "steps.*").properties };
+  call.properties = { ...call.properties, ...at(jsonSchemaOf(PlanFields), "scriptSteps.*").properties };
   delete call.required;
+  call.anyOf = ["f", "fault", "heal", "until", "wait", "load"].map((kind) => ({ required: [kind] }));
   // A project may add names of its own, so editors only suggest these.
   const suggested = {
     system: names(builtins.systems),
@@ -74,10 +83,7 @@ function planFields(): JsonSchema {
   for (const [path, examples] of Object.entries(suggested)) at(plan, path).examples = examples;
   const time = text(`^(\\d+(\\.\\d+)?|(${TIME_PART.source})+)$`);
   const spelled: [readonly string[], JsonSchema][] = [
-    [
-      [...TIMES, ...TIMES_IN_LISTS.map((path) => path.join(".*.")), "regions.roundTripMs"],
-      time,
-    ],
+    [[...TIMES, ...TIMES_IN_LISTS.map((path) => path.join(".*.")), "regions.roundTripMs"], time],
     [NUMBERS, text(NUMBER.source)],
     [[...LISTS, "faults"], { type: "string" }],
     [["concurrency"], text("^\\d+n?$")],

@@ -9,7 +9,7 @@ import { resolveNames } from "../assemble.ts";
 /** The fields of a plan that only the runner reads, and only from the load on. A new field belongs to the boot. */
 const OF_LOAD: readonly string[] = [
   ...["faults", "faultInterval", "faultDuration", "maxFaultDuration", "faultSchedule"],
-  ...["rate", "duration", "burstSize", "roundsPerBoot", "script", "steps", "exploredCase"],
+  ...["rate", "duration", "burstSize", "roundsPerBoot", "script", "scriptSteps", "exploredCase"],
   ...["failOn", "failFast", "budget", "availability"],
 ];
 
@@ -33,7 +33,7 @@ export function bootKindOf(test: Test<unknown>, project: Registry): BootKind | u
   const key = JSON.stringify([
     fieldsOfBoot(plan),
     early.map(({ name }) => plan.faults.includes(name)),
-    [plan.exploredCase === undefined, plan.steps === undefined, test.ending === undefined],
+    [plan.exploredCase === undefined, plan.scriptSteps === undefined, test.ending === undefined],
     [needs.has("traffic"), needsOperator(system, plan, needs)],
     // A definition's `program` gets the whole plan.
     [...launchesOf(withPrograms(system), plan)],
