@@ -10,8 +10,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+// The entry point is a bundle with a copy of the Raft KV, whose checks could not be switched off.
+import { type CampaignEvent, explore, hunt } from "../src/campaign/from-code.ts";
+import { Interrupted } from "../src/campaign/progress.ts";
 import type { PlanRequest } from "../src/index.ts";
-import { type CampaignEvent, explore, hunt, Interrupted } from "../src/index.ts";
 import { simulation } from "../systems/raftkv/simulated/simulation.ts";
 import { mistakes } from "./store-mistakes/mistakes.ts";
 import { tutorialStore } from "./tutorial-store.ts";
@@ -49,7 +51,7 @@ async function search(
   });
   const [first] = outcome?.findings ?? [];
   if (first === undefined || cpuSeconds > MAX_CPU_SECONDS) return undefined;
-  return `${command.name}, ${cpuSeconds.toFixed(0)} CPU-s, ${cases} runs: ${first.headline}`;
+  return `${command.name}, ${cpuSeconds.toFixed(0)} CPU-s, ${cases} runs: ${first.signature}: ${first.headline}`;
 }
 
 async function count(

@@ -3,7 +3,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import esbuild from "esbuild";
-import { defineSystem, type SystemDefinition } from "../src/index.ts";
+import { defineSystem, type SystemDefinition } from "../systems/define.ts";
 import type { Mistake } from "./store-mistakes/mistakes.ts";
 
 const EXAMPLE = fileURLToPath(new URL("../../examples/own-store", import.meta.url));

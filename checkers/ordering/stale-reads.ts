@@ -57,11 +57,11 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
   };
 }
 
-function writtenBy({ f, input }: Operation): Json {
+export function writtenBy({ f, input }: Operation): Json {
   return f === "cas" && Array.isArray(input) ? (input[1] ?? null) : input;
 }
 
-function mayHaveWorked({ f, type, output }: Operation): boolean {
+export function mayHaveWorked({ f, type, output }: Operation): boolean {
   return type !== "fail" && !(f === "cas" && output === false);
 }
 

@@ -1,7 +1,9 @@
 /** The register workload for a store whose reads may be stale. Its writes must still be linearizable and durable. */
+import { convergence, lagsIn } from "../../checkers/ordering/convergence.ts";
 import { staleReads } from "../../checkers/ordering/stale-reads.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
+import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { Workload } from "../../core/workload.ts";
 import { readingBack } from "../read-back.ts";
@@ -20,9 +22,18 @@ export function withStaleReads(
     appliesTo: (history) => history.byFunction("cas").some(({ type }) => type === "ok"),
     check: (history, budget) => ({ ...linearizable.check(history, budget), checker: WRITES }),
   };
+  const stale: typeof durability.stale = (history) => {
+    const lagging = lagsIn(history as unknown as History).map(({ read }) => read.key ?? "");
+    return [...new Set([...durability.stale(history), ...lagging])];
+  };
   return {
-    readBack: readingBack(durability, readAll),
-    checkers: [staleReads<RegisterSignature>(consistency), writes, durability],
+    readBack: readingBack({ ...durability, stale }, readAll),
+    checkers: [
+      staleReads<RegisterSignature>(consistency),
+      writes,
+      durability,
+      convergence as unknown as Checker<RegisterSignature>,
+    ],
     allowsStaleReads: true,
   };
 }

@@ -120,6 +120,13 @@ export function ending(
   return [write, collect, resume, reopen, write, collect, awaitRest][pass]?.();
 }
 
+/** Whether a watch that has outlived the faults lacks the end of the first burst, when it is about to be opened again. */
+export function hasSilentWatch(history: History<Signature>, pass: number): boolean {
+  if (pass !== 2) return false;
+  const { open } = history.events.reduce(learn, NOTHING);
+  return Object.values(open).some((own) => own && own.reached < lastBurstTo(own.request.key, history));
+}
+
 /** The last revision that was written to a key since the last watch was opened; 0 if there is none. */
 function lastBurstTo(key: string, history: History<Signature>): number {
   const since = history.byFunction("watch").findLast(({ input }) => !input.continues)?.invokeIndex ?? 0;

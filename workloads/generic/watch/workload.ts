@@ -13,7 +13,15 @@ import { overClient } from "../../client-workload.ts";
 import type { WatchClient } from "../../clients.ts";
 import type { Connection, SystemConnection } from "../../connection.ts";
 import { parseOptions, settlingMs } from "../../options.ts";
-import { ending, GRACE, load, PROBE_VALUES, type Shape, type Signature } from "./generators.ts";
+import {
+  ending,
+  GRACE,
+  hasSilentWatch,
+  load,
+  PROBE_VALUES,
+  type Shape,
+  type Signature,
+} from "./generators.ts";
 import { linesOf } from "./lines.ts";
 import { cancellation, type Gaps, Subscription } from "./subscription.ts";
 import { Writes } from "./writes.ts";
@@ -45,6 +53,7 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
     const options = parseOptions("watch", Options, run.options);
     const writes = new Writes();
     const gaps: Gaps = { isUnconfirmed: false, hasUnknownWrites: false };
+    let hasSilent = false;
     const watchers = new WeakMap<Connection<WatchClient>, Watcher>();
     const shape: Shape = {
       keys: Array.from({ length: options.keys }, (_, i) => `k${i}`),
@@ -56,7 +65,10 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
     const workload = overClient<Signature, WatchClient>({
       name: "watch",
       generator: load(shape),
-      readBack: (history, pass) => ending(shape, history, pass),
+      readBack(history, pass) {
+        hasSilent ||= hasSilentWatch(history, pass);
+        return ending(shape, history, pass);
+      },
       settlesWithin: shape.settle,
       probes: () => [
         {
@@ -87,7 +99,7 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
         return { ...client, close };
       },
       timeouts: { watch: run.timeout + Math.max(shape.settle, GRACE) },
-      omissions: () => omissionsOf(writes, gaps),
+      omissions: () => omissionsOf(writes, gaps, hasSilent),
     };
   },
 };
@@ -175,7 +187,7 @@ class Watcher {
   }
 }
 
-function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps): Omissions {
+function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps, hasSilent: boolean): Omissions {
   const unresumed = {
     what: "events between two watches",
     why: "a watch cannot resume",
@@ -187,6 +199,10 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps): Omissions {
     remedy: "a call of `confirm`",
   };
   const unknown = { what: "events of writes with an unknown outcome", why: "their order is not known" };
+  const silent = {
+    what: "watches that stayed silent after the faults",
+    why: "they were opened again, since a dead connection looks the same",
+  };
   const overlapping = {
     what: "concurrent writes to a key",
     why: "their order would not be known",
@@ -194,6 +210,7 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps): Omissions {
   };
   return {
     notCompared: [
+      ...(hasSilent ? [silent] : []),
       ...(cursors.size === 0 ? [unresumed] : []),
       ...(gaps.isUnconfirmed ? [unconfirmed] : []),
       ...(gaps.hasUnknownWrites ? [unknown] : []),

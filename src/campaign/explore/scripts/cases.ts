@@ -100,7 +100,7 @@ export class StoreCases {
       const rank = rounds[0]?.variation === "many writes" ? RANKS.costly : RANKS.varied;
       add("one round", rounds.every(isTelling) ? RANKS.telling : rank, rounds);
     }
-    for (const rounds of twoRounds(nodes)) add("two rounds", RANKS.twoRounds, rounds);
+    for (const rounds of twoRounds(nodes, failsOver)) add("two rounds", RANKS.twoRounds, rounds);
     if (!hasLeader || !failsOver || nodes < 3) return;
     this.#add({
       workload: REGISTER,

@@ -94,6 +94,16 @@ it("names nodes if no leader is known", async () => {
   expect(omissions(explorer)).toContainEqual(expect.stringContaining("no node was known to lead"));
 });
 
+it("asks for no successor of a leader if the store does not fail over", async () => {
+  const explorer = await explored((steps) =>
+    steps.some(({ as }) => as === "last") ? { validity: "unknown", lack: "no node served a write" } : {},
+  );
+  const asksAgain = ({ job }: (typeof explorer.finished)[number]) =>
+    job.rounds?.[0]?.lasts && job.rounds[0].target === "leader" && job.rounds[1]?.target.includes("leader");
+  expect(explorer.finished.filter(asksAgain)).toEqual([]);
+  expect(explorer.doubt()).toBeUndefined();
+});
+
 it("reads only from the leader if followers fail without a fault", async () => {
   const explorer = await explored((steps) =>
     steps.some(({ on }) => on === "all") ? { validity: "invalid" } : {},

@@ -73,14 +73,15 @@ export function variedRounds(nodes: number): Round[][] {
 }
 
 /** The rounds that overlap come first, since the others begin at a healthy cluster. A majority is always left. */
-export function twoRounds(nodes: number): Round[][] {
+export function twoRounds(nodes: number, failsOver: boolean): Round[][] {
   const hits = hitsOf(nodes);
   const sizeOf = ({ target, lasts }: Hit): number => (lasts ? target.split(",").length : 0);
   const pairs = (join: NonNullable<Round["join"]>, isFirst: (hit: Hit) => boolean): Round[][] =>
     hits.filter(isFirst).flatMap((first) => {
       const hasFormer = first.target === "leader" && join === "instead";
       const former = hasFormer ? [lasting("partition", "former"), ...restarts(["former"])] : [];
-      const hasLeader = join !== "with" || !first.target.startsWith("leader");
+      const hasSuccessor = failsOver && join !== "with";
+      const hasLeader = hasSuccessor || !first.lasts || !first.target.startsWith("leader");
       return [...hits, ...former]
         .filter(
           (second) => join === "instead" || !second.lasts || 2 * (sizeOf(first) + sizeOf(second)) < nodes,
