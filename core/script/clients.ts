@@ -1,5 +1,6 @@
 /** The calls that a script makes as a client: on given nodes, and on whichever node serves them. */
 import type { Delivery } from "../cluster.ts";
+import { namesDefect } from "../error-kinds.ts";
 import type { Call, Json, Nanos, NodeId, Op, Thread } from "../history/op.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
 import type { Probe } from "../workload.ts";
@@ -83,8 +84,8 @@ export class Clients {
       const outcomes = await Promise.all(this.#callsOf(step).map((call) => this.#invoke(node, call)));
       // A given value may be written only once.
       const mayRepeat = isRead || step.value === undefined || outcomes.every(({ type }) => type === "fail");
-      if (outcomes.every(({ type }) => type === "ok") || !probe || !mayRepeat || now() >= deadline)
-        return undefined;
+      const isOver = (outcome: Op): boolean => !("error" in outcome) || namesDefect(outcome.error);
+      if (outcomes.every(isOver) || !probe || !mayRepeat || now() >= deadline) return undefined;
       this.server = undefined;
       await this.#sleep(this.patience);
     }

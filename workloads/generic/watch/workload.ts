@@ -7,6 +7,7 @@ import type { Handlers } from "../../../core/client.ts";
 import type { Outcome } from "../../../core/history/op.ts";
 import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import type { Omissions } from "../../../core/scope.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import { describeFailure, type Expected, isDefect, isInteger, returned } from "../../client-errors.ts";
 import { overClient } from "../../client-workload.ts";
@@ -85,7 +86,10 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
       handlers(connection, _, runtime) {
         const watcher = new Watcher(connection as SystemConnection<WatchClient>, writes, gaps, runtime);
         watchers.set(connection, watcher);
-        return { put: (call) => put(connection, writes, call), watch: (call) => watcher.watch(call) };
+        return {
+          put: async (call) => put(connection, writes, wellFormed(call, "put", "key")),
+          watch: async (call) => watcher.watch(wellFormed(call, "watch", "watches")),
+        };
       },
     });
     return {
@@ -103,6 +107,14 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
     };
   },
 };
+
+/** A script may give any value. Throws UsageError. */
+function wellFormed<Value>(value: Value, f: string, field: keyof Value): Value {
+  if (Object(value)[field] !== undefined) return value;
+  throw new UsageError(
+    `script: the value of ${f} lacks ${String(field)}; let the workload make its calls, with a step { load: true }`,
+  );
+}
 
 async function put(
   connection: Connection<WatchClient>,

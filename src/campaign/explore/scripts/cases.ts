@@ -7,7 +7,7 @@ import type { ScriptResult } from "./trial.ts";
 import { type CrashPoint, ScriptWriter, type Situation, type Style } from "./writer.ts";
 
 /** The kinds of case, in their order. */
-export const KINDS = ["no fault", "one round", "election", "crash point", "two rounds"] as const;
+export const KINDS = ["no fault", "failover", "one round", "election", "crash point", "two rounds"] as const;
 export type Kind = (typeof KINDS)[number];
 
 export interface Pending {
@@ -17,7 +17,7 @@ export interface Pending {
   readonly rank: number;
   readonly steps: readonly Step[];
   readonly settings?: PlanInput;
-  readonly rounds?: readonly Round[];
+  readonly rounds?: readonly Round[] | undefined;
   learn?(result: Exclude<ScriptResult, { readonly validity: "broken" }>): void;
 }
 
@@ -42,7 +42,7 @@ export class StoreCases {
     this.#add = add;
   }
 
-  /** The first case has no fault, and the second only the ending. Each is tried again until the style fits. */
+  /** The first case has no fault, and is tried again until the style fits. */
   begin(): void {
     const [workload = REGISTER] = this.#workloads;
     const writer = new ScriptWriter({ ...this.style, hasEnding: false });
@@ -50,7 +50,8 @@ export class StoreCases {
     const learn: Pending["learn"] = ({ validity, lack }) => {
       const { hasLeader, readsFollowers } = this.style;
       const isWrong = validity === "invalid" && workload === REGISTER && hasLeader && readsFollowers;
-      if (!isWrong && lack !== NO_LEADER) return validity === "valid" ? this.#tryEnding() : undefined;
+      if (!isWrong && lack !== NO_LEADER)
+        return validity === "valid" ? this.#tryFailover(plainRounds(this.style.nodes)[0]) : undefined;
       this.style = { ...this.style, ...(isWrong ? { readsFollowers: false } : { hasLeader: false }) };
       this.begin();
     };
@@ -64,14 +65,18 @@ export class StoreCases {
     });
   }
 
-  #tryEnding(): void {
+  /** The plainest round comes before the ending alone, since a failure of that repeats on any backend. */
+  #tryFailover(rounds?: readonly Round[]): void {
+    const writer = new ScriptWriter({ ...this.style, hasEnding: rounds === undefined });
     const learn: Pending["learn"] = ({ validity, lack }) => {
-      this.style = { ...this.style, hasEnding: validity === "valid", failsOver: lack === undefined };
-      this.#addAll();
+      const failsOver = lack === undefined;
+      this.style = { ...this.style, failsOver, hasEnding: rounds ? failsOver : validity === "valid" };
+      if (rounds && failsOver) this.#tryFailover();
+      else this.#addAll();
     };
+    const steps = rounds ? writer.ofRounds(rounds) : writer.calm();
     if (!this.style.hasEnding || this.#workloads[0] !== REGISTER) this.#addAll();
-    else
-      this.#add({ workload: REGISTER, rank: RANKS.first, steps: new ScriptWriter(this.style).calm(), learn });
+    else this.#add({ workload: REGISTER, event: "failover", rank: RANKS.first, steps, rounds, learn });
   }
 
   #addAll(): void {

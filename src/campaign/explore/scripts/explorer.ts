@@ -113,12 +113,15 @@ export class ScriptExplorer implements CaseSource {
     if ("begun" in entry || job?.isBegun !== true) return undefined;
     this.open.delete(entry.case);
     const result = entry.outcome as ScriptResult;
-    if (result.validity !== "broken") job.learn?.(result);
-    for (const [number, other] of result.validity === "invalid" ? this.open : [])
-      if (!other.isBegun && contains(other.rounds ?? [], job.rounds ?? []) && this.open.delete(number))
-        this.superseded.push(other);
     const finished = { job, plan: job.plan, result };
     this.finished.push(finished);
+    if (result.validity !== "broken") job.learn?.(result);
+    const failing = this.finished.filter((each) => each.result.validity === "invalid");
+    for (const [number, other] of failing.length > 0 ? this.open : [])
+      if (!other.isBegun && failing.some((each) => contains(other.rounds ?? [], each.job.rounds ?? []))) {
+        this.open.delete(number);
+        this.superseded.push(other);
+      }
     return finished;
   }
 

@@ -9,6 +9,7 @@ import type { FinishedScript, ScriptExplorer } from "./explorer.ts";
 
 const WORDS: { readonly [kind in Kind]: readonly [one: string, several: string] } = {
   "no fault": ["script without a fault", "scripts without a fault"],
+  failover: ["failover", "failovers"],
   "one round": ["script of one round", "scripts of one round"],
   election: ["race of an election", "races of an election"],
   "crash point": ["crash point", "crash points"],
@@ -32,7 +33,8 @@ function undecidedAmong(finished: readonly FinishedScript[]): FinishedScript[] {
   const calm = finished.findLast(({ job }) => job.event === "no fault");
   return finished.filter((each) => {
     const { job, result } = each;
-    const isOpen = job.event === "no fault" ? each === calm : job.event !== undefined;
+    const isOpen =
+      job.event === "no fault" ? each === calm : job.event !== undefined && job.event !== "failover";
     return result.validity === "broken" || (result.validity === "unknown" && isOpen);
   });
 }
