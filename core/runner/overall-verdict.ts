@@ -36,7 +36,7 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
     ),
     ...say(
       unstarted.filter(({ idle }) => idle !== undefined),
-      `waited for an event that never came (add a fault or choose a workload that causes it${scripted ? "" : ", or raise --duration"})`,
+      `waited for an event that never came (${scripted ? "correct the script" : "add a fault or choose a workload that causes it, or raise --duration"})`,
     ),
     ...say(
       vain.filter(({ starts, failed }) => starts === 0 && failed !== undefined),

@@ -89,6 +89,7 @@ export class Cast {
     const isVacant = this.#leader !== undefined && !this.#damage.rest.includes(this.#leader);
     const leader = await (isVacant ? this.#told() : this.#awaitLeader());
     const followers = this.#damage.rest.filter((node) => node !== leader && !taken.has(node));
+    if (followers.length === 0) throw new NeverHeld(`no node was left for the role ${word}`);
     if (word === "followers") return followers;
     return followers.toSorted((a, b) => this.#hit.indexOf(a) - this.#hit.indexOf(b)).slice(0, 1);
   }

@@ -32,6 +32,8 @@ export class Clients {
   readonly #keys = new Set<string>();
   #acknowledgedKey: string | undefined;
   readonly #hanging = new Map<NodeId, number>();
+  /** The calls of steps to nodes that a fault held. */
+  readonly #stranded: { readonly node: NodeId; readonly completion: Promise<Op> }[] = [];
   #latency: Nanos = 0;
   #serial: number;
   #onMessage: ((delivery: Delivery) => void) | undefined;
@@ -65,10 +67,18 @@ export class Clients {
       this.#callsOf(step).map((call) => {
         const completion = this.#invoke(node, call);
         if (rest.includes(node)) return completion;
+        this.#stranded.push({ node, completion });
         return isLast ? Promise.race([completion, this.#sleep(this.patience)]) : undefined;
       }),
     );
     await Promise.all(calls);
+  }
+
+  /** Waits for the calls to nodes that are still cut off, since a heal could correct a slow response. */
+  async awaitStranded(): Promise<void> {
+    const { processes } = this.#scene.cluster.can;
+    for (const { node, completion } of this.#stranded)
+      if (!this.#damage.rest.includes(node) && processes?.state(node) !== "paused") await completion;
   }
 
   /** Makes the step's calls on a node that serves. Resolves to the probe that no node has served, if there is one. */

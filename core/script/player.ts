@@ -22,6 +22,8 @@ const SHAPES: { readonly [target: string]: string } = {
   majority: "random-halves",
 };
 
+const INSTANT: Nanos = 1_000;
+
 export class Player {
   /** The generator of its calls. */
   readonly feed: Feed;
@@ -51,6 +53,7 @@ export class Player {
   playScript({ scriptSteps: steps, script = [] }: Plan): void {
     const finish = async (): Promise<void> => {
       this.isLoading = false;
+      await this.#clients.awaitStranded();
       for (const span of this.#damage.spans) await this.#damage.heal(span);
       this.#makeCalls(script);
     };
@@ -133,6 +136,8 @@ export class Player {
         : this.#clients.callAnywhere(step));
       if (unserved) throw new NeverHeld(unserved);
     }
+    // Reports order by time, and would show a fault of the same instant before the response.
+    await this.#sleep(INSTANT);
   }
 
   async #inject(step: Step, round: number, due: Nanos | undefined): Promise<void> {

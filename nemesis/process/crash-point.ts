@@ -2,12 +2,12 @@
 import { abilityOf } from "../../core/abilities.ts";
 import { LOG_LINE } from "../../core/activity.ts";
 import type { Cluster, SystemCall } from "../../core/cluster.ts";
-import type { Fields } from "../../core/history/fault-spans.ts";
+import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
-import { kindOf, namedCall } from "../aimed/system-calls.ts";
-import type { Damage } from "../spans.ts";
+import { kindOf } from "../aimed/system-calls.ts";
+import { type Damage, nthOf } from "../spans.ts";
 
 /** How many kinds of call a span that never fired lists. */
 const MOST_KINDS = 100;
@@ -22,7 +22,12 @@ export function restartAtCall(
   const { power, activity } = cluster.can;
   const processes = abilityOf(cluster, "processes");
   const losesPower = value.power === true && power !== undefined;
-  const isWanted = namedCall(value);
+  const { name: wanted, target: file } = fields(value.afterSystemCall ?? null);
+  // A file may be named without its folder, which differs between nodes.
+  const isWanted = (call: SystemCall): boolean =>
+    kindOf(call) === kindOf({ name: String(wanted), target: String(file) }) ||
+    (call.name === wanted && call.target.endsWith(`/${file}`));
+  let matches = 0;
   const seen = new Map<string, { name: string; target: string; count: number }>();
   let hit: { readonly call: SystemCall; readonly restarted: Promise<unknown> } | undefined;
   const restart = async (node: NodeId): Promise<void> => {
@@ -36,7 +41,8 @@ export function restartAtCall(
     const kind = kindOf(call);
     const own = seen.get(kind) ?? { name, target, count: 0 };
     seen.set(kind, own);
-    if (isWanted?.(kind, ++own.count, runtime.random)) hit = { call, restarted: restart(node) };
+    own.count++;
+    if (isWanted(call) && nthOf(value).includes(++matches)) hit = { call, restarted: restart(node) };
   });
   return {
     evidence: { awaits: value.afterSystemCall ?? null, power: losesPower },

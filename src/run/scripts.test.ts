@@ -51,6 +51,12 @@ describe("the script of a deposed leader", () => {
   });
 });
 
+it("waits for a call to a node that is cut off before it heals that", async () => {
+  const { history } = await play([{ f: "write" }, ...DEPOSED.slice(1, 2), { f: "read", on: "old" }]);
+  const heal = history.nemesis.find(({ f }) => f === "heal-partition");
+  expect(history.byFunction("read")[0]?.completeIndex).toBeLessThan(heal?.index ?? 0);
+});
+
 it("lets two spans of one fault overlap, and heals each by itself", async () => {
   const { history, result } = await play(
     [
@@ -98,6 +104,7 @@ describe("a condition that never holds", () => {
   it.each<[string, Script]>([
     ["no node served a write", [{ fault: "kill", target: "followers" }, { until: "writable" }]],
     ["no node took over", [{ fault: "partition", target: "follower" }, { until: "new-leader" }]],
+    ["no node was left for the role", [{ fault: "kill", target: "follower,follower,follower" }]],
     ["no node reported snapshot-restored", [{ until: "snapshot-restored" }]],
   ])("is otherwise unknown: %s", async (lack, steps) => {
     const { result } = await play([{ f: "write" }, ...steps, { f: "write", key: "later" }]);
@@ -106,22 +113,25 @@ describe("a condition that never holds", () => {
 });
 
 describe("a restart at a call", () => {
-  const at = (target: string): Script => [
+  const at = (name: string, target: string): Script => [
     { f: "write" },
-    { fault: "restart", target: "followers", value: { afterSystemCall: { name: "receive", target } } },
+    { fault: "restart", target: "followers", value: { afterSystemCall: { name, target } } },
     { f: "write" },
     { heal: "restart" },
     { fault: "pause", target: "follower" },
   ];
 
   it("hits only the node that makes it", async () => {
-    const { trace, result } = await play(at("append"));
+    const { trace, result } = await play(at("receive", "append"));
     expect(trace.filter(({ kind }) => kind === "process-ended")).toHaveLength(1);
     expect(exitCode(result)).toBe(0);
   });
 
   it("makes the run vacuous if the call never comes", async () => {
-    expect((await play(at("snapshot"))).result).toMatchObject({ validity: "valid", vacuous: true });
+    expect((await play(at("receive", "snapshot"))).result).toMatchObject({
+      validity: "valid",
+      vacuous: true,
+    });
   });
 });
 
