@@ -212,8 +212,8 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps, hasSilent: b
   };
   const unknown = { what: "events of writes with an unknown outcome", why: "their order is not known" };
   const silent = {
-    what: "watches that stayed silent after the faults",
-    why: "they were opened again, since a dead connection looks the same",
+    what: "watches that fell silent",
+    why: "a dead connection looks the same",
   };
   const overlapping = {
     what: "concurrent writes to a key",
