@@ -47,8 +47,10 @@ export class FinalReads {
     const from = events.length;
     await this.ofAny(0);
     const outcomes = events.slice(from);
-    if (readsNeedLeader || outcomes.length === 0 || outcomes.some(({ type }) => type === "ok")) return;
-    if (await store.awaitWrite(deadline)) await this.ofAny(0);
+    const isUnserved = !readsNeedLeader && outcomes.length > 0 && outcomes.every(({ type }) => type !== "ok");
+    // The clients of a script do not pause, so they spend their attempts within one election.
+    const isHasty = this.#test.plan.scriptSteps !== undefined && outcomes.some(isUnread(outcomes));
+    if ((isUnserved || isHasty) && (await store.awaitWrite(deadline))) await this.ofAny(0);
   }
 
   /** A wrong state is read again while callers may still be backing off, or a queue may still redeliver. */
@@ -108,4 +110,9 @@ export class FinalReads {
       await driver.phase(clients(reads));
     }
   }
+}
+
+/** Whether no operation on the key of an event has succeeded. */
+function isUnread(outcomes: readonly Op[]): (event: Op) => boolean {
+  return ({ key }) => !outcomes.some((each) => each.key === key && each.type === "ok");
 }
