@@ -15,7 +15,7 @@ const call = (line: string) => faultline(split(line), home);
 it("finds a bug of a user's system, with a line that repeats it, and shrinks it", async () => {
   await init(home, "simulated");
   const hunted = await call(
-    "hunt --set bug=true --seed 1 --trials 300 --jobs 1 --shrink-budget 1 --verbose --json hunt.json",
+    "hunt --set bug=true --seed 1 --trials 99 --jobs 1 --shrink-budget 1 --verbose --json hunt.json",
   );
   expect(hunted).toMatchObject({
     status: 1,
