@@ -100,15 +100,11 @@ export function scopeOfScripts(
         "concurrent clients",
         `more than ${style.manyWrites} writes`,
         `more than ${counted(style.nodes, "node")}`,
+        `crashes after more than ${MOST_NTH} calls of one kind`,
       ],
       "beyond the small scripts",
       "faultline hunt",
     ),
-    {
-      what: `crashes after more than ${MOST_NTH} calls of one kind`,
-      why: "beyond the crash points",
-      isFixed: true,
-    },
   ];
   return mergeScopes([{ notTried }, scopeOfRuns(finished)]);
 }
