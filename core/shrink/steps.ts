@@ -21,6 +21,7 @@ export async function thinSteps(shrinking: Shrinking): Promise<void> {
     );
   }
   for (const [i, { times, ...once }] of present().entries()) if (times) await accept(present().with(i, once));
+  while (present().length > 0 && (await accept(present().slice(0, -1))));
   shrinking.isCutShort = shrinking.isOver;
 }
 
