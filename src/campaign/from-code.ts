@@ -163,7 +163,8 @@ export async function sweep<Options>(
 export async function suite(given: string | SuiteInput, options: SuiteOptions = {}): Promise<SuiteOutcome> {
   const { session } = await open(options);
   const overrides = overrideFlags({ system: options.system, settings: options.settings });
-  return runSuite(session, () => suiteOf(given, options, session.project), options.budget, overrides);
+  const named = typeof given === "string" ? given : undefined;
+  return runSuite(session, () => suiteOf(given, options, session.project), options.budget, overrides, named);
 }
 
 /**

@@ -1,7 +1,7 @@
 /** From the record of a finding to its entry in the file of accepted ones. */
 import { UsageError } from "../../core/usage-error.ts";
 import { type Acceptance, readAccepted, writeAccepted } from "../project/accepted.ts";
-import { FindingRecords } from "../store/finding-records.ts";
+import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
 
 /** Ids that an error lists. */
 const NAMED = 10;
@@ -13,7 +13,7 @@ const PLACEHOLDER = "TEXT";
 export function accept(names: readonly string[], reason: string, store: string): readonly Acceptance[] {
   const records = new FindingRecords(store);
   const accepted = readAccepted();
-  const ids = new Set(names.map((name) => `F-${name.trim().toLowerCase().replace(/^f-/, "")}`));
+  const ids = new Set(names.map(asId));
   const entries = [...ids].map((id) => accepted.find((each) => each.id === id) ?? entryFor(id, records));
   if (["", PLACEHOLDER].includes(reason.trim()))
     throw new UsageError('--reason: say why the finding is accepted, such as --reason "fixed upstream"');
@@ -23,7 +23,12 @@ export function accept(names: readonly string[], reason: string, store: string):
   return entries;
 }
 
-function entryFor(id: string, records: FindingRecords): Acceptance {
+export function asId(name: string): string {
+  return `F-${name.trim().toLowerCase().replace(/^f-/, "")}`;
+}
+
+/** Throws UsageError if the store lacks it. */
+export function requireRecord(id: string, records: FindingRecords): FindingRecord {
   const known = records.ids();
   const fromCi = `If a CI job found ${id}, first download its artifact "store" into store/`;
   if (!known.includes(id))
@@ -32,7 +37,22 @@ function entryFor(id: string, records: FindingRecords): Acceptance {
         ? `${records.path} has no findings; run a hunt first, or name its store with --store. ${fromCi}`
         : `${records.path} has no finding ${id}; it has ${known.slice(0, NAMED).join(", ")}${known.length > NAMED ? " and more" : ""}. ${fromCi}`,
     );
-  const { headline, system, backend, patterns, plans } = records.read(id);
+  return records.read(id);
+}
+
+/** Only the file decides what is accepted. The store adds how often the finding was seen. */
+export function recordOf(acceptance: Acceptance, own: FindingRecord | undefined): FindingRecord {
+  const { id, system, backend, patterns, headline = "", plan, rate, date: first = "" } = acceptance;
+  const kept = { plans: plan ? [plan] : [], reproducers: plan && rate && [{ plan, ...rate }] };
+  const unseen = { first, last: first, campaigns: 0, trials: 0, misses: 0 };
+  const known = own ?? { headline, ...kept, isProven: false, given: 0, ...unseen };
+  return { ...known, version: 1, id, system, backend, patterns };
+}
+
+/** An entry has one plan, which is a script if the finding has one. */
+function entryFor(id: string, records: FindingRecords): Acceptance {
+  const { headline, system, backend, patterns, plans, reproducers = [] } = requireRecord(id, records);
+  const kept = reproducers.find(({ plan }) => !plan.script === !plans[0]?.script);
   return {
     id,
     reason: "",
@@ -40,6 +60,7 @@ function entryFor(id: string, records: FindingRecords): Acceptance {
     system,
     backend,
     patterns,
-    plan: plans[0],
+    plan: kept?.plan ?? plans[0],
+    rate: kept && { failed: kept.failed, runs: kept.runs },
   };
 }

@@ -5,6 +5,8 @@ import type { ShrunkRun } from "../run/shrunk-run.ts";
 import type { Commit } from "../store/commit.ts";
 import type { FindingRecord } from "../store/finding-records.ts";
 import type { Pattern } from "./pattern.ts";
+import type { Evidence } from "./presence.ts";
+import type { Rechecked } from "./recheck.ts";
 import { type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
 import type { Violation } from "./violation.ts";
 
@@ -23,10 +25,12 @@ export interface Bug {
   readonly isRough?: boolean;
   /** How its stored plan is run again, or why it cannot be. */
   readonly retest?: Retest | string | undefined;
-  /** One of these is set: its stored plan passes now, what that plan still shows, or why neither is known. */
+  /** One of these is set: it is gone, what its reproducer still shows, or why neither is known. */
   readonly passes?: true;
   readonly failing?: Sighting;
-  readonly why?: string;
+  readonly why?: string | undefined;
+  /** The runs behind that, if any were made or counted. */
+  readonly presence?: Rechecked | undefined;
 }
 
 interface Retest {
@@ -36,6 +40,8 @@ interface Retest {
   readonly counts: boolean;
   /** The reason why a pass would not show that the finding is gone. */
   readonly doubt?: string | undefined;
+  /** On a real backend: how many of the campaign's own trials were passes of its reproducer. */
+  readonly passes?: number | undefined;
 }
 
 export interface Reduction {
@@ -52,7 +58,7 @@ export interface Reduction {
 /** A finding, compared with those of earlier campaigns. */
 export interface TrackedFinding {
   readonly id: string;
-  /** A finding is "unconfirmed" if no trial showed it, and replaying its plan was inconclusive or impossible. */
+  /** A finding is "unconfirmed" if no trial showed it, and its reproducer decided nothing or was not run. */
   readonly state: "new" | "ongoing" | "gone" | "unconfirmed";
   readonly signature: string;
   readonly headline: string;
@@ -78,6 +84,12 @@ export interface TrackedFinding {
   readonly seen: Pick<FindingRecord, "first" | "last" | "campaigns" | "trials">;
   /** Why it is unconfirmed. */
   readonly why?: string;
+  /** If it is gone or unconfirmed: the runs of its reproducer. */
+  readonly evidence?: Evidence;
+  /** True if it is unconfirmed and keeps the campaign from being valid. */
+  readonly isUndecided?: boolean;
+  /** The command that tells whether it is fixed, if it fails or is unconfirmed. */
+  readonly repro?: string;
   /** Its smallest run, made by this campaign. */
   readonly shrunk?: StoredFinding;
   /** The run of a trial that showed it. */

@@ -8,12 +8,14 @@ import { isInterrupted, type Session } from "../campaign/session.ts";
 import { ACCEPTED, type Acceptance, readAccepted } from "../project/accepted.ts";
 import { isDeterministic } from "../registry.ts";
 import { bestEffort } from "../run/best-effort.ts";
-import { quote } from "../run/repeat-line.ts";
+import { projectFlags, quote } from "../run/repeat-line.ts";
 import { usualShrinkBudget } from "../run/shrunk-run.ts";
 import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
+import { recordOf } from "./accept.ts";
 import { figureOf } from "./figure.ts";
 import { type Bug, type Finding, findingOf, type Reduction, type TrackedFinding } from "./finding.ts";
 import { group } from "./grouping.ts";
+import { type Kept, keptOf } from "./kept.ts";
 import {
   idOf,
   isEqual,
@@ -24,9 +26,12 @@ import {
   type Pattern,
   withQuote,
 } from "./pattern.ts";
+import { evidenceOf, presenceAfter } from "./presence.ts";
+import { type Rechecked, reproducersIn } from "./recheck.ts";
 import { hasLapsed, markOf } from "./regression.ts";
-import { defaultSettings, settingsOf, withoutSettings } from "./settings.ts";
-import { locationOf, type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
+import type { Rate } from "./reproducer.ts";
+import { defaultSettings, settingsOf } from "./settings.ts";
+import { type Sighting, trialsOf } from "./sightings.ts";
 import { Simulator } from "./simulator.ts";
 import { needlessOf, sorted } from "./traits.ts";
 import { isInvariant, kindOf, namesSite } from "./violation.ts";
@@ -50,6 +55,10 @@ export interface Scope {
   retest?(record: FindingRecord): Bug["retest"];
   /** Whether the campaign has tried all that could show the finding. A fix often removes the call that its plan names. */
   covers?(record: FindingRecord): boolean;
+  /** How often trials like those with these numbers failed in that way. */
+  rateOf?(trials: readonly number[]): Rate;
+  /** Where a suite has the settings of the trial with this number. */
+  suiteOf?(trial: number): FindingRecord["suite"];
   /** The history of a finding that the campaign last saw failing, in case the store has lost it. */
   seenBefore?(finding: Pick<TrackedFinding, "id" | "patterns">): TrackedFinding["seen"] | undefined;
   /** Whether the campaign is an experiment beside those that track this finding, and so leaves its record as it is. */
@@ -73,6 +82,8 @@ const LEAST_SHRINKING = 10;
 const MOST_MISSES = 30;
 /** The `by` of a record that a suite has seen. A hunt that sees the finding too does not replace it. */
 const SUITE = "suite";
+/** A finding that is already known to be gone gets only so many runs. */
+const GLANCE = { trials: 3 };
 
 /** Throws UsageError if the file of accepted findings is damaged. */
 export function scopeOf(system: string, place: string, given: PlanInput, { started, shard }: Origin): Scope {
@@ -117,14 +128,14 @@ export async function reviewFindings(
     if (example === undefined && bug.failing === undefined && isInterrupted(session)) continue;
     const id = before?.id ?? idOf(identityOf(bug, scope), taken);
     taken.add(id);
-    const { stored, shrunk, plans, experiments } = await runsOf(bug, scope, simulator, session);
+    const { stored, shrunk, ...kept } = await keptOf(bug, scope, runsAgain(scope), simulator, session);
     const shown = shrunk ?? stored;
     const figure =
       shown &&
       bestEffort(`the picture of ${id}`, () => figureOf(shown.directory, bug.patterns, session.project));
     if (figure !== undefined) pictures.set(id, figure.evidence);
     const headline = figure?.headline ?? example?.violation.summary ?? before?.headline ?? "";
-    const record = nextRecord(bug, { id, headline, plans, experiments }, scope);
+    const record = nextRecord(bug, { id, headline, ...kept }, scope);
     const tracked = {
       ...trackedOf(bug, record, scope, session),
       ...(figure?.explanation && { explanation: figure.explanation }),
@@ -185,24 +196,28 @@ async function recall(
     const seen = cases.find(({ violation, settings }) =>
       patterns.some((each) => isOfKind(each, violation) && isSubset(each.settings, settings)),
     );
-    const how = !isDeterministic(scope)
-      ? "a real run that passes proves nothing"
-      : (retest ?? (seen && runsAgain(scope) ? seen : "its plan was not run"));
-    const outcome =
-      record.gone !== undefined && acceptance === undefined
-        ? { passes: true as const }
-        : typeof how === "string"
-          ? { why: how }
-          : await simulator.recheck(record, how.given, own === undefined ? ACCEPTED : records.fileOf(id));
+    const how = retest ?? (seen && runsAgain(scope) ? seen : "its plan was not run");
+    const wasGone = record.gone !== undefined;
+    const isCovered = seen === undefined && scope.covers?.(record) === true;
+    const source = own === undefined ? ACCEPTED : records.fileOf(id);
+    const presence: Rechecked | undefined =
+      typeof how === "string" || (wasGone && acceptance === undefined)
+        ? undefined
+        : isDeterministic(scope)
+          ? await simulator.recheck(record, {
+              given: how.given,
+              source,
+              ...((wasGone || isCovered) && GLANCE),
+            })
+          : presenceAfter(reproducersIn(record), ("passes" in how && !seen && how.passes) || 0);
     const doubt = typeof retest === "object" ? retest.doubt : undefined;
-    const recheck = "passes" in outcome && doubt && record.gone === undefined ? { why: doubt } : outcome;
+    const failing = presence?.sighting;
+    const isGone = !failing && (wasGone || isCovered || (presence?.state === "gone" && doubt === undefined));
+    const why = typeof how === "string" ? how : (doubt ?? presence?.why);
     const isRough = isDeterministic(scope) && (acceptance?.plan ?? record.plans[0])?.script === undefined;
-    const isGone =
-      "passes" in recheck || ("why" in recheck && seen === undefined && scope.covers?.(record) === true);
     // Under other settings, a plan that passes says nothing about another campaign's finding.
     const isForeign = isGone && typeof retest === "object" && !mayClose(record, retest.given, scope);
     const { headline = "" } = acceptance ?? read;
-    const failing = "failing" in recheck ? recheck.failing : undefined;
     const meant = patterns.map((each) => narrowed(each, headline, failing, cases));
     // A plan that passes even while a trial shows the bug has never shown that the bug was gone.
     const lapsed = isLapsed && (acceptance === undefined || !isGone) ? entry : undefined;
@@ -214,7 +229,8 @@ async function recall(
       lapsed,
       isRough,
       retest: isForeign ? undefined : retest,
-      ...(isGone ? { passes: true } : recheck),
+      presence: (wasGone || isCovered || doubt !== undefined) && !failing ? undefined : presence,
+      ...(isGone ? { passes: true } : failing ? { failing } : { why }),
     });
   }
   return remembered;
@@ -245,15 +261,6 @@ function mayClose(record: FindingRecord, given: PlanInput, { command, seenBefore
   );
 }
 
-/** Only the file decides what is accepted. The store adds how often the finding was seen. */
-function recordOf(acceptance: Acceptance, own: FindingRecord | undefined): FindingRecord {
-  const { id, system, backend, patterns, headline = "", plan, date: first = "" } = acceptance;
-  const plans = plan === undefined ? [] : [plan];
-  const unseen = { first, last: first, campaigns: 0, trials: 0, misses: 0 };
-  const known = { headline, plans, isProven: false, given: 0, ...unseen, ...own };
-  return { ...known, version: 1, id, system, backend, patterns };
-}
-
 /** The parts of a finding that another store would compute too: those that do not depend on which trials showed it. */
 function identityOf({ patterns, cases, reduction }: Bug, { system, place }: Scope): unknown[] {
   const { signature, detail, faults, functions, settings } = patterns[0] as Pattern;
@@ -263,59 +270,14 @@ function identityOf({ patterns, cases, reduction }: Bug, { system, place }: Scop
   return [system, place, settings, isShown ? [failure.anomaly, faults, functions] : signature, ...message];
 }
 
-/** Stores the runs that a reader needs, and returns the plans to remember if they have changed. */
-async function runsOf(
-  { cases, reduction, failing }: Bug,
-  scope: Scope,
-  simulator: Simulator,
-  { project }: Session,
-): Promise<
-  { stored?: StoredFinding | undefined; shrunk?: StoredFinding | undefined; plans?: PlanInput[] } & Pick<
-    FindingRecord,
-    "experiments"
-  >
-> {
-  const [example] = cases;
-  const stored =
-    example &&
-    (reduction?.original ??
-      example.stored ??
-      (runsAgain(scope) ? await simulator.store(example.plans[0]) : undefined));
-  const trial = stored && cases.find((each) => each.stored === stored);
-  if (stored && trial && scope.shrinks && isDeterministic(scope))
-    await simulator.addCallSites(stored, trial.plans[0]);
-  const source = example ?? failing;
-  if (source === undefined || !isDeterministic(scope)) return { stored };
-  // A case is its own smallest run.
-  if (example?.plans[0].exploredCase !== undefined)
-    return { stored, shrunk: stored, plans: [withoutSettings(example.plans[0], example.given, project)] };
-  if (reduction === undefined && failing?.plans[0].script !== undefined)
-    return { stored, shrunk: await simulator.store(failing.plans[0]) };
-  const isOther = ({ violation }: Sighting): boolean => kindOf(violation) !== kindOf(source.violation);
-  const small = (reduction ?? (await simulator.shrink({ ...source, stored }, isOther)))?.shrunk;
-  if (small === undefined && failing !== undefined)
-    return { stored, shrunk: example ? undefined : await simulator.store(failing.plans[0]) };
-  const plans = [small?.plan ?? [], source.plans[0]]
-    .flat()
-    .map((plan) => withoutSettings(plan, source.given, project));
-  const { cause, traceHash = "" } = small?.result ?? {};
-  const experiments = cause && { cause: { ...cause, foundAt: scope.started }, traceHash };
-  return { stored, shrunk: small && locationOf(small), plans, experiments };
-}
-
 /** The view of a bug that the store keeps. */
 function nextRecord(
-  { cases, patterns, reduction, record, passes, failing, acceptance, lapsed, retest }: Bug,
-  {
-    id,
-    headline,
-    plans,
-    experiments,
-  }: Pick<FindingRecord, "id" | "headline" | "experiments"> & { plans: PlanInput[] | undefined },
-  { system, place: backend, started, seenBefore, command }: Scope,
+  { cases, patterns, reduction, record, passes, failing, acceptance, lapsed, retest, presence }: Bug,
+  { id, headline, plans, experiments, reproducers }: Pick<FindingRecord, "id" | "headline"> & Kept,
+  { system, place: backend, started, seenBefore, command, suiteOf }: Scope,
 ): FindingRecord {
   if (record !== undefined && cases.length === 0 && failing === undefined) {
-    if (!passes) return { ...record, misses: record.misses + 1 };
+    if (!passes) return { ...withPasses(record, presence), misses: record.misses + 1 };
     // Hunts have no names, so one with other settings may be another job that shares the store.
     const isOwn =
       command === undefined || (typeof retest === "object" && hasSettingsOf(record, retest.given));
@@ -339,6 +301,8 @@ function nextRecord(
     isProven: reduction === undefined ? open?.isProven === true : proves(reduction, patterns),
     needless: cause ? needlessOf(patterns[0]?.faults ?? [], cause) : open?.needless,
     plans: plans?.map((plan) => ({ ...plan })) ?? record?.plans ?? [],
+    reproducers: reproducers ?? record?.reproducers?.map(({ passes: _, ...each }) => each),
+    suite: (cases[0] && suiteOf?.(trialsOf(cases)[0] ?? 0)) ?? record?.suite,
     experiments: plans === undefined ? record?.experiments : experiments,
     given: cases[0] ? hashOf(cases[0].given) : (record?.given ?? 0),
     by: seenBefore !== undefined || open?.by === SUITE ? SUITE : cases[0] ? command : record?.by,
@@ -350,6 +314,14 @@ function nextRecord(
     wasGone: isBack ? record.gone : open?.wasGone,
     lapsed: isBack ? markOf(lapsed) : open?.lapsed,
   };
+}
+
+/** The passes of several campaigns add up. */
+function withPasses(record: FindingRecord, presence: Bug["presence"]): FindingRecord {
+  if (presence?.position === undefined) return record;
+  const { position, counted: passes } = presence;
+  const reproducers = reproducersIn(record).map((each, i) => (i === position ? { ...each, passes } : each));
+  return { ...record, reproducers };
 }
 
 /** A run that needs fewer faults than a pattern names does not prove that pattern. */
@@ -367,10 +339,12 @@ function trackedOf(
   const { started, system, place, given } = scope;
   const { id, headline, patterns, first, last, campaigns, trials, gone, wasGone, misses } = record;
   const [pattern] = patterns as [Pattern];
-  const { acceptance, lapsed, cases, failing, retest } = bug;
+  const { acceptance, lapsed, cases, failing, retest, presence } = bug;
   const why = misses > 0 ? bug.why : undefined;
-  const counts = failing !== undefined && typeof retest === "object" && retest.counts;
-  const fails = acceptance === undefined && (cases.length > 0 || counts);
+  const counts = acceptance === undefined && typeof retest === "object" && retest.counts;
+  const fails = (acceptance === undefined && cases.length > 0) || (counts && failing !== undefined);
+  const isUndecided = counts && why !== undefined && presence !== undefined && isDeterministic(scope);
+  const isAbsent = presence !== undefined && cases.length === 0 && failing === undefined;
   const where = store === "store" ? "" : ` --store ${quote(store)}`;
   const isNew = first === started && acceptance === undefined;
   return {
@@ -389,6 +363,11 @@ function trackedOf(
     ...(wasGone !== undefined &&
       gone === undefined && { regressed: { gone: wasGone, ...(lapsed && { accepted: lapsed.reason }) } }),
     ...(why !== undefined && { why }),
+    ...(isAbsent && { evidence: evidenceOf(presence) }),
+    ...(isUndecided && { isUndecided }),
+    ...((fails || (why !== undefined && record.plans.length > 0)) && {
+      repro: ["npx faultline repro", `${id}${where}`, ...projectFlags(project)].join(" "),
+    }),
     fails,
     ...(fails && { accept: `npx faultline accept ${id} --reason TEXT${where}` }),
   };

@@ -2,37 +2,41 @@
 
 import type { Cause } from "../../core/cause.ts";
 import type { Place } from "../../core/place.ts";
-import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { reasonOf } from "../campaign/executor/executor.ts";
 import { isInterrupted, type Session, shrinkIn } from "../campaign/session.ts";
-import { builtins, isDeterministic } from "../registry.ts";
+import { builtins } from "../registry.ts";
 import { freshTest } from "../run/assemble.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { CpuBudget } from "../run/cpu-budget.ts";
 import { runMasked } from "../run/masked-run.ts";
 import { resolve, resolveAll } from "../run/resolve.ts";
 import { runAndStore, runInMemory, storeCallSites } from "../run/stored-run.ts";
+import { commitOf } from "../store/commit.ts";
 import type { FindingRecord } from "../store/finding-records.ts";
-import type { Bug, Reduction } from "./finding.ts";
-import { areApart, explains, type Pattern } from "./pattern.ts";
-import { withSettings } from "./settings.ts";
+import type { Reduction } from "./finding.ts";
+import { areApart, type Pattern } from "./pattern.ts";
+import { type Lab, rateOf } from "./presence.ts";
+import { type Rechecked, recheck, showing, type Terms } from "./recheck.ts";
+import { isTimed, passesNeeded, type Reproducer } from "./reproducer.ts";
 import { locationOf, type Sighting, type StoredFinding, seenIn, sightingsOf } from "./sightings.ts";
-import { effectOf, NO_TRAITS } from "./traits.ts";
+import { effectOf } from "./traits.ts";
 import { kindOf, partsOf } from "./violation.ts";
-
-type Recheck = Pick<Bug, "passes" | "failing" | "why">;
 
 /** A script with at most this many calls counts as minimal. */
 const FEW = 30;
 /** A campaign shrinks at most this many runs. The next one goes on with the rest. */
 const MOST_SHRUNK = 30;
-/** Any change of the code changes the run of a seed, so one passing run proves little and several seeds are tried. */
-const SEEDS = { case: 1, script: 10, drawn: 3 };
-/** CPU-seconds for all findings together, unless the budget for shrinking one is larger. */
-const LIMITS = { experiments: 60, callSites: 30 };
-/** The same for each stored plan. A shared limit would let fixed findings hide one that still fails. */
+/** A rate is measured until so many runs have failed, or so many were made. */
+const MEASURING = { cheap: { enough: 8, most: 200 }, costly: { enough: 3, most: 24 } };
+/** A reproducer that needs at most this many passes is good enough. */
+const FEW_PASSES = 150;
+/** About how many runs of a script one whole trial costs. */
+const TRIAL_COST = 10;
+/** CPU-seconds for all findings together, unless the budget for shrinking one is larger. Each `rate` has its own. */
+const LIMITS = { experiments: 60, callSites: 30, rate: 20 };
+/** The same for testing one finding again. A shared limit would let fixed findings hide one that still fails. */
 const RECHECK = 60;
 
 export class Simulator {
@@ -146,67 +150,50 @@ export class Simulator {
     }
   }
 
-  /**
-   * The first plan decides. The whole trial's plan is run only if the shrunk one gives no verdict, and it counts only
-   * if it passes, since any bug with the same signature could make it fail.
-   */
-  async recheck(
-    { plans, patterns, experiments }: FindingRecord,
-    given: PlanInput,
-    source: string,
-  ): Promise<Recheck> {
-    const { project, gate } = this.#session;
-    const read = (plan: unknown): Plan =>
-      resolve(withSettings(parse(gate.schema(source), plan, source), given), project);
-    const [first, second] = plans;
-    if (first === undefined) return { why: "it has no stored plan" };
-    try {
-      const outcome = await this.#rerun(read(first), patterns, given, experiments);
-      if (outcome.why === undefined || second === undefined) return outcome;
-      return (await this.#rerun(read(second), patterns, given)).passes ? { passes: true } : outcome;
-    } catch (error) {
-      return { why: `its plan cannot be run: ${reasonOf(error)}` };
-    }
+  async recheck(record: FindingRecord, terms: Terms): Promise<Rechecked> {
+    const cpuSeconds = Math.max(this.#budget, RECHECK);
+    const rechecked = await recheck(record, { ...terms, cpuSeconds }, this.#session);
+    const { sighting, run } = rechecked;
+    if (
+      sighting &&
+      run &&
+      record.experiments &&
+      isTimed(sighting.plans[0]) === isTimed(record.plans[0] ?? {})
+    )
+      this.#causes.set(sighting.plans[0], causeFor(run, record.experiments));
+    return rechecked;
   }
 
-  /** A plan passes only if no seed shows the finding, and its own seed is valid twice with the same events. */
-  async #rerun(
-    stored: Plan,
+  /**
+   * Measures the plans in turn until one fails often, and returns those that failed, the best first. One that has a rate
+   * keeps it unless its own runs give a better.
+   */
+  async reproducers(
+    candidates: readonly Reproducer[],
     patterns: readonly Pattern[],
     given: PlanInput,
-    experiments?: FindingRecord["experiments"],
-  ): Promise<Recheck> {
-    if (!isDeterministic(stored)) throw new UsageError("it is not simulated");
-    const budget = new CpuBudget(Math.max(this.#budget, RECHECK), this.#session.signal);
-    const run = (plan: Plan): Promise<Run> =>
-      budget.spend((signal) => runInMemory(plan, this.#session.project, undefined, { signal }));
-    // A script that was shrunk only part of the way may lack some of what its trial had.
-    const moot = { settings: [], ...(stored.script !== undefined && NO_TRAITS) };
-    let first: Run | undefined;
-    for (
-      let i = 0;
-      i < SEEDS[stored.exploredCase ? "case" : stored.script === undefined ? "drawn" : "script"];
-      i++
-    ) {
-      const plan = { ...stored, seed: (stored.seed + i) % Number.MAX_SAFE_INTEGER };
-      const finished = await run(plan);
-      const failing = evidenceIn(finished, plan, given).find((each) =>
-        patterns.some((its) => explains({ ...its, ...moot }, each)),
-      );
-      if (failing) {
-        this.#causes.set(failing.plans[0], experiments && causeFor(finished, experiments));
-        return { failing };
-      }
-      first ??= finished;
+  ): Promise<Reproducer[]> {
+    const { project, signal } = this.#session;
+    const measured: Reproducer[] = [];
+    for (const candidate of candidates) {
+      const { plan } = candidate;
+      const budget = new CpuBudget(Math.min(this.#budget, LIMITS.rate), signal);
+      const lab: Lab = {
+        run: (varied) => budget.spend((its) => runInMemory(varied, project, undefined, { signal: its })),
+        shows: (run, varied) => showing(patterns, evidenceIn(run, varied, given)) !== undefined,
+      };
+      const isCheap = plan.script !== undefined && !resolveAll(plan, project).costly;
+      const { enough, most } = MEASURING[isCheap ? "cheap" : "costly"];
+      const isNeeded = measured.every((each) => passesNeeded(each) > FEW_PASSES);
+      const rate = isNeeded ? await rateOf(plan, lab, enough, most) : { failed: 0, runs: 0 };
+      const known = { ...candidate, runs: candidate.runs + rate.runs };
+      if (rate.failed > 0) measured.push({ plan, ...rate, commit: commitOf(project, { files: {} }) });
+      else if (known.failed > 0) measured.push(known);
     }
-    const { result } = first as Run;
-    if (result.validity === "invalid") return { why: `its plan fails in another way: ${result.summary}` };
-    if (result.validity === "unknown") return { why: `its plan gives no verdict: ${result.summary}` };
-    if (result.vacuous) return { why: "a fault of its plan has no effect any more" };
-    const again = await run(stored);
-    return again.result.traceHash === result.traceHash
-      ? { passes: true }
-      : { why: "its plan does not repeat" };
+    const costOf = (each: Reproducer): number => passesNeeded(each) * (each.plan.script ? 1 : TRIAL_COST);
+    const [first] = measured;
+    const isGood = first !== undefined && passesNeeded(first) <= FEW_PASSES;
+    return isGood ? measured : measured.sort((a, b) => costOf(a) - costOf(b));
   }
 }
 

@@ -5,6 +5,8 @@ import { ACCEPTED } from "../project/accepted.ts";
 import { RESTARTED } from "../run/restarted.ts";
 import { commitName } from "../store/commit.ts";
 import type { TrackedFinding } from "./finding.ts";
+import type { Evidence } from "./presence.ts";
+import { ASSUMED_SHARE, type Rate } from "./reproducer.ts";
 
 type Labelled = Pick<TrackedFinding, "state" | "accepted" | "known" | "regressed">;
 
@@ -28,7 +30,7 @@ export function tallyOf(all: readonly Labelled[]): string {
 }
 
 /** Since when it is known and how often it was seen; "" for a new one. */
-function historyOf({ state, seen, accepted, why }: TrackedFinding): string {
+function historyOf({ state, seen, accepted, why, evidence }: TrackedFinding): string {
   const { first, last, campaigns, trials } = seen;
   const lastSeen = campaigns === 0 ? [] : [`last seen ${day(last)}`];
   const parts = {
@@ -38,13 +40,39 @@ function historyOf({ state, seen, accepted, why }: TrackedFinding): string {
       `seen by ${counted(campaigns, "campaign")} in ${counted(trials, "trial")}`,
     ],
     gone: [
-      "its stored plan passes now",
+      evidence === undefined ? "no run shows it any more" : evidenceInWords(evidence),
       ...lastSeen,
       ...(accepted === undefined ? [] : [`remove it from ${ACCEPTED}`]),
     ],
-    unconfirmed: [`no trial showed it, and ${why}`, ...lastSeen],
+    unconfirmed: [
+      `no trial showed it, and ${why}`,
+      ...(evidence?.needed ? [passesInWords(evidence)] : []),
+      ...lastSeen,
+    ],
   };
   return parts[state].join("; ");
+}
+
+/** Why a finding is gone: "0 of 24 runs fail; at commit 4e1d2aa, 19 of 20 did". */
+export function evidenceInWords({ counted: passes, rate, explored }: Evidence): string {
+  if (explored !== undefined)
+    return `its reproducer no longer applies, and none of the ${counted(explored, "case")} near it fails in that way`;
+  return `0 of ${passes} runs fail; ${rateInWords(rate)}`;
+}
+
+export function passesInWords({ counted: passes, needed, rate }: Evidence): string {
+  return `${passes} of the ${needed} passes that it needs have counted (${rateInWords(rate, "runs failed")})`;
+}
+
+export function rateInWords({ failed, runs, commit }: Rate, verb = "did"): string {
+  if (failed === 0) return `its rate was never measured, and 1 in ${1 / ASSUMED_SHARE} is assumed`;
+  return `${commit ? `at commit ${commitName(commit)}` : "when it was last seen"}, ${failed} of ${runs} ${verb}`;
+}
+
+/** Why these findings keep a campaign from being valid, if one does. */
+export function whyUndecided(findings: readonly TrackedFinding[]): string | undefined {
+  const open = findings.filter(({ isUndecided }) => isUndecided).map(({ id }) => id);
+  return open.length === 0 ? undefined : `${listed(open)} may still be there`;
 }
 
 /** Between which commits it appeared; "" if that is not known. */
@@ -76,7 +104,7 @@ export function extentOf({
   failed,
 }: TrackedFinding): string {
   if (trials === undefined)
-    return state === "ongoing" ? "no trial showed it, but its stored plan still fails" : "";
+    return state === "ongoing" ? "no trial showed it, but its reproducer still fails" : "";
   const where =
     cells.length > 3 ? `${cells.slice(0, 2).join("; ")} and ${cells.length - 2} more` : cells.join("; ");
   const reruns =

@@ -8,6 +8,7 @@ import { z } from "zod";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { FindingId, Pattern } from "../findings/pattern.ts";
+import { Rate } from "../findings/reproducer.ts";
 import { parseSettings, withLineFeeds } from "../settings/text.ts";
 import { writeWhole } from "../store/run-files.ts";
 import { readText } from "../store/settings-file.ts";
@@ -28,6 +29,8 @@ const Acceptance = z.strictObject({
   patterns: z.array(Pattern).min(1),
   /** This plan is untrusted: it has not passed the gate. */
   plan: z.record(z.string(), z.unknown()).optional(),
+  /** How often that plan failed. */
+  rate: Rate.optional(),
 });
 export type Acceptance = z.infer<typeof Acceptance>;
 
@@ -60,7 +63,7 @@ export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): 
   if (!isSeq(document.get("accepted"))) document.set("accepted", document.createNode([]));
   const list = document.get("accepted") as YAMLSeq;
   list.flow = false;
-  for (const { patterns, plan, ...entry } of entries) {
+  for (const { patterns, plan, rate, ...entry } of entries) {
     if (before.includes(entry.id)) {
       for (const field of ["reason", "date"] as const)
         if (entry[field] !== undefined) list.setIn([before.indexOf(entry.id), field], entry[field]);
@@ -71,7 +74,8 @@ export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): 
     const brief = patterns.map((pattern) =>
       inline(Object.fromEntries(Object.entries(pattern).filter(([, value = ""]) => value.length > 0))),
     );
-    list.add(document.createNode({ ...entry, patterns: brief, ...(plan && { plan: inline(plan) }) }));
+    const reproducer = { ...(plan && { plan: inline(plan) }), ...(rate && { rate: inline(rate) }) };
+    list.add(document.createNode({ ...entry, patterns: brief, ...reproducer }));
   }
   writeWhole(existsSync(file) ? realpathSync(file) : file, document.toString({ lineWidth: 0 }));
 }

@@ -9,6 +9,7 @@ import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { FindingId, Pattern } from "../findings/pattern.ts";
+import { StoredReproducer } from "../findings/reproducer.ts";
 import { LIMITS, requireBounded } from "../settings/limits.ts";
 import { makeDirectory } from "./run-directory.ts";
 import { readPart, writeWhole } from "./run-files.ts";
@@ -29,6 +30,10 @@ const FindingRecord = z.object({
   needless: z.array(z.string()).optional(),
   /** The shrunk plan, if there is one, then its trial's. They have not passed the gate. */
   plans: z.array(z.record(z.string(), z.unknown())),
+  /** The plans that decide whether it is gone, the best first. Earlier releases have none. */
+  reproducers: z.array(StoredReproducer).optional(),
+  /** The suite file and the cell that have its settings, and what `--set` added. */
+  suite: z.object({ file: z.string(), cell: z.string(), set: z.array(z.string()) }).optional(),
   /** What experiments on the shrunk plan have shown, and the trace hash of its run at that time. */
   experiments: z
     .object({
@@ -47,7 +52,7 @@ const FindingRecord = z.object({
   trials: count,
   /** How many campaigns since the last one could neither confirm nor rule it out. */
   misses: count,
-  /** The start time of the campaign in which its plans passed. */
+  /** The start time of the campaign that found it gone. */
   gone: z.string().optional(),
   /** If it has come back since, that time is here instead. */
   wasGone: z.string().optional(),

@@ -1,6 +1,7 @@
 /** Concludes a hunt after its trials, whether it was run, resumed or merged. */
 
 import { type Review, reviewFindings, type Scope } from "../../findings/review.ts";
+import { whyUndecided } from "../../findings/words.ts";
 import { publish } from "../output/files.ts";
 import { withPictures } from "../output/summary.ts";
 import { isInterrupted, type Session } from "../session.ts";
@@ -59,11 +60,17 @@ export async function concludeHunt(
   const summary = summarize(hunter, ending());
   session.notify({ kind: "hunted", summary, cpuSeconds, isInterrupted: isInterrupted(session) });
   const { reason: _, ...rest } = summary;
-  const { pictures, findings, earlier } = await reviewFindings(hunter.ledger.sightings.all, scope, session);
+  const { pictures, findings, earlier } = await reviewFindings(
+    hunter.ledger.sightings.all,
+    { ...scope, rateOf: ({ length }) => ({ failed: length, runs: hunter.ledger.total }) },
+    session,
+  );
   const fails = [...findings, ...earlier].some((finding) => finding.fails);
+  const verdict = verdictOf(hunter, fails, ending());
+  const reason = verdict.validity === "valid" ? whyUndecided(earlier) : undefined;
   const outcome = {
     ...rest,
-    ...verdictOf(hunter, fails, ending()),
+    ...(reason === undefined ? verdict : { validity: "unknown" as const, reason }),
     started: scope.started,
     findings,
     earlier,

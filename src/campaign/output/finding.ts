@@ -20,7 +20,17 @@ export function factsOf(finding: Shown): [string, ...string[]] {
   return [`${signature}${extent && `: ${extent}`}`, ...[unrepeated].flat(), ...remarksOn(finding), ...notes];
 }
 
-export function commandsOf({ stored, shrunk: run = stored, accept, isReal }: Shown): [string, string][] {
-  const commands = { [isReal ? "rerun (not deterministic)" : "repeat"]: run?.repeat, "to accept it": accept };
+export function commandsOf({
+  stored,
+  shrunk: run = stored,
+  accept,
+  repro,
+  isReal,
+}: Shown): [string, string][] {
+  const commands = {
+    [isReal ? "rerun (not deterministic)" : "repeat"]: run?.repeat,
+    "is it fixed": repro,
+    "to accept it": accept,
+  };
   return Object.entries(commands).flatMap(([name, line]) => (line ? [[name, line]] : []));
 }

@@ -1,5 +1,7 @@
 /** A suite as a campaign. Its trials are always recorded, in a directory that later nights compare themselves with. */
 
+import { relative } from "node:path";
+import { slashed } from "../../../cluster/files.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -31,6 +33,7 @@ import { isInterrupted, type Session } from "../session.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { type ExploredCell, exploreCell } from "./exploring.ts";
+import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import { type Hands, schedule } from "./scheduler.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
@@ -40,13 +43,14 @@ import { keptOf, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
 
 /**
  * A suite that is resumed also repeats the trials that hit an internal error. `budget` is in seconds, and
- * `overrides` are the flags that `fresh` has applied. Rejects with UsageError before anything is written.
+ * `overrides` are the flags that `fresh` has applied to the suite that is `named`. Rejects with UsageError before anything is written.
  */
 export async function runSuite(
   session: Session,
   fresh: () => Suite,
   budget?: number,
   overrides: readonly string[] = [],
+  named?: string,
 ): Promise<SuiteOutcome> {
   const { resume: path } = session;
   if (path !== undefined) {
@@ -60,7 +64,8 @@ export async function runSuite(
   const cells = await runnableCells(suite, session);
   const started = new Date().toISOString();
   const part = session.shard && createDirectory("suite", suite, session, started);
-  const directory = SuiteDirectory.create(session, { started, suite, overrides }, part);
+  const origin = named !== undefined && isSuiteFile(named) ? slashed(relative(".", named)) : undefined;
+  const directory = SuiteDirectory.create(session, { started, suite, overrides, origin }, part);
   return conductSuite(directory, part, cells, session, budget);
 }
 

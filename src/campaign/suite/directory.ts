@@ -21,6 +21,7 @@ const Begun = z.object({
   fingerprint: Fingerprint.optional(),
   commit: Commit.optional(),
   overrides: z.array(z.string()).readonly().optional(),
+  origin: z.string().optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
 
@@ -34,20 +35,23 @@ export class SuiteDirectory extends CampaignFiles {
   readonly commit: Commit | undefined;
   /** The flags that changed the suite's plans. Missing in the directories of earlier releases. */
   readonly overrides: readonly string[] | undefined;
+  /** The suite's file, relative to the working directory, if it has one. */
+  readonly origin: string | undefined;
 
-  private constructor(path: string, { started, suite, fingerprint, commit, overrides }: Begun) {
+  private constructor(path: string, { started, suite, fingerprint, commit, overrides, origin }: Begun) {
     super(path);
     this.started = started;
     this.suite = suite;
     this.fingerprint = fingerprint;
     this.commit = commit;
     this.overrides = overrides;
+    this.origin = origin;
   }
 
   /** A `shard` lends its own directory. Throws UsageError. */
   static create(
     { store, project }: Session,
-    begun: Pick<Begun, "suite" | "started" | "overrides">,
+    begun: Pick<Begun, "suite" | "started" | "overrides" | "origin">,
     shard?: CampaignFiles,
   ): SuiteDirectory {
     RunDirectory.requireWritable(store);
@@ -75,6 +79,7 @@ export class SuiteDirectory extends CampaignFiles {
       fingerprint,
       commit,
       overrides: shards[0]?.overrides,
+      origin: shards[0]?.origin,
     });
   }
 
@@ -107,9 +112,9 @@ export class SuiteDirectory extends CampaignFiles {
       [this, { path: "this command", commit: now }],
       `check out ${shortHash(this.commit.hash)}, or run suite without --resume`,
     );
-    const { started, suite, fingerprint, overrides } = this;
+    const { started, suite, fingerprint, overrides, origin } = this;
     const commit = commonCommit([this.commit, now]);
-    return SuiteDirectory.#write(store, { started, suite, fingerprint, commit, overrides }, this);
+    return SuiteDirectory.#write(store, { started, suite, fingerprint, commit, overrides, origin }, this);
   }
 
   finished(): readonly Trial[] {

@@ -16,6 +16,10 @@ export interface SuiteChoices {
   readonly first?: number | undefined;
 }
 
+export function isSuiteFile(given: string): boolean {
+  return builtinSuites.every(({ name }) => name !== given);
+}
+
 /** Throws UsageError. */
 export function suiteOf(given: string | SuiteInput, choices: SuiteChoices, project: Registry): Suite {
   const { system, first = 0, settings = {} } = choices;

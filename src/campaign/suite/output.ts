@@ -122,6 +122,7 @@ function extentOf({ cells, done, planned }: SuiteSummary): string {
 function whyInconclusive({ state, toothless, valid, invalid, unknown }: CellSummary): string {
   if (state === "not run") return "the suite ended before its first trial";
   if (state === "vacuous") return `${toothless.join(", ")} never took effect`;
+  if (unknown === 0) return "a finding of this cell may still be there";
   return `${unknown} of ${counted(valid + invalid + unknown, "trial")} could not be decided`;
 }
 

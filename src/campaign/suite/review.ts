@@ -1,8 +1,10 @@
 /** Gives the failing trials of a suite to the review of findings, which also tests those of its earlier nights again. */
 
 import { join } from "node:path";
+import { split } from "shlex";
 import { groupBy } from "../../../core/history/group.ts";
 import { type PlanInput, parse } from "../../../core/plan.ts";
+import { ineffectiveFaults } from "../../../core/result.ts";
 import type { Html } from "../../../reports/html/html.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import { isSubset } from "../../findings/pattern.ts";
@@ -32,7 +34,7 @@ export interface Past {
 }
 
 export async function reviewSuite(
-  { suite, started, path, commit }: SuiteDirectory,
+  { suite, started, path, commit, origin, overrides = [] }: SuiteDirectory,
   cells: readonly Cell[],
   trials: readonly Trial[],
   { nights, mainNights, ...scope }: Pick<Scope, "accepted" | "isWhole"> & Past,
@@ -78,12 +80,39 @@ export async function reviewSuite(
             : unlessGone(lastInMain(record)) && !hasSettingsOf(record, home.given)
               ? "its plan was run with overrides"
               : undefined;
-        return { given: home.given, counts: true, doubt: last && doubt };
+        const passes = passesIn(home, trials).length;
+        return { given: home.given, counts: true, doubt: last && doubt, passes };
       };
+      const covers: Scope["covers"] = ({ id, plans: [plan] }) => {
+        const home = homes.get(id);
+        const isWhole = home?.explore === true && home.plan.faults === undefined;
+        return isWhole && plan?.exploredCase !== undefined && passesIn(home, trials).length > 0;
+      };
+      const rateOf: Scope["rateOf"] = (numbers) => {
+        const own = numbers.flatMap((i) => failing[i] ?? []);
+        const { times, of } = failedIn(own);
+        const home = own[0] && cellOf(own[0]);
+        const passes = home === undefined ? 0 : passesIn(home, trials).length;
+        const isReal = home !== undefined && !isSimulated(home) && of > 0;
+        return { failed: isReal ? times : own.length, runs: (isReal ? of : own.length) + passes };
+      };
+      const set = overrides
+        .map((flag) => split(flag))
+        .flatMap(([flag, value = ""]) => (flag === "--set" ? value : []));
+      const suiteOf: Scope["suiteOf"] = (i) =>
+        origin === undefined ? undefined : { file: origin, cell: failing[i]?.cell ?? "", set };
       const tested = { ...scope, ...testedBy(part[0] as Cell), given: {}, started, shrinks: scope.isWhole };
       const review = await reviewFindings(
         sightingsIn(failing, part, path, session).all,
-        { ...tested, retest, isBorrowed, seenBefore: (finding) => open(finding)?.seen },
+        {
+          ...tested,
+          retest,
+          covers,
+          rateOf,
+          suiteOf,
+          isBorrowed,
+          seenBefore: (finding) => open(finding)?.seen,
+        },
         session,
       );
       for (const [id, picture] of review.pictures) pictures.set(id, picture);
@@ -101,7 +130,8 @@ export async function reviewSuite(
         const known = home?.known.some((name) => isNamed(finding, name)) === true;
         // A cell that was only borrowed must not count as its own on the next night.
         const before = finding.state === "unconfirmed" ? open(finding)?.cells : undefined;
-        tracked.push(before ? { ...finding, cells: before } : inCells(finding, home ? [home] : [], known));
+        const own = known ? { ...finding, isUndecided: false } : finding;
+        tracked.push(before ? { ...own, cells: before } : inCells(own, home ? [home] : [], known));
       }
     });
   const dated = tracked.map((finding) => {
@@ -110,6 +140,12 @@ export async function reviewSuite(
     return appeared ? { ...finding, appeared } : finding;
   });
   return { tracked: dated, shown, pictures };
+}
+
+/** The valid trials of a cell in which all its faults took effect. */
+function passesIn({ id, plan, hunt, explore }: Cell, trials: readonly Trial[]): readonly Trial[] {
+  const isWhole = (trial: Trial): boolean => hunt || explore || ineffectiveFaults([trial], plan).length === 0;
+  return trials.filter((trial) => trial.cell === id && trial.status === "valid" && isWhole(trial));
 }
 
 type Lookup = (finding: Pick<TrackedFinding, "id" | "patterns">) => TrackedFinding | undefined;
@@ -148,7 +184,7 @@ function inCells(finding: TrackedFinding, where: readonly Cell[], known: boolean
  * The cell whose settings a stored plan is run with: one that has shown the finding, or has its settings, or has those
  * and more.
  */
-function homeOf(
+export function homeOf(
   record: FindingRecord,
   before: readonly string[] | undefined,
   cells: readonly Written[],

@@ -87,7 +87,7 @@ export interface SuiteSummary {
   readonly tracked?: readonly TrackedFinding[];
   /** The failing trials by anomaly. */
   readonly findings: readonly SuiteFinding[];
-  /** The signatures of the findings whose stored plans pass now. */
+  /** The signatures of the findings that are gone. */
   readonly gone: readonly string[];
   readonly broken: readonly Pick<Trial, "cell" | "seed" | "summary" | "refused">[];
   /** The results of the cells with the workload `isolation`; missing if there are none. */
@@ -215,6 +215,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
     if (trials.some((trial) => trial.status === "invalid" && !isKnown(trial))) return "invalid";
     if (cell.hunt ? isMostlyUnknown(numbers.unknown, trials.length) : numbers.unknown > 0) return "unknown";
     if (ineffective.length > 0) return "vacuous";
+    if (tracked.some((each) => each.isUndecided && each.cells?.includes(cell.id))) return "unknown";
     return numbers.invalid > 0 ? "known" : "valid";
   };
   return {

@@ -178,7 +178,8 @@ async function review({ scope, results }: Swept, plan: Plan, session: Session): 
     sightings.add(seed, input.workload ?? plan.workload, input, { violations, traits, stored, shrunk });
   }
   if (sightings.all.length === 0) return undefined;
-  return bestEffort("the findings", () => reviewFindings(sightings.all, scope, session));
+  const rateOf: Scope["rateOf"] = ({ length }) => ({ failed: length, runs: results.length });
+  return bestEffort("the findings", () => reviewFindings(sightings.all, { ...scope, rateOf }, session));
 }
 
 function coverageOf(

@@ -85,7 +85,7 @@ export function suiteCommand(): Command {
       const notify: typeof session.notify = (event) =>
         session.notify(event.kind === "shrunk" ? { kind: "stopped" } : event);
       await finishing(
-        runSuite({ ...session, notify }, suite, seconds("--budget", flags.budget), overridesIn(flags)),
+        runSuite({ ...session, notify }, suite, seconds("--budget", flags.budget), overridesIn(flags), name),
         finishSuite,
       );
     });

@@ -24,7 +24,7 @@ import {
 } from "../../../scenarios/scenario.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
 import { execute } from "../../execute.ts";
-import { storeOption, warnOfAll } from "../../options/options.ts";
+import { allowOption, configOption, storeOption, warnOfAll } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
@@ -32,6 +32,7 @@ import { headlineOf, omissionLines, runJson } from "../../output/print.ts";
 import { printable, verdictLabel } from "../../output/terminal.ts";
 import { context, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
+import { isFindingId, reproduceFinding } from "./repro-finding.ts";
 
 interface ReproFlags extends TrialFlags {
   readonly only?: FormName;
@@ -60,6 +61,8 @@ export function reproCommand(): Command {
     .addArgument(new Argument("[scenario]", "faultline list scenarios"))
     .addOption(new Option("--only <form>", "run only this form").choices([...FORMS]))
     .option("--system <name>", "system under test (faultline list systems)")
+    .addOption(allowOption())
+    .addOption(configOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (name: string | undefined) => {
@@ -67,7 +70,9 @@ export function reproCommand(): Command {
         warnOfAll(command, "no scenario is named");
         return printItems(namedScenarios);
       }
-      process.exitCode = await reproduce(lookUp("scenario", name, namedScenarios), command);
+      process.exitCode = await (isFindingId(name)
+        ? reproduceFinding(name, command)
+        : reproduce(lookUp("scenario", name, namedScenarios), command));
     });
 }
 

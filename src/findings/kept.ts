@@ -1,0 +1,106 @@
+/** What a campaign keeps of a finding: the runs that a reader needs, its plans, and its reproducers. */
+import type { PlanInput } from "../../core/plan.ts";
+import type { Session } from "../campaign/session.ts";
+import { isDeterministic } from "../registry.ts";
+import type { FindingRecord } from "../store/finding-records.ts";
+import type { Bug } from "./finding.ts";
+import { readPlan } from "./recheck.ts";
+import type { Rate, Reproducer, StoredReproducer } from "./reproducer.ts";
+import type { Scope } from "./review.ts";
+import { withoutSettings } from "./settings.ts";
+import { locationOf, type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
+import type { Simulator } from "./simulator.ts";
+import { kindOf } from "./violation.ts";
+
+/** A record keeps its earlier plans and reproducers where these are missing. */
+export interface Kept extends Pick<FindingRecord, "experiments" | "reproducers"> {
+  readonly stored?: StoredFinding | undefined;
+  readonly shrunk?: StoredFinding | undefined;
+  readonly plans?: readonly (PlanInput | StoredReproducer["plan"])[];
+}
+
+const UNMEASURED: Rate = { failed: 0, runs: 0 };
+const ONCE: Rate = { failed: 1, runs: 1 };
+
+/** If it `mayRun`, a trial that was not stored is run again. */
+export async function keptOf(
+  bug: Bug,
+  scope: Scope,
+  mayRun: boolean,
+  simulator: Simulator,
+  session: Session,
+): Promise<Kept> {
+  const { cases, reduction, failing, record, presence, patterns } = bug;
+  const [example] = cases;
+  const source = example ?? failing;
+  if (source === undefined) return {};
+  const { given } = source;
+  const [plan] = source.plans;
+  const bare = (whole: PlanInput) => ({ ...withoutSettings(whole, given, session.project) });
+  const kept = (all: readonly Reproducer[]) => all.map((each) => ({ ...each, plan: bare(each.plan) }));
+  const rate = example && scope.rateOf?.(trialsOf(cases));
+  const stored = example && (await storedOf(bug, example, scope, mayRun, simulator));
+  if (!isDeterministic(scope))
+    return { stored, plans: [bare(plan)], reproducers: kept([{ plan, ...added(record, rate ?? ONCE) }]) };
+  const isOther = ({ violation }: Sighting): boolean => kindOf(violation) !== kindOf(source.violation);
+  const measured = async (...candidates: (Reproducer | undefined)[]): Promise<Kept["reproducers"]> => {
+    // Its first run has failed, so the rate still holds.
+    if (presence?.state === "there" && presence.runs === 1 && record?.reproducers?.length) return undefined;
+    const all = candidates.flatMap((each) => each ?? []);
+    // A case names its moment by a call, and each of its runs costs several boots while a person waits.
+    if (scope.command === "explore" && plan.exploredCase !== undefined) return kept(all.slice(0, 1));
+    const reproducers = await simulator.reproducers(all, patterns, given);
+    return reproducers.length > 0 ? kept(reproducers) : undefined;
+  };
+  // A case is its own smallest run.
+  if (plan.exploredCase !== undefined) {
+    const shrunk = stored ?? (await simulator.store(plan));
+    return { stored, shrunk, plans: [bare(plan)], reproducers: await measured({ plan, ...ONCE }) };
+  }
+  if (reduction === undefined && failing?.plans[0].script !== undefined) {
+    const [script] = failing.plans;
+    const earlier = (record?.reproducers ?? [])
+      .map((each) => ({ ...each, passes: 0, plan: readPlan(each.plan, { given, source: "" }, session) }))
+      .map((each) => (each.plan.script === undefined ? each : { ...each, ...UNMEASURED }));
+    const reproducers = await measured(...(earlier.length > 0 ? earlier : [{ plan: script, ...UNMEASURED }]));
+    return { stored, shrunk: await simulator.store(script), reproducers };
+  }
+  const small = (reduction ?? (await simulator.shrink({ ...source, stored }, isOther)))?.shrunk;
+  if (small === undefined && failing !== undefined)
+    return { stored, shrunk: example ? undefined : await simulator.store(failing.plans[0]) };
+  const { cause, traceHash = "" } = small?.result ?? {};
+  return {
+    stored,
+    shrunk: small && locationOf(small),
+    plans: [small?.plan ?? [], plan].flat().map(bare),
+    experiments: cause && { cause: { ...cause, foundAt: scope.started }, traceHash },
+    reproducers: await measured(small && { plan: small.plan, ...UNMEASURED }, {
+      plan,
+      ...((plan.script === undefined && rate) || UNMEASURED),
+    }),
+  };
+}
+
+async function storedOf(
+  { cases, reduction }: Bug,
+  example: Sighting,
+  scope: Scope,
+  mayRun: boolean,
+  simulator: Simulator,
+): Promise<StoredFinding | undefined> {
+  const stored =
+    reduction?.original ?? example.stored ?? (mayRun ? await simulator.store(example.plans[0]) : undefined);
+  const trial = stored && cases.find((each) => each.stored === stored);
+  if (stored && trial && scope.shrinks && isDeterministic(scope))
+    await simulator.addCallSites(stored, trial.plans[0]);
+  return stored;
+}
+
+/** On a real backend, the rate is that of all campaigns since the finding began, with their passes. */
+function added(record: FindingRecord | undefined, { failed, runs }: Rate): Rate {
+  const [earlier] = record?.gone === undefined ? (record?.reproducers ?? []) : [];
+  return {
+    failed: failed + (earlier?.failed ?? 0),
+    runs: runs + (earlier?.runs ?? 0) + (earlier?.passes ?? 0),
+  };
+}

@@ -1,0 +1,54 @@
+/** Finds a finding by its id, and the settings that the working tree gives it. */
+import { existsSync, realpathSync } from "node:fs";
+import { join, sep } from "node:path";
+import type { PlanInput } from "../../core/plan.ts";
+import { suiteOf } from "../campaign/suite/named.ts";
+import { homeOf } from "../campaign/suite/review.ts";
+import { cellsOf } from "../campaign/suite/suite.ts";
+import { overridesOf, suiteWith } from "../flags/overrides.ts";
+import type { FlagContext } from "../flags/plan.ts";
+import { ACCEPTED, readAccepted } from "../project/accepted.ts";
+import { systemOf } from "../registry.ts";
+import { withOverrides } from "../settings/spellings.ts";
+import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
+import { asId, recordOf, requireRecord } from "./accept.ts";
+import { withQuote } from "./pattern.ts";
+import type { Terms } from "./recheck.ts";
+
+export interface Located extends Pick<Terms, "given" | "source"> {
+  readonly record: FindingRecord;
+  /** The suite file whose cell gave the settings. Without one, they are those that the finding was seen with. */
+  readonly suite?: string | undefined;
+}
+
+/** A fresh checkout has only the accepted findings. `set` are the texts of `--set`. Throws UsageError. */
+export function locate(name: string, store: string, set: readonly string[], context: FlagContext): Located {
+  const [id, records] = [asId(name), new FindingRecords(store)];
+  const entry = records.ids().includes(id) ? undefined : readAccepted().find((each) => each.id === id);
+  const read = entry ? recordOf(entry, undefined) : requireRecord(id, records);
+  const record = { ...read, patterns: read.patterns.map((each) => withQuote(each, read.headline)) };
+  const source = entry ? ACCEPTED : records.fileOf(id);
+  const { name: system } = systemOf(record, context.project);
+  const ofSuite = cellOf(record, context);
+  const recorded = (ofSuite ? record.suite?.set : record.patterns[0]?.settings) ?? [];
+  const seen = withOverrides({ system }, overridesOf({ set: recorded }, system, context));
+  const { place: _, ...stated } = { ...(ofSuite ?? seen), system };
+  // A record is data, and so is a suite file that may have come with it.
+  context.gate.require([ofSuite && !isOwn(record.suite?.file ?? "", store) ? stated : seen], source);
+  const given = withOverrides(stated, overridesOf({ set }, system, context));
+  return { record, source, given, suite: ofSuite && record.suite?.file };
+}
+
+function isOwn(file: string, store: string): boolean {
+  const isIn = (folder: string): boolean => realpathSync(file).startsWith(join(realpathSync(folder), sep));
+  return isIn(".") && !isIn(store);
+}
+
+function cellOf(record: FindingRecord, context: FlagContext): PlanInput | undefined {
+  if (record.suite === undefined || !existsSync(record.suite.file)) return undefined;
+  const { file, cell, set } = record.suite;
+  const written = suiteOf(file, { system: record.system }, context.project);
+  const suite = suiteWith(written, set.length > 0 ? { set } : {}, { ...context, warn() {} });
+  const cells = cellsOf(suite, () => {}).map((each) => ({ ...each, given: each.plan }));
+  return homeOf(record, [cell], cells)?.given;
+}

@@ -1,0 +1,132 @@
+/**
+ * Whether a bug is in this code. One failure means that it is there. It is gone after as many passes as its reproducer's
+ * rate needs, in runs that reached the situation.
+ */
+import { unmetIn } from "../../core/history/unmet.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { reasonOf } from "../campaign/executor/executor.ts";
+import { passesNeeded, type Rate, type Reproducer, type StoredReproducer } from "./reproducer.ts";
+import { variationOf } from "./timings.ts";
+
+export interface Lab {
+  /** Rejects with UsageError if the plan cannot be run. */
+  run(plan: PlanInput): Promise<Run>;
+  /** Whether the run shows the bug. */
+  shows(run: Run, plan: PlanInput): boolean;
+  /** Why no further run may start, if so. */
+  limit?(): string | undefined;
+  /** The variation that follows the plan itself, so that the passes of several campaigns have different seeds. */
+  readonly first?: number | undefined;
+}
+
+/** What the runs of a reproducer have shown. */
+export interface Evidence {
+  /** How many runs were made, how many passes count, and how many it takes. */
+  readonly runs: number;
+  readonly counted: number;
+  readonly needed: number;
+  /** How often the reproducer failed while the bug was there. */
+  readonly rate: Rate;
+  /** Set if the reproducer decided nothing, and all of so many cases near it passed instead. */
+  readonly explored?: number;
+}
+
+export interface Presence extends Evidence {
+  readonly state: "there" | "gone" | "unknown";
+  /** The position of the reproducer that the counts are of. */
+  readonly position?: number | undefined;
+  /** The plan that failed. */
+  readonly failing?: PlanInput | undefined;
+  /** Why it is unknown. */
+  readonly why?: string | undefined;
+}
+
+/** A reproducer decides nothing once so many runs did not count, beyond three for each that did. */
+const MOST_IN_VAIN = 8;
+
+export const NO_PLAN: Presence = {
+  state: "unknown",
+  why: "it has no stored plan",
+  ...{ runs: 0, counted: 0, needed: 0, rate: { failed: 0, runs: 0 } },
+};
+
+/** The first of the reproducers that decides anything decides. */
+export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): Promise<Presence> {
+  let first: Presence | undefined;
+  let runs = 0;
+  for (const [position, reproducer] of reproducers.entries()) {
+    const presence = { ...(await presenceBy(reproducer, lab)), position };
+    runs += presence.runs;
+    if (presence.state !== "unknown" || lab.limit?.() !== undefined) return { ...presence, runs };
+    first ??= presence;
+  }
+  return { ...(first ?? NO_PLAN), runs };
+}
+
+/** The same rule for runs that were made elsewhere: `runs` more passes of the first reproducer. */
+export function presenceAfter([best]: readonly (Reproducer | StoredReproducer)[], runs: number): Presence {
+  if (best === undefined) return NO_PLAN;
+  const { plan: _, passes = 0, ...rate } = best;
+  const evidence = { runs, counted: passes + runs, needed: passesNeeded(rate), rate, position: 0 };
+  if (runs > 0 && evidence.counted >= evidence.needed) return { state: "gone", ...evidence };
+  return { state: "unknown", why: "too few runs have passed so far", ...evidence };
+}
+
+export function evidenceOf({ runs, counted, needed, rate, explored }: Evidence): Evidence {
+  return { runs, counted, needed, rate, ...(explored !== undefined && { explored }) };
+}
+
+async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): Promise<Presence> {
+  const needed = passesNeeded(rate);
+  let [runs, fresh] = [0, 0];
+  const answer = (state: Presence["state"], rest: Pick<Presence, "why" | "failing"> = {}): Presence => ({
+    ...{ state, runs, counted: passes + fresh, needed, rate },
+    ...rest,
+  });
+  for (let i = 0; passes + fresh < needed || fresh === 0; i++) {
+    const limit = lab.limit?.();
+    if (limit !== undefined) return answer("unknown", { why: limit });
+    const varied = variationOf(plan, i && i + (lab.first ?? 0));
+    const outcome = await attempt(varied, lab);
+    if (outcome instanceof UsageError)
+      return answer("unknown", { why: lab.limit?.() ?? `its plan cannot be run: ${reasonOf(outcome)}` });
+    runs++;
+    if (lab.shows(outcome, varied)) return answer("there", { failing: varied });
+    const why = whyNoPass(outcome);
+    if (why === undefined) fresh++;
+    else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh) return answer("unknown", { why });
+  }
+  return answer("gone");
+}
+
+/** Runs other seeds and timings until `enough` have failed, or `most` have run. The plan's own run was chosen for failing. */
+export async function rateOf(plan: PlanInput, lab: Lab, enough: number, most: number): Promise<Rate> {
+  const rate = { failed: 0, runs: 0 };
+  for (let i = 1; i <= most && rate.failed < enough && lab.limit?.() === undefined; i++) {
+    const varied = variationOf(plan, i);
+    const outcome = await attempt(varied, lab);
+    if (outcome instanceof UsageError) break;
+    const isFailed = lab.shows(outcome, varied);
+    if (isFailed) rate.failed++;
+    if (isFailed || whyNoPass(outcome) === undefined) rate.runs++;
+  }
+  return rate;
+}
+
+function attempt(plan: PlanInput, lab: Lab): Promise<Run | UsageError> {
+  return lab.run(plan).catch((error: unknown) => {
+    if (error instanceof UsageError) return error;
+    throw error;
+  });
+}
+
+/** Undefined if the run is valid, its faults took effect, and its conditions held. */
+function whyNoPass({ result, history }: Run): string | undefined {
+  if (result.validity === "invalid") return `its plan fails in another way: ${result.summary}`;
+  const unmet = unmetIn(history);
+  if (unmet !== undefined) return `its script does not reach the situation: ${unmet.lack}`;
+  if (result.validity === "unknown") return `its plan gives no verdict: ${result.summary}`;
+  return result.vacuous ? "a fault of its plan has no effect any more" : undefined;
+}

@@ -1,0 +1,50 @@
+/** A reproducer: a plan that shows a finding, with how often it did so over seeds and timings. */
+import { z } from "zod";
+import type { PlanInput } from "../../core/plan.ts";
+import { isByRoles } from "../../core/script/steps.ts";
+import { Commit } from "../store/commit.ts";
+
+const count = z.int().min(0);
+
+/** How many runs failed, of those that failed or reached the situation. Without any runs, it was never measured. */
+export const Rate = z.object({ failed: count, runs: count, commit: Commit.optional() });
+export type Rate = z.infer<typeof Rate>;
+
+export interface Reproducer extends Rate {
+  readonly plan: PlanInput;
+  /** The passes that earlier campaigns have counted since it last failed. */
+  readonly passes?: number | undefined;
+}
+
+/** As a record has it. Its plan has not passed the gate. */
+export const StoredReproducer = Rate.extend({
+  plan: z.record(z.string(), z.unknown()),
+  passes: count.optional(),
+});
+export type StoredReproducer = z.infer<typeof StoredReproducer>;
+
+/** The highest chance of missing a bug that is still there. */
+const MOST_RISK = 1 / 1_000;
+/** A change of the code may make a bug rarer, so no reproducer is trusted to fail more often than this. */
+const MOST_SHARE = 1 / 2;
+/** The share that is assumed for a plan whose rate was never measured. */
+export const ASSUMED_SHARE = 1 / 10;
+/** The quantile of the normal distribution for a one-sided confidence of 95 %. */
+const Z = 1.645;
+
+/** How many passes in a row leave a chance of under one in a thousand that the bug is there. */
+export function passesNeeded(rate: Rate): number {
+  return Math.ceil(Math.log(MOST_RISK) / Math.log(1 - Math.min(MOST_SHARE, lowShareOf(rate))));
+}
+
+/** The lower end of Wilson's interval. */
+function lowShareOf({ failed, runs }: Rate): number {
+  if (failed === 0 || runs < failed) return ASSUMED_SHARE;
+  const spread = Z * Math.sqrt((failed * (runs - failed)) / runs + Z ** 2 / 4);
+  return (failed + Z ** 2 / 2 - spread) / (runs + Z ** 2);
+}
+
+/** Whether a plan is a script at fixed times, whose seconds and node names belong to one seed of one build. */
+export function isTimed({ script, scriptSteps, exploredCase }: PlanInput): boolean {
+  return script !== undefined && (scriptSteps ?? exploredCase) === undefined && !isByRoles(script);
+}
