@@ -161,6 +161,7 @@ const application = [
   "src/etcd/",
   "src/flags/",
   "src/findings/accept.ts",
+  "src/findings/located.ts",
   "src/project/",
   "src/run/branching/",
   "src/run/replay.ts",

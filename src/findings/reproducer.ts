@@ -40,8 +40,8 @@ export function passesNeeded(rate: Rate): number {
 /** The lower end of Wilson's interval. */
 function lowShareOf({ failed, runs }: Rate): number {
   if (failed === 0 || runs < failed) return ASSUMED_SHARE;
-  const spread = Z * Math.sqrt((failed * (runs - failed)) / runs + Z ** 2 / 4);
-  return (failed + Z ** 2 / 2 - spread) / (runs + Z ** 2);
+  const spread = Z * Math.sqrt((failed * (runs - failed)) / runs + (Z * Z) / 4);
+  return (failed + (Z * Z) / 2 - spread) / (runs + Z * Z);
 }
 
 /** Whether a plan is a script at fixed times, whose seconds and node names belong to one seed of one build. */

@@ -21,11 +21,15 @@ export function variationOf(plan: PlanInput, i: number): PlanInput {
   if (script === undefined || (availability?.outage ?? availability?.recovery) !== undefined) return seeded;
   // Any few variations in a row cover the range evenly.
   const position = (i * GOLDEN_RATIO) % 1;
-  if (exploredCase !== undefined) return ofCase(seeded, MOST_STRETCH ** position, i);
-  const factor = MOST_STRETCH ** (2 * position - 1);
+  if (exploredCase !== undefined) return ofCase(seeded, stretch(position), i);
+  const factor = stretch(2 * position - 1);
   if (isTimed(plan)) return ofCalls(seeded, script, factor);
   const steps = (scriptSteps ?? script).map((step) => scaled(step, ["at", "wait", "duration"], factor));
   return { ...seeded, [scriptSteps ? "scriptSteps" : "script"]: steps };
+}
+
+function stretch(exponent: number): number {
+  return Math.exp(exponent * Math.log(MOST_STRETCH));
 }
 
 /** The first call comes no sooner, since the system has to boot before it. */

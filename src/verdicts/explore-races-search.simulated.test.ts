@@ -1,4 +1,5 @@
 /** Explorations of races without faults. */
+import { expect, it } from "vitest";
 import { projectsOf, testCases } from "./testing/cases.ts";
 import { RACE_ERROR, RACES } from "./testing/planted/explore.ts";
 import { testCleanSearch, testSearches, UNHURRIED } from "./testing/searches.ts";
@@ -16,6 +17,10 @@ testCases(open, {
     env: { SERVICE: "impatient" },
     code: 0,
   },
-  "seats that a timer frees are valid": { args: races("holds"), code: 0, prints: ["timers"] },
   "idempotent payments are valid": { args: races("payments"), code: 0 },
+});
+
+it("seats that a timer frees are valid", async () => {
+  const { result } = await open().check({ args: races("holds"), code: 0 });
+  expect(result.coverage.leftOut.join()).toContain("timers");
 });

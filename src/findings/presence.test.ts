@@ -1,0 +1,133 @@
+import { describe, expect, it } from "vitest";
+import { History } from "../../core/history/history.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { presenceAfter, presenceOf, rateOf } from "./presence.ts";
+import { passesNeeded } from "./reproducer.ts";
+import { variationOf } from "./timings.ts";
+
+const RESULTS = {
+  pass: { validity: "valid", vacuous: false },
+  bug: { validity: "invalid", summary: "the bug" },
+  other: { validity: "invalid", summary: "another bug" },
+  vacuous: { validity: "valid", vacuous: true },
+  unknown: { validity: "unknown", summary: "nothing was read" },
+};
+const history = new History([]);
+const labOf = (outcome, more = {}) => ({
+  run: async (plan) => ({ result: RESULTS[outcome(plan)], history }),
+  shows: ({ result }) => result.summary === "the bug",
+  ...more,
+});
+const often = { plan: { seed: 0 }, failed: 19, runs: 20 };
+const rare = { plan: { seed: 0, workload: "set" }, failed: 2, runs: 20 };
+
+it("needs more passes for a rarer failure, and for a rate from fewer runs", () => {
+  const needed = (failed, runs) => passesNeeded({ failed, runs });
+  expect([needed(20, 20), needed(1, 1), needed(5, 20), needed(0, 0)]).toEqual([10, 22, 51, 66]);
+  expect(needed(1, 4)).toBeGreaterThan(needed(25, 100));
+});
+
+it("is gone after the passes that its rate needs", async () => {
+  const lab = labOf(() => "pass");
+  expect(await presenceOf([often, rare], lab)).toMatchObject({ state: "gone", runs: 10, counted: 10 });
+  expect(await presenceOf([rare], lab)).toMatchObject({ state: "gone", counted: passesNeeded(rare) });
+});
+
+it("is there after one failure", async () => {
+  const lab = labOf(({ seed }) => (seed === 7 ? "bug" : "pass"));
+  expect(await presenceOf([often], lab)).toMatchObject({ state: "there", runs: 8, failing: { seed: 7 } });
+});
+
+it.each([
+  ["other", /fails in another way: another bug/],
+  ["vacuous", /has no effect any more/],
+  ["unknown", /gives no verdict/],
+])("counts no run that is %s, and goes on with the next reproducer", async (outcome, why) => {
+  const lab = labOf(({ workload }) => (workload === "set" ? "pass" : outcome));
+  expect(await presenceOf([often], lab)).toMatchObject({
+    state: "unknown",
+    counted: 0,
+    why: expect.stringMatching(why),
+  });
+  expect(await presenceOf([often, rare], lab)).toMatchObject({ state: "gone", position: 1 });
+});
+
+it("cannot tell if its plan cannot be run, or a limit comes first", async () => {
+  const refusing = labOf(() => {
+    throw new UsageError("n1 did not start");
+  });
+  expect(await presenceOf([often], refusing)).toMatchObject({
+    state: "unknown",
+    why: expect.stringContaining("n1"),
+  });
+  let runs = 0;
+  const limited = labOf(() => "pass", { limit: () => (++runs > 9 ? "enough" : undefined) });
+  expect(await presenceOf([often, rare], limited)).toMatchObject({
+    state: "unknown",
+    counted: 9,
+    why: "enough",
+  });
+});
+
+it("adds the passes of earlier campaigns, but is never gone without a new one", async () => {
+  const earlier = { ...often, passes: 8 };
+  expect(
+    await presenceOf(
+      [earlier],
+      labOf(() => "pass"),
+    ),
+  ).toMatchObject({ state: "gone", runs: 2 });
+  expect([0, 1, 2].map((runs) => presenceAfter([earlier], runs).state)).toEqual([
+    "unknown",
+    "unknown",
+    "gone",
+  ]);
+  expect(presenceAfter([{ ...often, passes: 10 }], 0).state).toBe("unknown");
+});
+
+it.each([0.15, 0.6])("seldom calls a bug gone that fails in a share of %d", async (share) => {
+  const random = seededRandom(1);
+  const lab = labOf(() => (random.below(1_000) < 1_000 * share ? "bug" : "pass"));
+  let missed = 0;
+  for (let i = 0; i < 300; i++) {
+    const rate = await rateOf(often.plan, lab, 8, 200);
+    if ((await presenceOf([{ ...often, ...rate }], lab)).state === "gone") missed++;
+  }
+  expect(missed).toBeLessThanOrEqual(1);
+});
+
+describe("a variation", () => {
+  const all = (plan) => Array.from({ length: 12 }, (_, i) => variationOf(plan, i + 1));
+  const range = (numbers) => [Math.min(...numbers), Math.max(...numbers)];
+
+  it("stretches the waits of calls both ways, but not a race or the boot", () => {
+    const plan = { seed: 5, script: [1, 2, 2.01].map((at) => ({ at, f: "read", thread: 0 })) };
+    expect(variationOf(plan, 0)).toBe(plan);
+    const times = all(plan).map(({ script }) => script.map(({ at }) => at));
+    const [shortest, longest] = range(times.map(([a, b]) => b - a));
+    expect([shortest < 0.5, longest > 2]).toEqual([true, true]);
+    for (const [a, b, c] of times) expect([a >= 1, (c - b).toFixed(3)]).toEqual([true, "0.010"]);
+    expect(new Set(all(plan).map(({ seed }) => seed)).size).toBe(12);
+  });
+
+  it("stretches the waits of steps, unless the plan has a bound in seconds", () => {
+    const plan = { script: [{ fault: "kill", duration: 0 }, { wait: 5 }] };
+    expect(new Set(all(plan).map(({ script }) => script[1].wait)).size).toBe(12);
+    expect(all(plan).every(({ script }) => script[0].duration === 0)).toBe(true);
+    for (const { script } of all({ ...plan, availability: { outage: 6 } })) expect(script).toBe(plan.script);
+  });
+
+  it("only lengthens the faults of a case, and also aims at the next call", () => {
+    const fault = { action: "pause", from: "api", to: "db", operation: "GET", forMs: 1_000 };
+    const faults = all({ script: [], exploredCase: { faults: [fault] } }).map(
+      (each) => each.exploredCase.faults[0],
+    );
+    const [shortest, longest] = range(faults.map(({ forMs }) => forMs));
+    expect([shortest >= 1_000, longest > 2_000, range(faults.map(({ nth }) => nth))]).toEqual([
+      true,
+      true,
+      [1, 2],
+    ]);
+  });
+});
