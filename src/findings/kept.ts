@@ -59,10 +59,16 @@ export async function keptOf(
   }
   if (reduction === undefined && failing?.plans[0].script !== undefined) {
     const [script] = failing.plans;
-    const earlier = (record?.reproducers ?? [])
-      .map((each) => ({ ...each, passes: 0, plan: readPlan(each.plan, { given, source: "" }, session) }))
-      .map((each) => (each.plan.script === undefined ? each : { ...each, ...UNMEASURED }));
-    const reproducers = await measured(...(earlier.length > 0 ? earlier : [{ plan: script, ...UNMEASURED }]));
+    const earlier = (record?.reproducers ?? []).map(({ plan: stored, passes: _, ...rest }) => ({
+      ...rest,
+      plan: readPlan(stored, { given, source: "" }, session),
+    }));
+    const byRoles = earlier.find((each) => each.plan.scriptSteps !== undefined);
+    const reproducers = await measured(
+      byRoles && { plan: byRoles.plan, ...UNMEASURED },
+      { plan: script, ...UNMEASURED },
+      earlier.find((each) => each.plan.script === undefined),
+    );
     return { stored, shrunk: await simulator.store(script), reproducers };
   }
   const small = (reduction ?? (await simulator.shrink({ ...source, stored }, isOther)))?.shrunk;

@@ -200,6 +200,8 @@ async function recall(
     const wasGone = record.gone !== undefined;
     const isCovered = seen === undefined && scope.covers?.(record) === true;
     const source = own === undefined ? ACCEPTED : records.fileOf(id);
+    // A campaign that is resumed concludes twice, with the same trials.
+    const isFresh = seen === undefined && record.checked !== scope.started;
     const presence: Rechecked | undefined =
       typeof how === "string" || (wasGone && acceptance === undefined)
         ? undefined
@@ -209,7 +211,7 @@ async function recall(
               source,
               ...((wasGone || isCovered) && GLANCE),
             })
-          : presenceAfter(reproducersIn(record), ("passes" in how && !seen && how.passes) || 0);
+          : presenceAfter(reproducersIn(record), (isFresh && "passes" in how && how.passes) || 0);
     const doubt = typeof retest === "object" ? retest.doubt : undefined;
     const failing = presence?.sighting;
     const isGone = !failing && (wasGone || isCovered || (presence?.state === "gone" && doubt === undefined));
@@ -277,7 +279,7 @@ function nextRecord(
   { system, place: backend, started, seenBefore, command, suiteOf }: Scope,
 ): FindingRecord {
   if (record !== undefined && cases.length === 0 && failing === undefined) {
-    if (!passes) return { ...withPasses(record, presence), misses: record.misses + 1 };
+    if (!passes) return { ...withPasses(record, presence, started), misses: record.misses + 1 };
     // Hunts have no names, so one with other settings may be another job that shares the store.
     const isOwn =
       command === undefined || (typeof retest === "object" && hasSettingsOf(record, retest.given));
@@ -317,11 +319,11 @@ function nextRecord(
 }
 
 /** The passes of several campaigns add up. */
-function withPasses(record: FindingRecord, presence: Bug["presence"]): FindingRecord {
+function withPasses(record: FindingRecord, presence: Bug["presence"], checked: string): FindingRecord {
   if (presence?.position === undefined) return record;
   const { position, counted: passes } = presence;
   const reproducers = reproducersIn(record).map((each, i) => (i === position ? { ...each, passes } : each));
-  return { ...record, reproducers };
+  return { ...record, reproducers, checked };
 }
 
 /** A run that needs fewer faults than a pattern names does not prove that pattern. */

@@ -32,6 +32,8 @@ const FindingRecord = z.object({
   plans: z.array(z.record(z.string(), z.unknown())),
   /** The plans that decide whether it is gone, the best first. Earlier releases have none. */
   reproducers: z.array(StoredReproducer).optional(),
+  /** The start time of the last campaign that added passes to them. */
+  checked: z.string().optional(),
   /** The suite file and the cell that have its settings, and what `--set` added. */
   suite: z.object({ file: z.string(), cell: z.string(), set: z.array(z.string()) }).optional(),
   /** What experiments on the shrunk plan have shown, and the trace hash of its run at that time. */
