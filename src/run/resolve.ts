@@ -110,7 +110,7 @@ export function resolveAll(input: PlanInput, registry = builtins): Resolved {
 
 /** Throws UsageError if the settings cannot be run, whatever a seed draws. */
 export function requireRunnable(input: PlanInput, registry = builtins): void {
-  const frame = { ...input, faults: input.faults ?? [] };
+  const frame = { ...input, faults: withScheduledFaults(input).faults ?? [] };
   // A seed that draws a fault also draws the options that it needs.
   const drawn = resolve({ ...frame, seed: 0 }, registry, { allFaults: true });
   const options = { [drawn.system]: settingsOf(drawn, drawn.system) };
