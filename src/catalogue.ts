@@ -6,7 +6,7 @@ import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 import { sites } from "../systems/raftkv/coverage-points.ts";
 import { builtins, clientOf, isNative, type Registry, workloadsFor } from "./registry.ts";
 import { checkersOfPlan, everyRun } from "./run/assemble.ts";
-import { namedScenarios } from "./scenarios/index.ts";
+import { namedScenarios } from "./scenarios/builtin/index.ts";
 
 export function listCheckers(registry = builtins): Item[] {
   const usersOf = new Map<string, Set<string>>();

@@ -251,3 +251,5 @@ export {
   runPlan,
 } from "./run/run-plan.ts";
 export type { StoredRun } from "./run/stored-run.ts";
+export { assertScenario, type ScenarioOptions } from "./scenarios/assert-scenario.ts";
+export { scenarioFiles } from "./store/scenario-files.ts";

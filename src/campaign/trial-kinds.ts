@@ -4,6 +4,7 @@ import type { TrialKind } from "./executor/executor.ts";
 import { scriptTrial } from "./explore/scripts/trial.ts";
 import { caseTrial } from "./explore/trial.ts";
 import { huntTrial } from "./hunt/trial.ts";
+import { realScenarioTrial, scenarioTrial } from "./suite/scenario-trial.ts";
 import { realSuiteTrial, suiteTrial } from "./suite/trial-kind.ts";
 import { sweepTrial } from "./sweep/trial.ts";
 import { tuneTrial } from "./tune/trial.ts";
@@ -12,6 +13,8 @@ export const trialKinds: readonly TrialKind[] = [
   sweepTrial,
   suiteTrial,
   realSuiteTrial,
+  scenarioTrial,
+  realScenarioTrial,
   huntTrial,
   caseTrial,
   scriptTrial,

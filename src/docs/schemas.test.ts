@@ -11,6 +11,7 @@ import { builtinStudies } from "../campaign/tune/builtin.ts";
 import { starterFiles, starters } from "../project/starter.ts";
 import { readSystemFile } from "../project/yaml-system.ts";
 import { assemble } from "../run/assemble.ts";
+import { scenarios } from "../scenarios/builtin/index.ts";
 import { planOf } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
 import { readSettings } from "../store/settings-file.ts";
@@ -39,6 +40,7 @@ function kindOf(text: string): string | undefined {
     study: "question",
     system: "clients",
     attached: "endpoints",
+    scenario: "summary|anomaly|broken",
     plan: "workload|regions|faults",
   };
   return Object.entries(marks).find(([, field]) => new RegExp(`^(${field}):`, "m").test(text))?.[0];
@@ -69,7 +71,8 @@ it("the examples and what init writes name their schema", () => {
   }
 });
 
-it("accepts the built-in suites and studies", () => {
+it("accepts the built-in scenarios, suites and studies", () => {
+  expect(scenarios.flatMap(({ name: _, alias: __, ...file }) => errorsOf("scenario", file))).toEqual([]);
   expect(builtinSuites.flatMap((suite) => errorsOf("suite", suite))).toEqual([]);
   expect(builtinStudies.flatMap((study) => errorsOf("study", study))).toEqual([]);
 });
@@ -112,6 +115,10 @@ it.each([
   ["suite", "{ name: a, matrices: [{ name: b, seed: 1 }] }", "seed"],
   ["suite", "{ name: a, matrices: [{ name: b, vary: { raftkv.prevote: [true] } }] }", "prevote"],
   ["suite", "{ name: a, matrices: [{ name: b, vary: { nodes: [three] } }] }", "vary/nodes/0"],
+  ["scenario", "{ nodes: 3, sumary: a }", "sumary"],
+  ["scenario", "{ nodes: 3, failed: often }", "failed"],
+  ["scenario", "{ nodes: 3, broken: { bug: a } }", "bug"],
+  ["scenario", "{ nodes: 3, broken: { settings: { raftkv.prevote: true } } }", "prevote"],
   ["study", "{ name: a, question: b, metrics: [latencies] }", "metrics/0"],
   ["system", "{ name: a, clients: { registr: [c] } }", "registr"],
   ["system", "{ name: a, clients: {}, program: { comand: [b] } }", "comand"],

@@ -6,7 +6,7 @@ import { scopeLists } from "../../reports/scope/section.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { explainer } from "../../systems/raftkv/explain/explainer.ts";
 import { scopeOfSuite } from "../campaign/suite/scope.ts";
-import { scenarios } from "../scenarios/index.ts";
+import { parseBuiltin, scenarios } from "../scenarios/builtin/index.ts";
 import { planOf } from "../scenarios/scenario.ts";
 import { assemble } from "./assemble.ts";
 
@@ -62,7 +62,7 @@ it("gives the size of a strobe on the first screen, and draws its jumps", async 
 
 it("has the linearization, the held messages and the number of partitions of a split brain", async () => {
   const scenario = scenarios.find(({ name }) => name === "split-brain");
-  const { page, result, history, messages } = await reported(planOf(scenario, "broken"));
+  const { page, result, history, messages } = await reported(planOf(parseBuiltin(scenario), "broken"));
   const { anomalies } = result.verdicts.find(({ checker }) => checker === "linearizable");
   expect(page.match(/: not linearizable<\/option>/g)).toHaveLength(anomalies.length);
   const starts = history.nemesis.filter(({ f, type }) => f === "start-partition" && type === "ok");

@@ -1,104 +1,162 @@
-/** A scenario: a bug that people come to reproduce, as a plan in two forms. One fails as its story says, one does not. */
-import { type PlanInput, withSetting } from "../../core/plan.ts";
-import { exitCode, type RunResult } from "../../core/result.ts";
-import { type Failure, shows } from "../../core/shrink/failure.ts";
+/**
+ * A scenario: a plan that is kept as a test. Its file is a plan with a few more fields, all optional. The right form
+ * must pass. A broken form, if there is one, must fail, which shows that the plan can still find its bug.
+ */
+import { z } from "zod";
+import { PlanFields, type PlanInput, parse, suggestion } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import type { Rate } from "../findings/reproducer.ts";
+import { builtins, type Registry } from "../registry.ts";
+import { withDefaults, withSystem } from "../run/resolve.ts";
+import { planOf as planOfLayers, type Settings } from "../settings/spellings.ts";
 
 export const FORMS = ["broken", "right"] as const;
 export type FormName = (typeof FORMS)[number];
 
-export interface Scenario {
+const VERSION = 1;
+const FAILED = /^(\d+)(?: of | ?\/ ?)(\d+)$/;
+const NO_RATE = "expected the runs that failed and all runs, such as 19 of 20";
+
+const text = z
+  .string()
+  .overwrite((lines) => lines.trim().replace(/\s+/g, " "))
+  .min(1);
+
+const Form = z.strictObject({
+  way: text.optional().describe("what this form does, in a few words"),
+  settings: z
+    .record(z.string(), z.json())
+    .default({})
+    .describe("the plan settings that only it has, by path"),
+});
+
+/** The fields that a scenario file has beside those of its plan. */
+export const ScenarioFields = z.object({
+  version: z.literal(VERSION).default(VERSION).describe("format of the file"),
+  summary: text.optional().describe("what goes wrong, in one sentence"),
+  anomaly: z
+    .union([text, z.array(text)], 'expected a name or a list of names, such as "linearizable: stale read"')
+    .optional()
+    .describe("what it guards against, as `checker: anomaly`, or a list of which any one counts"),
+  failed: z
+    .string(NO_RATE)
+    .regex(FAILED, NO_RATE)
+    .optional()
+    .describe("how often it failed with the bug, such as `19 of 20`; that sets how many runs must pass"),
+  broken: Form.optional().describe("the form that must fail"),
+  right: Form.extend({ none: text.optional().describe("why there is none, if no setting removes the bug") })
+    .optional()
+    .describe("the form that must pass"),
+  guarantee: text.optional().describe("the guarantee that is violated"),
+  story: text.optional().describe("how it comes about"),
+  symptom: text.optional().describe("what a user sees of it"),
+  remedy: text.optional().describe("what prevents it"),
+});
+type Fields = z.infer<typeof ScenarioFields>;
+
+/** What a scenario file holds. Its other fields are the options of systems. */
+type ScenarioInput = z.input<typeof ScenarioFields> & PlanInput & Settings;
+
+export type NamedScenario = ScenarioInput & {
   readonly name: string;
+  readonly summary: string;
   /** Another name that `repro` takes for it. */
   readonly alias?: string;
-  /** What goes wrong, in one sentence. */
-  readonly summary: string;
-  /** The guarantee that is violated, as the literature calls it. */
-  readonly guarantee: string;
-  /** How it comes about, for somebody who has never met it. */
-  readonly story: string;
-  /** What a user sees of it. */
-  readonly symptom: string;
-  /** What prevents it. */
-  readonly remedy: string;
-  /** What both forms have in common. One that needs real servers names its `system` and its `place`. */
-  readonly plan: PlanInput;
-  /** Any one of the failures is the story's; they are the same mistake, seen from different sides. */
-  readonly broken: Form & { readonly failures: readonly Failure[] };
-  /** Or, in a few words, why no setting makes it right. */
-  readonly right: Form | { readonly none: string };
+};
+
+export interface Scenario extends Omit<Fields, "version" | "anomaly" | "failed" | "right"> {
+  /** A built-in name, or the path of its file. */
+  readonly name: string;
+  /** The same mistake, seen from different sides. If there is none, any violation is the scenario's. */
+  readonly anomalies: readonly string[];
+  readonly rate: Rate | undefined;
+  /** What both forms have in common, as it was written. */
+  readonly settings: Settings;
+  readonly right: NonNullable<Fields["right"]>;
+  /** A built-in scenario only compares its two forms under one seed, since it guards no code of the user's. */
+  readonly isDemonstration?: true;
 }
 
-interface Form {
-  /** What is done in this form, in a few words. */
-  readonly way: string;
-  /** For each path, what only this form sets. */
-  readonly settings: { readonly [path: string]: string | number | boolean };
+/** The plan is only checked by `planOf`, which knows the project. Throws UsageError that begins with `name`. */
+export function parseScenario(file: Settings, name: string): Scenario {
+  if (Number(file.version) > VERSION)
+    throw new UsageError(
+      `${name}: has format version ${file.version}, and this release reads only ${VERSION}; upgrade Faultline`,
+    );
+  // A system's options stand under its name, whatever that is.
+  const isOwn = ([field]: [string, unknown]): boolean =>
+    Object.hasOwn(ScenarioFields.shape, field) && field !== file.system;
+  const entries = Object.entries(file);
+  const settings = Object.fromEntries(entries.filter((entry) => !isOwn(entry)));
+  refuseTypos(settings, name);
+  // A field without a value is one that was left out.
+  const own = Object.fromEntries(entries.filter((entry) => isOwn(entry) && entry[1] !== null));
+  if (own.version === `${VERSION}`) own.version = VERSION;
+  const { version: _, anomaly = [], failed, broken, right, ...words } = parse(ScenarioFields, own, name);
+  if (Object.keys(settings).length === 0)
+    throw new UsageError(`${name}: has no plan; add a script, or a workload and faults`);
+  if (right !== undefined && broken === undefined)
+    throw new UsageError(`${name}: has a right form but no broken one; add broken, which may be {}`);
+  return {
+    ...words,
+    name,
+    anomalies: [anomaly].flat(),
+    rate: failed === undefined ? undefined : rateIn(failed, name),
+    settings,
+    broken,
+    right: right ?? { settings: {} },
+  };
 }
 
-/** The forms that can be run. */
-export function formsOf({ right }: Scenario): readonly FormName[] {
-  return "none" in right ? ["broken"] : FORMS;
+function rateIn(words: string, source: string): Rate {
+  const [failed = 0, runs = 0] = FAILED.exec(words)?.slice(1).map(Number) ?? [];
+  if (failed < 1 || failed > runs || !Number.isSafeInteger(runs))
+    throw new UsageError(`${source}: failed: ${words} is no rate of failures; ${NO_RATE}`);
+  return { failed, runs };
 }
 
-/** Throws UsageError if the scenario has no such form. */
-export function formOf(scenario: Scenario, name: FormName): Form {
-  const form = scenario[name];
-  if ("none" in form)
-    throw new UsageError(`scenario ${scenario.name} has no right form: ${form.none}; leave --only out`);
-  return form;
-}
-
-/** Whether it needs no server, and repeats exactly. */
-export function isSimulated({ plan }: Scenario): boolean {
-  return plan.place === undefined;
-}
-
-/** One form as a plan. The broken one ends soon after it has failed. */
-export function planOf(scenario: Scenario, form: FormName): PlanInput {
-  let plan: Record<string, unknown> = { ...scenario.plan, failFast: form === "broken" };
-  for (const [path, value] of Object.entries(formOf(scenario, form).settings))
-    plan = withSetting(plan, path, value);
-  return plan as PlanInput;
-}
-
-/**
- * How far the run of a form is from the story, as an exit code: 0 as expected, 1 something else was found, 2 nothing
- * was found where something should have been, or too little was checked.
- */
-export function departure(scenario: Scenario, form: FormName, result: RunResult): 0 | 1 | 2 {
-  if (form === "right") return exitCode(result);
-  if (shownBy(scenario, result) !== undefined) return 0;
-  return result.validity === "invalid" ? 1 : 2;
-}
-
-/** How often a form is run on real servers while it shows nothing. */
-const ATTEMPTS = 3;
-
-/** How often a plan is tried: a simulated run repeats, and one on real servers does not. */
-export function attemptsAt({ place = "simulated" }: PlanInput): number {
-  return place === "simulated" ? 1 : ATTEMPTS;
-}
-
-/** Runs a form, and again while it proves nothing either way. `attempt` gets the number of earlier ones. */
-export async function runForm<Run extends { readonly result: RunResult }>(
-  scenario: Scenario,
-  form: FormName,
-  attempt: (earlier: number) => Promise<Run>,
-  attempts = attemptsAt(scenario.plan),
-): Promise<Run & { readonly code: 0 | 1 | 2 }> {
-  for (let earlier = 0; ; earlier++) {
-    const run = await attempt(earlier);
-    const code = departure(scenario, form, run.result);
-    // A broken form ends at its first violation, which may be another symptom of the same mistake.
-    const isSettled = form === "broken" ? code === 0 : code !== 2;
-    if (isSettled || earlier + 1 >= attempts) return { ...run, code };
+/** The plan's parser would suggest only the fields of a plan. A map may be the options of a system. */
+function refuseTypos(settings: Settings, source: string): void {
+  for (const [field, value] of Object.entries(settings)) {
+    if (Object.hasOwn(PlanFields.shape, field) || (typeof value === "object" && !Array.isArray(value)))
+      continue;
+    const advice = suggestion(field, Object.keys(ScenarioFields.shape));
+    if (advice.endsWith("?"))
+      throw new UsageError(`${source}: there is no ${JSON.stringify(field)}; ${advice}`);
   }
 }
 
-/** The first of the story's failures that a result holds. */
-export function shownBy(scenario: Scenario, result: RunResult): Failure | undefined {
-  return scenario.broken.failures.find((failure) => shows(result, failure));
+/** The forms that can be run. */
+export function formsOf({ broken, right }: Scenario): readonly FormName[] {
+  return FORMS.filter((form) => (form === "broken" ? broken !== undefined : right.none === undefined));
+}
+
+/** Throws UsageError if the scenario has no such form. */
+export function formOf(scenario: Scenario, name: FormName): z.infer<typeof Form> {
+  const form = scenario[name];
+  if (form !== undefined && formsOf(scenario).includes(name)) return form;
+  const why = name === "right" ? `: ${scenario.right.none}` : "";
+  throw new UsageError(`scenario ${scenario.name} has no ${name} form${why}; leave --only out`);
+}
+
+/** The settings of one form, the last on top. The broken one ends soon after it has failed. */
+export function layersOf(scenario: Scenario, form: FormName): readonly Settings[] {
+  const { broken, settings } = scenario;
+  return [
+    settings,
+    broken === undefined ? {} : { failFast: form === "broken" },
+    scenario[form]?.settings ?? {},
+  ];
+}
+
+/** One form as a plan. Throws UsageError. */
+export function planOf(scenario: Scenario, form: FormName, project: Registry = builtins): PlanInput {
+  formOf(scenario, form);
+  const layers = [withSystem({}, undefined, project), ...layersOf(scenario, form)];
+  const plan = planOfLayers(layers, scenario.name, (partial) => withDefaults(partial, project));
+  parsePlan(plan, scenario.name);
+  return plan;
 }
 
 /** The plan of a form on another backend or system, or with another seed. */
@@ -107,7 +165,8 @@ export function varied(
   { place, system, seed }: Pick<PlanInput, "place" | "system" | "seed">,
 ): PlanInput {
   // Another system gets the options of the scenario's: the isolation level, say.
-  const { [plan.system ?? ""]: options, ...common } = plan as Record<string, unknown>;
+  const own = plan.system === "raftkv" ? undefined : plan.system;
+  const { [own ?? ""]: options, ...common } = plan as Record<string, unknown>;
   return {
     ...(system === undefined || options === undefined ? plan : { ...common, [system]: options }),
     ...(place === undefined ? {} : { place }),

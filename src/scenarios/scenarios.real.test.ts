@@ -5,8 +5,9 @@ import { storyOf } from "../../reports/explain/story.ts";
 import { builtins } from "../registry.ts";
 import { resolve } from "../run/resolve.ts";
 import { runInMemory } from "../run/stored-run.ts";
-import { scenarios } from "./index.ts";
-import { formsOf, isSimulated, planOf, runForm } from "./scenario.ts";
+import { parseBuiltin, scenarios } from "./builtin/index.ts";
+import { runForm } from "./runner.ts";
+import { formsOf, planOf } from "./scenario.ts";
 import { expectFirstScreen } from "./testing/first-screen.ts";
 
 /** The old primary acknowledged the write, and the read that lacks it was served by a node whose promotion is a step. */
@@ -20,11 +21,11 @@ function expectFailover(run: FinishedRun): void {
   );
 }
 
-describe.each(scenarios.filter((scenario) => !isSimulated(scenario)))("$name", (scenario) => {
+describe.each(scenarios.filter(({ place }) => place !== undefined).map(parseBuiltin))("$name", (scenario) => {
   it.each(formsOf(scenario))("%s", async (form) => {
     const plan = planOf(scenario, form);
-    const run = await runForm(scenario, form, () => runInMemory(plan, builtins));
-    expect(run.code, run.result.summary).toBe(0);
+    const { code, run } = await runForm(scenario, form, plan, { run: (each) => runInMemory(each, builtins) });
+    expect(code, run.result.summary).toBe(0);
     if (form === "broken") expectFirstScreen(scenario.name, { ...run, plan: resolve(plan), torn: false });
     if (form === "broken" && scenario.name.includes("failover")) expectFailover({ ...run, torn: false });
   });

@@ -4,21 +4,12 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
-import type { Failure } from "../../core/shrink/failure.ts";
 import { oneIn } from "../../core/testing/thorough.ts";
 import { assemble } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
-import { namedScenarios, scenarios } from "./index.ts";
-import {
-  departure,
-  FORMS,
-  formOf,
-  formsOf,
-  isSimulated,
-  planOf,
-  runForm,
-  type Scenario,
-} from "./scenario.ts";
+import { namedScenarios, parseBuiltin, scenarios } from "./builtin/index.ts";
+import { departure } from "./runner.ts";
+import { FORMS, formOf, formsOf, planOf } from "./scenario.ts";
 import { expectFirstScreen, firstScreenOf } from "./testing/first-screen.ts";
 
 async function simulate(
@@ -29,11 +20,13 @@ async function simulate(
   return { ...(await run(assemble(plan), { record() {}, messages })), plan, torn: false };
 }
 
-describe.each(oneIn(3, scenarios.filter(isSimulated)))("$name", (scenario) => {
+const simulated = scenarios.filter(({ place }) => place === undefined).map(parseBuiltin);
+
+describe.each(oneIn(3, simulated))("$name", (scenario) => {
   it.each(formsOf(scenario))("%s", async (form) => {
     const done = await simulate(planOf(scenario, form), form === "broken");
     const { result } = done;
-    expect({ departure: departure(scenario, form, result), summary: result.summary }).toMatchObject({
+    expect({ departure: departure(scenario, form, done), summary: result.summary }).toMatchObject({
       departure: 0,
     });
     if (form === "broken") expectFirstScreen(scenario.name, done);
@@ -78,9 +71,9 @@ it.each(
   },
 );
 
-describe.each(scenarios.filter(({ right }) => !("none" in right)))("$name", (scenario) => {
+describe.each(scenarios.map(parseBuiltin).filter(({ right }) => !right.none))("$name", (scenario) => {
   it("differs between its forms in what they say alone", () => {
-    const common = resolve({ ...scenario.plan, faults: [] });
+    const common = resolve({ ...scenario.settings, faults: [] });
     for (const form of FORMS)
       for (const path of Object.keys(formOf(scenario, form).settings))
         expect(common).toHaveProperty(path.split(".")[0] as string);
@@ -92,59 +85,4 @@ it("have names of their own", () => {
   const names = namedScenarios.map(({ name }) => name);
   expect(new Set(names).size).toBe(names.length);
   expect(names).toEqual(expect.arrayContaining(["watch-loss", "watch-gap"]));
-});
-
-describe("the departure from a story", () => {
-  const scenario = scenarios[0] as Scenario;
-  const [failure] = scenario.broken.failures as [Failure];
-  const result = (validity: RunResult["validity"], anomaly?: string) =>
-    ({
-      validity,
-      vacuous: false,
-      nodeEnds: [],
-      verdicts:
-        anomaly === undefined ? [] : [{ ...failure, validity, anomalies: [{ name: anomaly, witness: [] }] }],
-    }) as unknown as RunResult;
-
-  it("of a broken form is none if what it should show is shown", () => {
-    expect(departure(scenario, "broken", result("invalid", failure.anomaly))).toBe(0);
-    expect(departure(scenario, "broken", result("invalid", "something else"))).toBe(1);
-    expect(departure(scenario, "broken", result("valid"))).toBe(2);
-    expect(departure(scenario, "broken", result("unknown"))).toBe(2);
-  });
-
-  it.each([
-    [undefined, ["valid", "invalid"], 2, 1],
-    ["docker", ["valid", "unknown", "invalid"], 0, 3],
-    ["processes", ["valid", "valid", "valid", "invalid"], 2, 3],
-  ] as const)(
-    "is that of the first run that shows something, of three on real servers: %s %j",
-    async (place, runs, code, count) => {
-      let attempts = 0;
-      const attempt = async () => {
-        const validity = runs[attempts++];
-        return { result: result(validity, validity === "invalid" ? failure.anomaly : undefined) };
-      };
-      expect(await runForm({ ...scenario, plan: { place } }, "broken", attempt)).toMatchObject({ code });
-      expect(attempts).toBe(count);
-    },
-  );
-
-  it.each([
-    ["broken", 0],
-    ["right", 1],
-  ] as const)("of a %s form that first shows something else on real servers is %i", async (form, code) => {
-    const attempt = async (earlier: number) => ({
-      result: earlier === 0 ? result("invalid", "something else") : result("invalid", failure.anomaly),
-    });
-    const run = await runForm({ ...scenario, plan: { place: "docker" } }, form, attempt);
-    expect(run.code).toBe(code);
-    expect(run.result).toEqual((await attempt(1 - code)).result);
-  });
-
-  it("of a right form is that of any run", () => {
-    expect(departure(scenario, "right", result("valid"))).toBe(0);
-    expect(departure(scenario, "right", { ...result("valid"), vacuous: true })).toBe(2);
-    expect(departure(scenario, "right", result("invalid", failure.anomaly))).toBe(1);
-  });
 });

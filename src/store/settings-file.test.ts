@@ -3,6 +3,7 @@ import { requireKind } from "./settings-file.ts";
 
 const FILES = {
   plan: { workload: "register", nodes: 3 },
+  scenario: { summary: "a stale read", nodes: 3 },
   suite: { name: "s", matrices: [] },
   study: { name: "s", question: "Which?" },
 };
@@ -14,6 +15,9 @@ it.each([
   ["study", "plan", "run --plan"],
   ["plan", "suite", "suite"],
   ["plan", "study", "tune"],
+  ["plan", "scenario", "repro"],
+  ["suite", "scenario", "repro"],
+  ["scenario", "suite", "suite"],
 ] as const)("in the place of a %s, a %s is sent to %s", (wanted, kind, command) => {
   expect(() => requireKind(wanted, FILES[kind], "a b.yaml")).toThrow(
     `a b.yaml looks like a ${kind}, not a ${wanted}; run it with npx faultline ${command} 'a b.yaml'`,

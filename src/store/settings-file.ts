@@ -1,6 +1,7 @@
-/** Files of settings: plans, suites and studies. */
+/** Files of settings: plans, scenarios, suites and studies. */
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { packagedExample } from "../../cluster/installation.ts";
+import { isObject } from "../../core/history/json.ts";
 import { PlanFields } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { quote } from "../run/repeat-line.ts";
@@ -17,7 +18,7 @@ export function readSettings(path: string, expected: string): Record<string, unk
 }
 
 /** The command that runs each kind of file. */
-const COMMANDS = { plan: "run --plan", suite: "suite", study: "tune" };
+const COMMANDS = { plan: "run --plan", scenario: "repro", suite: "suite", study: "tune" };
 type Kind = keyof typeof COMMANDS;
 
 /** Returns the settings of the file at `path`, unless they are plainly of another kind. Throws UsageError. */
@@ -28,7 +29,9 @@ export function requireKind(
 ): Record<string, unknown> {
   const kinds = kindsOf(settings);
   const [kind] = kinds;
-  if (kind === undefined || kinds.includes(wanted)) return settings;
+  // Any plan is a scenario, too.
+  if (kind === undefined || kinds.includes(wanted) || (wanted === "scenario" && kind === "plan"))
+    return settings;
   throw new UsageError(
     `${path} looks like a ${kind}, not a ${wanted}; run it with npx faultline ${COMMANDS[kind]} ${quote(path)}`,
   );
@@ -40,10 +43,16 @@ function kindsOf(settings: Record<string, unknown>): readonly Kind[] {
   const isPlan =
     fields.some((field) => Object.hasOwn(PlanFields.shape, field)) &&
     !fields.some((field) => ["name", "base", "matrices", "question"].includes(field));
+  // The options of a system are a map, whatever its name.
+  const isScenario =
+    isPlan &&
+    (["summary", "anomaly", "failed"].some((field) => field in settings && !isObject(settings[field])) ||
+      (isObject(settings.broken) && "settings" in settings.broken));
   const looks = {
     suite: Array.isArray(settings.matrices),
     study: typeof settings.question === "string",
-    plan: isPlan,
+    scenario: isScenario,
+    plan: isPlan && !isScenario,
   };
   return (Object.keys(looks) as Kind[]).filter((kind) => looks[kind]);
 }

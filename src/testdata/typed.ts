@@ -1,5 +1,6 @@
 /** What the types must accept and reject. types.simulated.test.ts compiles it against the package. */
 import {
+  assertScenario,
   concat,
   defineWorkload,
   fMap,
@@ -9,6 +10,7 @@ import {
   type OpGenerator,
   once,
   parseHistory,
+  scenarioFiles,
   sequentialKeys,
   sleep,
 } from "faultline";
@@ -89,3 +91,7 @@ defineWorkload({
     check: (shop, { pay }) => pay.possible.every(({ args }) => args.id.length > shop),
   },
 });
+
+scenarioFiles("scenarios").map((file) => assertScenario(file, { settings: { place: "docker" }, trials: 20 }));
+// @ts-expect-error: a plan's fields go into `settings`.
+void assertScenario("scenarios", { place: "docker" });

@@ -4,7 +4,7 @@ import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { Measured } from "../../src/campaign/tune/metrics.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { resolve } from "../../src/run/resolve.ts";
-import { patternScenarios } from "../../src/scenarios/patterns.ts";
+import { parseBuiltin, scenarios } from "../../src/scenarios/builtin/index.ts";
 import { PhiAccrual } from "./phi-accrual.ts";
 
 const play = (plan: object) => run(assemble(resolve(plan)), { record() {}, messages: false });
@@ -70,7 +70,7 @@ describe("the failure detector", () => {
 });
 
 describe("the circuit breaker", () => {
-  const plan = patternScenarios.find(({ name }) => name === "circuit-breaker")?.plan;
+  const plan = parseBuiltin(scenarios.find(({ name }) => name === "circuit-breaker")).settings;
   const availability = async (change: object) =>
     (await play({ ...plan, ...change })).result.verdicts.find(({ checker }) => checker === "availability");
 

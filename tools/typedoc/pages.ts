@@ -94,6 +94,8 @@ export const PAGES: readonly Page[] = [
     introduction: "These functions take the [fields of a plan](../plans.md).",
     sources: [
       "src/run/run-plan.ts",
+      "src/scenarios/",
+      "src/store/scenario-files.ts",
       "src/run/stored-run.ts",
       "src/arbitrary.ts",
       "core/result.ts",

@@ -2,7 +2,7 @@
 
 import { relative } from "node:path";
 import { slashed } from "../../../cluster/files.ts";
-import type { PlanInput } from "../../../core/plan.ts";
+import { type PlanInput, parse } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { readAccepted } from "../../project/accepted.ts";
@@ -35,10 +35,17 @@ import { SuiteDirectory } from "./directory.ts";
 import { type ExploredCell, exploreCell } from "./exploring.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
+import {
+  type Decided,
+  realScenarioTrial,
+  type ScenarioTask,
+  scenarioTrial,
+  tryScenario,
+} from "./scenario-trial.ts";
 import { type Hands, schedule } from "./scheduler.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
-import { keyOf, type Trial } from "./trial.ts";
+import { type Attempt, keyOf, type Trial } from "./trial.ts";
 import { keptOf, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
 
 /**
@@ -173,6 +180,13 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
       perform: async (plan, isReal) =>
         keptOf(await runAndStore(plan, project, store, isReal ? { signal: deadline } : {})),
       ...(queue !== undefined && { performElsewhere: (plan) => executor.run(realSuiteTrial, plan) }),
+      scenario: {
+        simulate: async (task) => this.#admitted(task, await executor.run(scenarioTrial, task)),
+        perform: async (task) =>
+          queue === undefined
+            ? tryScenario(task, (plan) => runAndStore(plan, project, store, { signal: deadline }), keptOf)
+            : this.#admitted(task, await executor.run(realScenarioTrial, task)),
+      },
       hunter: (cell) => this.#hunter(cell, done.length),
       explore: (cell, seed) => {
         const explored = exploreCell(cell, seed, this.#session, engine);
@@ -183,6 +197,12 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
       elapsed: () => Math.round(1_000 * spent().seconds),
     };
     this.next = schedule(this.#due, done, hands, executor);
+  }
+
+  /** The plan in a worker's reply is data, and it will be run here. */
+  #admitted<Result extends Decided<Attempt>>({ plan }: ScenarioTask, reply: Result): Result {
+    const schema = this.#session.gate.allowing(Object.entries(plan)).schema("a worker's reply");
+    return { ...reply, plan: { ...parse(schema, reply.plan, "a worker's reply"), place: plan.place } };
   }
 
   /** `done` counts the trials before an interruption: a resumed hunt must not begin with the same ones. */

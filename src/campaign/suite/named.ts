@@ -5,6 +5,7 @@ import { defaultPlace, withSystem } from "../../run/resolve.ts";
 import { readNamed } from "../../store/settings-file.ts";
 import { builtinSuiteFor, builtinSuites } from "./builtin.ts";
 import { isolationSuite } from "./isolation.ts";
+import { withScenariosRead } from "./scenarios.ts";
 import { parseSuite, type Suite, type SuiteInput } from "./suite.ts";
 
 export interface SuiteChoices {
@@ -30,10 +31,14 @@ export function suiteOf(given: string | SuiteInput, choices: SuiteChoices, proje
     builtin === undefined ? written() : fitted(builtin, system, settings.place, project),
     typeof given === "string" ? given : "suite",
   );
+  const file = typeof given === "string" ? given : undefined;
   return {
     ...suite,
     base: { ...(builtin === undefined ? withSystem(suite.base, system, project) : suite.base), ...settings },
-    matrices: suite.matrices.map((matrix) => ({ ...matrix, first: matrix.first + first })),
+    matrices: suite.matrices.map((matrix) => ({
+      ...withScenariosRead(matrix, file),
+      first: matrix.first + first,
+    })),
   };
 }
 

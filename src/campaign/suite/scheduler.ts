@@ -9,6 +9,7 @@ import { notRepeated } from "../../run/repeatability.ts";
 import { type Executor, ExecutorError, isRefusal, OutOfTime, reasonOf } from "../executor/executor.ts";
 import type { Hunter } from "../hunt/hunter.ts";
 import { breakdown } from "../trial.ts";
+import type { Decided, ScenarioTask } from "./scenario-trial.ts";
 import { type Cell, isSimulated } from "./suite.ts";
 import { type Attempt, distinct, failuresIn, type Kept, keyOf, kindsOf, type Trial } from "./trial.ts";
 
@@ -19,6 +20,11 @@ export interface Hands {
   perform(plan: PlanInput, isReal: boolean): Promise<Kept>;
   /** Like `perform`, for real clusters on another machine. It is called for one plan per machine at a time. */
   performElsewhere?(plan: PlanInput): Promise<Kept>;
+  /** The same for all the runs of a scenario. Its `perform` runs elsewhere if plans do. */
+  readonly scenario?: {
+    simulate(task: ScenarioTask): Promise<Decided<Attempt>>;
+    perform(task: ScenarioTask): Promise<Decided<Kept>>;
+  };
   /** The hunter of a cell that is a hunt. Every call for a cell returns the same one. */
   hunter?(cell: Cell): Pick<Hunter, "next" | "absorb">;
   /** Runs and records a trial of a cell that explores. */
@@ -35,8 +41,8 @@ interface Outcome {
   readonly failed?: Trial["failed"];
   /** The reruns of a real cluster that failed too. */
   readonly reruns?: readonly Attempt[];
-  /** The plan that a hunt drew. */
-  readonly plan?: PlanInput;
+  /** The plan that a hunt drew, or the variation of a scenario that decided. */
+  readonly plan?: PlanInput | undefined;
 }
 
 interface Due {
@@ -124,30 +130,38 @@ class TrialRunner {
 
   /** A failure of a kind that is new to the cell is run again and stored. The second run must match event for event. */
   async simulated({ cell, seed }: Due): Promise<void> {
-    await this.#guard(cell, seed, async (plan) => {
-      const attempt = await this.#hands.simulate(plan);
-      if (
-        attempt.validity === "valid" ||
-        !this.#isFirst(kindsOf(cell.id, attempt.failures, attempt.validity), seed)
-      )
-        return { attempt };
-      const again = await this.#perform(plan, false);
-      // Memory runs short at another event each time, so only one of the two may have reached a violation.
-      if (attempt.outOfMemory ?? again.outOfMemory)
-        return attempt.validity === "invalid" && again.validity !== "invalid"
-          ? { attempt }
-          : { attempt: again, kept: again };
-      if (again.traceHash !== attempt.traceHash)
-        throw notRepeated(again, `two runs of one plan differ; the second is in ${again.run}`);
-      return { attempt, kept: again, failed: { times: 2, of: 2 } };
+    await this.#guard(cell, seed, async (given) => {
+      const decided =
+        cell.scenario && (await this.#hands.scenario?.simulate({ ...cell.scenario, plan: given, seed }));
+      return { ...(await this.#confirm(cell, seed, decided?.plan ?? given, decided)), plan: decided?.plan };
     });
+  }
+
+  async #confirm(cell: Cell, seed: number, plan: PlanInput, known: Attempt | undefined): Promise<Outcome> {
+    const attempt = known ?? (await this.#hands.simulate(plan));
+    if (
+      attempt.validity === "valid" ||
+      !this.#isFirst(kindsOf(cell.id, attempt.failures, attempt.validity), seed)
+    )
+      return { attempt };
+    const again = await this.#perform(plan, false);
+    // Memory runs short at another event each time, so only one of the two may have reached a violation.
+    if (attempt.outOfMemory ?? again.outOfMemory)
+      return attempt.validity === "invalid" && again.validity !== "invalid"
+        ? { attempt }
+        : { attempt: again, kept: again };
+    if (again.traceHash !== attempt.traceHash)
+      throw notRepeated(again, `two runs of one plan differ; the second is in ${again.run}`);
+    return { attempt, kept: again, failed: { times: 2, of: 2 } };
   }
 
   /** A failing plan is run again, and the suite reports how often it failed. */
   async real({ cell, seed }: Due): Promise<void> {
-    await this.#guard(cell, seed, async (plan) => {
+    await this.#guard(cell, seed, async (given) => {
+      const decided = cell.scenario && (await this.#performScenario({ ...cell.scenario, plan: given, seed }));
+      const plan = decided?.plan ?? given;
       const perform = (): Promise<Kept> => this.#hands.performElsewhere?.(plan) ?? this.#perform(plan, true);
-      const attempt = await perform();
+      const attempt = decided ?? (await perform());
       if (attempt.validity !== "invalid") return { attempt, kept: attempt };
       const reruns: Kept[] = [];
       let runs = 1;
@@ -165,14 +179,24 @@ class TrialRunner {
         attempt: all,
         kept: attempt,
         reruns,
+        plan: decided?.plan,
         failed: { times: 1 + reruns.length, of: runs },
       };
     });
   }
 
-  /** A simulated run that is kept would hold up the clients of a real cluster. */
   #perform(plan: PlanInput, isReal: boolean): Promise<Kept> {
-    const performed = this.#performing.then(() => this.#hands.perform(plan, isReal));
+    return this.#inTurn(() => this.#hands.perform(plan, isReal));
+  }
+
+  async #performScenario(task: ScenarioTask): Promise<Decided<Kept> | undefined> {
+    const perform = async () => this.#hands.scenario?.perform(task);
+    return this.#hands.performElsewhere === undefined ? this.#inTurn(perform) : perform();
+  }
+
+  /** A simulated run that is kept would hold up the clients of a real cluster. */
+  #inTurn<Result>(perform: () => Promise<Result>): Promise<Result> {
+    const performed = this.#performing.then(perform);
     this.#performing = performed.catch(() => {});
     return performed;
   }
@@ -186,7 +210,7 @@ class TrialRunner {
   /** In a hunt, `seed` only numbers the trial: the plan is drawn, with a seed of its own. */
   async #withPlan(cell: Cell, seed: number, run: (plan: PlanInput) => Promise<Outcome>): Promise<Outcome> {
     const hunter = cell.hunt && this.#hands.hunter?.(cell);
-    if (hunter === undefined) return run({ ...cell.plan, seed });
+    if (hunter === undefined) return run(cell.scenario ? cell.plan : { ...cell.plan, seed });
     const task = hunter.next();
     const outcome = await run(task.plan).catch((error: unknown) => {
       if (error instanceof ExecutorError) throw error;

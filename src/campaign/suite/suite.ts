@@ -5,12 +5,15 @@
 
 import { z } from "zod";
 import { int } from "../../../core/bounds.ts";
+import { isObject } from "../../../core/history/json.ts";
 import { combinations, type PlanInput, parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { Plan, parsePlan } from "../../../systems/plan.ts";
+import type { Scenario } from "../../scenarios/scenario.ts";
 import { requireFewCells } from "../../settings/limits.ts";
 import type { Shard } from "../../settings/shard.ts";
 import { type Complete, planOf } from "../../settings/spellings.ts";
+import { scenarioSettings, scenariosOf } from "./scenarios.ts";
 
 const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is not a name; use letters, digits, dots and dashes");
 const settings = z.record(z.string(), z.json());
@@ -45,6 +48,13 @@ export const Matrix = z.strictObject({
     .boolean()
     .optional()
     .describe("each trial explores the cell's service, as `faultline explore --keep-going`"),
+  scenarios: z
+    .union(
+      [z.string().min(1), z.array(z.string().min(1)).min(1), z.record(z.string(), settings)],
+      "expected the path of a scenario file or of a folder, or a list of paths",
+    )
+    .optional()
+    .describe("scenario files or folders, relative to the suite's file; each scenario is a cell"),
 });
 export type Matrix = z.infer<typeof Matrix>;
 
@@ -70,6 +80,8 @@ export interface Cell {
   readonly hunt?: true;
   readonly explore?: true;
   readonly untilBudget?: true;
+  /** Each trial runs the plan, which keeps its own seed, as often as this rate of failures needs. */
+  readonly scenario?: Pick<Scenario, "rate">;
   /** The reason why this machine cannot run it, if there is one. */
   readonly impossible?: string;
 }
@@ -78,15 +90,20 @@ export interface Cell {
 export function parseSuite(value: unknown, source: string): Suite {
   const suite = parse(Suite, value, source);
   requireFewCells(
-    suite.matrices.map(({ base, vary }) => ({ shared: [suite.base, base], vary })),
+    suite.matrices.map(({ base, vary, scenarios }) => ({
+      shared: [suite.base, base],
+      vary: isObject(scenarios) ? { ...vary, scenarios: Object.values(scenarios) } : vary,
+    })),
     source,
   );
   const names = suite.matrices.map((matrix) => matrix.name);
   const twice = names.find((each, index) => names.indexOf(each) !== index);
   if (twice !== undefined) throw new UsageError(`${source}: two matrices are called ${twice}`);
-  const both = suite.matrices.find(({ hunt, explore }) => hunt && explore);
-  if (both !== undefined)
-    throw new UsageError(`${source}: ${both.name} has both hunt and explore; give each a matrix`);
+  for (const matrix of suite.matrices) {
+    const [one, other] = (["hunt", "explore", "scenarios"] as const).filter((field) => matrix[field]);
+    if (other !== undefined)
+      throw new UsageError(`${source}: ${matrix.name} has both ${one} and ${other}; give each a matrix`);
+  }
   return suite;
 }
 
@@ -100,11 +117,13 @@ export function cellsOf(
   complete: Complete = (plan) => plan,
 ): readonly Cell[] {
   return suite.matrices.flatMap((matrix) =>
-    combinations(eachOnce(matrix.vary)).map(({ name: special, settings: chosen }): Cell => {
+    choicesIn(matrix, suite.name).map(({ special, chosen, scenario }): Cell => {
       const id = special === "" ? matrix.name : `${matrix.name}: ${special}`;
       const source = `${suite.name}, ${id}`;
-      const plan = planOf([suite.base, matrix.base, chosen], source, complete);
-      if ("seed" in plan) throw new UsageError(`${source}: seed: a suite sets it; use "first" and "seeds"`);
+      const base = scenario ? scenarioSettings(scenario, suite.base, source, complete) : suite.base;
+      const plan = planOf([base, matrix.base, chosen], source, complete);
+      if ([suite.base, matrix.base, chosen].some((layer) => "seed" in layer))
+        throw new UsageError(`${source}: seed: a suite sets it; use "first" and "seeds"`);
       parsePlan(plan, source);
       const seeds = { first: matrix.first, length: matrix.seeds };
       const cell = {
@@ -115,7 +134,10 @@ export function cellsOf(
         reruns: matrix.reruns,
         known: matrix.known,
         ...(matrix.untilBudget && { untilBudget: matrix.untilBudget }),
+        ...(scenario && { scenario: { rate: scenario.rate } }),
       };
+      if (scenario?.right.none)
+        return { ...cell, impossible: `it has no right form: ${scenario.right.none}` };
       try {
         require(plan);
       } catch (error) {
@@ -130,6 +152,19 @@ export function cellsOf(
         ? { ...cell, hunt: true, plan: { ...plan, place: whole.place } }
         : { ...cell, plan: whole };
     }),
+  );
+}
+
+/** What is special about each cell of a matrix: its scenario, and the values of what varies. */
+function choicesIn(matrix: Matrix, suite: string) {
+  const scenarios =
+    matrix.scenarios === undefined ? [undefined] : scenariosOf(matrix, `${suite}, ${matrix.name}`);
+  return scenarios.flatMap((scenario) =>
+    combinations(eachOnce(matrix.vary)).map(({ name, settings: chosen }) => ({
+      special: [scenario?.name, name].filter(Boolean).join(" "),
+      chosen,
+      scenario,
+    })),
   );
 }
 

@@ -14,7 +14,7 @@ import { type Attempt, distinct, type Kept } from "./trial.ts";
 /** The metrics by which suites are compared. */
 const METRICS = ["unserved", "latency", "latency-p99"];
 
-function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string>): Attempt {
+export function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string>): Attempt {
   const samples = Object.entries(new Measured(run).samples(METRICS));
   const figures = Object.fromEntries(samples.map(([metric, { value }]) => [metric, value]));
   return {

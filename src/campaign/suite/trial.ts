@@ -49,7 +49,7 @@ export interface Trial extends Pick<RunResult, "assertions"> {
   readonly failures?: readonly Found[];
   /** The violations of each run that failed, the trial's own first. A case has a plan of its own. */
   readonly seen?: readonly (Seen & Pick<Trial, "plan">)[];
-  /** The plan that a hunt drew, if it failed. It has not passed the gate. */
+  /** The plan that a hunt drew, or the variation of a scenario, if it failed. It has not passed the gate. */
   readonly plan?: { readonly [field: string]: unknown };
   readonly operations: number;
   /** The duration of the history, in virtual or real time. */

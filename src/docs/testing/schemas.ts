@@ -17,6 +17,7 @@ import { Deployment, OwnService } from "../../project/yaml-services.ts";
 import { Choice, SystemFile } from "../../project/yaml-system.ts";
 import { Splice } from "../../project/yaml-templates.ts";
 import { builtins } from "../../registry.ts";
+import { FORMS, ScenarioFields } from "../../scenarios/scenario.ts";
 import {
   FLAG_NAMES,
   LISTS,
@@ -166,6 +167,25 @@ function suiteSchema(): JsonSchema {
   return suite;
 }
 
+/** A plan with more fields. The patterns of settings must not take those for the options of a system. */
+function scenarioSchema(settings: JsonSchema): JsonSchema {
+  const own = jsonSchemaOf(ScenarioFields);
+  for (const form of FORMS) {
+    at(own, form).additionalProperties = false;
+    replace(own, `${form}.settings`, () => [ref("settings")]);
+  }
+  const isOwn = `(?!(${Object.keys(ScenarioFields.shape).join("|")})$)`;
+  const patterns = Object.entries(settings.patternProperties ?? {});
+  const pointers = mapValues(propertiesOf(settings), (_, name) => ref(`settings/properties/${name}`));
+  return {
+    ...settings,
+    properties: { ...pointers, ...own.properties },
+    patternProperties: Object.fromEntries(
+      patterns.map(([key, each]) => [key.replace("^", `^${isOwn}`), each]),
+    ),
+  };
+}
+
 function studySchema(): JsonSchema {
   const study = jsonSchemaOf(Study);
   for (const path of ["base", "settings.*"]) replace(study, path, () => [ref("settings")]);
@@ -229,6 +249,7 @@ export function schemas(): { readonly [name: string]: JsonSchema } {
   const plan = JSON.stringify(file("plan", settings, shared)).replaceAll("#/definitions/settings", "#");
   return {
     plan: JSON.parse(plan),
+    scenario: file("scenario", scenarioSchema(settings), { settings, ...shared }),
     suite: file("suite", suiteSchema(), { settings, varied, ...shared }),
     study: file("study", studySchema(), { settings, varied, ...shared }),
     system: file("system", systemSchema(), { settings, ...shared }),

@@ -1,4 +1,4 @@
-/** What the first screen of each scenario's report must say: its heading, then steps in their order. */
+/** What the first screen of each built-in scenario's report must say: its heading, then steps in their order. */
 import { expect } from "vitest";
 import type { FinishedRun } from "../../../core/finished-run.ts";
 import { storyOf } from "../../../reports/explain/story.ts";
@@ -17,6 +17,7 @@ const SCREENS: { readonly [scenario: string]: RegExp } = {
   "watch-off-by-one": /^Lost watch event.*skipped revision (\d+).*kill.*breaks.*instead of \1/,
   "watch-one-shot": /^Lost watch event: a one-shot watch.*fires.*resumes at/,
   "watch-compacted": /^Lost watch event.*reset.*breaks.*is compacted.*without relisting/,
+  "watch-restore-synced": /^Lost watch event.*partition.*in a snapshot.*skipping/,
   "lock-outlived": /^Lost update.*pauses.*lease expires.*without a fencing token/,
   "check-then-put": /^Lost update.*checks that it holds the lock.*lease expires/,
   "lock-without-lease": /^Lock never released.*without a lease.*kill/,

@@ -1,156 +1,209 @@
-/** `faultline repro NAME`: a bug that people come to reproduce, failing in its broken form and gone in its right one. */
+/** `faultline repro`: runs a built-in scenario, a scenario file or a folder of them, or a finding. */
 
+import { existsSync } from "node:fs";
 import { stdout } from "node:process";
 import { Argument, Command, Option } from "commander";
-import pc from "picocolors";
+import type { PlanInput } from "../../../../core/plan.ts";
+import type { Run } from "../../../../core/runner/run.ts";
 import { mergeScopes } from "../../../../core/scope.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
+import { counted } from "../../../../reports/html/format.ts";
+import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
+import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
 import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
+import { isFile } from "../../../project/load.ts";
 import { isDeterministic, lookUp } from "../../../registry.ts";
 import { setFlags } from "../../../run/repeat-line.ts";
 import { placeIn, requireRunnable } from "../../../run/resolve.ts";
-import type { StoredRun } from "../../../run/stored-run.ts";
-import { namedScenarios } from "../../../scenarios/index.ts";
+import { runInMemory, type StoredRun } from "../../../run/stored-run.ts";
+import { namedScenarios, parseBuiltin } from "../../../scenarios/builtin/index.ts";
+import { runForm } from "../../../scenarios/runner.ts";
 import {
-  attemptsAt,
   FORMS,
   type FormName,
-  formOf,
   formsOf,
+  parseScenario,
   planOf,
-  runForm,
   type Scenario,
-  shownBy,
   varied,
 } from "../../../scenarios/scenario.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
+import { readScenarioFile, scenarioFiles } from "../../../store/scenario-files.ts";
 import { execute } from "../../execute.ts";
-import { allowOption, configOption, storeOption, warnOfAll } from "../../options/options.ts";
+import { addHostOptions } from "../../options/host-flags.ts";
+import { allowOption, configOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
-import { headlineOf, omissionLines, runJson } from "../../output/print.ts";
+import { Status } from "../../output/status.ts";
 import { printable, verdictLabel } from "../../output/terminal.ts";
-import { context, project } from "../../project.ts";
+import { context, openProject, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
+import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { isFindingId, reproduceFinding } from "./repro-finding.ts";
+import { printForms, printHeading, type Shown, scenarioJson } from "./repro-output.ts";
+import { saveFinding } from "./repro-save.ts";
 
-interface ReproFlags extends TrialFlags {
+interface ReproFlags extends TrialFlags, HostFlags, AttachFlags {
   readonly only?: FormName;
+  readonly save?: string;
   readonly system?: string;
+  readonly config?: string;
   readonly store: string;
 }
 
 const EXAMPLES = `
 Examples:
-  npx faultline repro                                list the scenarios
+  npx faultline repro                                list the built-in scenarios
   npx faultline repro split-brain                    the broken form, then the right one
   npx faultline repro watch-loss --only broken -s 7  one form, with another seed
-  npx faultline repro serializable-reads --place processes --system etcd
+  npx faultline repro F-3fa9c1                       is this finding fixed?
+  npx faultline repro F-3fa9c1 --save scenarios/stale-read.yaml
+  npx faultline repro scenarios --place docker       every scenario file in that folder
 
-Exit codes: 0 both forms behaved as expected, 1 something else was found, 2 the bug did not show.`;
+Exit codes: 0 all behaved as expected, or the finding is gone; 1 an unexpected violation, or the
+finding is there; 2 it cannot tell, or a broken form did not fail.`;
 
 export function reproCommand(): Command {
   const command = addTrialOptions(new Command("repro"), {
     seed: "default: the scenario's",
-    trials: "of a form, until one shows something; default: 1; on real clusters, 3",
+    trials: "at most; default: as many as it takes; of a built-in form, 1, or 3 on real clusters",
     set: "",
     place: "",
   });
-  return addPageOptions(addJsonOption(command))
-    .description("reproduce a well-known bug: its broken form fails, its right form passes")
-    .addArgument(new Argument("[scenario]", "faultline list scenarios"))
+  return addAttachOptions(addPageOptions(addJsonOption(addHostOptions(command))))
+    .description("reproduce a finding, a scenario of your own, or a well-known bug")
+    .addArgument(
+      new Argument("[scenario]", "a file, a folder, a finding, or one of faultline list scenarios"),
+    )
     .addOption(new Option("--only <form>", "run only this form").choices([...FORMS]))
-    .option("--system <name>", "system under test (faultline list systems)")
+    .option("--save <file>", "write the finding to this new scenario file, and run nothing")
+    .addOption(systemOption())
     .addOption(allowOption())
-    .addOption(configOption())
     .addOption(storeOption())
+    .addOption(configOption())
     .addHelpText("after", EXAMPLES)
-    .action(async (name: string | undefined) => {
+    .action(async (name: string | undefined, { save }: ReproFlags) => {
+      if (save !== undefined && !isFindingId(name ?? ""))
+        throw new UsageError("--save: name a finding, as in npx faultline repro F-3fa9c1 --save FILE");
       if (name === undefined) {
         warnOfAll(command, "no scenario is named");
         return printItems(namedScenarios);
       }
-      process.exitCode = await (isFindingId(name)
-        ? reproduceFinding(name, command)
-        : reproduce(lookUp("scenario", name, namedScenarios), command));
+      if (save !== undefined) return saveFinding(name, save, command);
+      process.exitCode = await (isFindingId(name) ? reproduceFinding : reproduce)(name, command);
     });
 }
 
-interface Shown extends StoredRun {
-  readonly form: FormName;
-  readonly code: 0 | 1 | 2;
+/** A built-in name comes before a file of that name. */
+function isPath(name: string): boolean {
+  return namedScenarios.every((each) => each.name !== name) && (/[./\\]/.test(name) || existsSync(name));
 }
 
-/** The exit code of the form that is furthest from what is expected. */
-async function reproduce(scenario: Scenario, command: Command): Promise<number> {
+function scenariosNamed(name: string): readonly Scenario[] {
+  if (isPath(name)) return scenarioFiles(name).map((file) => parseScenario(readScenarioFile(file), file));
+  return [parseBuiltin(lookUp("scenario", name, namedScenarios))];
+}
+
+/** Resolves to the exit code of the form that is furthest from what is expected. */
+async function reproduce(name: string, command: Command): Promise<number> {
+  const { store, only, config, system = "", endpoints, attach } = command.opts<ReproFlags>();
+  // A built-in scenario is about a built-in system, unless a flag asks for the project.
+  if (isPath(name) || isFile(system) || (config ?? endpoints ?? attach) !== undefined)
+    await openProject(command);
+  const named = scenariosNamed(name);
+  const isFolder = named[0]?.name !== name;
+  const having = named.filter((each) => only === undefined || formsOf(each).includes(only));
+  // All are checked before the first one runs.
+  const all = (having.length > 0 ? having : named).map((scenario) => prepared(scenario, command));
+  await confirmFaults(
+    all.flatMap(({ plans }) => plans.map(({ plan }) => plan)),
+    project(),
+  );
+  const results: { readonly code: number; readonly json: ReturnType<typeof scenarioJson> }[] = [];
+  let example: Shown | undefined;
+  for (const { scenario, plans, changes } of all) {
+    printHeading(scenario, changes);
+    const shown: Shown[] = [];
+    for (const { form, plan } of plans) shown.push(await runAndKeep(scenario, form, plan, command));
+    printForms(scenario, shown, changes);
+    if (isFolder) stdout.write("\n");
+    results.push({ code: worstOf(shown), json: scenarioJson(scenario, shown) });
+    for (const each of shown)
+      if (example === undefined || interestOf(each) > interestOf(example)) example = each;
+  }
+  const { run } = example as Shown;
+  run.directory.pointLatest(store);
+  if (isFolder) printTally(results);
+  await printReport(run);
+  const scenarios = results.map(({ json }) => json);
+  printJson(isFolder ? { scenarios, scope: mergeScopes(scenarios.map(({ scope }) => scope)) } : scenarios[0]);
+  return worstOf(results);
+}
+
+/** The plans of a scenario's forms as the flags change them. Throws UsageError. */
+function prepared(scenario: Scenario, command: Command) {
   const flags = command.opts<ReproFlags>();
-  const forms = flags.only === undefined ? formsOf(scenario) : [flags.only];
-  const { first: seed, seeds: trials } = rangeOf(command);
-  const overrides = overridesOf({ set: flags.set }, flags.system ?? scenario.plan.system, context());
-  const plans = forms.map((form) => ({
-    form,
-    plan: withOverrides(varied(planOf(scenario, form), { ...flags, seed }), overrides),
-  }));
+  const { system, only } = flags;
+  const chosen = { system, place: placeOf(flags), seed: rangeOf(command).first };
+  const overrides = overridesOf({ set: flags.set }, system ?? scenario.settings.system, context());
+  const plans = (only === undefined ? formsOf(scenario) : [only]).map((form) => {
+    const own = varied(planOf(scenario, form, project()), chosen);
+    const plan = withOverrides(own, { ...hostSettings(flags), ...overrides });
+    try {
+      requireRunnable(plan, project());
+    } catch (error) {
+      const isOfFile = error instanceof UsageError && isPath(scenario.name);
+      throw isOfFile ? new UsageError(`${scenario.name}: ${error.message}`) : error;
+    }
+    return { form, plan: { ...plan, place: placeIn(plan, project()) } };
+  });
   warnIfIdle(
     Object.keys(overrides),
     plans.map(({ plan }) => plan),
     context(),
   );
-  for (const { plan } of plans) requireRunnable(plan, project());
-  // The scenario's own words may be untrue of a run with other settings.
-  const changes = printable(setFlags(overrides).join(" "));
-  const story = changes === "" ? scenario.story : `These runs differ from the scenario by ${changes}.`;
-  stdout.write(`${pc.bold(scenario.name)}: ${scenario.summary}\n\n${story}\n\n`);
-  const shown: Shown[] = [];
-  for (const { form, plan } of plans) {
-    const place = placeIn(plan, project());
-    // A simulated run would only repeat itself, so each further one has the next seed.
-    const attempt = (earlier: number): Promise<StoredRun> =>
-      execute(
-        earlier > 0 && isDeterministic({ place }) ? { ...plan, seed: (plan.seed ?? 0) + earlier } : plan,
-        flags.store,
-      );
-    shown.push({ ...(await runForm(scenario, form, attempt, trials ?? attemptsAt({ place }))), form });
-  }
-  // The run to look at, and to send on, is the one that failed.
-  const failed = shown.find(({ result }) => result.validity === "invalid");
-  failed?.directory.pointLatest(flags.store);
-  print(scenario, shown, changes);
-  await printReport(failed ?? (shown[0] as Shown));
-  const runs = shown.map((run) => ({ form: run.form, expected: run.code === 0, ...runJson(run) }));
-  const scope = mergeScopes(shown.map(({ result }) => result.scope));
-  printJson({ scenario: scenario.name, forms: runs, scope });
-  const codes = shown.map(({ code }) => code);
-  return codes.includes(1) ? 1 : Math.max(...codes);
+  return { scenario, plans, changes: printable(setFlags(overrides).join(" ")) };
 }
 
-function print(scenario: Scenario, shown: readonly Shown[], changes: string): void {
-  const wayOf = (form: FormName): string => (changes === "" ? formOf(scenario, form).way : "with --set");
-  const width = Math.max(...shown.map(({ form }) => wayOf(form).length));
-  const advice =
-    changes === ""
-      ? "the bug does not show in every run; raise --trials to try more often"
-      : `${changes} may have removed the bug; if not, raise --trials to try more often`;
-  const seen: string[] = [];
-  for (const run of shown) {
-    const { form, result } = run;
-    const label = verdictLabel(result.validity, 7);
-    const failure = form === "broken" ? shownBy(scenario, result) : undefined;
-    const found = printable(headlineOf(run));
-    stdout.write(`${form.padEnd(6)}  ${wayOf(form).padEnd(width)}  ${label}  ${found}\n`);
-    const verdict = result.verdicts.find(({ checker }) => checker === failure?.checker);
-    const anomaly = verdict?.anomalies.find(({ name }) => name === failure?.anomaly);
-    if (anomaly !== undefined) seen.push(printable(anomaly.explanation));
-  }
-  if ("none" in scenario.right) stdout.write(`right   there is none: ${scenario.right.none}\n`);
-  if (seen[0] !== undefined) stdout.write(`\n${pc.bold("Observed.")} ${seen[0]}\n`);
-  stdout.write(`\n${pc.bold("Symptom.")} ${scenario.symptom}\n`);
-  stdout.write(`\n${pc.bold("Fix.")} ${scenario.remedy}\n\n`);
-  for (const { form, code, result, directory, repeat } of shown) {
-    const verdict = code === 0 ? pc.green("as expected") : pc.red("not as expected");
-    stdout.write(`${form.padEnd(6)}  ${verdict}\n`);
-    if (form === "broken" && code === 2) stdout.write(`        ${advice}\n`);
-    for (const line of omissionLines(result, "the report", 8)) stdout.write(`        ${line}\n`);
-    stdout.write(`        report: ${directory.path}/report.html\n        repeat: ${repeat}\n`);
-  }
+/** Of many simulated runs, only the one that is shown is stored. */
+async function runAndKeep(
+  scenario: Scenario,
+  form: FormName,
+  plan: PlanInput,
+  command: Command,
+): Promise<Shown> {
+  const { store } = command.opts<ReproFlags>();
+  const storesAll = scenario.isDemonstration || !isDeterministic(plan);
+  const status = new Status();
+  const run = (each: PlanInput, earlier: number): Promise<Run> => {
+    status.update(() => `${printable(scenario.name)}  ${counted(earlier, "run")} so far`);
+    return storesAll ? execute(each, store) : runInMemory(each, project());
+  };
+  const outcome = await runForm(scenario, form, plan, { run, most: rangeOf(command).seeds }).finally(() =>
+    status.clear(),
+  );
+  return {
+    ...outcome,
+    form,
+    run: storesAll ? (outcome.run as StoredRun) : await execute(outcome.plan, store),
+  };
+}
+
+/** The run to look at, and to send on, is one that failed; best of all, one that should not have. */
+function interestOf({ code, run }: Shown): number {
+  return Number(run.result.validity === "invalid") + Number(code === 1);
+}
+
+function worstOf(all: readonly { readonly code: number }[]): number {
+  return all.some(({ code }) => code === 1) ? 1 : Math.max(...all.map(({ code }) => code));
+}
+
+function printTally(results: readonly { readonly code: number }[]): void {
+  const parts = ["passed", "failed", "could not tell"].flatMap((verb, code) => {
+    const { length } = results.filter((each) => each.code === code);
+    return length > 0 ? `${length} ${verb}` : [];
+  });
+  const label = verdictLabel((["valid", "invalid"] as const)[worstOf(results)] ?? "unknown");
+  stdout.write(`${label}  ${counted(results.length, "scenario")}: ${parts.join(", ")}\n`);
 }

@@ -4,8 +4,8 @@ import { withoutMembers } from "../../../../nemesis/disk/storage.ts";
 import { faults } from "../../../../nemesis/index.ts";
 import { fieldsOfFault } from "../../../../nemesis/values.ts";
 import { planFlags } from "../../../run/repeat-line.ts";
-import { scenarios } from "../../../scenarios/index.ts";
-import { type FormName, formOf, type Scenario } from "../../../scenarios/scenario.ts";
+import { parseBuiltin, scenarios } from "../../../scenarios/builtin/index.ts";
+import { type FormName, formOf, type NamedScenario, type Scenario } from "../../../scenarios/scenario.ts";
 import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
 
 export const faultParts = (): Parts => ({
@@ -27,19 +27,21 @@ export const faultParts = (): Parts => ({
   scenarios: paragraphs(...scenarios.map(section)),
 });
 
-function section(scenario: Scenario): string {
-  const { name, alias, summary, broken, right } = scenario;
-  const reported = broken.failures.map(({ anomaly }) => code(anomaly)).join(" or ");
+function section(named: NamedScenario): string {
+  const { name, alias, summary } = named;
+  const scenario = parseBuiltin(named);
+  const { anomalies, right } = scenario;
+  const reported = anomalies.map((anomaly) => code(anomaly.replace(/^.*?: /, ""))).join(" or ");
   return [
     `## ${name}\n`,
     `${capitalized(summary)}. It is reported as ${reported}.${alias === undefined ? "" : ` ${code(alias)} is another name for it.`}\n`,
     `* Broken: ${form(scenario, "broken")}.`,
-    "none" in right ? `* No right form: ${right.none}.` : `* Right: ${form(scenario, "right")}.`,
+    right.none ? `* No right form: ${right.none}.` : `* Right: ${form(scenario, "right")}.`,
   ].join("\n");
 }
 
 function form(scenario: Scenario, name: FormName): string {
-  const { way, settings } = formOf(scenario, name);
+  const { way = "", settings } = formOf(scenario, name);
   let plan: Record<string, unknown> = {};
   for (const [path, value] of Object.entries(settings)) plan = withSetting(plan, path, value);
   return Object.keys(plan).length === 0 ? way : `${way} (${code(planFlags(plan))})`;

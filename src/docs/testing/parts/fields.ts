@@ -10,6 +10,7 @@ import { metrics } from "../../../campaign/tune/metrics.ts";
 import { networks } from "../../../campaign/tune/networks.ts";
 import { Study } from "../../../campaign/tune/study.ts";
 import { builtins } from "../../../registry.ts";
+import { ScenarioFields } from "../../../scenarios/scenario.ts";
 import { code, codes, type Parts, table } from "./markdown.ts";
 
 export type JsonSchema = z.core.JSONSchema.JSONSchema;
@@ -83,6 +84,7 @@ export function fieldParts(): Parts {
     script: fieldsOf(ScriptedCall),
     steps: fieldsOf(Step),
     ...Object.fromEntries(systemOptions.map(([name, options]) => [`options:${name}`, fieldsOf(options)])),
+    scenario: fieldsOf(ScenarioFields),
     suite: fieldsOf(Suite),
     matrix: fieldsOf(Matrix),
     study: fieldsOf(Study),

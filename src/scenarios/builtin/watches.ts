@@ -1,14 +1,11 @@
-/** Scenarios of watches: how a client misses events. */
-import type { Scenario } from "./scenario.ts";
+/** Scenarios of watches: how a client misses events, and how a store loses them. */
+import type { NamedScenario } from "../scenario.ts";
 
 const guarantee = "a watch delivers every event, in order";
 const mirror = { workload: "mirror", nodes: 3, rate: 60, seed: 0 };
-const missedEvent = [
-  { checker: "revisions", anomaly: "stale value" },
-  { checker: "revisions", anomaly: "lost write" },
-];
+const missedEvent = ["revisions: stale value", "revisions: lost write"];
 
-export const watchScenarios: readonly Scenario[] = [
+export const watchScenarios: readonly NamedScenario[] = [
   {
     name: "watch-gap",
     alias: "watch-loss",
@@ -18,11 +15,14 @@ export const watchScenarios: readonly Scenario[] = [
       "The client lists some keys and then watches them. After a lost connection it watches from the current revision.",
     symptom: "One process keeps a value that was replaced or deleted, until the key changes again.",
     remedy: "Remember the revision of the last event, and resume from the next one.",
-    plan: { ...mirror, faults: ["reset", "kill"], faultInterval: 2, duration: 20 },
+    ...mirror,
+    faults: ["reset", "kill"],
+    faultInterval: 2,
+    duration: 20,
+    anomaly: missedEvent,
     broken: {
       way: "the watch resumes at the current revision",
       settings: { "workloadOptions.resume": "now" },
-      failures: missedEvent,
     },
     right: {
       way: "it resumes after the last event",
@@ -37,11 +37,14 @@ export const watchScenarios: readonly Scenario[] = [
     symptom: "As in watch-gap, but rare, and one event at a time.",
     remedy:
       "Store the revision of the last applied event, and add one in one place only. Resuming too early is harmless if events are applied by revision.",
-    plan: { ...mirror, faults: ["kill"], faultInterval: 2, duration: 20 },
+    ...mirror,
+    faults: ["kill"],
+    faultInterval: 2,
+    duration: 20,
+    anomaly: missedEvent,
     broken: {
       way: "the watch resumes one revision too late",
       settings: { "workloadOptions.resume": "next-but-one" },
-      failures: missedEvent,
     },
     right: {
       way: "it resumes after the last event",
@@ -57,19 +60,17 @@ export const watchScenarios: readonly Scenario[] = [
     symptom: "Updates are missed under load, but not on a quiet system.",
     remedy:
       "Set the new watch from the revision after the last event. If watches take no revision, set the watch first and then read.",
-    plan: {
-      workload: "mirror",
-      workloadOptions: { oneShot: true },
-      nodes: 3,
-      rate: 60,
-      faults: [],
-      duration: 8,
-      seed: 1,
-    },
+    workload: "mirror",
+    workloadOptions: { oneShot: true },
+    nodes: 3,
+    rate: 60,
+    faults: [],
+    duration: 8,
+    seed: 1,
+    anomaly: missedEvent,
     broken: {
       way: "the next watch starts at the current revision",
       settings: { "workloadOptions.resume": "now" },
-      failures: missedEvent,
     },
     right: {
       way: "it starts after the last event",
@@ -85,21 +86,40 @@ export const watchScenarios: readonly Scenario[] = [
     symptom: "Deleted keys and old values stay in the client's copy.",
     remedy:
       'List all keys again, replace the copy, and watch from the list\'s revision. Kubernetes calls this error "too old resource version".',
-    plan: {
-      workload: "mirror",
-      workloadOptions: { compactions: 0.3 },
-      nodes: 3,
-      rate: 100,
-      faults: ["reset"],
-      faultInterval: 1,
-      duration: 20,
-      seed: 1,
-    },
+    workload: "mirror",
+    workloadOptions: { compactions: 0.3 },
+    nodes: 3,
+    rate: 100,
+    faults: ["reset"],
+    faultInterval: 1,
+    duration: 20,
+    seed: 1,
+    anomaly: missedEvent,
     broken: {
       way: "the watch resumes at the compaction revision",
       settings: { "workloadOptions.compacted": "go-on" },
-      failures: missedEvent,
     },
     right: { way: "the client lists all keys again", settings: { "workloadOptions.compacted": "list" } },
+  },
+  {
+    name: "watch-restore-synced",
+    summary: "a lagging node restores a snapshot, and its watches skip the events in it",
+    guarantee,
+    story:
+      "A follower with open watches is cut off, while the others commit writes and compact their logs. When the partition heals, it gets a snapshot in place of those entries. Its watches count as up to date, and go on at the snapshot's revision. etcd had this bug (PR 9775).",
+    symptom: "A client misses events although it resumes correctly, and its watch reports no error.",
+    remedy:
+      "After a restore, mark every watch as lagging, and send it the missed events from the store's history. If those are compacted, cancel it with a compaction error.",
+    workload: "watch",
+    workloadOptions: { compactions: 0 },
+    nodes: 3,
+    rate: 100,
+    raftkv: { snapshotEvery: 10, catchUpEntries: 2 },
+    faultSchedule: [1, 3, 5].map((at) => ({ at, fault: "partition", target: "follower", duration: 1 })),
+    duration: 7,
+    seed: 1,
+    anomaly: "watch: missed event",
+    broken: { way: "watches count as synced after a restore", settings: { bug: "watch-restore-synced" } },
+    right: { way: "they catch up from the store's history" },
   },
 ];

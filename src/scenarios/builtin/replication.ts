@@ -1,6 +1,6 @@
 /** Scenarios of replication: elections and stale reads. */
-import type { PlanInput } from "../../core/plan.ts";
-import type { Scenario } from "./scenario.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { NamedScenario } from "../scenario.ts";
 
 /** The leader is cut off again and again, and clients on both sides go on. */
 const leaderCutOff: PlanInput = {
@@ -27,7 +27,7 @@ const partitioned = {
   faults: ["partition"],
 };
 
-export const replicationScenarios: readonly Scenario[] = [
+export const replicationScenarios: readonly NamedScenario[] = [
   {
     name: "split-brain",
     summary: "two leaders accept writes, and one side's are lost when the partition heals",
@@ -37,25 +37,17 @@ export const replicationScenarios: readonly Scenario[] = [
     symptom: "One key has two values at one revision, or an acknowledged write is gone.",
     remedy:
       "Require a strict majority, so that any two quorums intersect; neither half of four is then available. Pre-vote and check-quorum do not prevent split brain, and only fencing protects external resources (see lock-outlived).",
-    plan: {
-      workload: "register",
-      workloadOptions: { keys: 1 },
-      nodes: 4,
-      faults: ["partition"],
-      target: "n1,n2|n3,n4",
-      faultInterval: 5,
-      duration: 15,
-      seed: 1,
-    },
-    broken: {
-      way: "half of the nodes count as a quorum",
-      settings: { bug: "quorum-half" },
-      failures: [
-        { checker: "revisions", anomaly: "two writes share a revision" },
-        { checker: "revisions", anomaly: "one revision, two values" },
-      ],
-    },
-    right: { way: "a quorum is a strict majority", settings: {} },
+    workload: "register",
+    workloadOptions: { keys: 1 },
+    nodes: 4,
+    faults: ["partition"],
+    target: "n1,n2|n3,n4",
+    faultInterval: 5,
+    duration: 15,
+    seed: 1,
+    anomaly: ["revisions: two writes share a revision", "revisions: one revision, two values"],
+    broken: { way: "half of the nodes count as a quorum", settings: { bug: "quorum-half" } },
+    right: { way: "a quorum is a strict majority" },
   },
   {
     name: "deposed-leader",
@@ -66,13 +58,11 @@ export const replicationScenarios: readonly Scenario[] = [
     symptom: "A read returns a value that was overwritten seconds before.",
     remedy:
       "Confirm leadership with a quorum before each read (ReadIndex; Ongaro's thesis, 6.4). Check-quorum only shortens the window.",
-    plan: { ...leaderCutOff, workloadOptions: { keys: 1, staleRead: 0, cas: 0, write: 1 } },
-    broken: {
-      way: "the leader reads locally",
-      settings: { bug: "read-without-quorum" },
-      failures: [{ checker: "linearizable", anomaly: "stale read" }],
-    },
-    right: { way: "a quorum confirms each read", settings: {} },
+    ...leaderCutOff,
+    workloadOptions: { keys: 1, staleRead: 0, cas: 0, write: 1 },
+    anomaly: "linearizable: stale read",
+    broken: { way: "the leader reads locally", settings: { bug: "read-without-quorum" } },
+    right: { way: "a quorum confirms each read" },
   },
   {
     name: "deaf-leader",
@@ -83,20 +73,15 @@ export const replicationScenarios: readonly Scenario[] = [
     symptom: "Every request times out, although all nodes are up.",
     remedy:
       "Enable check-quorum: a leader steps down after an election timeout without a majority (Ongaro's thesis, 6.2).",
-    plan: {
-      ...partitioned,
-      target: "deaf",
-      faultInterval: 20,
-      duration: 40,
-      availability: { outage: 8 },
-      seed: 2,
-    },
-    broken: {
-      way: "check-quorum is off",
-      settings: { "raftkv.checkQuorum": false },
-      failures: [{ checker: "availability", anomaly: "long outage" }],
-    },
-    right: { way: "check-quorum is on", settings: {} },
+    ...partitioned,
+    target: "deaf",
+    faultInterval: 20,
+    duration: 40,
+    availability: { outage: 8 },
+    seed: 2,
+    anomaly: "availability: long outage",
+    broken: { way: "check-quorum is off", settings: { "raftkv.checkQuorum": false } },
+    right: { way: "check-quorum is on" },
   },
   {
     name: "rejoining-member",
@@ -107,20 +92,15 @@ export const replicationScenarios: readonly Scenario[] = [
     symptom: "An outage of one or two election timeouts, each time the link heals.",
     remedy:
       "Enable pre-vote: a candidate raises its term only if a majority would vote for it (Ongaro's thesis, 9.6). Check-quorum does not help here.",
-    plan: {
-      ...partitioned,
-      target: "bridge",
-      faultInterval: 10,
-      duration: 40,
-      availability: { outage: 0.5 },
-      seed: 1,
-    },
-    broken: {
-      way: "pre-vote is off",
-      settings: { "raftkv.preVote": false },
-      failures: [{ checker: "availability", anomaly: "long outage" }],
-    },
-    right: { way: "pre-vote is on", settings: {} },
+    ...partitioned,
+    target: "bridge",
+    faultInterval: 10,
+    duration: 40,
+    availability: { outage: 0.5 },
+    seed: 1,
+    anomaly: "availability: long outage",
+    broken: { way: "pre-vote is off", settings: { "raftkv.preVote": false } },
+    right: { way: "pre-vote is on" },
   },
   {
     name: "serializable-reads",
@@ -130,21 +110,16 @@ export const replicationScenarios: readonly Scenario[] = [
       "Any node serves a serializable read from its own state, which may lag by milliseconds or, in a partition, by minutes.",
     symptom: "A client misses an acknowledged write, or a counter goes backwards.",
     remedy: "Use linearizable reads, etcd's default, whenever the result decides the next write.",
-    plan: {
-      workload: "register",
-      workloadOptions: { keys: 1 },
-      nodes: 3,
-      faults: ["partition"],
-      target: "isolate-one",
-      faultInterval: 4,
-      duration: 15,
-      seed: 1,
-    },
-    broken: {
-      way: "reads are serializable",
-      settings: { "workloadOptions.consistency": "serializable" },
-      failures: [{ checker: "linearizable", anomaly: "stale read" }],
-    },
-    right: { way: "reads are linearizable", settings: {} },
+    workload: "register",
+    workloadOptions: { keys: 1 },
+    nodes: 3,
+    faults: ["partition"],
+    target: "isolate-one",
+    faultInterval: 4,
+    duration: 15,
+    seed: 1,
+    anomaly: "linearizable: stale read",
+    broken: { way: "reads are serializable", settings: { "workloadOptions.consistency": "serializable" } },
+    right: { way: "reads are linearizable" },
   },
 ];

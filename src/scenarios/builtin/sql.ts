@@ -1,7 +1,8 @@
 /** Scenarios of SQL databases. */
-import type { Phenomenon } from "../../checkers/isolation/phenomena.ts";
-import type { PlanInput } from "../../core/plan.ts";
-import type { Scenario } from "./scenario.ts";
+import type { Phenomenon } from "../../../checkers/isolation/phenomena.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { Settings } from "../../settings/spellings.ts";
+import type { NamedScenario } from "../scenario.ts";
 
 /** Two sessions run the schedule of one phenomenon, which the application does not expect at any level. */
 function probing(
@@ -9,30 +10,29 @@ function probing(
   system: "postgres" | "mariadb",
   weak: string,
   strong: string,
-): Pick<Scenario, "plan" | "broken" | "right"> {
+): PlanInput & Pick<NamedScenario, "anomaly" | "broken" | "right"> {
   const workloadOptions = { phenomena: [phenomenon], allow: [], rounds: 5 };
   const at = (level: string) => ({
     way: `at ${level.replace("-", " ")}`,
     settings: { [`${system}.isolation`]: level },
   });
   return {
-    plan: {
-      system,
-      place: "processes",
-      workload: "isolation",
-      workloadOptions,
-      concurrency: 2,
-      faults: [],
-      rate: 0,
-      duration: 60,
-    },
-    broken: { ...at(weak), failures: [{ checker: "isolation", anomaly: phenomenon }] },
+    system,
+    place: "processes",
+    workload: "isolation",
+    workloadOptions,
+    concurrency: 2,
+    faults: [],
+    rate: 0,
+    duration: 60,
+    anomaly: `isolation: ${phenomenon}`,
+    broken: at(weak),
     right: at(strong),
   };
 }
 
 /** With this seed, one partition begins after 1.9 s and outlasts the load. */
-const primaryCutOff: PlanInput = {
+const primaryCutOff: PlanInput & Settings = {
   system: "postgres",
   place: "processes",
   workload: "set",
@@ -44,10 +44,10 @@ const primaryCutOff: PlanInput = {
   faultInterval: 10,
   duration: 8,
   seed: 94,
-  ...{ postgres: { failoverMs: 600 } },
+  postgres: { failoverMs: 600 },
 };
 
-export const sqlScenarios: readonly Scenario[] = [
+export const sqlScenarios: readonly NamedScenario[] = [
   {
     name: "sql-dirty-read",
     summary: "a transaction reads a value that is then rolled back",
@@ -98,12 +98,9 @@ export const sqlScenarios: readonly Scenario[] = [
     symptom: "Rows that were committed just before the failover are gone.",
     remedy:
       "Name the standby in `synchronous_standby_names`. Commits then wait for it, and stall while it is unreachable.",
-    plan: primaryCutOff,
-    broken: {
-      way: "replication is asynchronous",
-      settings: { "postgres.synchronous": false },
-      failures: [{ checker: "set", anomaly: "lost element" }],
-    },
+    ...primaryCutOff,
+    anomaly: "set: lost element",
+    broken: { way: "replication is asynchronous", settings: { "postgres.synchronous": false } },
     right: { way: "a commit waits for the standby", settings: { "postgres.synchronous": true } },
   },
 ];

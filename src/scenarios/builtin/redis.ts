@@ -1,8 +1,7 @@
 /** Scenarios of real Redis servers. */
-import type { PlanInput } from "../../core/plan.ts";
-import type { Scenario } from "./scenario.ts";
+import type { NamedScenario } from "../scenario.ts";
 
-export const redisScenarios: readonly Scenario[] = [
+export const redisScenarios: readonly NamedScenario[] = [
   {
     name: "redis-failover-loses-writes",
     summary: "Sentinel replaces a partitioned Redis primary, and the writes that it acknowledged are lost",
@@ -12,27 +11,22 @@ export const redisScenarios: readonly Scenario[] = [
     symptom: "Acknowledged writes are gone after a failover, although every one was synced to disk.",
     remedy:
       "`min-replicas-to-write` shortens the window, and `WAIT` tells which writes were replicated. Data that must survive belongs in a store with consensus.",
-    plan: {
-      system: "redis",
-      place: "processes",
-      workload: "set",
-      workloadOptions: { reads: 0, consistency: "eventual", settleMs: 0 },
-      nodes: 3,
-      concurrency: 3,
-      rate: 20,
-      faults: ["partition"],
-      target: "n1|n2,n3",
-      // With this seed the partition begins at once, and outlasts the load.
-      faultInterval: 20,
-      duration: 10,
-      seed: 386,
-      redis: { downAfterMs: 500 },
-    } as PlanInput,
-    broken: {
-      way: "replication is asynchronous",
-      settings: {},
-      failures: [{ checker: "set", anomaly: "lost element" }],
-    },
+    system: "redis",
+    place: "processes",
+    workload: "set",
+    workloadOptions: { reads: 0, consistency: "eventual", settleMs: 0 },
+    nodes: 3,
+    concurrency: 3,
+    rate: 20,
+    faults: ["partition"],
+    target: "n1|n2,n3",
+    // With this seed the partition begins at once, and outlasts the load.
+    faultInterval: 20,
+    duration: 10,
+    seed: 386,
+    redis: { downAfterMs: 500 },
+    anomaly: "set: lost element",
+    broken: { way: "replication is asynchronous" },
     right: { none: "Redis's manual says that not even WAIT makes a failover safe" },
   },
   {
@@ -45,24 +39,19 @@ export const redisScenarios: readonly Scenario[] = [
     symptom: "The counter is lower than the acknowledged increments, without any error.",
     remedy:
       "Give each holder a fencing token, and have the resource reject old ones. Neither a longer time to live nor Redlock helps: a pause can outlast both.",
-    plan: {
-      system: "redis",
-      place: "processes",
-      workload: "counter",
-      workloadOptions: { reads: 0.2 },
-      nodes: 1,
-      concurrency: 4,
-      rate: 40,
-      faults: [],
-      duration: 3,
-      seed: 1,
-      redis: { lockMs: 100, pauses: 0.3 },
-    } as PlanInput,
-    broken: {
-      way: "the holder writes unconditionally",
-      settings: { "redis.fencing": false },
-      failures: [{ checker: "counter", anomaly: "value below the bounds" }],
-    },
+    system: "redis",
+    place: "processes",
+    workload: "counter",
+    workloadOptions: { reads: 0.2 },
+    nodes: 1,
+    concurrency: 4,
+    rate: 40,
+    faults: [],
+    duration: 3,
+    seed: 1,
+    redis: { lockMs: 100, pauses: 0.3 },
+    anomaly: "counter: value below the bounds",
+    broken: { way: "the holder writes unconditionally", settings: { "redis.fencing": false } },
     right: { way: "each write carries a fencing token", settings: { "redis.fencing": true } },
   },
 ];

@@ -1,0 +1,112 @@
+/** What `faultline repro` prints of a scenario. A file is the user's text, so its words are made printable. */
+import { stdout } from "node:process";
+import pc from "picocolors";
+import { mergeScopes, type Scope } from "../../../../core/scope.ts";
+import { evidenceOf } from "../../../findings/presence.ts";
+import { setFlags } from "../../../run/repeat-line.ts";
+import type { StoredRun } from "../../../run/stored-run.ts";
+import { type Outcome, shownBy } from "../../../scenarios/runner.ts";
+import { type FormName, formOf, type Scenario } from "../../../scenarios/scenario.ts";
+import { outcomeInWords } from "../../../scenarios/words.ts";
+import { headlineOf, omissionLines, runJson } from "../../output/print.ts";
+import { printable, verdictLabel } from "../../output/terminal.ts";
+
+export interface Shown extends Outcome<StoredRun> {
+  readonly form: FormName;
+}
+
+const VERDICTS = ["valid", "invalid", "unknown"] as const;
+
+/** `changes` are the flags of `--set`. With them, the scenario's own words may be untrue of its runs. */
+export function printHeading({ name, summary, story, broken }: Scenario, changes: string): void {
+  const text = changes === "" ? story : `These runs differ from the scenario by ${changes}.`;
+  stdout.write(`${pc.bold(printable(name))}${summary === undefined ? "" : `: ${printable(summary)}`}\n`);
+  if (text !== undefined) stdout.write(`\n${printable(text)}\n`);
+  if (text !== undefined || broken !== undefined) stdout.write("\n");
+}
+
+export function printForms(scenario: Scenario, shown: readonly Shown[], changes: string): void {
+  if (scenario.broken === undefined) for (const each of shown) printRegression(scenario, each);
+  else printComparison(scenario, shown, changes);
+}
+
+function printRegression(scenario: Scenario, shown: Shown): void {
+  const { code, run } = shown;
+  const words = printable(outcomeInWords(scenario, "right", shown));
+  stdout.write(`${verdictLabel(VERDICTS[code])}  ${code === 1 ? printable(headlineOf(run)) : words}\n`);
+  const lines = [
+    ...(code === 1 ? [words] : []),
+    ...(code === 1 && shownBy(scenario, run) ? adviceOf(scenario) : []),
+    ...omissionLines(run.result),
+    `report: ${run.report}`,
+    ...(code === 0 ? [] : [`repeat: ${run.repeat}`]),
+  ];
+  for (const line of lines) stdout.write(`  ${line}\n`);
+}
+
+function printComparison(scenario: Scenario, shown: readonly Shown[], changes: string): void {
+  const wayOf = (form: FormName): string => {
+    const { way, settings } = formOf(scenario, form);
+    return changes === ""
+      ? printable(way ?? (setFlags(settings).join(" ") || "the plan as it is"))
+      : "with --set";
+  };
+  const width = Math.max(...shown.map(({ form }) => wayOf(form).length));
+  for (const each of shown) {
+    const { form, code, run, presence } = each;
+    const isCounted = form === "right" && presence !== undefined && code !== 1;
+    const label = verdictLabel(isCounted ? VERDICTS[code] : run.result.validity, 7);
+    const found = isCounted ? outcomeInWords(scenario, form, each) : headlineOf(run);
+    stdout.write(`${form.padEnd(6)}  ${wayOf(form).padEnd(width)}  ${label}  ${printable(found)}\n`);
+  }
+  if (scenario.right.none) stdout.write(`right   there is none: ${printable(scenario.right.none)}\n`);
+  for (const line of [...observedIn(scenario, shown), ...adviceOf(scenario)]) stdout.write(`\n${line}\n`);
+  stdout.write("\n");
+  const advice =
+    changes === ""
+      ? "the bug does not show in every run; raise --trials to try more often"
+      : `${changes} may have removed the bug; if not, raise --trials to try more often`;
+  for (const each of shown) {
+    const { form, code, run, presence } = each;
+    stdout.write(`${form.padEnd(6)}  ${code === 0 ? pc.green("as expected") : pc.red("not as expected")}\n`);
+    const isMissed = form === "broken" && code !== 0;
+    const lines = [
+      ...(isMissed
+        ? [code === 2 && !presence ? advice : printable(outcomeInWords(scenario, form, each))]
+        : []),
+      ...omissionLines(run.result, "the report", 8),
+      `report: ${run.report}`,
+      `repeat: ${run.repeat}`,
+    ];
+    for (const line of lines) stdout.write(`        ${line}\n`);
+  }
+}
+
+/** The checker's explanation of the broken form's anomaly. */
+function observedIn(scenario: Scenario, shown: readonly Shown[]): string[] {
+  const { run } = shown.find(({ form }) => form === "broken") ?? {};
+  const failure = run && shownBy(scenario, run)?.failure;
+  const verdict = run?.result.verdicts.find(({ checker }) => checker === failure?.checker);
+  const anomaly = verdict?.anomalies.find(({ name }) => name === failure?.anomaly);
+  return paragraph("Observed.", anomaly?.explanation);
+}
+
+function adviceOf({ symptom, remedy }: Scenario): string[] {
+  return [...paragraph("Symptom.", symptom), ...paragraph("Fix.", remedy)];
+}
+
+function paragraph(title: string, text: string | undefined): string[] {
+  return text === undefined ? [] : [`${pc.bold(title)} ${printable(text)}`];
+}
+
+/** What `--json` has of one scenario. */
+export function scenarioJson({ name }: Scenario, shown: readonly Shown[]): { readonly scope: Scope } {
+  const forms = shown.map(({ form, code, run, presence }) => ({
+    form,
+    expected: code === 0,
+    ...(presence && { presence: presence.state, ...evidenceOf(presence), why: presence.why }),
+    ...runJson(run),
+  }));
+  const json = { scenario: name, forms, scope: mergeScopes(shown.map(({ run }) => run.result.scope)) };
+  return json;
+}

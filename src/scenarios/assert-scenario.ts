@@ -1,0 +1,70 @@
+/** Scenario files as tests, in any test runner. */
+import { AssertionError } from "node:assert";
+import { resolve as absolute } from "node:path";
+import { UsageError } from "../../core/usage-error.ts";
+import { projectOf } from "../project/config.ts";
+import { findConfig, loadProject } from "../project/load.ts";
+import { isDeterministic } from "../registry.ts";
+import { placeIn } from "../run/resolve.ts";
+import { type PlanRequest, prepare, type RunOptions } from "../run/run-plan.ts";
+import { storedStory } from "../run/run-report.ts";
+import { runAndStore, runInMemory, type StoredRun } from "../run/stored-run.ts";
+import { withOverrides } from "../settings/spellings.ts";
+import { readScenarioFile, scenarioFiles } from "../store/scenario-files.ts";
+import { runForm } from "./runner.ts";
+import { formsOf, parseScenario, planOf } from "./scenario.ts";
+import { outcomeInWords } from "./words.ts";
+
+/** The options of {@link assertScenario}. */
+export interface ScenarioOptions extends RunOptions {
+  /** Plan fields by their path, such as `place` or `seed`, which override those of the file. */
+  readonly settings?: { readonly [path: string]: unknown };
+  /** The most runs of each form. If that is too few to tell, the test fails. */
+  readonly trials?: number;
+}
+
+/**
+ * Runs a scenario file, or all in a folder, as `faultline repro` does. It rejects if a right form has a violation, if too
+ * few of its runs pass, or if a broken form no longer fails. Without `config`, it loads faultline.config.ts if there is one.
+ *
+ * @example
+ * await assertScenario("scenarios/stale-read.yaml", { settings: { place: "docker" } });
+ */
+export async function assertScenario(path: string, options: ScenarioOptions = {}): Promise<void> {
+  const { store = "store", config, settings = {}, trials: most, yes = false } = options;
+  if (most !== undefined && !(Number.isSafeInteger(most) && most >= 1))
+    throw new UsageError(`trials: ${most} is not a whole number of at least 1`);
+  const attaching = { attachments: [], isConfirmed: yes };
+  const project = config
+    ? projectOf(config, "config", attaching)
+    : await loadProject({ configFile: findConfig("."), attaching });
+  const forms = scenarioFiles(path).flatMap((file) => {
+    const scenario = parseScenario(readScenarioFile(file), file);
+    return formsOf(scenario).map((form) => {
+      const request = withOverrides(planOf(scenario, form, project), settings) as PlanRequest;
+      const { input } = prepare(request, options, project);
+      return { scenario, form, plan: { ...input, place: placeIn(input, project) } };
+    });
+  });
+  const failures: string[] = [];
+  for (const { scenario, form, plan } of forms) {
+    // A deterministic run can be repeated, so it is stored only if it fails the test.
+    const repeats = isDeterministic(plan);
+    const outcome = await runForm(scenario, form, plan, {
+      run: (each) => (repeats ? runInMemory(each, project) : runAndStore(each, project, store)),
+      most,
+    });
+    if (outcome.code === 0) continue;
+    const run = repeats ? await runAndStore(outcome.plan, project, store) : (outcome.run as StoredRun);
+    const headline = storedStory(run.directory.path, project, run)?.headline ?? run.result.summary;
+    const lines = [
+      `${scenario.name}${scenario.broken ? `, ${form} form` : ""}: ${outcomeInWords(scenario, form, outcome)}`,
+      ...(run.result.validity === "invalid" ? [headline] : []),
+      `report: ${absolute(run.report)}`,
+      `repeat: ${run.repeat}`,
+    ];
+    failures.push(lines.join("\n"));
+  }
+  if (failures.length > 0)
+    throw new AssertionError({ message: failures.join("\n\n"), stackStartFn: assertScenario });
+}

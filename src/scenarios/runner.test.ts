@@ -1,0 +1,94 @@
+import { describe, expect, it } from "vitest";
+import { History } from "../../core/history/history.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { parseBuiltin } from "./builtin/index.ts";
+import { runForm } from "./runner.ts";
+import { type FormName, type NamedScenario, parseScenario } from "./scenario.ts";
+
+/** "valid", "unknown", "vacuous", or the name of an anomaly. */
+function runWith(kind: string): Run {
+  const validity = { valid: "valid", vacuous: "valid", unknown: "unknown" }[kind] ?? "invalid";
+  const anomalies = validity === "invalid" ? [{ name: kind, witness: [], explanation: kind }] : [];
+  const verdicts = [{ checker: "linearizable", validity, anomalies }];
+  const result = { validity, vacuous: kind === "vacuous", summary: kind, nodeEnds: [], verdicts };
+  return { result, history: new History([]) } as unknown as Run;
+}
+
+/** The last of `kinds` repeats. */
+async function play(file: object, form: FormName, kinds: readonly string[], most?: number) {
+  const plans: PlanInput[] = [];
+  const fields = { anomaly: "linearizable: stale read", seed: 5, ...file };
+  const scenario = "name" in file ? parseBuiltin(fields as NamedScenario) : parseScenario(fields, "a.yaml");
+  const run = async (plan: PlanInput) => runWith(kinds[plans.push(plan) - 1] ?? (kinds.at(-1) as string));
+  const outcome = await runForm(scenario, form, scenario.settings, { run, most });
+  return { ...outcome, shown: outcome.run.result.summary, seeds: plans.map(({ seed }) => seed) };
+}
+
+describe("a regression test", () => {
+  const sure = { failed: "20 of 20" };
+
+  it.each([
+    [sure, 10],
+    [{ failed: "5 of 20" }, 51],
+    [{}, 66],
+    [{ broken: {} }, 66],
+  ])("with %j passes after %i seeds, of which its own is the first", async (file, runs) => {
+    const { code, seeds } = await play(file, "right", ["valid"]);
+    expect([code, seeds[0], seeds.length, new Set(seeds).size]).toEqual([0, 5, runs, runs]);
+  });
+
+  it.each(["stale read", "lost write"])("fails at the first run with a %s", async (anomaly) => {
+    const outcome = await play(sure, "right", ["valid", "unknown", anomaly, "valid"]);
+    expect(outcome).toMatchObject({ code: 1, shown: anomaly, plan: { seed: 7 }, seeds: [5, 6, 7] });
+  });
+
+  it.each(["vacuous", "unknown"])("counts no run that is %s", async (kind) => {
+    expect(await play(sure, "right", ["valid", kind])).toMatchObject({ code: 2, shown: kind });
+    const late = await play(sure, "right", [kind, kind, "valid"]);
+    expect([late.code, late.shown, late.seeds.length]).toEqual([0, "valid", 12]);
+  });
+
+  it("cannot tell from too few runs", async () => {
+    expect(await play(sure, "right", ["valid"], 9)).toMatchObject({ code: 2, presence: { counted: 9 } });
+    expect(await play(sure, "right", ["valid"], 10)).toMatchObject({ code: 0 });
+  });
+
+  it("rejects if its plan cannot be run", async () => {
+    const run = () => Promise.reject(new UsageError("no such backend"));
+    const scenario = parseScenario({ nodes: 3 }, "a.yaml");
+    await expect(runForm(scenario, "right", {}, { run })).rejects.toThrow("no such backend");
+  });
+});
+
+it.each([
+  [["valid", "lost write", "stale read"], 0, "stale read"],
+  [["lost write", "valid"], 1, "lost write"],
+  [["valid"], 2, "valid"],
+])("a broken form whose runs are %j, ends with %i", async (kinds, code, shown) => {
+  expect(await play({ broken: {}, failed: "20 of 20" }, "broken", kinds)).toMatchObject({ code, shown });
+});
+
+describe("a built-in scenario", () => {
+  it.each([
+    ["broken", undefined, ["stale read"], 0, [5]],
+    ["broken", undefined, ["lost write"], 1, [5]],
+    ["broken", undefined, ["valid", "stale read"], 2, [5]],
+    ["broken", "docker", ["valid", "unknown", "stale read"], 0, [5, 5, 5]],
+    ["broken", "docker", ["lost write", "stale read"], 0, [5, 5]],
+    ["broken", "processes", ["valid", "valid", "valid", "stale read"], 2, [5, 5, 5]],
+    ["right", undefined, ["valid"], 0, [5]],
+    ["right", undefined, ["vacuous"], 2, [5]],
+    ["right", "docker", ["lost write", "valid"], 1, [5]],
+  ] as const)("of a %s form on %s with the runs %j ends with %i", async (form, place, kinds, code, seeds) => {
+    expect(await play({ name: "a", broken: {}, place }, form, kinds)).toMatchObject({ code, seeds });
+  });
+});
+
+it.each([["stale read"], [undefined]])(
+  "a broken form whose anomaly is %s takes a stale read",
+  async (anomaly) => {
+    expect(await play({ broken: {}, anomaly }, "broken", ["stale read"])).toMatchObject({ code: 0 });
+  },
+);

@@ -1,0 +1,124 @@
+/** Runs one form of a scenario until its result is known. The command line, suites and tests all come here. */
+import type { PlanInput } from "../../core/plan.ts";
+import { exitCode } from "../../core/result.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { type Presence, presenceOf } from "../findings/presence.ts";
+import type { Rate } from "../findings/reproducer.ts";
+import { isNamed, type Violation, violationsOf } from "../findings/violation.ts";
+import { isDeterministic } from "../registry.ts";
+import type { FormName, Scenario } from "./scenario.ts";
+
+type Checked = Pick<Run, "result" | "history">;
+
+interface Trials<R> {
+  /** Runs a plan. It gets the number of earlier runs. */
+  run(plan: PlanInput, earlier: number): Promise<R>;
+  /** The most runs. */
+  readonly most?: number | undefined;
+  /** The first variation after the plan itself. */
+  readonly first?: number | undefined;
+}
+
+export interface Outcome<R> {
+  /** 0: as expected. 1: a violation that the form should not have. 2: it cannot tell, or a broken form has passed. */
+  readonly code: 0 | 1 | 2;
+  /** The run that shows the result best, and its plan. */
+  readonly run: R;
+  readonly plan: PlanInput;
+  /** Missing if the form was only demonstrated. */
+  readonly presence?: Presence;
+}
+
+const UNMEASURED: Rate = { failed: 0, runs: 0 };
+/** How often a form is demonstrated on real servers while it shows nothing. */
+const REAL_ATTEMPTS = 3;
+
+/** The plan must name its backend, unless that is the simulator. Rejects with the first error of a run. */
+export async function runForm<R extends Run>(
+  scenario: Scenario,
+  form: FormName,
+  plan: PlanInput,
+  trials: Trials<R>,
+): Promise<Outcome<R>> {
+  if (scenario.isDemonstration) return demonstrate(scenario, form, plan, trials);
+  if (form === "right") return runRegression(plan, scenario.rate, trials);
+  const found = await search(plan, scenario.rate, trials, (run) => shownBy(scenario, run) !== undefined);
+  return { ...found, code: departure(scenario, form, found.run) };
+}
+
+/** Runs the seeds and timings of a plan until one has any violation, or enough have passed for its `rate`. */
+export async function runRegression<R extends Run>(
+  plan: PlanInput,
+  rate: Rate | undefined,
+  trials: Trials<R>,
+): Promise<Required<Outcome<R>>> {
+  const found = await search(plan, rate, trials, ({ result }) => result.validity === "invalid");
+  return { ...found, code: ({ gone: 0, there: 1, unknown: 2 } as const)[found.presence.state] };
+}
+
+async function search<R extends Run>(
+  given: PlanInput,
+  rate: Rate = UNMEASURED,
+  { run, most = Infinity, first }: Trials<R>,
+  shows: (run: Run) => boolean,
+): Promise<Omit<Required<Outcome<R>>, "code">> {
+  type Made = Pick<Outcome<R>, "run" | "plan">;
+  /** The first run of each exit code, unless a later one shows the bug. */
+  const examples: (Made | undefined)[] = [];
+  const errors: unknown[] = [];
+  let runs = 0;
+  const presence = await presenceOf([{ plan: given, ...rate }], {
+    first,
+    shows,
+    limit: () => (runs < most ? undefined : "it needs more trials"),
+    async run(plan) {
+      const made = await run(plan, runs++).catch((error: unknown) => {
+        errors.push(error);
+        throw error;
+      });
+      const code = exitCode(made.result);
+      if (examples[code] === undefined || shows(made)) examples[code] = { run: made, plan };
+      return made;
+    },
+  });
+  // A finding's plan may be out of date, but a scenario that cannot be run is a mistake in its file.
+  if (errors.length > 0) throw errors[0];
+  const [passed, failed, undecided] = examples;
+  const isShort = presence.state === "gone" || (runs >= most && presence.counted > 0);
+  return { ...((failed ?? (isShort ? passed : undecided) ?? passed) as Made), presence };
+}
+
+/** Runs a form, and again while it proves nothing either way. */
+async function demonstrate<R extends Run>(
+  scenario: Scenario,
+  form: FormName,
+  given: PlanInput,
+  trials: Trials<R>,
+): Promise<Outcome<R>> {
+  const repeats = isDeterministic(given);
+  const { most = repeats ? 1 : REAL_ATTEMPTS } = trials;
+  for (let earlier = 0; ; earlier++) {
+    // A simulated run would only repeat itself, so each further one has the next seed.
+    const plan = earlier > 0 && repeats ? { ...given, seed: (given.seed ?? 0) + earlier } : given;
+    const run = await trials.run(plan, earlier);
+    const code = departure(scenario, form, run);
+    // A broken form ends at its first violation, which may be another symptom of the same mistake.
+    const isSettled = form === "broken" ? code === 0 : code !== 2;
+    if (isSettled || earlier + 1 >= most) return { code, run, plan };
+  }
+}
+
+/** How far one run is from what its form should show, as the `code` of an outcome. */
+export function departure(scenario: Scenario, form: FormName, run: Checked): 0 | 1 | 2 {
+  if (form === "right") return exitCode(run.result);
+  if (shownBy(scenario, run) !== undefined) return 0;
+  return run.result.validity === "invalid" ? 1 : 2;
+}
+
+/** The first of the scenario's anomalies that a run has. A name may leave out its checker. */
+export function shownBy({ anomalies }: Scenario, run: Checked): Violation | undefined {
+  const violations = violationsOf(run, true);
+  const named = (name: string): readonly Violation[] =>
+    violations.filter((each) => isNamed(each, name) || each.failure.anomaly === name);
+  return (anomalies.length === 0 ? violations : anomalies.flatMap(named))[0];
+}

@@ -1,0 +1,28 @@
+/** The outcome of a scenario's form, in one line. */
+import type { Run } from "../../core/runner/run.ts";
+import { counted } from "../../reports/html/format.ts";
+import type { Presence } from "../findings/presence.ts";
+import { violationsOf } from "../findings/violation.ts";
+import { passesInWords, rateInWords } from "../findings/words.ts";
+import { type Outcome, shownBy } from "./runner.ts";
+import type { FormName, Scenario } from "./scenario.ts";
+
+export function outcomeInWords(scenario: Scenario, form: FormName, { run, presence }: Outcome<Run>): string {
+  const { validity, summary } = run.result;
+  if (validity === "invalid") {
+    const own = shownBy(scenario, run);
+    const which = presence?.state === "there" ? `run ${presence.runs}` : "it";
+    const signature = (own ?? violationsOf(run)[0])?.signature ?? summary;
+    return `${which} fails with ${signature}${own ? "" : `, and not with ${scenario.anomalies.join(" or ")}`}`;
+  }
+  if (form === "broken") return `the bug did not show in ${counted(presence?.runs ?? 1, "run")}`;
+  return presence === undefined ? summary : passedInWords(presence);
+}
+
+/** Of runs without a violation. */
+export function passedInWords(presence: Presence): string {
+  const { state, counted: passes, rate, why } = presence;
+  if (state !== "gone") return `${why}; ${passesInWords(presence)}`;
+  const before = rate.failed > 0 ? `with the bug, ${rate.failed} of ${rate.runs} did` : rateInWords(rate);
+  return `0 of ${passes} runs fail; ${before}`;
+}
