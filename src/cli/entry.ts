@@ -13,6 +13,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { Interrupted } from "../campaign/progress.ts";
 import { reportOmissionsTo } from "../run/best-effort.ts";
 import { fileProblem } from "../store/file-errors.ts";
+import { resetCommandState } from "./command-state.ts";
 import { shortenHelp } from "./help.ts";
 import { noteSpellings } from "./options/options.ts";
 import { heedRepeats } from "./options/repeated-flags.ts";
@@ -45,6 +46,7 @@ function prepare(command: Command, path: string): void {
 
 /** Runs what the process was called with. */
 export async function runProgram(root: Command): Promise<void> {
+  resetCommandState();
   prepare(root, root.name());
   reportOmissionsTo(warn);
   // A reader that closes the pipe (`| head`) is no failure: the work continues, and its exit code holds.

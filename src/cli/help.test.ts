@@ -1,10 +1,13 @@
 import { tmpdir } from "node:os";
 import type { Command } from "commander";
 import { describe, expect, it } from "vitest";
+import { version } from "../../core/version.ts";
 import { offeredBy } from "../compatibility/testing/help.ts";
-import { root } from "./program.ts";
+import { programFor } from "./program.ts";
+import { queuePassword } from "./queue-password.ts";
 import { inProcess } from "./testing/in-process.ts";
 
+const root = await programFor([]);
 const SCREEN = { lines: 40, columns: 100 };
 
 const call = (line: string) => inProcess(line.split(" ").filter(Boolean), tmpdir());
@@ -65,4 +68,19 @@ it("has --open wherever it has --page", () => {
       options.some(({ long }) => long === flag) ? path : [],
     );
   expect(having("--open").filter((path) => !path.endsWith("serve"))).toEqual(having("--page"));
+});
+
+it("loads only the command that is named, and none for the version", async () => {
+  const loadedFor = async (...words: string[]): Promise<string[]> =>
+    (await programFor(words)).commands.map((command) => command.name());
+  for (const command of root.commands)
+    expect(await loadedFor(command.name(), "-h")).toEqual([command.name()]);
+  expect(await loadedFor("--version")).toEqual([]);
+  expect(await call("--version")).toMatchObject({ code: 0, out: `${version}\n` });
+});
+
+it("hides the password of a queue from the systems of every command", async () => {
+  process.env.FAULTLINE_QUEUE_PASSWORD = "secret";
+  await programFor(["run"]);
+  expect([process.env.FAULTLINE_QUEUE_PASSWORD, queuePassword()]).toEqual([undefined, "secret"]);
 });

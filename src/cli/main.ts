@@ -3,8 +3,8 @@
 import { warnIfStale } from "../store/stale-build.ts";
 import { runProgram } from "./entry.ts";
 import { exitNow } from "./exit.ts";
-import { root } from "./program.ts";
+import { programFor } from "./program.ts";
 
 warnIfStale();
-await runProgram(root);
+await runProgram(await programFor(process.argv.slice(2)));
 await exitNow();

@@ -1,79 +1,87 @@
-/** The tree of commands. */
+/** The tree of commands. Loading all of them takes a second, so a call gets only the one that it names. */
 
 import { Command } from "commander";
 import { version } from "../../core/version.ts";
-import { acceptCommand } from "./commands/campaign/accept.ts";
-import { exploreCommand } from "./commands/campaign/explore.ts";
-import { huntCommand } from "./commands/campaign/hunt.ts";
-import { mergeCommand } from "./commands/campaign/merge.ts";
-import { suiteCommand } from "./commands/campaign/suite.ts";
-import { sweepCommand } from "./commands/campaign/sweep.ts";
-import { tuneCommand } from "./commands/campaign/tune.ts";
-import { workerCommand } from "./commands/campaign/worker.ts";
-import { zooCommand } from "./commands/campaign/zoo.ts";
-import { compatCommand } from "./commands/etcd/compat.ts";
-import { kvCommand } from "./commands/etcd/kv.ts";
-import { preflightCommand } from "./commands/etcd/preflight.ts";
-import { doctorCommand } from "./commands/project/doctor.ts";
-import { initCommand } from "./commands/project/init.ts";
-import { listCommand } from "./commands/project/list.ts";
-import { demoCommand } from "./commands/run/demo.ts";
-import { futuresCommand } from "./commands/run/futures.ts";
-import { maelstromCommand } from "./commands/run/maelstrom.ts";
-import { replayCommand } from "./commands/run/replay.ts";
-import { reproCommand } from "./commands/run/repro.ts";
-import { runCommand } from "./commands/run/run.ts";
-import { shrinkCommand } from "./commands/run/shrink.ts";
-import { checkCommand } from "./commands/store/check.ts";
-import { compareCommand } from "./commands/store/compare.ts";
-import { exportCommand } from "./commands/store/export.ts";
-import { reportCommand } from "./commands/store/report.ts";
-import { serveCommand } from "./commands/store/serve.ts";
 import { configOption } from "./options/options.ts";
-import { ignoreProject, openProject } from "./project.ts";
+import { takeQueuePassword } from "./queue-password.ts";
 
 const ADVICE = `
 Use run for one test, explore for a service's calls, hunt for unknown bugs, and suite every night.
 Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 usage error, 255 internal error.`;
 
-/** The commands, by job. The first screen has those that help.ts names. */
-const groups: { readonly [heading: string]: readonly Command[] } = {
-  "Get started": [demoCommand(), initCommand(), doctorCommand(), listCommand()],
-  "Test your own service": [
-    runCommand(),
-    exploreCommand(),
-    huntCommand(),
-    sweepCommand(),
-    maelstromCommand(),
-  ],
-  "Run a suite every night": [
-    suiteCommand(),
-    serveCommand(),
-    acceptCommand(),
-    workerCommand(),
-    mergeCommand(),
-  ],
-  "Reproduce a failure": [reproCommand(), replayCommand(), shrinkCommand(), futuresCommand()],
-  "Compare tunings": [tuneCommand(), compareCommand()],
-  "Send a report": [reportCommand(), checkCommand(), exportCommand()],
-  "Work with etcd and the built-in store": [preflightCommand(), compatCommand(), kvCommand(), zooCommand()],
-};
+type Loaders = { readonly [name: string]: () => Promise<Command> };
 
-export const root = new Command("faultline")
-  .description("Injects faults into a distributed system and checks whether it keeps its guarantees.")
-  .version(version)
-  .addHelpText("after", ADVICE);
-for (const [heading, commands] of Object.entries(groups))
-  for (const command of commands) root.addCommand(command.helpGroup(`${heading}:`));
-root.commandsGroup("Get started:").helpCommand(true);
+/** The commands, by job. The first screen has those that help.ts names. */
+const GROUPS: { readonly [heading: string]: Loaders } = {
+  "Get started": {
+    demo: async () => (await import("./commands/run/demo.ts")).demoCommand(),
+    init: async () => (await import("./commands/project/init.ts")).initCommand(),
+    doctor: async () => (await import("./commands/project/doctor.ts")).doctorCommand(),
+    list: async () => (await import("./commands/project/list.ts")).listCommand(),
+  },
+  "Test your own service": {
+    run: async () => (await import("./commands/run/run.ts")).runCommand(),
+    explore: async () => (await import("./commands/campaign/explore.ts")).exploreCommand(),
+    hunt: async () => (await import("./commands/campaign/hunt.ts")).huntCommand(),
+    sweep: async () => (await import("./commands/campaign/sweep.ts")).sweepCommand(),
+    maelstrom: async () => (await import("./commands/run/maelstrom.ts")).maelstromCommand(),
+  },
+  "Run a suite every night": {
+    suite: async () => (await import("./commands/campaign/suite.ts")).suiteCommand(),
+    serve: async () => (await import("./commands/store/serve.ts")).serveCommand(),
+    accept: async () => (await import("./commands/campaign/accept.ts")).acceptCommand(),
+    worker: async () => (await import("./commands/campaign/worker.ts")).workerCommand(),
+    merge: async () => (await import("./commands/campaign/merge.ts")).mergeCommand(),
+  },
+  "Reproduce a failure": {
+    repro: async () => (await import("./commands/run/repro.ts")).reproCommand(),
+    replay: async () => (await import("./commands/run/replay.ts")).replayCommand(),
+    shrink: async () => (await import("./commands/run/shrink.ts")).shrinkCommand(),
+    futures: async () => (await import("./commands/run/futures.ts")).futuresCommand(),
+  },
+  "Compare tunings": {
+    tune: async () => (await import("./commands/campaign/tune.ts")).tuneCommand(),
+    compare: async () => (await import("./commands/store/compare.ts")).compareCommand(),
+  },
+  "Send a report": {
+    report: async () => (await import("./commands/store/report.ts")).reportCommand(),
+    check: async () => (await import("./commands/store/check.ts")).checkCommand(),
+    export: async () => (await import("./commands/store/export.ts")).exportCommand(),
+  },
+  "Work with etcd and the built-in store": {
+    preflight: async () => (await import("./commands/etcd/preflight.ts")).preflightCommand(),
+    compat: async () => (await import("./commands/etcd/compat.ts")).compatCommand(),
+    kv: async () => (await import("./commands/etcd/kv.ts")).kvCommand(),
+    zoo: async () => (await import("./commands/campaign/zoo.ts")).zooCommand(),
+  },
+};
 
 /** Commands that never run a project's code, and those that are about the built-in store alone. */
 const WITHOUT_CODE = ["accept", "init", "compare", "compat", "export", "preflight", "kv"];
 const BUILT_IN = ["demo", "repro"];
-for (const command of root.commands.filter((each) => ![...WITHOUT_CODE, ...BUILT_IN].includes(each.name()))) {
-  command.hook("preAction", () => openProject(command));
-  if (command.commands.length === 0) command.addOption(configOption());
+
+/** The tree for these words of a command line. If they name no command it has all, for the help and for suggestions. */
+export async function programFor([first = ""]: readonly string[]): Promise<Command> {
+  takeQueuePassword();
+  const root = new Command("faultline")
+    .description("Injects faults into a distributed system and checks whether it keeps its guarantees.")
+    .version(version)
+    .addHelpText("after", ADVICE);
+  const all = Object.entries(GROUPS).flatMap(([heading, loaders]) =>
+    Object.entries(loaders).map(([name, load]) => ({ heading, name, load })),
+  );
+  const named = all.filter(({ name }) => name === first);
+  const needed = named.length > 0 || ["--version", "-V"].includes(first) ? named : all;
+  for (const { heading, load } of needed)
+    root.addCommand(await withProject((await load()).helpGroup(`${heading}:`)));
+  return root.commandsGroup("Get started:").helpCommand(true);
 }
-root.hook("preSubcommand", (_, command) => {
-  if (BUILT_IN.includes(command.name())) ignoreProject();
-});
+
+/** Makes a command open the project before its action, if it needs one. */
+async function withProject(command: Command): Promise<Command> {
+  if (WITHOUT_CODE.includes(command.name())) return command;
+  const { ignoreProject, openProject } = await import("./project.ts");
+  if (BUILT_IN.includes(command.name())) return command.hook("preAction", ignoreProject);
+  if (command.commands.length === 0) command.addOption(configOption());
+  return command.hook("preAction", () => openProject(command));
+}

@@ -2,7 +2,6 @@
 
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
-import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import type { Command } from "commander";
 import { slashed } from "../../cluster/files.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -13,13 +12,16 @@ import { BUILTIN_PREFIX, findConfig, isCode, isFile, loadProject, type Sources }
 import { builtins, isNative, systemOf } from "../registry.ts";
 import { type Allowance, parseAllowance } from "../run/gate/allowance.ts";
 import { Gate } from "../run/gate/gate.ts";
+import { beforeEachCommand } from "./command-state.ts";
 import { warn } from "./output/terminal.ts";
 
-const INHERITED = "faultline: the project's files";
-let loaded = (getEnvironmentData(INHERITED) as Sources | undefined) ?? {};
-let current: Project = await loadProject(loaded);
-
+let loaded: Sources = {};
+let current: Project = builtins;
 let allowed: readonly Allowance[] = [];
+
+beforeEachCommand(() => {
+  [loaded, current, allowed] = [{}, builtins, []];
+});
 
 /** What `--allow` says. */
 export function allowances(): readonly Allowance[] {
@@ -60,7 +62,6 @@ export async function openProject(command: Command): Promise<void> {
   current = await loadProject(loaded);
   const texts = (command.getOptionValue("allow") as readonly string[] | undefined) ?? [];
   allowed = texts.map((text) => parseAllowance(text, current));
-  setEnvironmentData(INHERITED, { ...loaded });
   if (systemFile !== undefined) command.setOptionValue("system", systemOf({}, current).name);
 }
 

@@ -3,12 +3,17 @@ import { writeFileSync } from "node:fs";
 import { stderr, stdout } from "node:process";
 import { type Command, Help, Option } from "commander";
 import { requireWritable } from "../../store/file-errors.ts";
+import { beforeEachCommand } from "../command-state.ts";
 
 /** Set once `--json` has taken standard output for itself. */
 let writeJson: ((text: string) => void) | undefined;
 let jsonFile: string | undefined;
 /** Undefined if the command lacks the flag. */
 let verbose: boolean | undefined;
+
+beforeEachCommand(() => {
+  [writeJson, jsonFile, verbose] = [undefined, undefined, undefined];
+});
 
 /** The two forms of the flag, as the help shows them. */
 const JSON_FORMS = [

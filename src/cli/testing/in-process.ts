@@ -2,17 +2,13 @@
 import { stripVTControlCharacters } from "node:util";
 import { vi } from "vitest";
 import { runProgram } from "../entry.ts";
-
-let calls = 0;
+import { programFor } from "../program.ts";
 
 export async function inProcess(
   words: readonly string[],
   cwd: string,
 ): Promise<{ readonly code: number; readonly out: string; readonly err: string }> {
-  // A tree of commands remembers its flags, so each call gets a new one.
-  const { root }: typeof import("../program.ts") = await import(
-    /* @vite-ignore */ `../program.ts?${++calls}`
-  );
+  const root = await programFor(words);
   const { argv } = process;
   const before = process.cwd();
   const written = { stdout: "", stderr: "" };

@@ -1,7 +1,6 @@
 /** The process behind `CommandLine`. It evaluates the command line's entry point for each message, and replies with its exit code. */
 import { once } from "node:events";
 import { pathToFileURL } from "node:url";
-import { setEnvironmentData } from "node:worker_threads";
 
 const [node, , main] = process.argv;
 const { exit, stdout, stderr } = process;
@@ -19,11 +18,10 @@ for (let count = 0; ; count++) {
   for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
   Object.assign(process.env, env);
 
-  // The entry point holds the commands' flags and the project, which are thus new. The chunks that it imports stay.
+  // The entry point is evaluated again, and makes new commands. The chunks that it imports stay.
   await import(`${pathToFileURL(main)}?${count}`);
 
   process.send(process.exitCode);
   process.exitCode = undefined;
   stdout.write = write;
-  setEnvironmentData("faultline: the project's files", undefined);
 }

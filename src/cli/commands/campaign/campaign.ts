@@ -1,6 +1,6 @@
 /** What the commands of campaigns share: their flags as a session, and its events as text. */
 
-import { env, stderr, stdout } from "node:process";
+import { stderr, stdout } from "node:process";
 import type { Command } from "commander";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
@@ -19,6 +19,7 @@ import { printJson } from "../../output/output.ts";
 import { Status } from "../../output/status.ts";
 import { warn } from "../../output/terminal.ts";
 import { gate, project, sources } from "../../project.ts";
+import { queuePassword } from "../../queue-password.ts";
 import { confirmFaults, isAttachOption } from "../run/attach.ts";
 import { budgetOf, printShrunk, type ShrinkFlags, shrinkingLine } from "../run/shrink.ts";
 
@@ -35,13 +36,9 @@ export interface CampaignFlags extends ShrinkFlags {
 const OF_EXECUTION =
   "allow config jobs json open page queue queueTimeout resume shrinkBudget store system verbose";
 
-const password = env.FAULTLINE_QUEUE_PASSWORD;
-// Systems under test inherit the environment, and their logs are kept.
-delete env.FAULTLINE_QUEUE_PASSWORD;
-
 /** Throws UsageError. */
 export function queueAddress(url: string): QueueAddress {
-  return parseAddress(url, password);
+  return parseAddress(url, queuePassword());
 }
 
 export function addQueueOptions(command: Command): Command {

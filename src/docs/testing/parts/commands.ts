@@ -1,9 +1,10 @@
 /** The commands and their flags, as `--help` has them. */
 import { type Argument, type Command, Help, type Option } from "commander";
 import { AliasOption, OLDER } from "../../../cli/options/options.ts";
-import { root } from "../../../cli/program.ts";
+import { programFor } from "../../../cli/program.ts";
 import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
 
+const root = await programFor([]);
 const help = new Help();
 const named = (name: string) => root.commands.find((command) => command.name() === name) as Command;
 const optionsOf = ({ options }: Command) =>
