@@ -19,6 +19,7 @@ import { SECOND } from "../runtime/runtime.ts";
 import { UsageError } from "../usage-error.ts";
 import { BootAgain } from "./boot-again.ts";
 import { checkedRun, concludedCase, failedAtBoot } from "./checking.ts";
+import { count } from "./counts.ts";
 import type { Run, Sink, Test } from "./interfaces.ts";
 import { Recording } from "./recording.ts";
 
@@ -34,6 +35,7 @@ const CASE_GRACES = 10;
 export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   const boot = (own: Sink): Promise<Run> => fromStart(test, own);
   let finished = await (sink.snapshots?.run(test as Test<unknown>, sink, boot) ?? boot(sink));
+  count({ kind: "run", events: finished.result.counts.events });
   if (finished.course !== undefined) finished = await concludedCase(finished, finished.course, test, sink);
   return finished;
 }
@@ -86,6 +88,7 @@ async function bootAndRun<Api>(
   const watching = { messages, callSites, ...(remains === undefined ? {} : { remains }) };
   if (test.prepare) await test.prepare(sink.signal);
   await test.workload.prepare?.();
+  count({ kind: "boot" });
   let stage: Stage<Api>;
   try {
     stage = await test.place.boot(test.plan, watching, needsOf(test));

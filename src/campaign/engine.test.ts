@@ -12,7 +12,7 @@ import { OutOfTime } from "./executor/executor.ts";
 import { hunts } from "./hunt/campaign.ts";
 import { observe } from "./hunt/trial.ts";
 import { Interrupted } from "./progress.ts";
-import type { Session } from "./session.ts";
+import type { CampaignEvent, Session } from "./session.ts";
 import { suiteTrial } from "./suite/trial-kind.ts";
 
 afterEach(() => vi.useRealTimers());
@@ -76,6 +76,36 @@ it("does not wait for a trial when it is interrupted, nor record it, and resumes
 
 it("counts the time before an interruption towards the budget", async () => {
   expect(await conduct({ ...counting(4), budget: 100 }, session, journal(100))).toEqual([]);
+});
+
+it("does not take the budget for the time that is left before a trial has ended", async () => {
+  const interruption = new AbortController();
+  const stuck = counting(1, () => new Promise(() => interruption.abort()));
+  const error = await conduct({ ...stuck, budget: 7_200 }, { ...session, signal: interruption.signal }).catch(
+    (e) => e,
+  );
+  expect(error.progress).toMatchObject({ done: 0, planned: 1, budget: 7_200, secondsLeft: undefined });
+});
+
+it("reports a violation once as unconfirmed, once as dismissed, and once when a stored run has it", async () => {
+  const sightings = [
+    { signatures: ["a"] },
+    { signatures: ["a", "b"] },
+    { signatures: ["a", "d"], isDismissed: true },
+    { signatures: ["a"] },
+    { signatures: ["a", "c"], report: "first" },
+    { signatures: ["a"], report: "second" },
+    { signatures: ["c"] },
+  ];
+  const events: CampaignEvent[] = [];
+  const campaign = { ...counting(sightings.length), sightingIn: (n: number) => sightings[n] };
+  await conduct(campaign, { ...session, notify: (event) => events.push(event) });
+  expect(events.filter(({ kind }) => kind === "sighted")).toMatchObject([
+    { signatures: ["a"], state: "unconfirmed" },
+    { signatures: ["b"], state: "unconfirmed" },
+    { signatures: ["a"], state: "dismissed" },
+    { signatures: ["a", "c"], state: "confirmed", report: "first" },
+  ]);
 });
 
 /** Gives a hunt of the built-in store an executor that does `run`, until no trial is due. */

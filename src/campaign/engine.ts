@@ -13,6 +13,7 @@ import { type Executor, OutOfTime } from "./executor/executor.ts";
 import { type Needs, openExecutor } from "./executor/open.ts";
 import { Interrupted, type Progress, type Tally } from "./progress.ts";
 import { isInterrupted, type Session } from "./session.ts";
+import { type Sighted, sightingReporter } from "./sighted.ts";
 
 export interface Spent {
   readonly seconds: number;
@@ -35,6 +36,8 @@ export interface Engine<Entry> {
   readonly deadline?: AbortSignal | undefined;
   /** Appends the entry to the journal, and folds it into the ledger. */
   record(entry: Entry): void;
+  /** Reports violations that no entry has yet. */
+  sight?(sighted: Sighted): void;
 }
 
 export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs {
@@ -47,6 +50,8 @@ export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs 
   next(engine: Engine<Entry>): Promise<void> | undefined;
   /** Like `next`, for trials that an interruption left unfinished. It is called even if the budget is used up. */
   reopen?(engine: Engine<Entry>): Promise<void> | undefined;
+  /** The violations in an entry that has just been recorded. They are reported at once. */
+  sightingIn?(entry: Entry): Sighted | undefined;
   /** Writes the state that must outlast the process, besides the journal. Called every minute, and at the end. */
   save?(): void;
 }
@@ -86,12 +91,14 @@ export async function conduct<Entry, Outcome>(
   const ending = new AbortController();
   setMaxListeners(0, ending.signal);
   const deadline = Number.isFinite(campaign.budget) ? ending.signal : undefined;
-  const executor = await openExecutor(session, campaign, lineage, deadline);
   const seconds = (): number => before.seconds + (Date.now() - started) / 1_000;
   let isOver = false;
+  const sight = sightingReporter((event) => isOver || session.notify(event), seconds);
+  const executor = await openExecutor(session, campaign, lineage, deadline, sight);
   const engine: Engine<Entry> = {
     executor,
     deadline,
+    sight,
     spent: () => ({ seconds: seconds(), cpuSeconds: before.cpuSeconds + executor.cpuSeconds() }),
     remaining: () => (campaign.budget ?? Number.POSITIVE_INFINITY) - seconds(),
     record(entry) {
@@ -99,14 +106,23 @@ export async function conduct<Entry, Outcome>(
       if (isOver) return;
       journal?.append(entry);
       campaign.absorb(entry);
+      const sighted = campaign.sightingIn?.(entry);
+      if (sighted !== undefined) sight(sighted);
     },
   };
   const progress = (): Progress => {
     const { tally } = campaign;
     const each = (seconds() - before.seconds) / (tally.done - resumed);
-    const byTrials = ((tally.planned ?? Number.POSITIVE_INFINITY) - tally.done) * each;
+    const byTrials = tally.planned === undefined ? Infinity : (tally.planned - tally.done) * each;
     const left = Math.max(0, Math.min(byTrials, engine.remaining()));
-    return { ...tally, seconds: seconds(), secondsLeft: Number.isFinite(left) ? left : undefined };
+    // A budget is a limit. It says how long a campaign lasts only if nothing else ends it.
+    const isKnown = tally.cases === undefined && (tally.planned === undefined || tally.done > resumed);
+    return {
+      ...tally,
+      seconds: seconds(),
+      budget: deadline && campaign.budget,
+      secondsLeft: isKnown && Number.isFinite(left) ? left : undefined,
+    };
   };
   const step = async (): Promise<boolean> => {
     if (isOver) return false;

@@ -103,7 +103,7 @@ describe("a sweep", () => {
     const { run, ...summary } = await sweep(request, { ...options("sweep"), config, onEvent });
     expect(summary).toMatchObject({ validity: "invalid", findings: [{ seeds: [5] }] });
     expect(existsSync(run?.report ?? "")).toBe(true);
-    expect(events).toEqual(["started", "stopped", "swept", "kept"]);
+    expect(events).toEqual(["started", "sighted", "stopped", "swept", "kept"]);
   });
 
   systemTest("is interrupted, resumed and merged to the verdict of one piece", async () => {

@@ -5,6 +5,8 @@ export interface Tally {
   readonly done: number;
   /** The number of planned trials; undefined if only the budget ends the campaign. */
   readonly planned: number | undefined;
+  /** The number of explored cases so far, while the campaign only explores. Their total is not known in advance. */
+  readonly cases?: number | undefined;
   readonly invalid: number;
   /** The number of trials that ended in an internal error. */
   readonly broken: number;
@@ -13,6 +15,8 @@ export interface Tally {
 /** The progress of a whole campaign, including the trials from before it was resumed. */
 export interface Progress extends Tally {
   readonly seconds: number;
+  /** The seconds after which the campaign ends at the latest; undefined without a budget. */
+  readonly budget?: number | undefined;
   /** The estimated time left; undefined until there is an estimate. */
   readonly secondsLeft: number | undefined;
 }

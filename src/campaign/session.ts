@@ -42,6 +42,17 @@ export type CampaignEvent =
   /** Trials begin. `resume` is the command that continues them, if they are recorded. */
   | { readonly kind: "started"; readonly resume: string | undefined }
   | ({ readonly kind: "progress" } & Progress)
+  /**
+   * A trial shows violations that are new, each as "checker: anomaly". They are confirmed once a stored run has them,
+   * and `report` is that run's. An unconfirmed one is dismissed if further runs explain it.
+   */
+  | {
+      readonly kind: "sighted";
+      readonly signatures: readonly string[];
+      readonly state: "unconfirmed" | "confirmed" | "dismissed";
+      readonly report: string | undefined;
+      readonly seconds: number;
+    }
   /** No more trials run. The findings are reviewed next. */
   | { readonly kind: "stopped" }
   | { readonly kind: "shrinking"; readonly best: Plan; readonly cpuSeconds: number; readonly budget: number }

@@ -10,20 +10,20 @@ import { zooTrial } from "./zoo/trial.ts";
 process.once("disconnect", () => process.exit());
 
 interface Port {
-  postMessage(text: string): void;
+  postMessage(state: unknown): void;
   once(event: "message", listener: () => void): void;
 }
 
 let project: Project | undefined;
 
 export default async function work(
-  task: Assignment & { readonly sources: Sources; readonly port?: Port },
+  task: Assignment & { readonly sources: Sources; readonly port?: Port; readonly mayAbort?: boolean },
 ): Promise<Completion> {
   const deadline = new AbortController();
-  task.port?.once("message", () => deadline.abort());
+  if (task.mayAbort) task.port?.once("message", () => deadline.abort());
   project ??= await loadProject(task.sources);
   return runTrial(task, [...trialKinds, zooTrial], project, {
-    signal: task.port && deadline.signal,
+    signal: task.mayAbort ? deadline.signal : undefined,
     report: (state) => task.port?.postMessage(state),
   }).catch((error: unknown) => {
     throw error instanceof UsageError ? ({ refusal: error.message } satisfies Refusal) : error;

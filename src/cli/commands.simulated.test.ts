@@ -12,11 +12,12 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { split } from "shlex";
 import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parsePlan } from "../../systems/plan.ts";
+import { background } from "./testing/background-command.ts";
 import { inProcess } from "./testing/in-process.ts";
 import { MAIN } from "./testing/main.ts";
 
@@ -235,6 +236,34 @@ describe("a run that is ended early", () => {
     expect(code).toBe(status);
     const command = /interrupted; npx faultline (check \S+)/.exec(err)?.[1] as string;
     expect([0, 2]).toContain(faultline(command.split(" ")).code);
+  });
+});
+
+describe("a failing run keeps its report", () => {
+  const words = "run --bug quorum-half -n 2 -f partition -d 10 --fault-interval 1 --rate 20 -s 1".split(" ");
+  const INTERIM = "The whole report replaces this page";
+
+  /** Sends the signal once the report that the verdict names exists, and returns that page. */
+  async function endedBy(signal: NodeJS.Signals): Promise<{ status: number | null; page: string }> {
+    const command = background(words, home);
+    const report = (): string =>
+      join(home, /^INVALID.*?report: (\S+)/ms.exec(command.output())?.[1] ?? "none");
+    await expect.poll(() => existsSync(report()), { interval: 10, timeout: 300_000 }).toBe(true);
+    command.kill(signal);
+    return { status: (await command.ended).status, page: readFileSync(report(), "utf8") };
+  }
+
+  it("after Ctrl-C during shrinking", async () => {
+    const { status, page } = await endedBy("SIGINT");
+    expect([status, page.includes(INTERIM), page.includes("<svg")]).toEqual([130, false, true]);
+  });
+
+  it("in brief if the process is killed, with the command for the whole one", async () => {
+    const { page } = await endedBy("SIGKILL");
+    const [, command = ""] = /was killed, run npx faultline (report [^<]+)/.exec(page) ?? [];
+    const { code, out } = faultline(command.split(" "));
+    expect([code, page.includes(">INVALID<")]).toEqual([0, true]);
+    expect(readFileSync(resolve(home, out.trim()), "utf8")).not.toContain(INTERIM);
   });
 });
 

@@ -12,9 +12,11 @@ import { assertionMessage } from "../../core/assertions/thrown.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { Interrupted } from "../campaign/progress.ts";
 import { reportOmissionsTo } from "../run/best-effort.ts";
+import { renderHeldReports } from "../run/held-reports.ts";
 import { fileProblem } from "../store/file-errors.ts";
 import { resetCommandState } from "./command-state.ts";
 import { shortenHelp } from "./help.ts";
+import { deferredSignal } from "./interrupt.ts";
 import { noteSpellings } from "./options/options.ts";
 import { heedRepeats } from "./options/repeated-flags.ts";
 import { printable, warn } from "./output/terminal.ts";
@@ -58,12 +60,15 @@ export async function runProgram(root: Command): Promise<void> {
     if (code === STUCK)
       process.exitCode = broken("deadlock: the event loop is empty, but the command has not finished");
   });
-  process.exitCode = await exitCode(root);
+  const code = await exitCode(root);
+  const signalled = deferredSignal();
+  if (signalled !== undefined) stderr.write("interrupted\n");
+  process.exitCode = signalled ?? code;
 }
 
 async function exitCode(root: Command): Promise<number> {
   try {
-    await root.parseAsync();
+    await root.parseAsync().finally(renderHeldReports);
     return Number(process.exitCode ?? 0);
   } catch (error) {
     if (error instanceof CommanderError) {

@@ -3,25 +3,39 @@ import { faultCall } from "../../core/history/fault-call.ts";
 import { NEMESIS } from "../../core/history/op.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Sink } from "../../core/runner/run.ts";
-import { isDeterministic } from "../registry.ts";
 import { bestEffort } from "../run/best-effort.ts";
+import { holdReports } from "../run/held-reports.ts";
 import { quote, storedRunLine } from "../run/repeat-line.ts";
 import { runAndStore, type StoredRun } from "../run/stored-run.ts";
-import { onInterrupt } from "./interrupt.ts";
+import { deferSignals, onInterrupt } from "./interrupt.ts";
+import { runTime } from "./output/progress.ts";
 import { Status } from "./output/status.ts";
 import { project } from "./project.ts";
 
-/** Runs `input` into a new directory under `store`. Throws UsageError before anything is written. */
-export async function execute(input: PlanInput, store: string): Promise<StoredRun> {
+/**
+ * Runs `input` into a new directory under `store`. `print` gets the run as soon as it has a verdict, and its report is
+ * held. Throws UsageError before anything is written.
+ */
+export async function execute(
+  input: PlanInput,
+  store: string,
+  print?: (run: StoredRun) => void,
+): Promise<StoredRun> {
+  holdReports();
   const status = new Status();
   let deaf = (): void => {};
   let ticker: NodeJS.Timeout | undefined;
   try {
     return await runAndStore(input, project(), store, {
+      announce(run) {
+        status.clear();
+        if (print === undefined) return;
+        deferSignals();
+        print(run);
+      },
       follow(plan, directory) {
         let operations = 0;
         let faults = 0;
-        const unit = isDeterministic(plan) ? "s virtual" : "s";
         let stage: Parameters<Required<Sink>["onStage"]>[0] | undefined;
         deaf = onInterrupt(() => {
           status.clear();
@@ -44,11 +58,10 @@ export async function execute(input: PlanInput, store: string): Promise<StoredRu
               if (event.process !== NEMESIS) operations++;
               else if (faultCall(event.f).verb === "start") faults++;
             }
-            status.update(() => {
-              const seconds = event.time / 1e9;
-              const percent = Math.min(100, Math.round((100 * seconds) / plan.duration));
-              return `${plan.workload}  seed ${plan.seed}  ${seconds.toFixed(1)} s of ${plan.duration} ${unit} (${percent} %)  ${operations} operations  ${faults} faults`;
-            });
+            status.update(
+              () =>
+                `${plan.workload}  seed ${plan.seed}  ${runTime(plan, event.time / 1e9)}  ${operations} operations  ${faults} faults`,
+            );
           },
           // Checkers block the event loop, so a signal handler would not run. A signal must end the process at once.
           checking() {

@@ -18,7 +18,7 @@ export function onInterrupt(message: () => string): () => void {
 }
 
 /**
- * The same for a campaign, which ends by itself: the first signal aborts `controller`, with its exit code as the reason.
+ * The same for work that ends by itself: the first signal aborts `controller`, with its exit code as the reason.
  * The second one ends the process.
  */
 export function abortOnSignal(controller: AbortController): () => void {
@@ -27,6 +27,28 @@ export function abortOnSignal(controller: AbortController): () => void {
     controller.abort(code);
   });
   return deaf;
+}
+
+let deferral: { readonly signal: AbortSignal; readonly deaf: () => void } | undefined;
+
+/**
+ * For a command that has printed the path of a report. From now on the first signal only aborts the returned one, so
+ * that the command still writes that report.
+ */
+export function deferSignals(): AbortSignal {
+  if (deferral === undefined) {
+    const controller = new AbortController();
+    deferral = { signal: controller.signal, deaf: abortOnSignal(controller) };
+  }
+  return deferral.signal;
+}
+
+/** Undoes `deferSignals` at the end of a command. Returns the exit code of the signal, if one has come. */
+export function deferredSignal(): number | undefined {
+  const ended = deferral;
+  deferral = undefined;
+  ended?.deaf();
+  return ended?.signal.reason;
 }
 
 function listen(heard: (code: number) => void): () => void {

@@ -2,14 +2,16 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { folder } from "../project/testing/folder.ts";
+import { Counts } from "./testing/counts.ts";
 import { testExamples } from "./testing/examples.ts";
 
-testExamples("readme");
+const counts = new Counts();
+testExamples("readme", counts);
 
-const { home, cli, latest } = folder();
+const { home, latest } = folder();
 
-it("the demo shows on one screen a failure that needs its partition", async () => {
-  const { status: code, stdout: out } = await cli("demo");
+it("the demo shows on one screen a failure that needs its partition", () => {
+  const { status: code, stdout: out } = counts.faultline(["demo"], home, "npx faultline demo");
   expect({ code, out }).toMatchObject({
     code: 0,
     out: expect.stringMatching(/ VALID.* INVALID.*Stale read/s),
@@ -19,4 +21,9 @@ it("the demo shows on one screen a failure that needs its partition", async () =
   const [report = "", ...others] = out.match(/\S+\/report\.html/g) ?? [];
   expect([existsSync(join(home, report)), others]).toEqual([true, []]);
   expect(JSON.parse(latest("plan.json")).script.length).toBeLessThanOrEqual(5);
+});
+
+// After a change that is meant, `npm run counts` rewrites the table.
+it("these commands have made as many runs, boots and reports as the committed table says", async () => {
+  await expect(counts.table).toMatchFileSnapshot("testdata/readme-counts.tsv");
 });

@@ -7,6 +7,7 @@ import type { Checker } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
+import { count } from "../../core/runner/counts.ts";
 import { TOO_LARGE } from "../../core/runtime/heap.ts";
 import { withTexts } from "../../core/secrets/secrets.ts";
 import type { Explainer } from "../../reports/explain/explainer.ts";
@@ -25,6 +26,7 @@ import { type Relation, RunDirectory, type RunParts } from "../store/run-directo
 import { checkersOfPlan } from "./assemble.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
 import { Gate } from "./gate/gate.ts";
+import { hold } from "./held-reports.ts";
 import { namesStoredPlan, quote, repeatLine, storedRunLine, variablesIn } from "./repeat-line.ts";
 
 export interface RunReportOptions {
@@ -34,13 +36,18 @@ export interface RunReportOptions {
   readonly file?: string;
   readonly around?: Nanos | undefined;
   /** The parts of the run that are still in memory, and so need not be read. */
-  readonly known?: RunParts;
+  readonly known?: RunParts | undefined;
+  /** Only the verdicts and the plan, for the time until the whole report is rendered. */
+  readonly isInterim?: boolean;
 }
+
+/** The parts in memory of the newest run whose report is held. Those of the others are read again. */
+let newest: { readonly directory: RunDirectory; readonly known: RunParts | undefined } | undefined;
 
 export function runReport(
   directory: RunDirectory,
   project: Project,
-  { command, file = directory.file("report"), around, known }: RunReportOptions = {},
+  { command, file = directory.file("report"), around, known, isInterim = false }: RunReportOptions = {},
 ): Promise<string> {
   const stored = directory.readWhatFits(known);
   const run = withPaths(stored, localPaths(directory.path));
@@ -53,6 +60,7 @@ export function runReport(
   );
   const line = command ?? repeatLine(plan, directory, project);
   const [build, commit] = [directory.build(), directory.commit()];
+  if (!isInterim) count({ kind: "report" });
   return renderReport(run, {
     // The stored plan is not sent along, but the report holds it too.
     repeat: plan.script !== undefined || namesStoredPlan(line) ? fromFile : portableCommand(line),
@@ -69,15 +77,49 @@ export function runReport(
     omissions: missing.map((part) => `The report is without the ${part}: the run ${TOO_LARGE}`),
     onOmission: reportOmission,
     ...(around !== undefined && { around }),
+    ...(isInterim && {
+      isBrief: true,
+      omissions: [
+        `The whole report replaces this page when the command ends. If the command was killed, run npx faultline report ${quote(dirname(fromHere(file)))}`,
+      ],
+      onOmission() {},
+    }),
   });
 }
 
-/** Writes the report into the run's directory, or warns that it could not. */
+/**
+ * Writes the report into the run's directory, or warns that it could not. While reports are held, it writes an interim
+ * one, which takes next to no time and outlasts a killed process.
+ */
 export async function storeReport(
   directory: RunDirectory,
   project: Project,
-  options: RunReportOptions,
+  { known, command }: Pick<RunReportOptions, "known" | "command">,
 ): Promise<void> {
+  const file = directory.file("report");
+  if (!hold(file, heldRender(directory, project, command)))
+    return render(directory, project, { known, command });
+  newest = { directory, known };
+  if (directory.hasReport()) return;
+  // The whole report is going to warn of the same.
+  await attempt(
+    "",
+    async () =>
+      directory.writeReport(await runReport(directory, project, { known, command, isInterim: true })),
+    () => {},
+  );
+}
+
+function heldRender(directory: RunDirectory, project: Project, command?: string): () => Promise<void> {
+  return async () => {
+    const known = newest?.directory === directory ? newest.known : undefined;
+    if (known !== undefined) newest = undefined;
+    // Shrinking by reruns removes most of the runs that it has stored.
+    if (RunDirectory.find(directory.path)) await render(directory, project, { known, command });
+  };
+}
+
+async function render(directory: RunDirectory, project: Project, options: RunReportOptions): Promise<void> {
   await bestEffort("the report", async () =>
     directory.writeReport(await runReport(directory, project, options)),
   );

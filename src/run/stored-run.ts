@@ -6,6 +6,7 @@ import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
+import { count } from "../../core/runner/counts.ts";
 import type { Run, Sink } from "../../core/runner/run.ts";
 import { masked } from "../../core/secrets/masking.ts";
 import { contrasts } from "../../core/shrink/contrast.ts";
@@ -63,7 +64,7 @@ export async function runAndStore(
   input: PlanInput,
   project: Project,
   store: string,
-  options: Pick<Following, "follow" | "failed" | "signal" | "cause"> = {},
+  options: Pick<Following, "follow" | "announce" | "failed" | "signal" | "cause"> = {},
 ): Promise<StoredRun> {
   return (await runInto(input, project, store, options)) as StoredRun;
 }
@@ -76,6 +77,7 @@ export async function runAndStoreShrunk(
   cause: Cause | undefined,
   original: RunDirectory | undefined,
 ): Promise<StoredRun> {
+  count({ kind: "shrunk", plan });
   return (await runInto(plan, project, store, { cause, original })) as StoredRun;
 }
 
@@ -119,6 +121,8 @@ interface Following {
   readonly cause?: Cause | undefined;
   readonly original?: RunDirectory | undefined;
   readonly follow?: ((plan: Plan, directory: RunDirectory) => Progress) | undefined;
+  /** Gets the run as soon as its verdict is stored, which may be before its trace and its report. */
+  readonly announce?: ((run: StoredRun) => void) | undefined;
   readonly wanted?: (run: Run, directory: RunDirectory) => boolean;
 }
 
@@ -126,7 +130,7 @@ async function runInto(
   input: PlanInput,
   project: Project,
   store: string,
-  { follow, wanted, cause, original, failed, signal }: Following,
+  { follow, announce, wanted, cause, original, failed, signal }: Following,
 ): Promise<StoredRun | undefined> {
   const resolved = resolveAll(input, project);
   const { plan } = resolved;
@@ -172,8 +176,10 @@ async function runInto(
     if (isTentative) directory.pointLatest(store);
     if (mayHaveSecrets(plan)) directory.writeMasks(masksOf({ ...first, plan }, secrets));
     const repeat = repeatLine(input, directory, project);
-    directory.writeTrace(first.trace, first.messages);
-    // The verdict is stored first, since the further runs may be interrupted.
+    const writeTrace = (): void => directory.writeTrace(first.trace, first.messages);
+    // Further runs may be interrupted, so the trace and the verdict are stored first. Without them, the trace can wait.
+    const isTraceLast = announce !== undefined && !resolved.costly && plan.script === undefined;
+    if (!isTraceLast) writeTrace();
     directory.writeResult(first.result);
     const finished = await replayed(first, resolved, failed);
     if (finished.files !== undefined) directory.writeCallSites(finished.messages, finished.files);
@@ -186,9 +192,12 @@ async function runInto(
       !hasEndlessLoop(finished.result) &&
       (await bestEffort("the variations of the script", () => contrasts(plan, finished, experiments)));
     if (found) directory.writeResult({ ...finished.result, contrasts: masked(found, secrets) });
-    await storeReport(directory, project, { command: repeat, known: finished });
     const result = cause === undefined ? finished.result : { ...finished.result, cause };
-    return { ...finished, result, plan, directory, report: `${directory.path}/report.html`, repeat };
+    const run = { ...finished, result, plan, directory, report: `${directory.path}/report.html`, repeat };
+    announce?.(run);
+    if (isTraceLast) writeTrace();
+    await storeReport(directory, project, { command: repeat, known: finished });
+    return run;
   } catch (error) {
     if (signal?.aborted) directory.remove();
     signal?.throwIfAborted();

@@ -1,6 +1,6 @@
 /** Which build of Faultline this is. A seed gives the same run only in the same build. */
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
@@ -21,13 +21,16 @@ const DECISIVE = ["core", "checkers", "nemesis", "workloads", "cluster", "system
 const IGNORED = /\.(d|test)\.ts$|\b(testing|testdata)[\\/]|^index\./;
 
 const ROOT = fileURLToPath(code.root);
+/** Where in dist/ a build records its hash, which spares each command the reading of a thousand files. */
+export const HASH_FILE = "code-hash";
 
 let current: Build | undefined;
 
 export function thisBuild(): Build {
+  const recorded = join(ROOT, HASH_FILE);
   current ??= {
     version,
-    hash: hashOfCode(ROOT, code.extension),
+    hash: existsSync(recorded) ? readFileSync(recorded, "utf8") : hashOfCode(ROOT, code.extension),
   };
   return current;
 }

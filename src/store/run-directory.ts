@@ -186,6 +186,10 @@ export class RunDirectory {
     return existsSync(file) ? parse(Masks, readJson(file), file) : undefined;
   }
 
+  hasReport(): boolean {
+    return existsSync(this.file("report"));
+  }
+
   writeReport(html: string): void {
     writeWhole(this.file("report"), html);
   }

@@ -14,10 +14,14 @@ export interface TrialContext {
   readonly project: Project;
   /** Aborted when the campaign's budget is used up. */
   readonly signal?: AbortSignal | undefined;
+  /** Reports violations that the trial has yet to confirm, each as "checker: anomaly". A queue does not pass them on. */
+  suspect?(signatures: readonly string[]): void;
+  /** Reports that these suspects have turned out to be no violations. */
+  dismiss?(signatures: readonly string[]): void;
   /**
    * Runs a plan into a new run directory. If that is on another machine, the directory is sent to the coordinator's
    * store, and its path is corrected wherever the trial's result has it.
-   * `failed` is the result of an earlier run of the plan.
+   * `failed` is the result of an earlier run of the plan. Its failure is reported as by `suspect`.
    */
   keep(plan: PlanInput, failed?: RunResult): Promise<StoredRun>;
   /** Like `keep`, but removes the directory unless `wanted` returns true for the finished run. */

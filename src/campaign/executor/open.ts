@@ -6,6 +6,7 @@ import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { placeIn } from "../../run/resolve.ts";
 import type { Session } from "../session.ts";
+import type { Sighted } from "../sighted.ts";
 import { beforeDeadline } from "./deadline.ts";
 import type { Executor, TrialKind } from "./executor.ts";
 import { Lanes } from "./lanes.ts";
@@ -54,13 +55,14 @@ export async function requireQueue({ queue }: Session): Promise<void> {
 
 /**
  * Opens an executor, which the caller closes. `lineage` identifies the campaign, also after it is resumed. Running
- * trials end at the `deadline`. Rejects with UsageError.
+ * trials end at the `deadline`, and what they have yet to confirm goes to `sight`. Rejects with UsageError.
  */
 export async function openExecutor(
   session: Session,
   needs: Needs,
   lineage: string,
   deadline?: AbortSignal,
+  sight: (sighted: Sighted) => void = () => {},
 ): Promise<Executor> {
   const { project, sources, store, queue } = session;
   const limited = async <Result>(trial: () => Promise<Result>, patienceMs: () => number): Promise<Result> => {
@@ -91,12 +93,14 @@ export async function openExecutor(
   const run = (kind: TrialKind, task: unknown, report: Line["report"]): Promise<Completion> => {
     const assignment: Assignment = { kind: kind.name, task, store };
     if (pool === undefined) return runTrial(assignment, [kind], project, { signal: deadline, report });
-    if (!needs.overlaps && deadline === undefined) return pool.run({ ...assignment, sources });
+    // A port cannot be sent to another process.
+    if (needs.isTimed && deadline === undefined) return pool.run({ ...assignment, sources });
+    const mayAbort = needs.overlaps === true || deadline !== undefined;
     const { port1, port2: port } = new MessageChannel();
     port1.on("message", report).unref();
     const abort = (): void => port1.postMessage("abort");
     deadline?.addEventListener("abort", abort);
-    return pool.run({ ...assignment, sources, port }, { transferList: [port] }).finally(() => {
+    return pool.run({ ...assignment, sources, port, mayAbort }, { transferList: [port] }).finally(() => {
       deadline?.removeEventListener("abort", abort);
       port1.close();
     });
@@ -109,6 +113,7 @@ export async function openExecutor(
       let isHolding = pool === undefined;
       const report: Line["report"] = (state) => {
         if (state === "holding") isHolding = true;
+        else if (state !== "checking") sight(state);
         else if (needs.overlaps) release();
       };
       const trial = limited(

@@ -1,11 +1,14 @@
 /** Runs trials on worker threads of this process. */
 
 import type { PlanInput } from "../../../core/plan.ts";
+import { failureOf } from "../../../core/shrink/failure.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { signatureOf } from "../../findings/violation.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic } from "../../registry.ts";
 import { placeIn } from "../../run/resolve.ts";
 import { runAndStore, runAndStoreIf } from "../../run/stored-run.ts";
+import type { Sighted } from "../sighted.ts";
 import type { TrialKind } from "./executor.ts";
 import type { RunNames } from "./moved-run.ts";
 
@@ -46,8 +49,9 @@ export interface Line {
   /**
    * holding: the trial has a failure to store or a real cluster to stop, so its thread must not be ended.
    * checking: a run of `keepIf` no longer needs its cluster.
+   * Sighted: the trial has yet to confirm these violations, or has dismissed them.
    */
-  report(state: "holding" | "checking"): void;
+  report(state: "holding" | "checking" | Sighted): void;
 }
 
 /** Runs in the worker thread. */
@@ -61,11 +65,16 @@ export async function runTrial(
   if (kind === undefined) throw new Error(`there is no kind of trial called ${name}`);
   const kept: KeptRun[] = [];
   if (kind.isSerial?.(task)) report("holding");
+  const suspect = (signatures: readonly string[]): void => report({ signatures });
   const result = await kind.run(task, {
     project,
     signal,
+    suspect,
+    dismiss: (signatures) => report({ signatures, isDismissed: true }),
     async keep(plan, failed) {
       report("holding");
+      const failure = failed && failureOf(failed);
+      if (failure !== undefined) suspect([signatureOf(failure)]);
       // A simulated run is kept because it has failed, which no budget may hide.
       const isReal = !isDeterministic({ place: placeIn(plan, project) });
       const run = await runAndStore(plan, project, store, { failed, ...(isReal && { signal }) });

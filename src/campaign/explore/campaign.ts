@@ -17,6 +17,7 @@ import { withPictures } from "../output/summary.ts";
 import type { Tally } from "../progress.ts";
 import { INTERRUPTED, unmet } from "../scope.ts";
 import { isInterrupted, type Session } from "../session.ts";
+import { type Sighted, sightedIn } from "../sighted.ts";
 import { CaseEntry } from "./explorer.ts";
 import { summaryOfExploration } from "./output.ts";
 import { type CaseSource, explorerOf } from "./source.ts";
@@ -104,7 +105,12 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
   get tally(): Tally {
     const { finished, open } = this.#explorer;
     const { invalid, broken } = this.#counts;
-    return { done: finished.length, planned: finished.length + open.size, invalid, broken };
+    const done = finished.length;
+    return { done, planned: done + open.size, cases: done, invalid, broken };
+  }
+
+  sightingIn(entry: CaseEntry): Sighted | undefined {
+    return "case" in entry ? sightedIn(entry.outcome) : undefined;
   }
 
   next(engine: Engine<CaseEntry>): Promise<void> | undefined {

@@ -18,6 +18,7 @@ import { jobsIn } from "../executor/open.ts";
 import { type CampaignKind, type Joint, type Origin, originOfAll, type Part } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import type { Session } from "../session.ts";
+import { type Sighted, sightedIn } from "../sighted.ts";
 import { breakdown } from "../trial.ts";
 import { concludeHunt, type HuntEvent, type HuntOutcome } from "./conclusion.ts";
 import { SEEDS } from "./draft.ts";
@@ -173,13 +174,13 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
 
   get tally(): Tally {
     const { total, trials } = this.hunter.ledger;
-    const cases = this.#exploring.passed;
-    return {
-      done: total + cases,
-      planned: this.#planned && this.#planned + cases,
-      invalid: trials.invalid,
-      broken: trials.broken,
-    };
+    const cases = (total === 0 && this.#exploring.passed) || undefined;
+    return { done: total, planned: this.#planned, cases, invalid: trials.invalid, broken: trials.broken };
+  }
+
+  /** The violations of trials have the event "found". */
+  sightingIn(entry: Entry): Sighted | undefined {
+    return "case" in entry ? sightedIn(entry.outcome) : undefined;
   }
 
   absorb(entry: Entry): void {

@@ -28,6 +28,7 @@ import {
 } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import { isInterrupted, type Session } from "../session.ts";
+import type { Sighted } from "../sighted.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { type ExploredCell, exploreCell } from "./exploring.ts";
@@ -149,7 +150,16 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   get tally(): Tally {
     const all = this.#due.reduce((sum, { seeds, impossible }) => sum + (impossible ? 0 : seeds.length), 0);
     const planned = Number.isFinite(all) ? all : undefined;
-    return { done: this.#trials.size, planned, invalid: this.#counts.invalid, broken: this.#counts.broken };
+    const [done, { invalid, broken }] = [this.#trials.size, this.#counts];
+    const exploring = this.#explored.filter(({ key }) => !this.#trials.has(key));
+    const onlyExplores = exploring.length > 0 && done + exploring.length === planned;
+    const cases = onlyExplores ? this.#explored.reduce((sum, cell) => sum + cell.cases(), 0) : undefined;
+    return { done, planned, cases, invalid, broken };
+  }
+
+  sightingIn({ seen, run }: Trial): Sighted | undefined {
+    const signatures = seen?.[0]?.violations.map(({ signature }) => signature);
+    return signatures && { signatures, report: run && `${run}/report.html` };
   }
 
   absorb(trial: Trial): void {
@@ -165,8 +175,12 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     const done = [...this.#trials.values()];
     const hands: Hands = {
       simulate: (plan) => executor.run(suiteTrial, plan),
-      perform: async (plan, isReal) =>
-        keptOf(await runAndStore(plan, project, store, isReal ? { signal: deadline } : {})),
+      async perform(plan, isReal) {
+        const kept = keptOf(await runAndStore(plan, project, store, isReal ? { signal: deadline } : {}));
+        // The reruns of a real cluster come before its trial is recorded.
+        engine.sight?.({ signatures: kept.violations.map(({ signature }) => signature) });
+        return kept;
+      },
       ...(queue !== undefined && { performElsewhere: (plan) => executor.run(realSuiteTrial, plan) }),
       hunter: (cell) => this.#hunter(cell, done.length),
       explore: (cell, seed) => {

@@ -3,6 +3,7 @@
 import { mergeScopes, type Omission } from "../../../core/scope.ts";
 import { readAccepted } from "../../project/accepted.ts";
 import { bestEffort } from "../../run/best-effort.ts";
+import { renderHeldReports } from "../../run/held-reports.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import type { Kept } from "../../store/campaign-files.ts";
 import { resumeLine } from "../lifecycle.ts";
@@ -58,6 +59,8 @@ export async function concludeSuite(
   const plans = plansOf(suite);
   // A page is sent around, so it does not name the queue.
   const resume = resumeLine("suite", path, plans, { project: session.project });
+  // A night keeps copies of its reports.
+  await renderHeldReports();
   const { page, markdown } =
     bestEffort("the page", () => {
       const shown = summaryOfSuite(summary, resume, earlier, reviewed.pictures);

@@ -8,10 +8,15 @@ import { type CaseSource, explorerOf } from "../explore/source.ts";
 import { coverageLine } from "../explore/summary.ts";
 import type { End } from "../scope.ts";
 import { isInterrupted, type Session } from "../session.ts";
+import { sightedIn } from "../sighted.ts";
 import type { Cell } from "./suite.ts";
-import { distinct, type Trial } from "./trial.ts";
+import { distinct, keyOf, type Trial } from "./trial.ts";
 
 export interface ExploredCell {
+  /** The key of its trial. */
+  readonly key: string;
+  /** How many cases have run so far. */
+  cases(): number;
   /** Resolves when the trial is recorded, or the suite is interrupted. */
   readonly done: Promise<void>;
   /** The trial of the cases that have run so far. */
@@ -27,7 +32,11 @@ export function exploreCell(cell: Cell, seed: number, session: Session, engine: 
     elapsed: Math.round(1_000 * engine.spent().seconds),
   });
   // The cases that an interruption abandons end in errors, which say nothing.
-  const record = (entry: CaseEntry): unknown => isInterrupted(session) || explorer.absorb(entry);
+  const record = (entry: CaseEntry): void => {
+    const finished = isInterrupted(session) ? undefined : explorer.absorb(entry);
+    const sighted = finished && sightedIn(finished.result);
+    if (sighted !== undefined) engine.sight?.(sighted);
+  };
   const explore = async (): Promise<void> => {
     try {
       while (explorer.open.size > 0 && engine.remaining() > 0 && !isInterrupted(session))
@@ -41,7 +50,12 @@ export function exploreCell(cell: Cell, seed: number, session: Session, engine: 
     }
     if (!isInterrupted(session)) engine.record(soFar());
   };
-  return { done: explore(), soFar };
+  return {
+    key: keyOf({ cell: cell.id, seed }),
+    cases: () => explorer.finished.length,
+    done: explore(),
+    soFar,
+  };
 }
 
 function runsOf({ finished }: CaseSource) {

@@ -29,7 +29,12 @@ function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string
 export const suiteTrial: TrialKind<PlanInput, Attempt> = {
   name: "suite",
   task: (plan) => plan,
-  run: async (plan, context) => attemptOf(await runMetered(plan, context), plan),
+  async run(plan, context) {
+    const attempt = attemptOf(await runMetered(plan, context), plan);
+    if (attempt.validity === "invalid")
+      context.suspect?.(attempt.violations.map(({ signature }) => signature));
+    return attempt;
+  },
 };
 
 export function keptOf(run: StoredRun): Kept {

@@ -19,6 +19,7 @@ import { spaceOf } from "../hunt/space.ts";
 import { type CampaignKind, type Origin, originOfAll } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import type { Session } from "../session.ts";
+import { type Sighted, sightedIn } from "../sighted.ts";
 import { concludeSweep, type SweepEvent, type SweepSummary, type Tried } from "./conclusion.ts";
 import { planPairs, RUNS_PER_PAIR } from "./pairs.ts";
 import { type Attempt, sweepTrial } from "./trial.ts";
@@ -225,6 +226,11 @@ class Sweep implements Campaign<Entry, SweepSummary | undefined> {
     if (!this.#settings.stopsAt.includes(result.validity)) return;
     const index = this.#pairs?.findIndex((run) => run.input.seed === result.seed);
     this.#end = Math.min(this.#end, index === undefined ? result.seed : this.#settings.first + index);
+  }
+
+  sightingIn({ result }: Entry): Sighted | undefined {
+    const sighted = sightedIn(result);
+    return sighted && { ...sighted, report: result.kept?.report };
   }
 
   runsOf({ result: { kept, validity } }: Entry): readonly RunNames[] {

@@ -8,9 +8,11 @@ import { type Command, Option } from "commander";
 import { split } from "shlex";
 import { isFile } from "../../../cluster/files.ts";
 import { bestEffort } from "../../run/best-effort.ts";
+import { renderHeldReports } from "../../run/held-reports.ts";
 import { runReport } from "../../run/run-report.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
 import { requireWritable } from "../../store/file-errors.ts";
+import { deferSignals } from "../interrupt.ts";
 import { warnIfGiven } from "../options/options.ts";
 import { project } from "../project.ts";
 import { printable, warn } from "./terminal.ts";
@@ -46,6 +48,7 @@ export function addPageOptions(command: Command, { checksFile = false } = {}): C
       if (asked.page !== undefined && !checksFile) requireWritable("--page", asked.page);
     })
     .hook("postAction", async () => {
+      await renderHeldReports();
       if (written === undefined) {
         if (!checksFile) warnIfGiven({ "--page": asked.page, "--open": asked.open }, "no page was written");
       } else if (asked.open) await openInBrowser(resolve(written));
@@ -73,9 +76,11 @@ export function printPage(render: (file: string) => string, stored?: string): vo
   });
 }
 
-/** Like `printPage`, for the report of a run. */
+/** Like `printPage`, for the report of a run. It first renders the reports that are held. */
 export async function printReport({ directory, report, repeat }: StoredRun): Promise<void> {
   written = report;
+  deferSignals();
+  await renderHeldReports();
   await bestEffort("the page", async () => {
     const file = pageFile(report);
     if (file !== undefined) writePage(file, await runReport(directory, project(), { file, command: repeat }));

@@ -10,6 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MAIN, V8_FLAGS } from "../../cli/testing/main.ts";
+import type { Counts } from "./counts.ts";
 import { unprinted } from "./output.ts";
 import { blocks, pages, read, root } from "./pages.ts";
 
@@ -79,7 +80,7 @@ function faultline(words: readonly string[], cwd: string) {
   return node([...MAIN, ...words], cwd);
 }
 
-function testPage(page: string): void {
+function testPage(page: string, counts?: Counts): void {
   let home: string;
   /** By the lines of the current block. */
   let printed = "";
@@ -125,7 +126,7 @@ function testPage(page: string): void {
     if (!isProgram) expect(words.slice(0, 2)).toEqual(["npx", "faultline"]);
     const { status, stdout, stderr } = isProgram
       ? node([...V8_FLAGS, ...words.slice(1)], cwd)
-      : faultline(words.slice(2), cwd);
+      : (counts?.faultline(words.slice(2), cwd, line) ?? faultline(words.slice(2), cwd));
     expect({ line, status, output: stdout.slice(-2_000), stderr: stderr.slice(-2_000) }).toMatchObject({
       line,
       status: exit,
@@ -150,6 +151,9 @@ function partOf(page: string): Part {
   return page.startsWith("docs/guides/") ? "guides" : "others";
 }
 
-export function testExamples(part: Part): void {
-  describe.each(pages.filter((page) => examples(page).length > 0 && partOf(page) === part))("%s", testPage);
+/** With `counts`, each command adds its row to them. */
+export function testExamples(part: Part, counts?: Counts): void {
+  describe.each(pages.filter((page) => examples(page).length > 0 && partOf(page) === part))("%s", (page) =>
+    testPage(page, counts),
+  );
 }

@@ -2,22 +2,24 @@
 
 import { stderr, stdout } from "node:process";
 import type { Command } from "commander";
+import pc from "picocolors";
 import { UsageError } from "../../../../core/usage-error.ts";
-import { counted } from "../../../../reports/html/format.ts";
 import { QUEUE_TIMEOUT } from "../../../campaign/executor/open.ts";
 import { parseAddress, type QueueAddress } from "../../../campaign/executor/queue/address.ts";
 import { storeOfResumed } from "../../../campaign/lifecycle.ts";
-import { Interrupted, type Progress } from "../../../campaign/progress.ts";
+import { Interrupted } from "../../../campaign/progress.ts";
 import type { CampaignEvent, Session } from "../../../campaign/session.ts";
 import { jobsOf } from "../../../flags/limits.ts";
+import { holdReports, renderHeldReports } from "../../../run/held-reports.ts";
 import { parseShard, shardName } from "../../../settings/shard.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { CampaignDirectory } from "../../../store/campaign-directory.ts";
 import { abortOnSignal } from "../../interrupt.ts";
 import { givenOptions, warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
+import { campaignLine } from "../../output/progress.ts";
 import { Status } from "../../output/status.ts";
-import { warn } from "../../output/terminal.ts";
+import { printable, warn } from "../../output/terminal.ts";
 import { gate, project, sources } from "../../project.ts";
 import { queuePassword } from "../../queue-password.ts";
 import { confirmFaults, isAttachOption } from "../run/attach.ts";
@@ -127,6 +129,7 @@ export async function finishing<Outcome, Json>(
     if (json) printJson(json);
     throw error;
   } finally {
+    await renderHeldReports();
     deaf();
   }
 }
@@ -140,10 +143,13 @@ function listener(
   return (reported) => {
     const event = reported as CampaignEvent;
     if (event.kind !== "progress" && event.kind !== "shrinking") status.clear();
-    if (event.kind === "progress") status.update(() => progressLine(event));
+    if (event.kind === "progress") status.update(() => campaignLine(event));
     else if (event.kind === "shrinking")
       status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget));
     else if (event.kind === "warning") warn(event.message);
+    else if (event.kind === "sighted") stderr.write(sightedLine(event));
+    // The review stores and shrinks runs, and its summary comes before their reports.
+    else if (event.kind === "stopped") holdReports();
     else if (event.kind === "started") {
       deaf();
       deaf = abortOnSignal(interruption);
@@ -156,16 +162,15 @@ function listener(
       stdout.write(
         `shard ${shardName(event.shard)} is in ${event.path}; ${event.merge} gives the verdict of all\n`,
       );
-    else if (event.kind !== "stopped") show?.(event);
+    else show?.(event);
   };
 }
 
-function progressLine({ done, planned, invalid, broken, seconds: elapsed, secondsLeft }: Progress): string {
-  return [
-    planned === undefined ? counted(done, "trial") : `${done} of ${planned} trials`,
-    `${invalid} invalid`,
-    ...(broken > 0 ? [`${broken} broken`] : []),
-    `${Math.round(elapsed)} s`,
-    ...(secondsLeft === undefined ? [] : [`about ${Math.round(secondsLeft)} s left`]),
-  ].join("  ");
+const STATES = { unconfirmed: "unconfirmed", confirmed: "found", dismissed: "dismissed" };
+
+function sightedLine(event: Extract<CampaignEvent, { kind: "sighted" }>): string {
+  const { signatures, state, report } = event;
+  const names = printable(signatures.join("; "));
+  const what = report === undefined ? names : `${pc.red(names)}  ${printable(report)}`;
+  return `${STATES[state]} after ${Math.round(event.seconds)} s: ${what}\n`;
 }

@@ -58,6 +58,8 @@ it("gives its summary when it is interrupted", async () => {
 it("repeats a trial with many settings by a command that fits a line", async () => {
   const flags = "--system raftkv --store drawn --shrink-budget 0 --json";
   const hunted = await call(`hunt --bug lock-skips-queue --blind --seed 1 --trials 200 --jobs 1 ${flags}`);
+  // Its worker thread reports the violation before it repeats the run.
+  expect(hunted.stderr).toMatch(/^unconfirmed after \d+ s: \S+: .*^INVALID/ms);
   const [, line = ""] = /^ +repeat: npx faultline (.*)/m.exec(hunted.stderr) ?? [];
   expect(line).toMatch(/^run --plan .{1,80}$/);
   const [{ stored }] = JSON.parse(hunted.stdout).findings;

@@ -10,6 +10,7 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { describeCause } from "../../../../reports/explain/cause.ts";
 import { counted } from "../../../../reports/html/format.ts";
+import { holdReports } from "../../../run/held-reports.ts";
 import { replayRun } from "../../../run/replay.ts";
 import { resolve } from "../../../run/resolve.ts";
 import { extent, type ShrunkRun, scriptLines, shrinkAndStore } from "../../../run/shrunk-run.ts";
@@ -47,6 +48,7 @@ export function demoCommand(): Command {
     .addOption(storeOption())
     .action(async ({ store }: { readonly store: string }) => {
       RunDirectory.requireWritable(store);
+      holdReports();
       const trouble = await demonstrate(store);
       if (trouble === undefined) return;
       stdout.write(pc.red(`The demo did not go as expected: ${trouble}.\n`));

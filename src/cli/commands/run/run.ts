@@ -40,8 +40,9 @@ export function runCommand(): Command {
       const asked = planInput(flags, context());
       const input = asked.seed === undefined ? { ...asked, seed: randomInt(1_000_000_000) } : asked;
       await confirmFaults([input], project());
-      const executed = await execute(input, flags.store);
-      printResult(executed, { isExplainedLater: willShrink(executed, flags) });
+      const executed = await execute(input, flags.store, (run) =>
+        printResult(run, { isExplainedLater: willShrink(run, flags) }),
+      );
       if (flags.coverage) printCoverage(executed.coverage, executed.result);
       const shrunk = await shrinkFailure(executed, flags);
       await printReport(shrunk ?? executed);

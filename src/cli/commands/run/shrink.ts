@@ -2,6 +2,7 @@
 
 import { dirname } from "node:path";
 import { stdout } from "node:process";
+import { setImmediate } from "node:timers/promises";
 import { Command, Option } from "commander";
 import pc from "picocolors";
 import type { Plan, PlanInput } from "../../../../core/plan.ts";
@@ -11,6 +12,7 @@ import { describeCause } from "../../../../reports/explain/cause.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { admittedPlan } from "../../../run/gate/stored-plan.ts";
+import { holdReports } from "../../../run/held-reports.ts";
 import { quote, storedRunLine } from "../../../run/repeat-line.ts";
 import { RERUN_BUDGET, rerunAndStore } from "../../../run/rerun.ts";
 import type { RunLocation } from "../../../run/run-report.ts";
@@ -28,6 +30,7 @@ import {
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
+import { deferSignals } from "../../interrupt.ts";
 import { AliasOption, allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
@@ -78,6 +81,7 @@ export function shrinkCommand(): Command {
       const plan = admittedPlan(directory, gate());
       RunDirectory.requireWritable(flags.store);
       await confirmFaults([plan], project());
+      holdReports();
       const shrunk = await (isDeterministic(plan)
         ? shrinkAndKeep(plan, flags, { report: directory.file("report") })
         : rerun(plan, directory, flags));
@@ -96,17 +100,21 @@ export async function shrinkFailure(
   found: Pick<StoredRun, "plan" | "result" | "report" | "repeat">,
   flags: ShrinkFlags,
 ): Promise<StoredRun | undefined> {
-  return willShrink(found, flags) ? shrinkAndKeep(found.plan, flags, found) : undefined;
+  if (!willShrink(found, flags)) return undefined;
+  // A signal that has come since the verdict is delivered when the event loop turns.
+  const signal = await setImmediate(deferSignals());
+  return signal.aborted ? undefined : shrinkAndKeep(found.plan, flags, found);
 }
 
-/** Shrinks a plan, runs what is left with everything kept, and prints it. */
+/** Shrinks a plan, runs what is left with everything kept, and prints it. A signal ends the search, as the budget does. */
 async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags, original: RunLocation): Promise<StoredRun> {
   const budget = budgetOf(flags, [plan]);
   const status = new Status();
+  const signal = deferSignals();
   const shrunk = await shrinkAndStore(
     plan,
     project(),
-    { store: flags.store, budget, isUsual: flags.shrinkBudget === undefined, original },
+    { store: flags.store, budget, isUsual: flags.shrinkBudget === undefined, original, signal },
     (best, spent, limit) => status.update(() => shrinkingLine(best, spent, limit)),
   ).finally(() => status.clear());
   printShrunk(shrunk);

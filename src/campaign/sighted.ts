@@ -1,0 +1,43 @@
+/** Violations that a campaign reports while its trials run, long before its review names them as findings. */
+import type { CampaignEvent } from "./session.ts";
+import type { Breakdown, TrialResult } from "./trial.ts";
+
+export interface Sighted {
+  /** Each is "checker: anomaly". */
+  readonly signatures: readonly string[];
+  /** The report of a stored run that has them. Without one, they are unconfirmed. */
+  readonly report?: string | undefined;
+  /** They were unconfirmed, and have turned out to be no violations. */
+  readonly isDismissed?: boolean;
+}
+
+type SightingState = Extract<CampaignEvent, { kind: "sighted" }>["state"];
+
+/** The states from which a signature may get into each state. */
+const FOLLOWS: { readonly [state in SightingState]: readonly (SightingState | undefined)[] } = {
+  unconfirmed: [undefined],
+  dismissed: ["unconfirmed"],
+  confirmed: [undefined, "unconfirmed", "dismissed"],
+};
+
+export function sightedIn(result: TrialResult | Breakdown): Sighted | undefined {
+  if (result.validity !== "invalid") return undefined;
+  return { signatures: result.violations.map(({ signature }) => signature), report: result.stored?.report };
+}
+
+/**
+ * Returns a function that reports each signature once in each of its states. Many cases may raise the same suspicion,
+ * so one that was dismissed is reported again only if it is confirmed.
+ */
+export function sightingReporter(
+  notify: (event: CampaignEvent) => void,
+  seconds: () => number,
+): (sighted: Sighted) => void {
+  const states = new Map<string, SightingState>();
+  return ({ signatures: all, report, isDismissed }) => {
+    const state = isDismissed ? "dismissed" : report === undefined ? "unconfirmed" : "confirmed";
+    const signatures = [...new Set(all)].filter((each) => FOLLOWS[state].includes(states.get(each)));
+    for (const signature of signatures) states.set(signature, state);
+    if (signatures.length > 0) notify({ kind: "sighted", signatures, state, report, seconds: seconds() });
+  };
+}

@@ -1,0 +1,25 @@
+/** The status lines of runs and campaigns. They give limits that are known, and no estimate. */
+import type { Plan } from "../../../core/plan.ts";
+import { counted } from "../../../reports/html/format.ts";
+import type { Progress } from "../../campaign/progress.ts";
+import { isDeterministic } from "../../registry.ts";
+
+/** How far a run is after so many `seconds`. Only a single round of random load lasts as long as the plan's duration. */
+export function runTime(plan: Plan, seconds: number): string {
+  const { duration, script, exploredCase, roundsPerBoot = 1 } = plan;
+  const unit = isDeterministic(plan) ? "s virtual" : "s";
+  const hasEnd = script === undefined && exploredCase === undefined && roundsPerBoot === 1;
+  return hasEnd && seconds <= duration
+    ? `${seconds.toFixed(1)} s of ${duration} ${unit} (${Math.round((100 * seconds) / duration)} %)`
+    : `${seconds.toFixed(1)} ${unit}`;
+}
+
+export function campaignLine({ done, planned, cases, invalid, broken, seconds, budget }: Progress): string {
+  const trials = planned === undefined ? counted(done, "trial") : `${done} of ${counted(planned, "trial")}`;
+  return [
+    cases === undefined ? trials : counted(cases, "case"),
+    `${invalid} invalid`,
+    ...(broken > 0 ? [`${broken} broken`] : []),
+    `${Math.round(seconds)} s${budget === undefined ? "" : ` (budget: ${budget} s)`}`,
+  ].join("  ");
+}
