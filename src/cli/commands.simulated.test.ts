@@ -7,6 +7,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -258,12 +259,18 @@ describe("a failing run keeps its report", () => {
     expect([status, page.includes(INTERIM), page.includes("<svg")]).toEqual([130, false, true]);
   });
 
-  it("in brief if the process is killed, with the command for the whole one", async () => {
+  it("in brief if the process is killed, until report or shrink writes the whole one", async () => {
     const { page } = await endedBy("SIGKILL");
     const [, command = ""] = /was killed, run npx faultline (report [^<]+)/.exec(page) ?? [];
     const { code, out } = faultline(command.split(" "));
     expect([code, page.includes(">INVALID<")]).toEqual([0, true]);
     expect(readFileSync(resolve(home, out.trim()), "utf8")).not.toContain(INTERIM);
+
+    // Shrinking moves store/latest, through which it has reached the run.
+    const original = realpathSync(path(""));
+    faultline(["shrink", "--budget", "1s"]);
+    expect(realpathSync(join(home, "store", JSON.parse(latest("related.json")).original))).toBe(original);
+    expect(readFileSync(join(original, "report.html"), "utf8")).toContain("Cause of the shrunk run");
   });
 });
 

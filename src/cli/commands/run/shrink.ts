@@ -29,6 +29,7 @@ import {
 } from "../../../run/shrunk-run.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { seconds } from "../../../settings/spellings.ts";
+import { fromHere } from "../../../store/local-paths.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { deferSignals } from "../../interrupt.ts";
 import { AliasOption, allowOption, storeOption, systemOption } from "../../options/options.ts";
@@ -77,8 +78,10 @@ export function shrinkCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (path: string, flags: ShrinkFlags) => {
-      const directory = RunDirectory.open(path);
-      const plan = admittedPlan(directory, gate());
+      const named = RunDirectory.open(path);
+      const plan = admittedPlan(named, gate());
+      // The path may be store/latest, which is going to point at the shrunk run.
+      const directory = RunDirectory.open(dirname(fromHere(named.file("plan"))));
       RunDirectory.requireWritable(flags.store);
       await confirmFaults([plan], project());
       holdReports();
