@@ -2,6 +2,7 @@
 
 import { dirname } from "node:path";
 import { stdout } from "node:process";
+import { setImmediate } from "node:timers/promises";
 import { Command, Option } from "commander";
 import pc from "picocolors";
 import type { Plan, PlanInput } from "../../../../core/plan.ts";
@@ -11,6 +12,7 @@ import { describeCause } from "../../../../reports/explain/cause.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { admittedPlan } from "../../../run/gate/stored-plan.ts";
+import { holdReports } from "../../../run/held-reports.ts";
 import { quote, storedRunLine } from "../../../run/repeat-line.ts";
 import { RERUN_BUDGET, rerunAndStore } from "../../../run/rerun.ts";
 import type { RunLocation } from "../../../run/run-report.ts";
@@ -27,7 +29,9 @@ import {
 } from "../../../run/shrunk-run.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { seconds } from "../../../settings/spellings.ts";
+import { fromHere } from "../../../store/local-paths.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
+import { deferSignals } from "../../interrupt.ts";
 import { AliasOption, allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
@@ -74,10 +78,13 @@ export function shrinkCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (path: string, flags: ShrinkFlags) => {
-      const directory = RunDirectory.open(path);
-      const plan = admittedPlan(directory, gate());
+      const named = RunDirectory.open(path);
+      const plan = admittedPlan(named, gate());
+      // The path may be store/latest, which is going to point at the shrunk run.
+      const directory = RunDirectory.open(dirname(fromHere(named.file("plan"))));
       RunDirectory.requireWritable(flags.store);
       await confirmFaults([plan], project());
+      holdReports();
       const shrunk = await (isDeterministic(plan)
         ? shrinkAndKeep(plan, flags, { report: directory.file("report") })
         : rerun(plan, directory, flags));
@@ -96,17 +103,21 @@ export async function shrinkFailure(
   found: Pick<StoredRun, "plan" | "result" | "report" | "repeat">,
   flags: ShrinkFlags,
 ): Promise<StoredRun | undefined> {
-  return willShrink(found, flags) ? shrinkAndKeep(found.plan, flags, found) : undefined;
+  if (!willShrink(found, flags)) return undefined;
+  // A signal that has come since the verdict is delivered when the event loop turns.
+  const signal = await setImmediate(deferSignals());
+  return signal.aborted ? undefined : shrinkAndKeep(found.plan, flags, found);
 }
 
-/** Shrinks a plan, runs what is left with everything kept, and prints it. */
+/** Shrinks a plan, runs what is left with everything kept, and prints it. A signal ends the search, as the budget does. */
 async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags, original: RunLocation): Promise<StoredRun> {
   const budget = budgetOf(flags, [plan]);
   const status = new Status();
+  const signal = deferSignals();
   const shrunk = await shrinkAndStore(
     plan,
     project(),
-    { store: flags.store, budget, isUsual: flags.shrinkBudget === undefined, original },
+    { store: flags.store, budget, isUsual: flags.shrinkBudget === undefined, original, signal },
     (best, spent, limit) => status.update(() => shrinkingLine(best, spent, limit)),
   ).finally(() => status.clear());
   printShrunk(shrunk);
