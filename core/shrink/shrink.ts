@@ -25,6 +25,8 @@ export interface Shrunk {
   readonly runs: number;
   /** True if the budget ended while calls were still being removed, so that a smaller plan may fail too. */
   readonly isCutShort?: boolean | undefined;
+  /** A script by roles that was seen to fail in the same way, without its needless steps. It may be `plan` itself. */
+  readonly byRoles?: Plan | undefined;
 }
 
 /**
@@ -54,5 +56,7 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   const size = smallest.scriptSteps
     ? sizeOfSteps(smallest.scriptSteps)
     : sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
-  return { plan: smallest, failure: left, size, runs: shrinking.runs, isCutShort: shrinking.isCutShort };
+  const byRoles = smallest.scriptSteps && smallest;
+  const { runs, isCutShort } = shrinking;
+  return { plan: smallest, failure: left, size, runs, isCutShort, byRoles };
 }

@@ -30,7 +30,7 @@ import { notRepeated } from "./repeatability.ts";
 import { type RunLocation, storeCause, storedAt } from "./run-report.ts";
 import { runAndStoreShrunk, type StoredRun } from "./stored-run.ts";
 
-export interface ShrunkRun extends StoredRun, Pick<Shrunk, "isCutShort"> {
+export interface ShrunkRun extends StoredRun, Pick<Shrunk, "isCutShort" | "byRoles"> {
   /** The failure that it shares with the original run. */
   readonly failure: Failure;
   readonly runs: number;
@@ -97,7 +97,7 @@ export async function shrinkAndStore(
   // After a doubt, what the branches have shown does not count, and neither does what they have cost.
   if (snapshots?.isDoubted && snapshots.branches > 0)
     found = await search(plan, project, shrinking, progress);
-  const { plan: small, failure, runs, isCutShort, cause } = found;
+  const { plan: small, failure, runs, isCutShort, byRoles, cause } = found;
   const cpuSeconds = spent();
   const source = original && storedAt(original, plan);
   const stored = await runAndStoreShrunk(small, project, store, cause, source);
@@ -105,7 +105,7 @@ export async function shrinkAndStore(
   // The moments of the futures are those of the shrunk run.
   const shared = cause && { ...cause, futures: undefined };
   if (source) await storeCause(source, shared, ["shrunk", stored.directory], project, original.repeat);
-  return { ...stored, failure, runs, isCutShort, cpuSeconds };
+  return { ...stored, failure, runs, isCutShort, byRoles, cpuSeconds };
 }
 
 async function search(
