@@ -19,9 +19,13 @@ it.each([
   const run = async ({ script }) => {
     const validity = JSON.stringify(script[0].value) === JSON.stringify(needed) ? "invalid" : "valid";
     const verdicts = [{ checker: "set", validity, anomalies: [{ name: failure.anomaly, witness: [] }] }];
-    return { trace, result: { validity, nodeEnds: [], verdicts } };
+    return { trace, result: { validity, nodeEnds: [], verdicts, counts: { events: 1 } } };
   };
-  const shrinking = new Shrinking({ run, spent: () => 0 }, [failure], { plan, failure, run: { trace } });
+  const shrinking = new Shrinking({ run, spent: () => 0 }, [failure], {
+    plan,
+    failure,
+    run: await run({ script: [{}] }),
+  });
   await makeConcrete(shrinking);
   expect(shrinking.plan.faults).toEqual([fault]);
   expect(isRandom(shrinking.best)).toBe(false);

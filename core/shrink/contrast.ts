@@ -49,9 +49,9 @@ export async function contrasts(
   if (failure === undefined || LIVENESS.has(failure.checker)) return undefined;
   if (failed.result.counts.events > MOST_EVENTS) return undefined;
   const courses = new Courses(run, begun / SECOND);
-  let failing = 0;
-  for await (const { result } of courses.of(plan)) if (shows(result, failure)) failing++;
-  if (failing < OFTEN) return undefined;
+  let failing = SEEDS;
+  for await (const { result } of courses.of(plan))
+    if (!shows(result, failure) && --failing < OFTEN) return undefined;
   const cures: Contrast[] = [];
   const space = new PlanSpace(plan, system);
   const options = Object.keys(space.options(plan));

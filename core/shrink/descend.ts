@@ -19,10 +19,10 @@ const CLIENTS = [2, 3, 5] as const;
 /** Operations per second. */
 const RATES = [5, 20] as const;
 /**
- * Seeds tried for each move, at least and at most; in between, some times as many as the last success took, and the more
- * the shorter the runs become.
+ * Seeds tried for each move: `patience` times as many as the last success took, and the more the shorter the runs become,
+ * within limits. Other faults and fewer nodes get more, since no later stage makes up for them.
  */
-const SEEDS = { least: 15, most: 200, patience: 4 };
+const SEEDS = { patience: 4, ofCluster: { least: 15, most: 200 }, ofSettings: { least: 4, most: 16 } };
 
 /** What needs no explanation, the simplest first. */
 const FAMILIAR: readonly string[][] = [[], ["kill"], ["partition"]];
@@ -139,7 +139,10 @@ export async function descend(plan: Plan, stuck: boolean, space: PlanSpace, fail
     const simpler = move(current);
     if (simpler === undefined) continue;
     const likely = SEEDS.patience * took * (current.duration / simpler.duration);
-    const tries = Math.min(SEEDS.most, Math.max(SEEDS.least, likely));
+    const isOfCluster = simpler.faults !== current.faults || simpler.nodes !== current.nodes;
+    const { least, most } =
+      isOfCluster || simpler.duration < current.duration ? SEEDS.ofCluster : SEEDS.ofSettings;
+    const tries = Math.min(most, Math.max(least, likely));
     for (let i = 0; i < tries; i++) {
       const candidate = { ...simpler, seed: current.seed + i };
       if (!(await fails(candidate))) continue;

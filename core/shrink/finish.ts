@@ -26,14 +26,13 @@ const ROUNDING = [0.1, 0.01, 0.001];
 
 /**
  * Simplifies a script as far as possible. An anomaly that clients saw is kept, unless the search has failed to make it
- * small.
+ * small. The script is one that the user has `given`, one that earlier stages have `reduced`, or else `raw`.
  */
-export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<void> {
-  shrinking.budget = { from: 0, size: 1 };
+export async function finish(shrinking: Shrinking, state: "given" | "reduced" | "raw"): Promise<void> {
   shrinking.allowed = THINNED;
   if (shrinking.plan.script === undefined) await toScript(shrinking);
   shrinking.needsSymptom =
-    hasSymptom(shrinking.best.run.result) && (isGiven || callsOf(shrinking.plan) <= TOLERABLE);
+    hasSymptom(shrinking.best.run.result) && (state === "given" || callsOf(shrinking.plan) <= TOLERABLE);
   if (shrinking.options.costly === true) await focus(shrinking);
   const cheaper = shrinking.isOver ? undefined : await shrinking.options.cheaper?.(shrinking.plan);
   if (cheaper !== undefined) await shrinking.acceptAny(cheaper, CHEAP_SEEDS);
@@ -42,16 +41,16 @@ export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<vo
     shrinking.allowed = THINNED;
     await makeConcrete(shrinking);
   }
-  await reduce(shrinking, THINNED);
+  await reduce(shrinking, THINNED, state === "reduced" ? "own" : "many");
   await idleToEnd(shrinking);
-  while (await substitute(shrinking)) await reduce(shrinking, THINNED);
+  while (await substitute(shrinking)) await reduce(shrinking, THINNED, "own");
   shrinking.isCutShort = shrinking.isOver;
   await thinHeals(shrinking);
   shrinking.allowed = SETTLED;
   await trigger(shrinking);
   await settle(shrinking);
   // Each run of services boots them all, and new times seldom make a call unnecessary.
-  if (shrinking.plan.services === undefined) await reduce(shrinking, SETTLED);
+  if (shrinking.plan.services === undefined) await reduce(shrinking, SETTLED, "own");
   await untangle(shrinking);
   await resetOptions(shrinking);
 }

@@ -21,7 +21,12 @@ it("takes out the writes after the one that the final state lacks, in one run", 
     const anomalies = validity === "valid" ? [] : [{ name: failure.anomaly, witness: [4, 5] }];
     return {
       history,
-      result: { validity, nodeEnds: [], verdicts: [{ checker: "set", validity, anomalies }] },
+      result: {
+        validity,
+        counts: { events: 1 },
+        nodeEnds: [],
+        verdicts: [{ checker: "set", validity, anomalies }],
+      },
     };
   };
   const shrinking = new Shrinking({ run, spent: () => 0, costly: true }, [failure], {
@@ -31,7 +36,7 @@ it("takes out the writes after the one that the final state lacks, in one run", 
   });
   await focus(shrinking);
   expect(shrinking.plan.script.map(({ value }) => value)).toEqual([0, 1, 2, null]);
-  expect(shrinking.runs).toBe(2);
+  expect(shrinking.runs.count).toBe(2);
 });
 
 it("shrinks a crash of a costly run without repeating the operations long before it", async () => {
@@ -48,7 +53,11 @@ it("shrinks a crash of a costly run without repeating the operations long before
     if (script) lengths.push(script.length);
     const crashes = script?.some(({ f }) => f === "start-kill") ?? true;
     const [validity, nodeEnds] = crashes ? ["invalid", [crash]] : ["valid", []];
-    return { history, trace: [], result: { validity, nodeEnds, verdicts: [], phases: {} } };
+    return {
+      history,
+      trace: [],
+      result: { validity, counts: { events: 1 }, nodeEnds, verdicts: [], phases: {} },
+    };
   };
   const { size } = await shrink(parsePlan({ faults: ["kill"] }), { run, spent: () => 0, costly: true });
   expect(size).toEqual({ faults: 1, operations: 0 });
@@ -60,7 +69,7 @@ it.each([
   [1, 0],
 ])("with %d of its budget spent, asks %d times for a cheaper plan", async (share, times) => {
   const nodeEnds = [{ kind: "crash", node: "app", reason: "at once", time: 0 }];
-  const result = { validity: "invalid", nodeEnds, verdicts: [], phases: {} };
+  const result = { validity: "invalid", counts: { events: 1 }, nodeEnds, verdicts: [], phases: {} };
   const run = async () => ({ history: parseHistory(""), trace: [], result });
   const cheaper = vi.fn();
   await shrink(parsePlan({ script: [] }), { run, cheaper, spent: () => share, costly: true });

@@ -15,7 +15,12 @@ it("does not spend a budget of 30 costly runs on seeds for a script without its 
     const anomalies = validity === "valid" ? [] : [{ name: failure.anomaly, witness: [] }];
     return {
       history: parseHistory(""),
-      result: { validity, nodeEnds: [], verdicts: [{ checker: "set", validity, anomalies }] },
+      result: {
+        validity,
+        counts: { events: 1 },
+        nodeEnds: [],
+        verdicts: [{ checker: "set", validity, anomalies }],
+      },
     };
   };
   const first = { plan, failure, run: await run(plan) };

@@ -1,10 +1,11 @@
 /** Turns a failing run into a script, and removes every call and setting that the failure does not need. */
 import { fields } from "../history/fault-spans.ts";
+import type { Operation } from "../history/history.ts";
 import { IDLE } from "../history/op.ts";
 import { CONCLUDE, type ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { ddmin } from "./ddmin.ts";
-import { crashOf, lastWitness } from "./failure.ts";
+import { crashOf, isSeen, lastWitness, proofOf } from "./failure.ts";
 import { guess } from "./focus.ts";
 import {
   joined,
@@ -17,14 +18,20 @@ import {
   type Unit,
   unitsOf,
 } from "./script.ts";
-import { callsOf, type Found, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
+import { callsOf, type Found, READABLE, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
 import { variations } from "./variations.ts";
 
 /** How many seeds a step may try if it would remove everything. Smaller steps get fewer. */
 const WORTH = 40;
+/** The same in a readable script, where little is left to gain. Its faults identify the finding, so they get more. */
+const WORTH_IF_READABLE = { faults: 20, operations: 8 };
 const WORTH_IF_COSTLY = 2;
 /** The share of the budget that the seeds of one step may take, where runs are costly. */
 const STEP_SHARE = 1 / 20;
+
+/** Whether a step is tried only with the seed of the best run, or with others too. */
+type Seeds = "own" | "many";
+type Kind = "faults" | "operations";
 
 /** Replaces a plan that draws its operations by a script of them, up to the failure. */
 export async function toScript(shrinking: Shrinking): Promise<void> {
@@ -96,15 +103,22 @@ async function cut(shrinking: Shrinking): Promise<void> {
   }
 }
 
-/** Repeats until no call can be removed or simplified, since a simpler call may need fewer others. */
-export async function reduce(shrinking: Shrinking, allowed: number): Promise<void> {
+/**
+ * Repeats until no call can be removed or simplified, since a simpler call may need fewer others. `seeds` holds for the
+ * first pass, and later ones keep their seed. A costly run has so few seeds that it gets them in every pass.
+ */
+export async function reduce(shrinking: Shrinking, allowed: number, seeds: Seeds = "many"): Promise<void> {
   shrinking.allowed = allowed;
-  do await thin(shrinking, 0);
-  while ((await renumber(shrinking)) || (await simplify(shrinking)));
+  for (let pass = 0; ; pass++) {
+    const hasSeeds = shrinking.options.costly === true || (pass === 0 && seeds === "many");
+    await thin(shrinking, 0, hasSeeds ? "many" : "own");
+    const isRenumbered = await renumber(shrinking, hasSeeds ? SEEDS : 1);
+    if (!(await simplify(shrinking, hasSeeds ? SEEDS : 1)) && !isRenumbered) return;
+  }
 }
 
 /** Removes writes that only count up to a revision that other calls name. Returns whether there were any. */
-async function renumber(shrinking: Shrinking): Promise<boolean> {
+async function renumber(shrinking: Shrinking, seeds: number): Promise<boolean> {
   const named = shrinking.hints.revisions;
   const before = shrinking.best;
   for (
@@ -118,7 +132,7 @@ async function renumber(shrinking: Shrinking): Promise<boolean> {
     const rest = (plan.script ?? []).toSpliced(i, 1);
     await shrinking.acceptSeeds(
       rest.map((call) => ({ ...call, value: renumbered(call.value, named, revision, call.f) })),
-      SEEDS,
+      seeds,
     );
   }
   return shrinking.best !== before;
@@ -128,7 +142,7 @@ async function renumber(shrinking: Shrinking): Promise<boolean> {
  * Removes from settings and calls what the failure does not need, since a reader would suspect it. Returns whether
  * anything changed.
  */
-async function simplify(shrinking: Shrinking): Promise<boolean> {
+async function simplify(shrinking: Shrinking, seeds: number): Promise<boolean> {
   const before = shrinking.best;
   for (let i = 0; shrinking.plan.script !== undefined && !shrinking.isOver; ) {
     const variation = variations(shrinking.plan, shrinking.hints, shrinking.space, shrinking.space.tunables)[
@@ -136,23 +150,37 @@ async function simplify(shrinking: Shrinking): Promise<boolean> {
     ];
     if (variation === undefined) break;
     // In a service, a fault hits the same call with any seed, while a race depends on the seed.
-    const seeds = shrinking.plan.services !== undefined && shrinking.plan.faults.length > 0 ? 1 : SEEDS;
-    if (!(await shrinking.acceptAny(variation.plan, seeds))) i++;
+    const isAimed = shrinking.plan.services !== undefined && shrinking.plan.faults.length > 0;
+    if (!(await shrinking.acceptAny(variation.plan, isAimed ? 1 : seeds))) i++;
   }
   return shrinking.best !== before;
 }
 
-/** Removes faults and operations, in chunks no smaller than the share `least` of what is left. */
-export async function thin(shrinking: Shrinking, least: number): Promise<void> {
+/**
+ * Removes faults and operations, in chunks no smaller than the share `least` of what is left. Most calls go with the
+ * run's own seed, so other seeds are spent only on those that stay.
+ */
+export async function thin(shrinking: Shrinking, least: number, seeds: Seeds = "many"): Promise<void> {
+  const isCheap = shrinking.options.costly !== true;
+  if (seeds === "own") await keepProof(shrinking);
+  else if (isCheap) await thin(shrinking, least, "own");
   for (let before = Infinity; callsOf(shrinking.plan) < before; ) {
     before = callsOf(shrinking.plan);
-    await thinUnits(shrinking, "faults", least);
-    await thinUnits(shrinking, "operations", least);
+    for (const kind of ["faults", "operations"] as const) await thinUnits(shrinking, kind, least, seeds);
   }
 }
 
+/** Tries the faults with only the operations that prove the anomaly, which are often enough. */
+async function keepProof(shrinking: Shrinking): Promise<void> {
+  const { script = [] } = shrinking.plan;
+  const proof = provingCalls(shrinking);
+  const kept = script.filter((call) => call.thread === undefined || proof.includes(call));
+  if (proof.length > 0 && kept.length < script.length)
+    await shrinking.acceptSpaced(scripted(shrinking.plan, kept));
+}
+
 /** The more a step would remove, the more seeds it gets. */
-async function thinUnits(shrinking: Shrinking, kind: "faults" | "operations", least: number): Promise<void> {
+async function thinUnits(shrinking: Shrinking, kind: Kind, least: number, seeds: Seeds): Promise<void> {
   const { script } = shrinking.plan;
   if (script === undefined) return;
   const isEnd = ({ thread, f }: ScriptedCall): boolean =>
@@ -164,17 +192,27 @@ async function thinUnits(shrinking: Shrinking, kind: "faults" | "operations", le
   ];
   let left = units[kind].length;
   const fails = async (part: readonly Unit[]) => {
-    const seeds = Math.ceil((worthOf(shrinking) * (left - part.length)) / left);
-    if (shrinking.isOver || !(await shrinking.acceptSeeds(joined([...rest, ...part]), seeds))) return false;
+    // With fewer operations than the proof has, another seed would hardly show the anomaly.
+    const isOnce = seeds === "own" || (kind === "operations" && part.length < provingCalls(shrinking).length);
+    const tries = isOnce ? 1 : Math.ceil((worthOf(shrinking, kind) * (left - part.length)) / left);
+    if (shrinking.isOver || !(await shrinking.acceptSeeds(joined([...rest, ...part]), tries))) return false;
     left = part.length;
     return true;
   };
   await ddmin(units[kind], fails, least);
 }
 
+/** The calls that prove an anomaly which clients saw. Where runs are costly, `focus` has made use of them already. */
+function provingCalls({ best: { plan, run, failure }, options }: Shrinking): ScriptedCall[] {
+  if (options.costly === true || !isSeen(failure.checker)) return [];
+  const proof = new Set<Operation | undefined>(proofOf(run, failure));
+  const operations = operationsOf(plan, run.history);
+  return (plan.script ?? []).filter((_, i) => proof.has(operations[i]));
+}
+
 /** A script of few calls runs quickly, unless each run has to boot services. Of theirs, only a race depends on the seed. */
-function worthOf({ plan, options, lastCost }: Shrinking): number {
-  if (options.costly !== true) return WORTH;
+function worthOf({ plan, options, lastCost }: Shrinking, kind: Kind): number {
+  if (options.costly !== true) return callsOf(plan) <= READABLE ? WORTH_IF_READABLE[kind] : WORTH;
   const isCheapRace = plan.bootSeed !== undefined && plan.faults.length === 0;
   if (callsOf(plan) > TOLERABLE || (plan.services !== undefined && !isCheapRace)) return WORTH_IF_COSTLY;
   return Math.max(WORTH_IF_COSTLY, Math.min(WORTH, STEP_SHARE / lastCost));

@@ -3,18 +3,23 @@ import type { Plan } from "../plan.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { descend, shortenings } from "./descend.ts";
 import { type Failure, isSeen, LIVENESS, lastWitness } from "./failure.ts";
+import { takeCalls } from "./guesses.ts";
 import { reduce, thin, toScript } from "./reduce.ts";
 import { scriptOf, sizeOf } from "./script.ts";
 import { calm, unfavourable } from "./short-plans.ts";
-import { callsOf, type Found, type Shrinking, THINNED, TOLERABLE } from "./shrinking.ts";
+import { callsOf, type Found, READABLE, type Shrinking, THINNED, TOLERABLE } from "./shrinking.ts";
 import { Slices } from "./slice.ts";
 
 /**
  * How small a run gets depends on where the search happened to come first, and staying there rarely helps: while more is
  * left than a person can take in, it begins again with other seeds (Gomes, Selman & Kautz, "Boosting Combinatorial Search
- * Through Randomization", AAAI 1998, on restarts). Each round may use a part of what the ones before left of the budget.
+ * Through Randomization", AAAI 1998, on restarts).
  */
 const ROUNDS = 8;
+/** The budget of the first round in simulated events, so that its stages end alike on every machine. Later rounds get more. */
+const ROUND_EVENTS = 1_300_000;
+/** Once this share of the caller's budget is spent, a round also keeps to the share `ROUND` of the rest. */
+const HURRIED = 0.5;
 const ROUND = 0.45;
 const ROUND_SEEDS = 10_000;
 /** Parts of a round's budget after which the next stage begins. */
@@ -33,11 +38,14 @@ const SEARCHED = 400;
 /** How often all lengths are tried while nothing fails: a long run that stays as it is can hardly be shrunk at all. */
 const PASSES = 8;
 /** Runs of the simplest configuration among which the smallest is chosen, and the part of the budget for that. */
-const CHOICE = 40;
+const CHOICE = { first: 8, later: 40 };
 const CHOOSING = 0.1;
 /** Choices that are stripped, at most, until one has no more calls than a person can take in at once. */
 const ATTEMPTS = 8;
-const READABLE = 8;
+/** Short runs without faults that are tried before a guess with a fault is taken. */
+const FAULTLESS = 12;
+/** The most calls of a script that is simplified before another run is chosen. */
+const SIMPLIFIED = 30;
 /** The smallest part that is worth the runs while there are others to choose. */
 const COARSE = 1 / 8;
 
@@ -47,8 +55,11 @@ export class Rounds {
   #insists: boolean;
   /** A short run that was passed over, as clients saw nothing in it. */
   #reserve: Found | undefined;
+  readonly #guess: Found | undefined;
 
-  constructor(shrinking: Shrinking) {
+  /** `guess` is a script by roles that fails. */
+  constructor(shrinking: Shrinking, guess: Found | undefined) {
+    this.#guess = guess;
     this.#shrinking = shrinking;
     this.#insists = isSeen(shrinking.best.failure.checker);
   }
@@ -59,28 +70,68 @@ export class Rounds {
     const first = shrinking.best;
     let smallest: Found | undefined;
     for (let round = 0; round < ROUNDS; round++) {
-      const from = shrinking.options.spent();
-      if (from >= SEARCHES) break;
-      shrinking.budget = { from, size: ROUND * (THINNED - from) };
-      shrinking.failures = shrinking.all;
-      shrinking.best = first;
+      if (shrinking.options.spent() >= SEARCHES) break;
+      shrinking.spent = clockOf(shrinking, round);
+      shrinking.startFrom(first);
       // What only those see who look inside is better than what nobody can take in.
       if (round > 0 && callsOf((smallest ?? first).plan) > TOLERABLE) this.#insists = false;
-      const hasReserve = !this.#insists && this.#takeReserve();
-      if (!hasReserve && round % 2 === 1) await this.#slice(SHORTENED);
-      else if (hasReserve || (await this.#shorten(round))) {
-        await this.#descend();
-        await this.#strip();
-      } else continue;
-      if (shrinking.best === first && smallest !== undefined) shrinking.best = smallest;
-      await this.#slice(SLICED);
-      await reduce(shrinking, 1);
+      await shrinking.controlled(() => this.#round(round, smallest));
       if (shrinking.best !== first && callsOf(shrinking.plan) <= callsOf((smallest ?? first).plan))
         smallest = shrinking.best;
       if (callsOf((smallest ?? first).plan) <= READABLE) break;
     }
+    shrinking.spent = shrinking.options.spent;
     shrinking.take(smallest ?? first);
     shrinking.failures = callsOf(shrinking.plan) > TOLERABLE ? shrinking.all : [shrinking.best.failure];
+  }
+
+  /** If it finds no script of its own, it goes on with the `smallest` of the rounds before. */
+  async #round(round: number, smallest: Found | undefined): Promise<void> {
+    const shrinking = this.#shrinking;
+    const first = shrinking.best;
+    const hasReserve = !this.#insists && this.#takeReserve();
+    const guess = round === 0 ? this.#guess : undefined;
+    // A finding is identified by the faults that it needs, so a short run without any is better than a guess with one.
+    const isShort =
+      hasReserve || (guess !== undefined && guess.plan.faults.length > 0 && (await this.#dropFaults()));
+    if (!isShort && guess !== undefined && (await takeCalls(shrinking, guess)))
+      await thin(shrinking, 0, "own");
+    else if (!isShort && round % 2 === 1) await this.#slice(SHORTENED);
+    else if (isShort || (await this.#shorten(round))) {
+      await this.#descend();
+      await this.#strip();
+    } else return;
+    if (shrinking.best === first && smallest !== undefined) shrinking.best = smallest;
+    await this.#slice(SLICED);
+    await reduce(shrinking, 1);
+  }
+
+  /** Tries some short runs without faults, and returns whether it has taken one. */
+  async #dropFaults(): Promise<boolean> {
+    const shrinking = this.#shrinking;
+    shrinking.allowed = SHORTENED;
+    const long = unfavourable({ ...this.#narrow(shrinking.plan), faults: [] }, shrinking.space);
+    const plans = long.map((plan) => shortenings[0]?.(plan) ?? plan);
+    for (let i = 0; i < FAULTLESS; i++) {
+      const plan = plans[i % plans.length] as Plan;
+      const found = await shrinking.fail({ ...plan, seed: plan.seed + i });
+      if (found === undefined || !this.#isWanted(found.failure)) continue;
+      shrinking.take(found);
+      this.#keepSeen();
+      return true;
+    }
+    return false;
+  }
+
+  /** From now on only what clients saw counts, if the best run shows that. */
+  #keepSeen(): void {
+    const shrinking = this.#shrinking;
+    if (this.#insists && isSeen(shrinking.best.failure.checker))
+      shrinking.failures = shrinking.failures.filter(({ checker }) => isSeen(checker));
+  }
+
+  #narrow(plan: Plan): Plan {
+    return { ...plan, workloadOptions: { ...plan.workloadOptions, ...this.#shrinking.hints.narrow } };
   }
 
   #takeReserve(): boolean {
@@ -101,10 +152,7 @@ export class Rounds {
     const shrinking = this.#shrinking;
     const plan = { ...shrinking.plan, seed: shrinking.plan.seed + round * ROUND_SEEDS };
     if (shortenings.every((shorten) => shorten(plan) === undefined)) return round === 0;
-    const narrow = {
-      ...plan,
-      workloadOptions: { ...plan.workloadOptions, ...shrinking.hints.narrow },
-    };
+    const narrow = this.#narrow(plan);
     let short: Found | undefined;
     for (const [plans, allowed] of [
       [round % 4 === 0 ? unfavourable(narrow, shrinking.space) : [], SEARCHED_SLOW],
@@ -121,8 +169,7 @@ export class Rounds {
     if (short === undefined) return false;
     if (short === this.#reserve) this.#reserve = undefined;
     shrinking.take(short);
-    const seen = shrinking.failures.filter(({ checker }) => isSeen(checker));
-    if (this.#insists && isSeen(short.failure.checker)) shrinking.failures = seen;
+    this.#keepSeen();
     return true;
   }
 
@@ -130,7 +177,7 @@ export class Rounds {
   async #slice(allowed: number): Promise<void> {
     const shrinking = this.#shrinking;
     shrinking.allowed = allowed;
-    const random = seededRandom(shrinking.runs);
+    const random = seededRandom(shrinking.runs.count);
     let slices: Slices | undefined;
     for (let i = 0; i < SLICES && callsOf(shrinking.plan) > READABLE && !shrinking.isOver; i++) {
       slices ??= new Slices(shrinking.plan, shrinking.best.run, shrinking.best.failure, shrinking.hints);
@@ -150,7 +197,7 @@ export class Rounds {
     for (let pass = 0; pass < PASSES && other === undefined; pass++)
       for (const [i, shorten] of shortenings.entries()) {
         // With what a workload has to wait for at its end, a short run may take as long as others: each length has its share.
-        const spent = shrinking.spent;
+        const spent = shrinking.spent();
         shrinking.allowed = spent + (allowed - spent) / (shortenings.length - i);
         const plans = long.flatMap((plan) => shorten(plan) ?? []);
         const seeds = Math.ceil(SEARCHED / (plans[0]?.duration ?? Infinity));
@@ -186,7 +233,10 @@ export class Rounds {
       shrinking.take(chosen);
       shrinking.allowed = STRIPPED;
       await toScript(shrinking);
-      await thin(shrinking, COARSE);
+      await thin(shrinking, COARSE, "own");
+      if (callsOf(shrinking.plan) > READABLE) await thin(shrinking, COARSE);
+      const calls = callsOf(shrinking.plan);
+      if (calls > READABLE && calls <= SIMPLIFIED) await reduce(shrinking, STRIPPED, "own");
       if (callsOf(shrinking.plan) < callsOf(smallest.plan)) smallest = shrinking.best;
       if (callsOf(smallest.plan) <= READABLE) break;
     }
@@ -196,16 +246,27 @@ export class Rounds {
   /** Of some runs with other seeds, the one that fails with least before it; the given one is among the first. */
   async #choose(simplest: Found, attempt: number): Promise<Found | undefined> {
     const shrinking = this.#shrinking;
-    shrinking.allowed = Math.min(STRIPPED, shrinking.spent + CHOOSING);
+    shrinking.allowed = Math.min(STRIPPED, shrinking.spent() + CHOOSING);
     const { plan } = simplest;
     let lightest = attempt === 0 ? simplest : undefined;
-    for (let i = 1; i <= CHOICE; i++) {
-      const other = await shrinking.fail({ ...plan, seed: plan.seed + attempt * CHOICE + i });
+    const seeds = attempt > 0 ? CHOICE.later : plan.faults.length > 0 ? CHOICE.first : 0;
+    for (let i = 1; i <= seeds; i++) {
+      const other = await shrinking.fail({ ...plan, seed: plan.seed + attempt * CHOICE.later + i });
       if (other === undefined) continue;
       if (lightest === undefined || weightOf(other) < weightOf(lightest)) lightest = other;
     }
     return lightest;
   }
+}
+
+/** Returns the share of a round's budget that is spent. The caller's budget counts only once it is running out. */
+function clockOf({ runs, options }: Shrinking, round: number): () => number {
+  const [before, from] = [runs.events, Math.max(HURRIED, options.spent())];
+  return () =>
+    Math.max(
+      (runs.events - before) / ((round + 1) * ROUND_EVENTS),
+      (options.spent() - from) / (ROUND * (THINNED - from)),
+    );
 }
 
 /** How much happened until the failure was proved; faults are harder to read than operations. */

@@ -135,7 +135,7 @@ describe("shrink", () => {
         return { checker, validity: "invalid", anomalies: [{ name, witness: [0], guarantee }] };
       });
       return {
-        result: { verdicts, nodeEnds: [], phases: {} },
+        result: { verdicts, nodeEnds: [], phases: {}, counts: { events: 1_000 } },
         history: new History([]),
         trace: [],
       } as unknown as Run;
@@ -183,6 +183,18 @@ describe("shrink", () => {
     });
     const { plan } = await shrink({ ...start, bug: "vote-twice", script }, { run, spent });
     expect(plan.script).toHaveLength(3);
+  });
+
+  it.each([
+    ["raft-invariants: vote-kept", true],
+    ["raft-invariants: election-safety", false],
+    ["register: stale read", false],
+  ])("takes a guess only if it shows the same failure: %s", async (ofGuess, isTaken) => {
+    const guess = { ...start, script: [], scriptSteps: [{ until: "leader" }] };
+    const runs = failing(({ scriptSteps }) => [scriptSteps ? ofGuess : "raft-invariants: vote-kept"]);
+    const { plan, byRoles } = await shrink(start, { ...runs, guesses: [guess] });
+    expect(byRoles !== undefined).toBe(isTaken);
+    expect(plan.scriptSteps).toBeUndefined();
   });
 
   it("begins no run for which its budget would not last", async () => {
@@ -282,7 +294,7 @@ describe("shrink", () => {
     const verdicts = [{ checker: "register", validity: "invalid", anomalies }];
     const trace = [heard("phase-load", 0), heard("become-leader", 0.9), heard("snapshot-sent", 1.02)];
     return {
-      result: { verdicts, nodeEnds: [], phases: { load: 0 } },
+      result: { verdicts, nodeEnds: [], phases: { load: 0 }, counts: { events: 1_000 } },
       trace,
       history: new History([]),
     } as unknown as Run;

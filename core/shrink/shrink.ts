@@ -1,16 +1,17 @@
 /**
- * Shrinks a failing simulated run: to a short one first, then to a simpler configuration (descend), to a script of its
- * calls, from which all unneeded calls are removed (ddmin), and at last to plainer values and rounder times. Every step
- * is a run that was seen to fail with one of the signatures that the first run had.
+ * Shrinks a failing simulated run: to a guessed script or a short run first, then to a simpler configuration (descend),
+ * to a script of its calls, from which all unneeded calls are removed (ddmin), and at last to plainer values and rounder
+ * times. Every step is a run that was seen to fail with one of the signatures that the first run had.
  */
 
 import type { Plan } from "../plan.ts";
 import { UsageError } from "../usage-error.ts";
 import { type Failure, failuresOf } from "./failure.ts";
 import { finish } from "./finish.ts";
+import { guessByRoles, restoreSettings, takeCalls } from "./guesses.ts";
 import { Rounds } from "./rounds.ts";
 import { joined, scriptOf, sizeOf } from "./script.ts";
-import { Shrinking, type ShrinkOptions } from "./shrinking.ts";
+import { callsOf, READABLE, Shrinking, type ShrinkOptions } from "./shrinking.ts";
 import { sizeOfSteps, thinSteps } from "./steps.ts";
 
 export type { ShrinkOptions };
@@ -48,15 +49,31 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   if (failure === undefined) throw new UsageError("the run has no violation: there is nothing to shrink");
   const sorted = plan.script === undefined ? plan : { ...plan, script: joined([plan.script]) };
   const shrinking = new Shrinking(options, failures, { plan: sorted, run: first, failure });
-  if (plan.script === undefined && options.costly !== true) await new Rounds(shrinking).search();
-  await (plan.scriptSteps === undefined
-    ? finish(shrinking, plan.script !== undefined)
-    : thinSteps(shrinking));
+  const byRoles = await search(shrinking);
   const { plan: smallest, failure: left, run } = shrinking.best;
   const size = smallest.scriptSteps
     ? sizeOfSteps(smallest.scriptSteps)
     : sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
-  const byRoles = smallest.scriptSteps && smallest;
   const { runs, isCutShort } = shrinking;
-  return { plan: smallest, failure: left, size, runs, isCutShort, byRoles };
+  return { plan: smallest, failure: left, size, runs: runs.count, isCutShort, byRoles };
+}
+
+/** Makes the best run of `shrinking` small. Resolves to a script by roles that fails too, if it has seen one. */
+async function search(shrinking: Shrinking): Promise<Plan | undefined> {
+  const { plan, options } = shrinking;
+  if (plan.scriptSteps !== undefined) {
+    await shrinking.controlled(() => thinSteps(shrinking));
+    return shrinking.plan;
+  }
+  if (plan.script !== undefined) {
+    await shrinking.controlled(() => finish(shrinking, "given"));
+    return undefined;
+  }
+  const guess = await guessByRoles(shrinking);
+  if (options.costly !== true) await new Rounds(shrinking, guess).search();
+  else if (guess !== undefined) await takeCalls(shrinking, guess);
+  const isReduced = options.costly !== true && callsOf(shrinking.plan) <= READABLE;
+  await shrinking.controlled(() => finish(shrinking, isReduced ? "reduced" : "raw"));
+  if (guess !== undefined) await restoreSettings(shrinking, plan);
+  return guess?.plan;
 }

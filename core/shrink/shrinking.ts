@@ -2,7 +2,6 @@
 import type { Plan, ScriptedCall } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
 import type { SearchableSystem } from "../search/hints.ts";
-import { UsageError } from "../usage-error.ts";
 import type { ShrinkHints } from "../workload.ts";
 import {
   anomaliesOf,
@@ -15,6 +14,7 @@ import {
   sameFailure,
   shows,
 } from "./failure.ts";
+import { KnownRuns } from "./known-runs.ts";
 import { PlanSpace } from "./plan-space.ts";
 import { scripted } from "./script.ts";
 
@@ -34,6 +34,8 @@ export interface ShrinkOptions {
    * searching for a short one.
    */
   readonly costly?: boolean;
+  /** Small scripts by roles with the plan's settings, the likeliest first. They are tried before any search. */
+  readonly guesses?: readonly Plan[];
   /** Returns a form of a small plan whose variations and other seeds cost less. The search goes on with it if it fails too. */
   readonly cheaper?: (plan: Plan) => Promise<Plan | undefined>;
   /** Called with each smaller plan that still fails. */
@@ -51,8 +53,12 @@ export interface Found {
 export const THINNED = 0.95;
 /** If more calls than this are left after the first round, the shrinker stops insisting on an anomaly that clients saw. */
 export const TOLERABLE = 10;
+/** The most calls that a person takes in at once. */
+export const READABLE = 8;
 /** How many seeds are tried when a different run may fail with less. */
 export const SEEDS = 4;
+/** Seconds that are added between two calls. */
+const SLACKS = [0, 0.002, 0.006];
 
 export class Shrinking {
   readonly options: ShrinkOptions;
@@ -65,18 +71,18 @@ export class Shrinking {
   /** Whether clients must see an anomaly, whichever signature is kept. */
   needsSymptom = false;
   best: Found;
-  /** This round's range of the budget, and the share of it that may be used at the moment. */
-  budget = { from: 0, size: 1 };
+  /** Returns the share of the present stage's budget that is spent. No run starts once that is `allowed`. */
+  spent: () => number;
   allowed = 1;
-  runs = 1;
+  readonly runs: KnownRuns;
   /** Whether the budget ended while calls were still being removed. */
   isCutShort = false;
   /** The share of the budget that the longest run took. No run starts with less than that left. */
   #costliest = 0;
   /** The share of the budget that the last run took. */
   lastCost: number;
-  /** A cache of costly plans that have passed, since the stages try the same ones again. */
-  readonly #passed = new Set<string>();
+  /** Whether the run without the planted bug is left to the end of a stage. */
+  #defersControl = false;
   /**
    * Whether a run with faults must still prove that a write is lost, and not just that a read is stale. A rule that was
    * broken inside says more than either.
@@ -94,6 +100,8 @@ export class Shrinking {
     ];
     this.all = this.failures;
     this.best = first;
+    this.spent = options.spent;
+    this.runs = new KnownRuns((plan) => this.#timed(plan), first);
     this.lastCost = options.spent();
     this.#needsLoss =
       kept.some(({ checker }) => checker === DURABILITY) && kept.every(({ checker }) => isSeen(checker));
@@ -103,16 +111,21 @@ export class Shrinking {
     return this.best.plan;
   }
 
-  get spent(): number {
-    return (this.options.spent() - this.budget.from) / this.budget.size;
-  }
-
   get isOver(): boolean {
-    return this.spent >= this.allowed || this.options.spent() + this.#costliest >= 1;
+    return this.spent() >= this.allowed || this.options.spent() + this.#costliest >= 1;
   }
 
   acceptSeeds(script: readonly ScriptedCall[], seeds: number): Promise<boolean> {
     return this.acceptAny(scripted(this.plan, script), seeds);
+  }
+
+  /** Also tries the script with more room between its calls, in case one no longer ends before the next begins. */
+  async acceptSpaced(plan: Plan): Promise<boolean> {
+    for (const slack of SLACKS) {
+      const script = (plan.script ?? []).map((call, i) => ({ ...call, at: call.at + i * slack }));
+      if (await this.accept(scripted(plan, script))) return true;
+    }
+    return false;
   }
 
   async acceptAny(plan: Plan, seeds: number): Promise<boolean> {
@@ -132,37 +145,54 @@ export class Shrinking {
     this.options.progress?.(found.plan);
   }
 
+  /** Forgets what the search has found and insisted on, but not its runs. */
+  startFrom(found: Found): void {
+    this.best = found;
+    this.failures = this.all;
+    this.needsSymptom = false;
+  }
+
+  /**
+   * Runs a stage, and only its result without the planted bug. If that fails too, the stage is repeated with such a
+   * control for each step. A budget for costly runs would not last for that, so they have their controls at once.
+   */
+  async controlled(stage: () => Promise<void>): Promise<void> {
+    const { best, failures, needsSymptom } = this;
+    this.#defersControl = this.options.costly !== true;
+    await stage();
+    this.#defersControl = false;
+    if (this.best === best || !(await this.failsAnyway(this.best))) return;
+    Object.assign(this, { best, failures, needsSymptom });
+    await stage();
+  }
+
   /** Whether a script also fails without the planted bug, and so says nothing about it. */
-  async #failsAnyway(plan: Plan, failure: Failure): Promise<boolean> {
+  async failsAnyway({ plan, failure }: Found): Promise<boolean> {
     if (plan.bug === "" || plan.script === undefined) return false;
-    this.runs++;
-    const { result } = await this.options.run({ ...plan, bug: "" });
-    return shows(result, failure);
+    const control = await this.runs.failing({ ...plan, bug: "" });
+    return control !== undefined && shows(control.run.result, failure);
   }
 
   /** The run of a plan, if it fails as the first one did. */
   async fail(plan: Plan, failures = this.failures): Promise<Found | undefined> {
-    const key = this.options.costly === true ? JSON.stringify(plan) : undefined;
-    if (this.isOver || (key !== undefined && this.#passed.has(key))) return undefined;
-    this.runs++;
-    try {
-      const before = this.options.spent();
-      const run = await this.options.run(plan);
-      this.lastCost = this.options.spent() - before;
-      this.#costliest = Math.max(this.#costliest, this.lastCost);
-      if (key !== undefined && run.result.validity !== "invalid") this.#passed.add(key);
-      const failure = sameFailure(failures, run.result);
-      if (this.needsSymptom && !hasSymptom(run.result)) return undefined;
-      if (this.#needsLoss && plan.faults.length > 0 && anomaliesOf(run.result, DURABILITY).length === 0)
-        return undefined;
-      if (failure === undefined || isUnasked(run, failure) || (await this.#failsAnyway(plan, failure)))
-        return undefined;
-      return { plan, run, failure };
-    } catch (error) {
-      // Some simpler plans cannot be run: a partition of one node, or a setting that contradicts another.
-      if (error instanceof UsageError) return undefined;
-      throw error;
-    }
+    const known = this.isOver ? undefined : await this.runs.failing(plan);
+    if (known === undefined) return undefined;
+    const { result } = known.run;
+    const failure = sameFailure(failures, result);
+    if (failure === undefined || isUnasked(known.run, failure)) return undefined;
+    if (this.needsSymptom && !hasSymptom(result)) return undefined;
+    if (this.#needsLoss && plan.faults.length > 0 && anomaliesOf(result, DURABILITY).length === 0)
+      return undefined;
+    const found = { ...known, failure };
+    return this.#defersControl || !(await this.failsAnyway(found)) ? found : undefined;
+  }
+
+  async #timed(plan: Plan): Promise<Run> {
+    const before = this.options.spent();
+    const run = await this.options.run(plan);
+    this.lastCost = this.options.spent() - before;
+    this.#costliest = Math.max(this.#costliest, this.lastCost);
+    return run;
   }
 }
 

@@ -18,6 +18,7 @@ import { sizeOf } from "../../core/shrink/script.ts";
 import { type Shrunk, shrink } from "../../core/shrink/shrink.ts";
 import { sizeOfSteps } from "../../core/shrink/steps.ts";
 import { counted } from "../../reports/html/format.ts";
+import { guessesFor } from "../campaign/explore/scripts/guesses.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
 import { freshTest, resolveNames } from "./assemble.ts";
@@ -139,6 +140,7 @@ async function search(
         ? experiments.run(plan)
         : candidates.spend((signal) => experiments.run(candidate, signal)),
     ...resolved,
+    guesses: guessesFor(resolved),
     cheaper: async (small) => snapshots?.forBranches(small, interruption),
     spent: () => {
       progress?.(best, spent(), budget());

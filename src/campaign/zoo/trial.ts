@@ -8,6 +8,7 @@ import { isDeterministic } from "../../registry.ts";
 import { assemble, resolveNames } from "../../run/assemble.ts";
 import { withDefaults } from "../../run/resolve.ts";
 import type { TrialKind } from "../executor/executor.ts";
+import { guessesFor } from "../explore/scripts/guesses.ts";
 import { blindSearch } from "./blind.ts";
 import { aimedSearch, type Hunt, hunt, huntingPlan } from "./hunt.ts";
 import type { ShrunkSize } from "./matrix.ts";
@@ -47,9 +48,11 @@ export const zooTrial: TrialKind<ZooTask, ZooResult> = {
     const found = (hunted.seen ?? hunted.found)?.plan;
     if (found === undefined || shrinkBudget === 0 || !isSimulated) return hunted;
     const spent = cpuClock();
+    const resolved = resolveNames(found, project);
     const { plan, size } = await shrink(found, {
       run: play,
-      ...resolveNames(found, project),
+      ...resolved,
+      guesses: guessesFor(resolved),
       spent: () => spent() / shrinkBudget,
     });
     return { ...hunted, shrunk: { nodes: plan.nodes, ...size, cpuSeconds: spent() } };

@@ -16,7 +16,7 @@ import { type Pending, RANKS, StoreCases } from "./cases.ts";
 import { contains } from "./rounds.ts";
 import { coverageOfScripts, doubtOfScripts, scopeOfRuns, scopeOfScripts } from "./scope.ts";
 import { type ScriptResult, scriptTrial } from "./trial.ts";
-import type { Style } from "./writer.ts";
+import { type Style, THREADS_PER_NODE } from "./writer.ts";
 
 interface Job extends Pending {
   readonly subject: { readonly workload: string };
@@ -33,8 +33,6 @@ export interface FinishedScript {
 
 /** Those that are explored unless the user names another. */
 const WORKLOADS = ["register", "watch"];
-/** A stranded leader keeps several calls waiting, beside the reads of each key. */
-const THREADS_PER_NODE = 24;
 /** Seconds. Such a call should still wait when its leader comes back. */
 const TIMEOUT = 10;
 /** A write costs a program a hundred times as much as a node that is written for the simulator. */

@@ -35,6 +35,9 @@ interface Ending {
   readonly turns?: number;
 }
 
+/** A stranded leader keeps several calls waiting, beside the reads of each key. */
+export const THREADS_PER_NODE = 24;
+
 const WRITE: Step = { f: "write" };
 /** The keys of the writes that a stranded leader gets, and of many in a row. Those of `WRITE` must not hide them. */
 const [STRANDED_KEY, BULK_KEY] = ["r1", "r2"];

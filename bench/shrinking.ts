@@ -1,0 +1,101 @@
+/**
+ * What shrinking costs and leaves, for twenty planted bugs of the Raft KV:
+ *
+ *   npm run bench -- shrinking [PATTERN] [--against CHECKOUT]
+ *
+ * PATTERN selects among the bugs, and CHECKOUT must be built. Each bug's run is a swarm plan of 20 seconds. The budget is
+ * in simulated events, so the table is the same on every machine. The given run is not counted.
+ */
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import type { Plan } from "../core/plan.ts";
+import type { Run } from "../core/runner/run.ts";
+import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+
+/** Each bug with the first seed that shows it. */
+const SEEDS: { readonly [bug: string]: number } = {
+  "vote-twice": 2,
+  "stale-log-vote": 1,
+  "quorum-half": 1,
+  "optimistic-match": 1,
+  "vote-not-persisted": 4,
+  "ack-before-fsync": 1,
+  "read-without-quorum": 3,
+  "follower-reads-locally": 2,
+  "compare-before-log": 1,
+  "timeout-is-fail": 4,
+  "heartbeat-skipped": 1,
+  "txn-sees-own-puts": 1,
+  "recreate-keeps-version": 1,
+  "watch-resume-replays": 9,
+  "progress-ahead": 4,
+  "compaction-drops-tombstone": 1,
+  "keepalive-forgotten": 1,
+  "lock-skips-queue": 2,
+  "snapshot-omits-leases": 1,
+  "any-right-suffices": 1,
+};
+/** About 40 CPU-seconds. */
+const BUDGET_EVENTS = 2_000_000;
+const COLUMNS = ["runs", "events", "nodes", "faults", "operations"] as const;
+const GUESSES = "src/campaign/explore/scripts/guesses";
+
+type Row = { readonly [column in (typeof COLUMNS)[number]]: number };
+
+async function shrunkBy(root: string, bug: string, seed: number): Promise<Row> {
+  const fileOf = (module: string): string => join(root, "dist", `${module}.js`);
+  const load = <Module>(module: string): Promise<Module> => import(pathToFileURL(fileOf(module)).href);
+  const { run } = await load<typeof import("../core/runner/run.ts")>("core/runner/run");
+  const { shrink } = await load<typeof import("../core/shrink/shrink.ts")>("core/shrink/shrink");
+  const { assemble } = await load<typeof import("../src/run/assemble.ts")>("src/run/assemble");
+  const { resolveAll } = await load<typeof import("../src/run/resolve.ts")>("src/run/resolve");
+  // Earlier builds make no guesses.
+  const guessing = existsSync(fileOf(GUESSES))
+    ? await load<typeof import("../src/campaign/explore/scripts/guesses.ts")>(GUESSES)
+    : undefined;
+  const { workload, plan: aimed } = plantedBugs.find(({ name }) => name === bug) ?? {};
+  const resolved = resolveAll({
+    ...aimed,
+    ...(workload && { workload }),
+    bug,
+    swarm: true,
+    duration: 20,
+    seed,
+  });
+  const costs: number[] = [];
+  let spent = 0;
+  const counted = async (plan: Plan): Promise<Run> => {
+    const finished = await run(assemble(plan), { record() {}, messages: false });
+    costs.push(finished.result.counts.events);
+    spent += finished.result.counts.events;
+    return finished;
+  };
+  const { plan, size } = await shrink(resolved.plan, {
+    ...resolved,
+    guesses: guessing?.guessesFor(resolved) ?? [],
+    run: counted,
+    spent: () => spent / BUDGET_EVENTS,
+  });
+  return { runs: costs.length - 1, events: spent - (costs[0] ?? 0), nodes: plan.nodes, ...size };
+}
+
+function print(name: string, cell: (column: (typeof COLUMNS)[number]) => string): void {
+  console.log(`| ${name} | ${COLUMNS.map(cell).join(" | ")} |`);
+}
+
+const { values, positionals } = parseArgs({
+  options: { against: { type: "string" } },
+  allowPositionals: true,
+});
+const roots = [values.against ?? [], "."].flat().map((root) => resolve(root));
+const pattern = new RegExp(positionals[0] ?? "");
+const tables = roots.map((): Row[] => []);
+print("bug", (column) => column);
+print("---", () => "---");
+for (const [bug, seed] of Object.entries(SEEDS).filter(([name]) => pattern.test(name))) {
+  for (const [i, root] of roots.entries()) tables[i]?.push(await shrunkBy(root, bug, seed));
+  print(bug, (column) => tables.map((rows) => rows.at(-1)?.[column]).join(" → "));
+}
+print("all", (column) => tables.map((rows) => rows.reduce((sum, row) => sum + row[column], 0)).join(" → "));
