@@ -23,13 +23,12 @@ it("hits no node that the plan spares, and has no script for another workload", 
 const DEPOSED = resolveAll({
   workloadOptions: { keys: 1, staleRead: 0, cas: 0 },
   bug: "read-without-quorum",
-  raftkv: { checkQuorum: false },
   nodes: 3,
   faults: ["partition"],
   faultInterval: 3,
   timeout: 0.5,
   duration: 30,
-  seed: 1,
+  seed: 3,
 });
 
 it("shrinks from a guess to calls at fixed times, with the same runs on a slow machine", async () => {
