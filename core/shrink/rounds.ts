@@ -44,7 +44,7 @@ const CHOOSING = 0.1;
 const ATTEMPTS = 8;
 /** Short runs without faults that are tried before a guess with a fault is taken. */
 const FAULTLESS = 12;
-/** The most calls of a script that is simplified before another run is chosen. */
+/** The most calls of a script that is simplified before slices of it are tried. */
 const SIMPLIFIED = 30;
 /** The smallest part that is worth the runs while there are others to choose. */
 const COARSE = 1 / 8;
@@ -235,12 +235,12 @@ export class Rounds {
       await toScript(shrinking);
       await thin(shrinking, COARSE, "own");
       if (callsOf(shrinking.plan) > READABLE) await thin(shrinking, COARSE);
-      const calls = callsOf(shrinking.plan);
-      if (calls > READABLE && calls <= SIMPLIFIED) await reduce(shrinking, STRIPPED, "own");
       if (callsOf(shrinking.plan) < callsOf(smallest.plan)) smallest = shrinking.best;
       if (callsOf(smallest.plan) <= READABLE) break;
     }
     shrinking.best = smallest;
+    const calls = callsOf(smallest.plan);
+    if (calls > READABLE && calls <= SIMPLIFIED) await reduce(shrinking, SLICED, "own");
   }
 
   /** Of some runs with other seeds, the one that fails with least before it; the given one is among the first. */

@@ -16,7 +16,11 @@ it("has only the faults of the failing plan, the plainest first", () => {
 });
 
 it("hits no node that the plan spares, and has no script for another workload", () => {
-  expect(faultsOf({ faults: ["kill"], target: "followers" })).toEqual([""]);
+  const targetsOf = (target: string): string[] =>
+    guessesFor(resolveAll({ faults: ["kill"], target })).flatMap(({ scriptSteps = [] }) =>
+      scriptSteps.flatMap((step) => step.target ?? []),
+    );
+  expect(["leaders", "followers", "n2"].map(targetsOf)).toEqual([["leader"], ["follower"], []]);
   expect(faultsOf({ faults: ["kill"], workload: "lock" })).toEqual([]);
 });
 
