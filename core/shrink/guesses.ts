@@ -1,22 +1,23 @@
 /** The shrinker's first guesses: small scripts by roles, which show most bugs of a replicated store. */
+import type { Operation } from "../history/history.ts";
 import type { Plan } from "../plan.ts";
-import { type Failure, isSeen, lastWitness, shows } from "./failure.ts";
+import { type Failure, isSeen, lastWitness, proofOf, shows } from "./failure.ts";
 import { toScript } from "./reduce.ts";
 import { operationsOf, scripted, scriptOf } from "./script.ts";
 import type { Found, Shrinking } from "./shrinking.ts";
 import { thinSteps } from "./steps.ts";
 
-/** Where runs are costly: the shares of the budget after which no guess is tried, and no step is removed. */
-const GUESSED = 0.2;
-const THINNED = 0.5;
+/** The shares of the budget after which no guess is tried, and no step is removed. Costly runs leave little to spare. */
+const SHARES = { cheap: { guessed: 0.5, thinned: 0.5 }, costly: { guessed: 0.15, thinned: 0.3 } };
 
 /** The first guess that shows a failure of the given run, without its needless steps. The best run stays as it is. */
 export async function guessByRoles(shrinking: Shrinking): Promise<Found | undefined> {
   const { best, all, options } = shrinking;
-  shrinking.allowed = options.costly === true ? GUESSED : THINNED;
+  const shares = SHARES[options.costly === true ? "costly" : "cheap"];
+  shrinking.allowed = shares.guessed;
   const found = await firstFailing(shrinking, options.guesses ?? [], wantedOf(all, best.failure));
   if (found === undefined) return undefined;
-  shrinking.allowed = THINNED;
+  shrinking.allowed = shares.thinned;
   shrinking.best = found;
   shrinking.failures = [found.failure];
   await shrinking.controlled(() => thinSteps(shrinking));
@@ -38,30 +39,38 @@ async function firstFailing(
   return undefined;
 }
 
-/** Goes on with the calls of a script by roles at their times, as reports need them. Returns whether those fail too. */
+/**
+ * Goes on with the calls of a script by roles at their times, as reports need them. Returns whether those fail too. Its
+ * conditions have made many calls, and removing them would use up a budget for costly runs. There the proof must do alone.
+ */
 export async function takeCalls(shrinking: Shrinking, byRoles: Found): Promise<boolean> {
   const before = shrinking.best;
   shrinking.best = byRoles;
   shrinking.failures = wantedOf(shrinking.all, byRoles.failure);
   shrinking.allowed = 1;
-  if (!(await shrinking.acceptSpaced(atFixedTimes(byRoles)))) await toScript(shrinking);
+  const { run, failure } = byRoles;
+  if (shrinking.options.costly === true)
+    await shrinking.acceptSpaced(atFixedTimes(byRoles, proofOf(run, failure)));
+  else if (!(await shrinking.acceptSpaced(atFixedTimes(byRoles, run.history.client))))
+    await toScript(shrinking);
   const isTaken = shrinking.plan.scriptSteps === undefined;
   if (!isTaken) shrinking.startFrom(before);
   return isTaken;
 }
 
 /**
- * The calls up to the failure. A script by roles gets a new client after an error, while one at fixed times would pause.
- * So each error moves the later calls of its thread to an unused thread of the same node.
+ * The faults and the `kept` operations up to the failure. A script by roles gets a new client after an error, while one
+ * at fixed times would pause. So each error moves the later calls of its thread to an unused one of the same node.
  */
-function atFixedTimes({ plan, run, failure }: Found): Plan {
+function atFixedTimes({ plan, run, failure }: Found, kept: readonly Operation[]): Plan {
   const { nodes } = plan;
   const script = scriptOf(run.history, plan.concurrency, lastWitness(run.result, failure) ?? Infinity);
   const operations = operationsOf({ ...plan, script }, run.history);
   const successors = new Map<number, number>();
   let { concurrency } = plan;
-  const moved = script.map((call, i) => {
+  const moved = script.flatMap((call, i) => {
     if (call.thread === undefined) return call;
+    if (!kept.includes(operations[i] as Operation)) return [];
     const thread = successors.get(call.thread) ?? call.thread;
     if (operations[i]?.type === "fail") {
       successors.set(call.thread, concurrency + (thread % nodes));
