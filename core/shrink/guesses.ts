@@ -65,7 +65,7 @@ export async function takeCalls(shrinking: Shrinking, byRoles: Found): Promise<b
 function atFixedTimes({ plan, run, failure }: Found, kept: readonly Operation[]): Plan {
   const { nodes } = plan;
   const script = scriptOf(run.history, plan.concurrency, lastWitness(run.result, failure) ?? Infinity);
-  const operations = operationsOf({ ...plan, script }, run.history);
+  const operations = operationsOf({ ...plan, script: [...script] }, run.history);
   const successors = new Map<number, number>();
   let { concurrency } = plan;
   const moved = script.flatMap((call, i) => {
