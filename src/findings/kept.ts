@@ -1,15 +1,18 @@
 /** What a campaign keeps of a finding: the runs that a reader needs, its plans, and its reproducers. */
-import type { PlanInput } from "../../core/plan.ts";
+import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { Session } from "../campaign/session.ts";
 import { isDeterministic } from "../registry.ts";
+import type { ShrunkRun } from "../run/shrunk-run.ts";
 import type { FindingRecord } from "../store/finding-records.ts";
 import type { Bug } from "./finding.ts";
+import { isSubset } from "./pattern.ts";
 import { readPlan } from "./recheck.ts";
 import type { Rate, Reproducer, StoredReproducer } from "./reproducer.ts";
 import type { Scope } from "./review.ts";
 import { withoutSettings } from "./settings.ts";
 import { locationOf, type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
 import type { Simulator } from "./simulator.ts";
+import { effectOf } from "./traits.ts";
 import { kindOf } from "./violation.ts";
 
 /** A record keeps its earlier plans and reproducers where these are missing. */
@@ -80,11 +83,19 @@ export async function keptOf(
     shrunk: small && locationOf(small),
     plans: [small?.plan ?? [], plan].flat().map(bare),
     experiments: cause && { cause: { ...cause, foundAt: scope.started }, traceHash },
-    reproducers: await measured(small && { plan: small.plan, ...UNMEASURED }, {
+    reproducers: await measured(small && byRolesOf(small), small && { plan: small.plan, ...UNMEASURED }, {
       plan,
       ...((plan.script === undefined && rate) || UNMEASURED),
     }),
   };
+}
+
+/** A script that needs a further fault may show another bug of the same name. */
+function byRolesOf({ plan, byRoles }: ShrunkRun): Reproducer | undefined {
+  if (!byRoles?.scriptSteps?.length || plan.scriptSteps !== undefined) return undefined;
+  const effectsOf = ({ faults }: Plan): string[] => faults.map((name) => effectOf(name) ?? name);
+  const isAlike = plan.faults.length === 0 || isSubset(effectsOf(byRoles), effectsOf(plan));
+  return isAlike ? { plan: byRoles, ...UNMEASURED } : undefined;
 }
 
 async function storedOf(
