@@ -6,10 +6,10 @@ import { exitCode } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { failuresOf } from "../../core/shrink/failure.ts";
 import { shrink } from "../../core/shrink/shrink.ts";
+import { builtins } from "../registry.ts";
 import { assemble } from "./assemble.ts";
 import { resolve } from "./resolve.ts";
 import { runInMemory } from "./stored-run.ts";
-import { builtins } from "../registry.ts";
 
 type Script = NonNullable<PlanInput["script"]>;
 

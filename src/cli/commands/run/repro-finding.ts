@@ -71,8 +71,10 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   // A real run cannot be made again, so it is stored at once.
   const keep = async (plan: PlanInput): Promise<Run> => {
     let finished: Run | undefined;
-    const isInvalid = (run: Run): boolean => (finished = run).result.validity === "invalid";
-    stored = await runAndStoreIf(plan, project(), store, isInvalid);
+    stored = await runAndStoreIf(plan, project(), store, (run) => {
+      finished = run;
+      return run.result.validity === "invalid";
+    });
     return finished as Run;
   };
   const status = new Status();
