@@ -52,7 +52,12 @@ export async function keptOf(
     const all = candidates.flatMap((each) => each ?? []);
     // A case names its moment by a call, and each of its runs costs several boots while a person waits.
     if (scope.command === "explore" && plan.exploredCase !== undefined) return kept(all.slice(0, 1));
-    const reproducers = await simulator.reproducers(all, patterns, given);
+    const reproducers = await simulator.reproducers(
+      all,
+      patterns,
+      given,
+      (reduction ?? source.shrunk) !== undefined,
+    );
     return reproducers.length > 0 ? kept(reproducers) : undefined;
   };
   // A case is its own smallest run.

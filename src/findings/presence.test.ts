@@ -111,6 +111,16 @@ describe("a variation", () => {
     expect(new Set(all(plan).map(({ seed }) => seed)).size).toBe(12);
   });
 
+  it("heals what a script leaves broken, once its last operation has timed out", () => {
+    const calls = ["start-kill", "start-partition", "heal-kill"].map((f, at) => ({ at, f }));
+    const script = [...calls, { at: 3, f: "start-order", thread: 0 }];
+    for (const varied of all({ script, timeout: 5 })) {
+      expect(varied.script.slice(4)).toEqual([{ at: varied.script[3].at + 5, f: "heal-partition" }]);
+      expect(varied.duration).toBeGreaterThan(varied.script[4].at);
+    }
+    expect(variationOf({ script: [...calls, { at: 3, f: "conclude" }] }, 1).script).toHaveLength(4);
+  });
+
   it("stretches the waits of steps, unless the plan has a bound in seconds", () => {
     const plan = { script: [{ fault: "kill", duration: 0 }, { wait: 5 }] };
     expect(new Set(all(plan).map(({ script }) => script[1].wait)).size).toBe(12);

@@ -166,18 +166,20 @@ export class Simulator {
 
   /**
    * Measures the plans in turn until one fails often, and returns those that failed, the best first. One that has a rate
-   * keeps it unless its own runs give a better.
+   * keeps it unless its own runs give a better. A sweep shrinks before its review, which then has no budget of its own.
    */
   async reproducers(
     candidates: readonly Reproducer[],
     patterns: readonly Pattern[],
     given: PlanInput,
+    isShrunk: boolean,
   ): Promise<Reproducer[]> {
-    const { project, signal } = this.#session;
+    const { project, signal, shrinkBudget = LIMITS.rate } = this.#session;
+    const seconds = Math.min(this.#budget || (isShrunk ? shrinkBudget : 0), LIMITS.rate);
     const measured: Reproducer[] = [];
     for (const candidate of candidates) {
       const { plan } = candidate;
-      const budget = new CpuBudget(Math.min(this.#budget, LIMITS.rate), signal);
+      const budget = new CpuBudget(seconds, signal);
       const lab: Lab = {
         run: (varied) => budget.spend((its) => runInMemory(varied, project, undefined, { signal: its })),
         shows: (run, varied) => showing(patterns, evidenceIn(run, varied, given)) !== undefined,

@@ -1,6 +1,7 @@
 /** The seeds and timings of a plan. A changed timeout moves a bug in time, so a plan is also run faster and slower. */
 import { BRIEF_MS, Case } from "../../core/case.ts";
-import type { PlanInput } from "../../core/plan.ts";
+import { faultCall, spanNumberOf } from "../../core/history/fault-call.ts";
+import { CONCLUDE, type PlanInput } from "../../core/plan.ts";
 import { isTimed } from "./reproducer.ts";
 
 /** The largest factor by which a wait is stretched or shortened. */
@@ -43,7 +44,22 @@ function ofCalls(plan: PlanInput, script: readonly Entry[], factor: number): Pla
       now += gap < LEAST_WAIT ? gap : gap * (i === 0 ? Math.max(1, factor) : factor);
       return { ...call, at: now };
     });
-  return { ...plan, script: calls, duration: Math.max(plan.duration ?? 0, Math.ceil(now) + 1) };
+  const heals = unhealedIn(calls).map((fault) => ({ at: now + (plan.timeout ?? 0), f: `heal-${fault}` }));
+  const duration = Math.max(plan.duration ?? 0, Math.ceil(heals[0]?.at ?? now) + 1);
+  return { ...plan, script: [...calls, ...heals], duration };
+}
+
+/** Shrinking drops the last heals, but many faults count their effects only then. They follow the last timeout. */
+function unhealedIn(calls: readonly Entry[]): string[] {
+  const open = new Set<string>();
+  for (const { f = "", value = null, thread } of calls) {
+    if (thread !== undefined) continue;
+    const { verb, fault } = faultCall(f);
+    if (f === CONCLUDE || f === "heal-all") open.clear();
+    else if (verb === "start") open.add(fault);
+    else if (verb === "heal" && spanNumberOf(value) === undefined) open.delete(fault);
+  }
+  return [...open];
 }
 
 /**
