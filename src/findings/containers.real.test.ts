@@ -1,0 +1,31 @@
+/** A finding from containers cannot be replayed, so the passes of its cell add up over the nights. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { background } from "../cli/testing/background-command.ts";
+import { folderWith } from "../cli/testing/history-commands.ts";
+
+const CELL = { place: "docker", workload: "register", nodes: 1, duration: 1, rate: 100, faults: [] };
+
+it("is unconfirmed after a few passes, and gone after as many as its rate needs", async () => {
+  const folder = folderWith();
+  async function night(seeds: number, bug?: string) {
+    const matrices = [{ name: "one", seeds, base: { ...CELL, bug } }];
+    writeFileSync(join(folder, "suite.json"), JSON.stringify({ name: "containers", matrices }));
+    const { status, stdout } = await background(["suite", "suite.json", "--json"], folder).ended;
+    return { status, ...JSON.parse(stdout).tracked[0] };
+  }
+  const { id, ...found } = await night(4, "txn-sees-own-puts");
+  expect(found).toMatchObject({ status: 1, state: "new" });
+
+  const early = await night(2);
+  expect(early).toMatchObject({ id, state: "unconfirmed", evidence: { counted: 2 } });
+
+  const { needed } = early.evidence;
+  expect(await night(needed - 2)).toMatchObject({
+    id,
+    status: 0,
+    state: "gone",
+    evidence: { counted: needed },
+  });
+});
