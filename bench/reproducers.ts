@@ -12,6 +12,7 @@ import { join, resolve } from "node:path";
 import type { PlanInput } from "../core/plan.ts";
 import { explore, sweep } from "../src/campaign/from-code.ts";
 import { recheck } from "../src/findings/recheck.ts";
+import { isTimed } from "../src/findings/reproducer.ts";
 import { type Project, projectOf } from "../src/project/config.ts";
 import { loadProject } from "../src/project/load.ts";
 import { Gate } from "../src/run/gate/gate.ts";
@@ -163,7 +164,8 @@ try {
     if (id === undefined) throw new Error(`${name} was not found`);
     const record = records.read(id);
     const kinds = (record.reproducers ?? []).map(({ plan, failed, runs }) => {
-      const kind = plan.exploredCase ? "case" : plan.scriptSteps ? "roles" : plan.script ? "timed" : "trial";
+      const script = isTimed(plan as PlanInput) ? "timed" : "roles";
+      const kind = plan.exploredCase ? "case" : plan.script ? script : "trial";
       return `${kind} ${failed}/${runs}`;
     });
     console.log(`${name}: ${kinds.join(", ")}`);

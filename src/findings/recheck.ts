@@ -43,8 +43,8 @@ export interface Rechecked extends Presence {
   readonly run?: Run | undefined;
 }
 
-/** How many random trials are run near a script. */
-const NEAR_TRIALS = 20;
+/** How many random trials are run near a script. A costly system may reach its limit before the last. */
+const NEAR_TRIALS = { least: 5, most: 20 };
 /** How many variations each campaign has to itself. */
 const VARIATIONS = 100_000;
 const SEEDS = 2 ** 31;
@@ -92,14 +92,22 @@ async function decide(shrunk: Plan, reproducers: readonly Reproducer[], lab: Fin
     return { ...presenceAfter(reproducers, 0), state: "there", why: undefined };
   const presence = await presenceOf(reproducers, lab);
   const { state, position = 0 } = presence;
-  // A script at fixed times can pass without noticing that it has missed its moment.
-  const isSettled = state === "there" || (state === "gone" && !isTimed(reproducers[position]?.plan ?? {}));
+  const isSettled = state === "there" || (state === "gone" && !needsLuck(reproducers[position]));
   if (isSettled || shrunk.script === undefined || !isDeterministic(shrunk)) return presence;
-  const near = await lab.searchNear(shrunk);
+  const near = await lab.searchNear(shrunk, state === "gone");
   if (near.isFound) return { ...presence, state: "there", why: undefined };
   if (near.explored) return { ...presence, state: "gone", why: undefined, explored: near.explored };
   const why = presence.why ?? (near.isCutShort ? lab.limit() : undefined);
   return { ...presence, state: why === undefined ? state : "unknown", why };
+}
+
+/**
+ * Whether a script can pass without noticing that it has missed its moment. One at fixed times can, and so can one by
+ * roles that mostly passed with the bug, since that depends on something which its steps do not control.
+ */
+function needsLuck(reproducer: Reproducer | undefined): boolean {
+  if (reproducer?.plan.script === undefined || reproducer.plan.exploredCase !== undefined) return false;
+  return isTimed(reproducer.plan) || 2 * reproducer.failed <= reproducer.runs;
 }
 
 class FindingLab implements Lab {
@@ -152,9 +160,13 @@ class FindingLab implements Lab {
   }
 
   /** Only cases can rule a bug out, since they are all that there are. */
-  async searchNear(shrunk: Plan): Promise<{ isFound: boolean; explored?: number; isCutShort?: boolean }> {
+  async searchNear(
+    shrunk: Plan,
+    hasPassed: boolean,
+  ): Promise<{ isFound: boolean; explored?: number; isCutShort?: boolean }> {
     const { by, patterns } = this.#record;
-    if (shrunk.exploredCase !== undefined || (shrunk.scriptSteps !== undefined && by === "explore")) {
+    const isOfStore = shrunk.scriptSteps !== undefined && by === "explore";
+    if (shrunk.exploredCase !== undefined || (isOfStore && !hasPassed)) {
       const before = this.runs;
       const shows = ({ plan, result }: FinishedCase): boolean =>
         result.validity !== "broken" && this.#note(result, plan, undefined);
@@ -169,8 +181,8 @@ class FindingLab implements Lab {
       return { isFound: failing !== undefined, ...(doubt === undefined && { explored: cases }) };
     }
     const trial = trialNear(shrunk, patterns[0] as Pattern, this.#session.project);
-    for (let i = 1; i <= NEAR_TRIALS; i++) {
-      if (this.limit() !== undefined) return { isFound: false, isCutShort: true };
+    for (let i = 1; i <= NEAR_TRIALS.most; i++) {
+      if (this.limit() !== undefined) return { isFound: false, isCutShort: i <= NEAR_TRIALS.least };
       if (await this.fails(variationOf(trial, this.first + i))) return { isFound: true };
     }
     return { isFound: false };
