@@ -150,6 +150,7 @@ const real = [
 
 /** Code that speaks to the user, and to their files. */
 const application = [
+  "src/bisect/",
   "src/cli/",
   "src/campaign/executor/",
   ...["engine", "lifecycle", "hunt/campaign", "suite/campaign", "zoo/trial"].map(

@@ -35,6 +35,7 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
   },
   "Reproduce a failure": {
     repro: async () => (await import("./commands/run/repro.ts")).reproCommand(),
+    bisect: async () => (await import("./commands/run/bisect.ts")).bisectCommand(),
     replay: async () => (await import("./commands/run/replay.ts")).replayCommand(),
     shrink: async () => (await import("./commands/run/shrink.ts")).shrinkCommand(),
     futures: async () => (await import("./commands/run/futures.ts")).futuresCommand(),

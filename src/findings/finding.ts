@@ -4,6 +4,7 @@ import type { Acceptance } from "../project/accepted.ts";
 import type { ShrunkRun } from "../run/shrunk-run.ts";
 import type { Commit } from "../store/commit.ts";
 import type { FindingRecord } from "../store/finding-records.ts";
+import type { Bisection } from "./bisection.ts";
 import type { Pattern } from "./pattern.ts";
 import type { Evidence } from "./presence.ts";
 import type { Rechecked } from "./recheck.ts";
@@ -107,6 +108,8 @@ export interface TrackedFinding {
    * that of the last night before which ran one of its cells without showing it.
    */
   readonly appeared?: { readonly after?: Commit; readonly at: Commit };
+  /** What `faultline bisect` has found out since it appeared. */
+  readonly bisection?: Bisection;
   /** In a suite: true if its matrices list it as `known`. */
   readonly known?: boolean;
   /** In a suite on a real cluster: how often its plans failed, of how many runs. */

@@ -14,6 +14,7 @@ import { type FindingRecord, FindingRecords } from "../store/finding-records.ts"
 import { asId, recordOf, requireRecord } from "./accept.ts";
 import { withQuote } from "./pattern.ts";
 import type { Terms } from "./recheck.ts";
+import { settingsOf } from "./settings.ts";
 
 export interface Located extends Pick<Terms, "given" | "source"> {
   readonly record: FindingRecord;
@@ -46,9 +47,19 @@ function isOwn(file: string, store: string): boolean {
 
 function cellOf(record: FindingRecord, context: FlagContext): PlanInput | undefined {
   if (record.suite === undefined || !existsSync(record.suite.file)) return undefined;
-  const { file, cell, set } = record.suite;
+  const { file, cell, set, isApproximate } = record.suite;
   const written = suiteOf(file, { system: record.system }, context.project);
   const suite = suiteWith(written, set.length > 0 ? { set } : {}, { ...context, warn() {} });
   const cells = cellsOf(suite, () => {}).map((each) => ({ ...each, given: each.plan }));
-  return homeOf(record, [cell], cells)?.given;
+  const all = cells.map(({ given }) => given);
+  return homeOf(record, [cell], cells)?.given ?? (isApproximate ? nearestOf(all, record) : undefined);
+}
+
+/** Of the plans with the finding's workload, the one that has most of its settings. */
+function nearestOf(all: readonly PlanInput[], { plans, patterns }: FindingRecord): PlanInput | undefined {
+  const shared = (plan: PlanInput): number =>
+    settingsOf(plan).filter((setting) => patterns[0]?.settings.includes(setting)).length;
+  return all
+    .filter(({ workload }) => !workload || workload === plans[0]?.workload)
+    .sort((a, b) => shared(b) - shared(a))[0];
 }

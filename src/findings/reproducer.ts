@@ -31,10 +31,27 @@ const MOST_SHARE = 1 / 2;
 export const ASSUMED_SHARE = 1 / 10;
 /** The quantile of the normal distribution for a one-sided confidence of 95 %. */
 const Z = 1.645;
+/** So many failures leave next to no doubt about a rate. */
+const EXACT_FAILURES = 1_000_000;
 
 /** How many passes in a row leave a chance of under one in a thousand that the bug is there. */
 export function passesNeeded(rate: Rate): number {
-  return Math.ceil(Math.log(MOST_RISK) / Math.log(1 - Math.min(MOST_SHARE, lowShareOf(rate))));
+  return Math.ceil(Math.log(MOST_RISK) / Math.log(1 - trustedShareOf(rate)));
+}
+
+/** The share of its runs in which a reproducer is trusted to fail while the bug is there. */
+export function trustedShareOf(rate: Rate): number {
+  return Math.min(MOST_SHARE, lowShareOf(rate));
+}
+
+/** The same reproducer, as if it had proved `factor` times less likely to fail. */
+export function rarer<Measured extends Rate>(rate: Measured, factor: number): Measured {
+  if (factor === 1) return rate;
+  return {
+    ...rate,
+    failed: EXACT_FAILURES,
+    runs: Math.ceil((EXACT_FAILURES * factor) / trustedShareOf(rate)),
+  };
 }
 
 /** The lower end of Wilson's interval. */

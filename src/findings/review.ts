@@ -305,6 +305,7 @@ function nextRecord(
     plans: plans?.map((plan) => ({ ...plan })) ?? record?.plans ?? [],
     reproducers: reproducers ?? record?.reproducers?.map(({ passes: _, ...each }) => each),
     suite: (cases[0] && suiteOf?.(trialsOf(cases)[0] ?? 0)) ?? record?.suite,
+    bisection: open?.bisection,
     experiments: plans === undefined ? record?.experiments : experiments,
     given: cases[0] ? hashOf(cases[0].given) : (record?.given ?? 0),
     by: seenBefore !== undefined || open?.by === SUITE ? SUITE : cases[0] ? command : record?.by,
@@ -367,6 +368,7 @@ function trackedOf(
     ...(why !== undefined && { why }),
     ...(isAbsent && { evidence: evidenceOf(presence) }),
     ...(isUndecided && { isUndecided }),
+    ...(record.bisection && { bisection: record.bisection }),
     ...((fails || (why !== undefined && record.plans.length > 0)) && {
       repro: ["npx faultline repro", `${id}${where}`, ...projectFlags(project)].join(" "),
     }),

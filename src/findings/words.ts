@@ -3,12 +3,16 @@
 import { counted, listed } from "../../reports/html/format.ts";
 import { ACCEPTED } from "../project/accepted.ts";
 import { RESTARTED } from "../run/restarted.ts";
-import { commitName } from "../store/commit.ts";
+import { commitName, shortHash } from "../store/commit.ts";
+import type { Bisection } from "./bisection.ts";
 import type { TrackedFinding } from "./finding.ts";
 import type { Evidence } from "./presence.ts";
 import { ASSUMED_SHARE, type Rate } from "./reproducer.ts";
 
 type Labelled = Pick<TrackedFinding, "state" | "accepted" | "known" | "regressed">;
+
+/** How many files of a commit a sentence names. */
+const MOST_FILES = 5;
 
 export const LABELS = ["regressed", "new", "ongoing", "accepted", "known", "gone", "unconfirmed"] as const;
 
@@ -75,14 +79,25 @@ export function whyUndecided(findings: readonly TrackedFinding[]): string | unde
   return open.length === 0 ? undefined : `${listed(open)} may still be there`;
 }
 
-/** Between which commits it appeared; "" if that is not known. */
-export function commitsOf({ appeared }: Pick<TrackedFinding, "appeared">): string {
+/** With which commit it came, or between which it appeared; "" if that is not known. */
+export function commitsOf({ appeared, bisection }: Pick<TrackedFinding, "appeared" | "bisection">): string {
+  if (bisection !== undefined) return bisectionInWords(bisection);
   if (appeared === undefined) return "";
   const [at, after] = [commitName(appeared.at), appeared.after && commitName(appeared.after)];
   if (after === undefined) return `first seen at commit ${at}`;
   return after === at
     ? `appeared at commit ${at}, where an earlier night did not show it`
     : `appeared between commits ${after} and ${at}`;
+}
+
+function bisectionInWords({ commit: { hash, subject, files }, others, isOpen }: Bisection): string {
+  const [name, oldest] = [`${shortHash(hash)}, "${subject}"`, others.at(-1)];
+  if (isOpen) return `came with commit ${name}, or an earlier one`;
+  if (oldest !== undefined)
+    return `came with one of the ${others.length + 1} commits from ${shortHash(oldest.hash)} to ${name}`;
+  const rest = files.length - MOST_FILES;
+  const named = [...files.slice(0, MOST_FILES), ...(rest > 0 ? [counted(rest, "more file")] : [])];
+  return `came with commit ${name}, which changed ${listed(named) || "no file"}`;
 }
 
 /** That it is back, and what has become of its acceptance. */

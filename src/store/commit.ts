@@ -13,10 +13,8 @@ export interface Commit {
   readonly isDirty: boolean;
 }
 
-export const Commit: z.ZodType<Commit> = z.object({
-  hash: z.string().regex(/^[0-9a-f]{40,64}$/),
-  isDirty: z.boolean(),
-});
+export const Hash = z.string().regex(/^[0-9a-f]{40,64}$/);
+export const Commit: z.ZodType<Commit> = z.object({ hash: Hash, isDirty: z.boolean() });
 
 /** What is checked out where the project's config is, or else in the working directory. Undefined outside a repository. */
 export function commitOf(

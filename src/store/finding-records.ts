@@ -8,6 +8,7 @@ import { z } from "zod";
 import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { Bisection } from "../findings/bisection.ts";
 import { FindingId, Pattern } from "../findings/pattern.ts";
 import { StoredReproducer } from "../findings/reproducer.ts";
 import { LIMITS, requireBounded } from "../settings/limits.ts";
@@ -34,8 +35,19 @@ const FindingRecord = z.object({
   reproducers: z.array(StoredReproducer).optional(),
   /** The start time of the last campaign that added passes to them. */
   checked: z.string().optional(),
-  /** The suite file and the cell that have its settings, and what `--set` added. */
-  suite: z.object({ file: z.string(), cell: z.string(), set: z.array(z.string()) }).optional(),
+  /**
+   * The suite file and the cell that have its settings, and what `--set` added. If it `isApproximate`, as for the commits
+   * of a bisection, the most similar cell stands in for a missing one.
+   */
+  suite: z
+    .object({
+      file: z.string(),
+      cell: z.string(),
+      set: z.array(z.string()),
+      isApproximate: z.boolean().optional(),
+    })
+    .optional(),
+  bisection: Bisection.optional(),
   /** What experiments on the shrunk plan have shown, and the trace hash of its run at that time. */
   experiments: z
     .object({

@@ -8,6 +8,7 @@ import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
 import { type RunResult, withSignature } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { Bisection } from "../findings/bisection.ts";
 import { Commit } from "./commit.ts";
 import { wholeText } from "./file-pieces.ts";
 
@@ -135,6 +136,7 @@ export const SummaryOutline = z.object({
     also: list({ signature: text }).optional(),
     regressed: z.object({ gone: text }).optional(),
     appeared: z.object({ after: Commit.optional(), at: Commit }).optional(),
+    bisection: Bisection.optional(),
     shrunk: location,
     stored: location,
   }).optional(),

@@ -26,10 +26,13 @@ export function commandsOf({
   accept,
   repro,
   isReal,
+  appeared,
+  bisection,
 }: Shown): [string, string][] {
   const commands = {
     [isReal ? "rerun (not deterministic)" : "repeat"]: run?.repeat,
     "is it fixed": repro,
+    "which commit": appeared && !bisection ? repro?.replace("repro", "bisect") : undefined,
     "to accept it": accept,
   };
   return Object.entries(commands).flatMap(([name, line]) => (line ? [[name, line]] : []));

@@ -6,7 +6,7 @@ import { section, table } from "../../../reports/html/section.ts";
 import { styleSheet } from "../../../reports/html/style.ts";
 import { PICTURE_STYLE } from "../../../reports/picture/style.ts";
 import { scopeBox, scopeSection } from "../../../reports/scope/section.ts";
-import { LABELS, labelOf, tallyOf } from "../../findings/words.ts";
+import { commitsOf, LABELS, labelOf, tallyOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
 import { type Section, type Shown, type Summary, sectionsOf, spansOf, type Text, toneOf } from "./summary.ts";
 
@@ -98,6 +98,21 @@ function findingSections(all: readonly Shown[], linkTo: LinkTo): Html[] {
   });
 }
 
+/**
+ * A stored page in which the card of a finding says of its commits what `after` does. The page is not rendered again, since
+ * only it has the pictures.
+ */
+export function withCommits(page: string, before: Shown, after: Shown): string {
+  const [old, fresh] = [before, after].map((each) => paragraph(commitsOf(each)).text) as [string, string];
+  return page.replace(/<article class="finding \w+" id="(.*?)">.*?<\/article>/gs, (whole, id: string) =>
+    id === after.id ? whole.replace(old, "").replace("</p>", () => `</p>${fresh}`) : whole,
+  );
+}
+
+function paragraph(remark: string): Html {
+  return html`<p>${capital(remark)}.</p>`;
+}
+
 function card(finding: Shown, linkTo: LinkTo): Html {
   const { id, headline, accept, stored, shrunk, picture } = finding;
   const label = labelOf(finding);
@@ -116,7 +131,7 @@ function card(finding: Shown, linkTo: LinkTo): Html {
   return html`<article class="finding ${toneOfFinding(finding)}" id="${id}">
 <h3><span class="badge">${label}</span> ${link === undefined ? title : html`<a href="${link}">${title}</a>`}</h3>
 <p class="origin">${id && html`<span><code>${id}</code></span> `}<span>${origin}</span> ${original && html`<a href="${original}">the run before shrinking</a>`}</p>
-${remarks.map((remark) => html`<p>${capital(remark)}.</p>`)}
+${remarks.map(paragraph)}
 ${(finding.state === "new" && finding.fails) || picture === undefined ? details : html`<details><summary class="muted">Picture and commands</summary>${details}</details>`}
 </article>`;
 }

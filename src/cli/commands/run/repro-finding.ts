@@ -100,6 +100,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     presence: presence.state,
     ...evidenceOf(presence),
     why: presence.why,
+    suite: located.suite,
     report: shown?.report,
   });
   return EXIT_CODES[presence.state];

@@ -1,0 +1,148 @@
+/** Bisects a finding in the repository of the working directory. */
+import { realpathSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { slashed } from "../../cluster/files.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import type { Bisection } from "../findings/bisection.ts";
+import { reproducersIn } from "../findings/recheck.ts";
+import { trustedShareOf } from "../findings/reproducer.ts";
+import type { Project } from "../project/config.ts";
+import { BUILTIN_PREFIX, MAELSTROM_PREFIX } from "../project/load.ts";
+import { builtins, systemOf } from "../registry.ts";
+import { shortHash } from "../store/commit.ts";
+import type { FindingRecord } from "../store/finding-records.ts";
+import { nightsOf } from "./nights.ts";
+import { isInside } from "./packages.ts";
+import type { Repository } from "./repository.ts";
+import { Scratch } from "./scratch.ts";
+import { type Bounds, type Start, type Step, search } from "./search.ts";
+import { type Setup, Tester } from "./tester.ts";
+
+export interface Request extends Pick<Setup, "record" | "build" | "seed" | "trials"> {
+  readonly repository: Repository;
+  readonly project: Project;
+  readonly store: string;
+  /** The words of these flags. */
+  readonly good: string | undefined;
+  readonly bad: string | undefined;
+  readonly set: readonly string[];
+  readonly allow: readonly string[];
+  /** The limit for each installation, build or test of a commit. */
+  readonly timeoutSeconds: number;
+  readonly signal: AbortSignal;
+  warn(message: string): void;
+  onStep(step: Step): void;
+}
+
+export interface Bisected {
+  readonly bisection: Bisection;
+  readonly bounds: Bounds;
+}
+
+/** Resolves to undefined if no commit shows the bug. Rejects with UsageError, or with the reason of the signal. */
+export async function bisect(request: Request): Promise<Bisected | undefined> {
+  const { record, repository, signal, timeoutSeconds, onStep } = request;
+  if (record.backend === "attached")
+    throw new UsageError(`${record.id} was found on an attached cluster, which no checkout can change`);
+  const start = startOf(request);
+  const setup = setupOf(request, start);
+  const scratch = new Scratch(signal, timeoutSeconds);
+  try {
+    const tester = new Tester(setup, repository, scratch);
+    const bounds = await search(start, repository, async (question) => {
+      const answer = await tester.ask(question);
+      onStep({ ...question, ...answer });
+      return answer;
+    });
+    if (bounds === undefined) return undefined;
+    const named = (hash: string) => ({ hash, subject: repository.subjectOf(hash) });
+    const commit = { ...named(bounds.bad.commit), files: repository.filesOf(bounds.bad.commit) };
+    return { bounds, bisection: { commit, others: bounds.between.map(named), isOpen: "open" in bounds } };
+  } finally {
+    await scratch.close();
+  }
+}
+
+/** A night may have had uncommitted changes, or a commit that was rewritten since, so HEAD stands in for its commit. */
+function startOf({ record, store, repository, warn, ...flags }: Request): Start {
+  const required = (flag: string, revision: string): string => {
+    const commit = repository.commitOf(revision);
+    if (commit !== undefined) return commit;
+    throw new UsageError(
+      `${flag}: ${revision} is no commit of this repository; correct it, or ${fetching(repository)}`,
+    );
+  };
+  const recorded = (hash: string | undefined): string | undefined => {
+    const commit = hash && repository.commitOf(hash);
+    if (hash && !commit)
+      warn(`commit ${shortHash(hash)} of a night is not in this repository; ${fetching(repository)}`);
+    return commit;
+  };
+  const [best] = reproducersIn(record);
+  if (best === undefined)
+    throw new UsageError(`${record.id} has no stored plan; run the search that found it again`);
+  const appeared = nightsOf(record, store).find(({ finding }) => finding.appeared)?.finding.appeared;
+  const good = flags.good === undefined ? recorded(appeared?.after?.hash) : required("--good", flags.good);
+  const tips =
+    flags.bad === undefined
+      ? [
+          recorded(appeared?.at.hash),
+          best.commit && repository.commitOf(best.commit.hash),
+          repository.commitOf("HEAD"),
+        ]
+      : [required("--bad", flags.bad)];
+  const known = tips.flatMap((each) => each ?? []);
+  if (known.length === 0) throw new UsageError("this repository has no commit; commit the project first");
+  const isAfter = (commit: string): boolean =>
+    good !== undefined && ![undefined, commit].includes(repository.mergeBase(good, commit));
+  const bad = flags.good === undefined ? known : known.filter(isAfter);
+  if (bad.length === 0)
+    throw new UsageError(
+      `--good: ${flags.good} is not before ${flags.bad ?? "HEAD"}; name an earlier commit`,
+    );
+  return { bad, good, share: trustedShareOf(best) };
+}
+
+function fetching({ isShallow }: Repository): string {
+  return `get it with git fetch${isShallow ? " --unshallow" : ""}`;
+}
+
+function setupOf(request: Request, { bad }: Start): Setup {
+  const { repository, project, set, allow, build, seed, trials } = request;
+  const here = realpathSync(".");
+  /** Each commit has its own form of such a file. */
+  const fileOf = (flag: string, path: string): string[] => {
+    if (isInside(repository.top, resolve(here, path)))
+      return [`${flag}=./${relative(here, resolve(here, path))}`];
+    throw new UsageError(
+      `${flag}: ${path} is outside this repository; run bisect in the repository that has it`,
+    );
+  };
+  const system = systemOf(request.record, project);
+  const systemFile = project.systemFiles?.[system.name];
+  const isPath =
+    systemFile !== undefined &&
+    ![BUILTIN_PREFIX, MAELSTROM_PREFIX].some((prefix) => systemFile.startsWith(prefix));
+  const isDefault = /^faultline\.config\.m?[jt]s$/.test(project.configFile ?? "faultline.config.ts");
+  const flags = [
+    ...(isDefault ? [] : fileOf("--config", project.configFile as string)),
+    ...(isPath ? fileOf("--system", systemFile) : systemFile ? [`--system=${systemFile}`] : []),
+    ...set.map((text) => `--set=${text}`),
+    ...allow.map((text) => `--allow=${text}`),
+  ];
+  const folder = relative(repository.top, here);
+  const isCommitted = (file: string): boolean =>
+    isInside(repository.top, resolve(here, file)) &&
+    bad.some((commit) => repository.has(commit, slashed(join(folder, file))));
+  const { suite, patterns } = request.record;
+  // Without a suite file, every commit gets the settings that the finding was seen with.
+  const record: FindingRecord = {
+    ...request.record,
+    suite: suite && isCommitted(suite.file) ? suite : undefined,
+  };
+  const fixed = [...set, ...(suite?.set ?? [])].map((text) => text.split("=")[0]);
+  const settings =
+    (record.suite && patterns[0]?.settings.filter((text) => !fixed.includes(text.split("=")[0]))) ?? [];
+  const code = builtins.systems.includes(system) ? "faultline" : system.build ? "self-building" : "project";
+  return { record, folder, code, build, settings, flags, seed, trials };
+}

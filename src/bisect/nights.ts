@@ -1,0 +1,50 @@
+/** The nights that have seen a finding: between which commits it appeared, and their pages, which show its bisection. */
+import { join } from "node:path";
+import { PAGE } from "../campaign/output/files.ts";
+import { withCommits } from "../campaign/output/page.ts";
+import { SUITES } from "../campaign/suite/output.ts";
+import type { SuiteSummary } from "../campaign/suite/summary.ts";
+import type { Bisection } from "../findings/bisection.ts";
+import type { TrackedFinding } from "../findings/finding.ts";
+import { CampaignFiles, namesBelow } from "../store/campaign-files.ts";
+import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
+import { readPart, writeWhole } from "../store/run-files.ts";
+
+export interface Night {
+  readonly directory: CampaignFiles;
+  readonly summary: SuiteSummary;
+  readonly finding: TrackedFinding;
+}
+
+/** Newest first. Those from before it was last gone are left out, since another commit had brought it then. */
+export function nightsOf({ id, first }: FindingRecord, store: string): readonly Night[] {
+  return namesBelow(store, SUITES.folder)
+    .flatMap((suite) => CampaignFiles.below(store, SUITES.folder, suite))
+    .flatMap((directory) => {
+      const summary = directory.outcome(SUITES);
+      const finding = summary?.tracked?.find((each) => each.id === id && each.seen.first === first);
+      return summary && finding ? { directory, summary, finding } : [];
+    })
+    .sort(
+      (a, b) => Number(a.summary.started < b.summary.started) - Number(a.summary.started > b.summary.started),
+    );
+}
+
+/** Adds it to the finding's record, from which later nights take it, and to the nights so far. Returns their pages. */
+export function keepBisection(id: string, bisection: Bisection, store: string): readonly string[] {
+  const records = new FindingRecords(store);
+  if (!records.ids().includes(id)) return [];
+  // A night may have changed the record meanwhile.
+  const record = records.read(id);
+  records.write({ ...record, bisection });
+  return nightsOf(record, store).flatMap(({ directory, summary, finding }) => {
+    const bisected = { ...finding, bisection };
+    const tracked = summary.tracked?.map((each) => (each === finding ? bisected : each));
+    directory.writeJson(SUITES.file, { ...summary, tracked });
+    const page = join(directory.path, PAGE);
+    const text = readPart(page, 0, Infinity)?.toString();
+    if (text === undefined) return [];
+    writeWhole(page, withCommits(text, finding, bisected));
+    return page;
+  });
+}

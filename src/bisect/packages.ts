@@ -1,0 +1,142 @@
+/** Gives a checkout the packages that its commit declares. They are installed only when that declaration changes. */
+import fs from "node:fs";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { digestOf } from "../../cluster/digest.ts";
+import { namesIn, statsOf, textOf } from "../../cluster/files.ts";
+import { unlessThrown } from "../../core/attempt.ts";
+import type { Repository } from "./repository.ts";
+import type { Scratch } from "./scratch.ts";
+
+const MANIFEST = "package.json";
+const MODULES = "node_modules";
+const QUIET = "--no-audit --no-fund --prefer-offline";
+/** By the lock file of each package manager. */
+const INSTALLATIONS = {
+  "pnpm-lock.yaml": "pnpm install --frozen-lockfile",
+  "yarn.lock": "yarn install --frozen-lockfile",
+  "bun.lock": "bun install --frozen-lockfile",
+  "npm-shrinkwrap.json": `npm ci ${QUIET}`,
+  "package-lock.json": `npm ci ${QUIET}`,
+};
+const LOCKS = Object.keys(INSTALLATIONS) as (keyof typeof INSTALLATIONS)[];
+const DECLARING = ["dependencies", "devDependencies", "optionalDependencies", "overrides", "workspaces"];
+/** How long after the packages a package manager may write its lock file. */
+const LOCK_DELAY_MS = 10_000;
+
+export class Packages {
+  readonly #source: string;
+  readonly #target: string;
+  /** The folders that may need packages, relative to the top of the repository, each after those above it. */
+  readonly #folders: readonly string[];
+  /** The declaration whose packages the target has. */
+  #installed: string | undefined;
+
+  /** Those of the folders from the top down to `project`, and of any other in which the user has installed some. */
+  constructor(source: Repository, project: string, target: string) {
+    const above = project.split(sep).map((_, i, names) => join(...names.slice(0, i + 1)));
+    const others = source
+      .filesNamed([MANIFEST])
+      .map((file) => join(dirname(file)))
+      .filter((folder) => !folder.split(sep).includes(MODULES))
+      .filter((folder) => fs.existsSync(join(source.top, folder, MODULES)));
+    this.#folders = [...new Set([".", ...[...above, ...others].sort()])];
+    this.#source = source.top;
+    this.#target = target;
+  }
+
+  /** Rejects with Untestable. */
+  async provide(scratch: Scratch): Promise<void> {
+    const wanted = this.#declarationIn(this.#target);
+    if (wanted === this.#installed) return;
+    this.#installed = undefined;
+    for (const folder of this.#folders)
+      fs.rmSync(join(this.#target, folder, MODULES), { recursive: true, force: true });
+    const isShared =
+      wanted === this.#declarationIn(this.#source) &&
+      this.#folders.every((folder) => this.#isInWorkspace(folder) || isInstalled(join(this.#source, folder)));
+    for (const folder of this.#folders) {
+      const [modules, cwd] = [join(this.#source, folder, MODULES), join(this.#target, folder)];
+      const line = installationIn(cwd);
+      if (isShared && fs.existsSync(modules) && fs.existsSync(cwd))
+        this.#copy(fs.realpathSync(modules), join(cwd, MODULES));
+      else if (!isShared && line !== undefined && !this.#isInWorkspace(folder))
+        await scratch.run(`its packages cannot be installed by ${line}`, line, cwd);
+    }
+    this.#installed = wanted;
+  }
+
+  #declarationIn(top: string): string {
+    const parts = this.#folders.map((folder) => [
+      declaredIn(join(top, folder)),
+      LOCKS.map((name) => textOf(join(top, folder, name))),
+    ]);
+    return digestOf(JSON.stringify(parts));
+  }
+
+  /** Whether the installation in a folder above it includes its packages. */
+  #isInWorkspace(folder: string): boolean {
+    const isRoot = (path: string): boolean =>
+      manifestIn(path).workspaces !== undefined || fs.existsSync(join(path, "pnpm-workspace.yaml"));
+    return (
+      lockIn(join(this.#target, folder)) === undefined &&
+      this.#folders.some(
+        (each) => each !== folder && isInside(each, folder) && isRoot(join(this.#target, each)),
+      )
+    );
+  }
+
+  /**
+   * A link to the user's packages would let a build write to them. It would also lead, through the links of workspaces, to
+   * the code of the user's working tree.
+   */
+  #copy(from: string, to: string): void {
+    fs.mkdirSync(to);
+    for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
+      const [path, copy] = [join(from, entry.name), join(to, entry.name)];
+      if (entry.isDirectory()) this.#copy(path, copy);
+      else if (entry.isFile()) fs.copyFileSync(path, copy, fs.constants.COPYFILE_FICLONE);
+      else if (entry.isSymbolicLink()) {
+        const end = resolve(from, fs.readlinkSync(path));
+        const moved = isInside(this.#source, end) ? join(this.#target, relative(this.#source, end)) : end;
+        fs.symlinkSync(moved, copy, statsOf(path)?.isDirectory() ? "junction" : "file");
+      }
+    }
+  }
+}
+
+export function isInside(folder: string, path: string): boolean {
+  const way = relative(folder, path);
+  return way.split(sep)[0] !== ".." && !isAbsolute(way);
+}
+
+/** Empty if the folder has none that can be read. */
+export function manifestIn(folder: string): { readonly [field: string]: unknown } {
+  return Object(unlessThrown(() => JSON.parse(textOf(join(folder, MANIFEST)) ?? "")));
+}
+
+function declaredIn(folder: string): readonly (readonly [field: string, value: unknown])[] {
+  return Object.entries(manifestIn(folder)).filter(([field]) => DECLARING.includes(field));
+}
+
+function lockIn(folder: string): (typeof LOCKS)[number] | undefined {
+  return LOCKS.find((name) => fs.existsSync(join(folder, name)));
+}
+
+function installationIn(folder: string): string | undefined {
+  const lock = lockIn(folder);
+  if (lock !== undefined) return INSTALLATIONS[lock];
+  return declaredIn(folder).length > 0 ? `npm install --no-package-lock ${QUIET}` : undefined;
+}
+
+/** False if nothing is installed, or if the lock file has changed since, as after a pull. */
+function isInstalled(folder: string): boolean {
+  const [lock, modules] = [lockIn(folder), join(folder, MODULES)];
+  if (lock === undefined) return declaredIn(folder).length === 0 || fs.existsSync(modules);
+  const changedMs = (path: string): number => statsOf(path)?.mtimeMs ?? 0;
+  // Each package manager keeps its state in a hidden file.
+  const states = namesIn(modules).filter((name) => /^\.(package-lock|modules|yarn-)/.test(name));
+  const installedMs = Math.max(
+    ...(states.length > 0 ? states : [""]).map((name) => changedMs(join(modules, name))),
+  );
+  return changedMs(join(folder, lock)) <= installedMs + LOCK_DELAY_MS;
+}

@@ -1,0 +1,127 @@
+/** Reads a Git repository of the user's, and never changes it. */
+import { spawnSync } from "node:child_process";
+import { resolve } from "node:path";
+import { UsageError } from "../../core/usage-error.ts";
+
+/** The variables with which a hook or an alias points Git at one repository. */
+const LOCATING = /^GIT_(DIR|COMMON_DIR|WORK_TREE|INDEX_FILE|OBJECT_DIRECTORY|PREFIX)$/;
+
+/** The variables of this process, for a command that must act only on the repository of its own folder. */
+export function environment(): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !LOCATING.test(name)));
+}
+
+export class Repository {
+  /** The top folder of its work tree. */
+  readonly top: string;
+
+  constructor(top: string) {
+    this.top = top;
+  }
+
+  /** The one that `folder` lies in. Throws UsageError. */
+  static around(folder: string): Repository {
+    const { status, stdout, stderr, error } = git(folder, ["rev-parse", "--show-toplevel"]);
+    if (error !== undefined) throw new UsageError("bisect needs the command git; install it");
+    if (status === 0) return new Repository(resolve(stdout.trim()));
+    const reason = stderr.split("\n")[0]?.replace(/^fatal: /, "");
+    throw new UsageError(`${reason}; run bisect in a Git checkout of the project`);
+  }
+
+  /** The full hash of a commit, unless the repository lacks it. */
+  commitOf(revision: string): string | undefined {
+    return this.#lines("rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{commit}`)[0];
+  }
+
+  /** Whether `older` is `newer` or one of its ancestors. */
+  isAncestor(older: string, newer: string): boolean {
+    return git(this.top, ["merge-base", "--is-ancestor", older, newer]).status === 0;
+  }
+
+  mergeBase(one: string, other: string): string | undefined {
+    return this.#lines("merge-base", one, other)[0];
+  }
+
+  /** Those that are no ancestors of the others. */
+  newestOf(commits: readonly string[]): readonly string[] {
+    return commits.length < 2 ? commits : this.#lines("merge-base", "--independent", ...commits);
+  }
+
+  /** The commit, its first parent, that one's first parent, and so on. */
+  lineOf(commit: string): readonly string[] {
+    return this.#lines("rev-list", "--first-parent", commit, "--");
+  }
+
+  /** The commits that lead to `bad` and to none of `good`, each before its parents. */
+  between(good: readonly string[], bad: string): readonly string[] {
+    return this.#lines("rev-list", "--topo-order", bad, "--not", ...good, "--");
+  }
+
+  /** The same commits in the order of `git bisect`: first those that divide them most evenly. */
+  midpoints(good: readonly string[], bad: string): readonly string[] {
+    const lines = this.#lines("rev-list", "--bisect-all", bad, "--not", ...good, "--");
+    return lines.map((line) => line.split(" ")[0] as string);
+  }
+
+  subjectOf(commit: string): string {
+    return this.#lines("rev-list", "--max-count=1", "--format=%s", commit, "--")[1] ?? "";
+  }
+
+  /** The paths in which it differs from its first parent. */
+  filesOf(commit: string): readonly string[] {
+    const parent = this.commitOf(`${commit}^`) ?? "--root";
+    return this.#fields("diff-tree", "-r", "-z", "--name-only", "--no-commit-id", parent, commit);
+  }
+
+  /** The tracked files that have one of these names, in any folder. */
+  filesNamed(names: readonly string[]): readonly string[] {
+    return this.#fields("ls-files", "-z", "--", ...names.map((name) => `:(glob)**/${name}`));
+  }
+
+  has(commit: string, path: string): boolean {
+    return git(this.top, ["cat-file", "-e", `${commit}:${path}`]).status === 0;
+  }
+
+  submodulesOf(commit: string): readonly { readonly path: string; readonly commit: string }[] {
+    if (!this.has(commit, ".gitmodules")) return [];
+    return this.#fields("ls-tree", "-r", "-z", commit).flatMap((entry) => {
+      const [, hash, path = ""] = /^160000 commit (\w+)\t(.*)/s.exec(entry) ?? [];
+      return hash === undefined ? [] : { path, commit: hash };
+    });
+  }
+
+  /** The absolute path of one of Git's own files, such as "objects". */
+  pathOf(name: string): string {
+    return resolve(this.top, this.#lines("rev-parse", "--git-path", name)[0] ?? "");
+  }
+
+  get isShallow(): boolean {
+    return this.#lines("rev-parse", "--is-shallow-repository")[0] === "true";
+  }
+
+  /** Whether a tracked file has uncommitted changes. */
+  get isDirty(): boolean {
+    return this.#lines("status", "--porcelain", "--untracked-files=no").length > 0;
+  }
+
+  #lines(...words: readonly string[]): string[] {
+    return this.#output(words).split("\n").filter(Boolean);
+  }
+
+  #fields(...words: readonly string[]): string[] {
+    return this.#output(words).split("\0").filter(Boolean);
+  }
+
+  /** Status 1 is Git's "no". Any other failure must not be taken for an empty history. */
+  #output(words: readonly string[]): string {
+    const { status, stdout, stderr, error } = git(this.top, words);
+    if (status === 0 || status === 1) return stdout;
+    throw new UsageError(`git ${words[0]} failed in ${this.top}: ${error?.message ?? stderr.trim()}`);
+  }
+}
+
+function git(cwd: string, words: readonly string[]) {
+  // The index belongs to the user, so it is not refreshed.
+  const all = ["--no-optional-locks", ...words];
+  return spawnSync("git", all, { cwd, env: environment(), encoding: "utf8", maxBuffer: Infinity });
+}

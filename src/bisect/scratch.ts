@@ -1,0 +1,91 @@
+/** A temporary folder and the commands that run in it. Neither outlives this process, even if it is killed. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, closeSync, mkdtempSync, openSync, readFileSync, realpathSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { program } from "../../cluster/installation.ts";
+import { killGroup } from "./process-group.ts";
+import { environment } from "./repository.ts";
+
+/** The reason why a commit cannot be tested. */
+export class Untestable extends Error {}
+
+/** A program with its arguments, or a line for the shell. */
+export type Line = readonly string[] | string;
+
+/** How many of its last lines tell why a command failed, and how many characters of them. */
+const QUOTED = { lines: 3, characters: 400 };
+
+export class Scratch {
+  readonly path: string;
+  readonly #reaper: ChildProcess;
+  readonly #reaped: Promise<unknown>;
+  readonly #signal: AbortSignal;
+  readonly #timeoutSeconds: number;
+
+  /** `timeoutSeconds` limits each command. */
+  constructor(signal: AbortSignal, timeoutSeconds: number) {
+    const reaper = program("src/bisect/reaper");
+    this.path = realpathSync(mkdtempSync(join(tmpdir(), "faultline-bisect-")));
+    this.#reaper = spawn(process.execPath, [reaper, this.path], {
+      cwd: tmpdir(),
+      detached: true,
+      stdio: ["pipe", "ignore", "ignore"],
+    });
+    this.#reaped = once(this.#reaper, "exit");
+    this.#reaper.stdin?.on("error", () => {});
+    this.#signal = signal;
+    this.#timeoutSeconds = timeoutSeconds;
+    // Under root, databases run as other users.
+    if (process.getuid?.() === 0) chmodSync(this.path, 0o711);
+  }
+
+  /** Rejects with Untestable, which begins with `failure`, unless it ends with one of `codes`. */
+  async run(failure: string, line: Line, cwd: string, codes: readonly number[] = [0]): Promise<void> {
+    this.#signal.throwIfAborted();
+    const log = join(this.path, "output");
+    const output = openSync(log, "w");
+    const [file = "", ...words] = [line].flat();
+    const child = spawn(file, words, {
+      cwd,
+      env: environment(),
+      shell: typeof line === "string",
+      detached: true,
+      stdio: ["ignore", output, output],
+    });
+    this.#reaper.stdin?.write(`${child.pid ?? 0}\n`);
+    closeSync(output);
+    const timeout = AbortSignal.timeout(Math.min(2 ** 31 - 1, Math.ceil(1_000 * this.#timeoutSeconds)));
+    const kill = (): void => killGroup(child.pid);
+    for (const signal of [timeout, this.#signal]) signal.addEventListener("abort", kill);
+    const [ending] = await once(child, "exit").catch((error: Error) => [error]);
+    for (const signal of [timeout, this.#signal]) signal.removeEventListener("abort", kill);
+    // A build may leave a daemon behind, which would serve the code of this commit to the next.
+    kill();
+    this.#reaper.stdin?.write("0\n");
+    this.#signal.throwIfAborted();
+    if (codes.includes(ending)) return;
+    if (timeout.aborted) throw new Untestable(`${failure} within the --timeout of ${this.#timeoutSeconds} s`);
+    const reason = ending instanceof Error ? ending.message : lastWordsIn(log);
+    throw new Untestable(`${failure}: ${reason || (ending === null ? "killed" : `exit code ${ending}`)}`);
+  }
+
+  async close(): Promise<void> {
+    this.#reaper.stdin?.end();
+    await this.#reaped;
+  }
+}
+
+/** Faultline's own error says its cause first, and other programs say it last. */
+function lastWordsIn(log: string): string {
+  const text = stripVTControlCharacters(readFileSync(log, "utf8"));
+  const lines = text.split("\n").flatMap((line) => line.trim() || []);
+  const own = lines.findLastIndex((line) => line.startsWith("faultline: "));
+  const quoted = lines.slice(own < 0 ? -QUOTED.lines : own).slice(0, QUOTED.lines);
+  return quoted
+    .join(" ")
+    .replace(/^faultline: /, "")
+    .slice(0, QUOTED.characters);
+}

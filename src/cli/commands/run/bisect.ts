@@ -1,0 +1,171 @@
+/** `faultline bisect`: finds the commit that brought a finding. */
+import { stderr } from "node:process";
+import { Command } from "commander";
+import { UsageError } from "../../../../core/usage-error.ts";
+import { counted } from "../../../../reports/html/format.ts";
+import { type Bisected, bisect } from "../../../bisect/bisect.ts";
+import { keepBisection } from "../../../bisect/nights.ts";
+import { Repository } from "../../../bisect/repository.ts";
+import type { Step } from "../../../bisect/search.ts";
+import { span, type Text } from "../../../campaign/output/summary.ts";
+import { namesCommit } from "../../../findings/bisection.ts";
+import { locate } from "../../../findings/located.ts";
+import { evidenceInWords } from "../../../findings/words.ts";
+import { bestEffort } from "../../../run/best-effort.ts";
+import { seconds } from "../../../settings/spellings.ts";
+import { shortHash } from "../../../store/commit.ts";
+import { abortOnSignal } from "../../interrupt.ts";
+import { allowOption, storeOption, systemOption } from "../../options/options.ts";
+import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
+import { addJsonOption, printJson } from "../../output/output.ts";
+import { printLines } from "../../output/summary.ts";
+import { warn } from "../../output/terminal.ts";
+import { context, project } from "../../project.ts";
+
+interface Flags extends TrialFlags {
+  readonly good?: string;
+  readonly bad?: string;
+  readonly build?: string;
+  readonly timeout: string;
+  readonly allow?: readonly string[];
+  readonly store: string;
+}
+
+const EXAMPLES = `
+It tests each commit in a temporary checkout, and leaves your files and refs as they are.
+
+Examples:
+  npx faultline bisect F-3fa9c1                  between the last green night and the red one
+  npx faultline bisect F-3fa9c1 --good v1.4.0 --build "make server"
+
+Exit codes: 0 it names the commit; 2 it gives a range, or no commit shows the finding.`;
+
+const LABELS = {
+  commit: span("valid", "FOUND"),
+  range: span("unknown", "RANGE"),
+  unknown: span("unknown", "CANNOT TELL"),
+};
+const STATES = {
+  there: span("invalid", "there  "),
+  gone: span("valid", "gone   "),
+  unknown: span("unknown", "skipped"),
+};
+/** How many files or commits the terminal lists. */
+const MOST_LISTED = 12;
+
+export function bisectCommand(): Command {
+  const command = new Command("bisect")
+    .description("find the commit that brought a finding")
+    .argument("<finding>", "its id, as a suite or a hunt prints it")
+    .option("--good <revision>", "a commit that should lack it (default: that of the night before)")
+    .option("--bad <revision>", "a commit that has it (default: that of its first night, or HEAD)")
+    .option("--build <command>", "builds each commit (default: the system's build, or npm run build)")
+    .option("--timeout <time>", "the limit for each build and each test of a commit", "2h");
+  return addJsonOption(addTrialOptions(command, { seed: "", trials: "at most, for each commit", set: "" }))
+    .addOption(systemOption())
+    .addOption(allowOption())
+    .addOption(storeOption())
+    .addHelpText("after", EXAMPLES)
+    .action(async (name: string) => {
+      process.exitCode = await bisectFinding(name, command);
+    });
+}
+
+/** Resolves to the exit code. */
+async function bisectFinding(name: string, command: Command): Promise<number> {
+  const { good, bad, build, timeout, store, set = [], allow = [] } = command.opts<Flags>();
+  const { first: seed = 0, seeds: trials } = rangeOf(command);
+  const timeoutSeconds = seconds("--timeout", timeout);
+  if (timeoutSeconds === 0) throw new UsageError("--timeout: must be more than 0; write 60s, 5m or 1h");
+  const { record } = locate(name, store, set, context());
+  const { id, headline } = record;
+  const repository = Repository.around(".");
+  const steps: Step[] = [];
+  const onStep = (step: Step): void => {
+    if (steps.push(step) === 1) printLines([[span("strong", id), ` ${headline}`]]);
+    printLines(stepLines(step, repository));
+  };
+  const controller = new AbortController();
+  const { signal } = controller;
+  const deaf = abortOnSignal(controller);
+  const flags = { good, bad, build, store, set, allow, seed, trials, timeoutSeconds };
+  const result = await bisect({ ...flags, record, repository, project: project(), signal, warn, onStep })
+    .catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)))
+    .finally(deaf);
+  if (signal.aborted) {
+    stderr.write(
+      `interrupted after ${counted(steps.length, "test")}; --good and --bad start a narrower search\n`,
+    );
+    return signal.reason;
+  }
+  const state = result === undefined ? "unknown" : namesCommit(result.bisection) ? "commit" : "range";
+  const [title, ...details] = result ? resultLines(result, repository) : absenceLines(steps, repository);
+  // An experiment with other settings says nothing of the nights.
+  const [page] =
+    (result &&
+      set.length === 0 &&
+      bestEffort("the pages", () => keepBisection(id, result.bisection, store))) ||
+    [];
+  printLines([
+    "",
+    [LABELS[state], `  ${id} `, title],
+    ...[...details, ...(page ? [`page: ${page}`] : [])].map((line) => ["  ", line]),
+  ]);
+  printJson({ id, headline, state, ...result?.bisection, steps, page });
+  return state === "commit" ? 0 : 2;
+}
+
+function stepLines(step: Step, repository: Repository): Text[] {
+  const { commit, state, isFinal } = step;
+  const line = ["  ", shortHash(commit), " ", STATES[state], " ", repository.subjectOf(commit)];
+  return [[line, span("muted", `  (${isFinal ? "confirming: " : ""}${answerInWords(step)})`)]];
+}
+
+function answerInWords(step: Step): string {
+  const { state, runs, counted: passes, needed, explored, why } = step;
+  if (state === "there") return `run ${runs} fails`;
+  if (state === "unknown") return `${why}${passes > 0 ? `; ${passes} of ${needed} passes have counted` : ""}`;
+  if (explored === undefined) return `0 of ${passes} runs fail`;
+  return evidenceInWords({ ...step, rate: { failed: 0, runs: 0 } });
+}
+
+function resultLines({ bisection, bounds }: Bisected, repository: Repository): Text[] {
+  const { commit, others } = bisection;
+  const named = ({ hash, subject }: (typeof others)[number]): string => `${shortHash(hash)} ${subject}`;
+  const at = (step: Step): string => `at ${shortHash(step.commit)}, ${answerInWords(step)}`;
+  const evidence = [bounds.bad, ...bounds.good].map(at).join("; ");
+  if (namesCommit(bisection))
+    return [["came with commit ", span("strong", named(commit))], ...someOf(commit.files, "file"), evidence];
+  if (bounds.open === undefined)
+    return [
+      `came with one of ${others.length + 1} commits`,
+      ...someOf([commit, ...others].map(named), "commit"),
+      `${evidence}; the commits between them could not be tested`,
+    ];
+  const { step } = bounds.open;
+  const end = repository.isShallow
+    ? "this clone is shallow and has no earlier one; get the rest with git fetch --unshallow"
+    : "it is the first commit, so the bug may be older than the repository, or in what it uses";
+  const advice = step?.isFinal && step.counted > 0 ? [`--trials ${2 * step.needed} allows more runs`] : [];
+  return [
+    `came with commit ${shortHash(commit.hash)} or an earlier one`,
+    named(commit),
+    step ? at(step) : end,
+    ...advice,
+  ];
+}
+
+function absenceLines(steps: readonly Step[], { isDirty }: Repository): Text[] {
+  return [
+    `does not show at ${steps.map(({ commit }) => shortHash(commit)).join(" or ")}`,
+    ...(isDirty ? ["only commits are tested, and your working tree has uncommitted changes"] : []),
+    steps.some(({ state }) => state === "gone")
+      ? "name a commit that has it with --bad"
+      : "a checkout has only tracked files and their packages; name a command that makes the rest with --build",
+  ];
+}
+
+function someOf(lines: readonly string[], noun: string): readonly string[] {
+  const rest = lines.length - MOST_LISTED;
+  return rest > 0 ? [...lines.slice(0, MOST_LISTED), `and ${counted(rest, `more ${noun}`)}`] : lines;
+}
