@@ -11,9 +11,12 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { background } from "../cli/testing/background-command.ts";
 import { CommandLine } from "../cli/testing/command-line.ts";
+import { checkOut } from "./checkout.ts";
+import { Repository } from "./repository.ts";
+import { Scratch } from "./scratch.ts";
 import { History } from "./testing/history.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-bisect-test-"));
@@ -196,6 +199,31 @@ describe("a project in a subfolder, with a build script and a package of its rep
       err: expect.stringContaining(message),
     });
   });
+});
+
+it("checks out each commit's submodules, and keeps no file of an earlier commit", async () => {
+  const [outer, inner] = ["outer", "outer/library"].map((name) => new History(join(home, name)));
+  const commits = ["1", "2"].map((version) => {
+    inner.commit(version, { version });
+    outer.git("add", "library");
+    return outer.commit(version, { ".gitmodules": "", ".gitignore": "built" });
+  });
+  const scratch = new Scratch(new AbortController().signal, 600);
+  onTestFinished(() => scratch.close());
+  const tree = join(scratch.path, "tree");
+  await checkOut(new Repository(outer.top), commits[1], tree, scratch);
+  await scratch.run("it does not build", "cp library/version built", tree);
+  await checkOut(new Repository(outer.top), commits[0], tree, scratch);
+  expect([readFileSync(join(tree, "library/version"), "utf8"), existsSync(join(tree, "built"))]).toEqual([
+    "1",
+    false,
+  ]);
+});
+
+it("gives up a command that hangs", async () => {
+  const scratch = new Scratch(new AbortController().signal, 0.01);
+  onTestFinished(() => scratch.close());
+  await expect(scratch.run("it does not build", "sleep 600", home)).rejects.toThrow("--timeout");
 });
 
 it("tests only commits, and blames a new cell for its setting although its night's commit was rewritten", async () => {

@@ -140,9 +140,10 @@ function setupOf(request: Request, { bad }: Start): Setup {
     ...request.record,
     suite: suite && isCommitted(suite.file) ? suite : undefined,
   };
-  const fixed = [...set, ...(suite?.set ?? [])].map((text) => text.split("=")[0]);
-  const settings =
-    (record.suite && patterns[0]?.settings.filter((text) => !fixed.includes(text.split("=")[0]))) ?? [];
+  // `--set` may leave out the start of a path.
+  const fixed = [...set, ...(suite?.set ?? [])].map((text) => `.${text.split("=")[0]}=`);
+  const isFree = (setting: string): boolean => !fixed.some((path) => `.${setting}`.includes(path));
+  const settings = (record.suite && patterns[0]?.settings.filter(isFree)) ?? [];
   const code = builtins.systems.includes(system) ? "faultline" : system.build ? "self-building" : "project";
   return { record, folder, code, build, settings, flags, seed, trials };
 }

@@ -32,7 +32,7 @@ export class Packages {
   #installed: string | undefined;
 
   /** Those of the folders from the top down to `project`, and of any other in which the user has installed some. */
-  constructor(source: Repository, project: string, target: string) {
+  constructor(source: Pick<Repository, "top" | "filesNamed">, project: string, target: string) {
     const above = project.split(sep).map((_, i, names) => join(...names.slice(0, i + 1)));
     const others = source
       .filesNamed([MANIFEST])
@@ -45,7 +45,7 @@ export class Packages {
   }
 
   /** Rejects with Untestable. */
-  async provide(scratch: Scratch): Promise<void> {
+  async provide(scratch: Pick<Scratch, "run" | "signal">): Promise<void> {
     const wanted = this.#declarationIn(this.#target);
     if (wanted === this.#installed) return;
     this.#installed = undefined;
@@ -58,7 +58,7 @@ export class Packages {
       const [modules, cwd] = [join(this.#source, folder, MODULES), join(this.#target, folder)];
       const line = installationIn(cwd);
       if (isShared && fs.existsSync(modules) && fs.existsSync(cwd))
-        this.#copy(fs.realpathSync(modules), join(cwd, MODULES));
+        await this.#copy(fs.realpathSync(modules), join(cwd, MODULES), scratch.signal);
       else if (!isShared && line !== undefined && !this.#isInWorkspace(folder))
         await scratch.run(`its packages cannot be installed by ${line}`, line, cwd);
     }
@@ -89,11 +89,12 @@ export class Packages {
    * A link to the user's packages would let a build write to them. It would also lead, through the links of workspaces, to
    * the code of the user's working tree.
    */
-  #copy(from: string, to: string): void {
+  async #copy(from: string, to: string, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
     fs.mkdirSync(to);
-    for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
+    for (const entry of await fs.promises.readdir(from, { withFileTypes: true })) {
       const [path, copy] = [join(from, entry.name), join(to, entry.name)];
-      if (entry.isDirectory()) this.#copy(path, copy);
+      if (entry.isDirectory()) await this.#copy(path, copy, signal);
       else if (entry.isFile()) fs.copyFileSync(path, copy, fs.constants.COPYFILE_FICLONE);
       else if (entry.isSymbolicLink()) {
         const end = resolve(from, fs.readlinkSync(path));

@@ -15,14 +15,14 @@ export class Untestable extends Error {}
 /** A program with its arguments, or a line for the shell. */
 export type Line = readonly string[] | string;
 
-/** How many of its last lines tell why a command failed, and how many characters of them. */
+/** How many lines of its output tell why a command failed, and how many characters of them. */
 const QUOTED = { lines: 3, characters: 400 };
 
 export class Scratch {
   readonly path: string;
+  readonly signal: AbortSignal;
   readonly #reaper: ChildProcess;
   readonly #reaped: Promise<unknown>;
-  readonly #signal: AbortSignal;
   readonly #timeoutSeconds: number;
 
   /** `timeoutSeconds` limits each command. */
@@ -36,7 +36,7 @@ export class Scratch {
     });
     this.#reaped = once(this.#reaper, "exit");
     this.#reaper.stdin?.on("error", () => {});
-    this.#signal = signal;
+    this.signal = signal;
     this.#timeoutSeconds = timeoutSeconds;
     // Under root, databases run as other users.
     if (process.getuid?.() === 0) chmodSync(this.path, 0o711);
@@ -44,7 +44,7 @@ export class Scratch {
 
   /** Rejects with Untestable, which begins with `failure`, unless it ends with one of `codes`. */
   async run(failure: string, line: Line, cwd: string, codes: readonly number[] = [0]): Promise<void> {
-    this.#signal.throwIfAborted();
+    this.signal.throwIfAborted();
     const log = join(this.path, "output");
     const output = openSync(log, "w");
     const [file = "", ...words] = [line].flat();
@@ -59,16 +59,16 @@ export class Scratch {
     closeSync(output);
     const timeout = AbortSignal.timeout(Math.min(2 ** 31 - 1, Math.ceil(1_000 * this.#timeoutSeconds)));
     const kill = (): void => killGroup(child.pid);
-    for (const signal of [timeout, this.#signal]) signal.addEventListener("abort", kill);
+    for (const signal of [timeout, this.signal]) signal.addEventListener("abort", kill);
     const [ending] = await once(child, "exit").catch((error: Error) => [error]);
-    for (const signal of [timeout, this.#signal]) signal.removeEventListener("abort", kill);
+    for (const signal of [timeout, this.signal]) signal.removeEventListener("abort", kill);
     // A build may leave a daemon behind, which would serve the code of this commit to the next.
     kill();
     this.#reaper.stdin?.write("0\n");
-    this.#signal.throwIfAborted();
+    this.signal.throwIfAborted();
     if (codes.includes(ending)) return;
     if (timeout.aborted) throw new Untestable(`${failure} within the --timeout of ${this.#timeoutSeconds} s`);
-    const reason = ending instanceof Error ? ending.message : lastWordsIn(log);
+    const reason = ending instanceof Error ? ending.message : reasonIn(log);
     throw new Untestable(`${failure}: ${reason || (ending === null ? "killed" : `exit code ${ending}`)}`);
   }
 
@@ -78,12 +78,13 @@ export class Scratch {
   }
 }
 
-/** Faultline's own error says its cause first, and other programs say it last. */
-function lastWordsIn(log: string): string {
+/** The lines from Faultline's own error on, or from the first that speaks of one, or else the last. */
+function reasonIn(log: string): string {
   const text = stripVTControlCharacters(readFileSync(log, "utf8"));
   const lines = text.split("\n").flatMap((line) => line.trim() || []);
   const own = lines.findLastIndex((line) => line.startsWith("faultline: "));
-  const quoted = lines.slice(own < 0 ? -QUOTED.lines : own).slice(0, QUOTED.lines);
+  const first = own < 0 ? lines.findIndex((line) => /error/i.test(line)) : own;
+  const quoted = lines.slice(first < 0 ? -QUOTED.lines : first).slice(0, QUOTED.lines);
   return quoted
     .join(" ")
     .replace(/^faultline: /, "")

@@ -13,7 +13,7 @@ afterAll(() => rmSync(home, { recursive: true }));
 const history = new History(home);
 const repository = new Repository(home);
 const RATE = { failed: 8, runs: 8 };
-const MOST_RUNS = 10_000;
+const MOST_RUNS = 20_000;
 /** In which run a commit fails, by its sign: "#" at once, "r" rarely, "R" very rarely, "." never. "?" is untestable. */
 const FAILING_RUN = { "#": 1, r: 40, R: 600, ".": Infinity };
 
