@@ -247,11 +247,9 @@ it("tests only commits, and blames a new cell for its setting although its night
   history.git("commit", "--quiet", "--amend", "--message", "Begin again");
   history.git("stash", "pop", "--quiet");
   history.git("commit", "--quiet", "--all", "--message", "Test the lossy mode");
-  history.git("reflog", "expire", "--expire=now", "--all");
-  history.git("prune");
   expect(await call(`bisect ${id}`, top)).toMatchObject({
     code: 0,
     commit: { subject: "Test the lossy mode" },
-    err: expect.stringContaining("of a night is not in this repository"),
+    err: expect.stringContaining("of a night is not in the history of HEAD"),
   });
 });

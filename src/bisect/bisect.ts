@@ -72,27 +72,28 @@ function startOf({ record, store, repository, warn, ...flags }: Request): Start 
       `${flag}: ${revision} is no commit of this repository; correct it, or ${fetching(repository)}`,
     );
   };
+  const head = repository.commitOf("HEAD");
+  if (head === undefined) throw new UsageError("this repository has no commit; commit the project first");
+  // A store is data, so it must not choose another branch's code to be built and run.
+  const isOwn = (hash: string): boolean => repository.isAncestor(hash, head);
   const recorded = (hash: string | undefined): string | undefined => {
-    const commit = hash && repository.commitOf(hash);
-    if (hash && !commit)
-      warn(`commit ${shortHash(hash)} of a night is not in this repository; ${fetching(repository)}`);
-    return commit;
+    if (hash === undefined || isOwn(hash)) return hash;
+    const remedy = repository.commitOf(hash)
+      ? "pull it, or name it with --good or --bad"
+      : fetching(repository);
+    warn(`commit ${shortHash(hash)} of a night is not in the history of HEAD; ${remedy}`);
+    return undefined;
   };
   const [best] = reproducersIn(record);
   if (best === undefined)
     throw new UsageError(`${record.id} has no stored plan; run the search that found it again`);
   const appeared = nightsOf(record, store).find(({ finding }) => finding.appeared)?.finding.appeared;
   const good = flags.good === undefined ? recorded(appeared?.after?.hash) : required("--good", flags.good);
-  const tips =
+  const measured = [best.commit?.hash ?? []].flat().filter(isOwn);
+  const known =
     flags.bad === undefined
-      ? [
-          recorded(appeared?.at.hash),
-          best.commit && repository.commitOf(best.commit.hash),
-          repository.commitOf("HEAD"),
-        ]
+      ? [recorded(appeared?.at.hash) ?? [], measured, head].flat()
       : [required("--bad", flags.bad)];
-  const known = tips.flatMap((each) => each ?? []);
-  if (known.length === 0) throw new UsageError("this repository has no commit; commit the project first");
   const isAfter = (commit: string): boolean =>
     good !== undefined && ![undefined, commit].includes(repository.mergeBase(good, commit));
   const bad = flags.good === undefined ? known : known.filter(isAfter);

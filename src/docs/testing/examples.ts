@@ -5,10 +5,11 @@
  * A block `text output checked` right after an example is an excerpt of what its lines print.
  */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { History } from "../../bisect/testing/history.ts";
 import { MAIN, V8_FLAGS } from "../../cli/testing/main.ts";
 import type { Counts } from "./counts.ts";
 import { unprinted } from "./output.ts";
@@ -61,6 +62,17 @@ function furnish(page: string, home: string): void {
   }
   mkdirSync(join(home, "node_modules"));
   symlinkSync(root, join(home, "node_modules/faultline"));
+  if (page === "docs/guides/red-night.md") commitRedNight(home);
+}
+
+/** The history that this guide bisects. It ends with the suite that the page shows. */
+function commitRedNight(home: string): void {
+  const suite = readFileSync(join(home, "nightly.yaml"), "utf8");
+  const history = new History(home);
+  history.commit("Add a nightly suite", { "nightly.yaml": suite.replace("serializable", "linearizable") });
+  history.commit("Add a README", { "README.md": "" });
+  history.commit("Let any node serve reads", { "nightly.yaml": suite });
+  history.commit("Add a licence", { LICENSE: "" });
 }
 
 /** Programs in the copy find the packages that they find in a clone. */

@@ -3,7 +3,7 @@
 /** Ids, hashes and numbers differ between machines and builds, and so does the padding around them. */
 function masked(line: string): string {
   return line
-    .replace(/\bF-[\da-f]{6}\b|\b[\da-f]{16,}\b|\d+(?:\.\d+)?/g, "0")
+    .replace(/\bF-[\da-f]{6}\b|\b(?:[\da-f]{7}|[\da-f]{16,})\b|\d+(?:\.\d+)?/g, "0")
     .replace(/\s+/g, " ")
     .trim();
 }
