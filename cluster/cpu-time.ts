@@ -12,8 +12,7 @@ const servers =
 setEnvironmentData(KEY, servers);
 export const realNow = performance.now.bind(performance);
 const schedule = { file: openSchedule(), text: Buffer.alloc(64) };
-/** What other processes have used for this thread. */
-const elsewhere = { own: 0, servers: 0 };
+let ownServers = 0;
 /** What the guests of this thread have loaded. It stands for their boots where a measured time would not repeat. */
 export const loadedCode = { characters: 0 };
 
@@ -26,34 +25,12 @@ export function threadCpu(): { readonly own: number; readonly servers: number } 
   const { file, text } = schedule;
   const length = file === undefined ? 0 : readSync(file, text, 0, text.length, 0);
   const nanos = Number.parseInt(text.toString("latin1", 0, length), 10);
-  return { own: elsewhere.own + (nanos > 0 ? nanos / 1e9 : realNow() / 1e3), servers: elsewhere.servers };
+  return { own: nanos > 0 ? nanos / 1e9 : realNow() / 1e3, servers: ownServers };
 }
 
 export function countServerCpu(seconds: number): void {
-  countThreadCpu(0, seconds);
-  countProcessCpu(seconds);
-}
-
-/** Adds to `threadCpu` alone. `own` is work that this thread would otherwise have done itself. */
-export function countThreadCpu(own: number, ofServers: number): void {
-  elsewhere.own += own;
-  elsewhere.servers += ofServers;
-}
-
-/** Adds to `cpuClock` alone. */
-export function countProcessCpu(seconds: number): void {
+  ownServers += seconds;
   Atomics.add(servers, 0, BigInt(Math.round(seconds * 1e6)));
-}
-
-/** Leaves `work` out of `threadCpu`, since it is no part of the run that is being measured. */
-export async function unmetered<Result>(work: () => Promise<Result>): Promise<Result> {
-  const before = threadCpu();
-  try {
-    return await work();
-  } finally {
-    const after = threadCpu();
-    countThreadCpu(before.own - after.own, before.servers - after.servers);
-  }
 }
 
 /** Returns the CPU-seconds that were used since this call. */

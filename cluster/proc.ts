@@ -58,7 +58,7 @@ export function withDescendants(pids: readonly number[]): number[] {
 }
 
 /** Those of all its threads. Unlike `withDescendants`, it needs CONFIG_PROC_CHILDREN, and reads no other process. */
-export function childrenOf(pid: number): number[] {
+function childrenOf(pid: number): number[] {
   const lists = threadsOf(pid).map((thread) => readProc(pid, `task/${thread}/children`));
   return lists.join(" ").split(" ").filter(Boolean).map(Number);
 }

@@ -90,36 +90,12 @@ export interface Stage<Api> {
    * @hidden
    */
   writeLogs?(): void;
-  /**
-   * Saves what the stage has outside of this process's memory. No event may be under way.
-   *
-   * @hidden
-   */
-  save?(): SavedPrograms | undefined;
-  /**
-   * Before the load, goes on as the stage of another plan with the same boot. `limit` replaces the shorter one of `drive`.
-   *
-   * @hidden
-   */
-  continueAs?(plan: Plan, limit: Nanos): void;
   /** What the backend itself observed. Call it after the last `drive`. */
   observed(): Observed;
   /** Stops everything. If `failed`, the backend keeps what the nodes leave behind. */
   close(failed: boolean): Promise<void>;
   /** Sentences that go with the verdict. Call it after `close`. */
   remarks?(): readonly string[];
-}
-
-/**
- * The part of a snapshot that lies outside of the process's memory. Both methods throw if it cannot be put back.
- *
- * @hidden
- */
-export interface SavedPrograms {
-  /** Ends a branch, while the memory is still that of the branch. */
-  leave(): void;
-  /** Begins a branch, once the memory is that of the snapshot. */
-  restore(): void;
 }
 
 /** What a backend has observed inside the cluster. */

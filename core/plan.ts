@@ -255,9 +255,7 @@ export const PlanFields = z.strictObject({
     .describe("random seed; `faultline run` picks a new one unless it is set"),
   bootSeed: int(0, Number.MAX_SAFE_INTEGER)
     .optional()
-    .describe(
-      "in the simulator, the seed of the boot and of `setup`, after which `seed` takes over; hunts set it",
-    ),
+    .describe("in the simulator, the seed of the boot and of `setup`, after which `seed` takes over"),
   bug: inert(z.string()).default("").describe("a planted bug to switch on"),
   budget: z
     .number()
@@ -289,11 +287,7 @@ export const PlanFields = z.strictObject({
     .optional()
     .describe("where a complete plan has a script by roles; its `script` then only concludes the run"),
   exploredCase: inert(Case).optional().describe("a case of `faultline explore`; its `script` is empty"),
-  setupSnapshot: inert(z.boolean())
-    .optional()
-    .describe(
-      "whether cases, trials and the shrinker's runs may begin at a snapshot after `setup`; by default where that pays",
-    ),
+  setupSnapshot: inert(z.boolean()).optional().describe("has no effect; it is accepted for earlier plans"),
   beginsAtSnapshot: inert(z.boolean())
     .optional()
     .describe("a simulated run begins after `setup` and a clean restart of all nodes; hunts of 0.3.0 set it"),

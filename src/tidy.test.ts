@@ -163,7 +163,6 @@ const application = [
   "src/findings/accept.ts",
   "src/findings/located.ts",
   "src/project/",
-  "src/run/branching/",
   "src/run/replay.ts",
   "src/run/stored-run.ts",
   "src/serve/",

@@ -9,7 +9,7 @@ import { type Service, servicesOf } from "../services/services.ts";
 import type { SimulatedSystem } from "./definition.ts";
 import type { WorldWatching } from "./divergence.ts";
 import { Machines } from "./machines.ts";
-import { eventsPerSecond, SimulatedStage } from "./stage.ts";
+import { SimulatedStage } from "./stage.ts";
 import { World } from "./world/world.ts";
 
 const NAME = "simulated";
@@ -73,10 +73,15 @@ export function simulatedPlace<Api>(
   };
 }
 
-/** A node that catches up over half a millisecond of reordered datagrams takes 200,000 events in one second, but not for long. */
-function worldOf(plan: Plan, system: SimulatedSystem): World {
+/**
+ * The limits for event storms allow for normal load. An operation takes some tens of events, and an idle cluster some
+ * hundreds per second. A node that catches up over half a millisecond of reordered datagrams takes 200,000 in one
+ * second, but not for long.
+ */
+function worldOf(plan: Plan, { simulation }: SimulatedSystem): World {
+  const usual = plan.rate > 0 ? 20_000 + 100 * plan.rate : 10_000_000;
   return new World(plan.bootSeed ?? plan.seed, {
-    eventsPerSecond: eventsPerSecond(plan, system),
+    eventsPerSecond: simulation?.eventsPerSecond?.(plan) ?? usual,
     burst: 1_000_000,
     ...(plan.simulatedClock?.start && { epoch: Date.parse(plan.simulatedClock.start) * MILLISECOND }),
   });

@@ -4,7 +4,6 @@ import type { Verdict } from "../../core/checker.ts";
 import type { Abilities, ClusterEvent, DiskFault } from "../../core/cluster.ts";
 import type { Coverage } from "../../core/coverage.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import type { SavedPrograms } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { RaftProtocol } from "../../core/raft/declaration.ts";
 import type { MessageFields, MessageRecord, RunResult } from "../../core/result.ts";
@@ -210,12 +209,6 @@ export interface SimulationHooks
     /** Is called after the final reads, while the nodes still run. */
     finish(): Promise<void>;
   };
-  /**
-   * For Linux programs: saves them for a snapshot.
-   *
-   * @hidden
-   */
-  save?(): SavedPrograms;
   /** For Linux programs: returns what they ran on. */
   platform?(): RunResult["platform"];
   /**

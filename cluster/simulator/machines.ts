@@ -43,8 +43,7 @@ interface Machine {
 export class Machines implements Simulation {
   readonly world: World;
   readonly system: SimulatedSystem;
-  /** A branch of a snapshot replaces it before the load. */
-  plan: Plan;
+  readonly plan: Plan;
   readonly options: unknown;
   readonly nodes: readonly NodeId[];
   readonly regions: Regions | undefined;

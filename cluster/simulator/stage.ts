@@ -2,8 +2,7 @@
 
 import { strings } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { Observed, SavedPrograms, Stage } from "../../core/place.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Observed, Stage } from "../../core/place.ts";
 import type { NodeEnd } from "../../core/result.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import { mergeScopes, type Omission } from "../../core/scope.ts";
@@ -11,7 +10,6 @@ import type { Clocks } from "../../core/search/waits.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { SimulatedCluster } from "./cluster.ts";
-import type { SimulatedSystem } from "./definition.ts";
 import type { Machines } from "./machines.ts";
 import { awaitNodes } from "./models/async-nodes.ts";
 import { ProgramCrash } from "./program-crash.ts";
@@ -23,7 +21,6 @@ export class SimulatedStage<Api> implements Stage<Api> {
   readonly #world: World;
   readonly #machines: Machines;
   #isUp = false;
-  #limit: Nanos = 0;
   #stopAwaiting: (() => void) | undefined;
 
   constructor(machines: Machines, connect: (context: ClientContext) => Api) {
@@ -69,8 +66,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       this.#isUp ? undefined : this.cluster.abandonBoot();
     const run = this.#machines.hooks.run ?? world.run.bind(world);
     const began = world.now;
-    this.#limit = limit;
-    const end = (): Nanos => began + this.#limit + this.cluster.overtime;
+    const end = (): Nanos => began + limit + this.cluster.overtime;
     let verdict: Awaited<ReturnType<typeof run>>;
     do verdict = await run(() => settled || bootFailure() !== undefined, end());
     while (verdict === "limit" && world.now < end());
@@ -90,16 +86,6 @@ export class SimulatedStage<Api> implements Stage<Api> {
       case "idle":
         return `nothing was left to happen ${at}, though operations were under way`;
     }
-  }
-
-  save(): SavedPrograms | undefined {
-    return this.#machines.hooks.save?.();
-  }
-
-  continueAs(plan: Plan, limit: Nanos): void {
-    this.#limit = limit;
-    this.#machines.plan = plan;
-    this.#world.allow(eventsPerSecond(plan, this.#machines.system));
   }
 
   bootProgress(): string | undefined {
@@ -164,14 +150,6 @@ export class SimulatedStage<Api> implements Stage<Api> {
   remarks(): readonly string[] {
     return this.#machines.hooks.remarks?.() ?? [];
   }
-}
-
-/**
- * The limit for event storms allows for normal load. An operation takes some tens of events, and an idle cluster some
- * hundreds per second.
- */
-export function eventsPerSecond(plan: Plan, { simulation }: SimulatedSystem): number {
-  return simulation?.eventsPerSecond?.(plan) ?? (plan.rate > 0 ? 20_000 + 100 * plan.rate : 10_000_000);
 }
 
 /** Caches are known by their names, so the verdict says which ones a power loss has left whole. */

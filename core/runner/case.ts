@@ -25,7 +25,8 @@ import {
   type Thread,
 } from "../history/op.ts";
 import { MILLISECOND, type Runtime } from "../runtime/runtime.ts";
-import { kindOfCall, type RemoteCall } from "../wire/remote-calls.ts";
+import { kindOfCall, watchCalls } from "../wire/remote-calls.ts";
+import type { Traffic } from "../wire/traffic.ts";
 import type { ListedOperation } from "../workload.ts";
 import type { Driver } from "./driver.ts";
 
@@ -33,6 +34,7 @@ interface Setting {
   readonly driver: Driver;
   readonly runtime: Runtime;
   readonly concurrency: number;
+  readonly traffic: Traffic | undefined;
   operations(): readonly ListedOperation[];
   /** How many of the case's faults have taken effect. */
   hits(): number;
@@ -60,17 +62,14 @@ export class CasePlayer {
   constructor(given: Case, setting: Setting) {
     this.#case = given;
     this.#setting = setting;
-  }
-
-  /** To be called with each call from the boot on, since a blocking one may get its reply during the case. */
-  hear({ lose: _, hold: __, cut: ___, fail: ____, ...call }: RemoteCall): void {
-    if (this.#counts === undefined) return;
-    const { driver, runtime } = this.#setting;
-    const kind = `${call.turn} ${kindOfCall(call)}`;
-    const nth = (this.#counts.get(kind) ?? 0) + 1;
-    this.#counts.set(kind, nth);
-    if (this.#calls.length < MOST_CALLS) this.#calls.push({ ...call, nth, time: driver.now() });
-    if (this.#onCall !== undefined) runtime.timer(0, this.#onCall);
+    watchCalls(setting.traffic, ({ lose: _, hold: __, cut: ___, fail: ____, ...call }) => {
+      if (this.#counts === undefined) return;
+      const kind = `${call.turn} ${kindOfCall(call)}`;
+      const nth = (this.#counts.get(kind) ?? 0) + 1;
+      this.#counts.set(kind, nth);
+      if (this.#calls.length < MOST_CALLS) this.#calls.push({ ...call, nth, time: setting.driver.now() });
+      if (this.#onCall !== undefined) setting.runtime.timer(0, this.#onCall);
+    });
   }
 
   /** To be called with each event of the history. */

@@ -114,14 +114,7 @@ export function checkedRun<Api>(
     result: withOutOfMemory(result, recorded.memory?.outOfMemory),
     trace: store?.leaders.addedTo(trace) ?? trace,
     messages: observed.messages,
-    ...(recorded.course && {
-      course: recorded.course,
-      operations: (workload.operations?.() ?? []).map(({ f, isRead, retries = 0 }) => ({
-        f,
-        isRead,
-        retries,
-      })),
-    }),
+    ...(recorded.course && { course: recorded.course }),
     ...(stage.clocks && { clocks: stage.clocks() }),
     ...(files && { files }),
     ...(firstReached && { firstReached }),
@@ -138,7 +131,7 @@ export async function concludedCase<Api>(
 ): Promise<Run> {
   const { result } = finished;
   if (result.validity === "invalid") return finished;
-  const compared = test.compare === undefined ? [] : [await test.compare({ ...finished, course }, sink)];
+  const compared = test.compare === undefined ? [] : [await test.compare(course, sink)];
   const own = result.verdicts.filter(({ validity }) => validity !== "unknown");
   const hasProperty = own.some(({ checker }) => test.workload.checkers.some(({ name }) => name === checker));
   // A property decides alone if all results were masked.

@@ -6,7 +6,7 @@ import { channel } from "node:diagnostics_channel";
 import type { Plan } from "../plan.ts";
 
 export type Counted =
-  /** A run has ended, after so many events. It may have been a branch of a snapshot. */
+  /** A run has ended, after so many events. */
   | { readonly kind: "run"; readonly events: number }
   | { readonly kind: "boot" }
   | { readonly kind: "report" }

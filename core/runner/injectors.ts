@@ -17,14 +17,10 @@ export class Injectors {
   readonly #opened = new Map<string, Opened>();
   readonly #open: (fault: Fault) => Injector;
 
-  /** It takes the first injector of a fault from `shared`, or adds it there. */
-  constructor(faults: readonly Fault[], open: (fault: Fault) => Injector, shared: Map<string, Injector>) {
+  constructor(faults: readonly Fault[], open: (fault: Fault) => Injector) {
     this.#open = open;
-    for (const fault of faults) {
-      const first = shared.get(fault.name) ?? open(fault);
-      shared.set(fault.name, first);
-      this.#opened.set(fault.name, { fault, injectors: new Map([[0, first]]), starts: 0, failures: 0 });
-    }
+    for (const fault of faults)
+      this.#opened.set(fault.name, { fault, injectors: new Map([[0, open(fault)]]), starts: 0, failures: 0 });
   }
 
   get all(): Injector[] {

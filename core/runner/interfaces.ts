@@ -11,7 +11,7 @@ import type { Plan } from "../plan.ts";
 import type { RunResult } from "../result.ts";
 import type { Omissions } from "../scope.ts";
 import type { Clocks } from "../search/waits.ts";
-import type { ListedOperation, Workload } from "../workload.ts";
+import type { Workload } from "../workload.ts";
 import type { Ending } from "./ending.ts";
 
 /**
@@ -72,12 +72,6 @@ export interface Test<Api> {
    */
   prepare?(signal: AbortSignal | undefined): Promise<void>;
   /**
-   * Returns this test with another plan that has the same boot. It keeps the workload, and so what `setup` has left in it.
-   *
-   * @hidden
-   */
-  variant?(plan: Plan): Pick<Test<Api>, "plan" | "faults" | "checkers">;
-  /**
    * How many numbers the sequences of its databases skip after `setup`, by `skip`.
    *
    * @hidden
@@ -90,10 +84,7 @@ export interface Test<Api> {
    *
    * @hidden
    */
-  compare?(
-    finished: Run & { readonly course: Course },
-    sink: Pick<Sink, "signal" | "snapshots" | "isKnown">,
-  ): Promise<Verdict>;
+  compare?(course: Course, sink: Pick<Sink, "signal" | "isKnown">): Promise<Verdict>;
 }
 
 /** Receives a run's events, and says what else is recorded. */
@@ -121,12 +112,6 @@ export interface Sink {
    */
   onStage?(stage: Pick<Stage<unknown>, "bootProgress" | "writeLogs">): void;
   /**
-   * May make the run, and those that it is compared with, as branches of a snapshot.
-   *
-   * @hidden
-   */
-  readonly snapshots?: Snapshots | undefined;
-  /**
    * Whether another case has shown this difference from serial runs, and it has outlasted all their repetitions.
    *
    * @hidden
@@ -136,16 +121,6 @@ export interface Sink {
   onChecking?(): void;
   /** @deprecated Use `onChecking`. */
   judging?(): void;
-}
-
-/**
- * Saves the boots of runs. A branch of a snapshot has the trace of its run from the start.
- *
- * @hidden
- */
-export interface Snapshots {
-  /** Resolves to the run of `test`, before any comparison with serial runs. `boot` makes that run from the start. */
-  run(test: Test<unknown>, sink: Sink, boot: (sink: Sink) => Promise<Run>): Promise<Run>;
 }
 
 /** A finished run: its history and its verdict. */
@@ -162,18 +137,6 @@ export interface Run {
    * @hidden
    */
   readonly course?: Course;
-  /**
-   * The workload's operations after `setup`, if the plan is a case.
-   *
-   * @hidden
-   */
-  readonly operations?: readonly Pick<ListedOperation, "f" | "isRead" | "retries">[];
-  /**
-   * Whether it began at a snapshot.
-   *
-   * @hidden
-   */
-  readonly isBranch?: true;
   /**
    * What the simulator has seen of the clocks of the programs.
    *

@@ -27,7 +27,6 @@ import { wait } from "../runtime/wait.ts";
 import { lengthOfSteps, Player } from "../script/player.ts";
 import type { OptionsOf, Scene } from "../script/scene.ts";
 import { UsageError } from "../usage-error.ts";
-import { watchCalls } from "../wire/remote-calls.ts";
 import { CallEvents } from "./calls.ts";
 import { CasePlayer } from "./case.ts";
 import { markingContention } from "./contention.ts";
@@ -54,17 +53,7 @@ const SETUPS_ON_FIRST = 5;
 /** The share of the plan's budget that a check in mid-run may take. */
 const MID_RUN = 1 / 20;
 
-/** What listens from the boot on. The recording of a branch takes it over from that of its snapshot. */
-interface Listening {
-  readonly began: Nanos;
-  readonly calls: CallEvents;
-  readonly injectors: Map<string, Injector>;
-  player?: CasePlayer;
-  leaders?: InferredLeaders;
-}
-
 export class Recording<Api> {
-  readonly listening: Listening;
   /** Undefined unless the system is a user's replicated store. */
   readonly store: Store | undefined;
   readonly #test: Test<Api>;
@@ -92,24 +81,18 @@ export class Recording<Api> {
   /** The verdicts of the rounds before the present one. */
   readonly earlierRounds: Validity[] = [];
 
-  constructor(test: Test<Api>, stage: Stage<Api>, record: (event: Op) => void, inherited?: Listening) {
+  constructor(test: Test<Api>, stage: Stage<Api>, record: (event: Op) => void) {
     this.#test = test;
     this.#stage = stage;
     const { plan, workload } = test;
     const nodes = stage.cluster.entry ?? stage.cluster.nodes;
     this.#nodes = nodes;
-    const listening: Listening = inherited ?? {
-      began: stage.began ?? stage.runtime.clock.monotonic(),
-      calls: new CallEvents(),
-      injectors: new Map(),
-    };
-    this.listening = listening;
-    const { began, calls, injectors } = listening;
+    const calls = new CallEvents();
     const { traffic } = stage.cluster.can;
     const isRace = plan.exploredCase !== undefined && isFaultlessRace(plan.exploredCase);
     const marked = traffic && plan.failOn?.length ? markingContention(traffic, isRace) : (event: Op) => event;
     const open = (fault: Fault): Injector => fault.open(stage.cluster, stage.runtime, calls);
-    this.#injectors = new Injectors(test.faults, open, injectors);
+    this.#injectors = new Injectors(test.faults, open);
     this.#healer = new Healer(stage.cluster, stage.runtime, test.faults, () => this.#injectors.all);
     const { recovery } = stage.cluster.can;
     const early = plan.failFast ? new EarlyCheck(workload.checkers, plan.budget) : undefined;
@@ -121,7 +104,7 @@ export class Recording<Api> {
       concurrency: plan.concurrency,
       // The player paces its own attempts, and a client's pause would make them miss their moments.
       renewsClients: plan.workload === "register" && plan.scriptSteps?.every(({ load }) => !load) === true,
-      began,
+      began: stage.began,
       nemesis: (call) => this.#perform(call),
       record: (happened) => {
         const event = this.#injectors.announced(marked(stage.redact?.(happened) ?? happened));
@@ -151,8 +134,8 @@ export class Recording<Api> {
       invoke: (node: NodeId, call: Call) => this.#clientDoes(node, call),
     };
     if (test.store !== undefined) {
-      listening.leaders ??= InferredLeaders.of(stage.cluster, test.store);
-      this.store = new Store(test as Test<unknown>, test.store, { ...caller, leaders: listening.leaders });
+      const leaders = InferredLeaders.of(stage.cluster, test.store);
+      this.store = new Store(test as Test<unknown>, test.store, { ...caller, leaders });
     }
     this.#reads = new FinalReads(test as Test<unknown>, {
       ...caller,
@@ -185,19 +168,16 @@ export class Recording<Api> {
         driver: this.#driver,
         runtime: stage.runtime,
         concurrency: plan.concurrency,
+        traffic,
         operations: () => workload.operations?.() ?? [],
         hits: () => this.#injectors.hitsOf(AT_CALL),
         ready: (node) => stage.cluster.ready([node]),
       });
-    if (this.#player === undefined) return;
-    if (listening.player === undefined) watchCalls(traffic, (call) => listening.player?.hear(call));
-    listening.player = this.#player;
   }
 
-  /** `branch` is called after `setup`, and returns the recording that plays the rest. */
-  playUntil(sink: Sink, branch?: () => Recording<Api>): Promise<void> {
+  playUntil(sink: Sink): Promise<void> {
     const { signal } = sink;
-    if (signal === undefined) return this.#play(sink, branch);
+    if (signal === undefined) return this.#play(sink);
     return new Promise((resolve, reject) => {
       signal.throwIfAborted();
       // The sockets of simulated clients may be closed only within an event.
@@ -207,34 +187,32 @@ export class Recording<Api> {
           reject(signal.reason);
         });
       signal.addEventListener("abort", abort);
-      this.#play(sink, branch)
+      this.#play(sink)
         .then(resolve, reject)
         .finally(() => signal.removeEventListener("abort", abort));
     });
   }
 
   /** Runs all phases, and resolves when the last operation has completed. */
-  async #play(sink: Sink, branch: (() => Recording<Api>) | undefined): Promise<void> {
-    const { workload } = this.#test;
+  async #play(sink: Sink): Promise<void> {
+    const { plan, workload, skipped, skip } = this.#test;
     const { cluster } = this.#stage;
     await cluster.ready(cluster.nodes);
     const first = this.#nodes[0] as NodeId;
     if (workload.setup !== undefined) await this.#setUp(workload.setup.bind(workload));
-    const own = branch?.() ?? this;
-    const { plan, skipped, skip } = own.#test;
     if (skipped) await skip?.(cluster.api(first), skipped);
-    own.memory = new MemoryGuard(sink.replayed, () => workload.isFull?.() === true);
-    own.#enter("load");
-    if (own.#player !== undefined) {
-      own.course = await own.#player.play();
-      await own.#settle();
+    this.memory = new MemoryGuard(sink.replayed, () => workload.isFull?.() === true);
+    this.#enter("load");
+    if (this.#player !== undefined) {
+      this.course = await this.#player.play();
+      await this.#settle();
     } else if (plan.script !== undefined) {
-      await own.#driver.phase(own.#load().scripted(own.now()));
-      own.#script?.stop();
-      if (concludes(plan.script) && !own.#hasFailed && (await own.#settle(true))) await own.#end();
-    } else await own.#playRounds(own.#load(), sink);
-    own.#enter("end");
-    own.#driver.close();
+      await this.#driver.phase(this.#load().scripted(this.now()));
+      this.#script?.stop();
+      if (concludes(plan.script) && !this.#hasFailed && (await this.#settle(true))) await this.#end();
+    } else await this.#playRounds(this.#load(), sink);
+    this.#enter("end");
+    this.#driver.close();
   }
 
   #load(): Load {

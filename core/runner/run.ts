@@ -33,23 +33,14 @@ const GRACE_ROUND_TRIPS = 1_500;
 const CASE_GRACES = 10;
 
 export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
-  const boot = (own: Sink): Promise<Run> => fromStart(test, own);
-  let finished = await (sink.snapshots?.run(test as Test<unknown>, sink, boot) ?? boot(sink));
+  let finished = await played(test, sink);
   count({ kind: "run", events: finished.result.counts.events });
   if (finished.course !== undefined) finished = await concludedCase(finished, finished.course, test, sink);
   return finished;
 }
 
-/** A run that is saved after its `setup`. It can go on from there as any test with the same boot. */
-export interface Branching<Api> {
-  /** Returns the test that goes on. Its faults and checkers count, and its workload is the one that was set up. */
-  choose(stage: Stage<Api>): Test<Api>;
-  /** Gets the run while its cluster is still up. */
-  finish(run: Run): void;
-}
-
 /** Resolves to the run before any comparison with serial runs. */
-export async function fromStart<Api>(test: Test<Api>, sink: Sink, branching?: Branching<Api>): Promise<Run> {
+async function played<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   let hasBegun = false;
   const record = (event: Op): void => {
     hasBegun = true;
@@ -57,7 +48,7 @@ export async function fromStart<Api>(test: Test<Api>, sink: Sink, branching?: Br
   };
   for (;;) {
     try {
-      return await bootAndRun(test, sink, record, branching);
+      return await bootAndRun(test, sink, record);
     } catch (error) {
       if (hasBegun || !(error instanceof BootAgain)) throw error;
     }
@@ -65,11 +56,7 @@ export async function fromStart<Api>(test: Test<Api>, sink: Sink, branching?: Br
 }
 
 /** The abilities that a run uses. */
-export function needsOf({
-  plan,
-  faults,
-  ending,
-}: Pick<Test<unknown>, "plan" | "faults" | "ending">): Set<Ability> {
+function needsOf<Api>({ plan, faults, ending }: Test<Api>): Set<Ability> {
   const needs = new Set([...faults, ending].flatMap((each) => each?.needs ?? []));
   if (plan.regions !== undefined) needs.add("packets");
   if (plan.exploredCase !== undefined || (plan.services && plan.failOn?.length)) needs.add("traffic");
@@ -77,13 +64,7 @@ export function needsOf({
   return needs;
 }
 
-async function bootAndRun<Api>(
-  booted: Test<Api>,
-  sink: Sink,
-  record: Sink["record"],
-  branching: Branching<Api> | undefined,
-): Promise<Run> {
-  let test = booted;
+async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record"]): Promise<Run> {
   const { messages, callSites = false, remains } = sink;
   const watching = { messages, callSites, ...(remains === undefined ? {} : { remains }) };
   if (test.prepare) await test.prepare(sink.signal);
@@ -98,35 +79,22 @@ async function bootAndRun<Api>(
     if (error instanceof UsageError) error.message = [error.message, ...(test.remarks ?? [])].join("\n");
     throw error;
   }
-  const remarked = (run: Run): Run => {
-    const remarks = [test.remarks, stage.remarks?.(), run.result.remarks].flatMap((each) => each ?? []);
-    return remarks.length === 0 ? run : { ...run, result: { ...run.result, remarks } };
-  };
   let failed = true;
   let finished: Run;
   try {
     sink.onStage?.(stage);
-    let recorded = new Recording(test, stage, record);
-    const branch =
-      branching &&
-      (() => {
-        test = branching.choose(stage);
-        recorded = new Recording(test, stage, record, recorded.listening);
-        stage.continueAs?.(test.plan, limitOf(test, stage, recorded));
-        return recorded;
-      });
-    const limit = branching ? GRACE : limitOf(test, stage, recorded);
+    const recorded = new Recording(test, stage, record);
     const { result: stuck, verdicts: stray } = await catchingAssertions(() =>
-      stage.drive(recorded.playUntil(sink, branch), limit),
+      stage.drive(recorded.playUntil(sink), limitOf(test, stage, recorded)),
     );
     (sink.onChecking ?? sink.judging)?.call(sink);
     finished = checkedRun(test, stage, recorded, stuck, stray);
-    branching?.finish(remarked(finished));
     failed = finished.result.validity === "invalid";
   } finally {
     await stage.close(failed);
   }
-  return remarked(finished);
+  const remarks = [test.remarks, stage.remarks?.(), finished.result.remarks].flatMap((each) => each ?? []);
+  return remarks.length === 0 ? finished : { ...finished, result: { ...finished.result, remarks } };
 }
 
 /** The time after which a run counts as stuck. */

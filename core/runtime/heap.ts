@@ -53,19 +53,10 @@ let gc: (() => void) | undefined;
 /** Collects garbage if the heap has grown much. V8 alone would let dead guests pile up to four times the live heap. */
 export function trimHeap(): void {
   survived ||= usedByOld();
-  if (usedByOld() >= Math.max(SMALL, survived * (1 + GROWTH.share), survived + GROWTH.bytes)) settleHeap();
-}
-
-/** Collects garbage. From now on, only the hottest code is optimized. */
-export function settleHeap(): void {
+  if (usedByOld() < Math.max(SMALL, survived * (1 + GROWTH.share), survived + GROWTH.bytes)) return;
   collect();
   setFlagsFromString(OPTIMIZE_LATE);
   survived = usedByOld();
-}
-
-/** Without its optimizer, V8 still uses what that has compiled so far. */
-export function useOptimizer(isUsed: boolean): void {
-  setFlagsFromString(isUsed ? "--opt" : "--no-opt");
 }
 
 /** Buffers are freed only some time after a collection, and young objects need none. */

@@ -26,10 +26,6 @@ export class Secrets {
     return this.#values.size;
   }
 
-  get values(): string[] {
-    return [...this.#values];
-  }
-
   add(value: string): void {
     if (value === "" || this.#values.has(value)) return;
     this.#values.add(value);

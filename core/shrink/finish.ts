@@ -17,8 +17,6 @@ import { callsOf, SEEDS, type Shrinking, THINNED, TOLERABLE } from "./shrinking.
 const SETTLED = 0.98;
 /** A script with a random fault gets only this share: whether it fails without a call is mostly luck. */
 const WHILE_RANDOM = 0.4;
-/** The cheaper form of a plan has other timing, with which a race shows only for some seeds. */
-const CHEAP_SEEDS = 20;
 /** A fault that waits for an event starts waiting at most this long before it. */
 const WAIT: Nanos = 200 * MILLISECOND;
 /** Times are rounded to these, in seconds, the coarsest that still fails. */
@@ -34,8 +32,6 @@ export async function finish(shrinking: Shrinking, state: "given" | "reduced" | 
   shrinking.needsSymptom =
     hasSymptom(shrinking.best.run.result) && (state === "given" || callsOf(shrinking.plan) <= TOLERABLE);
   if (shrinking.options.costly === true) await focus(shrinking);
-  const cheaper = shrinking.isOver ? undefined : await shrinking.options.cheaper?.(shrinking.plan);
-  if (cheaper !== undefined) await shrinking.acceptAny(cheaper, CHEAP_SEEDS);
   if (isRandom(shrinking.best)) {
     await reduce(shrinking, WHILE_RANDOM);
     shrinking.allowed = THINNED;

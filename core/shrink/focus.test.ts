@@ -1,4 +1,4 @@
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { parsePlan } from "../../systems/plan.ts";
 import { History } from "../history/history.ts";
 import { parseHistory } from "../history/notation.ts";
@@ -62,16 +62,4 @@ it("shrinks a crash of a costly run without repeating the operations long before
   const { size } = await shrink(parsePlan({ faults: ["kill"] }), { run, spent: () => 0, costly: true });
   expect(size).toEqual({ faults: 1, operations: 0 });
   expect(Math.max(...lengths)).toBeLessThan(10);
-});
-
-it.each([
-  [0, 1],
-  [1, 0],
-])("with %d of its budget spent, asks %d times for a cheaper plan", async (share, times) => {
-  const nodeEnds = [{ kind: "crash", node: "app", reason: "at once", time: 0 }];
-  const result = { validity: "invalid", counts: { events: 1 }, nodeEnds, verdicts: [], phases: {} };
-  const run = async () => ({ history: parseHistory(""), trace: [], result });
-  const cheaper = vi.fn();
-  await shrink(parsePlan({ script: [] }), { run, cheaper, spent: () => share, costly: true });
-  expect(cheaper).toHaveBeenCalledTimes(times);
 });

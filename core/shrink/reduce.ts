@@ -210,10 +210,9 @@ function provingCalls({ best: { plan, run, failure }, options }: Shrinking): Scr
   return (plan.script ?? []).filter((_, i) => proof.has(operations[i]));
 }
 
-/** A script of few calls runs quickly, unless each run has to boot services. Of theirs, only a race depends on the seed. */
+/** A script of few calls runs quickly, unless each run has to boot services. */
 function worthOf({ plan, options, lastCost }: Shrinking, kind: Kind): number {
   if (options.costly !== true) return callsOf(plan) <= READABLE ? WORTH_IF_READABLE[kind] : WORTH;
-  const isCheapRace = plan.bootSeed !== undefined && plan.faults.length === 0;
-  if (callsOf(plan) > TOLERABLE || (plan.services !== undefined && !isCheapRace)) return WORTH_IF_COSTLY;
+  if (callsOf(plan) > TOLERABLE || plan.services !== undefined) return WORTH_IF_COSTLY;
   return Math.max(WORTH_IF_COSTLY, Math.min(WORTH, STEP_SHARE / lastCost));
 }

@@ -36,8 +36,6 @@ export interface ShrinkOptions {
   readonly costly?: boolean;
   /** Small scripts by roles with the plan's settings, the likeliest first. They are tried before any search. */
   readonly guesses?: readonly Plan[];
-  /** Returns a form of a small plan whose variations and other seeds cost less. The search goes on with it if it fails too. */
-  readonly cheaper?: (plan: Plan) => Promise<Plan | undefined>;
   /** Called with each smaller plan that still fails. */
   readonly progress?: (plan: Plan) => void;
 }

@@ -10,7 +10,6 @@ import { checkLaunch } from "../../cluster/processes/programs.ts";
 import { lacksClocks } from "../../cluster/real/clock/trial.ts";
 import { lacksDetour } from "../../cluster/real/network/packet-tunnel.ts";
 import { serviceAt } from "../../cluster/services/services.ts";
-import { lacksSnapshots } from "../../cluster/simulator/linux/snapshot/rewind.ts";
 import { lacksSupervisor } from "../../cluster/simulator/linux/supervisor/sandbox.ts";
 import { lacksSandbox } from "../../cluster/simulator/lockstep/sandbox.ts";
 import { directoryOf } from "../../cluster/simulator/network/addresses.ts";
@@ -55,7 +54,6 @@ export async function examine(): Promise<Features> {
     "disk faults": unless(lacksFuse()),
     "real servers in the simulator": unless(lacksSandbox()),
     "Linux programs in the simulator": unless(lacksSupervisor()),
-    "snapshots of simulations": unless(lacksSnapshots()),
     Docker:
       "lacks" in daemon
         ? daemon

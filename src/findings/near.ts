@@ -43,7 +43,7 @@ export async function exploreNear(
   session: Session,
   { shows, limit }: { shows(finished: FinishedCase): boolean; limit(cases: number): string | undefined },
 ): Promise<Explored> {
-  const input = { ...given, workload, setupSnapshot: false, ...(exploredCase === undefined && { faults }) };
+  const input = { ...given, workload, ...(exploredCase === undefined && { faults }) };
   const source = explorerOf(input, session.project);
   const operations = exploredCase && Case.parse(exploredCase).during.map(({ f }) => f);
   const alone = { ...session, sources: undefined, queue: undefined };
@@ -66,9 +66,7 @@ export async function exploreNear(
       if (failing !== undefined || doubt !== undefined) return { cases, failing, doubt };
       // A store has a verdict before its scripts of two rounds.
       const isDone = exploredCase === undefined && cases > 0 && source.doubt() === undefined;
-      const running = isDone
-        ? undefined
-        : source.next(engine, known(), { seconds: Infinity, cases: Infinity });
+      const running = isDone ? undefined : source.next(engine, known());
       if (running === undefined) return { cases, doubt: source.doubt() };
       await running;
     }

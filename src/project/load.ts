@@ -7,7 +7,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { maelstromCommand } from "../../systems/maelstrom/system.ts";
 import type { Attaching } from "../attached/backend.ts";
-import { builtins, lookUp, type Registry } from "../registry.ts";
+import { builtins, lookUp } from "../registry.ts";
 import { exampleAdvice } from "../store/settings-file.ts";
 import { type Config, type Project, projectOf } from "./config.ts";
 import type { Importer } from "./importer.ts";
@@ -53,13 +53,6 @@ export function isFile(system: string): boolean {
   );
 }
 
-const origins = new WeakMap<Registry, Sources>([[builtins, {}]]);
-
-/** The files from which another process can load the same project; undefined if code has made it. */
-export function sourcesOf(project: Registry): Sources | undefined {
-  return origins.get(project);
-}
-
 /** The system of `systemFile` comes first, in the place of one of its name. Throws UsageError. */
 export async function loadProject(sources: Sources): Promise<Project> {
   let importer: Importer | undefined;
@@ -67,9 +60,7 @@ export async function loadProject(sources: Sources): Promise<Project> {
     importer ??= await newImporter();
     return importDefault(importer, file, expected);
   });
-  const loaded = importer === undefined ? project : reloadable(project, importer);
-  origins.set(loaded, sources);
-  return loaded;
+  return importer === undefined ? project : reloadable(project, importer);
 }
 
 function reloadable(project: Project, importer: Importer): Project {

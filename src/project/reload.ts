@@ -64,7 +64,7 @@ async function loading(
   return load().finally(end);
 }
 
-/** They are the same for all seeds, since a snapshot or a prepared file may hold what was drawn. */
+/** They are the same for all seeds, since a prepared file may hold what was drawn. */
 function fixedInputs(): Inputs {
   const random = seededRandom(0).fork("modules");
   let now = 0;

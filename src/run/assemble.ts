@@ -45,7 +45,7 @@ import {
 } from "../registry.ts";
 import { withEndState } from "./end-state.ts";
 import { requireSchedule } from "./fault-schedule.ts";
-import { type FaultRow, FaultTable } from "./fault-table.ts";
+import { FaultTable } from "./fault-table.ts";
 import { requireEvents, requireFaults, requireValues, requireVersions } from "./guards.ts";
 import { remarksOn } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
@@ -102,9 +102,8 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   const { plan, registry, system, services, workload: factory } = resolved;
   const store = storeOf(system, factory, plan);
   const place = placeOf(resolved, store);
-  const named = ({ faults }: Plan) => faults.map((name) => lookUp("fault", name, registry.faults));
   // Mistakes in the plan are reported before what the machine lacks.
-  const asked = named(plan);
+  const asked = plan.faults.map((name) => lookUp("fault", name, registry.faults));
   requireVersions(plan, system);
   const table = resolved.faultTable();
   const rows = asked.map(({ name }) => lookUp("fault", name, table.rows));
@@ -119,33 +118,18 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   const workload = createWorkload(factory, plan, entryOf(services).nodes.length);
   const why = (plan.roundsPerBoot ?? 1) > 1 ? whyOneRound(plan, workload) : undefined;
   if (why !== undefined) throw new UsageError(`roundsPerBoot: ${why}; leave it out, and raise --duration`);
-  // `setup` adds probes, and a variant must get the checkers that it would have had from the start.
-  const probes = workload.probes?.();
-  const unset = {
-    checkers: workload.checkers,
-    ...(probes && { probes: () => probes }),
-    ...(workload.isGenerated && { isGenerated: workload.isGenerated }),
-  };
   // A case is compared with serial runs instead.
   const isBlind =
     plan.exploredCase === undefined &&
     workload.exploring !== undefined &&
     workload.checkers.length + registry.checkers.length === 0;
-  const partsOf = (own: Plan, chosen: readonly FaultRow[]) => ({
-    plan: own,
-    faults: chosen.map(({ form }) => withinService(form, table.services, own.target)),
-    checkers: checkersFor(own, registry, unset),
-  });
   const test = {
-    ...partsOf(plan, rows),
+    plan,
     place,
     workload,
+    faults: faults.map((fault) => withinService(fault, table.services, plan.target)),
+    checkers: checkersFor(plan, registry, workload),
     isServingAgain,
-    variant: (other: Plan) =>
-      partsOf(
-        other,
-        named(other).map((fault) => table.rowOf(fault, other)),
-      ),
     remarks: [...remarksOn(system, plan), ...ignored],
     servesByMajority: system.services === undefined && system.quorum === "majority",
     store,

@@ -32,7 +32,7 @@ describe("the table of faults", () => {
     const { asked, registry } = withoutClocks();
     const resolved = resolveNames(parsePlan({ faults: ["kill", "bit-flip", "truncate"] }), registry);
     expect(asked).not.toHaveBeenCalled();
-    testOf(resolved).variant(resolved.plan);
+    testOf(resolved);
     testOf(resolved);
     expect(resolved.faultTable().can).toContain("kill");
     expect(asked).toHaveBeenCalledOnce();

@@ -64,7 +64,7 @@ export class FaultTable {
     this.#place = place;
     this.#abilities = place.abilities(plan);
     this.services = place.services?.(plan) ?? services;
-    this.rows = faults.map((fault) => this.rowOf(fault));
+    this.rows = faults.map((fault) => this.#rowOf(fault));
   }
 
   /** The names of the faults for which nothing is missing. */
@@ -87,22 +87,21 @@ export class FaultTable {
     return `regions: backend ${this.#place.name} cannot delay packets here; ${why}`;
   }
 
-  /** The row of a fault in the same cluster. A branch of a snapshot may have another target than its boot. */
-  rowOf(fault: Fault, { target }: Pick<Plan, "target"> = this.#plan): FaultRow {
+  #rowOf(fault: Fault): FaultRow {
     const simple = withoutMembers(fault);
     const fullest = this.#abilities.has("members") ? fault : simple;
     const [general, lacking] = this.#onBackend(fullest);
     const [own, obstacle] =
-      fullest === simple || this.#hasNodesFor(fault, target) ? [general, lacking] : this.#onBackend(simple);
+      fullest === simple || this.#hasNodesFor(fault) ? [general, lacking] : this.#onBackend(simple);
     const form = this.#plan.services === undefined ? own : formForServices(own);
-    const refusal = obstacle?.refusal ?? this.#whyRuledOut(form, target);
+    const refusal = obstacle?.refusal ?? this.#whyRuledOut(form);
     return { name: fault.name, general, lack: lacking?.lack, form, refusal };
   }
 
   /** The row of a fault that has to run as it is given. */
   rowAsGiven(form: Fault): FaultRow {
-    const row = this.rowOf(form);
-    return { ...row, form, refusal: row.refusal ?? this.#whyRuledOut(form, this.#plan.target) };
+    const row = this.#rowOf(form);
+    return { ...row, form, refusal: row.refusal ?? this.#whyRuledOut(form) };
   }
 
   /** The services that a target can name. */
@@ -155,7 +154,8 @@ export class FaultTable {
   }
 
   /** A fault that stays within a service needs its nodes there, and in the target's service if that names any. */
-  #hasNodesFor(fault: Fault, target: string | undefined): boolean {
+  #hasNodesFor(fault: Fault): boolean {
+    const { target } = this.#plan;
     const services = this.namedServices;
     if (providedBy(services, fault.needs).length === 0) return this.#plan.nodes >= fault.leastNodes;
     const targeted = serviceNamedBy(target, services);
@@ -163,7 +163,8 @@ export class FaultTable {
   }
 
   /** Why the cluster's size or the target rules the fault out. */
-  #whyRuledOut(fault: Fault, target: string | undefined): string | undefined {
+  #whyRuledOut(fault: Fault): string | undefined {
+    const { target } = this.#plan;
     const { name, needs, leastNodes } = fault;
     const services = this.namedServices;
     const able = servicesFor(needs, services) ?? [];
@@ -175,7 +176,7 @@ export class FaultTable {
         : (needs.flatMap((ability) => service.lacks?.[ability] ?? [])[0] ?? `it lacks the ability ${own}`);
       return `fault ${name} cannot hit service ${service.name}: ${why}`;
     };
-    if (!this.#hasNodesFor(fault, target))
+    if (!this.#hasNodesFor(fault))
       return own === undefined
         ? `fault ${name} needs at least ${leastNodes} nodes, the plan has ${this.#plan.nodes}`
         : cannotHit(targeted ?? (services.find(({ abilities }) => abilities?.includes(own)) as ServiceNodes));

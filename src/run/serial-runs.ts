@@ -4,24 +4,18 @@ import { checkAgainstSerialRuns, SERIAL } from "../../checkers/serial/serial-run
 import { WALL_EPOCH } from "../../cluster/simulator/world/world.ts";
 import { type Case, type Course, faultsOf } from "../../core/case.ts";
 import type { Plan } from "../../core/plan.ts";
-import { run, type Sink, type Test } from "../../core/runner/run.ts";
+import { run, type Test } from "../../core/runner/run.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { skipSequences } from "../../systems/sql/sequences.ts";
 import { isDeterministic, type Registry } from "../registry.ts";
 
-interface Known {
-  /** A string says why the run did not end. */
-  readonly course: Course | string;
-  /** A run from the start is compared only with others from the start. */
-  readonly isBranch: boolean | undefined;
-}
-
-type Making = Pick<Sink, "signal" | "snapshots">;
-
-/** Many cases share their serial runs. A project that is loaded anew may have other code, and starts without any. */
-const known = new WeakMap<Registry, Map<string, Known>>();
+/**
+ * Many cases share their serial runs. A project that is loaded anew may have other code, and starts without any. A string
+ * says why a run did not end.
+ */
+const known = new WeakMap<Registry, Map<string, Course | string>>();
 const MOST_KNOWN = 500;
 
 class Unfinished extends Error {}
@@ -37,33 +31,32 @@ export function withSerialRuns(
   if (given === undefined) return test;
   requireCase(given, plan);
   if (!given.compare) return { ...test, skip };
-  const courses = known.get(registry) ?? new Map<string, Known>();
+  const courses = known.get(registry) ?? new Map<string, Course | string>();
   known.set(registry, courses);
-  const courseOf = async (serial: Plan, skipped: number, { signal, snapshots }: Making): Promise<Course> => {
+  const courseOf = async (serial: Plan, skipped: number, signal?: AbortSignal): Promise<Course> => {
     const key = JSON.stringify([serial, skipped]);
     let found = courses.get(key);
-    if (found === undefined || (found.isBranch && snapshots === undefined)) {
-      const sink = { record() {}, messages: false, signal, snapshots };
-      const { course, result, isBranch } = await run({ ...(await testFor(serial)), skipped }, sink);
-      found = { course: course ?? result.summary, isBranch };
+    if (found === undefined) {
+      const sink = { record() {}, messages: false, signal };
+      const { course, result } = await run({ ...(await testFor(serial)), skipped }, sink);
+      found = course ?? result.summary;
     }
     courses.delete(key);
     courses.set(key, found);
     if (courses.size > MOST_KNOWN) courses.delete(courses.keys().next().value as string);
-    if (typeof found.course === "string")
-      throw new Unfinished(`a run without faults did not end: ${found.course}`);
-    return found.course;
+    if (typeof found === "string") throw new Unfinished(`a run without faults did not end: ${found}`);
+    return found;
   };
   return {
     ...test,
     skip,
-    compare: ({ course, operations = [] }, making) =>
+    compare: (course, { signal, isKnown }) =>
       checkAgainstSerialRuns(given, course, {
-        operations,
+        operations: workload.operations?.() ?? [],
         intended: workload.exploring?.().intended ?? {},
-        isKnown: making.isKnown,
+        isKnown,
         run: (serial, conditions = {}) =>
-          courseOf(planUnder(plan, serial, conditions), conditions.skipped ?? 0, making),
+          courseOf(planUnder(plan, serial, conditions), conditions.skipped ?? 0, signal),
       }).catch((error: unknown) => {
         if (!(error instanceof Unfinished)) throw error;
         return { checker: SERIAL, validity: "unknown", reason: error.message, checked: 0, anomalies: [] };

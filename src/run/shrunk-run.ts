@@ -9,7 +9,7 @@ import { groupBy } from "../../core/history/group.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { NodeEnd, RunResult } from "../../core/result.ts";
 import { overallVerdict } from "../../core/runner/overall-verdict.ts";
-import type { Run, Sink } from "../../core/runner/run.ts";
+import type { Run } from "../../core/runner/run.ts";
 import { stepLine } from "../../core/script/steps.ts";
 import { masked } from "../../core/secrets/masking.ts";
 import { Secrets } from "../../core/secrets/secrets.ts";
@@ -23,7 +23,6 @@ import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
 import { freshTest, resolveNames } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
-import { ThreadSnapshots } from "./branching/snapshots.ts";
 import { Experiments } from "./causes.ts";
 import { CpuBudget } from "./cpu-budget.ts";
 import { runMasked } from "./masked-run.ts";
@@ -72,8 +71,10 @@ export function isShrinkable({ plan, result }: Pick<StoredRun, "plan" | "result"
 
 /** CPU-seconds. A cluster of guests needs many seeds for each step; a service's failure hardly depends on the seed. */
 export const SHRINK_BUDGET = { usual: 60, guests: 300, services: 30 };
-/** How many times the usual budget services get whose boot is slow. A run with a restart pays for it even as a branch. */
+/** How many times the usual budget services get whose boot is slow. */
 export const IF_SLOW = 4;
+/** The CPU-seconds from which on a boot is slow. */
+const SLOW_BOOT_SECONDS = 0.7;
 
 type Progress = (best: Plan, cpuSeconds: number, budget: number) => void;
 
@@ -93,11 +94,7 @@ export async function shrinkAndStore(
 ): Promise<ShrunkRun> {
   const { store, original } = shrinking;
   const spent = cpuClock();
-  const snapshots = resolveNames(plan, project).costly ? new ThreadSnapshots(project) : undefined;
-  let found = await search(plan, project, shrinking, progress, snapshots).finally(() => snapshots?.close());
-  // After a doubt, what the branches have shown does not count, and neither does what they have cost.
-  if (snapshots?.isDoubted && snapshots.branches > 0)
-    found = await search(plan, project, shrinking, progress);
+  const found = await search(plan, project, shrinking, progress);
   const { plan: small, failure, runs, isCutShort, byRoles, cause } = found;
   const cpuSeconds = spent();
   const source = original && storedAt(original, plan);
@@ -114,21 +111,23 @@ async function search(
   project: Project,
   { budget: given, isUsual, ignored = () => [], signal: interruption }: Shrinking,
   progress?: Progress,
-  snapshots?: ThreadSnapshots,
 ): Promise<Shrunk & { readonly cause: Cause | undefined }> {
-  const used = cpuClock();
-  // A snapshot costs several boots, which would leave a real application no budget for its branches.
-  const spent = (): number => used() - (snapshots?.upkeep ?? 0);
+  const spent = cpuClock();
   const resolved = resolveNames(plan, project);
-  const budget = (): number => given * (isUsual && plan.services && snapshots?.bootsSlowly ? IF_SLOW : 1);
+  let quickestBoot: number | undefined;
+  const budget = (): number =>
+    given * (isUsual && plan.services && (quickestBoot ?? 0) >= SLOW_BOOT_SECONDS ? IF_SLOW : 1);
   // Runs of a system that is written for the simulator are a hundred times as cheap.
   const reserved = Math.min(given * EXPERIMENTS.part, EXPERIMENTS.seconds) / (resolved.costly ? 1 : 4);
-  const branches = new WeakMap<Plan, Run>();
-  const runOf = async (candidate: Plan, how: Pick<Sink, "signal" | "snapshots">): Promise<Run> =>
-    runMasked(await freshTest(resolveNames(candidate, project)), { record() {}, messages: false, ...how });
   const experiments = new Experiments(async (candidate, signal) => {
-    const finished = await runOf(candidate, { signal, snapshots });
-    if (finished.isBranch) branches.set(candidate, finished);
+    const used = cpuClock();
+    let boot: number | undefined;
+    const record = (): void => {
+      boot ??= used();
+      quickestBoot = Math.min(quickestBoot ?? boot, boot);
+    };
+    const test = await freshTest(resolveNames(candidate, project));
+    const finished = await runMasked(test, { record, messages: false, signal });
     return { ...finished, result: without(ignored(finished), finished.result) };
   });
   const candidates = new CpuBudget(given, interruption, () => (spent() * given) / budget());
@@ -141,7 +140,6 @@ async function search(
         : candidates.spend((signal) => experiments.run(candidate, signal)),
     ...resolved,
     guesses: guessesFor(resolved),
-    cheaper: async (small) => snapshots?.forBranches(small, interruption),
     spent: () => {
       progress?.(best, spent(), budget());
       return interruption?.aborted ? Infinity : spent() / (budget() - reserved);
@@ -158,8 +156,6 @@ async function search(
       return interruption?.aborted ? 0 : end - spent();
     }),
   );
-  const branch = branches.get(small);
-  if (branch) snapshots?.confirmed(branch, await runOf(small, {}));
   return { ...shrunk, cause };
 }
 

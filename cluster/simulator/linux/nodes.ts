@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Child, ChildHandlers, ChildSettings } from "../../../core/child.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import type { SavedPrograms } from "../../../core/place.ts";
 import type { Platform } from "../../../core/result.ts";
 import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -16,12 +15,10 @@ import { explained, LinuxComputer, type Neighbourhood, run, signalGroup } from "
 import { SIG } from "./kernel/abi.ts";
 import { Output } from "./kernel/files/devices.ts";
 import { Kernel, type KernelRuntime } from "./kernel/kernel.ts";
-import { MachineError } from "./kernel/machine.ts";
 import type { Process } from "./kernel/process.ts";
 import type { Executable } from "./kernel/spawn.ts";
 import { mappedBy, namedBy, platformOf } from "./platform.ts";
 import { preparedBy } from "./prepared.ts";
-import { SavedSandbox } from "./snapshot/sandbox.ts";
 import { lacksSupervisor } from "./supervisor/sandbox.ts";
 import { runTool, startTool } from "./tool.ts";
 
@@ -153,28 +150,6 @@ export class LinuxNodes implements Launcher {
   startClient({ command, env, cwd = "." }: ChildSettings, handlers: ChildHandlers): Child {
     const { kernel } = this.#nodes.get(CLIENTS) ?? this.#bootClients();
     return startTool(kernel, this.#around.machines.runtime, { command, env, cwd: resolve(cwd) }, handlers);
-  }
-
-  /** Throws MachineError, as do the methods of its result. */
-  save(): SavedPrograms {
-    const nodes = [...this.#nodes.values()];
-    const computers = nodes.map(({ computer }) => computer);
-    const sandboxes = nodes.map(({ computer, kernel }) => new SavedSandbox(computer.machine, kernel));
-    return {
-      leave: () => {
-        const now = Array.from(this.#nodes.values(), ({ computer }) => computer);
-        if (computers.some((each) => !now.includes(each)))
-          throw new MachineError("a wiped node cannot be restored");
-        for (const { computer, kernel } of this.#nodes.values())
-          if (!computers.includes(computer)) {
-            kernel.end();
-            computer.close();
-          }
-      },
-      restore() {
-        for (const sandbox of sandboxes) sandbox.restore();
-      },
-    };
   }
 
   close(): void {

@@ -34,9 +34,6 @@ const STACK_FRAMES = 10;
 const SLICE = Symbol.for("faultline.slice");
 const callSlice = new Script('globalThis[Symbol.for("faultline.slice")]()', { filename: "faultline:slice" });
 
-/** The timeout is a thread with a real timer, which no snapshot can put back. A process that has one is watched from outside. */
-export const slices = { haveTimeout: true };
-
 /** Called with the loop whose callback never returned, and the stack that it was last seen with. */
 export type Stuck = (loop: EventLoop, stack: readonly string[]) => void;
 
@@ -213,7 +210,6 @@ export class Scheduler {
     Object.defineProperty(globalThis, SLICE, { value, configurable: true });
     // A person may pause for any time, and wants to see an endless loop for themselves.
     if (debugging.active) return unwatched(() => callSlice.runInThisContext({ displayErrors: false }));
-    if (!slices.haveTimeout) return callSlice.runInThisContext({ displayErrors: false }) as Result;
     try {
       return callSlice.runInThisContext({ timeout: TIMEOUT_MS, displayErrors: false }) as Result;
     } catch (error) {

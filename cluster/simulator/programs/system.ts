@@ -102,7 +102,6 @@ export async function guestSystem(
         return {
           ...(managed && (isAdministered || isOperated(system, launches)) && operatorHooks(managed)),
           ...(hasEvents && { events: afterTheCall(logged, machines) }),
-          save: () => linux.save(),
           platform: () => linux.platform(),
           context: (context): ContextWithGuests => ({
             ...context,

@@ -93,7 +93,7 @@ export class World {
   #touched = false;
   #stormy = false;
   readonly #perInstant: number;
-  #perNano: number;
+  readonly #perNano: number;
   readonly #burst: number;
   #instantEvents = 0;
   /** A leaking bucket: events so far beyond what the passing time allows. */
@@ -140,11 +140,6 @@ export class World {
   /** Notes that a coverage point, a `sometimes` or a block of code is reached now. */
   reach(name: string): void {
     if (!this.firstReached.has(name)) this.firstReached.set(name, this.#now);
-  }
-
-  /** Replaces the option `eventsPerSecond`. */
-  allow(eventsPerSecond: number): void {
-    this.#perNano = eventsPerSecond / SECOND;
   }
 
   /** From true time `at` on, all randomness is drawn from `seed`: until then it is the world that it was. */

@@ -119,7 +119,6 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
     const begun = this.#explorer.next(
       engine,
       this.#sightings.all.map(({ violation }) => kindOf(violation)),
-      { seconds: engine.remaining(), cases: this.#trials - this.#cases },
     );
     if (begun !== undefined) this.#running++;
     return begun?.finally(() => this.#running--);

@@ -6,7 +6,6 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import type { Scope } from "../../../core/scope.ts";
 import { testOf } from "../../run/assemble.ts";
-import { log } from "../../run/branching/snapshots.ts";
 import { isOfWorkload, storedCase } from "../../run/gate/stored-plan.ts";
 import { resolveAll } from "../../run/resolve.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
@@ -20,7 +19,7 @@ import { Cases, type Pending } from "./cases.ts";
 import { LONG_MS } from "./events.ts";
 import { briefly, failOnOf } from "./race-errors.ts";
 import { scopeOfCases, scopeOfExplorer } from "./scope.ts";
-import type { CaseSource, Left } from "./source.ts";
+import type { CaseSource } from "./source.ts";
 import { coverageOf, doubtOf, type ExploreCoverage } from "./summary.ts";
 import { BARE, type CaseResult, caseTrial, Waits } from "./trial.ts";
 
@@ -49,8 +48,6 @@ export interface Subject {
   readonly compares: boolean;
   /** The names of the checkers that the workload and the project add. */
   readonly properties: readonly string[];
-  /** What its further plans have, since branches with these cost less than boots in lock-step. */
-  linuxPrograms?: readonly string[] | undefined;
   cases?: Cases | undefined;
 }
 
@@ -68,10 +65,6 @@ export interface Finished {
 
 /** A client waits out the longest delay, since an operation without a response may or may not have been applied. */
 const TIMEOUT = 60;
-
-/** A snapshot is worth trying if so many more cases are known, and may run. */
-const ROOM = 20;
-const BRANCHES_PER_BOOT = 3;
 
 /** The faults of hunts that stand for each action. A system that declares none of them is spared it. */
 const DECLARED_AS: { readonly [action in CallFault["action"]]: readonly string[] } = {
@@ -95,9 +88,6 @@ export class Explorer implements CaseSource {
   quickest = Number.POSITIVE_INFINITY;
   readonly #running = new Map<number, Promise<void>>();
   #count = 0;
-  /** A branch has differed from its run from the start. */
-  #isDoubted = false;
-  #hasSnapshot = false;
 
   /** With `trustsProperties`, a workload that has properties is checked by those alone. */
   constructor(space: Space, seed: number, trustsProperties = false) {
@@ -106,7 +96,8 @@ export class Explorer implements CaseSource {
       [...faults, AT_CALL].some((name) => names.includes(name)) ? [] : action,
     );
     this.subjects = subjectsOf(space, seed, trustsProperties);
-    for (const subject of this.subjects) this.#survey(subject);
+    const survey = { f: "", rank: 0, build: () => Case.parse({ settleMs: LONG_MS, compare: false }) };
+    for (const subject of this.subjects) this.#add(subject, survey);
   }
 
   get workloads(): readonly string[] {
@@ -118,7 +109,7 @@ export class Explorer implements CaseSource {
   }
 
   /** Runs the likeliest case. If the next ones depend on those that are running, it waits for one of them. */
-  next(engine: Engine<CaseEntry>, known: readonly string[], left: Left): Promise<void> | undefined {
+  next(engine: Engine<CaseEntry>, known: readonly string[]): Promise<void> | undefined {
     let best: readonly [number, Job] | undefined;
     for (const each of this.open)
       if (!this.#running.has(each[0]) && each[1].rank < (best?.[1].rank ?? Infinity)) best = each;
@@ -131,7 +122,6 @@ export class Explorer implements CaseSource {
         plan: job.plan as PlanInput,
         idle: job.subject.cases?.outside.idle ?? {},
         known,
-        room: this.#roomFor(job.subject, left),
         raceFailsOn: job.event === "race" && !isOutside(job) ? failOnOf(job.subject.base) : undefined,
       })
       .catch((error: unknown) => {
@@ -156,8 +146,9 @@ export class Explorer implements CaseSource {
       return undefined;
     }
     if (job?.plan === undefined) return this.#absorbForeign(entry.outcome);
-    // Release 0.3.0 began such a case at a copy of the nodes' files, so it runs again.
-    if ("snapshot" in entry.outcome && entry.outcome.snapshot === "used") return undefined;
+    // Releases 0.3.0 and 0.4.0 began such a case at a snapshot, so it runs again.
+    const seen = entry.outcome.validity === "broken" ? undefined : entry.outcome;
+    if (seen?.snapshot === "used" || seen?.branching === "used") return undefined;
     this.open.delete(entry.case);
     const { outcome: result } = entry;
     const { subject } = job;
@@ -174,10 +165,6 @@ export class Explorer implements CaseSource {
         ...plan,
         exploredCase: { ...plan.exploredCase, ...(result.isBare && BARE), ...Waits.parse(waits) },
       };
-      this.#hasSnapshot ||= result.branching === "used" || result.linuxPrograms !== undefined;
-      this.#isDoubted ||= result.branching === "differs";
-      const isUseless = result.branching === "useless" && plan.linuxPrograms !== undefined;
-      subject.linuxPrograms = isUseless ? undefined : (result.linuxPrograms ?? subject.linuxPrograms);
       if (profile !== undefined && result.validity !== "invalid") job.learn?.(profile);
       if (sites !== undefined && result.validity !== "invalid") job.learnSites?.(sites);
       if (job.event === undefined)
@@ -192,7 +179,6 @@ export class Explorer implements CaseSource {
     }
     const finished = { job, plan, result };
     this.finished.push(finished);
-    if (this.#isDoubted) for (const each of this.subjects) this.#discardBranches(each);
     return finished;
   }
 
@@ -210,16 +196,6 @@ export class Explorer implements CaseSource {
 
   doubt(limit?: "budget" | "trials"): string | undefined {
     return doubtOf(this, limit);
-  }
-
-  /** The cases that a snapshot would serve; 0 if none may be used. */
-  #roomFor({ base }: Subject, { seconds, cases }: Left): number {
-    const affordable = Math.floor((BRANCHES_PER_BOOT * seconds) / this.quickest) || 0;
-    const room = Math.max(1, Math.min(cases, this.open.size, affordable));
-    if (this.#isDoubted) return 0;
-    if (room >= ROOM || this.#hasSnapshot || base.setupSnapshot === true) return room;
-    log(`none is tried yet: ${this.open.size} cases are known, and ${room} of them may still run`);
-    return 0;
   }
 
   /** The cases of another release run again. Its findings stay, since their stored runs say which cases they were. */
@@ -244,23 +220,6 @@ export class Explorer implements CaseSource {
     return finished;
   }
 
-  /** Cases follow from the results of earlier ones, so all begins again. Stored findings were replayed, and stay. */
-  #discardBranches(subject: Subject): void {
-    subject.linuxPrograms = undefined;
-    const own = this.finished.filter(({ job }) => job.subject === subject);
-    if (!own.some(({ result }) => result.validity !== "broken" && result.branching === "used")) return;
-    for (const each of own)
-      if (each.result.validity !== "invalid" || each.result.stored === undefined)
-        this.finished.splice(this.finished.indexOf(each), 1);
-    for (const [number, job] of this.open) if (job.subject === subject) this.open.delete(number);
-    subject.cases = undefined;
-    this.#survey(subject);
-  }
-
-  #survey(subject: Subject): void {
-    this.#add(subject, { f: "", rank: 0, build: () => Case.parse({ settleMs: LONG_MS, compare: false }) });
-  }
-
   #add(subject: Subject, pending: Pending): void {
     this.open.set(this.#count++, { ...pending, subject });
   }
@@ -270,14 +229,13 @@ function digestOf({ workload, exploredCase }: PlanInput): string {
   return hashLabel(0, JSON.stringify([workload, exploredCase])).toString(16);
 }
 
-function planOf({ subject: { base, cases, linuxPrograms }, event, build }: Job): PlanInput {
+function planOf({ subject: { base, cases }, event, build }: Job): PlanInput {
   const given = build();
   const concurrency = (cases?.survey.replicas ?? 1) + 1;
   // Serial runs cannot show that a request hangs in them too.
   const failOn = event === undefined ? (base.failOn ?? ["timeout" as const]) : [];
   return {
     ...base,
-    ...(linuxPrograms && { linuxPrograms: [...linuxPrograms] }),
     failOn,
     concurrency,
     faults: faultsOf(given),

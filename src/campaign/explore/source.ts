@@ -19,12 +19,6 @@ export interface FinishedCase {
   readonly result: Observation | Breakdown;
 }
 
-/** What remains for exploring. */
-export interface Left {
-  readonly seconds: number;
-  readonly cases: number;
-}
-
 export interface CaseSource {
   readonly workloads: readonly string[];
   /** The cases that are known and have no result. */
@@ -34,7 +28,7 @@ export interface CaseSource {
   readonly quickest: number;
   readonly seesWatches: boolean;
   /** Runs the next case, or waits for a running one that it depends on. `known` are the violations that have a stored run. */
-  next(engine: Engine<CaseEntry>, known: readonly string[], left: Left): Promise<void> | undefined;
+  next(engine: Engine<CaseEntry>, known: readonly string[]): Promise<void> | undefined;
   /** Returns the case that the entry ends. */
   absorb(entry: CaseEntry): FinishedCase | undefined;
   /** What the runs themselves say, without the bounds of exploring. */

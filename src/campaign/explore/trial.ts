@@ -13,7 +13,6 @@ import type { Run, Test } from "../../../core/runner/run.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { kindOf, signatureOf } from "../../findings/violation.ts";
 import { resolveNames } from "../../run/assemble.ts";
-import { snapshotsOf } from "../../run/branching/snapshots.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import { resolve } from "../../run/resolve.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
@@ -32,8 +31,6 @@ interface CaseTask {
   readonly idle: Idle;
   /** The kinds of violation for which a run is already stored. */
   readonly known: readonly string[];
-  /** If it and its serial runs may begin at a snapshot, how many cases are still to run. */
-  readonly room?: number | undefined;
   /** If the case is a race, the errors that are violations in it. */
   readonly raceFailsOn?: readonly Malfunction[] | undefined;
 }
@@ -91,7 +88,6 @@ export const caseTrial: TrialKind<CaseTask, CaseResult> = {
       plan,
       idle: z.record(z.string(), z.number()),
       known: z.array(z.string()),
-      room: z.number().optional(),
       raceFailsOn: z.array(z.enum(MALFUNCTIONS)).optional(),
     }),
   run: (task, context) =>
@@ -110,21 +106,17 @@ async function runWhole(task: CaseTask, context: TrialContext): Promise<CaseObse
   const plan = { ...task.plan, failOn: [...raceFailsOn], exploredCase };
   const brief = await runCase({ ...task, plan }, context);
   const decides = brief.stored !== undefined || (brief.validity === "invalid" && seen.validity !== "invalid");
-  if (decides) return { ...brief, isBrief: true };
-  return { ...seen, ...(brief.branching && seen.branching !== "differs" && { branching: brief.branching }) };
+  return decides ? { ...brief, isBrief: true } : seen;
 }
 
 async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObservation> {
   const plan = resolve(task.plan, context.project);
   const given = plan.exploredCase as Case;
-  // A survey asks the workload itself, which only a run from the start sets up in this thread.
-  const snapshots = task.room && given.during.length > 0 ? snapshotsOf(context.project) : undefined;
-  if (snapshots) snapshots.room = task.room ?? 0;
   const isKnown =
     task.known.length === 0
       ? undefined
       : (anomaly: Anomaly) => task.known.includes(kindOfDifference(anomaly));
-  const run = await play(plan, { ...context, snapshots, isKnown });
+  const run = await play(plan, { ...context, isKnown });
   const { test } = run;
   const longer = longerWaits(given, run, test, task.idle);
   if (longer)
@@ -141,14 +133,8 @@ async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObser
     ...(course && task.raceFailsOn && { malfunctioning: malfunctioningIn(course) }),
     ...(course && learnedFrom(course, run, task, context)),
   };
-  const report = () => snapshots?.report(plan, run, task.plan.linuxPrograms === undefined, context.signal);
-  if (seen.violations.every((each) => task.known.includes(kindOf(each))))
-    return { ...seen, ...(await report()) };
-  if (snapshots === undefined || !snapshots.isUsedBy(plan, run)) return kept(task, seen, run, context);
-  // A new finding is replayed from the start, and so are its serial runs.
-  const replay = snapshots.confirmed(run, await play(plan, { ...context, isKnown }));
-  if (!snapshots.isDoubted) return kept(task, seen, replay, context);
-  return { ...(await runCase({ ...task, room: 0 }, context)), branching: "differs" };
+  const isNew = seen.violations.some((each) => !task.known.includes(kindOf(each)));
+  return isNew ? kept(task, seen, run, context) : seen;
 }
 
 function kindOfDifference({ name, facts }: Anomaly): string {
@@ -169,7 +155,7 @@ async function kept(
     seen.violations.every(({ failure }) => failure.checker !== SERIAL)
   ) {
     const shorter = { ...task.plan, exploredCase: { ...given, ...BARE } };
-    const bare = await runCase({ ...task, plan: shorter, room: 0 }, context);
+    const bare = await runCase({ ...task, plan: shorter }, context);
     if (bare.stored !== undefined) return { ...bare, isBare: true };
   }
   const again = await context.keep(task.plan, result);

@@ -223,7 +223,7 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     const isHopeless = ledger.trials.broken === ledger.total && ledger.total >= HOPELESS;
     const isDrawn = ledger.total + this.#open.tasks.size >= (this.#planned ?? Infinity);
     if (isFound || isHopeless || isDrawn) return undefined;
-    const drawn = this.hunter.next(engine.remaining(), this.#planned);
+    const drawn = this.hunter.next(engine.remaining());
     if (drawn instanceof Promise) return drawn;
     const trial = this.#begun + 1;
     // Without a budget, nothing may depend on the speed of the machine.

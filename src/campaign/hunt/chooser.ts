@@ -13,8 +13,6 @@ export interface Preferences {
   readonly calm: boolean;
   readonly longest: number;
   readonly waits?: readonly number[];
-  /** The choices that are not drawn, as far as they are on offer. */
-  readonly given?: Draft["choices"] | undefined;
   /** The bounds on the number of faults of a trial that is sized. */
   readonly room?: { readonly least: number; readonly most: number } | undefined;
 }
@@ -49,9 +47,7 @@ export class WeightedChooser implements Chooser {
 
   readonly pick = <Value>(label: string, values: readonly Value[], weights?: readonly number[]): Value => {
     const random = this.#random.fork(label);
-    const kept = this.#keeps(random) ? this.#parent?.draft.choices[label] : undefined;
-    const { given = {} } = this.#preferences;
-    const before: string | undefined = JSON.stringify(label in given ? given[label] : kept);
+    const before = this.#keeps(random) ? JSON.stringify(this.#parent?.draft.choices[label]) : undefined;
     const inherited = before === undefined ? -1 : values.findIndex((each) => JSON.stringify(each) === before);
     const weight = (value: Value, i: number): number =>
       (weights?.[i] ?? 1) * this.#preferences.choiceWeight(label, value);

@@ -39,25 +39,19 @@ export interface Played extends Run {
 export interface Metering extends Pick<TrialContext, "project" | "signal"> {
   /** An estimate is the same on every machine, but does not see what a program computes. */
   readonly isEstimated?: boolean | undefined;
-  readonly snapshots?: Sink["snapshots"];
   readonly isKnown?: Sink["isKnown"];
 }
 
 let trials = 0;
-
-export function totalOf({ boot, load, end }: Cost): number {
-  return boot + load + end;
-}
 
 export async function runMetered(plan: PlanInput, how: Metering, allowance?: Allowance): Promise<Played> {
   const run = await play(resolve(plan, how.project), how, allowance);
   return { ...run, cost: { ...run.cost, isCold: trials++ === 0 && !how.isEstimated } };
 }
 
-/** Taking a snapshot, and checking it, is no part of the cost. */
 export async function play(
   plan: Plan,
-  { project, signal, isEstimated, snapshots, isKnown }: Metering,
+  { project, signal, isEstimated, isKnown }: Metering,
   { cpuSeconds, seconds = Infinity }: Allowance = { cpuSeconds: Infinity },
 ): Promise<Played> {
   const test = await freshTest(resolveNames(plan, project));
@@ -76,7 +70,7 @@ export async function play(
     if (process === NEMESIS && f === PROBE) marks.end ??= used();
   };
   const isEnough = (): boolean => used() - (marks.load ?? 0) >= cpuSeconds || realNow() >= deadline;
-  const run = await runMasked(test, { record, messages: false, signal, isEnough, snapshots, isKnown });
+  const run = await runMasked(test, { record, messages: false, signal, isEnough, isKnown });
   const own = used();
   const { load = own, end = own } = marks;
   // The events and a server's time are known only at the end, so they are spread over the parts.

@@ -30,7 +30,7 @@ export interface Draft {
   readonly outlasts?: number | undefined;
   /** The target of that fault, if it is to outlast a failover. */
   readonly target?: string | undefined;
-  /** If it shared a boot: the seed of that, and the servers that left lock-step for it. */
+  /** Only drafts of release 0.4.0 have it: the plan's `bootSeed`, and further `linuxPrograms`. */
   readonly boot?:
     | { readonly seed: number; readonly linuxPrograms?: readonly string[] | undefined }
     | undefined;

@@ -233,4 +233,10 @@ describe("the size of trials", () => {
       roundsPerBoot: 2,
     });
   });
+
+  it("repeats a failure of release 0.4.0 with the seed of its boot", () => {
+    const { plan, draft } = new Hunter(space, 1).next();
+    const memory = { failing: [{ ...draft, boot: { seed: 7 } }], useful: [] };
+    expect(new Hunter(space, 2, memory).next().plan).toEqual({ ...plan, bootSeed: 7 });
+  });
 });

@@ -79,17 +79,15 @@ export class Hunter {
    * drawn. Only a campaign, which may have added exploring, can get the promise of a case.
    */
   next(): HuntTask;
-  next(seconds: number, planned: number | undefined): HuntTask | Promise<void>;
-  next(seconds = Infinity, planned = Infinity): HuntTask | Promise<void> {
+  next(seconds: number): HuntTask | Promise<void>;
+  next(seconds = Infinity): HuntTask | Promise<void> {
     const { total, signatures } = this.ledger;
     this.#outlasting = Math.max(this.#outlasting, total - this.ordinary.total);
     const number = Math.max(this.#issued, total) + 1;
     const ordinary = number - this.#outlasting;
     const random = seededRandom(this.seed).fork("hunt").fork(ordinary);
-    const running = [...this.#running.values()].reduce((sum, count) => sum + count, 0);
-    const left = { seconds, trials: planned - total, running };
     const due = this.#mostNeglected(random);
-    const trial = this.scheduler.next({ number, ordinary, random, workload: due, left });
+    const trial = this.scheduler.next({ number, ordinary, random, workload: due, secondsLeft: seconds });
     if (trial instanceof Promise) return trial;
     this.#issued = number;
     const { workload, outlasts } = trial.draft;
@@ -113,7 +111,7 @@ export class Hunter {
     this.scheduler.absorb({ task, seen, isOrdinary, cost, novelty: discovered.length, wasted });
     if (!isOrdinary) return;
     const faults = this.space.faults.filter(({ name }) => draft.faults.includes(name));
-    if (seen?.cost) this.sizer?.absorb(seen.cost, seen.counts.operations, faults, seen.branching === "used");
+    if (seen?.cost) this.sizer?.absorb(seen.cost, seen.counts.operations, faults);
     this.#spent.set(workload, (this.#spent.get(workload) ?? 0) + cost / this.#share(workload));
     this.#running.set(workload, Math.max(0, (this.#running.get(workload) ?? 0) - 1));
     this.#cost += cost;

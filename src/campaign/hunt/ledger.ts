@@ -52,15 +52,11 @@ export class Ledger {
   operations = 0;
   /** The checked rounds of the trials that were decided. Most trials have one. */
   rounds = 0;
-  /** How many trials were branches of a snapshot. */
-  branches = 0;
   /** The duration of all histories together. */
   seconds = 0;
   /** For each signature with its detail, the draft of its first trial. */
   readonly #failing = new Map<string, Draft>();
   readonly #broken = new Map<string, BrokenTrials>();
-  /** The branches that count as valid, as long as none has differed from its run from the start. */
-  #trusted: { trials: number; rounds: number } | undefined = { trials: 0, rounds: 0 };
 
   get total(): number {
     return Object.values(this.trials).reduce((sum, count) => sum + count, 0);
@@ -87,7 +83,11 @@ export class Ledger {
   }
 
   absorb(task: HuntTask, given: HuntResult): void {
-    const result = given.validity === "broken" ? given : this.#unlessDoubted(given);
+    // Release 0.4.0 withdrew such a verdict if a later trial showed that its snapshot was unreliable.
+    const isUnsure = given.validity === "valid" && given.branching === "used";
+    const result: HuntResult = isUnsure
+      ? { ...given, validity: "unknown", summary: "it began at a snapshot" }
+      : given;
     this.trials[result.validity]++;
     const tally = this.tallyOf(task.draft.workload);
     tally.trials++;
@@ -101,7 +101,6 @@ export class Ledger {
       this.assertions = mergeAssertions([this.assertions, result.assertions]);
     tally.unsuccessful = unsuccessfulInAll([tally.unsuccessful, result.unsuccessful]);
     tally.scope = mergeScopes([tally.scope, scopeOfTrial(result)]);
-    if (result.branching === "used") this.branches++;
     this.operations += result.counts.operations;
     this.seconds += result.counts.virtualSeconds;
     if (result.validity === "unknown") tally.undecided = result.summary;
@@ -127,23 +126,6 @@ export class Ledger {
     };
     this.workloads.set(workload, tally);
     return tally;
-  }
-
-  /** After a doubt, no branch counts as valid. The hunter repeats them as further trials. */
-  #unlessDoubted(result: Observation): Observation {
-    const trusted = this.#trusted;
-    if (result.branching === "differs" && trusted !== undefined) {
-      this.trials.valid -= trusted.trials;
-      this.trials.unknown += trusted.trials;
-      this.rounds -= trusted.rounds;
-      this.#trusted = undefined;
-    }
-    if (result.branching !== "used" || result.validity !== "valid") return result;
-    if (trusted === undefined)
-      return { ...result, validity: "unknown", summary: "its snapshot was unreliable" };
-    trusted.trials++;
-    trusted.rounds += result.rounds?.checked ?? 1;
-    return result;
   }
 
   #cover(tally: WorkloadTally, { successes, faults, points, rounds }: Observation): void {

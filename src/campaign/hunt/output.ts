@@ -106,7 +106,7 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
 
 /** What is known before the findings are shrunk. */
 export function factsOfHunt(summary: HuntSummary, isVerbose: boolean, cpuSeconds?: number): Text[] {
-  const { trials, operations, seconds, coverage, explored, snapshotTrials } = summary;
+  const { trials, operations, seconds, coverage, explored } = summary;
   const cases = explored ? [coverageLine(explored)] : [];
   if (explored && operations === 0 && trials.invalid > 0) return cases;
   const { features, lastGrowth } = coverage;
@@ -114,7 +114,7 @@ export function factsOfHunt(summary: HuntSummary, isVerbose: boolean, cpuSeconds
   const growth = `  ${counted(features, "feature")}, the last new one in trial ${lastGrowth} of ${trialsIn(summary)}`;
   return [
     ...cases,
-    `${counted(trialsIn(summary), "trial")}: ${trials.valid} valid, ${trials.invalid} invalid, ${trials.unknown} unknown${trials.broken > 0 ? `, ${trials.broken} broken` : ""}${snapshotTrials ? `; ${snapshotTrials} began at a snapshot after setup` : ""}`,
+    `${counted(trialsIn(summary), "trial")}: ${trials.valid} valid, ${trials.invalid} invalid, ${trials.unknown} unknown${trials.broken > 0 ? `, ${trials.broken} broken` : ""}`,
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}${cpuSeconds === undefined ? "" : `, ${cpuSeconds.toFixed(1)} CPU-seconds`}`,
     [span("strong", "covered:"), ` ${sharesOf(coverage).join(", ")}`],
     ...(features > 0 && isVerbose ? [growth] : []),

@@ -5,7 +5,6 @@ import { failovers } from "./strategies/failovers.ts";
 import { longWaits } from "./strategies/long-waits.ts";
 import { mutations, random } from "./strategies/random.ts";
 import { recalling } from "./strategies/recalled.ts";
-import { doubts, sharedBoots } from "./strategies/shared-boots.ts";
 import type { Finished, Proposal, Strategy, Turn } from "./strategies/strategy.ts";
 
 interface Share {
@@ -20,7 +19,6 @@ interface Share {
 /** The strategies in the order in which they are asked. The last one always has a trial. */
 export const SHARES: { readonly [name: string]: Share } = {
   exploring: { work: 1 / 3 },
-  doubts: { make: doubts },
   weights: { make: ({ weights }) => weights },
   "long-waits": { make: longWaits, work: 1 / 4 },
   failures: { make: (hunter) => recalling(hunter, "failing") },
@@ -28,7 +26,6 @@ export const SHARES: { readonly [name: string]: Share } = {
   clocks: { make: clocks, turns: ({ number }) => number % 6 === 0, work: 1 / 5 },
   failovers: { make: failovers, turns: ({ number }) => [2, 4].includes(number % 6), work: 1 / 5 },
   corpus: { make: (hunter) => recalling(hunter, "useful"), turns: ({ ordinary }) => ordinary % 3 === 0 },
-  "shared-boots": { make: sharedBoots, work: 2 / 3 },
   mutations: { make: mutations, turns: ({ random }) => random.chance(0.3) },
   random: { make: random },
 };

@@ -48,20 +48,15 @@ export class Sizer {
   #trials = 0;
   #spent = 0;
   #onRestarts = 0;
-  #quickestBoot = Infinity;
 
-  /** A branch is taken to have had the quickest boot of the other trials. */
-  absorb(cost: Cost, operations: number, faults: readonly Fault[], isBranch: boolean): void {
-    if (!isBranch) this.#quickestBoot = Math.min(this.#quickestBoot, cost.boot);
-    const fullBoot = isBranch ? this.#quickestBoot : undefined;
+  absorb(cost: Cost, operations: number, faults: readonly Fault[]): void {
     const share = cost.isCold ? 1 / COLD : 1;
     const [boot, load, end] = [share * cost.boot, share * cost.load, share * cost.end];
-    if (this.#samples.push({ ...cost, boot: fullBoot ?? boot, load, end, operations }) > RECENT)
-      this.#samples.shift();
+    if (this.#samples.push({ ...cost, boot, load, end, operations }) > RECENT) this.#samples.shift();
     this.#trials++;
     this.#spent += boot + load + end;
     // A program that often exits by itself must still be killed.
-    if (faults.some(endsProcesses)) this.#onRestarts += Math.min(load, cost.restarts * (fullBoot ?? boot));
+    if (faults.some(endsProcesses)) this.#onRestarts += Math.min(load, cost.restarts * boot);
     // A busy machine only adds to a cost, so the least is the steadiest measure.
     const warm = preferring(this.#samples, ({ isCold }) => !isCold);
     if (

@@ -28,7 +28,7 @@ export interface HuntSummary {
   readonly trials: Readonly<Ledger["trials"]>;
   /** The checked rounds. A trial has several if its boot is costly. Missing in the hunts of earlier releases. */
   readonly rounds?: number;
-  /** How many trials began at the snapshot after `setup`, if any did. */
+  /** @deprecated No trial begins at a snapshot, so it is never set. */
   readonly snapshotTrials?: number;
   readonly operations: number;
   /** The total duration of all histories, which is virtual time in the simulator. */
@@ -97,7 +97,6 @@ export function summarize(hunter: Hunter, ending?: Ending): HuntSummary {
     scope: scopeOfHunt(hunter, coverage, ending === "interrupted"),
     trials: { ...trials },
     rounds: ledger.rounds,
-    ...(ledger.branches > 0 && { snapshotTrials: ledger.branches }),
     operations,
     seconds,
     findings,

@@ -8,9 +8,8 @@ import type { Run } from "../../../core/runner/run.ts";
 import { isInferred } from "../../../core/runner/store/leaders.ts";
 import type { Clocks } from "../../../core/search/waits.ts";
 import { locationOf } from "../../findings/sightings.ts";
-import { kindOf, violationsOf } from "../../findings/violation.ts";
+import { kindOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
-import { type SnapshotReport, snapshotsOf } from "../../run/branching/snapshots.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { type Breakdown, breakdown, resultOf, type TrialResult } from "../trial.ts";
@@ -29,12 +28,10 @@ export interface HuntTask {
   readonly allowance?: Allowance | undefined;
   /** Whether its cost is estimated instead of measured. */
   readonly isEstimated?: boolean | undefined;
-  /** Whether it may begin at a snapshot. */
-  readonly mayBranch?: boolean | undefined;
 }
 
 /** What a hunt learns from a run. */
-export interface Observation extends TrialResult, Pick<RunResult, "rounds">, SnapshotReport {
+export interface Observation extends TrialResult, Pick<RunResult, "rounds"> {
   /** Missing in the journals of earlier releases. */
   readonly verdicts?: readonly Pick<Verdict, "checker" | "validity" | "checked">[];
   /** For each function, how often it succeeded. */
@@ -51,6 +48,8 @@ export interface Observation extends TrialResult, Pick<RunResult, "rounds">, Sna
   readonly cost?: Cost;
   /** Only in journals of release 0.3.0: "used" if it began at a copy of the nodes' files. */
   readonly snapshot?: unknown;
+  /** Only in journals of release 0.4.0: "used" if it began at a snapshot of the running system. */
+  readonly branching?: unknown;
 }
 
 export type HuntResult = Observation | Breakdown;
@@ -64,7 +63,6 @@ export const huntTrial: TrialKind<HuntTask, HuntResult> = {
       known: z.array(z.string()),
       allowance: z.object({ cpuSeconds: z.number(), seconds: z.number().optional() }).optional(),
       isEstimated: z.boolean().optional(),
-      mayBranch: z.boolean().optional(),
     }),
   run: (task, context) =>
     (isDeterministic(task.plan) ? simulated(task, context) : real(task, context)).catch((error: unknown) => {
@@ -94,27 +92,11 @@ export function restarted<Task extends Pick<HuntTask, "plan" | "draft">>(task: T
   };
 }
 
-/** The run that counts. A branch with a new failure is replayed from the start. */
-async function decisive(task: HuntTask, { project, signal }: TrialContext): Promise<[Run, SnapshotReport?]> {
-  const { plan, known, allowance, isEstimated, mayBranch } = task;
-  const how = { project, signal, isEstimated };
-  const snapshots = mayBranch ? snapshotsOf(project) : undefined;
-  const run = await runMetered(plan, { ...how, snapshots }, allowance);
-  if (snapshots === undefined) return [run];
-  if (!isNew({ violations: violationsOf(run) }, known))
-    return [run, await snapshots.report(run.test.plan, run, plan.linuxPrograms === undefined, signal)];
-  // The budget must not cost the finding.
-  const replay = () => runMetered(asRun(task, run.result).plan, { project, isEstimated });
-  const full = run.isBranch ? snapshots.confirmed(run, await replay()) : run;
-  return [full, snapshots.isDoubted ? { branching: "differs" } : {}];
-}
-
 async function simulated(task: HuntTask, context: TrialContext): Promise<Observation> {
-  const { draft, known } = task;
-  const [first, report] = await decisive(task, context);
+  const { plan, draft, known, allowance, isEstimated } = task;
+  const first = await runMetered(plan, { ...context, isEstimated }, allowance);
   const seen = {
     ...observe(draft.workload, first),
-    ...report,
     ...(draft.target !== undefined && { hasFailedOver: hasFailedOver(first, draft.target) }),
   };
   if (!isNew(seen, known)) return seen;

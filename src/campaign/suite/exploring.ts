@@ -43,7 +43,6 @@ export function exploreCell(cell: Cell, seed: number, session: Session, engine: 
         await explorer.next(
           { ...engine, record },
           runsOf(explorer).flatMap(({ violations }) => violations.map(kindOf)),
-          { seconds: engine.remaining(), cases: Infinity },
         );
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;

@@ -24,9 +24,7 @@ export class Counts {
     const folder = mkdtempSync(join(tmpdir(), "faultline-counts-"));
     const file = join(folder, "steps.jsonl");
     writeFileSync(file, "");
-    // Whether a snapshot is taken depends on how long a boot takes.
-    const fixed = words[0] === "explore" ? ["--set", "setupSnapshot=false"] : [];
-    const ended = spawnSync(process.execPath, ["--require", COUNTER, ...MAIN, ...words, ...fixed], {
+    const ended = spawnSync(process.execPath, ["--require", COUNTER, ...MAIN, ...words], {
       cwd,
       env: { ...process.env, NO_COLOR: "1", COUNTS_FILE: file },
       encoding: "utf8",

@@ -11,9 +11,6 @@ import { DISK, type Machine } from "./machine.ts";
 
 export const SHARED_MEMORY = "/dev/shm";
 
-/** From the real numbers of a file to the inode number that it has in a run from the start. */
-export type Renumbering = (device: number, inode: number) => number;
-
 export class Storage {
   /** The real device number of the node's disk. */
   readonly device: number;
@@ -26,8 +23,6 @@ export class Storage {
   readonly plainPaths = new Set<string>();
   /** Whether a program has made a named pipe. */
   hasPipes = false;
-  /** Only a branch of a snapshot has one, since it makes files again. */
-  renumber: Renumbering | undefined;
   readonly #root: string;
   readonly #madeAt: bigint;
   readonly #inodes = new Map<string, number>();
@@ -98,18 +93,9 @@ export class Storage {
   }
 
   timesOf(stats: fs.Stats | undefined): Times {
-    const identity = `${stats?.dev} ${stats && (this.renumber?.(stats.dev, stats.ino) ?? stats.ino)}`;
+    const identity = `${stats?.dev} ${stats?.ino}`;
     if (!this.times.has(identity)) this.times.set(identity, Buffer.from(FIRST_TIMES));
     return this.times.get(identity) as Times;
-  }
-
-  /** Changes a `struct stat` to what it would be in a run from the start. */
-  renumbered(stat: Buffer): Buffer {
-    if (this.renumber === undefined) return stat;
-    const real = Number(stat.readBigUInt64LE(8));
-    const inode = this.renumber(Number(stat.readBigUInt64LE(0)), real);
-    if (inode !== real) stat.writeBigUInt64LE(BigInt(inode), 8);
-    return stat;
   }
 
   /** Real numbers outside the disk differ between runs, so files are numbered as they are seen. Takes a `struct stat`. */

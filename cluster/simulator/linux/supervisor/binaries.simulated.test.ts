@@ -29,6 +29,6 @@ it("says what to install, or compiles the supervisor once into the cache", async
   const together = await Promise.all([run("cc"), run("cc")]);
   for (const { stdout } of [...together, await run("no-compiler")]) expect(stdout).toMatch(/\bVALID/);
   const cached = fs.readdirSync(join(cwd, "faultline/supervisor", sourceDigest()));
-  expect(cached).toEqual(["addon.node", "clock.so", "keeper", "rewind.node"]);
+  expect(cached).toEqual(["addon.node", "clock.so", "keeper"]);
   expect(fs.existsSync(packaged)).toBe(false);
 });

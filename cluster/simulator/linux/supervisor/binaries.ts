@@ -16,7 +16,6 @@ const FLAGS =
   "-O2 -s -Wall -nostdlib -ffreestanding -fno-stack-protector -fno-strict-aliasing -fno-ident -Wl,--build-id=none";
 const BINARIES = {
   "addon.node": "addon.c -fPIC -shared",
-  "rewind.node": "rewind.c -fPIC -shared",
   keeper: "keeper.c -static -fno-pie -no-pie",
   "clock.so": "clock.c -fPIC -shared -T clock.ld -Wl,--hash-style=both,-soname=linux-vdso.so.1",
 };

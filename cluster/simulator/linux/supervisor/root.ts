@@ -14,8 +14,6 @@ const [READ_ONLY, NO_SETUID, NO_DEVICES, NO_EXEC, BIND, RECURSIVE, PRIVATE] = [
 const [AT_RECURSIVE, MNT_DETACH] = [0x8000, 2];
 /** Where the new root is put together. */
 const NEW = "/sys";
-/** Has a directory for each overlay, with its `upper` layer and a link to the `lower` one. */
-export const LAYERS = "/dev/.layers";
 const OWN = ["/dev", "/proc", "/sys", DISK];
 const DEVICES = ["null", "zero", "full", "random", "urandom"];
 const LINKS = { fd: "", stdin: "/0", stdout: "/1", stderr: "/2" };
@@ -36,7 +34,7 @@ export function mountRoot(perform: Perform, outside: string, project?: ProjectVi
   };
   restrict("/", READ_ONLY | NO_SETUID);
   perform("mount", "root", NEW, "tmpfs", 0, "size=2g,mode=755");
-  for (const path of [...OWN, "/dev/shm", LAYERS]) perform("mkdir", NEW + path, 0o755);
+  for (const path of [...OWN, "/dev/shm", "/dev/.layers"]) perform("mkdir", NEW + path, 0o755);
   perform("mount", "disk", NEW + DISK, "tmpfs", 0, "size=4g,mode=755");
   perform("mount", "proc", `${NEW}/proc`, "proc", READ_ONLY | NO_SETUID | NO_DEVICES | NO_EXEC);
   for (const name of DEVICES) bind(`/dev/${name}`, false);
@@ -54,7 +52,7 @@ export function mountRoot(perform: Perform, outside: string, project?: ProjectVi
   let layers = 0;
   /** Returns false if Linux refuses, as it does for a directory with mounts in it. */
   const overlay = (path: string, hidden: readonly string[] = []): boolean => {
-    const layer = `${NEW}${LAYERS}/${layers++}`;
+    const layer = `${NEW}/dev/.layers/${layers++}`;
     for (const each of ["", "/upper", "/work"]) perform("mkdir", layer + each, 0o755);
     // A path may hold the characters that separate options.
     perform("symlink", path, `${layer}/lower`);

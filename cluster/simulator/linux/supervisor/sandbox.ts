@@ -44,8 +44,8 @@ function probe(): string | undefined {
 
 export class Sandbox implements Machine {
   readonly root: string;
-  readonly first: Tracee;
   readonly #keeper: number;
+  readonly #first: Tracee;
   readonly #filter: Buffer;
 
   /** `unstopped` are the numbers of the calls that Linux performs without a stop. Throws MachineError. */
@@ -54,8 +54,8 @@ export class Sandbox implements Machine {
     this.#keeper = keeper.pid;
     this.#filter = filterOf(unstopped);
     try {
-      this.first = cloneOf(keeper, NAMESPACES | CLONE_PARENT).task;
-      this.root = `${this.first.proc}/root`;
+      this.#first = cloneOf(keeper, NAMESPACES | CLONE_PARENT).task;
+      this.root = `${this.#first.proc}/root`;
       keeper.detach();
       this.#setUp(name, address, project);
     } catch (error) {
@@ -64,8 +64,8 @@ export class Sandbox implements Machine {
     }
   }
 
-  spawn(): { readonly id: number; readonly task: Tracee } {
-    const child = cloneOf(this.first, 0);
+  spawn(): { readonly id: number; readonly task: Task } {
+    const child = cloneOf(this.#first, 0);
     const perform = performer(child.task);
     perform("setpgid");
     perform("close_range", SHARED.fd, 2 ** 31);
@@ -84,7 +84,7 @@ export class Sandbox implements Machine {
   collectOrphans(): void {
     const usage = Buffer.alloc(144);
     const seconds = (at: number): number => longAt(usage, at) + longAt(usage, at + 8) / 1e6;
-    while (this.first.perform(SYS.wait4, [-1, 0, WNOHANG, usage]) > 0)
+    while (this.#first.perform(SYS.wait4, [-1, 0, WNOHANG, usage]) > 0)
       countServerCpu(seconds(0) + seconds(16));
   }
 
@@ -97,7 +97,7 @@ export class Sandbox implements Machine {
   }
 
   hold(pid: number, fd: number): Held | undefined {
-    const first = this.first;
+    const first = this.#first;
     const own = take(first, pid, fd);
     if (own < 0) return undefined;
     return {
@@ -112,13 +112,13 @@ export class Sandbox implements Machine {
     call(SYS.kill, this.#keeper, SIG.SIGKILL);
     while (call(SYS.wait4, this.#keeper) === -E.EINTR);
     // The constructor may have failed before there was one.
-    this.first?.signal(SIG.SIGKILL, "process");
-    this.first?.reap();
+    this.#first?.signal(SIG.SIGKILL, "process");
+    this.#first?.reap();
     unpin();
   }
 
   #setUp(name: string, address: string, project: ProjectView | undefined): void {
-    const first = this.first;
+    const first = this.#first;
     const perform = performer(first);
     const { call } = theHost();
     fs.writeFileSync(`${first.proc}/setgroups`, "deny");
@@ -155,8 +155,7 @@ function performer(task: Task): Perform {
   return (name, ...args) => must(name, task.perform(SYS[name], args));
 }
 
-/** Makes a child process. Throws MachineError. */
-export function cloneOf(parent: Tracee, flags: number): { readonly id: number; readonly task: Tracee } {
+function cloneOf(parent: Tracee, flags: number): { readonly id: number; readonly task: Tracee } {
   try {
     const child = parent.clone(flags | SIG.SIGCHLD);
     return typeof child === "number" ? (must("clone", child) as never) : child;
@@ -166,7 +165,7 @@ export function cloneOf(parent: Tracee, flags: number): { readonly id: number; r
 }
 
 /** Gives `task` a descriptor of another process, at its lowest free number and with close-on-exec. */
-export function take(task: Task, pid: number, fd: number): number {
+function take(task: Task, pid: number, fd: number): number {
   const lowest = task.perform(SYS.pidfd_open, [pid]);
   if (lowest < 0) return lowest;
   const copy = task.perform(SYS.pidfd_getfd, [lowest, fd]);

@@ -21,8 +21,6 @@ const [POKETEXT, CONT, GETREGS, SETREGS, DETACH, SYSCALL] = [4, 7, 12, 13, 17, 2
 const [SETOPTIONS, GETEVENTMSG, PEEKSIGINFO, GETSIGMASK, SETSIGMASK] = [
   0x4200, 0x4201, 0x4209, 0x420a, 0x420b,
 ];
-const [GETREGSET, SETREGSET, GET_SYSCALL_INFO] = [0x4204, 0x4205, 0x420e];
-const [AT_FILTER, XSTATE, XSTATE_BYTES] = [3, 0x202, 16_384];
 const [FORKED, CLONED, EXECUTED, FILTERED] = [1, 3, 4, 7];
 const [TRACESYSGOOD, EXITKILL] = [1, 1 << 20];
 const OPTIONS = [FORKED, CLONED, EXECUTED, FILTERED].reduce(
@@ -74,7 +72,7 @@ export class Tracee implements Task {
   number = -1;
   mayRunAhead = false;
   /** As the tracer's namespace numbers them. */
-  pid: number;
+  readonly pid: number;
   #tid: number;
   readonly #host = theHost();
   /** As they were when it made its present call. */
@@ -105,10 +103,6 @@ export class Tracee implements Task {
     if (!isStop(code)) must("tracing a process", -(code >> 8) || -E.EPERM);
     this.#ptrace(SETOPTIONS, 0, OPTIONS);
     this.#ptrace(GETREGS, 0, this.#registers);
-  }
-
-  get tid(): number {
-    return this.#tid;
   }
 
   get proc(): string {
@@ -277,31 +271,6 @@ export class Tracee implements Task {
   set blocked(signals: bigint) {
     mask[0] = signals;
     this.#ptrace(SETSIGMASK, 8, mask);
-  }
-
-  /** The registers beyond the general ones. */
-  get vectors(): Buffer {
-    const { shared, sharedAt } = this.#host;
-    const vector = longs(sharedAt + SHARED.arguments, XSTATE_BYTES);
-    this.#ptrace(GETREGSET, XSTATE, vector);
-    return Buffer.from(shared.subarray(SHARED.arguments, SHARED.arguments + longAt(vector, 8)));
-  }
-
-  set vectors(bytes: Buffer) {
-    const { shared, sharedAt } = this.#host;
-    this.#ptrace(SETREGSET, XSTATE, longs(sharedAt + SHARED.arguments, bytes.copy(shared, SHARED.arguments)));
-  }
-
-  /** Stands for another stopped thread from now on, which gets this one's registers when it is resumed. */
-  adopt(tid: number, pid: number): void {
-    [this.#tid, this.pid, this.#end, this.#processor] = [tid, pid, undefined, undefined];
-    [this.#isParked, this.#left] = [false, 0];
-    leaders.add(pid);
-    early.delete(tid);
-    this.#ptrace(GET_SYSCALL_INFO, status.byteLength, status);
-    this.#isAtEntry = ((status[0] as number) & 0xff) === AT_FILTER;
-    // Linux must not perform the call that the other thread was about to make.
-    if (this.#isAtEntry) this.perform(SYS.getpid, []);
   }
 
   reap(): number {

@@ -3,7 +3,7 @@
  * ends in virtual time. Guests have modules of their own, on their disks.
  */
 import fs from "node:fs";
-import { current, intercept, interceptInput, type Method } from "../current.ts";
+import { intercept, type Method } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { Operations } from "../fs/file-operations.ts";
 import { Dir } from "../fs/handles.ts";
@@ -25,29 +25,7 @@ const operations: Operations = Object.fromEntries(
   ]),
 );
 
-/** The calls that change files, by the position of the path that they change. */
-const CHANGING = [
-  ["open", "appendFile", "writeFile", "truncate", "unlink", "rm", "rmdir", "mkdir", "mkdtemp"],
-  ["copyFile", "cp", "rename", "link", "symlink"],
-];
-const { O_WRONLY, O_RDWR } = fs.constants;
-
-/** The latest file of this machine that a client has changed. No snapshot holds that. */
-export const clientFiles: { changed?: string | undefined } = {};
-
 export function patchFiles(): void {
-  for (const name of CHANGING.flat())
-    interceptInput(fs, `${name}Sync`, (_, args, real) => {
-      const [file, flags = "r"] = args.slice(CHANGING.findIndex((names) => names.includes(name)));
-      const writes =
-        name !== "open" ||
-        (typeof flags === "number" ? flags & (O_WRONLY | O_RDWR) : /[wa+]/.test(`${flags}`));
-      // The simulator reaches the files of its Linux programs through /proc.
-      const isOfMachine = typeof file !== "number" && !/^\/(?:proc|dev)\//.test(`${file}`);
-      if (writes && isOfMachine && (current.loop?.globals ?? globalThis) === globalThis)
-        clientFiles.changed = `${file}`;
-      return real.apply(fs, args);
-    });
   const owners = { fs, promises: fs.promises };
   for (const form of ["fs", "promises"] as const)
     for (const name of [...NAMES, "exists"])

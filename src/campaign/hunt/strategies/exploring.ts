@@ -46,12 +46,12 @@ export class Exploring {
       },
       propose(_, work) {
         const done = explorer?.finished.length ?? most;
-        const left = { seconds: began + work * budget - engine.spent().seconds, cases: most - done };
-        if (explorer === undefined || left.seconds <= 0 || left.cases <= 0) return undefined;
+        if (explorer === undefined || done >= most || engine.spent().seconds >= began + work * budget)
+          return undefined;
         // The first run also fills caches, so it does not show what a case costs.
         if (done > 1 && explorer.quickest * LEAST.runs > work * budget) return undefined;
         const known = ledger.sightings.all.map(({ violation }) => kindOf(violation));
-        return { trial: explorer.next(engine, known, left) };
+        return { trial: explorer.next(engine, known) };
       },
     };
   }

@@ -9,7 +9,6 @@ import { drawPlan, loadOf, plainChooser } from "../draw.ts";
 import type { Hunter } from "../hunter.ts";
 import { sized } from "../size.ts";
 import { applies, type Space, whyRefused, withMembers } from "../space.ts";
-import { withBoot } from "./shared-boots.ts";
 import type { Strategy, Trial, Turn } from "./strategy.ts";
 import { choiceKey, faultKey } from "./weights.ts";
 
@@ -35,7 +34,7 @@ export const mutations = ({ corpus }: Hunter): Strategy => ({
 /** If the parent `hasFailed`, its size stays, whatever it costs. Throws UsageError if no plan can be run. */
 export function drawTrial(hunter: Hunter, turn: Turn, hasFailed = false): Trial {
   const { space, ordinary } = hunter;
-  const { workload, random, parent, shared, left, waits = [], weight } = turn;
+  const { workload, random, parent, secondsLeft, waits = [], weight } = turn;
   const recalled = parent?.change === 0 ? parent.draft : undefined;
   const seed = recalled?.seed ?? random.below(SEEDS);
   const sizer = hasFailed ? undefined : hunter.sizer;
@@ -47,16 +46,15 @@ export function drawTrial(hunter: Hunter, turn: Turn, hasFailed = false): Trial 
     SLOW_FAULTS.includes(fault.name) ? mayBeSlow : (sizer?.affords(fault) ?? true),
   );
   // A real cluster also has to boot and to recover.
-  const fitting = space.deterministic ? Infinity : left.seconds / 2;
+  const fitting = space.deterministic ? Infinity : secondsLeft / 2;
   const preferences: Preferences = {
     faults: apt.length === 0 && space.namedFaults ? space.faults : affordable.length > 0 ? affordable : apt,
     faultWeight: (fault) => faultWeight(hunter, turn, fault),
     // The length of runs follows its own schedule: by coverage for its cost, the shortest would always win.
     choiceWeight: (label, value) => (label === "duration" ? 1 : (weight?.(choiceKey(label, value)) ?? 1)),
-    calm: shared === undefined && !space.namedFaults && ordinary.total >= space.workloads.length,
+    calm: !space.namedFaults && ordinary.total >= space.workloads.length,
     longest: Math.min(fitting, Math.max(loadOf(space).short, ordinary.seconds * LONGEST)),
     waits,
-    given: shared?.choices,
     room: size && sizer && { least: rounds >> 1, most: FAULTS_PER_ROUND * rounds },
   };
   for (let attempt = 0; ; attempt++) {
@@ -70,17 +68,16 @@ export function drawTrial(hunter: Hunter, turn: Turn, hasFailed = false): Trial 
     if (refusal !== undefined) continue;
     const { faults = [] } = plan;
     const draft = { seed, workload: workload.name, faults, choices, ...(size && { size }) };
-    const trial = { plan, draft, ...(size?.rounds && sizer && { allowance: sizer.allowance(left.seconds) }) };
-    return { ...withBoot(space, trial, (shared ?? recalled)?.boot), ...(shared && { mayBranch: true }) };
+    return { plan, draft, ...(size?.rounds && sizer && { allowance: sizer.allowance(secondsLeft) }) };
   }
 }
 
-/** Rounds make up for a costly boot, which a branch does not have. A workload that cannot have several gets one long one. */
-function possible(size: Size | undefined, space: Space, { workload, shared }: Turn): Size | undefined {
+/** Rounds make up for a costly boot. A workload that cannot have several gets one long one. */
+function possible(size: Size | undefined, space: Space, { workload }: Turn): Size | undefined {
   if (size?.rounds === undefined) return size;
   const { operations, burst, rounds } = size;
   const { fixed } = space;
-  if (shared || fixed.roundsPerBoot !== undefined || (fixed.duration && fixed.rate !== undefined))
+  if (fixed.roundsPerBoot !== undefined || (fixed.duration && fixed.rate !== undefined))
     return { operations, burst };
   const plan = { ...drawPlan(space, workload, 0, plainChooser(0, [])), roundsPerBoot: rounds };
   return whyRefused(space, plan) === undefined ? size : { operations: operations * rounds, burst };

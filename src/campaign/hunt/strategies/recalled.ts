@@ -1,7 +1,8 @@
 /** Repeats the drafts that earlier hunts have kept: those that failed, and those that reached rare features. */
+import { resolve } from "../../../run/resolve.ts";
 import type { Draft } from "../draft.ts";
 import type { Hunter, Memory } from "../hunter.ts";
-import type { Space } from "../space.ts";
+import { type Space, whyRefused } from "../space.ts";
 import { restarted } from "../trial.ts";
 import { drawOutlasting } from "./outlasting.ts";
 import { drawTrial } from "./random.ts";
@@ -16,16 +17,30 @@ function repeat(hunter: Hunter, turn: Turn, drafts: Draft[], hasFailed: boolean)
   const { space } = hunter;
   const draft = drafts.shift();
   if (draft === undefined) return undefined;
-  const { outlasts: wait, faults, target, isRestored, branches } = draft;
+  const { outlasts: wait, faults, target, isRestored, branches, boot } = draft;
   if (wait !== undefined) {
     const outlasting = drawOutlasting(hunter, turn, () => ({ wait, fault: faults[0], target }), draft);
     return outlasting ?? repeat(hunter, turn, drafts, hasFailed);
   }
   const workload = space.workloads.find(({ name }) => name === draft.workload) ?? turn.workload;
   const drawn = drawTrial(hunter, { ...turn, workload, parent: { draft, change: 0 } }, hasFailed);
-  const trial = hasFailed && isRestored && mayRestart(space) ? restarted(drawn) : drawn;
+  const trial = withBoot(
+    space,
+    hasFailed && isRestored && mayRestart(space) ? restarted(drawn) : drawn,
+    boot,
+  );
   if (branches === undefined || !space.deterministic) return trial;
   return { ...trial, plan: { ...trial.plan, branches: [...branches] }, draft: { ...trial.draft, branches } };
+}
+
+function withBoot(space: Space, trial: Trial, boot: Draft["boot"]): Trial {
+  if (boot === undefined || !space.deterministic) return trial;
+  const plan = { ...trial.plan, bootSeed: boot.seed };
+  const draft = { ...trial.draft, boot };
+  if (boot.linuxPrograms === undefined || plan.linuxPrograms !== undefined) return { ...trial, plan, draft };
+  const needed = resolve(plan, space.registry).linuxPrograms ?? [];
+  const changed = { ...plan, linuxPrograms: [...new Set([...needed, ...boot.linuxPrograms])].sort() };
+  return { ...trial, plan: whyRefused(space, changed) === undefined ? changed : plan, draft };
 }
 
 /** A failure that needs a restart of all nodes counts only where the hunt may restart them anyway. */

@@ -1,7 +1,6 @@
 /** A strategy is a source of a hunt's trials. It proposes a whole trial, or a part that later strategies complete. */
 import type { Random } from "../../../../core/runtime/random.ts";
 import type { Parent } from "../chooser.ts";
-import type { Draft } from "../draft.ts";
 import type { WorkloadChoice } from "../space.ts";
 import type { HuntTask, Observation } from "../trial.ts";
 
@@ -20,8 +19,6 @@ export interface Proposal {
   /** It ends the turn. A promise stands for a case that is running, and records its own result. */
   readonly trial?: Trial | Promise<void> | undefined;
   readonly parent?: Parent | undefined;
-  /** The boot to share, and the choices that it depends on. */
-  readonly shared?: Required<Pick<Draft, "boot" | "choices">> | undefined;
   /** The seconds that a slow trial can afford between two bursts. */
   readonly waits?: readonly number[];
   readonly weight?: (key: string) => number;
@@ -35,8 +32,8 @@ export interface Turn extends Proposal {
   readonly random: Random;
   /** The workload that is due. */
   readonly workload: WorkloadChoice;
-  /** What remains of the hunt, and how many trials are in progress. */
-  readonly left: { readonly seconds: number; readonly trials: number; readonly running: number };
+  /** What remains of the hunt's budget. */
+  readonly secondsLeft: number;
 }
 
 export interface Finished {

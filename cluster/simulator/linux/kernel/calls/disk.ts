@@ -30,7 +30,7 @@ function stat(thread: Thread, out: number): number {
   const result = thread.perform();
   if (result < 0) return result;
   const { storage } = thread.kernel.computer;
-  const bytes = storage.renumbered(thread.read(out, STAT.bytes));
+  const bytes = thread.read(out, STAT.bytes);
   const isOwn = longAt(bytes, STAT.device) === storage.device;
   const isRegular = (bytes.readUInt32LE(STAT.mode) & constants.S_IFMT) === constants.S_IFREG;
   const isInstalled = isRegular && !isOwn && storage.predates(longAt(bytes, 104), longAt(bytes, 112));

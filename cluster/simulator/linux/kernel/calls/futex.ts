@@ -74,11 +74,6 @@ export class Futexes {
     }
   }
 
-  /** Shared memory that was made again has another identity. */
-  forgetPlaces(): void {
-    for (const { word } of this.#waiters) word.place = undefined;
-  }
-
   /** Wakes `most` waiters, and moves `moved` more to the address `to`. Returns how many these were. */
   wake(word: Word, most: number, bits = ANY, moved = 0, to = 0): number {
     let count = 0;

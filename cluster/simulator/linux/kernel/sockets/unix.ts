@@ -192,5 +192,5 @@ function keyOf(name: Buffer, thread: Thread): string {
   if (name[2] === 0) return name.toString("latin1");
   const stat = Buffer.alloc(144);
   const result = thread.perform("stat", Buffer.concat([name.subarray(2)], name.length), stat);
-  return result < 0 ? fail(-result) : thread.kernel.computer.storage.renumbered(stat).toString("hex", 0, 16);
+  return result < 0 ? fail(-result) : stat.toString("hex", 0, 16);
 }
