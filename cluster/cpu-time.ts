@@ -13,8 +13,11 @@ setEnvironmentData(KEY, servers);
 export const realNow = performance.now.bind(performance);
 const schedule = { file: openSchedule(), text: Buffer.alloc(64) };
 let ownServers = 0;
-/** What the guests of this thread have loaded. It stands for their boots where a measured time would not repeat. */
-export const loadedCode = { characters: 0 };
+/**
+ * What the programs of this thread have done: the characters of code that guests have loaded, and the system calls and
+ * new processes of Linux programs. It stands for their CPU time where a measurement would not repeat.
+ */
+export const programWork = { characters: 0, systemCalls: 0, processes: 0 };
 
 function openSchedule(): number | undefined {
   return unlessThrown(() => openSync("/proc/thread-self/schedstat", "r"));

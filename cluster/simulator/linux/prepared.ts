@@ -8,6 +8,7 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { completePlan } from "../../../core/system.ts";
+import { programWork } from "../../cpu-time.ts";
 import { stampOf } from "../../digest.ts";
 import type { Launch } from "../../services/launch.ts";
 import { keep, recall } from "../../services/prepared/results.ts";
@@ -50,7 +51,10 @@ export function preparedBy(
   let result = recall<Images | undefined>(key, true);
   if (result === undefined) {
     const inputs = new Inputs(node, launch);
+    const work = { ...programWork };
     result = { value: prepare(commands, node, launch, inputs), inputs: inputs.stamps };
+    // A run must cost the same with a cold cache.
+    Object.assign(programWork, work);
     // A failure may be one of this process.
     keep(key, result.value !== undefined, result);
   }

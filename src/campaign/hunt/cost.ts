@@ -1,5 +1,5 @@
 /** Measures or estimates what the parts of a simulated run cost. */
-import { loadedCode, realNow, threadCpu } from "../../../cluster/cpu-time.ts";
+import { programWork, realNow, threadCpu } from "../../../cluster/cpu-time.ts";
 import { NEMESIS, type Op } from "../../../core/history/op.ts";
 import { PROBE } from "../../../core/history/probed.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
@@ -28,8 +28,8 @@ export interface Allowance {
   readonly seconds?: number | undefined;
 }
 
-/** The CPU-seconds that an estimate charges. */
-const USUAL = { character: 1e-7, operation: 0.002, event: 2e-5 };
+/** The CPU-seconds that an estimate charges. Those of a system call include what a program usually computes between two. */
+const USUAL = { character: 1e-7, operation: 0.002, event: 2e-5, systemCall: 1e-4, process: 0.02 };
 
 export interface Played extends Run {
   readonly test: Test<unknown>;
@@ -57,12 +57,14 @@ export async function play(
   const test = await freshTest(resolveNames(plan, project));
   await test.prepare?.(signal);
   const [before, deadline] = [threadCpu(), realNow() + 1_000 * seconds];
-  const { characters } = loadedCode;
+  const earlier = { ...programWork };
   let operations = 0;
-  const used = (): number =>
-    isEstimated
-      ? USUAL.character * (loadedCode.characters - characters) + USUAL.operation * operations
-      : threadCpu().own - before.own;
+  const estimated = (): number =>
+    USUAL.operation * operations +
+    USUAL.character * (programWork.characters - earlier.characters) +
+    USUAL.systemCall * (programWork.systemCalls - earlier.systemCalls) +
+    USUAL.process * (programWork.processes - earlier.processes);
+  const used = (): number => (isEstimated ? estimated() : threadCpu().own - before.own);
   const marks: { load?: number; end?: number } = {};
   const record = ({ process, type, f }: Op): void => {
     marks.load ??= used();

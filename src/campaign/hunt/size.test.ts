@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { sized } from "./size.ts";
+import { Sizer, sized } from "./size.ts";
 
 it.each([
   [0.3, 2],
@@ -8,4 +8,11 @@ it.each([
   const fixed = { rate: 10, duration };
   const plan = sized(fixed, { operations: 8, burst: 2 }, fixed);
   expect([plan.rate, plan.duration, plan.burstSize]).toEqual([10, duration, burstSize]);
+});
+
+it("a trial in which the worker was down does not make a system cheap", () => {
+  const sizer = new Sizer();
+  for (const load of [0.2, 10, 10, 10])
+    sizer.absorb({ boot: 0.2, load, end: 0, restarts: 0, isCold: false }, 150, []);
+  expect(sizer.isCostly).toBe(true);
 });

@@ -20,6 +20,8 @@ const CHEAP = { boot: 0.25, operation: 0.008 };
 const AFFORDABLE = { atFirst: 6, perTrial: 1 };
 /** About how much more a run costs while its code is being compiled. */
 const COLD = 3;
+/** At most how much more it costs on a busy machine. */
+const BUSY = 4;
 /** CPU-seconds of the usual round of a costly system, and the multiples of it that are drawn. */
 const ROUND = 0.3;
 const MULTIPLES = [1, 1, 1, 1, 1, 1, 2, 2, 4, 16];
@@ -57,14 +59,11 @@ export class Sizer {
     this.#spent += boot + load + end;
     // A program that often exits by itself must still be killed.
     if (faults.some(endsProcesses)) this.#onRestarts += Math.min(load, cost.restarts * boot);
-    // A busy machine only adds to a cost, so the least is the steadiest measure.
-    const warm = preferring(this.#samples, ({ isCold }) => !isCold);
-    if (
-      warm.some(({ boot }) => boot < CHEAP.boot) &&
-      warm.some((each) => perOperation(each) < CHEAP.operation)
-    )
-      return;
     const usual = this.#estimate();
+    // A busy machine only adds to a cost, so the least is the steadiest measure. But a fault may also stop a worker.
+    const warm = preferring(this.#samples, ({ isCold }) => !isCold);
+    const operation = Math.max(Math.min(...warm.map(perOperation)), usual.operation / BUSY);
+    if (warm.some(({ boot }) => boot < CHEAP.boot) && operation < CHEAP.operation) return;
     // Small trials overstate the cost of an operation, since they also open all connections.
     const doubt = this.#trials <= 2 ? 2 : 1;
     const full = FULL.boots * usual.boot + (FULL.operations * usual.operation) / doubt + usual.end;

@@ -3,6 +3,7 @@
 import type { Nanos } from "../../../../core/history/op.ts";
 import type { Random } from "../../../../core/runtime/random.ts";
 import { MICROSECOND, MILLISECOND, type NodeRuntime, type Timer } from "../../../../core/runtime/runtime.ts";
+import { programWork } from "../../../cpu-time.ts";
 import type { Wire } from "../../network/socket.ts";
 import type { End } from "../../network/stream.ts";
 import { E, Failure, SIG } from "./abi.ts";
@@ -238,6 +239,7 @@ export class Kernel implements Time {
       const began = this.now;
       this.now += this.#pace.charge();
       process.stops++;
+      programWork.systemCalls++;
       resume(thread, result === PASS ? undefined : result);
       process.processorTime += this.now - began;
       return true;

@@ -1,6 +1,7 @@
 /** A process: its descriptors, its relatives, its signals and its end. */
 import fs from "node:fs";
 import type { Nanos } from "../../../../core/history/op.ts";
+import { programWork } from "../../../cpu-time.ts";
 import { SIG } from "./abi.ts";
 import type { Alarm } from "./alarm.ts";
 import type { Description, File } from "./files/file.ts";
@@ -42,6 +43,7 @@ export class Process {
   onEnd: ((status: number) => void) | undefined;
 
   constructor(kernel: Kernel, pid: number, task: Task, parent?: Process) {
+    programWork.processes++;
     this.kernel = kernel;
     this.pid = pid;
     this.parent = parent;

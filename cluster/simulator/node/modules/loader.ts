@@ -3,7 +3,7 @@ import { isBuiltin } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { UsageError } from "../../../../core/usage-error.ts";
-import { loadedCode } from "../../../cpu-time.ts";
+import { programWork } from "../../../cpu-time.ts";
 import { type Runner, runnerOf } from "../../../services/command.ts";
 import type { Method } from "../current.ts";
 import { startupCommand } from "../environment.ts";
@@ -220,7 +220,7 @@ export class Loader extends Linker {
   }
 
   protected compile(file: string, text: string): Compiled {
-    loadedCode.characters += text.length;
+    programWork.characters += text.length;
     this.#hasLoaded = true;
     try {
       return this.#sources.compile(file, text, this.#dialect);
