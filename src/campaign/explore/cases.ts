@@ -9,6 +9,7 @@ import {
   gapsAt,
   HOLD_MS,
   IN_A_ROW,
+  isSerializable,
   LEAST_GAP_MS,
   LONG_MS,
   lastingFault,
@@ -72,6 +73,8 @@ const LEARNING_RANK = 10;
 const DEPTH_RANK = 4;
 /** That of the events which a call seems not to need. */
 const LAST_RANK = 40;
+/** What is added for a race that can differ only by something that no call shows. */
+const SERIALIZABLE_RANK = 20;
 /** A write races with so many variants of itself. */
 const TWINS = 4;
 /** A case waits for late duplicates for about so many polls. */
@@ -173,8 +176,10 @@ export class Cases {
     const conflicts = mayConflict(profile, other.profile);
     if (lacking(operation, prefix).length > 0 || (operation.isRead && choice.operation.isRead)) return;
     const rank = (conflicts ? 5 : 30) + (operation.isRead && !isCaching(other) ? 20 : 0);
+    // A cache may lie in memory, where no call shows it.
+    const shared = conflicts && !isCaching(scene) && !isCaching(other) ? other.profile : undefined;
     for (const [i, partner] of near.slice(0, operation.isRead ? 1 : 2).entries())
-      this.#addRaces(scene, partner, rank + 5 * i);
+      this.#addRaces(scene, partner, rank + 5 * i, shared);
   }
 
   #addFaults(scene: Scene): void {
@@ -200,9 +205,10 @@ export class Cases {
     };
     const changes = near.map(changed);
     const distinct = near.filter((_, i) => i < 2 || changes.indexOf(changes[i] as string) === i);
+    // The first twin also looks for what lies in memory, so none of its races waits.
     for (const [i, twin] of distinct.slice(0, scene.isSpare ? 2 : TWINS).entries())
-      this.#addRaces(scene, twin, 2 * i);
-    if (operation.retries) this.#addRaces(scene, choice, 1, true);
+      this.#addRaces(scene, twin, 2 * i, i > 0 ? profile : undefined);
+    if (operation.retries) this.#addRaces(scene, choice, 1, undefined, true);
     // Two that start together also race for what is no call, such as a file or a variable.
     for (const { fault, rank } of profile.requests
       .slice(0, 1)
@@ -228,8 +234,11 @@ export class Cases {
       this.#add(scene, "race", LAST_RANK, [gap.fault], { choice, thread: 1 });
   }
 
-  /** Thread 1 talks to another replica if there is one, and the thread after the last replica's to the first. */
-  #addRaces(scene: Scene, choice: Choice, extra: number, isRetry = false): void {
+  /**
+   * Thread 1 talks to another replica if there is one, and the thread after the last replica's to the first. Given the
+   * profile of the `partner`, the races that its calls make serializable come later.
+   */
+  #addRaces(scene: Scene, choice: Choice, extra: number, partner?: Profile, isRetry = false): void {
     const forMs = this.#holdOf([choice]);
     const gaps = this.#completed(
       gapsAt(scene.profile, forMs),
@@ -238,7 +247,11 @@ export class Cases {
       forMs,
       choice.operation.f,
     );
-    for (const { fault, rank } of spread(gaps))
+    const ranked = gaps.map(({ fault, rank }) => ({
+      fault,
+      rank: rank + (partner && isSerializable(scene.profile, fault, partner) ? SERIALIZABLE_RANK : 0),
+    }));
+    for (const { fault, rank } of spread(ranked))
       for (const thread of new Set([1, this.survey.replicas]))
         this.#add(scene, "race", rank + extra + (thread > 1 ? 8 : 0), [fault], { choice, thread, isRetry });
   }

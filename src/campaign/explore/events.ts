@@ -161,17 +161,37 @@ export function lastingFault(
 
 /** Whether two operations may touch the same data: a table, or any other service as a whole. */
 export function mayConflict(one: Profile, other: Profile): boolean {
-  const [own = [], its = []] = [one, other].map(({ calls }) =>
-    calls.flatMap(({ to, operation }) =>
-      /^(?:begin|start|commit|rollback)/i.test(operation)
-        ? []
-        : (operation
-            .toLowerCase()
-            .replace(/["`]/g, "")
-            .match(/(?<=\b(?:from|into|update|join) )(?!set\b)[\w.]+/g) ?? [to]),
-    ),
-  );
+  const [own = [], its = []] = [one, other].map(({ calls }) => calls.flatMap(dataOf));
   return own.length === 0 || its.length === 0 || own.some((each) => its.includes(each));
+}
+
+/**
+ * Whether the race at a gap is conflict serializable: the `partner` conflicts with the calls on at most one side of the
+ * gap, so that the data ends as in a serial run. The race may still differ by what no call shows, such as a variable.
+ */
+export function isSerializable({ calls }: Profile, gap: CallFault, partner: Profile): boolean {
+  const turn = turnOf(gap);
+  const held = calls.findIndex((call) => kindOfCall(call) === kindOfCall(gap) && call[turn] === gap.nth);
+  // Calls that overlap the held one may fall on either side.
+  if (calls[held]?.overlaps || calls[held + 1]?.overlaps) return false;
+  const done = turn === "reply" ? held + 1 : held;
+  return [calls.slice(0, done), calls.slice(done)].some(
+    (side) => !side.some((call) => partner.calls.some((other) => areInConflict(call, other))),
+  );
+}
+
+/** A call that names no table may touch all data of its service. */
+function areInConflict(one: Call, other: Call): boolean {
+  if (one.to !== other.to || !(one.mayWrite || other.mayWrite)) return false;
+  const [own, its] = [dataOf(one), dataOf(other)];
+  return own.some((name) => its.some((each) => name === each || [name, each].includes(one.to)));
+}
+
+/** The tables that a call names, or else its service. The bounds of a transaction touch nothing. */
+function dataOf({ to, operation }: Call): readonly string[] {
+  if (/^(?:begin|start|commit|rollback)/i.test(operation)) return [];
+  const text = operation.toLowerCase().replace(/["`]/g, "");
+  return text.match(/(?<=\b(?:from|into|update|join) )(?!set\b)[\w.]+/g) ?? [to];
 }
 
 function isInTransaction(calls: readonly Call[], position: number): boolean {

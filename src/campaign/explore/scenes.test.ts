@@ -234,3 +234,28 @@ it("holds and pauses calls whatever their first word", () => {
   );
   expect(tried).toEqual(expect.arrayContaining(["late-reply begin 2", "late-request select pay() 1"]));
 });
+
+it("runs the races that can differ before those that are serializable, and leaves none out", () => {
+  const { events } = explored({
+    add(_, call) {
+      for (const each of ["select from users", "select from items", "update items"]) call(each);
+    },
+    clear: (_, call) => call("delete from items"),
+  });
+  const races = events
+    .filter(
+      ({ during, faults }) =>
+        during.length === 2 && during[0].f !== during[1].f && faults[0].action !== "pause",
+    )
+    .filter(({ before }) => before.length === 0)
+    .map(({ faults: [{ action, operation }] }) => `${action} ${operation}`);
+  expect(races[0]).toBe("late-reply select from items");
+  expect(races.toSorted()).toEqual([
+    "late-reply delete from items",
+    "late-reply select from items",
+    "late-reply select from users",
+    "late-reply update items",
+    "late-request delete from items",
+    "late-request select from users",
+  ]);
+});
