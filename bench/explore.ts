@@ -4,8 +4,7 @@
  *   npm run bench -- explore [FOLDER[:SYSTEM]...] [--minutes 15] [--against CHECKOUT]
  *
  * It explores each project to the end or for so many CPU-minutes, and gives the memory of all processes on the way. The
- * built CHECKOUT does the same at the same time. The minutes are then real ones, since an older build gives no result
- * when it is interrupted. A first run also fills caches, such as that of a migrated database.
+ * built CHECKOUT does the same at the same time. A first run also fills caches, such as that of a migrated database.
  * Without a folder, it takes the starter service and a service in Django. `applications --directory` installs others.
  */
 import { spawn } from "node:child_process";
@@ -62,18 +61,18 @@ async function explore(
     "--jobs=1",
     "--keep-going",
     "--json",
-    `--budget=${values.against ? values.minutes : 1_000}m`,
+    "--budget=1000m",
     ...flags,
   ];
   const child = spawn(process.execPath, words, { cwd, stdio: ["ignore", "pipe", "pipe"] });
   const [output, memory, errors] = [text(child.stdout), [] as string[], [] as string[]];
   const limit = setInterval(() => {
-    if (values.against || cpuSeconds(treeOf(child.pid as number)) < 60 * Number(values.minutes)) return;
+    if (cpuSeconds(treeOf(child.pid as number)) < 60 * Number(values.minutes)) return;
     clearInterval(limit);
     child.kill("SIGINT");
   }, 2_000).unref();
   for await (const line of createInterface(child.stderr)) {
-    const [, trials] = /^(\d+) of \d+ trials/.exec(line) ?? [];
+    const [, trials] = /^(\d+) (?:cases?|of \d+ trials)/.exec(line) ?? [];
     if (trials === undefined) errors.push(line);
     else if (Number(trials) >= (MARKS[memory.length] ?? Infinity))
       memory.push(`${megabytesOf(child.pid as number)} MB after ${trials}`);

@@ -102,9 +102,9 @@ export class Comparison {
       .map(({ field }) => field);
   }
 
-  /** Whether any result has varied without faults. */
-  get hasVaried(): boolean {
-    return !this.#masks.isEmpty;
+  /** Whether any result has varied without faults, apart from times and the numbers of sequences. */
+  get hasRandom(): boolean {
+    return this.#masks.hasRandom;
   }
 
   normal(result: Result, { varying = [] }: Intended): Normal {

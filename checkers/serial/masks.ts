@@ -87,9 +87,10 @@ export class Masks {
     }
   }
 
-  /** Whether nothing has varied so far. */
-  get isEmpty(): boolean {
-    return this.#whole.size + this.#templates.size === 0;
+  /** Whether anything has varied that neither the clock nor a sequence explains. */
+  get hasRandom(): boolean {
+    const kinds = [...this.#templates.values()].flat().flatMap(({ kinds }) => kinds);
+    return this.#whole.size > 0 || kinds.some((kind) => kind === "token" || kind === "other");
   }
 
   /** Whether even the shape of the field varies. */

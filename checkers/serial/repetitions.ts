@@ -1,4 +1,8 @@
-/** Repeats a serial run with all that may vary without faults: the seed, the clock, the delays and the sequences. */
+/**
+ * Repeats a serial run with all that may vary without faults: the seed, the clock, the delays and the sequences. Each
+ * repetition costs a boot, so one that varies something else gets a seed of its own too. If it shows nothing new, that
+ * seed counts as tried.
+ */
 import { type Case, type Course, LONGEST_WAIT_MS } from "../../core/case.ts";
 import type { Comparison } from "./comparison.ts";
 import type { Cause } from "./masks.ts";
@@ -21,6 +25,8 @@ export interface Candidate extends Serial {
 /** It changes every digit of a time up to its minutes, and few beyond them. */
 const LATER_MS = 437_321;
 const SKIPPED = 1_000;
+/** The seeds that go with the other variations. A second delay has the next one. */
+const SEEDS = { skip: 2, delay: 3, variant: 4 };
 const DELAYS = [
   { stepMs: 1_234, settleMs: 1_234, slowerMs: 3 },
   { stepMs: 2_717, settleMs: 62_717, slowerMs: 8 },
@@ -51,8 +57,25 @@ export class Repetitions {
   /** Shows the numbers that come from the sequences of a database. */
   async skip(serial: Candidate): Promise<boolean> {
     if (!usesSql(serial) || !this.#isNew(serial, "skip")) return false;
-    await this.#learn(serial, serial.given, { skipped: SKIPPED });
+    // What the seed changes is masked by then, or else the run is repeated with the same seed.
+    const course = await this.#run(serial.given, { reseed: SEEDS.skip, skipped: SKIPPED });
+    const repetition = { course, order: serial.order };
+    const fields = this.#comparison.unmasked(serial, repetition);
+    this.#comparison.learn(serial, repetition, { skipped: SKIPPED }, fields);
+    if (!this.#showsNothing(serial, repetition, SEEDS.skip))
+      await this.#learn(serial, serial.given, { skipped: SKIPPED });
     return true;
+  }
+
+  /** A run of the same operations as `serial`, on other threads or with other waits. */
+  async variant(serial: Candidate, given: Case): Promise<Course> {
+    const { order } = serial;
+    const course = await this.#run(given, { reseed: SEEDS.variant });
+    const terms = { compared: order, intended: {} };
+    const isAlike =
+      this.#comparison.compare({ course, order }, serial, terms).mismatches.length === 0 &&
+      this.#showsNothing(serial, { course, order }, SEEDS.variant);
+    return isAlike ? course : this.#run(given);
   }
 
   /**
@@ -69,7 +92,7 @@ export class Repetitions {
         // What each turn of a timer changes is a duration too.
         ...(idleMs && { idleMs: Math.min(LONGEST_WAIT_MS, idleMs * (2 + i)) }),
       };
-      const course = await this.#run(given, { reseed: 3 + i, slowerMs });
+      const course = await this.#run(given, { reseed: SEEDS.delay + i, slowerMs });
       const candidate = { given, course, order: serial.order };
       this.#done.set(candidate, new Set(["delay", "skip", "seed 1", "seed 2"]));
       return candidate;
@@ -78,7 +101,7 @@ export class Repetitions {
     const first = await slower(0);
     const fields = comparison.unmasked(serial, first);
     comparison.learn(serial, first, {}, []);
-    if (fields.length === 0) return [];
+    if (this.#showsNothing(serial, first, SEEDS.delay)) return [];
     await this.reseed(serial, 2);
     const second = await slower(1);
     const others = [comparison.unmasked(serial, second), comparison.unmasked(first, second)];
@@ -90,6 +113,13 @@ export class Repetitions {
   async #learn(serial: Candidate, given: Case, conditions: Conditions): Promise<void> {
     const course = await this.#run(given, conditions);
     this.#comparison.learn(serial, { course, order: serial.order }, conditions);
+  }
+
+  /** Whether all that differs in a repetition is masked. If so, its seed counts as tried. */
+  #showsNothing(serial: Candidate, repetition: Serial, seed: number): boolean {
+    if (this.#comparison.unmasked(serial, repetition).length > 0) return false;
+    this.#isNew(serial, `seed ${seed}`);
+    return true;
   }
 
   #isNew(serial: Candidate, what: string): boolean {

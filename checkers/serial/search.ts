@@ -36,7 +36,7 @@ interface Ranked extends Outcome {
 
 /** A delay from which on it matters when an operation took effect. */
 const EXPIRING_MS = 5_000;
-/** How many other seeds a difference must outlast: more, if the service is seen to depend on chance or the clock. */
+/** How many other seeds a difference must outlast: more, if the service is seen to draw random values. */
 const [LEAST_SEEDS, MOST_SEEDS] = [4, 8];
 
 export class Search {
@@ -161,7 +161,7 @@ export class Search {
       if (this.#agrees()) return;
     }
     // What chance picks from a few values may well be the same for some seeds.
-    for (let seed = 2; seed <= (this.comparison.hasVaried ? MOST_SEEDS : LEAST_SEEDS); seed++) {
+    for (let seed = 2; seed <= (this.comparison.hasRandom ? MOST_SEEDS : LEAST_SEEDS); seed++) {
       const { candidate } = this.ranked()[0] as Ranked;
       if ((await repetitions.reseed(candidate, seed)) && this.#agrees()) return;
     }
@@ -232,7 +232,13 @@ export class Search {
       for (const given of variants(order.map((step) => this.step(step)))) {
         const key = JSON.stringify([order, given]);
         if (this.#candidates.has(key)) continue;
-        const candidate = { given, order, course: await this.specification.run(given) };
+        // How two operations interleave may depend on the seed, so their runs keep that of the case.
+        const plain =
+          order.length < 2 && [...this.#candidates.values()].find((each) => isSame(each.order, order));
+        const course = await (plain
+          ? this.#repetitions.variant(plain, given)
+          : this.specification.run(given));
+        const candidate = { given, order, course };
         this.#candidates.set(key, candidate);
         this.comparison.study(candidate);
         if (this.#agrees()) return true;

@@ -183,6 +183,42 @@ it("repeats a run until a rare variation shows", async () => {
   expect(await omitted(paged, "retried")).toContain("read.title: varying without faults");
 });
 
+describe("the seeds that a difference must outlast", () => {
+  /** The seed of each serial run of one write. */
+  const seedsOf = async (response: (world: World) => Json) => {
+    const seeds: number[] = [];
+    const boot: Boot = (world) => {
+      let n = 0;
+      const write = inTurn(
+        () => world.nextval(),
+        () => n++,
+        () => response(world),
+      );
+      seeds.push(world.seed);
+      return { write, read: () => n, doubled: inTurn(() => (n += 5), write) };
+    };
+    expect((await anomalyOf(boot, "doubled")).name).toBe("wrong state");
+    return seeds.filter((seed) => seed > 0).sort();
+  };
+
+  it("are four, with one run each, if only times vary", async () => {
+    expect(await seedsOf((world) => world.iso())).toEqual([1, 2, 3, 4]);
+  });
+
+  it("are eight if the service draws random values", async () => {
+    expect(await seedsOf((world) => world.token())).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+  });
+
+  it.each([1, 2, 3, 4])("explain a value that only seed %i shows", async (seed) => {
+    const boot: Boot = (world) => {
+      let shard = world.seed === seed ? 2 : 1;
+      const write = () => void world.nextval();
+      return { write, read: () => ({ shard, id: 1 }), retried: inTurn(() => (shard = 3), write) };
+    };
+    expect(await omitted(boot, "retried")).toContain("read.shard: varying without faults");
+  });
+});
+
 describe("the order of a list", () => {
   const rota =
     (also: (world: World, names: string[]) => unknown = () => {}): Boot =>
@@ -436,7 +472,7 @@ it("tries further seeds only for a difference that is not known yet", async () =
   const [[name, all], other, known] = [await boots(), await boots(() => false), await boots(() => true)];
   expect([other[0], known[0]]).toEqual([name, name]);
   expect(other[1]).toBeGreaterThanOrEqual(all);
-  expect(known[1]).toBeLessThanOrEqual(all - 7);
+  expect(known[1]).toBeLessThanOrEqual(all - 5);
 });
 
 it("learns what varies in a response that only the second order gives", async () => {

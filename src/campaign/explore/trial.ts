@@ -35,6 +35,8 @@ interface CaseTask {
   readonly raceFailsOn?: readonly Malfunction[] | undefined;
 }
 
+type CaseRun = Omit<Played, "cost">;
+
 /** What a run without operations shows. */
 export interface Survey {
   readonly operations: readonly Operation[];
@@ -110,21 +112,64 @@ async function runWhole(task: CaseTask, context: TrialContext): Promise<CaseObse
 }
 
 async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObservation> {
-  const plan = resolve(task.plan, context.project);
-  const given = plan.exploredCase as Case;
   const isKnown =
     task.known.length === 0
       ? undefined
       : (anomaly: Anomaly) => task.known.includes(kindOfDifference(anomaly));
-  const run = await play(plan, { ...context, isKnown });
-  const { test } = run;
-  const longer = longerWaits(given, run, test, task.idle);
-  if (longer)
-    return runCase({ ...task, plan: { ...task.plan, exploredCase: { ...given, ...longer } } }, context);
+  const { cost: _, ...run } = await play(resolve(task.plan, context.project), { ...context, isKnown });
+  return decided(task, run, context);
+}
+
+/** Follows a run of the case with those that its verdict still needs. */
+async function decided(task: CaseTask, run: CaseRun, context: TrialContext): Promise<CaseObservation> {
+  const longer = longerWaits(run, task.idle);
+  const seen = observed(task, run, context);
+  const isNew = hasNew(seen, task);
+  if (longer === undefined) return isNew ? kept(task, seen, run, context) : seen;
+  const exploredCase = { ...(run.test.plan.exploredCase as Case), ...longer };
+  const patient = { ...task, plan: { ...task.plan, exploredCase } };
+  if (!isNew) return runCase(patient, context);
+  const suspects = seen.violations.map(({ signature }) => signature);
+  context.suspect?.(suspects);
+  const outcome = await recorded(patient, run.test, context);
+  const shown = outcome.violations.map(({ signature }) => signature);
+  context.dismiss?.(suspects.filter((each) => !shown.includes(each)));
+  return outcome;
+}
+
+/** Runs a case that is likely to show a new difference straight into the store, which saves a boot. */
+async function recorded(
+  task: CaseTask,
+  earlier: Test<unknown>,
+  context: TrialContext,
+): Promise<CaseObservation> {
+  const test = { ...earlier, plan: resolve(task.plan, context.project) };
+  let run: CaseRun | undefined;
+  const stored = await context.keepIf(task.plan, (finished) => {
+    run = { ...finished, test };
+    const seen = observed(task, run, context);
+    return differs(seen) && hasNew(seen, task) && longerWaits(run, task.idle) === undefined;
+  });
+  if (stored === undefined) return decided(task, run as CaseRun, context);
+  return { ...observed(task, run as CaseRun, context), stored: locationOf(stored) };
+}
+
+function hasNew({ violations }: Observation, { known }: CaseTask): boolean {
+  return violations.some((each) => !known.includes(kindOf(each)));
+}
+
+/** Whether the comparison with serial runs has failed. */
+function differs({ violations }: Observation): boolean {
+  return violations.some(({ failure }) => failure.checker === SERIAL);
+}
+
+function observed(task: CaseTask, run: CaseRun, context: TrialContext): CaseObservation {
+  const { plan } = run.test;
+  const given = plan.exploredCase as Case;
   const { course, result } = run;
-  const { coverage: _, cost: __, ...uncovered } = run;
+  const { coverage: _, ...uncovered } = run;
   const aimed = result.faults.find(({ fault }) => fault === AT_CALL);
-  const seen: CaseObservation = {
+  return {
     ...observe(plan.workload, uncovered),
     features: [],
     isHit: (aimed === undefined ? 0 : hitsOf(aimed)) >= Math.min(2, given.faults.length),
@@ -133,8 +178,6 @@ async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObser
     ...(course && task.raceFailsOn && { malfunctioning: malfunctioningIn(course) }),
     ...(course && learnedFrom(course, run, task, context)),
   };
-  const isNew = seen.violations.some((each) => !task.known.includes(kindOf(each)));
-  return isNew ? kept(task, seen, run, context) : seen;
 }
 
 function kindOfDifference({ name, facts }: Anomaly): string {
@@ -145,15 +188,12 @@ function kindOfDifference({ name, facts }: Anomaly): string {
 async function kept(
   task: CaseTask,
   seen: CaseObservation,
-  { result, test }: Played,
+  { result, test }: CaseRun,
   context: TrialContext,
 ): Promise<CaseObservation> {
   const given = test.plan.exploredCase as Case;
   // Only the comparison may need more reads and writes to show what is wrong.
-  if (
-    given.after.length + given.reads.length > 0 &&
-    seen.violations.every(({ failure }) => failure.checker !== SERIAL)
-  ) {
+  if (given.after.length + given.reads.length > 0 && !differs(seen)) {
     const shorter = { ...task.plan, exploredCase: { ...given, ...BARE } };
     const bare = await runCase({ ...task, plan: shorter }, context);
     if (bare.stored !== undefined) return { ...bare, isBare: true };
@@ -169,7 +209,7 @@ async function kept(
 
 function learnedFrom(
   course: Course,
-  run: Played,
+  run: CaseRun,
   { idle }: CaseTask,
   context: TrialContext,
 ): Pick<CaseObservation, "survey" | "profile" | "sites"> {
@@ -195,12 +235,8 @@ function clocksOf({ clocks }: Run): Clocks {
 }
 
 /** Waiting costs CPU time, so a case first settles briefly. A difference counts only after the whole time. */
-function longerWaits(
-  given: Case,
-  { result }: Run,
-  { workload }: Test<unknown>,
-  idle: Idle,
-): Waits | undefined {
+function longerWaits({ result, test: { plan, workload } }: CaseRun, idle: Idle): Waits | undefined {
+  const given = plan.exploredCase as Case;
   const [anomaly] = result.verdicts.find(({ checker }) => checker === SERIAL)?.anomalies ?? [];
   const part = anomaly?.facts?.part;
   if (part === undefined) return undefined;
