@@ -86,7 +86,7 @@ function ofTutorial(
   protocol: "raft",
   ports: [8080],
   program: ({ name, nodes }) => ({
-    command: ["node", "built/main.mjs"],
+    command: ["node", new URL("built/main.mjs", import.meta.url).pathname],
     env: { NODE_ID: name, PEERS: nodes.flatMap((node) => (node.name === name ? [] : node.address + ":8080")).join() },
   }),
   clients: {
