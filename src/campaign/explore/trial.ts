@@ -8,7 +8,7 @@ import { AT_CALL, Case, type Course, isOutside, passingMs, type Step } from "../
 import type { Anomaly } from "../../../core/checker.ts";
 import { MALFUNCTIONS, type Malfunction } from "../../../core/error-kinds.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
-import { hitsOf } from "../../../core/result.ts";
+import { hitsOf, type RunResult } from "../../../core/result.ts";
 import type { Run, Test } from "../../../core/runner/run.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { kindOf, signatureOf } from "../../findings/violation.ts";
@@ -151,7 +151,15 @@ async function recorded(
     return differs(seen) && hasNew(seen, task) && longerWaits(run, task.idle) === undefined;
   });
   if (stored === undefined) return decided(task, run as CaseRun, context);
-  return { ...observed(task, run as CaseRun, context), stored: locationOf(stored) };
+  const seen = observed(task, run as CaseRun, context);
+  // If its replay has differed, the failure may have been chance.
+  const { result } = stored.result.nondeterminism ? await play(test.plan, context) : stored;
+  if (result.validity !== "invalid") throw vanished(stored.result, seen);
+  return { ...seen, stored: locationOf(stored) };
+}
+
+function vanished(result: RunResult, { summary }: Observation): Error {
+  return notRepeated(result, `two runs of one case differ: only the first was invalid (${summary})`);
 }
 
 function hasNew({ violations }: Observation, { known }: CaseTask): boolean {
@@ -199,11 +207,7 @@ async function kept(
     if (bare.stored !== undefined) return { ...bare, isBare: true };
   }
   const again = await context.keep(task.plan, result);
-  if (again.result.validity !== "invalid")
-    throw notRepeated(
-      again.result,
-      `two runs of one case differ: only the first was invalid (${seen.summary})`,
-    );
+  if (again.result.validity !== "invalid") throw vanished(again.result, seen);
   return { ...seen, stored: locationOf(again) };
 }
 
