@@ -253,3 +253,15 @@ it("tests only commits, and blames a new cell for its setting although its night
     err: expect.stringContaining("of a night is not in the history of HEAD"),
   });
 });
+
+it("gives a checkout its own path where a file names the work tree", async () => {
+  const history = new History(join(home, "absolute"));
+  const { top } = history;
+  const text = (path: string) => `node "${path}/é.mjs" ${top}-other /old${top}`;
+  const commit = history.commit("Name the program by its path", { "config.mjs": text(top) });
+  const scratch = new Scratch(new AbortController().signal, 60);
+  onTestFinished(() => scratch.close());
+  const target = join(scratch.path, "tree");
+  await checkOut(new Repository(top), commit, target, scratch);
+  expect(readFileSync(join(target, "config.mjs"), "utf8")).toBe(text(target));
+});

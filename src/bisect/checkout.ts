@@ -2,7 +2,7 @@
  * Checks a commit out into a repository of its own, which borrows the user's objects. Unlike `git worktree`, that leaves no
  * trace in the user's repository. Unlike a clone, it also has the commits that no ref leads to.
  */
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { textOf } from "../../cluster/files.ts";
 import { Repository } from "./repository.ts";
@@ -31,7 +31,20 @@ export async function checkOut(
   await git("clean", "--quiet", "-ffdx", "--exclude=node_modules");
   // A checkout that lacks an object leaves its file out, and may succeed all the same.
   await git("diff", "--quiet", "--diff-filter=D", "--ignore-submodules");
+  for (const file of source.filesWith(source.top, commit)) redirect(join(target, file), source.top, target);
   for (const { path, commit: its } of source.submodulesOf(commit))
     if (existsSync(join(source.top, path, ".git")))
       await checkOut(new Repository(join(source.top, path)), its, join(target, path), scratch);
+}
+
+/** A file that names the user's work tree by its absolute path would have that tested instead of the commit. */
+function redirect(file: string, top: string, target: string): void {
+  if (!lstatSync(file).isFile()) return;
+  const [from, to] = [top, target].map((path) => Buffer.from(path).toString("latin1")) as [string, string];
+  const path = new RegExp(`(?<![\\w.-])${from.replace(/\W/g, "\\$&")}(?![\\w.-])`, "g");
+  writeFileSync(
+    file,
+    readFileSync(file, "latin1").replace(path, () => to),
+    "latin1",
+  );
 }

@@ -78,6 +78,23 @@ export class Repository {
     return this.#fields("ls-files", "-z", "--", ...names.map((name) => `:(glob)**/${name}`));
   }
 
+  /** The text files of a commit that contain `text`. */
+  filesWith(text: string, commit: string): readonly string[] {
+    const found = this.#fields(
+      "grep",
+      "-I",
+      "-l",
+      "-z",
+      "--no-recurse-submodules",
+      "-F",
+      "-e",
+      text,
+      commit,
+      "--",
+    );
+    return found.map((entry) => entry.slice(commit.length + 1));
+  }
+
   has(commit: string, path: string): boolean {
     return git(this.top, ["cat-file", "-e", `${commit}:${path}`]).status === 0;
   }

@@ -92,3 +92,9 @@ it.each([
 ])("finds a bug %s", async (_, signs, good, wanted) => {
   expect((await blamed(signs, good, merged)).result).toBe(wanted);
 });
+
+it("blames the return of a bug on a branch, and not its first time", async () => {
+  const commits = [...line.slice(0, 9), branch([line[4]], "side")];
+  commits.push(branch([commits[8], commits[9]], "merge"));
+  expect((await blamed(".###.....##", 0, commits)).result).toBe("9");
+});

@@ -72,11 +72,16 @@ export async function search(
     const good = repository.newestOf(having("gone").filter(isBefore));
     const skipped = having("unknown").filter(isBefore);
     const isUntested = (commit: string): boolean => !steps.has(commit) && isBefore(commit);
+    // A bug that is gone on another branch may have been fixed before the two parted, and have come back since.
+    const forks = having("gone").flatMap((commit) => repository.mergeBase(commit, bad.commit) ?? []);
     // Untestable commits come in stretches, so those after them go first.
     const next =
       skipped.length >= MOST_SKIPS
         ? undefined
-        : ((good.length === 0 ? earlier.find(isUntested) : undefined) ??
+        : (forks.find(
+            (fork) => isUntested(fork) && !good.some((each) => repository.isAncestor(fork, each)),
+          ) ??
+          (good.length === 0 ? earlier.find(isUntested) : undefined) ??
           repository.midpoints([...good, ...skipped], bad.commit).find(isUntested) ??
           repository.midpoints(good, bad.commit).find(isUntested));
     if (next !== undefined) {

@@ -128,16 +128,44 @@ describe("a variation", () => {
     for (const { script } of all({ ...plan, availability: { outage: 6 } })) expect(script).toBe(plan.script);
   });
 
-  it("only lengthens the faults of a case, and also aims at the next call", () => {
+  it("only lengthens the faults of a case", () => {
     const fault = { action: "pause", from: "api", to: "db", operation: "GET", forMs: 1_000 };
-    const faults = all({ script: [], exploredCase: { faults: [fault] } }).map(
-      (each) => each.exploredCase.faults[0],
+    const [shortest, longest] = range(
+      all({ script: [], exploredCase: { faults: [fault] } }).map((each) => each.exploredCase.faults[0].forMs),
     );
-    const [shortest, longest] = range(faults.map(({ forMs }) => forMs));
-    expect([shortest >= 1_000, longest > 2_000, range(faults.map(({ nth }) => nth))]).toEqual([
-      true,
-      true,
-      [1, 2],
-    ]);
+    expect([shortest >= 1_000, longest > 2_000]).toEqual([true, true]);
+  });
+});
+
+describe("a case", () => {
+  const fault = { action: "late-reply", from: "api", to: "db", operation: "GET", nth: 1 };
+  const reproducer = { plan: { script: [], exploredCase: { faults: [fault] } }, failed: 8, runs: 8 };
+  /** `made` are the calls of the service, such as "GET 2", and a fault at `wrong` shows the bug. */
+  function presenceWith(made: string[], wrong?: string) {
+    const calls = made.map((each) => {
+      const [operation, nth] = each.split(" ");
+      return { from: "api", to: "db", turn: "reply", time: 0, operation, nth: Number(nth) };
+    });
+    const run = async ({ exploredCase }) => {
+      const aim = `${exploredCase.faults[0].operation} ${exploredCase.faults[0].nth}`;
+      const result = RESULTS[aim === wrong ? "bug" : made.includes(aim) ? "pass" : "vacuous"];
+      return { result, history, course: { calls, settled: 1 } };
+    };
+    return presenceOf([reproducer], labOf(String, { run }));
+  }
+
+  it("is there if its moment has moved behind other calls, or to another kind of call", async () => {
+    const gets = ["GET 1", "GET 2", "GET 3", "GET 4"];
+    expect(await presenceWith(["PING 1", ...gets], "GET 4")).toMatchObject({ state: "there", runs: 4 });
+    expect(await presenceWith([...gets, "MGET 1"], "MGET 1")).toMatchObject({ state: "there", runs: 5 });
+  });
+
+  it("is gone only after a pass at each other call too", async () => {
+    expect(await presenceWith(["GET 1", "SET 1", "SET 2"])).toMatchObject({ state: "gone", counted: 12 });
+  });
+
+  it("is gone after a fix that has replaced its call, but not if no call is left", async () => {
+    expect(await presenceWith(["INCR 1"])).toMatchObject({ state: "gone", counted: 11 });
+    expect(await presenceWith([])).toMatchObject({ state: "unknown", counted: 0 });
   });
 });

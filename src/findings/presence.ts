@@ -7,6 +7,7 @@ import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { reasonOf } from "../campaign/executor/executor.ts";
+import { otherAims } from "./aims.ts";
 import { passesNeeded, type Rate, type Reproducer, type StoredReproducer } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";
 
@@ -79,8 +80,10 @@ export function evidenceOf({ runs, counted, needed, rate, explored }: Evidence):
 }
 
 async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): Promise<Presence> {
-  const needed = passesNeeded(rate);
-  let [runs, fresh] = [0, 0];
+  let [runs, fresh, needed] = [0, 0, passesNeeded(rate)];
+  /** The other aims of a case that have yet to run, and the plans whose variations follow them. */
+  let aims: PlanInput[] = [];
+  let bases = [plan];
   const answer = (state: Presence["state"], rest: Pick<Presence, "why" | "failing"> = {}): Presence => ({
     ...{ state, runs, counted: passes + fresh, needed, rate },
     ...rest,
@@ -88,12 +91,19 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
   for (let i = 0; passes + fresh < needed || fresh === 0; i++) {
     const limit = lab.limit?.();
     if (limit !== undefined) return answer("unknown", { why: limit });
-    const varied = variationOf(plan, i && i + (lab.first ?? 0));
+    const varied = aims.shift() ?? variationOf(bases[i % bases.length] ?? plan, i && i + (lab.first ?? 0));
     const outcome = await attempt(varied, lab);
     if (outcome instanceof UsageError)
       return answer("unknown", { why: lab.limit?.() ?? `its plan cannot be run: ${reasonOf(outcome)}` });
     runs++;
     if (lab.shows(outcome, varied)) return answer("there", { failing: varied });
+    if (i === 0) {
+      const all = otherAims(plan, outcome.course);
+      // Earlier campaigns began with the same aims.
+      aims = all.slice(Math.max(0, passes - 1));
+      needed += all.length;
+      if (outcome.result.vacuous && all.length > 0) bases = all;
+    }
     const why = whyNoPass(outcome);
     if (why === undefined) fresh++;
     else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh) return answer("unknown", { why });

@@ -22,7 +22,7 @@ export function variationOf(plan: PlanInput, i: number): PlanInput {
   if (script === undefined || (availability?.outage ?? availability?.recovery) !== undefined) return seeded;
   // Any few variations in a row cover the range evenly.
   const position = (i * GOLDEN_RATIO) % 1;
-  if (exploredCase !== undefined) return ofCase(seeded, stretch(position), i);
+  if (exploredCase !== undefined) return ofCase(seeded, stretch(position));
   const factor = stretch(2 * position - 1);
   if (isTimed(plan)) return ofCalls(seeded, script, factor);
   const steps = (scriptSteps ?? script).map((step) => scaled(step, ["at", "wait", "duration"], factor));
@@ -62,19 +62,12 @@ function unhealedIn(calls: readonly Entry[]): string[] {
   return [...open];
 }
 
-/**
- * A case only gets longer, since a service may need all its time to settle. One in four aims at the next call of its
- * kind, in case the service has gained one.
- */
-function ofCase(plan: PlanInput, factor: number, i: number): PlanInput {
+/** A case only gets longer, since a service may need all its time to settle. */
+function ofCase(plan: PlanInput, factor: number): PlanInput {
   const given = Case.parse(plan.exploredCase);
   const longer = (ms: number): number =>
     ms <= BRIEF_MS ? ms : Math.min(LONGEST_MS, Math.round(ms * factor));
-  const faults = given.faults.map((fault) => ({
-    ...fault,
-    forMs: longer(fault.forMs),
-    nth: fault.nth + Number(i % 4 === 3),
-  }));
+  const faults = given.faults.map((fault) => ({ ...fault, forMs: longer(fault.forMs) }));
   const during = given.during.map((step) => (step.waitMs ? { ...step, waitMs: longer(step.waitMs) } : step));
   const timeout = plan.timeout === undefined ? undefined : Math.min(3_600, plan.timeout * factor);
   return { ...plan, ...(timeout && { timeout }), exploredCase: { ...given, faults, during } };

@@ -142,7 +142,7 @@ export class Loader extends Linker {
     if (this.main === "" && this.#guest.host.project !== undefined)
       return "; build the project, or correct the path";
     return this.main === ""
-      ? "; commands run in the node's directory, so give the file's absolute path"
+      ? "; commands run in the node's directory, so give the file's absolute path, as from import.meta.url"
       : "; install it, or replace it (--set modules.NAME=FILE)";
   }
 

@@ -35,8 +35,9 @@ const MOST_CPU_SECONDS = 600;
 /** How many runs are made on another backend than the finding's, where passes decide nothing. */
 const ELSEWHERE_TRIALS = 3;
 
+/** Also one that is cut short, so that its error names the store's findings. */
 export function isFindingId(text: string): boolean {
-  return /^f-[0-9a-f]{6}$/i.test(text);
+  return /^f-[0-9a-f]+$/i.test(text);
 }
 
 /** Its reproducers have passed the gate, and have the working tree's settings. Throws UsageError. */
