@@ -3,6 +3,7 @@ import { ASSERTIONS } from "../assertions/verdict.ts";
 import { type Anomaly, precedence } from "../checker.ts";
 import { fields } from "../history/fault-spans.ts";
 import type { Operation } from "../history/history.ts";
+import { probedIn } from "../history/probed.ts";
 import { CRASH, type NodeEnd, type RunResult } from "../result.ts";
 import type { Run } from "../runner/run.ts";
 
@@ -124,6 +125,12 @@ export function isUnasked(run: Pick<Run, "result" | "history">, failure: Failure
     failure.anomaly === "no progress" &&
     proofOf(run, failure).some(({ invokeTime, completeTime }) => completeTime === invokeTime)
   );
+}
+
+/** Whether a wrong response came only to the probes, whose operations are in neither the script nor the history. */
+export function isProbed({ result, history }: Pick<Run, "result" | "history">, failure: Failure): boolean {
+  const witness = LIVENESS.has(failure.checker) ? undefined : lastWitness(result, failure);
+  return witness !== undefined && witness === probedIn(history)?.event.index;
 }
 
 /** What one checker has found. */

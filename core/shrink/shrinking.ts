@@ -8,6 +8,7 @@ import {
   DURABILITY,
   type Failure,
   hasSymptom,
+  isProbed,
   isSeen,
   isUnasked,
   LIVENESS,
@@ -178,6 +179,8 @@ export class Shrinking {
     const { result } = known.run;
     const failure = sameFailure(failures, result);
     if (failure === undefined || isUnasked(known.run, failure)) return undefined;
+    // The probes call every operation, so they would stand in for those that tell this bug from another.
+    if (isProbed(known.run, failure) && !isProbed(this.best.run, this.best.failure)) return undefined;
     if (this.needsSymptom && !hasSymptom(result)) return undefined;
     if (this.#needsLoss && plan.faults.length > 0 && anomaliesOf(result, DURABILITY).length === 0)
       return undefined;

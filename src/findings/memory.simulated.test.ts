@@ -69,7 +69,7 @@ it("knows a finding as new, ongoing, accepted and gone, and hides no other of it
   const honest = readFileSync(record, "utf8");
   writeFileSync(record, honest.replaceAll('"workload":', '"modules":{"http":"./other.cjs"},"workload":'));
   const refused = await hunt([]);
-  expect(refused.status).toBe(0);
+  expect(refused.status).toBe(2);
   expect(refused.all.find((each) => each.id === id)).toMatchObject({ state: "gone" });
   expect(refused.all.find((each) => each.id !== id)).toMatchObject({
     state: "unconfirmed",
