@@ -144,8 +144,8 @@ it("keeps the findings in the journal of another release, and runs its other cas
   expect(resumed.coverage).toMatchObject({ cases: 1, operations: 0 });
 });
 
-it("refuses a system without services", async () => {
-  await expect(explore({ system: "raftkv", workload: "register" }, options())).rejects.toThrow(UsageError);
+it("refuses a system that is neither a service nor a store on several nodes", async () => {
+  await expect(explore({ system: "raftkv", nodes: 1 }, options())).rejects.toThrow(UsageError);
 });
 
 it("lets a second operation come before the poll of a quick worker", async () => {
