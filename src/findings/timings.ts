@@ -1,6 +1,7 @@
 /** The seeds and timings of a plan. A changed timeout moves a bug in time, so a plan is also run faster and slower. */
 import { BRIEF_MS, Case } from "../../core/case.ts";
 import { faultCall, spanNumberOf } from "../../core/history/fault-call.ts";
+import type { Json } from "../../core/history/op.ts";
 import { CONCLUDE, type PlanInput } from "../../core/plan.ts";
 import { isTimed } from "./reproducer.ts";
 
@@ -57,7 +58,7 @@ function unhealedIn(calls: readonly Entry[]): string[] {
     const { verb, fault } = faultCall(f);
     if (f === CONCLUDE || f === "heal-all") open.clear();
     else if (verb === "start") open.add(fault);
-    else if (verb === "heal" && spanNumberOf(value) === undefined) open.delete(fault);
+    else if (verb === "heal" && spanNumberOf(value as Json) === undefined) open.delete(fault);
   }
   return [...open];
 }
