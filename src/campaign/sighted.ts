@@ -22,7 +22,9 @@ const FOLLOWS: { readonly [state in SightingState]: readonly (SightingState | un
 
 export function sightedIn(result: TrialResult | Breakdown): Sighted | undefined {
   if (result.validity !== "invalid") return undefined;
-  return { signatures: result.violations.map(({ signature }) => signature), report: result.stored?.report };
+  // A worker of an earlier release has them elsewhere.
+  const { violations = [], stored } = result;
+  return { signatures: violations.map(({ signature }) => signature), report: stored?.report };
 }
 
 /**
