@@ -94,7 +94,7 @@ it.each([
 });
 
 it("blames the return of a bug on a branch, and not its first time", async () => {
-  const commits = [...line.slice(0, 9), branch([line[4]], "side")];
-  commits.push(branch([commits[8], commits[9]], "merge"));
-  expect((await blamed(".###.....##", 0, commits)).result).toBe("9");
+  const commits = [...line.slice(0, 11), branch([line[4]], "side")];
+  commits.push(branch([commits[10], commits[11]], "merge"));
+  expect((await blamed(".###.......##", 0, commits)).result).toBe("11");
 });

@@ -7,6 +7,8 @@ import { dirname, join } from "node:path";
 export type Files = { readonly [path: string]: string | null };
 
 const AUTHOR = ["-c", "user.name=A", "-c", "user.email=a@example.invalid", "-c", "commit.gpgSign=false"];
+/** Git's bisection breaks ties by hashes, so those must be the same in every run. */
+const DATE = "2020-01-01T00:00:00Z";
 
 export class History {
   readonly top: string;
@@ -20,6 +22,7 @@ export class History {
   git(...words: readonly string[]): string {
     return execFileSync("git", [...AUTHOR, ...words], {
       cwd: this.top,
+      env: { ...process.env, GIT_AUTHOR_DATE: DATE, GIT_COMMITTER_DATE: DATE },
       encoding: "utf8",
       stdio: "pipe",
     }).trim();
