@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 export type Files = { readonly [path: string]: string | null };
 
 const AUTHOR = ["-c", "user.name=A", "-c", "user.email=a@example.invalid", "-c", "commit.gpgSign=false"];
-/** Git's bisection breaks ties by hashes, so those must be the same in every run. */
+/** Git's bisection chooses among equally good commits by their hashes, so those must be the same in every run. */
 const DATE = "2020-01-01T00:00:00Z";
 
 export class History {
