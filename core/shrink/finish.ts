@@ -9,7 +9,7 @@ import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
 import { isRandom, makeConcrete } from "./concrete.ts";
 import { hasSymptom, isSeen, shows } from "./failure.ts";
 import { focus } from "./focus.ts";
-import { reduce, toScript } from "./reduce.ts";
+import { exceedsProof, reduce, toScript } from "./reduce.ts";
 import { LINGER, operationsOf, scripted } from "./script.ts";
 import { callsOf, SEEDS, type Shrinking, THINNED, TOLERABLE } from "./shrinking.ts";
 
@@ -46,7 +46,8 @@ export async function finish(shrinking: Shrinking, state: "given" | "reduced" | 
   await trigger(shrinking);
   await settle(shrinking);
   // Each run of services boots them all, and new times seldom make a call unnecessary.
-  if (shrinking.plan.services === undefined) await reduce(shrinking, SETTLED, "own");
+  if (shrinking.plan.services === undefined)
+    await reduce(shrinking, SETTLED, exceedsProof(shrinking) ? "many" : "own");
   await untangle(shrinking);
   await resetOptions(shrinking);
 }

@@ -23,8 +23,8 @@ import { variations } from "./variations.ts";
 
 /** How many seeds a step may try if it would remove everything. Smaller steps get fewer. */
 const WORTH = 40;
-/** The same in a readable script, where little is left to gain. Its faults identify the finding, so they get more. */
-const WORTH_IF_READABLE = { faults: 20, operations: 8 };
+/** The same in a readable script, where little is left to gain. */
+const WORTH_IF_READABLE = 20;
 const WORTH_IF_COSTLY = 2;
 /** The share of the budget that the seeds of one step may take, where runs are costly. */
 const STEP_SHARE = 1 / 20;
@@ -192,9 +192,10 @@ async function thinUnits(shrinking: Shrinking, kind: Kind, least: number, seeds:
   ];
   let left = units[kind].length;
   const fails = async (part: readonly Unit[]) => {
-    // With fewer operations than the proof has, another seed would hardly show the anomaly.
-    const isOnce = seeds === "own" || (kind === "operations" && part.length < provingCalls(shrinking).length);
-    const tries = isOnce ? 1 : Math.ceil((worthOf(shrinking, kind) * (left - part.length)) / left);
+    // A proof may get shorter, but no seed lets a single operation contradict itself.
+    const fewest = kind === "operations" ? Math.min(2, provingCalls(shrinking).length) : 0;
+    const isOnce = seeds === "own" || part.length < fewest;
+    const tries = isOnce ? 1 : Math.ceil((worthOf(shrinking) * (left - part.length)) / left);
     if (shrinking.isOver || !(await shrinking.acceptSeeds(joined([...rest, ...part]), tries))) return false;
     left = part.length;
     return true;
@@ -210,9 +211,16 @@ function provingCalls({ best: { plan, run, failure }, options }: Shrinking): Scr
   return (plan.script ?? []).filter((_, i) => proof.has(operations[i]));
 }
 
+/** Whether the script has operations besides those that prove its anomaly. */
+export function exceedsProof(shrinking: Shrinking): boolean {
+  const proof = provingCalls(shrinking);
+  const { script = [] } = shrinking.plan;
+  return proof.length > 0 && script.some((call) => call.thread !== undefined && !proof.includes(call));
+}
+
 /** A script of few calls runs quickly, unless each run has to boot services. */
-function worthOf({ plan, options, lastCost }: Shrinking, kind: Kind): number {
-  if (options.costly !== true) return callsOf(plan) <= READABLE ? WORTH_IF_READABLE[kind] : WORTH;
+function worthOf({ plan, options, lastCost }: Shrinking): number {
+  if (options.costly !== true) return callsOf(plan) <= READABLE ? WORTH_IF_READABLE : WORTH;
   if (callsOf(plan) > TOLERABLE || plan.services !== undefined) return WORTH_IF_COSTLY;
   return Math.max(WORTH_IF_COSTLY, Math.min(WORTH, STEP_SHARE / lastCost));
 }
