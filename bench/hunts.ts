@@ -1,11 +1,12 @@
 /**
  * How much blind hunts simulate until their first finding, with a strategy left out or with another build:
  *
- *   npm run bench -- hunts [PATTERN] [--without NAME,NAME] [--against CHECKOUT] [--seeds 1] [--budget 60]
+ *   npm run bench -- hunts [PATTERN] [--without NAME,NAME] [--against CHECKOUT] [--seeds 1] [--budget 60] [--nightly]
  *
  * PATTERN selects among the mistakes of `MISTAKES`, and the names are those of src/campaign/hunt/scheduler.ts. Each hunt
  * has `--budget` CPU-seconds. Each build has one warm process, which runs a plan only once, and neither stores
- * nor shrinks. CHECKOUT must be built. The gateway needs Debian's libraries for Go, as in gateway.ts.
+ * nor shrinks. CHECKOUT must be built. The gateway needs Debian's libraries for Go, as in gateway.ts. With `--nightly`, the
+ * mistakes of a project are its successive commits: each hunt recalls what the hunts of the earlier ones have kept.
  */
 import { execFileSync, fork } from "node:child_process";
 import { once } from "node:events";
@@ -20,7 +21,9 @@ import { hashLabel } from "../core/runtime/random.ts";
 import type { Engine } from "../src/campaign/engine.ts";
 import type { TrialContext, TrialKind } from "../src/campaign/executor/executor.ts";
 import type { Hunt } from "../src/campaign/hunt/campaign.ts";
+import type { Memory } from "../src/campaign/hunt/hunter.ts";
 import { SHARES } from "../src/campaign/hunt/scheduler.ts";
+import type { HuntTask } from "../src/campaign/hunt/trial.ts";
 import type { Project } from "../src/project/config.ts";
 import { buildGo } from "../src/project/testing/languages.ts";
 import { edit, FIX, MISTAKES as GATEWAY, REPLICAS } from "../src/verdicts/testing/gateway.ts";
@@ -92,18 +95,22 @@ const { values, positionals } = parseArgs({
     build: { type: "string" },
     seeds: { type: "string", default: "1" },
     budget: { type: "string", default: "60" },
+    nightly: { type: "boolean", default: false },
   },
 });
 const budget = Number(values.budget);
 const without = values.without?.split(",") ?? [];
 for (const name of without) if (!(name in SHARES)) throw new Error(`there is no strategy ${name}`);
+if (values.nightly && values.against) throw new Error("--nightly works only within one build");
 const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
+
+const NOTHING: Memory = { failing: [], useful: [] };
 
 /** Returns a function that hunts in the project of the working directory, with the modules of a build. */
 async function hunterOf(
   build: string,
   input: object,
-): Promise<(seed: number, leftOut?: string) => Promise<Took>> {
+): Promise<(seed: number, memory: Memory, leftOut?: string) => Promise<Took & { readonly kept: Memory }>> {
   const load = (file: string) => import(pathToFileURL(join(build, "dist/src", `${file}.js`)).href);
   const { hunts } = await load("campaign/hunt/campaign");
   const { findConfig, loadProject } = await load("project/load");
@@ -134,17 +141,19 @@ async function hunterOf(
     };
   }
 
-  return async (seed, leftOut) => {
+  return async (seed, memory, leftOut) => {
+    const failing: HuntTask["draft"][] = [];
     const took: Took = { runs: 0, events: 0, cpuSeconds: 0, isFound: false };
     const settings = { input: { system: project.systems[0]?.name, ...input }, seed, budget };
     const session = { project, store: join(home, "store"), notify() {} };
     const hunt: Hunt = hunts.open(settings, session, { started: "", shard: { index: 1, count: 1 } });
-    async function run(kind: TrialKind, task: { readonly plan: unknown }): Promise<unknown> {
+    async function run(kind: TrialKind, task: Pick<HuntTask, "plan"> & Partial<HuntTask>): Promise<unknown> {
       const key = JSON.stringify(task.plan);
       const played = results.get(key) ?? (await play(kind, task));
       results.set(key, played);
       for (const count of ["runs", "events", "cpuSeconds"] as const) took[count] += played[count];
       took.isFound = played.isFound;
+      if (played.isFound && task.draft) failing.push(task.draft);
       if (played.isFound) throw new Error("found");
       return JSON.parse(JSON.stringify(played.result));
     }
@@ -154,12 +163,19 @@ async function hunterOf(
       remaining: () => budget - took.cpuSeconds,
       record: (entry) => hunt.absorb(entry),
     } as Engine<Parameters<Hunt["absorb"]>[0]>;
+    for (const kind of values.nightly ? (["failing", "useful"] as const) : [])
+      hunt.hunter.recalled[kind].push(
+        ...memory[kind].filter(({ workload }) =>
+          hunt.hunter.space.workloads.some(({ name }) => name === workload),
+        ),
+      );
     hunt.start(engine);
     if (leftOut !== undefined) hunt.hunter.scheduler.strategies.delete(leftOut);
     while (!took.isFound && took.cpuSeconds < budget)
       await (hunt.next(engine) ??
         Promise.reject(new Error(JSON.stringify([...results.values()].at(-1)?.result))));
-    return took;
+    const useful = [...hunt.hunter.memory.useful, ...memory.useful];
+    return { ...took, kept: { failing: [...failing, ...memory.failing], useful } };
   };
 }
 
@@ -194,6 +210,7 @@ try {
   symlinkSync(join(root, "node_modules"), join(home, "node_modules"));
   const hunts: Took[] = [];
   const variants = new Map<string, [Took, Took][]>();
+  const memories = new Map<string, Memory>();
   for (const { name, input, folder, prepare } of MISTAKES) {
     if (!new RegExp(positionals[0] ?? "").test(name)) continue;
     const copy = mkdtempSync(join(home, "project-"));
@@ -205,11 +222,13 @@ try {
     for (const given of values.seeds.split(",")) {
       // With one seed for all mistakes, their hunts would begin with the same plans, and be no independent samples.
       const seed = hashLabel(Number(given), name);
-      const own = await hunt(seed);
+      const memory = memories.get(`${folder} ${given}`) ?? NOTHING;
+      const own = await hunt(seed, memory);
+      if (values.nightly) memories.set(`${folder} ${given}`, own.kept);
       console.log(`${name}, seed ${seed}: ${describe(own)}`);
       hunts.push(own);
       for (const leftOut of without) {
-        const [variant, other] = [`without ${leftOut}`, await hunt(seed, leftOut)];
+        const [variant, other] = [`without ${leftOut}`, await hunt(seed, memory, leftOut)];
         variants.set(variant, [...(variants.get(variant) ?? []), [own, other]]);
         if (other.events !== own.events) console.log(`  ${variant}: ${describe(other)}`);
       }
