@@ -43,6 +43,8 @@ export interface Engine<Entry> {
 export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs {
   /** The number of seconds after which no new trial starts, and running ones are given up. */
   readonly budget?: number | undefined;
+  /** Whether its first finding ends it. */
+  readonly endsAtFinding?: boolean;
   readonly tally: Tally;
   /** Called after the existing journal has been folded into the ledger. */
   start?(engine: Engine<Entry>): void;
@@ -139,7 +141,11 @@ export async function conduct<Entry, Outcome>(
   ];
   let spent: Spent;
   try {
-    session.notify({ kind: "started", resume: journal?.resume });
+    session.notify({
+      kind: "started",
+      resume: journal?.resume,
+      endsAtFinding: campaign.endsAtFinding === true,
+    });
     campaign.start?.(engine);
     await untilAborted(() => executor.saturate(step), session.signal);
     spent = engine.spent();

@@ -40,7 +40,7 @@ export interface Session<Own = never> {
 export type CampaignEvent =
   | { readonly kind: "warning"; readonly message: string }
   /** Trials begin. `resume` is the command that continues them, if they are recorded. */
-  | { readonly kind: "started"; readonly resume: string | undefined }
+  | { readonly kind: "started"; readonly resume: string | undefined; readonly endsAtFinding?: boolean }
   | ({ readonly kind: "progress" } & Progress)
   /**
    * A trial shows violations that are new, each as "checker: anomaly". They are confirmed once a stored run has them,

@@ -2,6 +2,7 @@
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { loadProject, type Sources } from "../project/load.ts";
+import { holdReports } from "../run/held-reports.ts";
 import { type Assignment, type Completion, type Refusal, runTrial } from "./executor/threads.ts";
 import { trialKinds } from "./trial-kinds.ts";
 import { zooTrial } from "./zoo/trial.ts";
@@ -21,6 +22,8 @@ export default async function work(
 ): Promise<Completion> {
   const deadline = new AbortController();
   if (task.mayAbort) task.port?.once("message", () => deadline.abort());
+  // The parent renders them.
+  if (task.holdsReports) holdReports();
   project ??= await loadProject(task.sources);
   return runTrial(task, [...trialKinds, zooTrial], project, {
     signal: task.mayAbort ? deadline.signal : undefined,

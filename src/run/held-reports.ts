@@ -14,6 +14,10 @@ export function holdReports(): void {
   held ??= new Map();
 }
 
+export function areReportsHeld(): boolean {
+  return held !== undefined;
+}
+
 /** Keeps `render` in place of an earlier one for this file. Returns false if reports are not held. */
 export function hold(file: string, render: Render): boolean {
   return held?.set(file, render) !== undefined;

@@ -4,7 +4,10 @@ import { availableParallelism } from "node:os";
 import { MessageChannel } from "node:worker_threads";
 import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { areReportsHeld } from "../../run/held-reports.ts";
 import { placeIn } from "../../run/resolve.ts";
+import { storeReport } from "../../run/run-report.ts";
+import { RunDirectory } from "../../store/run-directory.ts";
 import type { Session } from "../session.ts";
 import type { Sighted } from "../sighted.ts";
 import { beforeDeadline } from "./deadline.ts";
@@ -90,8 +93,7 @@ export async function openExecutor(
   const lanes = new Lanes(jobsIn(session, needs), needs.overlaps === true && !isShared(session, needs));
   const runtime = needs.isTimed ? "child_process" : "worker_threads";
   const pool = sources && workerPool(TRIAL_WORKER, lanes.count, runtime);
-  const run = (kind: TrialKind, task: unknown, report: Line["report"]): Promise<Completion> => {
-    const assignment: Assignment = { kind: kind.name, task, store };
+  const run = (assignment: Assignment, kind: TrialKind, report: Line["report"]): Promise<Completion> => {
     if (pool === undefined) return runTrial(assignment, [kind], project, { signal: deadline, report });
     // A port cannot be sent to another process.
     if (needs.isTimed && deadline === undefined) return pool.run({ ...assignment, sources });
@@ -116,11 +118,17 @@ export async function openExecutor(
         else if (state !== "checking") sight(state);
         else if (needs.overlaps) release();
       };
+      const holdsReports = pool !== undefined && areReportsHeld();
       const trial = limited(
-        () => run(kind, task, report).catch(rethrow),
+        () => run({ kind: kind.name, task, store, holdsReports }, kind, report).catch(rethrow),
         () => PATIENCE_MS[isHolding ? "holding" : "usual"],
       );
-      return JSON.parse((await trial.finally(release)).result);
+      const { result, kept } = await trial.finally(release);
+      for (const { path, repeat } of holdsReports ? kept : []) {
+        const directory = RunDirectory.find(path);
+        if (directory !== undefined) await storeReport(directory, project, { command: repeat });
+      }
+      return JSON.parse(result);
     },
     saturate: (step) => lanes.saturate(step),
     cpuSeconds: cpuClock(),

@@ -18,6 +18,8 @@ export interface Assignment {
   readonly task: unknown;
   /** Where runs are kept. */
   readonly store: string;
+  /** Whether those runs get only an interim report. */
+  readonly holdsReports?: boolean;
 }
 
 /** The message that a thread sends back. */

@@ -66,7 +66,7 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
   readonly #session: Session;
   readonly #scope: Scope;
   readonly #explorer: CaseSource;
-  readonly #keepsGoing: boolean;
+  readonly endsAtFinding: boolean;
   /** The most cases that run. */
   readonly #trials: number;
   readonly #sightings = new Sightings();
@@ -99,7 +99,7 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
       retest: ({ plans: [plan] }) =>
         (plan?.exploredCase ?? plan?.scriptSteps) === undefined ? undefined : { given: input, counts: false },
     };
-    this.#keepsGoing = keepGoing || hasAccepted(this.#scope);
+    this.endsAtFinding = !keepGoing && !hasAccepted(this.#scope);
   }
 
   get tally(): Tally {
@@ -114,7 +114,7 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
   }
 
   next(engine: Engine<CaseEntry>): Promise<void> | undefined {
-    if (this.#refusal !== undefined || (this.#counts.invalid > 0 && !this.#keepsGoing)) return undefined;
+    if (this.#refusal !== undefined || (this.#counts.invalid > 0 && this.endsAtFinding)) return undefined;
     if (this.#cases + this.#running >= this.#trials) return undefined;
     const begun = this.#explorer.next(
       engine,
@@ -146,7 +146,7 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
     const wasInterrupted = isInterrupted(this.#session);
     const limit = this.#cases >= this.#trials ? "trials" : "budget";
     const reason = fails ? undefined : wasInterrupted ? INTERRUPTED : this.#explorer.doubt(limit);
-    const hasStopped = this.#counts.invalid > 0 && !this.#keepsGoing;
+    const hasStopped = this.#counts.invalid > 0 && this.endsAtFinding;
     const end = wasInterrupted ? "interruption" : hasStopped ? "finding" : limit;
     const runs = this.#explorer.finished.flatMap(({ result }) =>
       result.validity === "broken" ? [] : result,

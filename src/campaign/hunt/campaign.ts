@@ -141,7 +141,7 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   readonly overlaps: boolean;
   readonly hunter: Hunter;
   readonly #scope: Scope;
-  readonly #keepsGoing: boolean;
+  readonly endsAtFinding: boolean;
   readonly #session: Session<HuntEvent>;
   readonly #corpus: StoredCorpus | undefined;
   readonly #recalled: number;
@@ -161,7 +161,7 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     // A hunt that ends at its first finding would have begun a trial that it no longer needs.
     this.overlaps = !space.deterministic && settings.keepGoing === true;
     this.#scope = huntScope(settings, space, origin);
-    this.#keepsGoing = settings.keepGoing || hasAccepted(this.#scope);
+    this.endsAtFinding = !settings.keepGoing && !hasAccepted(this.#scope);
     this.#session = session;
     this.#planned = trials && shareOf(trials, origin.shard);
     this.#corpus = corpus ? new StoredCorpus(space, session) : undefined;
@@ -219,7 +219,7 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
 
   next(engine: Engine<Entry>): Promise<void> | undefined {
     const { ledger } = this.hunter;
-    const isFound = !this.#keepsGoing && ledger.trials.invalid > 0;
+    const isFound = this.endsAtFinding && ledger.trials.invalid > 0;
     const isHopeless = ledger.trials.broken === ledger.total && ledger.total >= HOPELESS;
     const isDrawn = ledger.total + this.#open.tasks.size >= (this.#planned ?? Infinity);
     if (isFound || isHopeless || isDrawn) return undefined;
@@ -241,7 +241,8 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     });
     const unseen = result.validity === "invalid" ? ledger.sightings.unseen(result.violations) : [];
     engine.record({ trial, result, ...engine.spent() });
-    const goesOn = this.#keepsGoing || (this.hunter.space.deterministic && this.#session.shrinkBudget !== 0);
+    const goesOn =
+      !this.endsAtFinding || (this.hunter.space.deterministic && this.#session.shrinkBudget !== 0);
     if (result.validity !== "invalid" || !goesOn || unseen.length === 0) return;
     const signatures = unseen.map(({ signature }) => signature);
     const { seconds } = engine.spent();

@@ -18,10 +18,19 @@ export interface Ended {
   readonly stderr: string;
 }
 
-export function faultline(words: readonly string[], cwd?: string, main = MAIN): Promise<Ended> {
+export function faultline(
+  words: readonly string[],
+  cwd?: string,
+  main = MAIN,
+  added: NodeJS.ProcessEnv = {},
+): Promise<Ended> {
   return new Promise((resolve) =>
-    execFile(process.execPath, [...V8_FLAGS, main, ...words], { cwd, env }, (error, stdout, stderr) =>
-      resolve({ status: error === null ? 0 : Number(error.code ?? -1), stdout, stderr }),
+    execFile(
+      process.execPath,
+      [...V8_FLAGS, main, ...words],
+      { cwd, env: { ...env, ...added } },
+      (error, stdout, stderr) =>
+        resolve({ status: error === null ? 0 : Number(error.code ?? -1), stdout, stderr }),
     ),
   );
 }

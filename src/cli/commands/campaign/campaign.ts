@@ -151,6 +151,8 @@ function listener(
     // The review stores and shrinks runs, and its summary comes before their reports.
     else if (event.kind === "stopped") holdReports();
     else if (event.kind === "started") {
+      // A campaign that goes on may take hours, in which its reports are opened or its process is killed.
+      if (event.endsAtFinding) holdReports();
       deaf();
       deaf = abortOnSignal(interruption);
       // This is printed at the start, since a process that is killed cannot print it.

@@ -1,8 +1,9 @@
 /** `faultline hunt` and `zoo --blind`, through the built command line. */
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { split } from "shlex";
 import { afterAll, expect, it } from "vitest";
 import { faultline, started } from "../../../compatibility/testing/command-line.ts";
@@ -10,19 +11,24 @@ import { init } from "../../../project/testing/folder.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-hunt-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
-const call = (line: string) => faultline(split(line), home);
+const call = (line: string, env = {}) => faultline(split(line), home, undefined, env);
+const COUNTER = fileURLToPath(new URL("../../../docs/testing/counter.cjs", import.meta.url));
 
 it("finds a bug of a user's system, with a line that repeats it, and shrinks it", async () => {
   await init(home, "simulated");
   const hunted = await call(
     "hunt --set bug=true --seed 1 --trials 99 --jobs 1 --shrink-budget 1 --verbose --json hunt.json",
+    { NODE_OPTIONS: `--require "${COUNTER}"`, COUNTS_FILE: join(home, "counts") },
   );
   expect(hunted).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(/Shrunk.*INVALID {2}1 new finding.*F-\w+ new: .*linearizable/s),
   });
   const [{ stored, shrunk }] = JSON.parse(readFileSync(join(home, "hunt.json"), "utf8")).findings;
-  expect([stored, shrunk].map(({ report }) => existsSync(join(home, report)))).toEqual([true, true]);
+  // Each of the two reports is whole, and was rendered once.
+  for (const { report } of [stored, shrunk])
+    expect(readFileSync(join(home, report), "utf8")).not.toContain("The whole report replaces this page");
+  expect(readFileSync(join(home, "counts"), "utf8").match(/"kind":"report"/g)).toHaveLength(2);
   expect(await call(`${stored.repeat.replace("npx faultline ", "")} --shrink-budget 0`)).toMatchObject({
     status: 1,
   });
