@@ -3,10 +3,10 @@
  * repetition costs a boot, so one that varies something else gets a seed of its own too. If it shows nothing new, that
  * seed counts as tried.
  */
-import { type Case, type Course, LONGEST_WAIT_MS } from "../../core/case.ts";
+import { type Attempts, type Case, type Course, LONGEST_WAIT_MS } from "../../core/case.ts";
 import type { Comparison } from "./comparison.ts";
 import type { Cause } from "./masks.ts";
-import { type Serial, usesSql } from "./results.ts";
+import { lastOf, type Serial, usesSql } from "./results.ts";
 
 /** How a run differs from the plan of its case. */
 export interface Conditions extends Cause {
@@ -26,7 +26,9 @@ export interface Candidate extends Serial {
 const LATER_MS = 437_321;
 const SKIPPED = 1_000;
 /** The seeds that go with the other variations. A second delay has the next one. */
-const SEEDS = { skip: 2, delay: 3, variant: 4 };
+const SEEDS = { skip: 2, delay: 3, variant: 4, sample: 9 };
+/** How many reads each round of a sample has. */
+const SAMPLED_READS = 100;
 const DELAYS = [
   { stepMs: 1_234, settleMs: 1_234, slowerMs: 3 },
   { stepMs: 2_717, settleMs: 62_717, slowerMs: 8 },
@@ -108,6 +110,30 @@ export class Repetitions {
     const varying = fields.filter((field) => others.every((each) => each.includes(field)));
     comparison.learn(serial, second, {}, varying);
     return [first, second];
+  }
+
+  /**
+   * Shows what the reads of these functions return only now and then, by repeating them in one run. A value must come
+   * back to count, since a read may also change what the next one returns.
+   */
+  async sample(serial: Candidate, functions: readonly string[]): Promise<void> {
+    const { given, order } = serial;
+    const reads = given.reads.filter(({ f }) => functions.includes(f));
+    if (reads.length === 0) return;
+    const length = Math.ceil(SAMPLED_READS / reads.length);
+    const repeated = { ...given, reads: Array.from({ length }, () => reads).flat() };
+    const course = await this.#run(repeated, { reseed: SEEDS.sample });
+    const succeeded = (round: readonly Attempts[]): boolean =>
+      round.filter((attempts) => lastOf(attempts).type === "ok").length === reads.length;
+    const samples = Array.from({ length }, (_, i) => i * reads.length)
+      .map((from) => course.reads.map((round) => round.slice(from, from + reads.length)))
+      .filter((rounds) => rounds.every(succeeded))
+      .map((rounds) => ({ order, course: { ...course, reads: rounds } }));
+    const differing = samples.map((each) => this.#comparison.unmasked(serial, each));
+    for (const [i, fields] of differing.entries()) {
+      const passing = fields.filter((field) => differing.slice(i).some((later) => !later.includes(field)));
+      if (passing.length > 0) this.#comparison.learn(serial, samples[i] as Serial, {}, passing);
+    }
   }
 
   async #learn(serial: Candidate, given: Case, conditions: Conditions): Promise<void> {

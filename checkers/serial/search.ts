@@ -5,11 +5,11 @@ import type { Json } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";
 import type { ListedOperation } from "../../core/workload.ts";
-import { Comparison, type Outcome, type Partly } from "./comparison.ts";
+import { Comparison, type Mismatch, type Outcome, type Partly } from "./comparison.ts";
 import { mayLeaveTraces } from "./declarations.ts";
 import { disclaimerIn } from "./disclaimers.ts";
 import { type Candidate, Repetitions, type Run } from "./repetitions.ts";
-import { lastOf, resultOf, type Serial } from "./results.ts";
+import { isRead, lastOf, resultOf, type Serial } from "./results.ts";
 import { isSame } from "./values.ts";
 
 type Listed = Pick<ListedOperation, "f" | "isRead" | "retries">;
@@ -165,6 +165,15 @@ export class Search {
       const { candidate } = this.ranked()[0] as Ranked;
       if ((await repetitions.reseed(candidate, seed)) && this.#agrees()) return;
     }
+    // A flag or a label that is rarely drawn may well be missing from all of those.
+    const { candidate, mismatches } = this.ranked()[0] as Ranked;
+    const mayBeDrawn = ({ result, actual }: Mismatch): boolean =>
+      isRead(result) && (this.comparison.hasRandom || ["boolean", "string"].includes(typeof actual));
+    if (mismatches.every(mayBeDrawn))
+      await repetitions.sample(
+        candidate,
+        mismatches.map(({ result }) => result.completion.f),
+      );
   }
 
   #agrees(): boolean {

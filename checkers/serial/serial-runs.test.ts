@@ -205,8 +205,8 @@ describe("the seeds that a difference must outlast", () => {
     expect(await seedsOf((world) => world.iso())).toEqual([1, 2, 3, 4]);
   });
 
-  it("are eight if the service draws random values", async () => {
-    expect(await seedsOf((world) => world.token())).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+  it("are eight if the service draws random values, and one for a sample of reads", async () => {
+    expect(await seedsOf((world) => world.token())).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
   });
 
   it.each([1, 2, 3, 4])("explain a value that only seed %i shows", async (seed) => {
@@ -216,6 +216,36 @@ describe("the seeds that a difference must outlast", () => {
       return { write, read: () => ({ shard, id: 1 }), retried: inTurn(() => (shard = 3), write) };
     };
     expect(await omitted(boot, "retried")).toContain("read.shard: varying without faults");
+  });
+});
+
+describe("a sample of reads", () => {
+  /** The fault sets a flag, which the `nth` read of a run without faults may have too. */
+  const flagged =
+    (isSet: (nth: number) => boolean): Boot =>
+    () => {
+      let [isHit, reads] = [false, 0];
+      return {
+        write: () => null,
+        read: () => ({ n: 1, flag: isSet(reads++) || isHit }),
+        hit: inTurn(() => (isHit = true), null),
+      };
+    };
+
+  it("explains a value that is rare without faults", async () => {
+    expect(
+      await omitted(
+        flagged((nth) => nth === 40),
+        "hit",
+      ),
+    ).toEqual(["read.flag: varying without faults"]);
+  });
+
+  it.each([
+    ["that only a fault brings about", () => false],
+    ["that many reads bring about for good", (nth: number) => nth >= 40],
+  ])("explains no value %s", async (_, isSet) => {
+    expect((await anomalyOf(flagged(isSet), "hit")).name).toBe("wrong state");
   });
 });
 
