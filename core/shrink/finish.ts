@@ -98,14 +98,21 @@ async function substitute(shrinking: Shrinking): Promise<boolean> {
   return false;
 }
 
-/** Removes the heals that do not matter, so that those faults last until the end of the run. */
+/**
+ * Removes the heals that do not matter, so that those faults last until the end of the run. A heal stays if its fault
+ * starts again: that would heal it too, where a reader cannot see it.
+ */
 async function thinHeals(shrinking: Shrinking): Promise<void> {
-  for (const call of shrinking.plan.script ?? [])
-    if (call.thread === undefined && (faultCall(call.f).verb === "heal" || call.f === IDLE))
+  const { script = [] } = shrinking.plan;
+  for (const [i, call] of script.entries()) {
+    const { verb, fault } = faultCall(call.f);
+    const isLast = verb === "heal" && script.slice(i).every(({ f }) => f !== `start-${fault}`);
+    if (call.thread === undefined && (isLast || call.f === IDLE))
       await shrinking.acceptSeeds(
         (shrinking.plan.script ?? []).filter((other) => other !== call),
         1,
       );
+  }
 }
 
 /**

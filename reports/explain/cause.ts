@@ -32,7 +32,7 @@ export function describeFaults({ faults, removed, repeated }: Cause): string[] {
 }
 
 function describeFault({ fault, with: having, without, isNeeded }: FaultEvidence): string {
-  if (without.runs === 0) return `May need ${fault}: the budget left no run to check that.`;
+  if (without.runs === 0) return `May need ${fault}: shrinking ended before it could check that.`;
   const runs = `fails in ${having.failed} of ${counted(having.runs, "run")} with it, and in ${without.failed} of ${without.runs} without`;
   if (having.failed + without.failed === 0)
     return `May need ${fault}: ${counted(having.runs + without.runs, "run")} with other seeds passed, with it or without.`;

@@ -179,7 +179,8 @@ function printRun(
 ): void {
   const { plan, result, failure, report, repeat } = shrunk;
   const name = pc.red(printable(`${failure.anomaly} (${failure.checker})`));
-  stdout.write(`${pc.bold("Shrunk")} to ${extent(plan)} in ${effort}: ${name}\n`);
+  const reached = plan.script === undefined ? "no further than" : "to";
+  stdout.write(`${pc.bold("Shrunk")} ${reached} ${extent(plan)} in ${effort}: ${name}\n`);
   const headlines = new Set([headlineOf(shrunk), ...(isVerbose() ? [result.summary] : [])]);
   const explanation = explanationOf(shrunk);
   if (explanation !== undefined && isExplainedLater) return;
