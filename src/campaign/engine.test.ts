@@ -108,6 +108,26 @@ it("reports a violation once as unconfirmed, once as dismissed, and once when a 
   ]);
 });
 
+it("warns of a suspicion that an interruption has left undecided", async () => {
+  const interruption = new AbortController();
+  const events: CampaignEvent[] = [];
+  const campaign = {
+    ...counting(1),
+    async next({ sight }: Engine<number>) {
+      sight({ signatures: ["open", "harmless"] });
+      sight({ signatures: ["harmless"], isDismissed: true });
+      interruption.abort();
+    },
+  };
+  const notify = (event: CampaignEvent) => void events.push(event);
+  await expect(conduct(campaign, { ...session, signal: interruption.signal, notify })).rejects.toThrow(
+    "interrupted",
+  );
+  expect(events.filter(({ kind }) => kind === "warning")).toMatchObject([
+    { message: expect.stringMatching(/^open was neither confirmed nor dismissed/) },
+  ]);
+});
+
 /** Gives a hunt of the built-in store an executor that does `run`, until no trial is due. */
 async function huntWith(run: () => Promise<unknown>, remaining = () => 1) {
   const settings = { input: { workload: "set", faults: [] }, seed: 1, keepGoing: true, corpus: false };

@@ -13,7 +13,7 @@ import { type Executor, OutOfTime } from "./executor/executor.ts";
 import { type Needs, openExecutor } from "./executor/open.ts";
 import { Interrupted, type Progress, type Tally } from "./progress.ts";
 import { isInterrupted, type Session } from "./session.ts";
-import { type Sighted, sightingReporter } from "./sighted.ts";
+import { type Sighted, SightingReporter } from "./sighted.ts";
 
 export interface Spent {
   readonly seconds: number;
@@ -95,7 +95,8 @@ export async function conduct<Entry, Outcome>(
   const deadline = Number.isFinite(campaign.budget) ? ending.signal : undefined;
   const seconds = (): number => before.seconds + (Date.now() - started) / 1_000;
   let isOver = false;
-  const sight = sightingReporter((event) => isOver || session.notify(event), seconds);
+  const sightings = new SightingReporter((event) => isOver || session.notify(event), seconds);
+  const sight = (sighted: Sighted): void => sightings.sight(sighted);
   const executor = await openExecutor(session, campaign, lineage, deadline, sight);
   const engine: Engine<Entry> = {
     executor,
@@ -109,7 +110,7 @@ export async function conduct<Entry, Outcome>(
       journal?.append(entry);
       campaign.absorb(entry);
       const sighted = campaign.sightingIn?.(entry);
-      if (sighted !== undefined) sight(sighted);
+      if (sighted !== undefined) sightings.record(sighted);
     },
   };
   const progress = (): Progress => {
@@ -149,6 +150,10 @@ export async function conduct<Entry, Outcome>(
     campaign.start?.(engine);
     await untilAborted(() => executor.saturate(step), session.signal);
     spent = engine.spent();
+    for (const signature of isInterrupted(session) || ending.signal.aborted ? sightings.undecided : []) {
+      const message = `${signature} was neither confirmed nor dismissed before the search ended, and is not in its verdict`;
+      session.notify({ kind: "warning", message });
+    }
   } finally {
     isOver = true;
     for (const timer of timers) clearInterval(timer);

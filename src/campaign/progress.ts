@@ -1,4 +1,5 @@
 /** The progress of a campaign, while it runs or when it is interrupted. */
+import { counted } from "../../reports/html/format.ts";
 
 /** Counts of trials. */
 export interface Tally {
@@ -41,10 +42,11 @@ export class Interrupted extends Error {
   readonly outcome: unknown;
 
   constructor(progress: Progress, resume: string | undefined, cause: unknown, outcome?: unknown) {
-    const { done, planned, invalid, seconds } = progress;
-    const trials = `${done}${planned === undefined ? "" : ` of ${planned}`} trials, ${invalid} invalid`;
+    const { done, planned, cases, invalid, seconds } = progress;
+    const trials = `${done}${planned === undefined ? "" : ` of ${planned}`} trials`;
+    const counts = `${cases === undefined ? trials : counted(cases, "case")}, ${invalid} invalid`;
     super(
-      `interrupted after ${Math.round(seconds)} s and ${trials}${resume ? `; resume with ${resume}` : ""}`,
+      `interrupted after ${Math.round(seconds)} s and ${counts}${resume ? `; resume with ${resume}` : ""}`,
       { cause },
     );
     this.progress = progress;

@@ -28,18 +28,39 @@ export function sightedIn(result: TrialResult | Breakdown): Sighted | undefined 
 }
 
 /**
- * Returns a function that reports each signature once in each of its states. Many cases may raise the same suspicion,
- * so one that was dismissed is reported again only if it is confirmed.
+ * Reports each signature once in each of its states. Many cases may raise the same suspicion, so one that was dismissed
+ * is reported again only if it is confirmed.
  */
-export function sightingReporter(
-  notify: (event: CampaignEvent) => void,
-  seconds: () => number,
-): (sighted: Sighted) => void {
-  const states = new Map<string, SightingState>();
-  return ({ signatures: all, report, isDismissed }) => {
+export class SightingReporter {
+  readonly #notify: (event: CampaignEvent) => void;
+  readonly #seconds: () => number;
+  readonly #states = new Map<string, SightingState>();
+  readonly #recorded = new Set<string>();
+
+  constructor(notify: (event: CampaignEvent) => void, seconds: () => number) {
+    this.#notify = notify;
+    this.#seconds = seconds;
+  }
+
+  /** The signatures that are unconfirmed, and which no finished trial has. */
+  get undecided(): string[] {
+    return [...this.#states].flatMap(([each, state]) =>
+      state === "unconfirmed" && !this.#recorded.has(each) ? each : [],
+    );
+  }
+
+  /** Reports what a running trial has seen. */
+  sight({ signatures: all, report, isDismissed }: Sighted): void {
     const state = isDismissed ? "dismissed" : report === undefined ? "unconfirmed" : "confirmed";
-    const signatures = [...new Set(all)].filter((each) => FOLLOWS[state].includes(states.get(each)));
-    for (const signature of signatures) states.set(signature, state);
-    if (signatures.length > 0) notify({ kind: "sighted", signatures, state, report, seconds: seconds() });
-  };
+    const signatures = [...new Set(all)].filter((each) => FOLLOWS[state].includes(this.#states.get(each)));
+    for (const signature of signatures) this.#states.set(signature, state);
+    if (signatures.length > 0)
+      this.#notify({ kind: "sighted", signatures, state, report, seconds: this.#seconds() });
+  }
+
+  /** Reports what a finished trial has seen. */
+  record(sighted: Sighted): void {
+    for (const signature of sighted.signatures) this.#recorded.add(signature);
+    this.sight(sighted);
+  }
 }

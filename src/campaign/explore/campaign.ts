@@ -106,7 +106,7 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
     const { finished, open } = this.#explorer;
     const { invalid, broken } = this.#counts;
     const done = finished.length;
-    return { done, planned: done + open.size, cases: done, invalid, broken };
+    return { done, planned: done + open.size, cases: this.#cases, invalid, broken };
   }
 
   sightingIn(entry: CaseEntry): Sighted | undefined {

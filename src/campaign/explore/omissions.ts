@@ -6,6 +6,7 @@ import { MALFUNCTIONS } from "../../../core/error-kinds.ts";
 import type { Omission } from "../../../core/scope.ts";
 import { kindOfCall } from "../../../core/wire/remote-calls.ts";
 import { clipped } from "../../../reports/explain/values.ts";
+import { cutShort, type End } from "../scope.ts";
 import type { Cases } from "./cases.ts";
 import { IN_A_ROW, LONG_MS } from "./events.ts";
 import type { Explorer, Finished, Subject } from "./explorer.ts";
@@ -16,7 +17,6 @@ import { LONGEST_PREFIX, MOST_SCENES } from "./scenes.ts";
 import { MOST_REPEATS, MOST_VALUES } from "./variants.ts";
 
 const HUNT = "faultline hunt";
-const BUDGET = "a larger --budget";
 const LONGEST_CALL = 60;
 
 /** These hold for every service. Cases wait for timers for at least `reachMs`. */
@@ -36,17 +36,16 @@ function boundsOf(reachMs: number): Omission[] {
 }
 
 /** Whole operations come first, then the bounds, and then single arguments and calls. */
-export function notTriedBy({ subjects }: Pick<Explorer, "subjects">): Omission[] {
+export function notTriedBy({ subjects }: Pick<Explorer, "subjects">, end: End = "budget"): Omission[] {
   const surveyed = subjects.flatMap(({ cases }) => cases ?? []);
   const others = subjects.filter(({ cases }) => cases === undefined);
   const reaches = surveyed.map(({ outside }) => outside.reachMs);
   return [
-    ...each(
+    ...cutShort(
       others.map(({ workload }) => `workload ${workload}`),
-      "not run",
-      BUDGET,
+      end,
     ),
-    ...surveyed.flatMap(operationsIn),
+    ...surveyed.flatMap((cases) => operationsIn(cases, end)),
     ...boundsOf(reaches.length > 0 ? Math.min(...reaches) : LONG_MS).map(fixed),
     ...surveyed.flatMap(argumentsIn),
     ...surveyed.flatMap(callsIn).map(fixed),
@@ -101,13 +100,12 @@ function errorsIn({ base }: Subject, finished: readonly Finished[]): Omission[] 
     : each(names, `only with a lock taken, or a call held for over ${BRIEF_MS} ms`, HUNT);
 }
 
-function operationsIn(cases: Cases): Omission[] {
+function operationsIn(cases: Cases, end: End): Omission[] {
   const { scenes, found } = cases;
   return [
-    ...each(
+    ...cutShort(
       those(cases, (operation) => !scenes.has(operation)),
-      "not run",
-      BUDGET,
+      end,
     ),
     ...failingIn({ cases }).map(({ operation, error = "" }) => ({
       what: operation.f,

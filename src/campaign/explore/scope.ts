@@ -35,7 +35,7 @@ export function scopeOfExplorer(explorer: Explored, end: End = "budget"): Scope 
           amount(open.size, "case").map((cases) => `at least ${cases}`),
           end,
         ),
-        ...notTriedBy(explorer),
+        ...notTriedBy(explorer, end),
       ],
     },
     scopeOfCases(finished),

@@ -51,7 +51,7 @@ export function exploreCell(cell: Cell, seed: number, session: Session, engine: 
   };
   return {
     key: keyOf({ cell: cell.id, seed }),
-    cases: () => explorer.finished.length,
+    cases: () => explorer.finished.filter(({ job }) => job.event !== undefined).length,
     done: explore(),
     soFar,
   };

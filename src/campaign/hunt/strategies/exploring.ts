@@ -30,7 +30,10 @@ export class Exploring {
 
   /** The cases that do not count as trials. */
   get passed(): number {
-    return this.#explorer?.finished.filter(({ result }) => result.validity !== "invalid").length ?? 0;
+    return (
+      this.#explorer?.finished.filter(({ job, result }) => job.event && result.validity !== "invalid")
+        .length ?? 0
+    );
   }
 
   /** A hunt of `most` trials gets as many cases. */
