@@ -240,3 +240,10 @@ describe("the size of trials", () => {
     expect(new Hunter(space, 2, memory).next().plan).toEqual({ ...plan, bootSeed: 7 });
   });
 });
+
+it("counts no pass of release 0.4.0 that began at a snapshot, but keeps such a failure", () => {
+  const hunter = new Hunter(spaceFor(), 1);
+  const results = [{}, { branching: "used" }, { branching: "used", ...failing("lost") }];
+  play(hunter, results.length, (_, i) => results[i]);
+  expect(hunter.ledger.trials).toMatchObject({ valid: 1, unknown: 1, invalid: 1 });
+});
