@@ -10,7 +10,15 @@ const FOLDERS = ["checkers", "cluster", "core", "nemesis", "reports", "src", "sy
 /** The checks that are commands in `.ci/run`. Each other check is a file of system tests. */
 export const STEPS: readonly string[] = ["lint", "types", "unit", "zoo"];
 /** What `.ci/install` fetches for the files that need it. The gate has no such file. */
-export const DOWNLOADS: readonly string[] = ["compose", "daemons", "etcd35", "gallery", "gopath", "nodes"];
+export const DOWNLOADS: readonly string[] = [
+  "compose",
+  "daemons",
+  "etcd35",
+  "etcdnew",
+  "gallery",
+  "gopath",
+  "nodes",
+];
 /** Besides those, a file may need idle cores, because it measures time. */
 const NEEDS = [...DOWNLOADS, "idle"];
 
