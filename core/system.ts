@@ -7,6 +7,7 @@ import type { Endpoint } from "./endpoint.ts";
 import type { Nanos, NodeId, Process } from "./history/op.ts";
 import { type Plan, PlanFields, type PlanInput, parse } from "./plan.ts";
 import type { Network, Runtime } from "./runtime/runtime.ts";
+import { parsePlanWith } from "./script/play.ts";
 import type { ServiceAddresses } from "./services.ts";
 
 /** What a client needs to reach exactly one node. */
@@ -148,6 +149,6 @@ const LooseFields = PlanFields.loose();
 
 /** Fills in every default of an input that was validated before. Throws UsageError. */
 export function completePlan(input: PlanInput, system: SystemBase): Plan {
-  const fields = parse(LooseFields, { ...input, system: system.name }, "plan");
+  const fields = parsePlanWith(LooseFields, { ...input, system: system.name }, "plan");
   return { ...fields, [system.name]: optionsOf(system, input) } as unknown as Plan;
 }

@@ -2,15 +2,8 @@
 
 import { z } from "zod";
 import type { Fault } from "../core/fault.ts";
-import {
-  CONCLUDE,
-  PlanFields,
-  type PlanInput,
-  type Plan as PlanValue,
-  parse,
-  ScriptedCall,
-} from "../core/plan.ts";
-import { isByRoles } from "../core/script/steps.ts";
+import { PlanFields, type PlanInput, type Plan as PlanValue } from "../core/plan.ts";
+import { parsePlanWith } from "../core/script/play.ts";
 import { drawSwarm } from "../core/search/swarm.ts";
 import { faults } from "../nemesis/index.ts";
 import { EtcdOptions } from "./etcd/options.ts";
@@ -36,32 +29,15 @@ const anyOptions = z.record(z.string(), z.json()).optional();
  * const plan = parsePlan(JSON.parse('{ "workload": "set", "nodes": 3 }'));
  */
 export function parsePlan(given: unknown, source = "plan"): Plan {
-  const value = withSteps(given, source);
-  const { system, script, services } = Object(value) as { readonly [field: string]: unknown };
-  // Only the first invalid call is reported: an error for each of a million calls would fill the heap.
-  const wrong = Array.isArray(script)
-    ? script.findIndex((call) => !ScriptedCall.safeParse(call).success)
-    : -1;
-  if (wrong >= 0)
-    parse(PlanFields.pick({ script: true }), { script: (script as unknown[]).slice(0, wrong + 1) }, source);
+  const { system, services } = Object(given) as { readonly [field: string]: unknown };
   const name = typeof system === "string" ? system : "raftkv";
   // Maelstrom's nodes need no addresses, and its tests have dozens of them. Services have a limit of their own.
   const schema = schemaFor(name, name === "maelstrom" || services !== undefined);
-  const plan = parse(schema, value, source) as Plan;
+  const plan = parsePlanWith(schema, given, source) as Plan;
   if (name in Plan.shape) return plan;
   for (const other of BUILTIN_OPTIONS)
-    if ({ ...Object(value) }[other] === undefined) hide(plan, other, plan[other]);
+    if ({ ...Object(given) }[other] === undefined) hide(plan, other, plan[other]);
   return plan;
-}
-
-const ByRoles = z.object({ script: PlanFields.shape.scriptSteps });
-
-/** Moves a script by roles to `scriptSteps`, since released programs rely on each call of a plan's `script` having a time. */
-function withSteps(value: unknown, source: string): unknown {
-  const { script, scriptSteps: steps } = Object(value) as { readonly [field: string]: unknown };
-  if (!isByRoles(script) && (steps === undefined || script !== undefined)) return value;
-  const own = isByRoles(script) ? parse(ByRoles, { script }, source).script : steps;
-  return { ...Object(value), script: [{ at: 0, f: CONCLUDE }], scriptSteps: own };
 }
 
 /** zod compiles each new schema, which costs far more than parsing a plan. */

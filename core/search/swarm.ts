@@ -8,6 +8,7 @@ import type { Fault } from "../fault.ts";
 import type { Plan, PlanInput } from "../plan.ts";
 import { longestRoundTripMs, sizesFor } from "../regions.ts";
 import { type Random, seededRandom } from "../runtime/random.ts";
+import { playedFaults } from "../script/play.ts";
 import { completePlan } from "../system.ts";
 import { UsageError } from "../usage-error.ts";
 import { type SearchableSystem, type SwarmDraw, type SwarmHints, settingsOf, suits } from "./hints.ts";
@@ -97,7 +98,11 @@ export function drawSwarm(
   const causes = known
     .filter(({ name }) => drawn.includes(name))
     .flatMap(({ provokedBy }) => provokedBy ?? []);
-  const faults = [...new Set([...drawn, ...causes.filter((cause) => allowed.includes(cause))])];
+  // A script or a schedule needs all its faults, and the nodes and threads that it was written for.
+  const played = playedFaults(framed);
+  const faults = played
+    ? (fixed.faults ?? played)
+    : [...new Set([...drawn, ...causes.filter((cause) => allowed.includes(cause))])];
   const network = { ...drawNetwork(pick, fixed), codec: random.fork("codec").chance(0.1) };
   const given = settingsOf(fixed, name);
   return {
@@ -106,6 +111,7 @@ export function drawSwarm(
     rate: pick("rate", framed.services ? [10, 20, 20, 50] : [20, 50, 50, 100]),
     faultInterval: pick("fault-interval", [3, 5, 10]),
     timeout: drawTimeout(pick, network) + timeoutForRegions(framed),
+    ...(played && { nodes: framed.nodes, concurrency: framed.concurrency }),
     ...fixed,
     faults,
     network: { ...network, ...fixed.network },

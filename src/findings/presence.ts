@@ -20,6 +20,8 @@ export interface Lab {
   limit?(): string | undefined;
   /** The variation that follows the plan itself, so that the passes of several campaigns have different seeds. */
   readonly first?: number | undefined;
+  /** Whether variations have only another seed. */
+  readonly keepsTimings?: boolean | undefined;
 }
 
 /** What the runs of a reproducer have shown. */
@@ -91,7 +93,9 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
   for (let i = 0; passes + fresh < needed || fresh === 0; i++) {
     const limit = lab.limit?.();
     if (limit !== undefined) return answer("unknown", { why: limit });
-    const varied = aims.shift() ?? variationOf(bases[i % bases.length] ?? plan, i && i + (lab.first ?? 0));
+    const varied =
+      aims.shift() ??
+      variationOf(bases[i % bases.length] ?? plan, i && i + (lab.first ?? 0), lab.keepsTimings);
     const outcome = await attempt(varied, lab);
     if (outcome instanceof UsageError)
       return answer("unknown", { why: lab.limit?.() ?? `its plan cannot be run: ${reasonOf(outcome)}` });

@@ -1,7 +1,7 @@
 /** A reproducer: a plan that shows a finding, with how often it did so over seeds and timings. */
 import { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
-import { isByRoles } from "../../core/script/steps.ts";
+import { playOf } from "../../core/script/play.ts";
 import { Commit } from "../store/commit.ts";
 
 const count = z.int().min(0);
@@ -62,6 +62,6 @@ function lowShareOf({ failed, runs }: Rate): number {
 }
 
 /** Whether a plan is a script at fixed times, whose seconds and node names belong to one seed of one build. */
-export function isTimed({ script, scriptSteps, exploredCase }: PlanInput): boolean {
-  return script !== undefined && (scriptSteps ?? exploredCase) === undefined && !isByRoles(script);
+export function isTimed(plan: PlanInput): boolean {
+  return playOf(plan).kind === "calls";
 }

@@ -42,9 +42,8 @@ function isComposed({ compose, program, node, simulation, lockstep, places }: Sy
 /** The file gives the number of nodes. What is wrong with it is reported when the run is checked. */
 function withSize(input: PlanInput, system: SystemDefinition): PlanInput {
   if ((input.nodes ?? system.defaults?.nodes) !== undefined) return input;
-  const layout = unlessThrown(() =>
-    uniformLayout(system, completePlan({ ...system.defaults, ...input }, system)),
-  );
+  const plan = completePlan({ ...system.defaults, ...input }, system);
+  const layout = unlessThrown(() => uniformLayout(system, plan));
   return layout === undefined ? input : { ...input, nodes: layout.nodes.length };
 }
 

@@ -1,15 +1,12 @@
 /** Completes and checks the fields of a plan that say when faults start and how long they last. */
 import type { Plan, PlanInput } from "../../core/plan.ts";
-import { isByRoles } from "../../core/script/steps.ts";
+import { playedFaults, playOf } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
 /** A plan that names no faults has those of its steps. */
 export function withScheduledFaults(input: PlanInput): PlanInput {
-  const { faults, script, scriptSteps, faultSchedule } = input;
-  const stated = isByRoles(script) ? script : (scriptSteps ?? faultSchedule);
-  if (faults !== undefined || !Array.isArray(stated)) return input;
-  const names = stated.flatMap((entry) => (typeof entry?.fault === "string" ? entry.fault : []));
-  return { ...input, faults: [...new Set(names)] };
+  const faults = input.faults === undefined && playOf(input).kind !== "calls" && playedFaults(input);
+  return faults ? { ...input, faults } : input;
 }
 
 /** Throws UsageError if the times contradict each other. Returns a remark on each entry that is left out. */

@@ -92,3 +92,45 @@ it.each([["stale read"], [undefined]])(
     expect(await play({ broken: {}, anomaly }, "broken", ["stale read"])).toMatchObject({ code: 0 });
   },
 );
+
+describe("the timings of a scenario", () => {
+  const pause = { fault: "pause", target: "n1" };
+  /** A run fails if `length` finds a pause of over 4 s in its script. */
+  async function watched(file, length) {
+    const scenario = parseScenario({ failed: "20 of 20", ...file }, "a.yaml");
+    const lengths = new Set();
+    const run = async ({ script }) =>
+      lengths.add(length(script)) && runWith(length(script) > 4.000001 ? "crash" : "valid");
+    return { ...(await runForm(scenario, "right", scenario.settings, { run })), lengths };
+  }
+
+  it.each([
+    ["a duration", [{ ...pause, duration: 3 }, { wait: 4 }], ([a]) => a.duration],
+    ["waits and a heal", [pause, { wait: 1 }, { wait: 2 }, { heal: "all" }], ([, a, b]) => a.wait + b.wait],
+    ["the last wait", [pause, { wait: 3 }], ([, a]) => a.wait],
+    ["a condition", [pause, { until: "leader" }, { wait: 2 }], ([, , a]) => 2 + a.wait],
+    [
+      "steps at times",
+      [
+        { ...pause, at: 1 },
+        { heal: "pause", at: 4 },
+      ],
+      ([a, b]) => b.at - a.at,
+    ],
+    [
+      "calls",
+      [
+        { at: 1, f: "start-pause" },
+        { at: 4, f: "heal-pause" },
+      ],
+      ([a, b]) => b.at - a.at,
+    ],
+  ])("vary only if it asks, and within its limit, if a fault ends by %s", async (_, script, length) => {
+    expect(await watched({ script }, length)).toMatchObject({ code: 0, lengths: new Set([length(script)]) });
+    const limited = await watched({ script, varyTimings: true, maxFaultDuration: 4 }, length);
+    expect([limited.code, limited.lengths.size > 3]).toEqual([0, true]);
+    const free = await watched({ script, varyTimings: true }, length);
+    expect(free.code).toBe(1);
+    expect(free.variation).toMatch(/^seed \d, script\.\d\.\w+ [\d.]+ \(not \d\)/);
+  });
+});

@@ -4,6 +4,7 @@ import { exitCode } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { type Presence, presenceOf } from "../findings/presence.ts";
 import type { Rate } from "../findings/reproducer.ts";
+import { variationInWords } from "../findings/timings.ts";
 import { isNamed, type Violation, violationsOf } from "../findings/violation.ts";
 import { isDeterministic } from "../registry.ts";
 import type { FormName, Scenario } from "./scenario.ts";
@@ -27,7 +28,12 @@ export interface Outcome<R> {
   readonly plan: PlanInput;
   /** Missing if the form was only demonstrated. */
   readonly presence?: Presence;
+  /** How that plan differs from the scenario's, in words. */
+  readonly variation?: string | undefined;
 }
+
+/** What a scenario says about the runs that it takes. */
+export type Repetition = Partial<Pick<Scenario, "rate" | "varyTimings">>;
 
 const UNMEASURED: Rate = { failed: 0, runs: 0 };
 /** How often a form is demonstrated on real servers while it shows nothing. */
@@ -41,24 +47,24 @@ export async function runForm<R extends Run>(
   trials: Trials<R>,
 ): Promise<Outcome<R>> {
   if (scenario.isDemonstration) return demonstrate(scenario, form, plan, trials);
-  if (form === "right") return runRegression(plan, scenario.rate, trials);
-  const found = await search(plan, scenario.rate, trials, (run) => shownBy(scenario, run) !== undefined);
+  if (form === "right") return runRegression(plan, scenario, trials);
+  const found = await search(plan, scenario, trials, (run) => shownBy(scenario, run) !== undefined);
   return { ...found, code: departure(scenario, form, found.run) };
 }
 
-/** Runs the seeds and timings of a plan until one has any violation, or enough have passed for its `rate`. */
+/** Runs the variations of a plan until one has any violation, or enough have passed for its `rate`. */
 export async function runRegression<R extends Run>(
   plan: PlanInput,
-  rate: Rate | undefined,
+  repetition: Repetition,
   trials: Trials<R>,
 ): Promise<Required<Outcome<R>>> {
-  const found = await search(plan, rate, trials, ({ result }) => result.validity === "invalid");
+  const found = await search(plan, repetition, trials, ({ result }) => result.validity === "invalid");
   return { ...found, code: ({ gone: 0, there: 1, unknown: 2 } as const)[found.presence.state] };
 }
 
 async function search<R extends Run>(
   given: PlanInput,
-  rate: Rate = UNMEASURED,
+  { rate = UNMEASURED, varyTimings }: Repetition,
   { run, most = Infinity, first }: Trials<R>,
   shows: (run: Run) => boolean,
 ): Promise<Omit<Required<Outcome<R>>, "code">> {
@@ -69,6 +75,7 @@ async function search<R extends Run>(
   let runs = 0;
   const presence = await presenceOf([{ plan: given, ...rate }], {
     first,
+    keepsTimings: !varyTimings,
     shows,
     limit: () => (runs < most ? undefined : "it needs more trials"),
     async run(plan) {
@@ -85,7 +92,8 @@ async function search<R extends Run>(
   if (errors.length > 0) throw errors[0];
   const [passed, failed, undecided] = examples;
   const isShort = presence.state === "gone" || (runs >= most && presence.counted > 0);
-  return { ...((failed ?? (isShort ? passed : undecided) ?? passed) as Made), presence };
+  const shown = (failed ?? (isShort ? passed : undecided) ?? passed) as Made;
+  return { ...shown, presence, variation: variationInWords(given, shown.plan) };
 }
 
 /** Runs a form, and again while it proves nothing either way. */

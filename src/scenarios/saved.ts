@@ -54,11 +54,13 @@ export function savedScenario(
   const bug = best.plan.bug || plantedBugOf(patterns, plan, project);
   const anomalies = [...new Set(patterns.map(({ signature }) => signature))];
   const fields = Object.entries(plan).sort(([a], [b]) => LISTS.indexOf(a) - LISTS.indexOf(b));
-  const text = yamlOf(`yaml-language-server: $schema=${schema}`, `Saved from the finding ${id}.`, {
+  const text = yamlOf(`yaml-language-server: $schema=${schema}`, `The reproducer of the finding ${id}.`, {
     version: 1,
     summary: headline || undefined,
     anomaly: anomalies.length === 1 ? anomalies[0] : anomalies,
     failed: best.failed > 0 ? `${best.failed} of ${best.runs}` : undefined,
+    // Its rate was measured with them.
+    varyTimings: plan.script && true,
     broken: bug ? { settings: { bug } } : undefined,
     ...Object.fromEntries(fields),
   });

@@ -108,12 +108,13 @@ describe("a saved finding", () => {
     const plan = { nodes: 3, raftkv: { checkQuorum: false }, seed: 7, script };
     const { text } = save(plan);
     expect(text).toBe(`# yaml-language-server: $schema=scenario.json
-# Saved from the finding F-3fa9c1.
+# The reproducer of the finding F-3fa9c1.
 
 version: 1
 summary: "Stale read: x"
 anomaly: "linearizable: stale read"
 failed: 19 of 20
+varyTimings: true
 nodes: 3
 seed: 7
 raftkv: { checkQuorum: false }

@@ -9,7 +9,7 @@ import { parsePlan } from "../../systems/plan.ts";
 import type { Rate } from "../findings/reproducer.ts";
 import { builtins, type Registry } from "../registry.ts";
 import { withDefaults, withSystem } from "../run/resolve.ts";
-import { planOf as planOfLayers, type Settings } from "../settings/spellings.ts";
+import { type Complete, planOf as planOfLayers, type Settings } from "../settings/spellings.ts";
 
 export const FORMS = ["broken", "right"] as const;
 export type FormName = (typeof FORMS)[number];
@@ -44,6 +44,12 @@ export const ScenarioFields = z.object({
     .regex(FAILED, NO_RATE)
     .optional()
     .describe("how often it failed with the bug, such as `19 of 20`; that sets how many runs must pass"),
+  varyTimings: z
+    .boolean()
+    .optional()
+    .describe(
+      "its waits and faults also run up to three times shorter and longer, within `maxFaultDuration`",
+    ),
   broken: Form.optional().describe("the form that must fail"),
   right: Form.extend({ none: text.optional().describe("why there is none, if no setting removes the bug") })
     .optional()
@@ -154,9 +160,17 @@ export function layersOf(scenario: Scenario, form: FormName): readonly Settings[
 export function planOf(scenario: Scenario, form: FormName, project: Registry = builtins): PlanInput {
   formOf(scenario, form);
   const layers = [withSystem({}, undefined, project), ...layersOf(scenario, form)];
-  const plan = planOfLayers(layers, scenario.name, (partial) => withDefaults(partial, project));
+  const complete: Complete = (partial) => withDefaults(partial, project);
+  const plan = planOfLayers(layers, scenario.name, complete);
   parsePlan(plan, scenario.name);
-  return plan;
+  return withLimits(scenario, plan, complete);
+}
+
+/** The plan with the limits in its system's defaults, which other timings must keep too. */
+export function withLimits({ varyTimings }: Scenario, plan: PlanInput, complete: Complete): PlanInput {
+  if (!varyTimings) return plan;
+  const { maxFaultDuration, availability } = complete({ ...plan, faults: [] });
+  return { ...plan, ...(maxFaultDuration && { maxFaultDuration }), ...(availability && { availability }) };
 }
 
 /** The plan of a form on another backend or system, or with another seed. */

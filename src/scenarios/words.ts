@@ -7,16 +7,25 @@ import { passesInWords, rateInWords } from "../findings/words.ts";
 import { type Outcome, shownBy } from "./runner.ts";
 import type { FormName, Scenario } from "./scenario.ts";
 
-export function outcomeInWords(scenario: Scenario, form: FormName, { run, presence }: Outcome<Run>): string {
+export function outcomeInWords(
+  scenario: Scenario,
+  form: FormName,
+  { run, presence, variation }: Outcome<Run>,
+): string {
   const { validity, summary } = run.result;
   if (validity === "invalid") {
     const own = shownBy(scenario, run);
     const which = presence?.state === "there" ? `run ${presence.runs}` : "it";
     const signature = (own ?? violationsOf(run)[0])?.signature ?? summary;
-    return `${which} fails with ${signature}${own ? "" : `, and not with ${scenario.anomalies.join(" or ")}`}`;
+    const other = own ? "" : `, and not with ${scenario.anomalies.join(" or ")}`;
+    return withVariation(`${which} fails with ${signature}${other}`, variation);
   }
   if (form === "broken") return `the bug did not show in ${counted(presence?.runs ?? 1, "run")}`;
   return presence === undefined ? summary : passedInWords(presence);
+}
+
+export function withVariation(failure: string, variation: string | undefined): string {
+  return variation === undefined ? failure : `${failure}; varied: ${variation}`;
 }
 
 /** Of runs without a violation. */

@@ -3,16 +3,15 @@ import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { Rate } from "../../findings/reproducer.ts";
-import { runRegression } from "../../scenarios/runner.ts";
-import { passedInWords } from "../../scenarios/words.ts";
+import { type Repetition, runRegression } from "../../scenarios/runner.ts";
+import { passedInWords, withVariation } from "../../scenarios/words.ts";
 import type { TrialKind } from "../executor/executor.ts";
 import { runMetered } from "../hunt/cost.ts";
 import type { Attempt, Kept } from "./trial.ts";
 import { attemptOf, keptOf } from "./trial-kind.ts";
 
-export interface ScenarioTask {
+export interface ScenarioTask extends Repetition {
   readonly plan: PlanInput;
-  readonly rate?: Rate | undefined;
   /** The trial's seed. The plan itself always runs, and this chooses its other seeds and timings. */
   readonly seed: number;
 }
@@ -25,12 +24,12 @@ const VARIATIONS = 1_000;
 const SEEDS = 1e9;
 
 export async function tryScenario<R extends Run, Result extends Attempt>(
-  { plan, rate, seed }: ScenarioTask,
+  { plan, seed, ...repetition }: ScenarioTask,
   run: (plan: PlanInput) => Promise<R>,
   resultOf: (run: R, plan: PlanInput) => Result,
 ): Promise<Decided<Result>> {
   let [operations, virtualSeconds] = [0, 0];
-  const outcome = await runRegression(plan, rate, {
+  const outcome = await runRegression(plan, repetition, {
     first: VARIATIONS * (seed % SEEDS),
     async run(each) {
       const made = await run(each);
@@ -41,7 +40,7 @@ export async function tryScenario<R extends Run, Result extends Attempt>(
   });
   const result = resultOf(outcome.run, outcome.plan);
   const decided = { ...result, plan: outcome.plan, counts: { ...result.counts, operations, virtualSeconds } };
-  if (outcome.code === 1) return decided;
+  if (outcome.code === 1) return { ...decided, summary: withVariation(result.summary, outcome.variation) };
   return {
     ...decided,
     validity: outcome.code === 0 ? "valid" : "unknown",
@@ -51,7 +50,8 @@ export async function tryScenario<R extends Run, Result extends Attempt>(
 
 export const scenarioTrial: TrialKind<ScenarioTask, Decided<Attempt>> = {
   name: "scenario",
-  task: (plan) => z.object({ plan, rate: Rate.optional(), seed: z.int().min(0) }),
+  task: (plan) =>
+    z.object({ plan, rate: Rate.optional(), varyTimings: z.boolean().optional(), seed: z.int().min(0) }),
   run: (task, context) => tryScenario(task, (plan) => runMetered(plan, context), attemptOf),
 };
 

@@ -4,7 +4,7 @@ import { slashed } from "../../../cluster/files.ts";
 import { isObject } from "../../../core/history/json.ts";
 import { PlanFields } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { layersOf, parseScenario, type Scenario } from "../../scenarios/scenario.ts";
+import { layersOf, parseScenario, type Scenario, withLimits } from "../../scenarios/scenario.ts";
 import { type Complete, planOf, type Settings } from "../../settings/spellings.ts";
 import { readScenarioFile, scenarioFiles } from "../../store/scenario-files.ts";
 import type { Matrix } from "./suite.ts";
@@ -50,7 +50,8 @@ export function scenarioSettings(
   const isInherited = ([field]: [string, unknown]): boolean =>
     OF_BACKEND.includes(field) ||
     (isSame && (OF_SYSTEM.includes(field) || !Object.hasOwn(PlanFields.shape, field)));
-  return merged(Object.fromEntries(Object.entries(shared).filter(isInherited)), own);
+  const plan = merged(Object.fromEntries(Object.entries(shared).filter(isInherited)), own);
+  return withLimits(scenario, plan, complete);
 }
 
 function merged(below: Settings, above: Settings): Settings {

@@ -69,7 +69,7 @@ function printComparison(scenario: Scenario, shown: readonly Shown[], changes: s
   for (const each of shown) {
     const { form, code, run, presence } = each;
     stdout.write(`${form.padEnd(6)}  ${code === 0 ? pc.green("as expected") : pc.red("not as expected")}\n`);
-    const isMissed = form === "broken" && code !== 0;
+    const isMissed = form === "broken" ? code !== 0 : code === 1 && presence !== undefined;
     const lines = [
       ...(isMissed
         ? [code === 2 && !presence ? advice : printable(outcomeInWords(scenario, form, each))]
@@ -101,10 +101,10 @@ function paragraph(title: string, text: string | undefined): string[] {
 
 /** What `--json` has of one scenario. */
 export function scenarioJson({ name }: Scenario, shown: readonly Shown[]): { readonly scope: Scope } {
-  const forms = shown.map(({ form, code, run, presence }) => ({
+  const forms = shown.map(({ form, code, run, presence, variation }) => ({
     form,
     expected: code === 0,
-    ...(presence && { presence: presence.state, ...evidenceOf(presence), why: presence.why }),
+    ...(presence && { presence: presence.state, ...evidenceOf(presence), why: presence.why, variation }),
     ...runJson(run),
   }));
   const json = { scenario: name, forms, scope: mergeScopes(shown.map(({ run }) => run.result.scope)) };

@@ -1,0 +1,58 @@
+/** What a plan plays. Users write every script under `script`, and a complete plan has a field for each form. */
+import { z } from "zod";
+import { faultCall } from "../history/fault-call.ts";
+import { CONCLUDE, PlanFields, type PlanInput, parse, type ScheduledFault, ScriptedCall } from "../plan.ts";
+import { isByRoles, type Step } from "./steps.ts";
+
+type Scripts = Pick<PlanInput, "script" | "scriptSteps" | "exploredCase" | "faultSchedule">;
+
+type Play =
+  /** The workload's random load, with random faults unless it has a schedule. */
+  | { readonly kind: "load"; readonly schedule: readonly ScheduledFault[] | undefined }
+  /** Calls at fixed times, whose seconds and node names belong to one seed of one build. */
+  | { readonly kind: "calls"; readonly calls: readonly z.input<typeof ScriptedCall>[] }
+  /** A script by roles. */
+  | { readonly kind: "steps"; readonly steps: readonly Step[] }
+  /** The plan's `exploredCase`. */
+  | { readonly kind: "case" };
+
+/** It takes a plan as it was written, or a complete one. */
+export function playOf({ script, scriptSteps, exploredCase, faultSchedule }: Scripts): Play {
+  if (exploredCase !== undefined) return { kind: "case" };
+  const steps = isByRoles(script) ? script : scriptSteps;
+  if (steps !== undefined) return { kind: "steps", steps: steps as Step[] };
+  if (script !== undefined) return { kind: "calls", calls: script as ScriptedCall[] };
+  return { kind: "load", schedule: faultSchedule as ScheduledFault[] | undefined };
+}
+
+/** The faults that a script or a schedule starts, if the plan has one. The plan need not be valid. */
+export function playedFaults(plan: Scripts): string[] | undefined {
+  const play = playOf(plan);
+  if (play.kind === "case") return undefined;
+  const entries = play.kind === "load" ? play.schedule : play.kind === "steps" ? play.steps : play.calls;
+  if (!Array.isArray(entries)) return undefined;
+  const names = entries.map(Object).flatMap(({ fault, f, thread }): string[] => {
+    if (play.kind !== "calls") return typeof fault === "string" ? [fault] : [];
+    const call = faultCall(String(f));
+    return thread === undefined && call.verb === "start" ? [call.fault] : [];
+  });
+  return [...new Set(names)];
+}
+
+const ByRoles = z.object({ script: PlanFields.shape.scriptSteps });
+
+/**
+ * The one parser of plans, for a `schema` that extends `PlanFields`. It moves a script by roles to `scriptSteps`, since
+ * released programs rely on each call of `script` having a time. Throws UsageError that begins with `source`.
+ */
+export function parsePlanWith<T>(schema: z.ZodType<T>, given: unknown, source: string): T {
+  const { script, scriptSteps } = Object(given) as { readonly [field: string]: unknown };
+  const withSteps = (steps: unknown): T =>
+    parse(schema, { ...Object(given), script: [{ at: 0, f: CONCLUDE }], scriptSteps: steps }, source);
+  if (isByRoles(script)) return withSteps(parse(ByRoles, { script }, source).script);
+  if (script === undefined && scriptSteps !== undefined) return withSteps(scriptSteps);
+  // Only the first invalid call is reported: an error for each of a million calls would fill the heap.
+  const calls: readonly unknown[] = Array.isArray(script) ? script : [];
+  const wrong = calls.findIndex((call) => !ScriptedCall.safeParse(call).success);
+  return parse(schema, wrong < 0 ? given : { ...Object(given), script: calls.slice(0, wrong + 1) }, source);
+}
