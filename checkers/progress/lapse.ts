@@ -13,7 +13,10 @@ export const STREAMS = ["watch", "keep-alive"] as const;
 export type StreamKind = (typeof STREAMS)[number];
 
 export type LapseSignature = {
-  /** `open`: streams that were still open after the status. `ended`: those that ended for want of a leader since the last poll. */
+  /**
+   * `leader`: "0" if the node knows none. `open`: streams that were still open after the status. `ended`: those that
+   * ended for want of a leader since the last poll.
+   */
   streams: {
     in: null;
     out: { leader: string; open: readonly StreamKind[]; ended: readonly StreamKind[] };

@@ -20,7 +20,12 @@ import type { Caller, WatchCreateRequest } from "../../../workloads/etcd/client/
 import { AUTH_NOT_ENABLED } from "../../../workloads/etcd/conformance/model/errors.ts";
 import type { ServerApi } from "../../../workloads/etcd/watch/lapse-client.ts";
 import { toText } from "../protocol/bytes.ts";
-import { type AuthenticateResponse, AuthService, WatchService } from "../protocol/generated/rpc.ts";
+import {
+  type AuthenticateResponse,
+  AuthService,
+  MaintenanceService,
+  WatchService,
+} from "../protocol/generated/rpc.ts";
 import {
   callOf,
   campaignCall,
@@ -139,7 +144,7 @@ export class EtcdClient implements ServerApi {
   async ask<Q, A>(method: Method<Q, A>, fields: NoInfer<Partial<Q>> = {}, user?: string): Promise<A> {
     const request = method.requestSerialize(withDefaults({ decode: method.requestDeserialize }, fields));
     return method.responseDeserialize(
-      await this.#as(user, (token) => this.#unary(method.path, request, token)),
+      await this.#as(user, (token) => this.#unary(method.path, request, metadataOf(token))),
     );
   }
 
@@ -243,13 +248,22 @@ export class EtcdClient implements ServerApi {
     );
   }
 
+  async requireLeader(): Promise<string> {
+    const { path, request } = callOf({ kind: "status" });
+    const metadata = metadataOf(undefined);
+    metadata.set("hasleader", "true");
+    return String(
+      MaintenanceService.status.responseDeserialize(await this.#unary(path, request, metadata)).leader,
+    );
+  }
+
   async issueToken(name: string): Promise<string> {
     return (await this.ask(AuthService.authenticate, { name, password: this.#password ?? "" }, "")).token;
   }
 
   async readWith(token: string, key: string): Promise<void> {
     const { path, request } = callOf({ kind: "range", key, serializable: true });
-    await this.#unary(path, request, token);
+    await this.#unary(path, request, metadataOf(token));
   }
 
   close(): void {
@@ -329,8 +343,12 @@ export class EtcdClient implements ServerApi {
     }
   }
 
-  async #unary(path: string, request: Buffer, token?: string, timeout = this.#timeout): Promise<Buffer> {
-    const metadata = metadataOf(token);
+  async #unary(
+    path: string,
+    request: Buffer,
+    metadata: grpc.Metadata,
+    timeout = this.#timeout,
+  ): Promise<Buffer> {
     const connection = this.#connect();
     return new Promise((resolve, reject) => {
       const done = (error: Status | null, answer?: Buffer): void => {
@@ -350,7 +368,7 @@ export class EtcdClient implements ServerApi {
     timeout?: Nanos,
   ): Promise<Answer<R>> {
     const { header, response } = answer(
-      await this.#as(user, (token) => this.#unary(path, request, token, timeout)),
+      await this.#as(user, (token) => this.#unary(path, request, metadataOf(token), timeout)),
     );
     return { ...response, header: toHeader(header) };
   }

@@ -17,6 +17,8 @@ import type { AuthRequest, Revision } from "../client/request.ts";
 export interface ServerApi extends KvApi {
   /** Opens a stream that requires a leader. It lasts until the node ends it or the api is closed. */
   holdStream(kind: StreamKind, handlers: { opened(): void; ended(reason: string): void }): void;
+  /** The leader's id, from a status request that requires a leader and has no token. */
+  requireLeader(): Promise<string>;
   /** A new token of the user, which nothing else uses. */
   issueToken(user: string): Promise<string>;
   /** A serializable read with this token, and no new login if it is refused. */
@@ -27,8 +29,6 @@ type Out<F extends keyof LapseSignature> = LapseSignature[F]["out"];
 
 const KEY = "lapse";
 const ROOT = "root";
-/** Without a leader nobody can log in. */
-const NOBODY = { user: "", revision: 0 } as const;
 /** A token is left unused for this much longer than its bound: the history's times are taken outside the client. */
 const MARGIN: Nanos = 200 * MILLISECOND;
 
@@ -41,13 +41,17 @@ export async function enableAuthentication(api: KvApi): Promise<void> {
   for (const request of requests) await succeeds(api.request(request), "already exists");
 }
 
+function isRefusal(error: unknown, words: string): boolean {
+  return error instanceof ApiError && error.message.includes(words);
+}
+
 /** False if the request is refused with these words; any other error is passed on. */
 async function succeeds(request: Promise<unknown>, refusal: string): Promise<boolean> {
   try {
     await request;
     return true;
   } catch (error) {
-    if (error instanceof ApiError && error.message.includes(refusal)) return false;
+    if (isRefusal(error, refusal)) return false;
     throw error;
   }
 }
@@ -81,10 +85,24 @@ export class LapseClient implements Client<LapseSignature> {
   }
 
   async #pollStreams(): Promise<Out<"streams">> {
-    const { leader } = await this.#api.request({ kind: "status" }, NOBODY);
+    const leader = await this.#leader();
     for (const kind of STREAMS) if (leader !== "0" && !this.#streams.has(kind)) this.#hold(kind);
     const open = STREAMS.filter((kind) => this.#streams.get(kind) === "open");
     return { leader, open, ended: this.#ended.splice(0) };
+  }
+
+  /**
+   * Current etcd shows its status only to users, and nobody can log in without a leader. But it looks for a required
+   * leader before it looks at the token, so its refusal says whether it has one.
+   */
+  async #leader(): Promise<string> {
+    try {
+      return await this.#api.requireLeader();
+    } catch (error) {
+      if (isRefusal(error, "no leader")) return "0";
+      if (isRefusal(error, "user name is empty")) return "undisclosed";
+      throw error;
+    }
   }
 
   #hold(kind: StreamKind): void {
