@@ -27,6 +27,15 @@ function sleep(world: World, delay: number): Promise<void> {
 }
 
 describe("world", () => {
+  it("never fires a timer beyond the end of virtual time", () => {
+    const world = new World(1);
+    const fired: number[] = [];
+    for (const seconds of [9e9, 1]) world.tester.timer(seconds * SECOND, () => fired.push(seconds));
+    world.tester.timer(9e9 * SECOND, never).cancel();
+    expect(world.runFor(1e6 * SECOND)).toBe("idle");
+    expect(fired).toEqual([1]);
+  });
+
   it("runs timers at their time and in their order, and starts at 0", () => {
     const world = new World(1);
     const seen: [string, number][] = [];

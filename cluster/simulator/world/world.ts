@@ -15,7 +15,7 @@ import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { AssertionLog } from "../../../core/runtime/assertions.ts";
 import { hashLabel, type Random, type RandomRoot, seededRandom } from "../../../core/runtime/random.ts";
 import { type Clock, type Runtime, SECOND, type Timer } from "../../../core/runtime/runtime.ts";
-import { Agenda, type EventHandle, type EventHandler, Lane, laneOf } from "./agenda.ts";
+import { Agenda, type EventHandle, type EventHandler, Lane, laneOf, NO_EVENT } from "./agenda.ts";
 
 /** Wall time of true time 0: 2023-11-14T22:13:20Z. */
 export const WALL_EPOCH: Nanos = 1_700_000_000_000_000_000;
@@ -170,8 +170,9 @@ export class World {
     return lane;
   }
 
-  /** Runs `handler` at `time`, or now if that is past. */
+  /** Runs `handler` at `time`, or now if that is past. Virtual time ends after 104 days, so a later event never runs. */
   at(time: Nanos, lane: Lane, handler: EventHandler): EventHandle {
+    if (time > Number.MAX_SAFE_INTEGER) return NO_EVENT;
     return this.#agenda.add(time < this.#now ? this.#now : time, lane, handler);
   }
 
