@@ -53,3 +53,16 @@ describe("a project from init", () => {
     expect((await call(kind, "list systems")).stdout).toMatch(/^notes /);
   });
 });
+
+describe("a program of 0.5.0", () => {
+  it("asserts a scenario", () => {
+    const file = "projects/scripts/old-leader.yaml";
+    const asserted = `await (await load("./programs/arguments.ts")).assertAll("${file}")`;
+    expect(open("0.5.0").evaluate(asserted)).toEqual([file]);
+  });
+
+  it("passes the workload watch", async () => {
+    const { call } = open("0.5.0/programs/watch");
+    expect(await call("run --system ./system.mjs -s 1 --rate 10")).toMatchObject({ status: 0 });
+  });
+});

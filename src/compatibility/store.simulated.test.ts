@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { expectPages, installed } from "./testing/package.ts";
-import { ANOMALY, EXPLORED, INVALID, KIOSK, NIGHT, TUNING, VALID } from "./testing/stored.ts";
+import { ANOMALY, EXPLORED, INVALID, KIOSK, KV, NIGHT, TUNING, VALID } from "./testing/stored.ts";
 
 const REAL = "set/2025-01-31-030000-seed3";
 const SCHEDULED = "store/set/2026-12-30-104222-seed1";
@@ -24,6 +24,7 @@ describe("a run directory", () => {
     ),
     ["0.4.0/projects/cluster", SCHEDULED, 0, "raft-invariants", "faultSchedule"],
     ["0.4.0/projects/kiosk", "store/labels/2026-12-30-103912-seed0", 1, "the label is empty", "cbb66fc"],
+    ["0.5.0/projects/kv", KV.run, 1, /stale read/i, "appendEntries"],
   ] as const)("of %s, %s, is checked and reported", async (folder, run, status, printed, reported) => {
     const { call, text } = open(folder);
     expect(await call(`check ${run}`)).toMatchObject({ status, stdout: expect.stringMatching(printed) });

@@ -32,3 +32,11 @@ export const KIOSK = {
   debt: "F-64e116",
   night: "suites/nightly/2026-12-30-103938",
 } as const;
+
+/** In `projects/kv` of 0.5.0. */
+export const KV = {
+  finding: "F-9391bf",
+  run: "store/register/2026-12-31-124224-seed119200201",
+  exploration: "explorations/kv/2026-12-31-124214",
+  night: "suites/regressions/2026-12-31-124229",
+} as const;

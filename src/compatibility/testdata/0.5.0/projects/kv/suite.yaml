@@ -1,0 +1,4 @@
+name: regressions
+matrices:
+  - name: fixed-bugs
+    scenarios: [scenarios]
