@@ -14,6 +14,12 @@ export function abilityOf<Name extends Ability>(
   return ability;
 }
 
+/** `abilities` with those that are a part of another. */
+export function withImplied(abilities: Iterable<Ability>): Set<Ability> {
+  const all = new Set(abilities);
+  return all.has("members") ? all.add("memberChanges").add("transfers") : all;
+}
+
 /** The result of {@link linksOf}. */
 export type LinkControl = Required<Pick<Links, "inject">> & Omit<Links, "inject" | "spoil">;
 /** The result of {@link disksOf}. */

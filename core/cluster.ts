@@ -77,6 +77,9 @@ export interface Abilities {
   readonly clocks?: Clocks;
   readonly disks?: Disks;
   readonly members?: Members;
+  /** The parts of `members` that a store may have by themselves. A cluster with `members` needs neither. */
+  readonly memberChanges?: MemberChanges;
+  readonly transfers?: Transfers;
   readonly admin?: Admin;
   readonly quotas?: Quotas;
   readonly upgrades?: Upgrades;
@@ -237,7 +240,7 @@ export interface Disks {
   heal(node: NodeId): Promise<{ readonly [effect: string]: number }>;
 }
 
-/** Changes the membership of a consensus group. */
+/** Changes the membership of a consensus group. With `on`, only that node gets the request. */
 export interface Members {
   /** Returns the voters and learners that the cluster has agreed on. */
   list(): Promise<{ readonly voters: readonly NodeId[]; readonly learners: readonly NodeId[] }>;
@@ -245,11 +248,15 @@ export interface Members {
    * Makes a node a voter, with an empty disk if it was not one, and as a learner first if asked; does nothing to one
    * that is a voter. Rejects if the cluster does not agree in time, and can be tried again.
    */
-  add(node: NodeId, learner: boolean): Promise<Json>;
+  add(node: NodeId, learner: boolean, on?: NodeId): Promise<Json>;
   /** Removes the node from the cluster and wipes its disk. */
-  remove(node: NodeId): Promise<Json>;
-  transferLeader(to: NodeId): Promise<Json>;
+  remove(node: NodeId, on?: NodeId): Promise<Json>;
+  transferLeader(to: NodeId, on?: NodeId): Promise<Json>;
 }
+/** Removes or adds members, which may keep their disks. */
+export type MemberChanges = Partial<Pick<Members, "list" | "add" | "remove">>;
+/** Hands the leadership to another member. */
+export type Transfers = Pick<Members, "transferLeader">;
 
 export interface Admin {
   /** Compacts the store's history at its head minus `keep` revisions. If `isShared`, another tenant writes first. */

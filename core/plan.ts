@@ -13,7 +13,7 @@ import { isObject } from "./history/json.ts";
 import type { Json } from "./history/op.ts";
 import { inert } from "./inert.ts";
 import { RegionOptions } from "./regions.ts";
-import { CUTS, isCondition, Step } from "./script/steps.ts";
+import { CUTS, isCondition, Step, valueOfFault } from "./script/steps.ts";
 import { UsageError } from "./usage-error.ts";
 
 const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;
@@ -160,7 +160,8 @@ export function statedSteps({
 
 /** The starts and heals that a plan spells out, each with its path. Any nodes stand in for a target, which is not known yet. */
 export function statedFaultCalls(plan: Scripts): { path: string; f: string; value: Json }[] {
-  const ofSteps = statedSteps(plan).flatMap(({ path, step: { fault, target, value } }) => {
+  const ofSteps = statedSteps(plan).flatMap(({ path, step }) => {
+    const [{ fault, target }, value] = [step, valueOfFault(step)];
     if (fault === undefined || value === undefined) return [];
     const aim = CUTS.includes(fault) ? { shape: "halves" } : { target: "all" };
     return { path, f: `start-${fault}`, value: target && isObject(value) ? { ...value, ...aim } : value };

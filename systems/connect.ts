@@ -8,7 +8,7 @@ import { httpClient } from "../workloads/http/client.ts";
 export interface Connecting<Options = unknown, Name extends string = string, Connection = unknown> {
   /**
    * Opens a connection to the context's node. Each client gets one of its own as `connection` in its context, and so does
-   * each call of `setup`, `ready` and `leads`. It is closed when that client or call has ended.
+   * each call of `setup`, `ready`, `leads` and an operator's requests. It is closed when that client or call has ended.
    */
   connect?(context: ServiceContext<Options, Name>): Connection | PromiseLike<Connection>;
   /** Closes a connection. By default, its method `close` does. */
@@ -23,19 +23,46 @@ export interface Connected<Connection> {
 
 type User = (context: ServiceContext & Connected<unknown>) => unknown;
 
-const HOOKS = ["setup", "ready", "leads"] as const;
+type Hook = (this: unknown, context: ServiceContext, ...rest: unknown[]) => unknown;
+type Wrapper = (use: Hook, name: string) => Hook;
 
-/** The system whose `setup`, `ready` and `leads` have `http` in their context, as its clients do. */
-export function withHttp<System extends object>(system: System): System {
-  const hooks = HOOKS.flatMap((name) => {
-    const use: unknown = Object(system)[name];
-    if (typeof use !== "function") return [];
-    function hook(this: unknown, context: ServiceContext): unknown {
-      return (use as User).call(this, { ...context, http: httpClient(context) } as never);
-    }
-    return [[name, hook]];
+const HOOKS = ["setup", "ready", "leads"];
+const REQUESTS = ["snapshot", "transfer", "add", "remove"];
+
+/** The wrapped forms of these functions. What is no function is refused with the other fields of a wrong type. */
+function wrapped(owner: unknown, names: readonly string[], wrap: Wrapper): [string, Hook][] {
+  return names.flatMap((name) => {
+    const use: unknown = Object(owner)[name];
+    return typeof use === "function" ? [[name, wrap(use as Hook, name)]] : [];
   });
-  return hooks.length === 0 ? system : { ...system, ...Object.fromEntries(hooks) };
+}
+
+/** The system with its hooks and an operator's requests wrapped. `admin` may be an instance of a class. */
+function withHooks<System extends object>(system: System, wrap: Wrapper): System {
+  const { admin } = Object(system);
+  const hooks = wrapped(system, HOOKS, wrap);
+  const requests = new Map<unknown, Hook>(wrapped(admin, REQUESTS, wrap));
+  if (hooks.length + requests.size === 0) return system;
+  const get = (_: unknown, name: string): unknown => {
+    const own: unknown = requests.get(name) ?? admin[name];
+    return typeof own === "function" ? own.bind(admin) : own;
+  };
+  return {
+    ...system,
+    ...Object.fromEntries(hooks),
+    ...(requests.size > 0 && { admin: new Proxy({ ...admin }, { get }) }),
+  };
+}
+
+/** The system whose hooks and requests have `http` in their context, as its clients do. */
+export function withHttp<System extends object>(system: System): System {
+  return withHooks(
+    system,
+    (use) =>
+      function (context, ...rest) {
+        return use.call(this, { ...context, http: httpClient(context) } as ServiceContext, ...rest);
+      },
+  );
 }
 
 /** The system without `connect`, whose functions each open and close their connection. Throws UsageError. */
@@ -67,14 +94,14 @@ export function withConnections<System extends { readonly name: string; readonly
     return { connection, close };
   }
 
-  const hook = (name: (typeof HOOKS)[number], use: User) =>
-    async function (this: unknown, context: ServiceContext): Promise<unknown> {
+  const hook: Wrapper = (use, name) =>
+    async function (context, ...rest) {
       const { connection, close } = await open(context);
       // By then the backend has given the call up.
       const limit = Math.max(context.timeout, name === "setup" ? SETUP_TIMEOUT : 0) + SECOND;
       const timer = context.runtime.timer(limit, close);
       try {
-        return await use.call(this, { ...context, connection });
+        return await use.call(this, { ...context, connection } as ServiceContext, ...rest);
       } finally {
         timer.cancel();
         close();
@@ -91,17 +118,12 @@ export function withConnections<System extends { readonly name: string; readonly
     }
   };
 
-  // What is no function stays, and is refused with the other fields of a wrong type.
-  const hooks = HOOKS.flatMap((name) => {
-    const use: unknown = Reflect.get(system, name);
-    return typeof use === "function" ? [[name, hook(name, use as User)]] : [];
-  });
   // Workloads take the client `etcd` without waiting for it.
   const clients = Object.entries(given.clients).map(([kind, use]) => [
     kind,
     typeof use === "function" && kind !== "etcd" ? client(use) : use,
   ]);
-  return { ...system, ...Object.fromEntries(hooks), clients: Object.fromEntries(clients) };
+  return { ...withHooks(system, hook), clients: Object.fromEntries(clients) } as unknown as System;
 }
 
 /** The client, which may be an instance of a class, with a `close` that also calls `after`. */

@@ -3,7 +3,12 @@
 import type { AttachedSystem } from "../cluster/attached/definition.ts";
 import type { ContainerSystem } from "../cluster/docker/definition.ts";
 import type { ServiceBase } from "../cluster/services/definition.ts";
-import type { Program, ServiceNodeContext } from "../cluster/services/program.ts";
+import type {
+  AdminOperations,
+  OperatorRequests,
+  Program,
+  ServiceNodeContext,
+} from "../cluster/services/program.ts";
 import type { SimulatedSystem } from "../cluster/simulator/definition.ts";
 import type { LockstepSystem } from "../cluster/simulator/lockstep/definition.ts";
 import { isObject } from "../core/history/json.ts";
@@ -40,12 +45,15 @@ export interface SystemDefinition<Options = unknown>
 
 /** The argument of {@link defineSystem}. Its functions get the addresses of the services, whose names are `Name`. */
 export interface SystemDescription<Options = unknown, Name extends string = string, Connection = unknown>
-  extends Omit<SystemDefinition<Options>, "services" | "clients">,
+  extends Omit<SystemDefinition<Options>, "services" | "clients" | "admin">,
     Connecting<Options, NoInfer<Name>, Connection> {
   /** The system's services, by name. A system without them is one service, whose nodes are n1, n2, … */
   readonly services?: { readonly [name in Name]: ServiceDefinition<NoInfer<Options>, NoInfer<Name>> };
   /** The clients through which workloads talk to the system. Each enables the built-in workloads that need it. */
   readonly clients?: Clients<Options, HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>>;
+  /** The system's administrative requests. Each enables the faults that need it. */
+  readonly admin?: Omit<AdminOperations<Options>, keyof OperatorRequests<unknown>> &
+    OperatorRequests<HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>>;
   ready?(context: HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>): Promise<unknown>;
   setup?(context: HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>): Promise<unknown>;
   leads?(
@@ -117,9 +125,8 @@ export function defineSystem<
 export function defineSystem<Options = Record<never, never>>(
   system: SystemDefinition<Options>,
 ): SystemDefinition<Options>;
-export function defineSystem(
-  system: Omit<SystemDefinition, "clients"> & Partial<SystemDefinition>,
-): SystemDefinition {
+export function defineSystem(given: object): SystemDefinition {
+  const system = given as Omit<SystemDefinition, "clients"> & Partial<SystemDefinition>;
   const { services, clients } = system;
   if (system.protocol) raftOf(system);
   const named = Object.entries(services ?? {}).map(([name, service]) => [name, normalized(service)]);

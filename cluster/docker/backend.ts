@@ -14,7 +14,7 @@ import { RunResources } from "../real/host/resources.ts";
 import { MACHINE } from "../real/machines.ts";
 import { bootCluster, requireReal } from "../real/stage.ts";
 import { abilitiesOf } from "../services/admin/abilities.ts";
-import { eventsOf } from "../services/admin/provided.ts";
+import { eventsOf, undeclared } from "../services/admin/provided.ts";
 import { launchOf } from "../services/launch.ts";
 import { definitionsOf } from "../services/services.ts";
 import { checkVersions, NO_UPGRADE } from "../services/versions.ts";
@@ -31,7 +31,7 @@ export const general = {
   name: "docker",
   summary: "a container per node, in real time: a network and a volume of its own, nothing repeats exactly",
   lacks: (ability: Ability): string | undefined =>
-    ability === "upgrades" ? NO_UPGRADE : lacks(ability, surveyNow()),
+    ability === "upgrades" ? NO_UPGRADE : (undeclared(ability) ?? lacks(ability, surveyNow())),
 };
 
 /** The backend whose nodes are containers of the daemon that the `docker` command would use. */

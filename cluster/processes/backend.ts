@@ -18,7 +18,7 @@ import { bootCluster, requireReal } from "../real/stage.ts";
 import { diskSettings } from "../real/storage/disk-settings.ts";
 import { mountDisks } from "../real/storage/storage.ts";
 import { abilitiesOf } from "../services/admin/abilities.ts";
-import { eventsOf } from "../services/admin/provided.ts";
+import { eventsOf, undeclared } from "../services/admin/provided.ts";
 import { type Launch, launchOf } from "../services/launch.ts";
 import type { Peer, RealSystem } from "../services/program.ts";
 import { definitionsOf, portsOf, serviceAt, servicesOf } from "../services/services.ts";
@@ -74,7 +74,7 @@ export const processBackend: Backend<RealSystem> = {
 
 /** The reason why this machine lacks an ability; undefined if it has it. */
 export function lacks(ability: Ability): string | undefined {
-  return ability === "upgrades" ? NO_UPGRADE : machineLacks(ability);
+  return ability === "upgrades" ? NO_UPGRADE : (undeclared(ability) ?? machineLacks(ability));
 }
 
 /**

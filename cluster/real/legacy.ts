@@ -8,7 +8,7 @@ import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { MemberSpec } from "../services/launch.ts";
-import type { AdminOperations, NodeContext, RealSystem } from "../services/program.ts";
+import type { AdminOperations, NodeContext, OperatorRequests, RealSystem } from "../services/program.ts";
 import type { Control, Membership, System } from "./system.ts";
 
 export function definitionOf(system: System<unknown>): RealSystem {
@@ -82,23 +82,24 @@ function adminOf(system: System<unknown>): AdminOperations {
   const can = (ability: System<unknown>["can"][number]): boolean => system.can.includes(ability);
   const members = <T>(context: ClientContext, request: (members: Membership) => Promise<T>): Promise<T> =>
     withControl(system, context, (control) => request(present(control.members)));
-  const admin: Required<Omit<AdminOperations, "snapshot" | "quota" | "state" | "keys">> = {
-    compact: (context, keep) => withControl(system, context, (control) => control.compact?.(keep)),
-    defragment: (context) => withControl(system, context, (control) => control.defragment?.()),
-    progress: (context) => withControl(system, context, (control) => control.progress?.()),
-    keptEntries: (_, plan) => present(system.keptEntries?.(plan)),
-    members: {
-      list: (context) => members(context, (own) => own.list()),
-      add: (context, address, learner) => members(context, (own) => own.add(address, learner)),
-      promote: (context, id) => members(context, (own) => own.promote(id)),
-      remove: (context, id) => members(context, (own) => own.remove(id)),
-      transferLeader: (context, id) => members(context, (own) => own.transferLeader(id)),
-    },
-    backup: {
-      save: ({ address, plan }, file) => present(system.backups?.(plan)).save(address, file),
-      restore: (node, file) => present(system.backups?.(node.plan)).restore(specOf(node), file),
-    },
-  };
+  const admin: Required<Omit<AdminOperations, keyof OperatorRequests<unknown> | "quota" | "state" | "keys">> =
+    {
+      compact: (context, keep) => withControl(system, context, (control) => control.compact?.(keep)),
+      defragment: (context) => withControl(system, context, (control) => control.defragment?.()),
+      progress: (context) => withControl(system, context, (control) => control.progress?.()),
+      keptEntries: (_, plan) => present(system.keptEntries?.(plan)),
+      members: {
+        list: (context) => members(context, (own) => own.list()),
+        add: (context, address, learner) => members(context, (own) => own.add(address, learner)),
+        promote: (context, id) => members(context, (own) => own.promote(id)),
+        remove: (context, id) => members(context, (own) => own.remove(id)),
+        transferLeader: (context, id) => members(context, (own) => own.transferLeader(id)),
+      },
+      backup: {
+        save: ({ address, plan }, file) => present(system.backups?.(plan)).save(address, file),
+        restore: (node, file) => present(system.backups?.(node.plan)).restore(specOf(node), file),
+      },
+    };
   return {
     progress: admin.progress,
     ...(can("admin") && { compact: admin.compact }),

@@ -230,11 +230,29 @@ interface Role {
   readonly term: number;
 }
 
+/** The node that an operator's request is about. */
+export interface NamedMember extends NumberedPeer {
+  /** The first of its ports, if it has any. */
+  readonly port: number | undefined;
+}
+
+/** An operator's requests to a replicated store. Each is optional, and searches use those that are there. */
+export interface OperatorRequests<Context> {
+  /** Makes the node take a snapshot and drop its log before it. */
+  snapshot?(context: Context): Promise<unknown>;
+  /** Makes the leader hand over to another member. */
+  transfer?(context: Context, to: NamedMember): Promise<unknown>;
+  /** Removes a member, and resolves once that is committed. It should also resolve if the node is no member. */
+  remove?(context: Context, member: NamedMember): Promise<unknown>;
+  /** Adds a running node as a voter, and resolves once that is committed. It should also resolve if the node is one. */
+  add?(context: Context, member: NamedMember): Promise<unknown>;
+}
+
 /**
  * Administrative requests, which faults and final checks use. Each goes to the node of its context, and rejects if it
  * is refused or times out.
  */
-export interface AdminOperations<Options = unknown> {
+export interface AdminOperations<Options = unknown> extends OperatorRequests<ClientContext<Options>> {
   /** Compacts the store's history at its head minus `keep` revisions. If `isShared`, it first advances the head, as another tenant would. */
   compact?(context: ClientContext<Options>, keep: number, isShared?: boolean): Promise<Json>;
   defragment?(context: ClientContext<Options>): Promise<Json>;
@@ -252,6 +270,7 @@ export interface AdminOperations<Options = unknown> {
    * `progress`.
    */
   keptEntries?(options: Options, plan: Plan): number;
+  /** Takes the place of `add`, `remove` and `transfer` in a store that gives each new member an id, as etcd does. */
   readonly members?: MembershipOperations<Options>;
   /** Commands that save and restore a backup. They require `progress` and `members`. */
   readonly backup?: BackupCommands<Options>;

@@ -21,6 +21,8 @@ const SOURCES: { readonly [ability in Ability]?: string } = {
   traffic: "have services",
   recovery: "give simulation.quorum",
   members: "return members from simulation.attach",
+  memberChanges: "return members from simulation.attach",
+  transfers: "return members from simulation.attach",
   admin: "return admin from simulation.attach",
   maintenance: "return maintenance from simulation.attach",
   snapshots: "return snapshots from simulation.attach",

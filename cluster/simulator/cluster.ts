@@ -56,8 +56,13 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     this.services = machines.plan.services && machines.services;
     this.entry = entryOf(machines.services).nodes;
     const can = abilitiesOf(machines);
-    this.operator = machines.hooks.operate?.(can, (node) =>
-      this.#context(node, undefined, machines.service(node)),
+    this.operator = machines.hooks.operate?.(
+      can,
+      (node) => this.#context(node, undefined, machines.service(node)),
+      () => {
+        const terms = machines.raft?.terms(this.nodes);
+        return terms ? new LeaderSearch().claimed(this.nodes, terms) : this.search.inferred();
+      },
     );
     const all = { ...can, ...this.operator?.can };
     this.can = machines.raft ? { ...all, events: joined(all.events, machines.raft.events) } : all;

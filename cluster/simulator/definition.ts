@@ -196,10 +196,11 @@ export interface SimulationHooks
    * @hidden
    */
   readonly events?: Abilities["events"];
-  /** For Linux programs: returns their administration, given the simulator's abilities and the contexts of probes. */
+  /** For programs: returns their administration, given the simulator's abilities and the contexts of probes. */
   operate?(
     can: Abilities,
     contextOf: (node: NodeId) => ServiceContext,
+    seenLeaders?: () => readonly NodeId[],
   ): {
     /** They are added to the simulator's, or replace them. */
     readonly can: Abilities;

@@ -14,7 +14,7 @@ import { RunResources } from "../real/host/resources.ts";
 import { MACHINE } from "../real/machines.ts";
 import { bootCluster } from "../real/stage.ts";
 import { abilitiesOf } from "../services/admin/abilities.ts";
-import { eventsOf } from "../services/admin/provided.ts";
+import { eventsOf, undeclared } from "../services/admin/provided.ts";
 import type { RealSystem } from "../services/program.ts";
 import { NO_UPGRADE } from "../services/versions.ts";
 import { type Host, openHosts } from "./hosts.ts";
@@ -55,7 +55,7 @@ export const sshBackend: Backend<RealSystem> = {
         sampleLaunches(system, plan);
         return withRegions(plan, [...abilitiesOf(system, plan), ...MACHINE]);
       },
-      lacks: (ability) => (ability === "upgrades" ? NO_UPGRADE : undefined),
+      lacks: (ability) => (ability === "upgrades" ? NO_UPGRADE : undeclared(ability)),
       async boot(plan, watching, needs = new Set()) {
         const hosts = await openHosts(hostsOf(plan.ssh).slice(0, nodesOf(plan).length), plan.ssh ?? {});
         const machines = new RemoteMachines(plan, system, needs, hosts, new RunResources(REAPER));

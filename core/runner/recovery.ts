@@ -2,10 +2,12 @@
  * The nemesis's last calls, `heal-core` and `heal-all`: they undo the damage and measure how long the system takes to
  * serve again. Where waiting costs real time, a run that has failed anyway waits only as long as the place's `patience`.
  */
+
 import type { Cluster } from "../cluster.ts";
 import { BrokenFaultError, type Fault, type Injector } from "../fault.ts";
 import type { Fields } from "../history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../history/op.ts";
+import { rosterOf } from "../members.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
 import { reviveOnce } from "./revival.ts";
 
@@ -69,13 +71,14 @@ export class Healer {
   }
 
   async healAll(): Promise<Json> {
-    const { nodes, can } = this.#cluster;
+    const { can } = this.#cluster;
     await can.recovery?.releaseCore();
     // In real time, a heal that needs a lost quorum would be retried for many minutes.
     if (this.#patience === undefined) await this.#healInjectors();
     else if ((await this.#within(this.#healInjectors(), 2 * this.#bound)) !== "done")
       throw new Error("not every fault could be healed in time");
     for (const settling of this.#injectors().flatMap((injector) => injector.settle?.() ?? [])) await settling;
+    const nodes = rosterOf(this.#cluster).members;
     const outcome = await this.#recovery(nodes);
     this.#allServe = typeof outcome.recovered === "number";
     return { nodes, ...outcome };

@@ -21,6 +21,9 @@ export const NO_LEADER = "no node was known to lead";
 /** How long a store that serves may take to show a leader, unless it is waited for to elect another. */
 const SHOWING: Nanos = 10 * SECOND;
 
+/** The roles that take what other words have left, in the order in which they do. */
+const VAGUE: readonly string[] = ["follower", "followers", "rest", "all"];
+
 export class Cast {
   readonly #scene: Scene;
   readonly #damage: Damage;
@@ -51,19 +54,17 @@ export class Cast {
     this.#hit = [...this.#hit.filter((node) => !nodes.includes(node)), ...nodes];
   }
 
-  /** The nodes of each side of a target. A role stands for nodes that the words before it have not. */
+  /** The nodes of each side of a target. No node is named twice, whatever the order of the words. */
   async groupsOf(target: string): Promise<NodeId[][]> {
     const sides = target.split("|");
     const taken = new Set<NodeId>();
-    const groups: NodeId[][] = [];
-    for (const side of sides) {
-      const group: NodeId[] = [];
-      for (const word of wordsOf(side))
-        for (const node of await this.#nodesOf(word, taken, sides.length > 1))
-          if (!taken.has(node) && taken.add(node)) group.push(node);
-      if (group.length === 0) throw new NeverHeld(`no node had the role ${side}`);
-      groups.push(group);
-    }
+    const groups = sides.map((): NodeId[] => []);
+    const words = sides.flatMap((side, i) => wordsOf(side).map((word) => ({ word, group: groups[i] })));
+    for (const { word, group } of words.sort((a, b) => VAGUE.indexOf(a.word) - VAGUE.indexOf(b.word)))
+      for (const node of await this.#nodesOf(word, taken, sides.length > 1))
+        if (!taken.has(node) && taken.add(node)) group?.push(node);
+    const empty = groups.findIndex(({ length }) => length === 0);
+    if (empty >= 0) throw new NeverHeld(`no node had the role ${sides[empty]}`);
     return groups;
   }
 

@@ -1,6 +1,9 @@
 /** The faults that a script has injected and not healed, and which nodes they leave. */
+
 import { type Fields, fields, strings } from "../history/fault-spans.ts";
-import { type Json, NEMESIS, type NodeId } from "../history/op.ts";
+import { type Json, type Nanos, NEMESIS, type NodeId } from "../history/op.ts";
+import { rosterOf } from "../members.ts";
+import { SECOND } from "../runtime/runtime.ts";
 import type { Feed } from "./feed.ts";
 import type { Scene } from "./scene.ts";
 
@@ -15,12 +18,18 @@ export interface Span {
 
 /** The faults that leave nothing of a node to disturb the others, if they take it down or cut all its links. */
 const CLEAN: readonly string[] = ["kill", "power", "stop", "pause", "partition"];
+export const MEMBERSHIP = "membership";
+/** The seconds without a fault after which all nodes know of a change of members, and a new one has caught up. */
+export const SETTLING_SECONDS = 5;
 
 export class Damage {
   readonly #scene: Scene;
   readonly #feed: Feed;
   #spans: Span[] = [];
   #hasDestroyed = false;
+  /** Whether a node may not have heard of the last change of members. */
+  #isUnsettled = false;
+  #healedAt: Nanos = 0;
 
   constructor(scene: Scene, feed: Feed) {
     this.#scene = scene;
@@ -32,6 +41,9 @@ export class Damage {
   }
 
   async inject(fault: string, value: Json, name: string | undefined): Promise<Span> {
+    const isCalm =
+      this.#active.length === 0 && this.#scene.now() - this.#healedAt >= SETTLING_SECONDS * SECOND;
+    if (isCalm) this.#isUnsettled = false;
     let number = 0;
     while (this.#spans.some((each) => each.fault === fault && each.number === number)) number++;
     const span: Span = { fault, name, number, did: {} };
@@ -43,49 +55,73 @@ export class Damage {
       value: numbered,
     });
     if (type === "ok") span.did = fields(did);
+    if (fault === MEMBERSHIP) this.#noteChange(span);
     return span;
   }
 
+  /** A change of members stays among the spans if its heal fails, since that needs a leader and a majority. */
   async heal(span: Span): Promise<void> {
     if (!this.#spans.includes(span)) return;
     this.#spans = this.#spans.filter((each) => each !== span);
     const isOnly = span.number === 0 && this.#spans.every(({ fault }) => fault !== span.fault);
-    await this.#feed.perform([NEMESIS], {
+    const { type } = await this.#feed.perform([NEMESIS], {
       f: `heal-${span.fault}`,
       value: isOnly ? null : { span: span.number },
     });
+    if (type !== "ok" && span.fault === MEMBERSHIP) this.#spans.push(span);
+    this.#noteChange(span);
   }
 
-  /** The running nodes that reach a majority. If none does, those that reach any other node, or else all that run. */
+  #noteChange({ fault, did }: Span): void {
+    this.#isUnsettled ||= fault === MEMBERSHIP;
+    if (did.instant !== true) this.#healedAt = this.#scene.now();
+  }
+
+  /** The running members that reach a majority. If none does, those that reach any other node, or else all that run. */
   get rest(): readonly NodeId[] {
     const running = this.#running;
     const reaching = (least: number): NodeId[] =>
       running.filter((a) => running.filter((b) => !this.#isCut(a, b) && !this.#isCut(b, a)).length >= least);
-    const groups = [Math.floor(this.#scene.nodes.length / 2) + 1, 2].map(reaching);
+    const groups = [Math.floor(this.#members.length / 2) + 1, 2].map(reaching);
     return groups.find(({ length }) => length > 0) ?? running;
   }
 
   /** Whether the system has promised to serve: nothing is broken, or only a minority that the others do not hear. */
   get isTolerable(): boolean {
-    const { nodes, servesByMajority, plan } = this.#scene;
-    const active = this.#spans.filter(({ did }) => did.instant !== true && did.awaits === undefined);
+    const { cluster, servesByMajority, plan } = this.#scene;
+    const [active, roster] = [this.#active, rosterOf(cluster)];
     // A schedule runs beside random faults, and a service may lack what it depends on.
     if (this.#hasDestroyed || plan.scriptSteps === undefined || plan.services !== undefined) return false;
+    if (roster.isChanging) return false;
     const { rest } = this;
-    if (active.length === 0 && rest.length === nodes.length) return true;
+    if (active.length === 0 && rest.length === this.#members.length) return true;
     const others = this.#running.filter((node) => !rest.includes(node));
     return (
       servesByMajority &&
-      2 * rest.length > nodes.length &&
+      !this.#isUnsettled &&
+      roster.isQuorum(rest) &&
       active.every(({ fault }) => CLEAN.includes(fault)) &&
       rest.every((a) => rest.every((b) => !this.#isCut(a, b))) &&
       rest.every((a) => others.every((b) => this.#isCut(a, b) && this.#isCut(b, a)))
     );
   }
 
-  get #running(): NodeId[] {
+  /** The spans that disturb the members. */
+  get #active(): Span[] {
+    return this.#spans.filter(
+      ({ fault, did }) => fault !== MEMBERSHIP && did.instant !== true && did.awaits === undefined,
+    );
+  }
+
+  /** The nodes that may be members. */
+  get #members(): NodeId[] {
     const { nodes, cluster } = this.#scene;
-    return nodes.filter((node) => (cluster.can.processes?.state(node) ?? "running") === "running");
+    return nodes.filter((node) => rosterOf(cluster).standing(node) !== "removed");
+  }
+
+  get #running(): NodeId[] {
+    const { processes } = this.#scene.cluster.can;
+    return this.#members.filter((node) => (processes?.state(node) ?? "running") === "running");
   }
 
   #isCut(from: NodeId, to: NodeId): boolean {

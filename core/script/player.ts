@@ -10,10 +10,10 @@ import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
 import { SECOND, type Timer } from "../runtime/runtime.ts";
 import { Cast, NeverHeld } from "./cast.ts";
 import { Clients } from "./clients.ts";
-import { Damage, type Span } from "./damage.ts";
+import { Damage, MEMBERSHIP, type Span } from "./damage.ts";
 import { Feed } from "./feed.ts";
 import type { OptionsOf, Scene } from "./scene.ts";
-import { CUTS, ROLES, type Step, wordsOf } from "./steps.ts";
+import { CUTS, ROLES, type Step, valueOfFault, wordsOf } from "./steps.ts";
 
 /** The partitions that stand for the targets which are drawn. */
 const SHAPES: { readonly [target: string]: string } = {
@@ -23,6 +23,8 @@ const SHAPES: { readonly [target: string]: string } = {
 };
 
 const INSTANT: Nanos = 1_000;
+/** The share of the bound of a condition for which a script tries to add a member. The recovery tries again. */
+const JOINING_SHARE = 1 / 4;
 
 export class Player {
   /** The generator of its calls. */
@@ -54,7 +56,7 @@ export class Player {
     const finish = async (): Promise<void> => {
       this.isLoading = false;
       await this.#clients.awaitStranded();
-      for (const span of this.#damage.spans) await this.#damage.heal(span);
+      await this.#heal("all");
       this.#makeCalls(script);
     };
     if (steps === undefined) this.#makeCalls(script);
@@ -118,13 +120,23 @@ export class Player {
     if (fault !== undefined) return this.#inject(step, position, due);
     if (until !== undefined) return this.#cast.name(step.as, await this.#cast.awaitCondition(until));
     if (wait !== undefined) return this.#sleep(wait * SECOND);
-    if (heal !== undefined) {
-      for (const span of this.#damage.spans)
-        if ([span.name, span.fault, "all"].includes(heal)) await this.#damage.heal(span);
-    } else if (load !== undefined) {
+    if (heal !== undefined) return this.#heal(heal);
+    if (load !== undefined) {
       this.isLoading = load;
       this.#scene.wake();
     } else await this.#call(step);
+  }
+
+  /** Members are added last, and again until the cluster agrees, since that needs the other heals and an election. */
+  async #heal(name: string): Promise<void> {
+    const { now, bound } = this.#scene;
+    const named = (): Span[] =>
+      this.#damage.spans.filter((span) => [span.name, span.fault, "all"].includes(name));
+    for (const span of named()) if (span.fault !== MEMBERSHIP) await this.#damage.heal(span);
+    for (const deadline = now() + bound * JOINING_SHARE; ; await this.#sleep(SECOND)) {
+      for (const span of named()) await this.#damage.heal(span);
+      if (named().length === 0 || now() >= deadline) return;
+    }
   }
 
   async #call(step: Step): Promise<void> {
@@ -145,11 +157,17 @@ export class Player {
     const fault = faults.find(({ name }) => name === step.fault);
     if (fault === undefined) return;
     const groups = this.#hasRoles(step) ? await this.#cast.groupsOf(step.target as string) : undefined;
+    const [on] =
+      step.on === undefined || step.on === "any" ? [] : (await this.#cast.groupsOf(step.on)).flat();
     const began = due ?? now();
-    const span = await this.#damage.inject(fault.name, this.#valueOf(fault, step, groups, round), step.as);
+    const value = this.#valueOf(fault, step, groups, round);
+    const span = await this.#damage.inject(fault.name, on ? { ...fields(value), on } : value, step.as);
     const { rest } = this.#damage;
     const cutOff = this.#scene.nodes.filter((node) => span.did.cut !== undefined && !rest.includes(node));
-    const victims = groups?.[0] ?? [...strings(span.did.nodes), ...cutOff];
+    const victims = groups?.[0] ?? [
+      ...strings(span.did.nodes ?? [span.did.victim ?? span.did.to ?? null]),
+      ...cutOff,
+    ];
     this.#cast.name(step.as, victims);
     if (span.did.awaits === undefined) this.#cast.noteHit(victims);
     if (step.duration === undefined) return;
@@ -168,7 +186,8 @@ export class Player {
     return cluster.services === undefined && words.every((word) => own.includes(word));
   }
 
-  #valueOf(fault: Fault, { target, value }: Step, groups: NodeId[][] | undefined, round: number): Json {
+  #valueOf(fault: Fault, step: Step, groups: NodeId[][] | undefined, round: number): Json {
+    const [{ target }, value] = [step, valueOfFault(step)];
     const { cluster } = this.#scene;
     const isCut = CUTS.includes(fault.name);
     const shape = isCut && cluster.services === undefined ? SHAPES[target ?? ""] : undefined;

@@ -15,7 +15,12 @@ export const Step = z
     value: (z.json() as z.ZodType<Json>)
       .optional()
       .describe("its argument, or the value of the fault; drawn if left out"),
-    on: z.string().optional().describe("the nodes that get the call; by default any node that serves it"),
+    on: z
+      .string()
+      .optional()
+      .describe(
+        "the nodes that get the call, or the request of a `membership` or a `transfer`; by default any node that serves it",
+      ),
     times: int(1, 10_000).optional().describe("how often the call is made"),
     fault: z.string().optional().describe("a fault to inject"),
     target: z.string().optional().describe("the nodes that it hits, or a partition"),
@@ -41,18 +46,28 @@ export type Step = z.infer<typeof Step>;
 /** The field that makes each kind of step, and the others that it may have besides `at`. */
 const KINDS: { readonly [kind: string]: readonly string[] } = {
   f: ["key", "value", "on", "times"],
-  fault: ["target", "value", "duration", "as"],
+  fault: ["target", "on", "value", "duration", "as"],
   heal: [],
   until: ["as"],
   wait: [],
   load: [],
 };
 
-function mistakeIn(step: object): string | undefined {
+/** The faults that are a request about one node to another. */
+const REQUESTS: readonly string[] = ["membership", "transfer"];
+
+/** The value of a step's fault. That of `membership` may be just its `change`. */
+export function valueOfFault({ fault, value }: Step): Json | undefined {
+  return fault === "membership" && typeof value === "string" ? { change: value } : value;
+}
+
+function mistakeIn(step: { readonly fault?: string | undefined }): string | undefined {
   const given = Object.entries(step).flatMap(([field, value]) => (value === undefined ? [] : field));
   const [kind, other] = given.filter((field) => field in KINDS);
   if (kind === undefined) return `a step needs one of ${Object.keys(KINDS).join(", ")}`;
   if (other !== undefined) return `it has both ${kind} and ${other}; write a step for each`;
+  if (step.fault !== undefined && given.includes("on") && !REQUESTS.includes(step.fault))
+    return `fault ${step.fault} has no on; name its nodes in target`;
   const stray = given.find((field) => ![kind, "at", ...(KINDS[kind] ?? [])].includes(field));
   return stray && `a step with ${kind} has no ${stray}; leave it out`;
 }

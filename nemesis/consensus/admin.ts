@@ -1,4 +1,5 @@
 /** Operators' actions as faults: compact, defragment, snapshot, restore. They should be harmless, but often hide bugs. */
+
 import { abilityOf } from "../../core/abilities.ts";
 import type { Abilities, Ability, Snapshots } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
@@ -6,6 +7,7 @@ import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { spanFault } from "../spans.ts";
+import { candidatesOf } from "./requests.ts";
 
 function adminFault<Needed extends Ability>(
   name: string,
@@ -22,8 +24,9 @@ function adminFault<Needed extends Ability>(
     colour,
     stretch: 0.05,
     draw: () => ({}),
-    async begin(cluster, _value, random) {
-      const effect = await act(abilityOf(cluster, needs), cluster.nodes, random);
+    async begin(cluster, value, random) {
+      const nodes = (await candidatesOf(value, cluster, random)) ?? cluster.nodes;
+      const effect = await act(abilityOf(cluster, needs), nodes, random);
       return {
         evidence: { effect, instant: true, ...report(effect) },
         heal: async () => ({ evidence: {}, hits: 1 }),
@@ -78,8 +81,12 @@ export const adminFaults: readonly Fault[] = [
   ),
 ];
 
+/** One node may refuse, as when it has nothing new, and the others still take theirs. */
 async function takeAll(snapshots: Snapshots, nodes: readonly NodeId[]): Promise<Json> {
   const effects: { [node: string]: Json } = {};
-  for (const node of nodes) effects[node] = await snapshots.take(node);
+  const refusals: unknown[] = [];
+  for (const node of nodes)
+    effects[node] = (await snapshots.take(node).catch((error: unknown) => void refusals.push(error))) ?? null;
+  if (refusals.length > 0 && Object.values(effects).every((effect) => effect === null)) throw refusals[0];
   return effects;
 }

@@ -1,17 +1,22 @@
-/** Changes of membership, and transfers of leadership. */
+/** Changes of membership. */
 import { abilityOf, linksOf } from "../../core/abilities.ts";
-import type { Cluster, LinkHandle } from "../../core/cluster.ts";
+import type { Cluster, LinkHandle, MemberChanges } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
+import type { Fields } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import { cutBetween, cutTowards, written } from "../network/partition.ts";
-import { spanFault, total } from "../spans.ts";
+import { MEMBER_STANDING, rosterOf, type Standing } from "../../core/members.ts";
+import type { Random } from "../../core/runtime/random.ts";
+import type { Runtime } from "../../core/runtime/runtime.ts";
+import { cutBetween } from "../network/partition.ts";
+import { type Damage, spanFault } from "../spans.ts";
 import { withAbsence } from "./absence.ts";
+import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
 
 /** With so many voters, two can be removed and a third lost. */
 const ROOM_FOR_A_PAIR = 5;
 
 /**
- * The start removes a member and wipes it, so that it never returns under its old identity. The heal adds one, as a
+ * The start removes a member, which is wiped if it can return under a new identity. The heal adds it again, as a
  * learner first every other time, which restores the cluster's size. With `estranged`, the new member joins and is
  * promoted while it cannot reach a probable follower, which costs no quorum. With `paired`, two removals are requested
  * at once: of two members if the cluster is large enough, else of the same member.
@@ -19,7 +24,7 @@ const ROOM_FOR_A_PAIR = 5;
 export const membership: Fault = spanFault({
   name: "membership",
   summary: "removes members and adds new ones, as voters or as learners that are promoted",
-  needs: ["members"],
+  needs: ["memberChanges"],
   leastNodes: 3,
   colour: "#16a085",
   draw: (random) => ({
@@ -27,33 +32,116 @@ export const membership: Fault = spanFault({
     estranged: random.fork("estranged").chance(0.3),
     ...(random.fork("paired").chance(0.3) && { paired: true }),
   }),
-  begin: (cluster, value, random) =>
-    withAbsence(cluster, async () => {
-      const members = abilityOf(cluster, "members");
-      const { voters } = await members.list();
-      if (voters.length < 3) throw new Error(`only ${voters.length} voters are left, so none can be removed`);
-      const victim = random.pick(voters);
-      const others = voters.length < ROOM_FOR_A_PAIR ? [victim] : voters.filter((node) => node !== victim);
-      const second = value.paired === true ? random.pick(others) : undefined;
-      const [removed] = await Promise.all([
-        attempt(members.remove(victim)),
-        second === undefined ? null : attempt(members.remove(second)),
-      ]);
-      return {
-        evidence: { victim, removed, ...(second !== undefined && { second }) },
-        async heal() {
-          const cut = value.estranged === true ? await estrange(cluster, victim) : undefined;
-          try {
-            const added = await members.add(victim, value.learner === true);
-            if (second !== undefined && second !== victim) await members.add(second, value.learner === true);
-            return { evidence: { added }, hits: 1 };
-          } finally {
-            await cut?.heal();
-          }
-        },
-      };
-    }),
+  begin(cluster, value, random, runtime) {
+    const change = new Change(cluster, value, random, runtime);
+    return change.isAddition ? change.beginAddition() : withAbsence(cluster, () => change.beginRemoval());
+  },
 });
+
+/** For each cluster, the last request that a script has not waited for. */
+const pending = new WeakMap<Cluster<unknown>, Promise<unknown>>();
+
+/** One span of the fault. */
+class Change {
+  readonly #cluster: Cluster<unknown>;
+  readonly #members: MemberChanges;
+  readonly #value: Fields;
+  readonly #random: Random;
+  readonly #runtime: Runtime;
+  #isAcknowledged = false;
+
+  constructor(cluster: Cluster<unknown>, value: Fields, random: Random, runtime: Runtime) {
+    this.#cluster = cluster;
+    this.#members = cluster.can.members ?? abilityOf(cluster, "memberChanges");
+    this.#value = value;
+    this.#random = random;
+    this.#runtime = runtime;
+  }
+
+  get isAddition(): boolean {
+    return (this.#value.change ?? (this.#members.remove ? "remove" : "add")) === "add";
+  }
+
+  async beginRemoval(): Promise<Damage> {
+    const [cluster, value, random] = [this.#cluster, this.#value, this.#random];
+    if (this.#members.remove === undefined) throw new Error("the system has no admin.remove");
+    const on = askedNode(value);
+    const listed = on === undefined ? await this.#members.list?.() : undefined;
+    const voters = listed?.voters ?? rosterOf(cluster).members;
+    if (voters.length < 3) throw new Error(`only ${voters.length} voters are left, so none can be removed`);
+    const victim = random.pick((await candidatesOf(value, cluster, random)) ?? voters);
+    const others = voters.length < ROOM_FOR_A_PAIR ? [victim] : voters.filter((node) => node !== victim);
+    // Two members that return empty under their old names could outvote the others.
+    const second = value.paired === true && listed && !value.target ? random.pick(others) : undefined;
+    const [removed] = await Promise.all([
+      this.#outcomeOf(this.#remove(victim, on)),
+      second === undefined ? null : attempt(this.#remove(second)),
+    ]);
+    return this.#damage({ victim, removed, ...(second && { second }) }, victim, second);
+  }
+
+  /** Adds a node that is out. If there is none, a member leaves first. */
+  async beginAddition(): Promise<Damage> {
+    const [cluster, random] = [this.#cluster, this.#random];
+    if (this.#members.add === undefined) throw new Error("the system has no admin.add");
+    await pending.get(cluster);
+    const { members } = rosterOf(cluster);
+    const leaders = await cluster.leaders();
+    const named = await candidatesOf(this.#value, cluster, random);
+    const out = (named ?? cluster.nodes).find((node) => !members.includes(node));
+    const victim = out ?? random.pick(named ?? members.filter((node) => node !== leaders[0]));
+    if (out === undefined && this.#members.remove) await attempt(this.#remove(victim));
+    const added = await this.#outcomeOf(this.#add(victim, askedNode(this.#value)));
+    return this.#damage({ victim, added }, victim);
+  }
+
+  #damage(evidence: Fields, victim: NodeId, second = victim): Damage {
+    const [cluster, on] = [this.#cluster, askedNode(this.#value)];
+    const isOut = (node: NodeId): boolean => rosterOf(cluster).standing(node) !== "member";
+    const heal: Damage["heal"] = async () => {
+      await pending.get(cluster);
+      if (this.#members.add === undefined && !this.#isAcknowledged) await attempt(this.#remove(victim));
+      if (this.#members.add === undefined)
+        return { evidence: { absent: victim }, hits: Number(this.#isAcknowledged) };
+      const cut = this.#value.estranged === true ? await estrange(cluster, victim) : undefined;
+      try {
+        const added = isOut(victim) ? await this.#add(victim) : null;
+        if (isOut(second)) await this.#add(second);
+        return { evidence: { added }, hits: Number(this.#isAcknowledged) };
+      } finally {
+        await cut?.heal();
+      }
+    };
+    return { evidence: { ...evidence, ...(on && { on }) }, heal };
+  }
+
+  #outcomeOf(request: Promise<Json>): Promise<Json> {
+    const outcome = attempt(request);
+    if (askedNode(this.#value) === undefined) return outcome;
+    pending.set(this.#cluster, Promise.all([pending.get(this.#cluster), outcome]));
+    return briefly(outcome, this.#runtime);
+  }
+
+  async #remove(node: NodeId, on?: NodeId): Promise<Json> {
+    this.#note(node, "leaving");
+    const effect = await this.#members.remove?.(node, on);
+    this.#note(node, "removed");
+    return effect ?? null;
+  }
+
+  async #add(node: NodeId, on?: NodeId): Promise<Json> {
+    if (rosterOf(this.#cluster).standing(node) !== "member") this.#note(node, "joining");
+    const effect = await this.#members.add?.(node, this.#value.learner === true, on);
+    this.#note(node, "member");
+    return effect ?? null;
+  }
+
+  #note(member: NodeId, standing: Standing): void {
+    this.#isAcknowledged ||= standing === "removed" || standing === "member";
+    rosterOf(this.#cluster).set(member, standing);
+    this.#runtime.trace(MEMBER_STANDING, { member, standing });
+  }
+}
 
 /** Partitions a node from one that is not the leader, if the backend can cut links. */
 async function estrange(cluster: Cluster<unknown>, node: NodeId): Promise<LinkHandle | undefined> {
@@ -63,62 +151,3 @@ async function estrange(cluster: Cluster<unknown>, node: NodeId): Promise<LinkHa
     ? undefined
     : cluster.can.links && linksOf(cluster).inject(cutBetween([node], [other]), { cut: true });
 }
-
-/** A request without a response may still take effect, so the heal must run in any case. */
-async function attempt(request: Promise<Json>): Promise<Json> {
-  try {
-    return await request;
-  } catch (error) {
-    return { unknown: error instanceof Error ? error.message : String(error) };
-  }
-}
-
-export const transfer: Fault = spanFault({
-  name: "transfer",
-  summary: "transfers leadership",
-  needs: ["members"],
-  leastNodes: 2,
-  colour: "#1abc9c",
-  stretch: 0.2,
-  draw: () => ({}),
-  async begin(cluster, _value, random) {
-    const to = random.pick(cluster.nodes);
-    const effect = await abilityOf(cluster, "members").transferLeader(to);
-    return { evidence: { to, effect, instant: true }, heal: async () => ({ evidence: {}, hits: 1 }) };
-  },
-});
-
-/**
- * A leadership transfer that is likely to fail: the leader must notice that, and continue. With `deaf`, the leader's
- * own messages still arrive. The transfer then succeeds without its knowledge, sooner than any election could, and it
- * must not rely on its lease.
- */
-export const transferCut: Fault = spanFault({
-  name: "transfer-cut",
-  summary: "transfers leadership, and isolates the old or the new leader meanwhile",
-  needs: ["members", "links"],
-  leastNodes: 3,
-  colour: "#117a65",
-  stretch: 0.3,
-  draw(random) {
-    const whom = random.pick(["successor", "successor", "leader"]);
-    return random.fork("deaf").chance(0.3) ? { whom: "leader", deaf: true } : { whom };
-  },
-  async begin(cluster, value, random) {
-    const [leader] = await cluster.leaders();
-    if (leader === undefined) throw new Error("there is no leader");
-    const successor = random.pick(cluster.nodes.filter((node) => node !== leader));
-    const victim = value.whom === "leader" ? leader : successor;
-    const transferred = attempt(abilityOf(cluster, "members").transferLeader(successor));
-    const pairs =
-      value.deaf === true ? cutTowards(cluster.nodes, [victim]) : cutBetween([victim], cluster.nodes);
-    const cut = await linksOf(cluster).inject(pairs, { cut: true });
-    return {
-      evidence: { leader, successor, cut: written(pairs) },
-      async heal() {
-        const hits = total(await cut.heal());
-        return { evidence: { effect: await transferred }, hits };
-      },
-    };
-  },
-});

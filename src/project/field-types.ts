@@ -97,7 +97,19 @@ const OF_SYSTEM: Rules<SystemDefinition> = {
     "{ isFinal: () => true }",
   ],
   admin: [
-    some(callbacks("compact", "defragment", "snapshot", "state", "progress", "keptEntries")),
+    some(
+      callbacks(
+        "compact",
+        "defragment",
+        "snapshot",
+        "transfer",
+        "add",
+        "remove",
+        "state",
+        "progress",
+        "keptEntries",
+      ),
+    ),
     "{ snapshot: async (context) => … }",
   ],
   clientEvents: [Names, '["elected"]'],

@@ -2,6 +2,7 @@
  * Which faults can run here: for each fault, its form in a plan's cluster, or the reason why not. Only this table asks
  * the backend, so that runs, campaigns and `doctor` agree.
  */
+import { withImplied } from "../../core/abilities.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Place } from "../../core/place.ts";
@@ -62,7 +63,7 @@ export class FaultTable {
     this.#isDurable = isDurable;
     this.#plan = plan;
     this.#place = place;
-    this.#abilities = place.abilities(plan);
+    this.#abilities = withImplied(place.abilities(plan));
     this.services = place.services?.(plan) ?? services;
     this.rows = faults.map((fault) => this.#rowOf(fault));
   }

@@ -1,5 +1,6 @@
 /** The abilities that a system's admin operations provide. */
 
+import { unlessThrown } from "../../../core/attempt.ts";
 import type { Abilities, Ability, Lag } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Plan } from "../../../core/plan.ts";
@@ -8,6 +9,7 @@ import { optionsOf } from "../../../core/system.ts";
 import type { AdminOperations, Progress, RealSystem } from "../program.ts";
 import { servicesOf } from "../services.ts";
 import { Membership } from "./membership.ts";
+import { namedMembers } from "./named-members.ts";
 import { type ManagedNodes, type ManagedService, nodesOfService } from "./nodes.ts";
 import { eventsOf, providedAbilities } from "./provided.ts";
 import { NodeQuotas } from "./quotas.ts";
@@ -54,6 +56,7 @@ function adminAbilities(nodes: ManagedService, requests: Requests, store: Backup
   // Only abilities whose operations are there are handed out.
   const admin = (definition.admin ?? {}) as Required<AdminOperations>;
   const members = new Membership(nodes, requests, admin.members);
+  const changes = definition.admin?.members ? members : namedMembers(nodes, requests, admin);
   const progress = (node: NodeId): Promise<Progress> =>
     requests.send(node, (context) => admin.progress(context));
 
@@ -77,6 +80,8 @@ function adminAbilities(nodes: ManagedService, requests: Requests, store: Backup
         requests.send(node, (context) => admin.defragment(context), DEFRAGMENTATION_LIMIT),
     },
     members,
+    memberChanges: changes,
+    transfers: changes,
     events: {
       kinds: eventsOf(definition),
       subscribe: (kinds, listener) =>
@@ -86,8 +91,12 @@ function adminAbilities(nodes: ManagedService, requests: Requests, store: Backup
     upgrades: upgradesOf(nodes, requests),
     snapshots: {
       // A node that is down takes no snapshot, but the others still do.
-      take: async (node) =>
-        nodes.running().includes(node) ? requests.send(node, (context) => admin.snapshot(context)) : null,
+      async take(node) {
+        if (!nodes.running().includes(node)) return null;
+        const result = await requests.send(node, (context) => admin.snapshot(context));
+        // A user's function may resolve to anything, such as a driver's response.
+        return unlessThrown(() => JSON.parse(JSON.stringify(result))) ?? "taken";
+      },
     },
   };
   return Object.fromEntries(Object.entries(all).filter(([ability]) => can.includes(ability as Ability)));

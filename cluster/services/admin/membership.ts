@@ -1,7 +1,9 @@
 /** Membership changes: the cluster agrees, and nodes are wiped, started and ended to match. */
+
 import type { Members } from "../../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import type { ServiceContext } from "../../../core/system.ts";
 import type { MembershipOperations } from "../program.ts";
 import type { ManagedNodes } from "./nodes.ts";
 import type { Requests } from "./requests.ts";
@@ -17,12 +19,23 @@ interface Listed {
   readonly learner: boolean;
 }
 
+/** Ends a removed member in a while. One that has not seen its own removal keeps disturbing the cluster until then. */
+export function dismiss(nodes: ManagedNodes, node: NodeId): void {
+  const own = nodes.get(node);
+  own.vacant = true;
+  nodes.runtime.timer(FAREWELL * nodes.failover, () => {
+    if (own.vacant) void own.member.kill();
+  });
+}
+
 export class Membership implements Members {
   readonly #nodes: ManagedNodes;
   readonly #requests: Requests;
   readonly #operations: MembershipOperations;
   /** The nodes that were added, and not seen to serve since. */
   readonly #joining = new Set<NodeId>();
+  /** The last list, unless a member was added since. */
+  #listed: readonly Listed[] | undefined;
 
   constructor(nodes: ManagedNodes, requests: Requests, operations: MembershipOperations) {
     this.#nodes = nodes;
@@ -37,15 +50,15 @@ export class Membership implements Members {
     return { voters: named(false), learners: named(true) };
   }
 
-  async transferLeader(to: NodeId): Promise<Json> {
-    const known = (await this.#list()).find(({ node }) => node === to);
+  async transferLeader(to: NodeId, on?: NodeId): Promise<Json> {
+    const known = (await this.#recall(on)).find(({ node }) => node === to);
     if (known === undefined) throw new Error(`${to} is no member`);
-    const leader = await this.#requests.leader();
+    const leader = on ?? (await this.#requests.leader());
     await this.#requests.send(leader, (context) => this.#operations.transferLeader(context, known.id));
     return { from: leader, to };
   }
 
-  async remove(node: NodeId): Promise<Json> {
+  async remove(node: NodeId, on?: NodeId): Promise<Json> {
     const own = this.#nodes.get(node);
     // A node that joins with a list of members exits if that has changed, so an operator waits for it.
     for (const other of [...this.#joining].filter((each) => each !== node)) {
@@ -53,16 +66,12 @@ export class Membership implements Members {
       this.#joining.delete(other);
     }
     this.#joining.delete(node);
-    const known = (await this.#list(node)).find((member) => member.node === node);
+    const known = (await this.#recall(on, node)).find((member) => member.node === node);
     own.leaving = true;
     this.#nodes.excuse(node);
     if (known !== undefined)
-      await this.#requests.sendToAny((context) => this.#operations.remove(context, known.id), node);
-    own.vacant = true;
-    // A member that has seen its own removal exits. One that has not keeps disturbing the cluster for a while.
-    this.#nodes.runtime.timer(FAREWELL * this.#nodes.failover, () => {
-      if (own.vacant) void own.member.kill();
-    });
+      await this.#send((context) => this.#operations.remove(context, known.id), node, on);
+    dismiss(this.#nodes, node);
     return { member: known?.id ?? null };
   }
 
@@ -70,7 +79,7 @@ export class Membership implements Members {
    * An earlier attempt may have succeeded without a response, so the cluster's member list decides. A pending removal
    * may even commit later, so it is completed first. It cannot affect the new identity.
    */
-  async add(node: NodeId, learner: boolean): Promise<Json> {
+  async add(node: NodeId, learner: boolean, on?: NodeId): Promise<Json> {
     const own = this.#nodes.get(node);
     const { address } = own.spec;
     let members = await this.#list(node);
@@ -81,10 +90,8 @@ export class Membership implements Members {
     let known = members.find((member) => member.node === node);
     if (known === undefined) {
       own.vacant = true;
-      const id = await this.#requests.sendToAny(
-        (context) => this.#operations.add(context, address, learner),
-        node,
-      );
+      this.#listed = undefined;
+      const id = await this.#send((context) => this.#operations.add(context, address, learner), node, on);
       known = { id, node, learner };
       own.learning = learner;
       members = [...members, known];
@@ -119,12 +126,22 @@ export class Membership implements Members {
     }
   }
 
+  #send<T>(request: (context: ServiceContext) => Promise<T>, about: NodeId, on?: NodeId): Promise<T> {
+    return on === undefined ? this.#requests.sendToAny(request, about) : this.#requests.send(on, request);
+  }
+
+  /** The members for a request to the node `on`, which may be cut off and unable to list them. */
+  async #recall(on: NodeId | undefined, except?: NodeId): Promise<readonly Listed[]> {
+    return on === undefined ? this.#list(except) : (this.#listed ?? this.#list(on));
+  }
+
   async #list(except?: NodeId): Promise<readonly Listed[]> {
     const listed = await this.#requests.sendToAny((context) => this.#operations.list(context), except);
-    return listed.map(({ id, address, learner }) => {
+    this.#listed = listed.map(({ id, address, learner }) => {
       const node = this.#nodes.names.find((name) => this.#nodes.get(name).spec.address === address);
       if (node === undefined) throw new Error(`a member at ${address} does not belong to this run`);
       return { id, learner, node };
     });
+    return this.#listed;
   }
 }

@@ -1,4 +1,5 @@
 /** Which abilities a definition provides by its admin operations and its events, as a system or as a service. */
+import { withImplied } from "../../../core/abilities.ts";
 import type { Ability } from "../../../core/cluster.ts";
 import type { Plan } from "../../../core/plan.ts";
 import type { AdminOperations, RealSystem } from "../program.ts";
@@ -15,14 +16,24 @@ const NEEDS: readonly (readonly [Ability, readonly (keyof AdminOperations)[]])[]
   ["members", ["members"]],
   ["quotas", ["quota"]],
   ["snapshots", ["snapshot"]],
+  ["memberChanges", ["remove"]],
+  ["memberChanges", ["add"]],
+  ["transfers", ["transfer"]],
 ];
+
+/** What a system of programs has to declare for one of an operator's requests; undefined for any other ability. */
+export function undeclared(ability: Ability): string | undefined {
+  if (!["snapshots", "memberChanges", "transfers"].includes(ability)) return undefined;
+  const names = NEEDS.flatMap(([each, operations]) => (each === ability ? `admin.${operations[0]}` : []));
+  return `the system has to declare ${names.join(" or ")}`;
+}
 
 export function providedAbilities(definition: Definition, plan: Plan): Ability[] {
   const { admin = {} } = definition;
   const met = NEEDS.filter(([, operations]) => operations.every((name) => admin[name] !== undefined));
   const events: Ability[] = eventsOf(definition).length > 0 ? ["events"] : [];
   const upgrades: Ability[] = plan.upgrade === undefined ? [] : ["upgrades"];
-  return [...events, ...upgrades, ...met.map(([ability]) => ability)];
+  return [...events, ...upgrades, ...withImplied(met.map(([ability]) => ability))];
 }
 
 /** The kinds of events that a system and its services declare for their programs. */

@@ -32,10 +32,12 @@ export abstract class Requests {
   /** The same requests, for which only these nodes exist. */
   within(nodes: ManagedNodes): Requests {
     const all = this;
-    return new (class extends Requests {
+    const own = new (class extends Requests {
       context = all.context.bind(all);
       serves = all.serves.bind(all);
     })(nodes);
+    own.search.inferred = () => all.search.inferred().filter((node) => nodes.running().includes(node));
+    return own;
   }
 
   send<T>(node: NodeId, request: Request<T>, local: Nanos = TIMEOUT): Promise<T> {
@@ -43,19 +45,19 @@ export abstract class Requests {
     return bounded(this.#nodes.runtime, timeout, () => request(this.context(node, timeout)));
   }
 
-  /** Tries nodes in turn, leaders first, until one responds. Rejects with the last refusal. */
+  /** Tries nodes in turn, leaders first, until one responds. Rejects with the first refusal. */
   async sendToAny<T>(request: Request<T>, except?: NodeId): Promise<T> {
     const leading = await this.#leading();
-    let refusal: unknown = new Error("no node is running");
+    let refusal: unknown;
     for (const node of new Set([...leading, ...this.#nodes.running()])) {
       if (node === except) continue;
       try {
         return await this.send(node, request);
       } catch (error) {
-        refusal = error;
+        refusal ??= error;
       }
     }
-    throw refusal;
+    throw refusal ?? new Error("no node is running");
   }
 
   /** Retries for a while, since busy nodes respond late and an election takes time. */

@@ -5,7 +5,7 @@ import { RAFT_EVENTS } from "../../../core/raft/roles.ts";
 import { nodesOf } from "../../../core/services.ts";
 import { type ClientContext, optionsOf } from "../../../core/system.ts";
 import { abilitiesOf } from "../../services/admin/abilities.ts";
-import { eventsOf } from "../../services/admin/provided.ts";
+import { eventsOf, undeclared } from "../../services/admin/provided.ts";
 import { launchOf } from "../../services/launch.ts";
 import { servicesOf } from "../../services/services.ts";
 import { checkVersions } from "../../services/versions.ts";
@@ -59,7 +59,7 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
       const [name] = Object.entries(system.services ?? {}).find(([, { admin }]) => admin?.backup) ?? [];
       return ability === "backups" && name
         ? `a stand-in has no backups; add --set linuxPrograms=${name}`
-        : LOCKSTEP_LACKS[ability];
+        : (undeclared(ability) ?? LOCKSTEP_LACKS[ability]);
     },
     services: (plan) => servicesOf(system, plan).map((service) => withLimits(system, plan, service)),
     abilities(plan) {
@@ -69,8 +69,12 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
         checkVersions(system, plan, "processes", nodesOf(plan), (node, upgraded) =>
           launchOf(system, plan, "processes", { ...specOf(plan, node), upgraded }),
         );
+      // Only a Linux program can run the commands of a backup inside its node.
+      const hasGuests = [...launches.values()].some(({ isLinux }) => !isLinux);
       const admin = isAdministered
-        ? abilitiesOf(system, plan).filter((ability) => ability !== "recovery")
+        ? abilitiesOf(system, plan).filter(
+            (ability) => ability !== "recovery" && !(hasGuests && ability === "backups"),
+          )
         : servicesOf(system, plan).flatMap(({ abilities = [] }) => abilities);
       const servers = servicesOf(system, plan).filter((service) => kindOf(service) === "lockstep");
       for (const { definition, plan: own } of servers)

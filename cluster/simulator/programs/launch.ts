@@ -32,12 +32,12 @@ export function kindOf({ name, definition, plan }: Service<System>): "native" | 
   return hasPeers?.(optionsOf(definition, plan), plan.nodes) ? "guest" : "lockstep";
 }
 
-/** Whether the system is one Linux program, which then has its `admin` and its events, as on a real backend. */
+/** Whether the system is one program that is administered as on a real backend: it has `admin`, or is no guest. */
 export function isOperated(system: System, launches: ReadonlyMap<NodeId, SimulatedLaunch>): boolean {
   return (
     system.services === undefined &&
     launches.size > 0 &&
-    [...launches.values()].every(({ isLinux }) => isLinux)
+    (system.admin !== undefined || [...launches.values()].every(({ isLinux }) => isLinux))
   );
 }
 

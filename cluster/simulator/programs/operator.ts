@@ -38,8 +38,9 @@ export function operatorHooks(nodes: SimulatedNodes): SimulationHooks {
     ...(system.quorum === "majority" && { startCore }),
     ...(system.services === undefined && { recoveryBound: 15 * nodes.failover + 30 * SECOND }),
     verdicts: () => (states === undefined ? [] : [states]),
-    operate({ recovery }, contextOf) {
+    operate({ recovery }, contextOf, seenLeaders) {
       const requests = new SimulatedRequests(nodes, contextOf);
+      if (seenLeaders) requests.search.inferred = seenLeaders;
       const admin = administrationOf(nodes, requests, backupStoreOf(nodes));
       const caretaker = new Caretaker(nodes, admin);
       machines.onEvent(({ kind }) => kind === "phase-recovery" && caretaker.begin());

@@ -63,7 +63,6 @@ export async function guestSystem(
     isNodeCommand(settings.command)
       ? startTool(guests.guests, settings, handlers)
       : linux.startClient(settings, handlers);
-  const isAdministered = needsOperator(system, plan, needs);
   // Loaded late: a search keeps no messages.
   const recording = watching.messages ? await import("../node/recording/record.ts") : undefined;
   const host: SimulatedSystem = {
@@ -81,6 +80,7 @@ export async function guestSystem(
         guests = new GuestNodes(simulation, system, launches);
         const ofLinux = new Map<string, Launch>([...launches].filter(([, { isLinux }]) => isLinux));
         linux = new LinuxNodes(neighbourhoodOf(guests.guests), ofLinux);
+        const isAdministered = needsOperator(system, plan, needs) || isOperated(system, launches);
         const watched = [...(isAdministered ? launches : ofLinux).keys()];
         managed =
           watched.length > 0 ? new SimulatedNodes(system, guests, linux, ofLinux, watched) : undefined;
@@ -100,7 +100,7 @@ export async function guestSystem(
           if (watching.remains !== undefined) guests.logs.write(watching.remains);
         };
         return {
-          ...(managed && (isAdministered || isOperated(system, launches)) && operatorHooks(managed)),
+          ...(managed && isAdministered && operatorHooks(managed)),
           ...(hasEvents && { events: afterTheCall(logged, machines) }),
           platform: () => linux.platform(),
           context: (context): ContextWithGuests => ({

@@ -43,10 +43,13 @@ export class Operator {
             members.filter((member) => member.learner === learner).map(({ node }) => node);
           return { voters: named(false), learners: named(true) };
         },
-        add: async (node, learner) => this.#add(node, learner),
-        remove: async (node) => this.#remove(node),
-        transferLeader: async (to) => {
-          await this.#ask({ kind: "transfer-leader", to: this.#roster.machine(to).member }, this.#byRank());
+        add: async (node, learner, on) => this.#add(node, learner, on),
+        remove: async (node, on) => this.#remove(node, on),
+        transferLeader: async (to, on) => {
+          await this.#ask(
+            { kind: "transfer-leader", to: this.#roster.machine(to).member },
+            on ? [on] : this.#byRank(),
+          );
           return { to };
         },
       },
@@ -139,14 +142,14 @@ export class Operator {
     });
   }
 
-  async #remove(node: NodeId): Promise<Json> {
+  async #remove(node: NodeId, on?: NodeId): Promise<Json> {
     const machine = this.#roster.machine(node);
     const { member } = machine;
     machine.leaving = true;
     machine.joining = false;
     await this.#ask(
       { kind: "member-remove", id: member },
-      this.#byRank().filter((other) => other !== node),
+      on ? [on] : this.#byRank().filter((other) => other !== node),
     );
     // A leader that has seen its own removal through ends itself; others do not know, and disturb for a while.
     const { tickMs, electionTicks } = this.#simulation.options;
@@ -167,7 +170,7 @@ export class Operator {
    * An earlier attempt may have gone through without an answer: the cluster's list decides. A removal that was asked
    * for may even come later, so it is brought to its end first; the new identity is beyond its reach.
    */
-  async #add(node: NodeId, learner: boolean): Promise<Json> {
+  async #add(node: NodeId, learner: boolean, on?: NodeId): Promise<Json> {
     const machine = this.#roster.machine(node);
     const others = this.#byRank().filter((other) => other !== node);
     machine.joining = true;
@@ -178,7 +181,7 @@ export class Operator {
     }
     if (known === undefined) {
       const id = this.#nextMember++;
-      await this.#ask({ kind: "member-add", id, node, learner }, others);
+      await this.#ask({ kind: "member-add", id, node, learner }, on ? [on] : others);
       known = { id, node, learner };
     }
     if (known.id !== machine.member) {

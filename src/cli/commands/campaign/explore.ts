@@ -13,6 +13,7 @@ import { addJsonOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
 import { context } from "../../project.ts";
+import { shrinkOption } from "../run/shrink.ts";
 import { addQueueOptions, type CampaignFlags, campaignFlags, finishing, sessionOf } from "./campaign.ts";
 
 interface ExploreFlags extends PlanFlags, CampaignFlags {
@@ -40,6 +41,7 @@ export function exploreCommand(): Command {
   const command = new Command("explore")
     .description("try every small case: each call of a service, or each script of a store")
     .option("--keep-going", "do not stop at the first finding")
+    .addOption(shrinkOption())
     .option("--jobs <count>", "parallel cases (default: one per core)");
   addTrialOptions(command, {
     seed: "",

@@ -1,0 +1,50 @@
+/** Which nodes are members of a store, as far as the outcomes of an operator's requests tell. */
+import type { Cluster } from "./cluster.ts";
+import type { NodeId } from "./history/op.ts";
+
+/** A node is "leaving" or "joining" from the request until its acknowledgement, so it may be a member or not. */
+export type Standing = "member" | "leaving" | "removed" | "joining";
+
+/** The kind of trace event that gives the new `standing` of a `member`. It comes before the request that it announces. */
+export const MEMBER_STANDING = "member-standing";
+
+export class Roster {
+  readonly #nodes: readonly NodeId[];
+  readonly #standings = new Map<NodeId, Standing>();
+
+  constructor(nodes: readonly NodeId[]) {
+    this.#nodes = nodes;
+  }
+
+  standing(node: NodeId): Standing {
+    return this.#standings.get(node) ?? "member";
+  }
+
+  set(node: NodeId, standing: Standing): void {
+    this.#standings.set(node, standing);
+  }
+
+  /** The nodes that are sure to be members. */
+  get members(): NodeId[] {
+    return this.#nodes.filter((node) => this.standing(node) === "member");
+  }
+
+  /** Whether the outcome of a change is unknown. */
+  get isChanging(): boolean {
+    return [...this.#standings.values()].some((each) => each === "leaving" || each === "joining");
+  }
+
+  /** Whether `nodes` are a majority in any configuration, since a node that lags may still count a removed one. */
+  isQuorum(nodes: readonly NodeId[]): boolean {
+    return 2 * this.members.filter((node) => nodes.includes(node)).length > this.#nodes.length;
+  }
+}
+
+const rosters = new WeakMap<object, Roster>();
+
+/** The roster that the faults and the runner of one run share. */
+export function rosterOf(cluster: Pick<Cluster<unknown>, "nodes">): Roster {
+  const roster = rosters.get(cluster) ?? new Roster(cluster.nodes);
+  rosters.set(cluster, roster);
+  return roster;
+}

@@ -1,0 +1,67 @@
+/** Transfers of leadership. */
+import { abilityOf, linksOf } from "../../core/abilities.ts";
+import type { Cluster, Transfers } from "../../core/cluster.ts";
+import type { Fault } from "../../core/fault.ts";
+import { rosterOf } from "../../core/members.ts";
+import { cutBetween, cutTowards, written } from "../network/partition.ts";
+import { spanFault, total } from "../spans.ts";
+import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
+
+function transfersOf(cluster: Cluster<unknown>): Transfers {
+  return cluster.can.members ?? abilityOf(cluster, "transfers");
+}
+
+export const transfer: Fault = spanFault({
+  name: "transfer",
+  summary: "transfers leadership",
+  needs: ["transfers"],
+  leastNodes: 2,
+  colour: "#1abc9c",
+  stretch: 0.2,
+  draw: () => ({}),
+  async begin(cluster, value, random, runtime) {
+    const to = random.pick((await candidatesOf(value, cluster, random)) ?? rosterOf(cluster).members);
+    const on = askedNode(value);
+    const request = transfersOf(cluster).transferLeader(to, on);
+    const effect = await (on === undefined ? request : briefly(request, runtime));
+    return {
+      evidence: { to, effect, ...(on && { on }), instant: true },
+      heal: async () => ({ evidence: {}, hits: 1 }),
+    };
+  },
+});
+
+/**
+ * A leadership transfer that is likely to fail: the leader must notice that, and continue. With `deaf`, the leader's
+ * own messages still arrive. The transfer then succeeds without its knowledge, sooner than any election could, and it
+ * must not rely on its lease.
+ */
+export const transferCut: Fault = spanFault({
+  name: "transfer-cut",
+  summary: "transfers leadership, and isolates the old or the new leader meanwhile",
+  needs: ["transfers", "links"],
+  leastNodes: 3,
+  colour: "#117a65",
+  stretch: 0.3,
+  draw(random) {
+    const whom = random.pick(["successor", "successor", "leader"]);
+    return random.fork("deaf").chance(0.3) ? { whom: "leader", deaf: true } : { whom };
+  },
+  async begin(cluster, value, random) {
+    const [leader] = await cluster.leaders();
+    if (leader === undefined) throw new Error("there is no leader");
+    const successor = random.pick(cluster.nodes.filter((node) => node !== leader));
+    const victim = value.whom === "leader" ? leader : successor;
+    const transferred = attempt(transfersOf(cluster).transferLeader(successor));
+    const pairs =
+      value.deaf === true ? cutTowards(cluster.nodes, [victim]) : cutBetween([victim], cluster.nodes);
+    const cut = await linksOf(cluster).inject(pairs, { cut: true });
+    return {
+      evidence: { leader, successor, cut: written(pairs) },
+      async heal() {
+        const hits = total(await cut.heal());
+        return { evidence: { effect: await transferred }, hits };
+      },
+    };
+  },
+});
