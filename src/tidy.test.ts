@@ -131,7 +131,7 @@ const real = [
   ].map((file) => `cluster/services/${file}.ts`),
   "cluster/privileges.ts",
   "cluster/proc.ts",
-  ...["lookup", "descriptors", "volume", "tree", "sockets"].map(
+  ...["lookup", "constants", "volume", "tree", "sockets"].map(
     (file) => `cluster/simulator/files/${file}.ts`,
   ),
   "cluster/simulator/network/addresses.ts",

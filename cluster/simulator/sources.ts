@@ -1,10 +1,10 @@
 /** The user's source files, whose lines a replay names as call sites. */
-import { sep } from "node:path";
 import type { CallSite } from "../../core/call-site.ts";
 import type { MessageFields } from "../../core/result.ts";
 import type { Decoded } from "../../core/wire/decoded.ts";
 import { cut, finished } from "../../core/wire/text.ts";
 import { textOf } from "../files.ts";
+import { guestPath, hostPath } from "./files/host-paths.ts";
 
 /** What the stacks of a Linux program show about who has made a request. Each part is missing unless it is certain. */
 export interface Caller {
@@ -28,7 +28,7 @@ export class Sources {
   readonly #sites = new Map<string, CallSite>();
 
   lines(file: string): readonly string[] {
-    const lines = this.#lines.get(file) ?? textOf(file)?.split("\n") ?? [];
+    const lines = this.#lines.get(file) ?? textOf(hostPath(file))?.split("\n") ?? [];
     this.#lines.set(file, lines);
     return lines;
   }
@@ -37,7 +37,7 @@ export class Sources {
   site(file: string, line: number): CallSite {
     const key = `${file}:${line}`;
     const site = this.#sites.get(key) ?? {
-      file: file.replace(process.cwd() + sep, ""),
+      file: file.replace(`${guestPath(process.cwd())}/`, ""),
       line,
       text: cut(finished(this.lines(file)[line - 1]?.slice(0, 1_000) ?? ""), LONGEST_LINE),
     };

@@ -7,12 +7,14 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
 import { built } from "../../cluster/installation.ts";
+import { guestPath, hostPath } from "../../cluster/simulator/files/host-paths.ts";
 import type { Method } from "../../cluster/simulator/node/current.ts";
 import { type How, Linker } from "../../cluster/simulator/node/modules/linker.ts";
 import { IMPORT } from "../../cluster/simulator/node/modules/rewrite.ts";
 import { type Compiled, PLAIN, Sources } from "../../cluster/simulator/node/modules/sources.ts";
 import { isTypeScript } from "../../cluster/simulator/node/modules/typescript.ts";
 import { getRandomValues } from "../../cluster/simulator/node/patches/crypto.ts";
+import { HOST_PATHS } from "../../cluster/simulator/node/paths.ts";
 import { asTester } from "../../cluster/simulator/node/watchdog.ts";
 import { entryPoint, optionalDriver } from "../../systems/driver.ts";
 import type { Importer } from "./importer.ts";
@@ -35,7 +37,7 @@ export class FreshModules extends Linker {
 
   constructor(first: Importer) {
     const { env, argv } = process;
-    super({ globals: globalThis, cwd: process.cwd(), process: { env, argv }, refuse });
+    super({ globals: globalThis, cwd: process.cwd(), process: { env, argv }, refuse }, HOST_PATHS);
     this.#first = first;
   }
 
@@ -59,7 +61,7 @@ export class FreshModules extends Linker {
     const file =
       this.#first.transpiled.has(parent) && !isBuiltin(specifier)
         ? fileURLToPath(asTester(() => this.#first.resolve(specifier, parent, how)))
-        : this.#sources.resolve(specifier, parent, how);
+        : hostPath(this.#sources.resolve(specifier, guestPath(parent), how));
     if (file.startsWith(FAULTLINE) || file.endsWith("/cluster/installation.ts"))
       throw new Error(`${parent} imports ${specifier} rather than "faultline"`);
     if (this.#first.transpiled.has(parent) && isTypeScript(file)) this.#first.transpiled.add(file);
@@ -71,7 +73,7 @@ export class FreshModules extends Linker {
   }
 
   protected compile(file: string, text: string): Compiled {
-    return this.#sources.compile(file, text, PLAIN);
+    return this.#sources.compile(guestPath(file), text, PLAIN);
   }
 
   protected instantiate({ script }: Compiled): Method {

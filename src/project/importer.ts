@@ -1,7 +1,7 @@
 /** Imports the files of one project with jiti, and remembers what it takes to load them again. */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
+import { normalize, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { createJiti, type Jiti, type TransformOptions } from "jiti";
 import * as checkers from "../../checkers/index.ts";
@@ -28,7 +28,9 @@ export class Importer {
     const options = { fsCache: false, interopDefault: true, virtualModules: this.shared };
     const compiler = createJiti(import.meta.url, options);
     const transform = (given: TransformOptions): { code: string } => {
-      const { filename = "", async = false } = given;
+      const { async = false } = given;
+      // jiti writes slashes on Windows too.
+      const filename = normalize(given.filename ?? "");
       // Loading the compiler takes longer than a short run, and each thread would do it.
       const code = cached(["jiti", version, JSON.stringify(given)], () => compiler.transform(given));
       this.transpiled.add(filename);

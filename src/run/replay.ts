@@ -13,7 +13,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import type { Story } from "../../reports/explain/story.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic } from "../registry.ts";
-import { otherBuildNote } from "../store/build.ts";
+import { otherBuildNote, otherNodeNote } from "../store/build.ts";
 import { wholeText } from "../store/file-pieces.ts";
 import { otherPlatformNote } from "../store/platform.ts";
 import { digestOf, locateReport, type RunRecord, readPage, recordIn } from "../store/report-file.ts";
@@ -34,6 +34,8 @@ export interface Replayable {
   readonly directory?: RunDirectory;
   /** A warning, if the run was made by another build. */
   readonly otherBuild?: string | undefined;
+  /** A warning, if it was made with another Node. */
+  readonly otherNode?: string | undefined;
   replay(): Promise<Replay>;
   /** The events that a replay has to repeat. A report has only their hash, so it is replayed, and has none. */
   journal(): Promise<Journal | "differs" | undefined>;
@@ -77,6 +79,7 @@ export function storedRun(given: string, project: Project, gate: Gate): Replayab
     return {
       plan,
       otherBuild: otherBuildNote(record.build),
+      otherNode: otherNodeNote(record.build),
       replay: () => replayReport(plan, record, project),
       journal: async () => ((await replayReport(plan, record, project)).difference ? "differs" : undefined),
     };
@@ -87,11 +90,12 @@ export function storedRun(given: string, project: Project, gate: Gate): Replayab
     );
   const directory = RunDirectory.open(path);
   const plan = simulatedPlan(directory, gate, "repeat byte for byte");
-  const otherBuild = otherBuildNote(directory.build());
+  const build = directory.build();
   return {
     plan,
     directory,
-    otherBuild,
+    otherBuild: otherBuildNote(build),
+    otherNode: otherNodeNote(build),
     replay: () => replayRun(plan, directory, project),
     journal: async () => {
       const { result } = directory.read({ history: new History([]), trace: [], messages: [] });

@@ -12,6 +12,11 @@ export const Build = z.object({
   version: z.string().regex(/^[\w.+-]+$/),
   /** Of the code that decides runs. */
   hash: z.string().regex(/^[0-9a-f]+$/),
+  /** The Node that ran it, such as "22.1.0 linux-x64". Releases before 0.6.0 record none. */
+  node: z
+    .string()
+    .regex(/^[\w .+-]+$/)
+    .optional(),
 });
 export type Build = z.infer<typeof Build>;
 
@@ -31,6 +36,7 @@ export function thisBuild(): Build {
   current ??= {
     version,
     hash: existsSync(recorded) ? readFileSync(recorded, "utf8") : hashOfCode(ROOT, code.extension),
+    node: `${process.versions.node} ${process.platform}-${process.arch}`,
   };
   return current;
 }
@@ -59,4 +65,11 @@ export function otherBuildNote(build: Build | undefined): string | undefined {
   const named = (each: Build): string => `${each.version} (${each.hash})`;
   const then = build === undefined ? "which did not record itself" : named(build);
   return `The stored run was made by another build, ${then}; this is ${named(now)}.`;
+}
+
+/** A sentence if `build` is known to have run on another Node. */
+export function otherNodeNote(build: Build | undefined): string | undefined {
+  const { node } = thisBuild();
+  if (build?.node === undefined || build.node === node) return undefined;
+  return `The stored run was made with Node ${build.node}; this is Node ${node}.`;
 }

@@ -253,12 +253,15 @@ describe("the wall clock of a Node program", () => {
       times.push(new Intl.DateTimeFormat("en", { dateStyle: "short", timeStyle: "short", hourCycle: "h23" }).format());
       const server = http.createServer((_, response) => response.end()).listen(0, "127.0.0.1", async () => {
         times.push((await fetch("http://127.0.0.1:" + server.address().port)).headers.get("date"));
-        const worker = new worker_threads.Worker("require('worker_threads').parentPort.postMessage(Date.now())", { eval: true });
-        times.push(...(await events.once(worker, "message")));
+        const { Worker } = await import("node:worker_threads");
+        for (const options of [{}, { env: { OWN: "1" } }, { execArgv: [] }]) {
+          const worker = new Worker("require('worker_threads').parentPort.postMessage(Date.now())", { eval: true, ...options });
+          times.push(...(await events.once(worker, "message")));
+        }
         process.stdout.write(JSON.stringify(times.map((time) => +new Date(time))), () => process.exit());
       });`;
     const times = JSON.parse(execFileSync(process.execPath, ["-e", code], { env, encoding: "utf8" }));
-    expect(times.map((time) => Math.round((time - Date.now()) / 1_000 / DAY))).toEqual(Array(8).fill(100));
+    expect(times.map((time) => Math.round((time - Date.now()) / 1_000 / DAY))).toEqual(Array(10).fill(100));
   });
 
   it("lets it start sandboxed children", async () => {

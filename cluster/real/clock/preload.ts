@@ -16,7 +16,7 @@ const POLL_MS = 25;
  */
 export const SOURCE = `"use strict";
 const { readFileSync, writeFileSync } = require("fs");
-const { isMainThread } = require("worker_threads");
+const threads = require("worker_threads");
 const { performance } = require("perf_hooks");
 const [trueNow, hrtime] = [Date.now, process.hrtime.bigint];
 const monotonic = () => Number(hrtime()) / 1e6;
@@ -95,7 +95,8 @@ response._storeHeader = function (...given) {
 
 const children = require("child_process");
 const isSandboxed = (words) => ${SANDBOXED}.test(words.join(" "));
-const withoutThis = (options = "") => options.replace("--require " + JSON.stringify(__filename), "");
+const OPTION = "--require " + JSON.stringify(__filename);
+const withoutThis = (options = "") => options.replace(OPTION, "");
 const { spawn } = children.ChildProcess.prototype;
 children.ChildProcess.prototype.spawn = function (options) {
   if (isSandboxed(options.args || [])) options.envPairs = (options.envPairs || []).map(withoutThis);
@@ -111,5 +112,15 @@ for (const name of ["spawnSync", "execSync", "execFileSync"]) {
   };
 }
 
-if (isMainThread) setInterval(report, ${POLL_MS}).unref();
+// A thread with its own environment takes its options from there.
+threads.Worker = new Proxy(threads.Worker, {
+  construct(worker, [file, options], target) {
+    const env = options && options.env;
+    if (!env || typeof env !== "object") return Reflect.construct(worker, [file, options], target);
+    const NODE_OPTIONS = (OPTION + " " + withoutThis(env.NODE_OPTIONS)).trim();
+    return Reflect.construct(worker, [file, { ...options, env: { ...env, NODE_OPTIONS } }], target);
+  },
+});
+
+if (threads.isMainThread) setInterval(report, ${POLL_MS}).unref();
 `;

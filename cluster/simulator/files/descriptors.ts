@@ -1,8 +1,8 @@
 /** The open files of one process, and the system calls on them. */
-import { constants } from "node:fs";
 import { PAGE } from "../../disk/contents.ts";
 import { callerOf, type SyncCaller } from "../../disk/drive.ts";
 import type { Inode } from "../../disk/inode.ts";
+import { fsConstants } from "./constants.ts";
 import { Errno } from "./errno.ts";
 import { existing, type Location, permit } from "./lookup.ts";
 import { type Caller, type FileTree, type Named, namedBy } from "./tree.ts";
@@ -44,7 +44,7 @@ const {
   O_NOFOLLOW,
   R_OK,
   W_OK,
-} = constants;
+} = fsConstants;
 /** Files are kept in memory, holes included. */
 const LARGEST = 1 << 30;
 

@@ -7,6 +7,7 @@ import { Inode } from "../../disk/inode.ts";
 import { type Names, nameIn } from "../../disk/names.ts";
 import { statsOf } from "../../files.ts";
 import { Errno } from "./errno.ts";
+import { guestPath, hostPath } from "./host-paths.ts";
 
 export type Kind = "file" | "directory" | "symlink" | "socket" | "device";
 
@@ -141,7 +142,7 @@ export class Volume {
   /** Sorted. */
   entries(directory: Vnode): (readonly [entry: string, node: Vnode])[] {
     const { origin, inode } = directory;
-    const real = origin === undefined ? [] : readable(() => fs.readdirSync(`${origin.path}/`));
+    const real = origin === undefined ? [] : readable(() => fs.readdirSync(hostPath(`${origin.path}/`)));
     return [...new Set([...this.names.list(inode.key as string), ...real])].sort().flatMap((entry) => {
       const node = this.lookUp(directory, entry);
       const isLower = inode.key === "" && origin === undefined && node?.origin !== undefined;
@@ -153,7 +154,7 @@ export class Volume {
   contentsOf({ inode, origin }: Vnode): Inode {
     if (origin === undefined) return inode;
     const copy = new Inode(origin.path);
-    copy.append(readable(() => fs.readFileSync(origin.path)));
+    copy.append(readable(() => fs.readFileSync(hostPath(origin.path))));
     return copy;
   }
 
@@ -161,7 +162,7 @@ export class Volume {
   copyUp(node: Vnode): void {
     const { inode, origin } = node;
     if (origin === undefined) return;
-    inode.append(readable(() => fs.readFileSync(origin.path)));
+    inode.append(readable(() => fs.readFileSync(hostPath(origin.path))));
     inode.endSync(inode.beginSync());
     node.origin = undefined;
   }
@@ -180,7 +181,7 @@ export class Volume {
     if (seen.has(entry)) return undefined;
     seen.add(entry);
     const path = `${parent}/${entry}`;
-    const real = this.#hidden.includes(path) ? undefined : statsOf(path, fs.lstatSync);
+    const real = this.#hidden.includes(path) ? undefined : statsOf(hostPath(path), fs.lstatSync);
     const kind = real?.isFile()
       ? "file"
       : real?.isDirectory()
@@ -189,8 +190,10 @@ export class Volume {
     if (upper?.kind === "directory" && kind === "directory")
       upper.origin ??= { path, size: 0, seen: new Set() };
     if (real === undefined || !kind || upper !== undefined) return undefined;
-    const node = this.create(kind, (real.mode & 0o777) | (kind === "file" ? 0o600 : 0o700), 0);
-    if (kind === "symlink") node.target = fs.readlinkSync(path);
+    // Windows has no such permissions, and Docker gives its files these.
+    const mode = process.platform === "win32" ? 0o755 : real.mode & 0o777;
+    const node = this.create(kind, mode | (kind === "file" ? 0o600 : 0o700), 0);
+    if (kind === "symlink") node.target = guestPath(fs.readlinkSync(hostPath(path)));
     else node.origin = { path, size: real.size, seen: new Set() };
     this.names.establish(name, node.inode);
     return node;

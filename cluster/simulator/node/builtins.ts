@@ -4,12 +4,14 @@
  */
 
 import assert from "node:assert";
+import crypto from "node:crypto";
 import { EventEmitter } from "node:events";
 import http from "node:http";
 import { createRequire } from "node:module";
 import util from "node:util";
 import v8 from "node:v8";
 import vm from "node:vm";
+import { fsConstants, osConstants } from "../files/constants.ts";
 import { childProcessOf, clusterOf } from "./children/modules.ts";
 import type { Method } from "./current.ts";
 import { createFs } from "./fs/index.ts";
@@ -18,6 +20,7 @@ import { osOf } from "./os.ts";
 import { domainOf, hookOf } from "./patches/async-hooks.ts";
 import { getRandomValues } from "./patches/crypto.ts";
 import { REPLACE } from "./patches/refusals.ts";
+import { fileURLToPath, pathToFileURL } from "./paths.ts";
 import { perfHooksOf } from "./performance.ts";
 import { Realm } from "./realm.ts";
 import { patchAtomics } from "./threads/atomics.ts";
@@ -31,7 +34,7 @@ const COMPARISONS = ["deepStrictEqual", "notDeepStrictEqual", "partialDeepStrict
 /** They compute, or are patched in place. */
 const PLAIN = new Set(
   `_http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _stream_duplex _stream_passthrough
-  _stream_readable _stream_transform _stream_writable buffer constants dgram diagnostics_channel dns
+  _stream_readable _stream_transform _stream_writable buffer dgram diagnostics_channel dns
   dns/promises events http2 https punycode querystring readline readline/promises stream stream/consumers
   stream/promises stream/web string_decoder timers timers/promises tls util/types`.split(/\s+/),
 );
@@ -66,12 +69,11 @@ const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
     ...refusing(guest, "tty", ["ReadStream", "WriteStream"], REPLACE),
     isatty: () => false,
   }),
-  url: (guest) => {
-    const { pathToFileURL } = real("node:url") as { pathToFileURL(path: string): URL };
-    return {
-      pathToFileURL: (path: string) => pathToFileURL(path.startsWith("/") ? path : `${guest.cwd}/${path}`),
-    };
-  },
+  url: (guest) => ({
+    fileURLToPath,
+    pathToFileURL: (path: string, options?: { windows?: boolean }) =>
+      pathToFileURL(path.startsWith("/") || options?.windows ? path : `${guest.cwd}/${path}`, options),
+  }),
   util: (guest) => ({
     deprecate: deprecateOf(guest),
     isDeepStrictEqual: acrossRealms(guest, util.isDeepStrictEqual as Method),
@@ -103,6 +105,10 @@ const REPLACED: { readonly [name: string]: (guest: Guest) => unknown } = {
   child_process: childProcessOf,
   cluster: clusterOf,
   console: (guest) => guest.globals.console,
+  constants: () => {
+    const { dlopen, errno, priority, signals } = osConstants;
+    return { ...dlopen, ...errno, ...priority, ...signals, ...fsConstants, ...crypto.constants };
+  },
   domain: domainOf,
   "inspector/promises": (guest) => guest.loader.builtin("inspector"),
   fs: (guest) => guest.local(createFs).fs,
@@ -177,6 +183,7 @@ function pathOf(guest: Guest): object {
   const { posix } = real("node:path") as typeof import("node:path");
   const resolve = (...parts: string[]): string => posix.resolve(guest.cwd, ...parts);
   return {
+    ...posix,
     resolve,
     relative: (from: string, to: string) => posix.relative(resolve(from), resolve(to)),
     parse: (path: string) => guest.adopt(posix.parse(path)),

@@ -8,6 +8,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { parseCommand } from "../../services/command.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
 import { SimulatedDisk } from "../files/disk.ts";
+import { guestPath, guestWord } from "../files/host-paths.ts";
 import { Machines } from "../machines.ts";
 import { Addresses, directoryOf } from "../network/addresses.ts";
 import { CLIENTS } from "../network/network.ts";
@@ -174,10 +175,11 @@ export class Guests {
     processes: ProcessTable,
     runtime: LoopRuntime,
     disk: SimulatedDisk,
-    program: GuestProgram,
+    given: GuestProgram,
     handlers: GuestHandlers,
   ): Guest {
     const { world } = this.machines;
+    const program = withGuestPaths(given, directoryOf(runtime.node));
     const host: GuestHost = {
       processes,
       pid: processes.newPid(),
@@ -274,4 +276,21 @@ export class Guests {
 
 export function describeEnd({ code, signal }: GuestEnd): string {
   return signal === null ? `exit code ${code}` : `signal ${signal}`;
+}
+
+/** A definition and its start scripts name files by this machine's paths. */
+function withGuestPaths(program: GuestProgram, directory: string): GuestProgram {
+  const { command, env = {}, cwd, project } = program;
+  const word = (each: string | number): string => guestWord(String(each), directory);
+  return {
+    ...program,
+    command: command.map(word),
+    env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, word(value)])),
+    cwd: cwd && guestPath(cwd),
+    project: project && {
+      ...project,
+      folder: guestPath(project.folder),
+      hidden: project.hidden.map((each) => guestPath(each)),
+    },
+  };
 }

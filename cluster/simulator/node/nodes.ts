@@ -1,5 +1,5 @@
 /** The nodes of a cluster of programs: starts and stops them, and says what their ends mean, as on real machines. */
-import { dirname, normalize } from "node:path";
+import { dirname, normalize } from "node:path/posix";
 import type { DiskFault } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
@@ -14,6 +14,7 @@ import type { Step } from "../../services/start/job.ts";
 import { jobOf } from "../../services/start/project.ts";
 import { isRestarted, RESTART_DELAY } from "../../services/supervisor.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
+import { guestPath } from "../files/host-paths.ts";
 import type { Launcher } from "../launcher.ts";
 import type { Machines } from "../machines.ts";
 import { ProgramCrash } from "../program-crash.ts";
@@ -90,7 +91,7 @@ export class GuestNodes {
       node: (runtime) => this.#startInTurn(runtime),
       stop: (node) => this.#stop(node),
       onDiskFault: (node, fault) => this.#onDiskFault(node, fault),
-      givenFiles: (node) => Object.keys(this.launch(node).files).map(normalize),
+      givenFiles: (node) => Object.keys(this.launch(node).files).map((name) => normalize(guestPath(name))),
     };
   }
 
@@ -271,7 +272,7 @@ function writeFiles({ disk }: NodeRuntime, files: Launch["files"], done: () => v
     if (--left === 0) done();
   };
   for (const [name, text] of Object.entries(files)) {
-    const path = normalize(name);
+    const path = normalize(guestPath(name));
     const directory = dirname(path) === "." ? "" : dirname(path);
     left++;
     disk.makeDirectory(directory);

@@ -1,12 +1,13 @@
 /** The machine as a guest sees it: the same on every real one. */
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import { osConstants } from "../files/constants.ts";
 import { LOOPBACK } from "../network/addresses.ts";
 import type { Guest } from "./guest.ts";
 import { USER } from "./process.ts";
 
 const CORES = 2;
 
-/** The functions of `node:os` that differ from Node's. */
+/** The exports of `node:os` that differ from Node's. */
 export function osOf(guest: Guest): object {
   const { directory, runtime, surroundings } = guest;
   const address = surroundings.addresses.of(runtime.node);
@@ -20,6 +21,12 @@ export function osOf(guest: Guest): object {
     times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 },
   });
   return {
+    constants: osConstants,
+    EOL: "\n",
+    devNull: "/dev/null",
+    platform: () => guest.process.platform,
+    type: () => "Linux",
+    ...(process.arch === "arm64" && { machine: () => "aarch64" }),
     hostname: () => runtime.node,
     homedir: () => directory,
     tmpdir: () => directory,

@@ -3,12 +3,12 @@
 import { kMaxLength, kStringMaxLength } from "node:buffer";
 import { EventEmitter } from "node:events";
 import { builtinModules } from "node:module";
-import { constants } from "node:os";
-import { resolve } from "node:path";
+import { resolve } from "node:path/posix";
 import { Readable, Writable } from "node:stream";
 import { types } from "node:util";
 import { noteSetting } from "../../../core/secrets/secrets.ts";
 import { execArgvOf } from "../../services/command.ts";
+import { errno, osConstants } from "../files/constants.ts";
 import { standardStream } from "./children/pipe.ts";
 import { sendSignal, signalName } from "./children/table.ts";
 import { loadEnvFile } from "./environment.ts";
@@ -27,17 +27,19 @@ export interface GuestProcess extends EventEmitter {
   readonly argv: string[];
   readonly env: { [name: string]: string | undefined };
   readonly pid: number;
+  readonly platform: string;
   exitCode: number | string | undefined;
   mainModule?: unknown;
 }
 
 /** Facts about Node, and functions that are patched in place. */
 const SHARED = [
-  ...["version", "versions", "platform", "arch", "release", "features", "config", "execPath"],
+  ...["version", "versions", "arch", "release", "features", "config"],
   ...["allowedNodeEnvironmentFlags", "hrtime", "uptime", "ref", "unref"],
 ];
 const REFUSED = ["execve", "addUncaughtExceptionCaptureCallback"];
 const MEMORY = { rss: 64e6, heapTotal: 32e6, heapUsed: 16e6, external: 2e6, arrayBuffers: 1e6 };
+const EXEC_PATH = process.platform === "win32" ? "/usr/local/bin/node" : process.execPath;
 export const USER = 1000;
 
 export function createProcess(
@@ -75,10 +77,13 @@ export function createProcess(
   if ("source" in command.main) Reflect.set(own, "_eval", command.main.source);
   return Object.assign(own, {
     [Symbol.toStringTag]: "process",
+    // A package picks its addon by the platform, and only this machine's can be loaded.
+    platform: guest.host.sources.addons.length > 0 ? process.platform : "linux",
+    execPath: EXEC_PATH,
     title: "node",
     pid,
     argv0: "node",
-    argv: guest.adopt([process.execPath, ...main, ...command.args]),
+    argv: guest.adopt([EXEC_PATH, ...main, ...command.args]),
     execArgv: guest.adopt(execArgvOf(command)),
     env: environment(guest, env),
     exitCode: undefined,
@@ -143,7 +148,7 @@ function report(guest: Guest): object {
 
 /** What old packages read by `process.binding`. */
 const BINDINGS: ReadonlyMap<string, object> = new Map<string, object>([
-  ["constants", { ...constants, os: constants }],
+  ["constants", { ...osConstants, os: osConstants }],
   ["util", types],
   ["natives", Object.fromEntries(builtinModules.map((name) => [name, ""]))],
   ["buffer", { kMaxLength, kStringMaxLength }],
@@ -210,7 +215,7 @@ function output(guest: Guest, fd: 1 | 2): Writable {
 function kill(guest: Guest, pid: number, signal: string | number): true {
   const targets = guest.processes.find(guest, Number(pid));
   if (targets.length === 0) {
-    const fields = { errno: -constants.errno.ESRCH, code: "ESRCH", syscall: "kill" };
+    const fields = { errno: -errno.ESRCH, code: "ESRCH", syscall: "kill" };
     throw guest.adopt(Object.assign(new Error("kill ESRCH"), fields));
   }
   if (signal === 0) return true;

@@ -1,15 +1,16 @@
 /** Stacks as a finding shows them: the program's own frames, with paths from the working directory. */
-import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inspect, types } from "node:util";
 import { code } from "../../installation.ts";
+import { guestPath } from "../files/host-paths.ts";
 import { ProgramCrash } from "../program-crash.ts";
 import { mapFrame, mapped } from "./modules/source-maps.ts";
 
 /** The folders of the simulator. */
-const OWN = ["cluster/disk/", "cluster/simulator/", "core/runtime/", "bundle/"].map((folder) =>
-  fileURLToPath(new URL(folder, code.root)),
-);
+const OWN = ["cluster/disk/", "cluster/simulator/", "core/runtime/", "bundle/"].flatMap((folder) => {
+  const url = new URL(folder, code.root);
+  return [url.href, fileURLToPath(url)];
+});
 const MOST_FRAMES = 12;
 
 /** Each frame is "function (file:line:column)" or "file:line:column". */
@@ -23,7 +24,7 @@ export function programFrames(frames: readonly string[], isMapped = false): stri
     .filter((frame) => !isOwn(frame))
     .slice(0, MOST_FRAMES)
     .map((frame) => (isMapped ? frame : mapFrame(frame)))
-    .map((frame) => frame.replace("file://", "").replace(process.cwd() + sep, ""));
+    .map((frame) => frame.replace("file://", "").replace(`${guestPath(process.cwd())}/`, ""));
 }
 
 /** The innermost frame that is not Node's. */

@@ -2,8 +2,8 @@
  * The commands with which libraries ask about the machine while they load. A node answers as a slim container does,
  * which has Node and little else.
  */
-import { constants } from "node:os";
 import { basename } from "node:path";
+import { errno } from "../../files/constants.ts";
 import type { Guest } from "../guest.ts";
 
 const INQUIRY =
@@ -22,5 +22,5 @@ export function replyTo(guest: Guest, command: string, hasShell: boolean): Reply
   if (line === "hostname") return { status: 0, stdout: `${guest.runtime.node}\n` };
   if (!INQUIRY.test(line) || !guest.host.doesWithout(line)) return undefined;
   guest.ignore(`the command ${line.slice(0, 100)}`, "it failed as if it were not installed");
-  return { status: hasShell ? 127 : -constants.errno.ENOENT, stdout: "" };
+  return { status: hasShell ? 127 : -errno.ENOENT, stdout: "" };
 }

@@ -8,6 +8,7 @@ import { copyOfModule, internalBinding, internalModule } from "../internals.ts";
 import type { ServerHandle } from "../patches/server.ts";
 import { NetworkHandle } from "../patches/tcp.ts";
 import { Handoff } from "./handoff.ts";
+import { moduleOnLinux, uvOnLinux } from "./linux.ts";
 import { PipeHandle } from "./pipe.ts";
 import { ProcessHandle, type SpawnOptions, spawnSync } from "./spawn.ts";
 
@@ -91,7 +92,7 @@ function modulesOf(guest: Guest): <Exports>(id: string) => Exports {
     if (id === "internal/child_process/serialization") return serializationsOf(guest, internalModule(id));
     if (id === "path") return guest.loader.builtin(id);
     if (id === "net") return Object.create(net, { createServer: { value: createDistributor } });
-    return COPIED.test(id) ? load(id) : undefined;
+    return COPIED.test(id) ? load(id) : moduleOnLinux(id);
   }
   return load;
 }
@@ -133,6 +134,7 @@ function bindingsOf(guest: Guest): { readonly [name: string]: object } {
   return {
     // Without pairs from native code, Node reads `process.env`.
     process_wrap: { Process, constants: constantsOf("process_wrap"), getEnvPairs: () => undefined },
+    uv: uvOnLinux(),
     spawn_sync: { spawn: (options: SpawnOptions) => spawnSync(guest, options) },
     pipe_wrap: { Pipe, constants: constantsOf("pipe_wrap") },
     tcp_wrap: { TCP, constants: constantsOf("tcp_wrap") },

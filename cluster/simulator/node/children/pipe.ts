@@ -1,8 +1,8 @@
 /** The pipes between a process and its children. As in libuv, each is a pair of Unix sockets. */
 import { Socket } from "node:net";
-import { constants } from "node:os";
 import type { Nanos } from "../../../../core/history/op.ts";
 import { MICROSECOND } from "../../../../core/runtime/runtime.ts";
+import { errno } from "../../files/constants.ts";
 import type { EventLoop, Handle } from "../event-loop.ts";
 import { READ_SIZE } from "../patches/reads.ts";
 import { StreamHandle, type StreamRequest, UV_EOF, type Written } from "../stream-handle.ts";
@@ -12,7 +12,6 @@ import { Handoff } from "./handoff.ts";
 const CAPACITY = 208 * 1024;
 /** A reader wakes after up to twice this. */
 const LATENCY: Nanos = 40 * MICROSECOND;
-const { errno } = constants;
 
 interface Packet {
   readonly bytes: Buffer;

@@ -1,12 +1,12 @@
 /** What stands in for libuv's handle under Node's own `ChildProcess`: another guest on the same node. */
-import { constants } from "node:os";
-import { resolve } from "node:path";
+import { resolve } from "node:path/posix";
 import type { Nanos } from "../../../../core/history/op.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { isNodeCommand } from "../../../services/command.ts";
 import { expand } from "../../../services/start/expand.ts";
 import type { Job, Step, Variables } from "../../../services/start/job.ts";
+import { errno } from "../../files/constants.ts";
 import type { Code } from "../../network/socket.ts";
 import { directoryAt } from "../fs/system.ts";
 import type { Guest, GuestEnd } from "../guest.ts";
@@ -45,7 +45,6 @@ type Destination = PipeEnd | ((line: string) => void) | undefined;
 /** Node starts, and a parent learns of an end, after up to twice these. */
 const STARTUP: Nanos = 20 * MILLISECOND;
 const REAPING: Nanos = 500 * MICROSECOND;
-const { errno } = constants;
 
 export class ProcessHandle extends HeldHandle {
   /** Set by Node. */

@@ -1,5 +1,6 @@
 /** The processes of one incarnation of a node, and the signals between them. */
-import { constants } from "node:os";
+
+import { signals } from "../../files/constants.ts";
 import type { LoopRuntime } from "../event-loop.ts";
 import type { Guest, GuestHandlers, GuestProgram } from "../guest.ts";
 import type { PipeEnd } from "./pipe.ts";
@@ -110,7 +111,7 @@ export function terminates(signal: string): boolean {
 }
 
 export function signalName(signal: string | number): string | undefined {
-  return Object.entries(constants.signals).find((entry) => entry.includes(signal))?.[0];
+  return Object.entries(signals).find((entry) => entry.includes(signal))?.[0];
 }
 
 /** A signal that ends its target does so at once. */

@@ -1,10 +1,10 @@
 /** The many forms in which `node:fs` takes its arguments. */
-import { constants } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { types } from "node:util";
+import { fsConstants } from "../../files/constants.ts";
 import type { Transfer } from "../../files/descriptors.ts";
 import { Errno } from "../../files/errno.ts";
 import type { Attributes } from "../../files/tree.ts";
+import { fileURLToPath } from "../paths.ts";
 import { invalid } from "./errors.ts";
 import { OWNER } from "./stats.ts";
 
@@ -68,7 +68,7 @@ export function encoded(name: string, { encoding }: Options): string | Buffer {
   return encoding === "buffer" ? Buffer.from(name) : Buffer.from(name).toString(encoding);
 }
 
-const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_SYNC } = constants;
+const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_SYNC } = fsConstants;
 
 export function flagsOf(value: unknown, otherwise: string): number {
   if (typeof value === "number") return value;

@@ -1,9 +1,9 @@
 /** Errors as `node:fs` makes them. */
-import { getSystemErrorMap } from "node:util";
 import { DiskError } from "../../../../core/runtime/runtime.ts";
 import { Errno } from "../../files/errno.ts";
+import { LINUX_ERRORS } from "../patches/errors.ts";
 
-const known = new Map([...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }]));
+const known = new Map([...LINUX_ERRORS].map(([errno, [code, text]]) => [code, { errno, text }]));
 
 export function systemError(code: string, syscall: string, path?: string, dest?: string): Error {
   const { errno, text } = known.get(code) ?? { errno: -1, text: "unknown error" };

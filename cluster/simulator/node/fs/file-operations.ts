@@ -1,7 +1,7 @@
 /** The functions of `node:fs` on the contents of files. */
-import { constants } from "node:fs";
 import { DiskError } from "../../../../core/runtime/runtime.ts";
 import { type Metadata, syncOfWrites } from "../../../disk/journal.ts";
+import { fsConstants } from "../../files/constants.ts";
 import type { Descriptors, OpenFile, Transfer } from "../../files/descriptors.ts";
 import type { Attributes, FileTree } from "../../files/tree.ts";
 import {
@@ -121,7 +121,7 @@ export function fileOperations({ tree, descriptors, path, barrier }: FileContext
   function copyFile(from: Path, to: Path, isExclusive: boolean): Steps {
     return using(from.absolute, "r", {}, function* (source) {
       const { node } = descriptors.get(source);
-      const flag = constants.O_WRONLY | constants.O_CREAT | (isExclusive ? constants.O_EXCL : 0);
+      const flag = fsConstants.O_WRONLY | fsConstants.O_CREAT | (isExclusive ? fsConstants.O_EXCL : 0);
       yield* using(to.absolute, "w", { flag, mode: node.mode }, function* (target) {
         if (descriptors.get(target).node === node) return;
         try {
@@ -188,7 +188,7 @@ export function fileOperations({ tree, descriptors, path, barrier }: FileContext
     *copyFile(source, target, mode) {
       const [from, to] = [path(source), path(target)];
       try {
-        yield* copyFile(from, to, (Number(mode ?? 0) & constants.COPYFILE_EXCL) !== 0);
+        yield* copyFile(from, to, (Number(mode ?? 0) & fsConstants.COPYFILE_EXCL) !== 0);
       } catch (error) {
         const { code, syscall } = error as NodeJS.ErrnoException;
         throw syscall === undefined ? error : systemError(String(code), "copyfile", from.given, to.given);

@@ -2,6 +2,7 @@
 import real from "node:fs";
 import { posix } from "node:path";
 import { promisify } from "node:util";
+import { fsConstants as constants } from "../../files/constants.ts";
 import { pathOf } from "./arguments.ts";
 import { invalid } from "./errors.ts";
 import type { Operations } from "./file-operations.ts";
@@ -39,7 +40,7 @@ export function modulesOn(
   { operations, scheduler }: Pick<FileSystem, "operations" | "scheduler">,
   guest: User,
 ): FsModules {
-  const { constants, Stats, Dirent } = real;
+  const { Stats, Dirent } = real;
   const { F_OK, R_OK, W_OK, X_OK } = constants;
   const promises: Exports = { ...refusals(guest, "fs.promises", real.promises), constants };
   const fs: Exports = {

@@ -1,8 +1,9 @@
 /** `Stats` and `Dirent`. */
 import fs from "node:fs";
+import { fsConstants } from "../../files/constants.ts";
 import type { Kind, Vnode, Volume } from "../../files/volume.ts";
 
-const { S_IFREG, S_IFDIR, S_IFCHR, S_IFLNK, S_IFSOCK, S_IFMT } = fs.constants;
+const { S_IFREG, S_IFDIR, S_IFCHR, S_IFLNK, S_IFSOCK, S_IFMT } = fsConstants;
 const FORMATS = { file: S_IFREG, directory: S_IFDIR, symlink: S_IFLNK, socket: S_IFSOCK, device: S_IFCHR };
 /** The types of libuv. */
 const ENTRY_TYPES = { file: 1, directory: 2, symlink: 3, socket: 5, device: 6 };

@@ -1,8 +1,8 @@
 /** The handle of an HTTP/2 stream. Its public methods without a comment are those that Node calls. */
-import { constants } from "node:os";
 import { ErrorCode, Flag, FrameType } from "../../../../core/http2/frames.ts";
 import { encodeFields, type Field } from "../../../../core/http2/hpack.ts";
 import { noteSetting } from "../../../../core/secrets/secrets.ts";
+import { errno } from "../../files/constants.ts";
 import { StreamHandle, type StreamRequest, UV_EOF } from "../stream-handle.ts";
 import type { Connection } from "./connection.ts";
 import { Failure, fieldsOf, type HeaderList, StreamOption } from "./native.ts";
@@ -113,7 +113,7 @@ export class Stream extends StreamHandle {
   destroy(): void {
     this.#destroyed = true;
     for (const { request } of this.#writes.splice(0))
-      this.#connection.loop.after(0, () => request.oncomplete(-constants.errno.ECANCELED));
+      this.#connection.loop.after(0, () => request.oncomplete(-errno.ECANCELED));
   }
 
   refreshState(): void {

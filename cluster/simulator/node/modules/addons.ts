@@ -1,6 +1,7 @@
 /** Native addons: those that the plan allows are loaded, and the others fail to load, as under `node --no-addons`. */
 import { basename, relative, resolve } from "node:path";
 import { UsageError } from "../../../../core/usage-error.ts";
+import { hostPath } from "../../files/host-paths.ts";
 import type { Guest } from "../guest.ts";
 import { REPLACE } from "../patches/refusals.ts";
 import { openAddon } from "./native.ts";
@@ -38,9 +39,9 @@ export class Addons {
     // Binaries are often in a package of their own for each platform.
     const family = name?.replace(/-(linux|darwin|win32|freebsd).*/, "");
     const names = [name, family, family?.replace(/^@(.*)\/\1$/, "$1"), basename(file)];
-    const what = `the native addon ${relative(".", file)}${name === undefined ? "" : ` of ${name}`}`;
-    if (this.#allowed.some((each) => names.includes(each) || resolve(each) === file))
-      return openAddon(this.#guest, file);
+    const what = `the native addon ${relative(".", hostPath(file))}${name === undefined ? "" : ` of ${name}`}`;
+    if (this.#allowed.some((each) => names.includes(each) || resolve(each) === hostPath(file)))
+      return openAddon(this.#guest, hostPath(file));
     const { runtime } = this.#guest;
     // Prisma's engine opens its own sockets, so allowing it would not help.
     const allow = basename(file).includes("query_engine")

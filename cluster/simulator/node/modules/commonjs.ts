@@ -3,10 +3,10 @@
  * replace: `require`, `_load`, `_resolveFilename`, `load`, `_extensions` and `_compile`.
  */
 import real, { createRequire, isBuiltin } from "node:module";
-import { basename, dirname, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { hostPath } from "../../files/host-paths.ts";
 import type { Method } from "../current.ts";
 import type { Guest } from "../guest.ts";
+import type { Paths } from "../paths.ts";
 
 interface CommonJsModule {
   id: string;
@@ -84,8 +84,9 @@ const IDLE = [
   "_initPaths",
 ];
 
-export function createModuleClass(owner: ModuleOwner, steps: Steps): ModuleClass {
+export function createModuleClass(owner: ModuleOwner, naming: Paths, steps: Steps): ModuleClass {
   const { globals } = owner;
+  const { basename, delimiter, dirname, fileURLToPath, isAbsolute, join, resolve } = naming;
   // No class: programs call it on objects of their own.
   const Module = function Module(this: CommonJsModule, id = "", parent?: CommonJsModule) {
     this.id = id;
@@ -102,7 +103,10 @@ export function createModuleClass(owner: ModuleOwner, steps: Steps): ModuleClass
   function requireOf(module: CommonJsModule): (request: string) => unknown {
     const find = (request: string, options?: { paths?: string[] }): string =>
       Module._resolveFilename(request, module, false, options);
-    find.paths = (request: string) => createRequire(fileOf(module)).resolve.paths(request);
+    find.paths = (request: string) =>
+      createRequire(hostPath(fileOf(module)))
+        .resolve.paths(request)
+        ?.map(naming.fromHost) ?? null;
     const require = (request: string): unknown => module.require(request);
     const { _cache: cache, _extensions: extensions } = Module;
     return Object.assign(require, { resolve: find, cache, extensions, main: owner.process.mainModule });
@@ -187,7 +191,7 @@ export function createModuleClass(owner: ModuleOwner, steps: Steps): ModuleClass
       ".json": (module, file) => Object.assign(module, { exports: globals.JSON.parse(steps.read(file)) }),
       ".node": (module, file) => Object.assign(module, { exports: steps.addon(file) }),
     } satisfies ModuleClass["_extensions"]),
-    _nodeModulePaths: (directory: string) => [...nodeModulePaths(resolve(owner.cwd, directory))],
+    _nodeModulePaths: (directory: string) => [...nodeModulePaths(resolve(owner.cwd, directory), naming)],
     _resolveLookupPaths(request: string, parent: Parent): string[] | null {
       if (isBuiltin(request)) return null;
       return /^\.\.?(\/|$)/.test(request) ? [dirname(fileOf(parent))] : [...(parent?.paths ?? [])];
@@ -200,13 +204,16 @@ export function createModuleClass(owner: ModuleOwner, steps: Steps): ModuleClass
       options?: { paths?: string[] },
     ): string {
       const from = fileOf(parent);
-      if (options?.paths !== undefined) return createRequire(from).resolve(request, options);
+      if (options?.paths !== undefined) {
+        const paths = options.paths.map((path) => hostPath(resolve(owner.cwd, path)));
+        return naming.fromHost(createRequire(hostPath(from)).resolve(hostPath(request), { paths }));
+      }
       try {
         const file = steps.resolve(request, from);
         return file.startsWith("node:") && isBuiltin(request) ? request : file;
       } catch (error) {
-        const usual = nodeModulePaths(dirname(from));
-        const others = [...(parent?.paths ?? []), ...(owner.process.env.NODE_PATH?.split(":") ?? [])];
+        const usual = nodeModulePaths(dirname(from), naming);
+        const others = [...(parent?.paths ?? []), ...(owner.process.env.NODE_PATH?.split(delimiter) ?? [])];
         const directories = /^[./]/.test(request)
           ? [dirname(from)]
           : others.filter((path) => !usual.includes(path));
@@ -219,7 +226,7 @@ export function createModuleClass(owner: ModuleOwner, steps: Steps): ModuleClass
       const file = Module._resolveFilename(request, parent, isMain);
       const known = Module._cache[file];
       if (known !== undefined) return known.exports;
-      if (!file.startsWith("/")) return steps.builtin(file);
+      if (!isAbsolute(file)) return steps.builtin(file);
       const module = new Module(file, parent);
       if (isMain) owner.process.mainModule = Object.assign(module, { id: "." });
       Module._cache[file] = module;
@@ -237,11 +244,12 @@ export function createModuleClass(owner: ModuleOwner, steps: Steps): ModuleClass
 const searched = new Map<string, readonly string[]>();
 
 /** Where packages are looked for from a directory. */
-function nodeModulePaths(directory: string): readonly string[] {
+function nodeModulePaths(directory: string, naming: Paths): readonly string[] {
+  const { basename, dirname, join } = naming;
   let paths = searched.get(directory);
   if (paths === undefined) {
     const own = basename(directory) === "node_modules" ? [] : [join(directory, "node_modules")];
-    paths = directory === "/" ? own : [...own, ...nodeModulePaths(dirname(directory))];
+    paths = directory === dirname(directory) ? own : [...own, ...nodeModulePaths(dirname(directory), naming)];
     searched.set(directory, paths);
   }
   return paths;

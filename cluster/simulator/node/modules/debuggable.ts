@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { programOf } from "../../../../checkers/syntax.ts";
+import { hostPath } from "../../files/host-paths.ts";
 import type { Debuggable } from "../debugger.ts";
 import { LINE_BREAK } from "./edited.ts";
 import { INSERTED } from "./instrument.ts";
@@ -30,11 +31,12 @@ export function debuggable(file: string, code: string, head: number): Debuggable
       return fields.map(vlq).join("");
     });
   });
+  const sources = files.map((each) => hostPath(each));
   const map = {
     version: 3,
     names: [],
-    sources: files.map((source) => pathToFileURL(source).href),
-    sourcesContent: files.map((source) => (existsSync(source) ? readFileSync(source, "utf8") : null)),
+    sources: sources.map((source) => pathToFileURL(source).href),
+    sourcesContent: sources.map((source) => (existsSync(source) ? readFileSync(source, "utf8") : null)),
     mappings: mappings.join(";"),
   };
   const counters = lines.flatMap((text, lineNumber) =>

@@ -6,12 +6,13 @@
  */
 
 import { existsSync } from "node:fs";
-import { isAbsolute } from "node:path";
+import { isAbsolute } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import type { AnyNode, Function as FunctionNode, Program, SourceLocation } from "acorn";
 import { eachChild, programOf } from "../../../../checkers/syntax.ts";
 import type { Block } from "../../../../core/coverage.ts";
 import { built } from "../../../installation.ts";
+import { guestPath, hostPath } from "../../files/host-paths.ts";
 import { debugging } from "../debugger.ts";
 import { cached, WORTH_CACHING } from "./cache.ts";
 import { type Edit, Edited } from "./edited.ts";
@@ -26,7 +27,7 @@ export const INSERTED = /\v[^\v\f]{1,40}(\f|$)/g;
 
 /** Characters. A longer file is a bundle, which would take a second to parse. */
 const LONGEST = 1_000_000;
-const FAULTLINE = fileURLToPath(built);
+const FAULTLINE = guestPath(fileURLToPath(built));
 
 export interface Instrumented {
   readonly edited: Edited;
@@ -40,7 +41,7 @@ export function instrument(
   source: string,
   sourceType: "module" | "script",
 ): Instrumented | undefined {
-  if (!isUsers(file) || source.length > LONGEST || !existsSync(file)) return undefined;
+  if (!isUsers(file) || source.length > LONGEST || !existsSync(hostPath(file))) return undefined;
   const count = (): Pick<Instrumenter, "edits" | "blocks"> => {
     const program = programOf(source, { allowReturnOutsideFunction: true, locations: true, sourceType });
     return program ? new Instrumenter(file, source, program) : { edits: [], blocks: [] };

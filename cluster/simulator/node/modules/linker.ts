@@ -1,7 +1,6 @@
 /** One set of modules, each evaluated once: `require`, `import`, and the ways between them. */
-import { dirname } from "node:path";
-import { pathToFileURL } from "node:url";
 import type { Method } from "../current.ts";
+import type { Paths } from "../paths.ts";
 import { createModuleClass, type ModuleClass, type ModuleOwner, type Steps } from "./commonjs.ts";
 import { EsModule, ForeignModule, type ImportedModule } from "./es-module.ts";
 import type { Compiled, CompiledModule } from "./sources.ts";
@@ -14,9 +13,11 @@ export abstract class Linker {
   /** The file of the main module. */
   protected main = "";
   readonly #imported = new Map<string, ImportedModule>();
+  readonly #paths: Paths;
 
-  constructor(owner: ModuleOwner) {
-    this.Module = createModuleClass(owner, {
+  constructor(owner: ModuleOwner, paths: Paths) {
+    this.#paths = paths;
+    this.Module = createModuleClass(owner, paths, {
       resolve: (request, parent) => this.resolve(request, parent, "require"),
       builtin: (name) => this.builtin(name),
       read: (file) => this.read(file),
@@ -90,6 +91,7 @@ export abstract class Linker {
   }
 
   #link(file: string, code: CompiledModule): EsModule {
+    const { dirname, pathToFileURL } = this.#paths;
     const module = new EsModule(code);
     this.#imported.set(file, module);
     const find = (specifier: string): string => this.resolve(specifier, file, "import");

@@ -1,7 +1,6 @@
 /** `require` and `import` for one incarnation. */
 import { isBuiltin } from "node:module";
-import { dirname, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { dirname, join, resolve } from "node:path/posix";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { programWork } from "../../../cpu-time.ts";
 import { type Runner, runnerOf } from "../../../services/command.ts";
@@ -10,6 +9,7 @@ import { startupCommand } from "../environment.ts";
 import { applyFlags } from "../flags.ts";
 import { fileSystemOf } from "../fs/system.ts";
 import type { Guest } from "../guest.ts";
+import { fileURLToPath, GUEST_PATHS } from "../paths.ts";
 import { Addons } from "./addons.ts";
 import { type How, Linker } from "./linker.ts";
 import { isolatePrototypes, notePrototypes } from "./prototypes.ts";
@@ -35,7 +35,7 @@ export class Loader extends Linker {
   #hasLoaded = false;
 
   constructor(guest: Guest, sources: Sources, makeBuiltin: (name: string) => unknown) {
-    super(guest);
+    super(guest, GUEST_PATHS);
     this.#guest = guest;
     this.#sources = sources;
     this.#makeBuiltin = makeBuiltin;

@@ -2,8 +2,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { SourceMap, type SourceMapping } from "node:module";
 import { posix } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
 import { unlessThrown } from "../../../../core/attempt.ts";
+import { hostPath } from "../../files/host-paths.ts";
+import { fileURLToPath, pathToFileURL } from "../paths.ts";
 import type { Edited } from "./edited.ts";
 
 interface Mapping {
@@ -38,7 +39,7 @@ export function noteSourceMap(file: string, code: string): void {
 export function sourceMapText(file: string): string {
   const location = mappings.get(file);
   return unlessThrown(
-    () => (typeof location === "string" ? readFileSync(new URL(location, pathToFileURL(file)), "utf8") : ""),
+    () => (typeof location === "string" ? textAt(new URL(location, pathToFileURL(file))) : ""),
     "",
   );
 }
@@ -79,7 +80,8 @@ export function mapFrame(frame: string): string {
       const compiled = unedited({ file, line: Number(line), column: column - 1 });
       const written = writtenAt(compiled);
       // Packages rarely include the sources that their maps name.
-      const isKnown = written !== undefined && (!file.includes("/node_modules/") || existsSync(written.file));
+      const isKnown =
+        written !== undefined && (!file.includes("/node_modules/") || existsSync(hostPath(written.file)));
       const at = isKnown ? written : compiled;
       return `${at === compiled ? scheme : ""}${at.file}:${at.line}:${at.column + 1}`;
     },
@@ -92,6 +94,10 @@ export function mappedStack(error: Error, sites: readonly NodeJS.CallSite[]): st
   return [Error.prototype.toString.call(error), ...sites.map((site) => mapFrame(String(site)))].join(
     "\n    at ",
   );
+}
+
+function textAt(url: URL): string {
+  return readFileSync(hostPath(fileURLToPath(url)), "utf8");
 }
 
 function mappingOf(file: string): Mapping | undefined {
@@ -107,9 +113,7 @@ function read(location: string, file: URL): Mapping | undefined {
   try {
     const inline = /^data:[^,]*;base64,(.*)/.exec(location)?.[1];
     const base = inline === undefined ? new URL(location, file) : file;
-    const payload = JSON.parse(
-      String(inline === undefined ? readFileSync(base) : Buffer.from(inline, "base64")),
-    );
+    const payload = JSON.parse(String(inline === undefined ? textAt(base) : Buffer.from(inline, "base64")));
     const root: string = payload.sourceRoot ?? "";
     const sources = payload.sources.map((source: string) =>
       root === "" ? source : posix.join(root, source),

@@ -1,14 +1,16 @@
-/** Finds the files of modules and compiles each once, for all incarnations and runs of this thread. */
+/** Finds the files of modules and compiles each once, for all incarnations and runs of this thread. Paths are a guest's. */
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { dirname, extname, join, resolve } from "node:path";
+import { dirname, extname, join } from "node:path/posix";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Script } from "node:vm";
 import { resolve as resolveImport } from "import-meta-resolve";
 import type { Block } from "../../../../core/coverage.ts";
 import type { Plan } from "../../../../core/plan.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
+import { guestPath, hostPath } from "../../files/host-paths.ts";
 import { debugging } from "../debugger.ts";
+import { GUEST_PATHS } from "../paths.ts";
 import { asTester } from "../watchdog.ts";
 import type { Counters } from "./counters.ts";
 import { debuggable, withImports } from "./debuggable.ts";
@@ -58,7 +60,7 @@ export class Sources {
   replacement(specifier: string, main: string): string | undefined {
     const by = this.#replacements.get(specifier.replace(/^node:/, ""));
     if (by === undefined) return undefined;
-    for (const parent of [main, resolve("plan")])
+    for (const parent of [main, guestPath(`${process.cwd()}/plan`)])
       for (const how of ["require", "import"] as const) {
         try {
           return this.resolve(by, parent, how);
@@ -76,7 +78,7 @@ export class Sources {
     const key = `${how}\0${dirname(parent)}\0${specifier}\0${isTyped}${keyOf(dialect)}`;
     let file = resolved.get(key);
     if (file === undefined) {
-      file = asTester(() => find(specifier, parent, how, dialect));
+      file = asTester(() => findOnHost(specifier, parent, how, dialect));
       resolved.set(key, file);
     }
     return file;
@@ -86,10 +88,11 @@ export class Sources {
   read(file: string): string {
     let text = this.#fresh.get(file);
     if (text === undefined) {
-      const { mtimeMs, size } = statSync(file);
+      const { mtimeMs, size } = statSync(hostPath(file));
       const version = `${mtimeMs} ${size}`;
       const known = texts.get(file);
-      text = known?.version === version ? known.text : readFileSync(file, "utf8").replace(/^\uFEFF/, "");
+      text =
+        known?.version === version ? known.text : readFileSync(hostPath(file), "utf8").replace(/^\uFEFF/, "");
       texts.set(file, { version, text });
       this.#fresh.set(file, text);
     }
@@ -112,6 +115,14 @@ export class Sources {
 
 function keyOf({ runner, tsconfig }: Dialect): string {
   return runner === undefined ? "" : `\0${runner}\0${tsconfig}`;
+}
+
+function findOnHost(specifier: string, parent: string, how: "require" | "import", dialect: Dialect): string {
+  const isUrl = how === "import" && specifier.startsWith("file:");
+  const named = isUrl ? GUEST_PATHS.fileURLToPath(specifier) : guestPath(specifier);
+  const path = hostPath(named);
+  const asked = path === named ? specifier : how === "import" ? pathToFileURL(path).href : path;
+  return guestPath(find(asked, hostPath(parent), how, dialect));
 }
 
 /** TypeScript prefers TypeScript; other files of a runner's program fall back on it. */
@@ -215,7 +226,7 @@ function codeOf(
 
 function packageType(directory: string): string | undefined {
   if (!packageTypes.has(directory)) {
-    const manifest = join(directory, "package.json");
+    const manifest = hostPath(join(directory, "package.json"));
     const isLast = directory === dirname(directory) || directory.endsWith("/node_modules");
     if (existsSync(manifest)) packageTypes.set(directory, JSON.parse(readFileSync(manifest, "utf8")).type);
     else packageTypes.set(directory, isLast ? undefined : packageType(dirname(directory)));

@@ -1,14 +1,16 @@
 /** TypeScript as Node and its runners take it, on every version of Node. Types are not checked. */
 
 import { createRequire } from "node:module";
-import { dirname, resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { dirname, isAbsolute, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { TransformFailure, TransformOptions } from "esbuild";
 import type { TsConfigResult } from "get-tsconfig";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { isFile } from "../../../files.ts";
 import type { NodeCommand } from "../../../services/command.ts";
+import { guestPath, hostPath } from "../../files/host-paths.ts";
+import { pathToFileURL } from "../paths.ts";
 import { cached } from "./cache.ts";
 
 /** Without a runner it is Node's own, which reads no tsconfig.json. */
@@ -78,14 +80,14 @@ function importsExports(file: string, source: string, config: TsConfigResult["co
 }
 
 function tscVersion(file: string): string {
-  return unlessThrown(() => String(createRequire(file)("typescript/package.json").version), "");
+  return unlessThrown(() => String(createRequire(hostPath(file))("typescript/package.json").version), "");
 }
 
 /** esbuild cannot emit the types of decorated members, by which NestJS injects dependencies. */
 function withTsc(fileName: string, source: string, options: object): string {
   let tsc: Tsc = {};
   try {
-    tsc = createRequire(fileName)("typescript");
+    tsc = createRequire(hostPath(fileName))("typescript");
   } catch {}
   if (tsc.transpileModule === undefined)
     throw new UsageError(
@@ -97,11 +99,12 @@ function withTsc(fileName: string, source: string, options: object): string {
 }
 
 function tsconfigOf(file: string, { runner, tsconfig }: Dialect): TsConfigResult | undefined {
-  if (runner === undefined || file.includes("/node_modules/")) return undefined;
+  if (runner === undefined || guestPath(file).includes("/node_modules/")) return undefined;
   const { getTsconfig, parseTsconfig } = load("get-tsconfig") as typeof import("get-tsconfig");
   try {
-    if (tsconfig === undefined) return getTsconfig(dirname(file), "tsconfig.json", tsconfigs) ?? undefined;
-    return { path: tsconfig, config: parseTsconfig(tsconfig, tsconfigs) };
+    if (tsconfig === undefined)
+      return getTsconfig(hostPath(dirname(file)), "tsconfig.json", tsconfigs) ?? undefined;
+    return { path: hostPath(tsconfig), config: parseTsconfig(hostPath(tsconfig), tsconfigs) };
   } catch (error) {
     throw new UsageError(`the tsconfig.json of ${file} cannot be read: ${Object(error).message}`);
   }
@@ -116,7 +119,7 @@ export function resolveAsRunner(specifier: string, parent: string, dialect: Dial
 export function resolveInPackage(specifier: string, parent: string, error: unknown): string | undefined {
   const { code, message } = Object(error);
   if (!/MODULE_NOT_FOUND$/.test(code) || /^[./]/.test(specifier)) return undefined;
-  const named = /^Cannot find \w+ '(\/[^']+)'/.exec(message)?.slice(1) ?? [];
+  const named = /^Cannot find \w+ '((?:\/|\w:\\)[^']+)'/.exec(message)?.slice(1) ?? [];
   const folders = createRequire(parent).resolve.paths(specifier) ?? [];
   return fileAt([...named, ...folders.map((folder) => resolve(folder, specifier))]);
 }
@@ -136,7 +139,7 @@ function fileAt(bases: readonly string[]): string | undefined {
 
 function basesOf(specifier: string, parent: string, dialect: Dialect): string[] {
   if (specifier.startsWith("file:")) return [fileURLToPath(specifier)];
-  if (/^(\.\.?(\/|$)|\/)/.test(specifier)) return [resolve(dirname(parent), specifier)];
+  if (/^\.\.?(\/|$)/.test(specifier) || isAbsolute(specifier)) return [resolve(dirname(parent), specifier)];
   const tsconfig = tsconfigOf(parent, dialect);
   const { createPathsMatcher } = load("get-tsconfig") as typeof import("get-tsconfig");
   return (tsconfig && createPathsMatcher(tsconfig)?.(specifier)) ?? [];

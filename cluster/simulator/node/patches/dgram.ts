@@ -1,9 +1,9 @@
 /** Gives Node's UDP sockets the simulator's datagrams. */
 import { subscribe } from "node:diagnostics_channel";
 import { isIP } from "node:net";
-import { constants } from "node:os";
 import type { Nanos } from "../../../../core/history/op.ts";
 import type { DatagramPort } from "../../../../core/runtime/runtime.ts";
+import { errno } from "../../files/constants.ts";
 import { portsAt } from "../../network/addresses.ts";
 import { type Datagram, isMulticast, isSame, LARGEST_DATAGRAM, UDP } from "../../network/datagram.ts";
 import { current, type Method, symbolOf } from "../current.ts";
@@ -14,7 +14,6 @@ const BURST = 32;
 /** The default size of a socket's buffers, and the most that a program may ask for. */
 const BUFFER = 212_992;
 const LEAST_BUFFERS = { receive: 2_304, send: 4_608 };
-const { errno } = constants;
 /** libuv's flags for `reuseAddr` and `reusePort`. */
 const REUSE = 4 | 256;
 const IPV6_ONLY = 1;

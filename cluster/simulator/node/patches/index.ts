@@ -8,6 +8,7 @@ import { patchCompute } from "./compute.ts";
 import { patchCrypto } from "./crypto.ts";
 import { patchDgram } from "./dgram.ts";
 import { patchDns } from "./dns.ts";
+import { patchErrors } from "./errors.ts";
 import { patchFiles } from "./files.ts";
 import { patchHttp } from "./http.ts";
 import { patchHttp2 } from "./http2.ts";
@@ -31,6 +32,7 @@ export function patchNode(): void {
   patchCrypto();
   patchSubtle();
   patchCompute();
+  patchErrors();
   patchFiles();
   patchDns();
   patchNet();

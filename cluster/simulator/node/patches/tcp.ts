@@ -1,8 +1,8 @@
 /** What stands in for libuv's TCP handles under Node's own `net.Socket`: the simulator's sockets. */
 import { isIP, Socket } from "node:net";
-import { constants } from "node:os";
 import type { Nanos } from "../../../../core/history/op.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
+import { errno } from "../../files/constants.ts";
 import { type Code, type Name, StreamSocket } from "../../network/socket.ts";
 import { symbolOf } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
@@ -12,7 +12,6 @@ import { unixPort } from "./unix.ts";
 
 /** Node 20 reports success for the writes that are pending when a socket is destroyed. */
 const HIDES_LATE_ERRORS = process.versions.node.startsWith("20.");
-const { errno } = constants;
 
 interface ConnectRequest {
   oncomplete(status: number, handle: unknown, request: unknown, readable: boolean, writable: boolean): void;

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { CallSite } from "../../../../core/call-site.ts";
 import { built } from "../../../installation.ts";
+import { guestPath, hostPath } from "../../files/host-paths.ts";
 import { MOST_CALLERS, Sources } from "../../sources.ts";
 import { isLoaded, unedited, writtenAt } from "../modules/source-maps.ts";
 import { PACKAGE } from "./application.ts";
@@ -16,7 +17,7 @@ export interface Stack {
 }
 
 const DEPTH = 50;
-const INSTALLATION = fileURLToPath(built);
+const INSTALLATION = guestPath(fileURLToPath(built));
 /** Parts of Node that keep what they are given, and write it later. */
 const QUEUEING = /^node:(?:internal\/deps\/(undici)|_(http)_(?:client|agent)|internal\/(fs)\/streams)/;
 const HOOKS = /^node:(internal\/)?(async_hooks|promise_hooks)/;
@@ -57,7 +58,7 @@ export class StackReader {
   returnOf(head: CallSite): CallSite {
     const known = this.#returns.get(head);
     if (known !== undefined) return known;
-    const file = resolve(head.file);
+    const file = guestPath(resolve(hostPath(head.file)));
     const [first = "", ...rest] = this.#sources.lines(file).slice(head.line - 1);
     const end = rest.findIndex((line) => /^\s*[^\s)]/.test(line) && line.search(/\S/) <= first.search(/\S/));
     const [only, other] = rest.slice(0, end).flatMap((line, i) => (/\breturn\b/.test(line) ? i : []));

@@ -1,9 +1,9 @@
 /** The arguments of `new Worker`, as the program of a guest. */
-import { isAbsolute, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { isAbsolute, resolve } from "node:path/posix";
 import { SHARE_ENV, type WorkerOptions } from "node:worker_threads";
 import { parseCommand } from "../../../services/command.ts";
 import type { Guest, GuestProgram } from "../guest.ts";
+import { fileURLToPath } from "../paths.ts";
 import { nodeError } from "./ports.ts";
 
 /** Options of the parent that say what it runs, or that have been applied to its environment. */

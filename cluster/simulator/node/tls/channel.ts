@@ -1,6 +1,6 @@
 /** The part of a TLS socket's handle that moves bytes: records over a TCP socket. Node calls its public methods. */
 import type { NetConnectOpts } from "node:net";
-import { constants } from "node:os";
+import { errno } from "../../files/constants.ts";
 import type { EventLoop } from "../event-loop.ts";
 import {
   type Carrier,
@@ -14,7 +14,6 @@ import { RecordReader, RecordType, recordsOf } from "./records.ts";
 
 export const TLS_ELSEWHERE = "use --place processes";
 const CLOSE = "close notify";
-const { errno } = constants;
 
 interface ConnectRequest {
   oncomplete(status: number, handle: unknown, request: unknown, readable: boolean, writable: boolean): void;

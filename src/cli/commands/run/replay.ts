@@ -38,6 +38,7 @@ Examples:
 
 type Flags = PlanFlags & InspectFlags & ExecFlags & { readonly coverage?: boolean };
 
+const ONE_NODE = "Simulated programs and clients run on Node's own modules: use that version to repeat it.";
 const ONE_BUILD =
   "A seed gives the same run only in the same build: install that one to repeat it, or use check and report, which need no replay.";
 const ONE_PLATFORM = "Linux programs repeat only with the same files, on the same model of processor.";
@@ -73,7 +74,7 @@ export function replayCommand(): Command {
       );
     const run = described ? newRun(input, project()) : storedRun(path ?? "store/latest", project(), gate());
     if (flags.exec !== undefined) return execute(run, flags);
-    const { otherBuild } = run;
+    const { otherBuild, otherNode } = run;
     const isInspected = wantsDebugger(flags);
     const { plan, difference, events, result, coverage, otherPlatform } = await (isInspected
       ? inspected(run, flags)
@@ -87,11 +88,13 @@ export function replayCommand(): Command {
       result,
       scope,
       otherBuild,
+      otherNode,
       otherPlatform,
     });
     if (difference !== undefined) {
       const reasons = [
         ...(otherBuild === undefined ? [] : [`${otherBuild} ${ONE_BUILD}`]),
+        ...(otherNode === undefined ? [] : [`${otherNode} ${ONE_NODE}`]),
         ...(otherPlatform === undefined ? [] : [`${printable(otherPlatform)} ${ONE_PLATFORM}`]),
       ];
       const reason = reasons.join("\n") || (await differenceOfTwoRuns(plan, project(), !described));
@@ -112,7 +115,7 @@ export function replayCommand(): Command {
       const table = story && !isInspected ? highlighted(accountLines(story) ?? []) : [];
       for (const line of [...omissionLines(result, "--json"), ...table]) stdout.write(`  ${line}\n`);
     }
-    for (const note of [otherBuild, otherPlatform])
+    for (const note of [otherBuild, otherNode, otherPlatform])
       if (note !== undefined) stdout.write(`${printable(note)}\n`);
     process.exitCode = exitCode(result ?? { validity: "unknown", vacuous: false });
   });
