@@ -55,6 +55,12 @@ export interface Workload<S extends Signature, Api> {
    */
   readonly allowsStaleReads?: boolean;
   /**
+   * Whether a new client can continue the work of another, since clients hold no session, lock or watch.
+   *
+   * @hidden
+   */
+  readonly hasStatelessClients?: boolean;
+  /**
    * How long `final` waits for a state that does not change. The limit on the length of the run grows with it.
    *
    * @hidden

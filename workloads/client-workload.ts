@@ -13,7 +13,15 @@ import type { Connection, SystemConnection } from "./connection.ts";
 export interface ClientWorkload<S extends Signature, Client>
   extends Pick<
     Workload<S, unknown>,
-    "name" | "generator" | "final" | "readBack" | "probes" | "checkers" | "settlesWithin" | "allowsStaleReads"
+    | "name"
+    | "generator"
+    | "final"
+    | "readBack"
+    | "probes"
+    | "checkers"
+    | "settlesWithin"
+    | "allowsStaleReads"
+    | "hasStatelessClients"
   > {
   handlers(connection: Connection<Client>, process: Process, runtime: Runtime): Handlers<S>;
   /** With a system's client, before the first operation: calls its `setup`, and sees which optional methods it has. */

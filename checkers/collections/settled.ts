@@ -28,9 +28,9 @@ export function onEveryNode<S extends Signature>(checker: Checker<S>, settle: Na
       const history = typed as unknown as History;
       const writes = history.client.filter(({ f }) => f !== "read");
       const from = settledAt(history, writes, settle);
-      const unread = new Set(history.client.flatMap(({ node }) => node ?? []));
-      for (const { node = "", type, invokeTime } of history.byFunction("read"))
-        if (type === "ok" && invokeTime >= from) unread.delete(node);
+      const unread = new Set(history.client.flatMap(({ askedNode }) => askedNode ?? []));
+      for (const { askedNode = "", type, invokeTime } of history.byFunction("read"))
+        if (type === "ok" && invokeTime >= from) unread.delete(askedNode);
       if (unread.size === 0) return verdict;
       return {
         ...verdict,

@@ -32,7 +32,7 @@ function lastLook(history: History<QueueSignature>): (Taking & { readonly f: "br
   );
   // Of the final browses of several replicas, the shortest shows a loss.
   const finals = new Map(
-    looks.filter(({ invokeIndex }) => invokeIndex > end).map((each) => [each.node, each]),
+    looks.filter(({ invokeIndex }) => invokeIndex > end).map((each) => [each.askedNode, each]),
   );
   const look = [...finals.values()].sort((a, b) => a.output.length - b.output.length)[0] ?? looks.at(-1);
   const isDisturbed = (["dequeue", "drain"] as const).some((f) =>

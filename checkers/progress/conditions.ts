@@ -5,6 +5,7 @@ import type { Operation } from "../../core/history/history.ts";
 import { unmetIn } from "../../core/history/unmet.ts";
 import { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
+import { lastRefusals } from "./unserved.ts";
 
 const NAME = "conditions";
 
@@ -19,22 +20,26 @@ export const conditions: Checker = {
     const failures = history.client.filter(
       (each) => each.f === f && each.invokeTime >= event.time - waited && each.completeIndex < event.index,
     );
-    const last = nodes.flatMap((node) => failures.findLast((each) => each.node === node) ?? []);
-    // Followers only say that they do not lead, so the rarest error tells the most.
-    const timesOf = ({ error }: Operation): number => failures.filter((each) => each.error === error).length;
-    const [telling] = last.filter(({ type }) => type !== "ok").sort((a, b) => timesOf(a) - timesOf(b));
+    const last = lastRefusals(failures, nodes, away);
+    const [telling] = last;
     const outage =
       away.length === 0
         ? "no fault was active"
         : `${away.join(", ")} ${away.length > 1 ? "were" : "was"} away`;
     const what = `${lack} for ${seconds(waited)}${away.length > 0 || isOwed ? ` while ${outage}` : ""}`;
+    // A function that never works may be a mistake of the client.
+    const hasWorked = history.client.some((each) => each.f === f && each.type === "ok");
     const isProved =
-      isOwed && last.length === nodes.length && !last.some(({ error = "" }) => namesDefect(error));
+      isOwed &&
+      hasWorked &&
+      last.length === nodes.length &&
+      !last.some(({ operation: { error = "" } }) => namesDefect(error));
     if (telling === undefined || !isProved) {
       const reason = `the script ended at step ${step + 1}: ${what}${telling ? ` (${telling.error})` : ""}`;
       return { checker: NAME, validity: "unknown", reason, checked: 0, anomalies: [] };
     }
-    const { node, error, invokeIndex, completeIndex } = telling;
+    const { error } = telling;
+    const { askedNode: node, invokeIndex, completeIndex } = telling.operation;
     findings.add(
       away.length > 0 ? "no failover" : "no recovery",
       "liveness",

@@ -86,7 +86,7 @@ export const liveness: Checker = {
     const unprobed = checkProbes(history, event, findings);
     const finals = history.client.filter(({ f }) => f === FINAL);
     const lastRead = new Map(
-      finals.flatMap(({ type, node, invokeIndex }) => (type === "ok" ? [[node, invokeIndex]] : [])),
+      finals.flatMap(({ type, askedNode, invokeIndex }) => (type === "ok" ? [[askedNode, invokeIndex]] : [])),
     );
     // A later round, or a script, may inject faults again.
     const relapse = history.nemesis.find(
@@ -110,7 +110,7 @@ export const liveness: Checker = {
       if (f === FINAL) {
         const mayBeLong = error === TIMED_OUT && completeTime - invokeTime > FINAL_TIMEOUT / 2;
         const isExcused = lastRead.size === 0 ? mayBeLong : mayBeRole(classify(operation, true));
-        if ((lastRead.get(operation.node) ?? -1) >= invokeIndex) continue;
+        if ((lastRead.get(operation.askedNode) ?? -1) >= invokeIndex) continue;
         if (isExcused) {
           excused.push(operation);
           continue;
@@ -153,7 +153,7 @@ function checkProbes(history: History, healed: Op, findings: Findings): string |
       doubt ??= outcome;
       continue;
     }
-    const own = history.byFunction(f).filter((operation) => operation.node === node);
+    const own = history.byFunction(f).filter((operation) => operation.askedNode === node);
     const lastRight = own.findLast(({ type }) => type === "ok");
     const culprit = own.find(
       (each) => each.error === error && each.invokeIndex > (lastRight?.invokeIndex ?? -1),

@@ -17,6 +17,7 @@ import {
 import type { Omission } from "../../core/scope.ts";
 import { Findings } from "../findings.ts";
 import { FINAL, seconds } from "../properties/settling.ts";
+import { lastRefusals, whyUnserved } from "./unserved.ts";
 
 const NAME = "minority";
 const GUARANTEE = "availability: a minority may stay broken";
@@ -69,7 +70,7 @@ function checkStore(history: History, all: readonly MinorityStage[]): Verdict {
   const isRepeated = all.some((stage) => stage.isRepeated);
   const stages = isRepeated ? all.filter((stage) => stage.isRepeated) : all;
   const turns = stages.map((stage) => ({ stage, during: operationsIn(history, stage) }));
-  const failed = turns.find(({ during }) => during.at(-1)?.type !== "ok");
+  const failed = turns.find((turn) => !hasServed(turn));
   const checked = turns.reduce((sum, { during }) => sum + during.length, 0);
   const findings = new Findings();
   if (failed === undefined) {
@@ -80,22 +81,20 @@ function checkStore(history: History, all: readonly MinorityStage[]): Verdict {
   const { stage, during } = failed;
   const { begin, end, bound, entry, undeclared } = stage;
   const last = during.at(-1);
-  const failures = during.filter(({ f }) => f === last?.f);
+  const failures = during.filter(({ f, completeIndex }) => f === last?.f && completeIndex < end.index);
   const next = stages[stages.indexOf(stage) + 1]?.begin.index ?? Infinity;
   const servesAgain = history.client.some(
     ({ f, type, invokeIndex }) =>
       f === last?.f && type === "ok" && invokeIndex > end.index && invokeIndex < next,
   );
-  if (
-    last === undefined ||
-    !servesAgain ||
-    !entry.every((node) => failures.some((each) => each.node === node))
-  )
-    return undecided(`no node served while ${outage(stage)}, perhaps for another reason`);
-  // Followers only say that they do not lead, so the rarest error tells the most.
-  const timesOf = ({ error }: Operation): number => failures.filter((each) => each.error === error).length;
-  const telling = failures.slice(-entry.length).sort((a, b) => timesOf(a) - timesOf(b))[0] as Operation;
-  const { f, node, error } = telling;
+  const refusals = lastRefusals(failures, entry, stage.away);
+  if (refusals[0] === undefined || refusals.length < entry.length || !servesAgain) {
+    const reason = `no node served while ${outage(stage)}, perhaps for another reason`;
+    // A store that has promised to serve has not passed.
+    return undeclared === undefined ? { ...undecided(reason), validity: "unknown" } : undecided(reason);
+  }
+  const { operation: telling, error } = refusals[0];
+  const { f, askedNode: node } = telling;
   const lack = `no node served a ${f} for ${seconds(bound)} while ${outage(stage)}`;
   if (undeclared === undefined) {
     findings.add(
@@ -107,7 +106,7 @@ function checkStore(history: History, all: readonly MinorityStage[]): Verdict {
     );
     return findings.verdict(NAME, checked, "operations");
   }
-  const served = turns.find((turn) => turn.during.at(-1)?.type === "ok")?.stage;
+  const served = turns.find(hasServed)?.stage;
   const remedy = 'quorum: "majority" makes that a violation, and "all" allows it';
   if (undeclared === "followers" && served !== undefined)
     return findings.verdict(NAME, checked, "operations", {
@@ -115,6 +114,16 @@ function checkStore(history: History, all: readonly MinorityStage[]): Verdict {
     });
   const omission = { what: "serving without a minority", why: "it did not", detail: lack, remedy };
   return { ...undecided(lack), notCompared: [omission] };
+}
+
+/** A stage ends with the function that was not served, if there is one. Calls that hung may succeed after it. */
+function hasServed({ stage, during }: { stage: MinorityStage; during: readonly Operation[] }): boolean {
+  return during.some(
+    (each) =>
+      each.f === during.at(-1)?.f &&
+      each.completeIndex < stage.end.index &&
+      whyUnserved(each, stage.away) === undefined,
+  );
 }
 
 /** It does not count as checked, and leaves the run's verdict to the others. */
@@ -136,14 +145,14 @@ function checkServing(
   const { begin, end, bound, entry } = stage;
   const last = during.at(-1);
   if (last === undefined || last.f === FINAL || isServed(last)) return undefined;
-  const { f, node, error } = last;
+  const { f, askedNode: node, error } = last;
   const late = during.filter(
-    (each) => each.f === f && each.node === node && each.invokeTime >= begin.time + bound,
+    (each) => each.f === f && each.askedNode === node && each.invokeTime >= begin.time + bound,
   );
   const failed = late.filter((each) => !isServed(each));
   const after = history.byFunction(f).filter(({ invokeIndex }) => invokeIndex > end.index);
   const servesAgain = (each: string): boolean =>
-    longestStreak(after.filter((call) => call.node === each)) >= (each === node ? CONTROL_STREAK : 1);
+    longestStreak(after.filter((call) => call.askedNode === each)) >= (each === node ? CONTROL_STREAK : 1);
   if (failed.length >= lateLimit(stage).failures && entry.every(servesAgain))
     findings.add(
       "no failover",

@@ -44,7 +44,9 @@ export class Outages {
     const operations = withoutOrdinaryFailures(history.client, this.#starts[0] ?? history.end);
     this.#operations = operations;
     this.#ofCluster = new Shortfall(operations);
-    this.#ofNodes = [...groupBy(operations, ({ node }) => node ?? "")].map(([, own]) => new Shortfall(own));
+    this.#ofNodes = [...groupBy(operations, ({ askedNode }) => askedNode ?? "")].map(
+      ([, own]) => new Shortfall(own),
+    );
   }
 
   /** The outage that begins at this time. While all is served, that is the time until the next success. */

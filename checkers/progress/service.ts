@@ -45,9 +45,9 @@ export class Service {
   readonly #byNode = new Map<NodeId, Served>();
 
   constructor({ client }: Pick<History, "client">) {
-    this.#requests = [...groupBy(client, ({ node }) => node ?? "").values()];
+    this.#requests = [...groupBy(client, ({ askedNode }) => askedNode ?? "").values()];
     this.#all = { asked: [], answered: [] };
-    for (const { type, node, invokeTime, completeTime } of client) {
+    for (const { type, askedNode: node, invokeTime, completeTime } of client) {
       if (type !== "ok") continue;
       let own = node === undefined ? undefined : this.#byNode.get(node);
       if (own === undefined && node !== undefined) {

@@ -90,7 +90,7 @@ export class Shortfall {
     const [unserved, ofLaggards] = [[] as Operation[], new Set<Operation>()];
     for (let i = indexAt(this.#operations, from); i < end; i++) {
       const operation = this.#operations[i] as Operation;
-      const { f, node, type, invokeTime, completeTime } = operation;
+      const { f, askedNode: node, type, invokeTime, completeTime } = operation;
       const longest = patience.get(f);
       if (longest === undefined) continue;
       const kinds = failing.get(node) ?? new Set<string>();
@@ -138,7 +138,7 @@ export function withoutOrdinaryFailures(
   const calm = operations.slice(0, indexAt(operations, firstFault));
   const ordinary = new Set<string>();
   for (const [, requests] of groupBy(calm, ({ f }) => f)) {
-    const served = [...groupBy(requests, ({ node }) => node ?? "")].flatMap(([, own]) => {
+    const served = [...groupBy(requests, ({ askedNode }) => askedNode ?? "")].flatMap(([, own]) => {
       const first = own.findIndex(({ type }) => type === "ok");
       return first < 0 ? [] : own.slice(first);
     });

@@ -48,7 +48,10 @@ export function lastRead(history: History, isWrong: (state: Json) => boolean): L
   let index = lastFault && healed ? healed.index : -1;
   for (const { f, completeIndex } of client) if (f !== FINAL) index = Math.max(index, completeIndex);
   const reads = client.filter(({ f, invokeIndex }) => f === FINAL && invokeIndex > index);
-  const ofNodes = reads.filter((each) => each === reads.findLast(({ node }) => node === each.node));
+  const ofNodes = reads.filter(
+    (each) =>
+      each === reads.findLast(({ node, askedNode }) => node === each.node || askedNode === each.askedNode),
+  );
   const succeeded = ofNodes.filter((each) => each.type === "ok");
   const unread = ofNodes.find((each) => each.type !== "ok" && !isStandby(each));
   const wrong = succeeded.findLast(({ output }) => isWrong(output));

@@ -50,14 +50,14 @@ export function replicationChecker({ settle, converge }: ReplicationOptions): Ch
           const key = keys.get(name);
           if (f !== "r" || key === undefined) continue;
           crossed ||= [value].flat().some((each) => (key.writers.get(each) ?? txn).node !== txn.node);
-          if (txn.invokeTime >= from) key.reads.set(txn.node, { txn, value });
+          if (txn.invokeTime >= from) key.reads.set(txn.askedNode, { txn, value });
         }
       const findings = new Findings();
       const read = [...keys].filter(([, { reads }]) => reads.size > 0);
       if (!crossed) findIsolation(read, findings);
       if (converge) for (const [name, key] of read) findDivergence(name, key, findings);
       findWriteCycles(read, findings);
-      const nodes = new Set(history.client.map(({ node }) => node)).size;
+      const nodes = new Set(history.client.map(({ askedNode }) => askedNode)).size;
       const unread = [...keys.values()].filter(({ reads }) => reads.size < nodes).length;
       return findings.verdict("replication", read.length, "keys", {
         doubt: unread === 0 ? undefined : `${unread} of ${keys.size} keys lack a final read on some node`,

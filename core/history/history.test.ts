@@ -30,6 +30,7 @@ describe("pairing", () => {
     expect(history.client[0]).toEqual({
       f: "write",
       key: "x",
+      askedNode: "n1",
       process: 0,
       node: "n1",
       input: 1,

@@ -67,7 +67,7 @@ interface EventFields {
   readonly time: Nanos;
   readonly process: Process;
   readonly key?: string;
-  /** The node of the client; in a completion, the node that served it, if the client reported another. */
+  /** In an invocation, the node that was asked. In a completion, the node that served, as its client reported. */
   readonly node?: NodeId;
 }
 

@@ -6,8 +6,10 @@ interface OperationFields<F extends string, In> {
   readonly f: F;
   readonly key: string | undefined;
   readonly process: Process;
-  /** The node that served it: that of the completion, else that of the invocation. */
+  /** The node that served it, or at which it failed. After a redirect, that is not the node that was asked. */
   readonly node: NodeId | undefined;
+  /** The node that its client asked. */
+  readonly askedNode?: NodeId | undefined;
   /** The value of the invocation. */
   readonly input: In;
   readonly invokeIndex: number;
@@ -48,6 +50,7 @@ export function operationAt(c: Columns, row: number): Operation {
     key: c.keys[c.key[row] as number],
     process: c.process[row],
     node: c.nodes[node as number],
+    askedNode: c.nodes[(c.invokeNode[row] === NONE ? node : c.invokeNode[row]) as number],
     input: c.values.decode(c.input[row] as number),
     invokeIndex: c.invokeIndex[row],
     invokeTime: c.invokeTime[row],

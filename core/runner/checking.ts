@@ -15,7 +15,7 @@ import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
 import { scopeOfMinorities } from "./minority.ts";
 import { overallVerdict } from "./overall-verdict.ts";
-import type { Recording } from "./recording.ts";
+import type { Phases } from "./phases.ts";
 import {
   scopeOfOperations,
   scopeOfRun,
@@ -38,16 +38,17 @@ const ONLY_READS: Verdict = {
 export function checkedRun<Api>(
   test: Test<Api>,
   stage: Stage<Api>,
-  recorded: Recording<Api>,
+  phases: Phases<Api>,
   stuck: string | undefined,
   stray: readonly Verdict[],
 ): Run {
   const { plan, workload } = test;
-  const { events, store } = recorded;
+  const { recording, store } = phases;
+  const { events } = recording;
   const observed = stage.observed();
-  recorded.close();
+  phases.close();
   const known = new History(events);
-  const history = cameToItsEnd(plan, recorded.phases) ? known : known.unfinished();
+  const history = cameToItsEnd(plan, phases.starts) ? known : known.unfinished();
   const checkers = [...workload.checkers, ...test.checkers];
   const checked = checkAll(checkers, history, new Budget(plan.budget));
   const found = [...withoutStarved(checked, history, observed.trace), ...observed.verdicts];
@@ -57,7 +58,7 @@ export function checkedRun<Api>(
   const { summaries } = assertions;
   if (stuck !== undefined) found.push(cutShort(stuck, events.length));
   const verdicts = withLostHost(found, observed.trace);
-  const faults = withEffective(recorded.faults(), history);
+  const faults = withEffective(recording.faults(), history);
   const nodeEnds = observed.nodeEnds.map(withSignature);
   const standIns = (stage.cluster.services ?? []).flatMap(({ name, standIn }) =>
     standIn === undefined ? [] : [{ service: name, ...standIn }],
@@ -68,7 +69,7 @@ export function checkedRun<Api>(
     nodeEnds,
     plan.scriptSteps ? "by roles" : plan.script !== undefined,
   );
-  const rounds = [...recorded.earlierRounds, overall.validity];
+  const rounds = [...phases.earlierRounds, overall.validity];
   const unsuccessful =
     workload.operations && plan.script === undefined
       ? unsuccessfulIn(history, workload.operations())
@@ -95,7 +96,7 @@ export function checkedRun<Api>(
       operations: history.rows.length,
       succeeded: history.succeeded,
       events: observed.events,
-      virtualSeconds: Math.round(recorded.now() / 1e6) / 1e3,
+      virtualSeconds: Math.round(recording.now() / 1e6) / 1e3,
     },
     ...(plan.roundsPerBoot !== undefined && {
       rounds: { run: rounds.length, checked: rounds.filter((each) => each !== "unknown").length },
@@ -103,7 +104,7 @@ export function checkedRun<Api>(
     ...(unsuccessful && { unsuccessful }),
     traceHash: observed.traceHash,
     ...(observed.platform && { platform: observed.platform }),
-    phases: recorded.phases,
+    phases: phases.starts,
     notes: [],
     ...(store && store.remarks.length > 0 && { remarks: store.remarks }),
     ...(standIns.length > 0 && { standIns }),
@@ -111,10 +112,10 @@ export function checkedRun<Api>(
   const { trace, files, firstReached, coverage = [] } = observed;
   return {
     history,
-    result: withOutOfMemory(result, recorded.memory?.outOfMemory),
+    result: withOutOfMemory(result, phases.memory?.outOfMemory),
     trace: store?.leaders.addedTo(trace) ?? trace,
     messages: observed.messages,
-    ...(recorded.course && { course: recorded.course }),
+    ...(phases.course && { course: phases.course }),
     ...(stage.clocks && { clocks: stage.clocks() }),
     ...(files && { files }),
     ...(firstReached && { firstReached }),

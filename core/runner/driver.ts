@@ -50,12 +50,17 @@ export class Driver {
   readonly #options: DriverOptions;
   readonly #schedule: Schedule;
   readonly #workers = new Map<Thread, Worker>();
+  /** The workers of the pending calls that occupy no thread. */
+  readonly #aside = new Set<Worker>();
   readonly #start: Nanos;
   #index = 0;
   #timer: Timer | undefined;
   #finish: (() => void) | undefined;
   #fail: ((error: unknown) => void) | undefined;
+  /** The error that ended the run. Every later phase and call rejects with it. */
+  #failure: { readonly error: unknown } | undefined;
   #advancing = false;
+  #hasCeased = false;
   #closed = false;
 
   constructor(options: DriverOptions) {
@@ -72,10 +77,36 @@ export class Driver {
   /** Runs one phase: resolves when the generator is done and every operation has ended. Rejects on an internal error. */
   phase(generator: OpGenerator<Signature>): Promise<void> {
     this.#schedule.follow(generator);
+    this.#hasCeased = false;
     return new Promise((resolve, reject) => {
+      if (this.#failure) throw this.#failure.error;
       this.#finish = resolve;
       this.#fail = reject;
       this.#advance();
+    });
+  }
+
+  /** Resolves when every operation has ended. */
+  drain(): Promise<void> {
+    return this.phase(nothing);
+  }
+
+  /**
+   * Makes one call as a new process beside `thread`, so that it neither waits for that thread nor holds it up. No
+   * generator hears of it, but a phase ends only after it. Resolves to the completion.
+   */
+  aside(thread: Thread, worker: Worker, call: Call): Promise<Op> {
+    return new Promise((resolve) => {
+      if (this.#failure) throw this.#failure.error;
+      if (this.#closed || (this.#hasCeased && this.#finish !== undefined)) return;
+      this.#aside.add(worker);
+      this.#invoke(worker, this.#schedule.newProcess(thread), call, (event) => {
+        this.#options.record(event as Op);
+        if (event.type === "invoke") return;
+        this.#aside.delete(worker);
+        worker.close();
+        resolve(event as Op);
+      });
     });
   }
 
@@ -87,6 +118,7 @@ export class Driver {
   /** Starts no more operations in this phase. The phase resolves when the pending ones have completed. */
   cease(): void {
     this.#schedule.follow(nothing);
+    this.#hasCeased = true;
   }
 
   /** Between two phases: closes the clients, so that each thread opens a new one. */
@@ -100,7 +132,7 @@ export class Driver {
     this.#closed = true;
     this.#finish = undefined;
     this.#timer?.cancel();
-    for (const worker of this.#workers.values()) worker.close();
+    for (const worker of [...this.#workers.values(), ...this.#aside]) worker.close();
   }
 
   readonly #advance = (): void => {
@@ -122,7 +154,7 @@ export class Driver {
           } else if (this.#schedule.idle) {
             throw new Error("the generator waits for an event, but no operation is under way");
           }
-        } else if (this.#schedule.idle) {
+        } else if (this.#schedule.idle && this.#aside.size === 0) {
           const finish = this.#finish;
           this.#finish = undefined;
           finish();
@@ -154,24 +186,28 @@ export class Driver {
       worker = new Worker(this.#options);
       this.#workers.set(thread, worker);
     }
+    this.#invoke(worker, process, call, this.#record);
+  }
+
+  #invoke(worker: Worker, process: Process, call: Call, record: (event: Event) => void): void {
     worker.prepare(process);
     const { node } = worker;
     const bound = worker.bind(call);
-    this.#record(this.#event(process, node, bound, "invoke", bound.value));
+    record(this.#event(process, node, bound, "invoke", bound.value));
     worker.invoke(
       bound,
-      (outcome) => this.#complete(process, bound, outcome, worker.servedBy ?? node),
+      (outcome) => this.#complete(process, bound, outcome, worker.servedBy ?? node, record),
       this.#abandon,
     );
   }
 
-  #complete(process: Process, call: Call, outcome: Outcome, node?: NodeId): void {
+  #complete(process: Process, call: Call, outcome: Outcome, node?: NodeId, record = this.#record): void {
     if (this.#closed) return;
     const value = outcome.type === "ok" ? outcome.value : call.value;
     const event = this.#event(process, node, call, outcome.type, value);
     if (outcome.type !== "ok") event.error = outcome.error;
     try {
-      this.#record(event);
+      record(event);
     } catch (error) {
       this.#abandon(error);
     }
@@ -181,6 +217,7 @@ export class Driver {
   /** Rejects the phase, and records nothing more. */
   readonly #abandon = (error: unknown): void => {
     this.close();
+    this.#failure ??= { error };
     this.#fail?.(error);
   };
 
@@ -195,8 +232,8 @@ export class Driver {
     return event;
   }
 
-  #record(event: Event): void {
+  readonly #record = (event: Event): void => {
     this.#options.record(event as Op);
     this.#schedule.record(event as Op);
-  }
+  };
 }

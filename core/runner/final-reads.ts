@@ -13,7 +13,9 @@ import type { Healer } from "./recovery.ts";
 import type { Store } from "./store/store.ts";
 
 /** The share of a recovery's bound for which the final reads of a store wait. They need the rest for themselves. */
-const AWAITING_WRITE = 3 / 4;
+const AWAITING_LEADER = 3 / 4;
+/** How often they are made at most. */
+const MOST_PASSES = 3;
 
 interface Setting {
   readonly stage: Pick<Stage<unknown>, "runtime" | "clocks">;
@@ -38,19 +40,19 @@ export class FinalReads {
     this.#setting = setting;
   }
 
-  /** Nodes that are up may still lack a leader. Unless that is known to matter, it is waited for if no read succeeds. */
+  /** Nodes that are up may still lack a leader, or lose it again. So a key that no node has served is read anew. */
   async ofStore(store: Store): Promise<void> {
-    const { events, healer, now } = this.#setting;
-    const deadline = now() + AWAITING_WRITE * healer.bound;
-    const { readsNeedLeader } = store;
-    if (readsNeedLeader) await store.awaitWrite(deadline);
-    const from = events.length;
-    await this.ofAny(0);
-    const outcomes = events.slice(from);
-    const isUnserved = !readsNeedLeader && outcomes.length > 0 && outcomes.every(({ type }) => type !== "ok");
-    // The clients of a script do not pause, so they spend their attempts within one election.
-    const isHasty = this.#test.plan.scriptSteps !== undefined && outcomes.some(isUnread(outcomes));
-    if ((isUnserved || isHasty) && (await store.awaitWrite(deadline))) await this.ofAny(0);
+    const { events, healer, driver, now } = this.#setting;
+    const deadline = now() + AWAITING_LEADER * healer.bound;
+    if (store.readsNeedLeader) await store.awaitService(deadline);
+    for (let pass = 1; ; pass++) {
+      await driver.drain();
+      const from = events.length;
+      await this.ofAny(0);
+      const outcomes = events.slice(from);
+      if (pass === MOST_PASSES || !outcomes.some(isUnread(outcomes))) return;
+      if (!(await store.awaitService(deadline))) return driver.drain();
+    }
   }
 
   /** A wrong state is read again while callers may still be backing off, or a queue may still redeliver. */
@@ -114,5 +116,6 @@ export class FinalReads {
 
 /** Whether no operation on the key of an event has succeeded. */
 function isUnread(outcomes: readonly Op[]): (event: Op) => boolean {
-  return ({ key }) => !outcomes.some((each) => each.key === key && each.type === "ok");
+  const read = new Set(outcomes.filter(({ type }) => type === "ok").map(({ key }) => key));
+  return ({ key }) => !read.has(key);
 }

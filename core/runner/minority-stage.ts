@@ -160,6 +160,8 @@ export class MinorityStage {
       const pairs = away.flatMap((a) => entry.flatMap((b) => [[a, b] as const, [b, a] as const]));
       const handle = await linksOf(cluster).inject(pairs, { cut: true });
       this.#rejoin = () => handle.heal();
+      // A client may follow a redirect without reporting it.
+      if (cluster.can.connections !== undefined) await this.#keepClientsFrom(away);
     } else {
       const processes = abilityOf(cluster, "processes");
       this.#rejoin = () => Promise.all(away.map((node) => processes.resume(node)));
@@ -175,8 +177,7 @@ export class MinorityStage {
     const { service, away, fault } = minority;
     const members = cluster.services?.find(({ name }) => name === service)?.nodes ?? [];
     const recovered = await healer.timeToServe(members.filter((node) => !away.includes(node)));
-    await this.#refuse(away);
-    for (const node of away) await linksOf(cluster).resetClients(node);
+    await this.#keepClientsFrom(away);
     const backoff = Math.max(0, endOfBackoff(history(), fault) - now());
     return { ...minority, entry, recovered, bound: this.bound + backoff };
   }
@@ -188,6 +189,11 @@ export class MinorityStage {
     this.#dialled += (await this.#refusal?.handle.heal())?.refused ?? 0;
     this.#refusal = undefined;
     return { dialled: this.#dialled };
+  }
+
+  async #keepClientsFrom(away: readonly NodeId[]): Promise<void> {
+    await this.#refuse(away);
+    for (const node of away) await linksOf(this.#setting.cluster).resetClients(node);
   }
 
   async #refuse(away: readonly NodeId[]): Promise<void> {

@@ -152,7 +152,7 @@ function servedTogether(operations: readonly Operation[], { nemesis }: History, 
   let recent: (NodeId | undefined)[] = [];
   const failing = new Set<NodeId | undefined>();
   for (const operation of operations) {
-    const { node, type, invokeIndex, completeIndex } = operation;
+    const { askedNode: node, type, invokeIndex, completeIndex } = operation;
     if (type !== "ok") {
       if (isStore || classify(operation, true).kind !== "refusal") failing.add(node);
       continue;
@@ -170,7 +170,7 @@ function servedTogether(operations: readonly Operation[], { nemesis }: History, 
 /** Whether a node's refusals began with a fault, or with an outage that followed its last success. */
 function refusesSinceFault({ probe, node, earlier }: Pair, history: History): boolean {
   const faults = faultStarts(history).map(({ index }) => index);
-  const own = earlier.filter((operation) => operation.node === node);
+  const own = earlier.filter((operation) => operation.askedNode === node);
   const refusals = own.filter(
     (each) => each.type !== "ok" && classify(each, probe.isRead).kind === "refusal",
   );

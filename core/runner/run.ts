@@ -21,7 +21,7 @@ import { BootAgain } from "./boot-again.ts";
 import { checkedRun, concludedCase, failedAtBoot } from "./checking.ts";
 import { count } from "./counts.ts";
 import type { Run, Sink, Test } from "./interfaces.ts";
-import { Recording } from "./recording.ts";
+import { Phases } from "./phases.ts";
 
 export type { Run, Sink, Test };
 
@@ -83,12 +83,12 @@ async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record
   let finished: Run;
   try {
     sink.onStage?.(stage);
-    const recorded = new Recording(test, stage, record);
+    const phases = new Phases(test, stage, record);
     const { result: stuck, verdicts: stray } = await catchingAssertions(() =>
-      stage.drive(recorded.playUntil(sink), limitOf(test, stage, recorded)),
+      stage.drive(phases.playUntil(sink), limitOf(test, stage, phases)),
     );
     (sink.onChecking ?? sink.judging)?.call(sink);
-    finished = checkedRun(test, stage, recorded, stuck, stray);
+    finished = checkedRun(test, stage, phases, stuck, stray);
     failed = finished.result.validity === "invalid";
   } finally {
     await stage.close(failed);
@@ -101,7 +101,7 @@ async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record
 function limitOf<Api>(
   { plan, ending }: Test<Api>,
   stage: Stage<Api>,
-  { longestWaiting }: Recording<Api>,
+  { longestWaiting }: Phases<Api>,
 ): Nanos {
   const grace = GRACE + GRACE_ROUND_TRIPS * (stage.cluster.can.regions?.longestRoundTrip ?? 0);
   const round = Math.round(plan.duration * SECOND) + grace;

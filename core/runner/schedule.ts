@@ -19,6 +19,8 @@ export class Schedule {
   #free: readonly Thread[];
   /** By thread. Processes of one thread are congruent modulo the concurrency. */
   readonly #processes: Process[];
+  /** By thread, the highest process so far. */
+  readonly #highest: Process[];
   readonly #random: Random;
   #events = 0;
 
@@ -28,6 +30,7 @@ export class Schedule {
     this.#concurrency = concurrency;
     this.#random = random;
     this.#processes = Array.from({ length: concurrency }, (_, thread) => thread);
+    this.#highest = [...this.#processes];
     this.#threads = [NEMESIS, ...this.#processes];
     this.#free = this.#threads;
   }
@@ -58,8 +61,14 @@ export class Schedule {
 
   /** Continues every client thread as a new process. All must be idle. */
   retire(): void {
-    for (const [thread, process] of this.#processes.entries())
-      this.#processes[thread] = process + this.#concurrency;
+    for (const thread of this.#processes.keys()) this.#processes[thread] = this.newProcess(thread);
+  }
+
+  /** Takes the next unused process of a thread. */
+  newProcess(thread: Thread): Process {
+    const process = (this.#highest[thread] as Process) + this.#concurrency;
+    this.#highest[thread] = process;
+    return process;
   }
 
   /** What to do at `now`. A start is taken: the thread is busy afterwards. */
@@ -90,7 +99,8 @@ export class Schedule {
     if (event.type !== "invoke") this.#release(this.thread(event.process));
     this.#generator = this.#generator.update(this.#context(event.time), event);
     if (event.type === "info" && event.process !== NEMESIS) {
-      this.#processes[this.thread(event.process)] = event.process + this.#concurrency;
+      const thread = this.thread(event.process);
+      this.#processes[thread] = this.newProcess(thread);
     }
   }
 

@@ -6,6 +6,7 @@ import { isServed } from "../error-kinds.ts";
 import type { History } from "../history/history.ts";
 import { CONTROL_STREAK, lateLimit, type Minority } from "../history/minority.ts";
 import type { Call, Nanos, NodeId, Op } from "../history/op.ts";
+import { PATIENCE, Poll } from "../runtime/poll.ts";
 import { type Runtime, SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
 import type { Probe } from "../workload.ts";
@@ -17,6 +18,8 @@ export interface Caller {
   now(): Nanos;
   /** Resolves to the completion. */
   invoke(node: NodeId, call: Call): Promise<Op>;
+  /** The same by a new client, while other calls may be pending. */
+  invokeAside(node: NodeId, call: Call): Promise<Op>;
 }
 
 export interface Pair {
@@ -59,7 +62,7 @@ export class Serving {
       caller.nodes.flatMap((node) => {
         const earlier = history
           .byFunction(probe.f)
-          .filter((each) => each.node === node && each.completeIndex < fault);
+          .filter((each) => each.askedNode === node && each.completeIndex < fault);
         return earlier.length >= FEW && !earlier.some(isServed) ? [] : [{ probe, node }];
       }),
     );
@@ -140,26 +143,25 @@ export class AnyNode {
     this.#caller = caller;
   }
 
-  /** Resolves to whether one of `nodes` has served it. It invokes nothing after the deadline. */
-  async serves({ f, draw, spareKey }: Probe, nodes: readonly NodeId[], deadline: Nanos): Promise<boolean> {
-    const { runtime, now, invoke } = this.#caller;
-    const order = new Set([...nodes.filter((node) => node === this.server), ...nodes]);
-    for (let pause = SECOND / 8; ; pause = Math.min(2 * pause, SECOND)) {
-      for (const node of order) {
-        if (now() >= deadline) return false;
-        const serial = this.#serial++;
-        const drawn = draw?.(serial, runtime.random.fork("serving").fork(serial));
-        const { type, node: server } = await invoke(node, {
-          f,
-          value: null,
-          ...drawn,
-          ...(spareKey && { key: spareKey }),
-        });
-        if (type !== "ok") continue;
-        this.server = server;
-        return true;
-      }
-      await wait(runtime, pause);
-    }
+  /** Resolves to whether one of `nodes` has served it. Calls that hang may still be pending then. */
+  serves({ f, draw, spareKey }: Probe, nodes: readonly NodeId[], deadline: Nanos): Promise<boolean> {
+    const { runtime, now, invokeAside } = this.#caller;
+    const probe = async (asked: NodeId): Promise<boolean> => {
+      const serial = this.#serial++;
+      const drawn = draw?.(serial, runtime.random.fork("serving").fork(serial));
+      const call = { f, value: null, ...drawn, ...(spareKey && { key: spareKey }) };
+      const { type, node = asked } = await invokeAside(asked, call);
+      if (type !== "ok" || !nodes.includes(node)) return false;
+      this.server = node;
+      return true;
+    };
+    return new Poll({
+      deadline,
+      patience: 2 * PATIENCE.least,
+      nodes: () => new Set([...nodes.filter((node) => node === this.server), ...nodes]),
+      probe,
+      now,
+      sleep: (time) => wait(runtime, time),
+    }).run();
   }
 }

@@ -2,17 +2,17 @@
 import type { Delivery } from "../cluster.ts";
 import { namesDefect } from "../error-kinds.ts";
 import type { Call, Json, Nanos, NodeId, Op, Thread } from "../history/op.ts";
-import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import { PATIENCE, Poll } from "../runtime/poll.ts";
 import type { Probe } from "../workload.ts";
 import type { Damage } from "./damage.ts";
 import type { Feed } from "./feed.ts";
 import type { Scene } from "./scene.ts";
 import type { Step } from "./steps.ts";
 
-/** How long a call that may hang is waited for: so many usual latencies, within these limits. */
-const PATIENCE = { latencies: 4, least: 50 * MILLISECOND, most: SECOND };
-/** The most probes that may hang on one node. */
-const MOST_HANGING = 2;
+/** A call that may hang is waited for so many usual latencies. */
+const LATENCIES_OF_PATIENCE = 4;
+/** The most calls of steps that are pending on one node. Further ones wait for a thread. */
+const MOST_PENDING = 100;
 /** The most reads of one wait that follow a message between nodes. */
 const MOST_PROMPT_READS = 12;
 /** Above the serials of a load, and of the runner's own writes. */
@@ -21,17 +21,20 @@ const BESIDE_LOAD = 2_000_000;
 export class Clients {
   /** The node that has served last, unless it has failed since. */
   server: NodeId | undefined;
+  /** Whether any call has succeeded. */
+  hasServed = false;
   readonly read: Probe | undefined;
   readonly write: Probe | undefined;
   readonly #scene: Scene;
   readonly #feed: Feed;
   readonly #damage: Damage;
   readonly #sleep: (time: Nanos) => Promise<void>;
-  readonly #served = new Set<string>();
   /** The keys that the script has written, the latest last. */
   readonly #keys = new Set<string>();
   #acknowledgedKey: string | undefined;
-  readonly #hanging = new Map<NodeId, number>();
+  readonly #pending = new Map<NodeId, number>();
+  /** The index of the event at which `server` last served. */
+  #lastServed = -1;
   /** The calls of steps to nodes that a fault held. */
   readonly #stranded: { readonly node: NodeId; readonly completion: Promise<Op> }[] = [];
   #latency: Nanos = 0;
@@ -53,11 +56,7 @@ export class Clients {
   }
 
   get patience(): Nanos {
-    return Math.min(PATIENCE.most, Math.max(PATIENCE.least, PATIENCE.latencies * this.#latency));
-  }
-
-  hasServed({ f }: Probe): boolean {
-    return this.#served.has(f);
+    return Math.min(PATIENCE.most, Math.max(PATIENCE.least, LATENCIES_OF_PATIENCE * this.#latency));
   }
 
   /** Makes the step's calls on each node. It waits only briefly for a node that a fault holds, and only the last time. */
@@ -66,7 +65,7 @@ export class Clients {
     const calls = nodes.flatMap((node) =>
       this.#callsOf(step).map((call) => {
         const completion = this.#invoke(node, call);
-        if (rest.includes(node)) return completion;
+        if (rest.includes(node) && !this.#damage.isAlone(node)) return completion;
         this.#stranded.push({ node, completion });
         return isLast ? Promise.race([completion, this.#sleep(this.patience)]) : undefined;
       }),
@@ -89,6 +88,7 @@ export class Clients {
     const deadline = now() + bound;
     for (;;) {
       if (!this.#damage.rest.some((node) => node === this.server)) this.server = undefined;
+      if (this.server !== undefined && (await this.#mayLackLeader())) this.server = undefined;
       if (this.server === undefined && probe && !(await this.awaitService(probe))) return probe;
       const node = this.server ?? this.#damage.rest[0] ?? (this.#scene.nodes[0] as NodeId);
       const outcomes = await Promise.all(this.#callsOf(step).map((call) => this.#invoke(node, call)));
@@ -103,26 +103,25 @@ export class Clients {
 
   /** Repeats a probe on the nodes that the faults leave. Resolves to whether one has served it within the bound. */
   async awaitService(probe: Probe): Promise<boolean> {
-    const { now, bound } = this.#scene;
-    const began = now();
-    let isServed = false;
-    let notify = (): void => {};
-    const served = new Promise<void>((resolve) => {
-      notify = resolve;
+    const { now, bound, cluster, runtime } = this.#scene;
+    let heardAt: Nanos = cluster.onMessage === undefined || this.#damage.rest.length < 2 ? Infinity : -1;
+    const poll = new Poll({
+      deadline: now() + bound,
+      patience: this.patience,
+      nodes: () =>
+        this.#damage.rest.toSorted((a, b) => Number(b === this.server) - Number(a === this.server)),
+      probe: (node) => this.#probe(node, probe),
+      isQuietSince: (time) => heardAt < time && cluster.services === undefined,
+      now,
+      sleep: this.#sleep,
     });
-    const ask = async (node: NodeId): Promise<void> => {
-      if (isServed || !(await this.#probe(node, probe))) return;
-      isServed = true;
-      notify();
-    };
-    if (probe.isRead) this.#askAtMessages(ask);
-    while (!isServed && now() - began < bound) {
-      const { rest } = this.#damage;
-      for (const node of new Set([...rest.filter((each) => each === this.server), ...rest]))
-        if (!isServed) await Promise.race([ask(node), served, this.#sleep(this.patience)]);
-      const pause = Math.min(SECOND, Math.max(4 * this.patience, (now() - began) / 4));
-      if (!isServed) await Promise.race([served, this.#sleep(pause)]);
-    }
+    let reads = probe.isRead ? MOST_PROMPT_READS : 0;
+    // Messages between the remaining nodes are an election, and a new leader's first reads are the likeliest to be stale.
+    this.#listen((node) => {
+      heardAt = now();
+      if (reads-- > 0) runtime.timer(0, () => void poll.ask(node));
+    });
+    const isServed = await poll.run();
     this.#onMessage = undefined;
     return isServed;
   }
@@ -134,28 +133,35 @@ export class Clients {
       await Promise.race([this.#probe(node, write as Probe), this.#sleep(this.patience)]);
   }
 
-  /** Messages between the remaining nodes are an election, and a new leader's first reads are the likeliest to be stale. */
-  #askAtMessages(ask: (node: NodeId) => Promise<void>): void {
-    const { cluster, runtime } = this.#scene;
-    if (!this.#isListening) cluster.onMessage?.((delivery) => this.#onMessage?.(delivery));
+  /** Reports the receiver of each message between the nodes that the faults leave. */
+  #listen(heard: (node: NodeId) => void): void {
+    if (!this.#isListening) this.#scene.cluster.onMessage?.((delivery) => this.#onMessage?.(delivery));
     this.#isListening = true;
     const { rest } = this.#damage;
-    let left = MOST_PROMPT_READS;
     this.#onMessage = ({ from, to, deliveredAt }) => {
-      if (deliveredAt !== undefined && from !== to && rest.includes(from) && rest.includes(to) && left-- > 0)
-        runtime.timer(0, () => void ask(to));
+      if (deliveredAt !== undefined && from !== to && rest.includes(from) && rest.includes(to)) heard(to);
     };
   }
 
-  /** A write goes to a spare key, where it hides no lost value. */
-  async #probe(node: NodeId, probe: Probe): Promise<boolean> {
-    const hanging = this.#hanging.get(node) ?? 0;
-    if (hanging >= Math.max(1, Math.min(MOST_HANGING, this.#threadsOf(node).length - 1))) return false;
+  /** A write goes to a spare key, where it hides no lost value. A node that is away may still serve after a redirect. */
+  async #probe(asked: NodeId, probe: Probe): Promise<boolean> {
     const key = probe.isRead ? this.#acknowledgedKey : probe.spareKey;
-    this.#hanging.set(node, hanging + 1);
-    const { type } = await this.#invoke(node, { ...this.#drawn(probe), ...(key !== undefined && { key }) });
-    this.#hanging.set(node, (this.#hanging.get(node) ?? 1) - 1);
-    return type === "ok";
+    const call = { ...this.#drawn(probe), ...(key !== undefined && { key }) };
+    const { type, node = asked } = await this.#invoke(asked, call, Infinity);
+    return type === "ok" && (node === asked || !this.#isAway(node));
+  }
+
+  #isAway(node: NodeId): boolean {
+    return this.#scene.nodes.includes(node) && !this.#damage.rest.includes(node);
+  }
+
+  /** Whether the node that served last may have forwarded to a leader that a later fault has taken away. */
+  async #mayLackLeader(): Promise<boolean> {
+    const { nodes, cluster } = this.#scene;
+    const { rest } = this.#damage;
+    const mayElect = cluster.services === undefined && nodes.length > 2 && 2 * rest.length > nodes.length;
+    if (!mayElect || this.#lastServed > this.#feed.lastFault) return false;
+    return !(await cluster.leaders()).some((node) => rest.includes(node));
   }
 
   #callsOf({ f = "", key, value }: Step): Call[] {
@@ -175,13 +181,18 @@ export class Clients {
     return { f, value: null, ...drawn, ...(value !== undefined && { value }) };
   }
 
-  async #invoke(node: NodeId, call: Call): Promise<Op> {
+  async #invoke(node: NodeId, call: Call, mostPending = MOST_PENDING): Promise<Op> {
     const began = this.#scene.now();
-    const completion = await this.#feed.perform(this.#threadsOf(node), call);
+    const [threads, pending] = [this.#threadsOf(node), this.#pending.get(node) ?? 0];
+    this.#pending.set(node, pending + 1);
+    const completion = await (pending < mostPending || threads.length === 0
+      ? (this.#feed.performNow(threads, call) ?? this.#scene.invokeAside(node, call))
+      : this.#feed.perform(threads, call));
+    this.#pending.set(node, (this.#pending.get(node) ?? 1) - 1);
     if (completion.type !== "ok") return completion;
-    this.#served.add(call.f);
+    this.hasServed = true;
     const server = completion.node ?? node;
-    if (this.#damage.rest.includes(server)) this.server = server;
+    if (this.#damage.rest.includes(server)) [this.server, this.#lastServed] = [server, completion.index];
     if (call.f !== this.write?.f || call.key === undefined || !this.#keys.has(call.key)) return completion;
     this.#acknowledgedKey = call.key;
     if (this.#damage.spans.length === 0) this.#latency = completion.time - began;

@@ -106,6 +106,12 @@ export class Damage {
     );
   }
 
+  /** Whether all its links are cut. If no node reaches another, `rest` has such nodes too. */
+  isAlone(node: NodeId): boolean {
+    const { nodes } = this.#scene;
+    return nodes.length > 1 && nodes.every((other) => other === node || this.#isCut(node, other));
+  }
+
   /** The spans that disturb the members. */
   get #active(): Span[] {
     return this.#spans.filter(

@@ -1,6 +1,7 @@
 /** The calls of a script that have yet to start, as a generator. The player adds to them while the run goes on. */
 import type { Context, OpGenerator, Step } from "../generator/generator.ts";
-import type { Call, Nanos, Op, Process, Thread } from "../history/op.ts";
+import { fields } from "../history/fault-spans.ts";
+import { type Call, type Nanos, NEMESIS, type Op, type Process, type Thread } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
 
 interface Entry {
@@ -15,6 +16,8 @@ interface Entry {
 const IDLING: Nanos = 3_600 * SECOND;
 
 export class Feed implements OpGenerator {
+  /** The index of the last event at which a fault took effect or was healed. */
+  lastFault = -1;
   readonly #wake: () => void;
   readonly #queue: Entry[] = [];
   readonly #running = new Map<Process, (completion: Op) => void>();
@@ -42,6 +45,14 @@ export class Feed implements OpGenerator {
     });
   }
 
+  /** The same if one of the threads is free now. Otherwise it makes no call. */
+  performNow(threads: readonly Thread[], call: Call): Promise<Op> | undefined {
+    const completion = this.perform(threads, call);
+    if (this.#queue.at(-1)?.call !== call) return completion;
+    this.#queue.pop();
+    return undefined;
+  }
+
   /** The generator ends after its last call, or throws `error`. */
   close(error?: unknown): void {
     this.#end ??= { error };
@@ -51,6 +62,7 @@ export class Feed implements OpGenerator {
   /** To be called with each event of the history. */
   record(event: Op): void {
     if (event.type === "invoke") return;
+    if (event.process === NEMESIS && fields(event.value).awaits === undefined) this.lastFault = event.index;
     this.#running.get(event.process)?.(event);
     this.#running.delete(event.process);
   }

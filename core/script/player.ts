@@ -220,7 +220,7 @@ export class Player {
       ...(probe && { f: probe.f }),
       nodes: rest,
       away: this.#scene.nodes.filter((node) => !rest.includes(node)),
-      isOwed: probe !== undefined && this.#clients.hasServed(probe) && wasTolerable && isTolerable,
+      isOwed: probe !== undefined && this.#clients.hasServed && wasTolerable && isTolerable,
     };
     await this.feed.perform([NEMESIS], { f: UNMET, value: unmet });
   }

@@ -1,7 +1,7 @@
 /** What the player of a script gets from the runner. */
 import type { Cluster } from "../cluster.ts";
 import type { Fault, FaultOptions } from "../fault.ts";
-import type { Nanos, NodeId } from "../history/op.ts";
+import type { Call, Nanos, NodeId, Op } from "../history/op.ts";
 import type { Plan } from "../plan.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { Probe } from "../workload.ts";
@@ -23,6 +23,8 @@ export interface Scene {
   readonly isLeaderInferred: boolean;
   /** The time of the history. */
   now(): Nanos;
+  /** Makes a call by a new client, which needs no free thread. Resolves to the completion. */
+  invokeAside(node: NodeId, call: Call): Promise<Op>;
   /** Makes the runner ask its generator again. */
   wake(): void;
   /** Whether the history so far violates a guarantee. */

@@ -55,6 +55,7 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
     const readAll = (keys: readonly Json[]) => onEachReplica<RegisterSignature>(nodes.length, readsOf(keys));
     return overClient<RegisterSignature, RegisterClient>({
       name: "register",
+      hasStatelessClients: true,
       generator: deferred(() => registerLoad(load, run)),
       ...(asked.consistency === "linearizable"
         ? { final: deferred(() => readAll([...used])), checkers: registerCheckers() }

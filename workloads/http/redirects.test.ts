@@ -12,6 +12,7 @@ function target(location: string, { status = 307, options = {}, ports = [80, 80]
 it.each([
   ["http://10.0.0.2:81/a?b", {}, "n2 http://10.0.0.2:81/a?b"],
   ["http://n2:81/a", { status: 302 }, "n2 http://10.0.0.2:81/a"],
+  ["//n2:81/a", {}, "n2 http://10.0.0.2:81/a"],
   ["http://kv2:81/a", {}, "n2 http://10.0.0.2:81/a"],
   ["http://localhost:82/a", { ports: [81, 82] }, "n2 http://10.0.0.2:82/a"],
 ])("follows a redirect to %s", (location, how, expected) => {

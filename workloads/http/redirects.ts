@@ -21,8 +21,12 @@ export function redirectOf(
   if (!REDIRECTS.includes(status) || status in results || [...fail, ...unknown].includes(status))
     return undefined;
   const cluster = plan?.services === undefined ? services?.[service] : undefined;
-  const url = typeof location === "string" && URL.canParse(location) ? new URL(location) : undefined;
-  if (cluster === undefined || url?.protocol !== "http:") return undefined;
+  const whole = String(location).replace(
+    /^\/\//,
+    cluster?.urls[0]?.startsWith("https:") ? "https://" : "http://",
+  );
+  const url = URL.canParse(whole) ? new URL(whole) : undefined;
+  if (cluster === undefined || !(url?.protocol === "http:" || url?.protocol === "https:")) return undefined;
   const { nodes, urls } = cluster;
   const named = nodes.filter(({ name, address, aliases = [] }) =>
     [name, address, ...aliases].includes(url.hostname),

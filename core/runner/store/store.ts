@@ -103,8 +103,14 @@ export class Store {
     this.#hasWaited = true;
     if (await this.anyNode.serves(write as Probe, nodes, now() + formsWithin)) return;
     const errors = new Map<NodeId, { readonly error: string }>();
-    for (const { f, node, error } of history().client)
-      if (f === write?.f && node !== undefined && error !== undefined) errors.set(node, { error });
+    for (const { f, node, error, completeIndex } of history().client)
+      if (
+        f === write?.f &&
+        (completeIndex < Infinity || !errors.has(node ?? "")) &&
+        node !== undefined &&
+        error !== undefined
+      )
+        errors.set(node, { error });
     this.#unformed = `no node acknowledged a write within ${formsWithin / SECOND} s (${byError(errors)})`;
     const logs = nodes.flatMap((node) => logOf(node, cluster));
     const servesReads =
@@ -121,12 +127,10 @@ export class Store {
   }
 
   /** After the faults. It waits for a read if the write would replace what the final reads look for. */
-  async awaitWrite(deadline: Nanos): Promise<boolean> {
+  async awaitService(deadline: Nanos): Promise<boolean> {
     const { write, read } = this.probes;
-    const probe = write?.overwrites ? read : write;
-    return (
-      this.#hasWritten && probe !== undefined && this.anyNode.serves(probe, this.#setting.nodes, deadline)
-    );
+    const probe = write?.overwrites || !this.#hasWritten ? read : write;
+    return probe !== undefined && this.anyNode.serves(probe, this.#setting.nodes, deadline);
   }
 
   /** Whether it says that a majority suffices, or says nothing of that and has shown a leader. */

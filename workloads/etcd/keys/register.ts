@@ -82,6 +82,7 @@ export const registerWorkload: WorkloadFactory<KvApi> = {
       generator: registerLoad<RegisterSignature>(options, run, (seen) => seen.value),
       final: deferred(() => inTurn(readsOf<RegisterSignature>([...used]))),
       checkers: [linearizable, revisions(revisionEvidence, run.isShared), durable],
+      hasStatelessClients: true,
       singleCalls: SINGLE_CALLS,
       open: (api) => open(api, options, used),
     });
