@@ -246,7 +246,7 @@ export class Machines implements Simulation {
     const own = this.allHooks.flatMap((hooks) => hooks.verdicts?.() ?? []);
     const logs = this.allHooks.map((hooks) => hooks.checkedLogs?.()).filter((each) => each !== undefined);
     if (logs.length > 0) own.push(logsVerdict(logs.flat()));
-    if (this.raft !== undefined) own.push(this.raft.verdict());
+    if (this.raft !== undefined) own.push(...this.raft.verdicts());
     const anomalies = [...this.#violations.values()];
     if (anomalies[0] === undefined) return own;
     const reason = `${anomalies[0].name}: ${anomalies[0].explanation}`;

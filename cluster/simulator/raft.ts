@@ -2,9 +2,11 @@
 import type { Verdict } from "../../core/checker.ts";
 import type { ClusterEvent, DiskFault, Events } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
+import { MEMBER_STANDING } from "../../core/members.ts";
 import { raftOf } from "../../core/raft/declaration.ts";
 import { RaftObserver } from "../../core/raft/observer.ts";
 import { RAFT_EVENTS } from "../../core/raft/roles.ts";
+import type { Omission } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { ProtoFiles } from "../../core/wire/proto-files.ts";
 import { textOf } from "../files.ts";
@@ -20,7 +22,6 @@ const DESTRUCTIVE: readonly DiskFault["kind"][] = [
   "bit-flip",
   "truncate",
   "damage",
-  "loss",
 ];
 
 export class SimulatedRaft {
@@ -31,11 +32,11 @@ export class SimulatedRaft {
   /** Throws UsageError. */
   constructor(machines: Machines) {
     const { system, nodes, world, links } = machines;
-    const { admin, logs }: Pick<RealSystem, "admin" | "logs"> = Object(machines.services[0]?.definition);
+    const { logs }: Pick<RealSystem, "logs"> = Object(machines.services[0]?.definition);
     const declared = raftOf(system);
     const observer = new RaftObserver({
       nodes,
-      protocol: admin?.members ? { ...declared, membership: "dynamic" } : declared,
+      protocol: declared,
       schema: new ProtoFiles([declared.proto ?? []].flat().map((file) => protoAt(file, system.name))),
       now: () => world.now,
       emit: (event) => {
@@ -51,32 +52,40 @@ export class SimulatedRaft {
       const { dialler } = end;
       const [from, to] = [dialler.endpoint.name, dialler.peer];
       if (from === to || !nodes.includes(from) || !nodes.includes(to)) return;
-      const write = connections.get(dialler) ?? observer.connection(from, to);
+      const write =
+        connections.get(dialler) ??
+        observer.connection(from, to, Number(/\d+$/.exec(dialler.port)?.[0] ?? 0));
       connections.set(dialler, write);
       write(end === dialler ? "client" : "server", bytes);
     };
-    machines.onEvent(({ node, kind }) => {
+    machines.onEvent(({ node, kind, detail }) => {
+      if (kind === MEMBER_STANDING) observer.membership(String(detail.member), detail.standing === "member");
       if (kind !== "process-ended" && kind !== "power-lost") return;
       observer.ended(node);
       if (system.durable === false) observer.forgets("restart without a disk");
     });
     for (const node of nodes)
       machines.disk(node).onFault = (kind) => {
-        // A disk is also wiped before its node first starts.
-        if (kind === "loss" && !observer.hasHeard(node)) return;
-        if (DESTRUCTIVE.includes(kind)) observer.forgets(`disk fault (${kind})`);
+        if (kind === "loss") observer.wiped(node);
+        else if (DESTRUCTIVE.includes(kind)) observer.forgets(`disk fault (${kind})`);
         else if (kind !== "slow") observer.mayRefuse(node);
       };
   }
 
   /** The term that each of `nodes` leads, if it does. Undefined until the messages have shown a leader. */
   terms(nodes: readonly NodeId[]): (number | undefined)[] | undefined {
-    const { roles } = this.#observer;
-    return roles.hasShownLeader ? nodes.map((node) => roles.termLedBy(node)) : undefined;
+    const { roles, showsLeaders } = this.#observer;
+    return showsLeaders ? nodes.map((node) => roles.termLedBy(node)) : undefined;
   }
 
-  verdict(): Verdict {
-    return this.#observer.verdict();
+  /** None if the messages could not be read. */
+  verdicts(): Verdict[] {
+    return [this.#observer.verdict()].filter((each) => "checker" in each);
+  }
+
+  /** Why there is no verdict, if that is so. */
+  notCompared(): Omission[] {
+    return [this.#observer.verdict()].filter((each) => "why" in each);
   }
 
   readonly #subscribe: Events["subscribe"] = (kinds, listener) => {

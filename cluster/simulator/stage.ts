@@ -130,7 +130,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       firstReached: world.firstReached,
       coverage: machines.hooks.coverage?.() ?? [],
       omissions: mergeScopes([
-        { notTried: search.notTried(machines.plan) },
+        { notTried: search.notTried(machines.plan), notCompared: machines.raft?.notCompared() ?? [] },
         machines.hooks.omissions?.(),
         { notTried: sparedCaches(machines) },
       ]),

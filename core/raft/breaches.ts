@@ -1,12 +1,19 @@
 /** The rules that can be checked on the wire, and the first breach of each. */
 import type { Anomaly, Facts } from "../checker.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
+import type { Omission } from "../scope.ts";
 import type { RaftField } from "./declaration.ts";
 
 export const RAFT_INVARIANTS = "raft-invariants";
 
-/** What a rule rests on beside its fields: a fixed set of voters, every message, and replies that have a known request. */
-export type Premise = "voters" | "all messages" | "pairs";
+/**
+ * What a rule rests on beside its fields: known voters, votes that are no pre-votes, entries whose indexes are known,
+ * every message, and replies that have a known request.
+ */
+export type Premise = "voters" | "real votes" | "indexes" | "all messages" | "pairs";
+
+/** Why a rule cannot be decided, and the line of `protocol` that would settle it. */
+export type Doubt = Pick<Omission, "why" | "remedy">;
 
 export interface Rule {
   /** What holds. */
@@ -14,7 +21,7 @@ export interface Rule {
   readonly needs: readonly (RaftField | Premise)[];
 }
 
-const LOG = ["entries", "prevLogIndex", "entryTerm"] as const;
+const LOG = ["entries", "prevLogIndex", "entryTerm", "indexes"] as const;
 const LAST = ["lastLogIndex", "lastLogTerm"] as const;
 const ACKNOWLEDGED = [...LOG, "success", "pairs", "all messages"] as const;
 const COUNTED = [...LOG, "leaderCommit", "success", "voters", "all messages"] as const;
@@ -22,18 +29,21 @@ const COUNTED = [...LOG, "leaderCommit", "success", "voters", "all messages"] as
 /** By the name of the anomaly that breaks each. */
 export const RULES = {
   "two leaders of a term": { rule: "one leader per term", needs: [] },
-  "double vote": { rule: "one vote per term", needs: ["voteGranted"] },
-  "term regression": { rule: "terms never fall", needs: [] },
+  "double vote": { rule: "one vote per term", needs: ["voteGranted", "real votes"] },
+  "term regression": { rule: "terms never fall", needs: ["real votes"] },
   "leader without a majority": {
     rule: "election by a majority",
-    needs: ["voteGranted", "voters", "all messages"],
+    needs: ["voteGranted", "real votes", "voters", "all messages"],
   },
   "log mismatch": { rule: "log matching", needs: LOG },
   "command mismatch": { rule: "one command per entry", needs: [...LOG, "command"] },
   "committed entry lost": { rule: "leader completeness", needs: [...LOG, ...LAST, "leaderCommit"] },
   "commit without a majority": { rule: "commit by a majority", needs: COUNTED },
   "commit of an earlier term": { rule: "commit in the current term", needs: COUNTED },
-  "vote for a stale log": { rule: "election restriction", needs: [...ACKNOWLEDGED, ...LAST, "voteGranted"] },
+  "vote for a stale log": {
+    rule: "election restriction",
+    needs: [...ACKNOWLEDGED, ...LAST, "voteGranted", "real votes"],
+  },
   "acknowledged entry lost": { rule: "acknowledged entries survive", needs: [...ACKNOWLEDGED, ...LAST] },
 } as const satisfies { readonly [anomaly: string]: Rule };
 
@@ -51,11 +61,23 @@ export interface Earlier extends Sent {
   readonly label: string;
 }
 
+/** What looks like a breach. It convicts if no doubt remains at the end of the run. */
+interface Suspicion {
+  readonly name: Breach;
+  readonly anomaly?: Anomaly;
+  doubt(): Doubt | undefined;
+}
+
 export class Breaches {
-  /** In the order in which they happened. */
-  readonly first = new Map<Breach, Anomaly>();
+  /** For each rule, the first with a doubt and the first without, in the order in which they happened. */
+  readonly suspicions = new Map<string, Suspicion>();
   /** Set once the rules need not hold any more. */
   isOver = false;
+
+  /** The rule is broken by one reading of the messages, and kept by another. */
+  doubt(name: Breach, doubt: Doubt): void {
+    if (!this.isOver && !this.suspicions.has(name)) this.suspicions.set(name, { name, doubt: () => doubt });
+  }
 
   /** `explanation` is a clause. It gets a remark if the node has restarted since it sent `earlier`. */
   add(
@@ -64,8 +86,10 @@ export class Breaches {
     term: number,
     explanation: string,
     earlier?: Earlier,
+    doubt: Suspicion["doubt"] = () => undefined,
   ): void {
-    if (this.isOver || this.first.has(name)) return;
+    const key = `${name} ${doubt()?.why}`;
+    if (this.isOver || this.suspicions.has(key)) return;
     const restart = earlier?.node === node && earlier.process !== process ? ", after a restart" : "";
     const facts: Facts = {
       node,
@@ -74,13 +98,7 @@ export class Breaches {
       ...(earlier && { earlier: { node: earlier.node, time: earlier.time, label: earlier.label } }),
     };
     const guarantee = `raft: ${RULES[name].rule}`;
-    this.first.set(name, {
-      name,
-      guarantee,
-      explanation: `${explanation}${restart}.`,
-      witness: [],
-      time,
-      facts,
-    });
+    const anomaly = { name, guarantee, explanation: `${explanation}${restart}.`, witness: [], time, facts };
+    this.suspicions.set(key, { name, anomaly, doubt });
   }
 }

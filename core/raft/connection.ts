@@ -5,18 +5,21 @@ import { JsonStream } from "../wire/json-stream.ts";
 import type { Content, Side } from "../wire/parser.ts";
 import type { ProtoFiles } from "../wire/proto-files.ts";
 import { Schemas } from "../wire/protobuf.ts";
+import { Message } from "./fields.ts";
+import { isPreVote, OUTCOMES } from "./kinds.ts";
 import type { Messages, Reply, Request } from "./messages.ts";
 
 /** What the connections of a run share. `Call` is what the listener remembers of a request. */
 export interface Listener<Call extends { readonly request: Request }> {
   readonly messages: Messages;
   readonly schema: ProtoFiles;
-  request(from: NodeId, to: NodeId, request: Request, content: Content): Call;
-  reply(from: NodeId, to: NodeId, reply: Reply, call: Call | undefined): void;
-  /** A response to a snapshot. */
-  restored(node: NodeId): void;
-  /** A message that is none of Raft's, or without a `body` one that could not be read. */
-  other(content: Content, body?: object): void;
+  /** Returns undefined if it is not taken for a request. */
+  request(from: NodeId, to: NodeId, request: Request, message: Message): Call | undefined;
+  reply(from: NodeId, to: NodeId, reply: Reply, message: Message, call: Call | undefined): void;
+  /** A message that is not understood. */
+  other(from: NodeId, to: NodeId, message: Message): void;
+  /** What could not be parsed. */
+  unreadable(content: Content): void;
 }
 
 /** One direction of a stream. */
@@ -47,13 +50,15 @@ const OTHER = { client: "server", server: "client" } as const;
 
 export class Connection<Call extends { readonly request: Request }> {
   readonly #nodes: Record<Side, NodeId>;
+  readonly #port: number;
   readonly #listener: Listener<Call>;
   readonly #conversation: Conversation<undefined>;
   readonly #streams = new Map<number, Record<Side, Half<Call>>>();
   /** That of the last request of Raft. */
   #last: Content | undefined;
 
-  constructor(client: NodeId, server: NodeId, listener: Listener<Call>) {
+  constructor(client: NodeId, server: NodeId, port: number, listener: Listener<Call>) {
+    this.#port = port;
     this.#nodes = { client, server };
     this.#listener = listener;
     this.#conversation = new Conversation({
@@ -66,61 +71,72 @@ export class Connection<Call extends { readonly request: Request }> {
   write(side: Side, bytes: Buffer): void {
     this.#conversation.push(side, bytes, undefined);
     if (this.#last && this.#last.protocol !== "tcp" && this.#conversation.isOpaque)
-      this.#listener.other(this.#last);
+      this.#listener.unreadable(this.#last);
   }
 
   #read(content: Content): void {
     const { protocol, side, route, bytes } = content;
     const { messages, schema } = this.#listener;
-    if (content.isError || (protocol !== "tcp" && side === "server" && messages.isOneWay)) return;
-    if (content.isCompressed) return void this.#listener.other(content);
+    if (content.isError) return;
+    if (content.isCompressed) return void this.#listener.unreadable(content);
     const stream = this.#streams.get(content.stream) ?? {
       client: new Half<Call>(),
       server: new Half<Call>(),
     };
     const [own, other] = [stream[side], stream[OTHER[side]]];
-    for (const body of protocol === "grpc" ? [schema.read(route, side, bytes)] : own.json.push(bytes))
-      if (body === undefined) this.#listener.other(content);
-      else if (protocol !== "tcp" && side === "server") this.#response(content, body, other);
-      else this.#message(content, body, own, other);
+    for (const body of protocol === "grpc" ? [schema.read(route, side, bytes)] : own.json.push(bytes)) {
+      const isResponse = protocol !== "tcp" && side === "server";
+      const message = body && new Message(messages.fields, body, content, this.#port);
+      if (message === undefined) this.#listener.unreadable(content);
+      else if (isResponse) this.#response(message, other);
+      else this.#message(message, own, other);
+    }
     if (own.isIdle && other.isIdle) this.#streams.delete(content.stream);
     else this.#streams.set(content.stream, stream);
   }
 
   /** A request, or anything on plain TCP: only its fields say what it is. */
-  #message(content: Content, body: object, own: Half<Call>, other: Half<Call>): void {
-    const { protocol, side, route } = content;
-    const { messages } = this.#listener;
+  #message(message: Message, own: Half<Call>, other: Half<Call>): void {
+    const { content } = message;
+    const [from, to] = [this.#nodes[content.side], this.#nodes[OTHER[content.side]]];
     const asked = other.open[0]?.request.kind;
-    const message = messages.read(body, route) ?? messages.reply(body, route, asked, true);
-    if (message?.kind === "reply") {
-      messages.isOneWay ||= protocol !== "tcp" && message.to === "vote" && message.isOk;
-      this.#replied(side, message, message.to === asked || asked === "ignored" ? other.answer() : undefined);
-    } else if (message !== undefined) {
-      own.ask(this.#listener.request(this.#nodes[side], this.#nodes[OTHER[side]], message, content));
+    const read = this.#listener.messages.read(message) ?? this.#asReply(message, asked);
+    if (read === undefined) this.#listener.other(from, to, message);
+    else if (read.kind === "reply") {
+      const fits =
+        read.to === asked ||
+        (asked === "ignored" && read.to === "vote") ||
+        (asked === "snapshot" && read.to === "append");
+      this.#listener.reply(from, to, read, message, fits ? other.answer() : undefined);
+    } else {
+      const call = this.#listener.request(from, to, read, message);
+      if (call !== undefined) own.ask(call);
       this.#last = content;
-    } else if (asked === "snapshot") this.#replied(side, undefined, other.answer());
-    else this.#listener.other(content, body);
+    }
+  }
+
+  /** A message that only the open request can explain. */
+  #asReply(message: Message, asked: Request["kind"] | undefined): Reply | undefined {
+    const { messages } = this.#listener;
+    if (asked === undefined || messages.isExcluded(message) || isPreVote(message)) return undefined;
+    const field = asked === "snapshot" ? "term" : OUTCOMES[asked === "ignored" ? "vote" : asked];
+    return message.has(field) ? messages.reply(message, asked) : undefined;
   }
 
   /** A stream of gRPC may have any number of requests and responses. */
-  #response(content: Content, body: object, other: Half<Call>): void {
+  #response(message: Message, other: Half<Call>): void {
     const { messages } = this.#listener;
+    const { server, client } = this.#nodes;
+    const { body, content } = message;
     const asked = other.open[0]?.request.kind;
     const call = other.answer();
-    const message = call === undefined && content.protocol === "grpc" ? messages.read(body, "") : undefined;
-    if (message?.kind === "append") this.#listener.other(content);
-    this.#replied(
-      "server",
-      message?.kind === "reply" ? message : messages.reply(body, content.route, asked),
-      call,
-    );
-  }
-
-  #replied(side: Side, reply: Reply | undefined, call: Call | undefined): void {
-    const [from, to] = [this.#nodes[side], this.#nodes[OTHER[side]]];
-    if (call?.request.kind === "snapshot") this.#listener.restored(from);
-    else if (reply !== undefined && call?.request.kind !== "ignored")
-      this.#listener.reply(from, to, reply, call);
+    const read = call
+      ? undefined
+      : messages.read(new Message(messages.fields, body, { ...content, route: "" }, this.#port));
+    if (read?.kind === "append" && read.isCertain) this.#listener.unreadable(content);
+    const isOwn = read?.kind === "reply" && (content.protocol === "grpc" || asked !== undefined);
+    const reply = isOwn ? read : asked && messages.reply(message, asked);
+    if (reply === undefined) this.#listener.other(server, client, message);
+    else this.#listener.reply(server, client, reply, message, call);
   }
 }

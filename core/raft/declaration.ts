@@ -3,7 +3,10 @@ import { isObject } from "../history/json.ts";
 import { suggestion } from "../plan.ts";
 import { UsageError } from "../usage-error.ts";
 
-/** A field of Raft's messages, by its name in the paper. `type` names the RPC, and `entryTerm` and `command` are an entry's. */
+/**
+ * A field of Raft's messages, by its name in the paper. `type` names the RPC, and `entryTerm` and `command` are an entry's.
+ * `conflict` is true of a refusal which means that the follower lacks the previous entry.
+ */
 export type RaftField =
   | "type"
   | "term"
@@ -19,13 +22,14 @@ export type RaftField =
   | "command"
   | "leaderCommit"
   | "success"
+  | "conflict"
   | "matchIndex"
   | "lastIncludedIndex";
 
 export const FIELDS: readonly RaftField[] = [
   ...(["type", "term", "candidateId", "lastLogIndex", "lastLogTerm", "voteGranted", "leaderId"] as const),
   ...(["prevLogIndex", "prevLogTerm", "entries", "entryTerm", "command", "leaderCommit"] as const),
-  ...(["success", "matchIndex", "lastIncludedIndex"] as const),
+  ...(["success", "conflict", "matchIndex", "lastIncludedIndex"] as const),
 ];
 
 /** Reads a parsed message, or an entry. `route` is the path of its request, and empty on plain TCP. */
@@ -40,11 +44,18 @@ export interface RaftProtocol {
    * underscores and envelopes do not matter. Where a message has no such value, the paper's name applies.
    */
   readonly fields?: { readonly [field in RaftField]?: string | readonly string[] | RaftReader };
-  /** Returns true for a request or a one-way message that does not count, such as a pre-vote or one of another group. */
-  readonly ignore?: RaftReader;
+  /**
+   * Returns true for a request or a one-way message that does not count, such as a pre-vote or one of another group. Its
+   * third argument has the message's `port`, `query` and `headers`.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: as for RaftReader
+  readonly ignore?: (message: any, route: string, via?: any) => unknown;
   /** For gRPC: the .proto file or files, from the project's folder. */
   readonly proto?: string | readonly string[];
-  /** "dynamic" if not all nodes are voters all the time. The rules that count majorities are then left out. */
+  /**
+   * "fixed" if a quorum is a majority of all nodes that the test has not removed. "dynamic" if it may be another, which
+   * leaves out the rules that count majorities. Without it, they apply as far as the messages show who votes.
+   */
   readonly membership?: "fixed" | "dynamic";
 }
 

@@ -1,39 +1,39 @@
 /**
- * The rules of terms and votes. A node is bound by what it has to save first: a vote, an acknowledgement, or a request as
- * leader. A refusal or a request for votes may leave before its term is on disk.
+ * The rules of terms and votes. A node is bound by what it has to save first: a vote, an acknowledged entry, or a request
+ * as leader. A refusal, the reply to a heartbeat or a request for votes may leave before its term is on disk.
  */
 import type { NodeId } from "../history/op.ts";
-import type { Breaches, Earlier, Sent } from "./breaches.ts";
+import type { Breaches, Doubt, Earlier, Sent } from "./breaches.ts";
+import type { Voters } from "./voters.ts";
 
 /** The highest term that a node is bound to. */
 export interface Floor extends Earlier {
   readonly term: number;
+  /** False if it binds only the process that has shown it. */
+  readonly isSaved: boolean;
 }
 
 interface Election {
   leader?: Earlier;
   /** For each voter, its choice. */
   readonly ballots: Map<NodeId, Earlier & { readonly choice: NodeId }>;
-  /** For each candidate, the nodes whose votes it may have got. */
-  readonly grants: Map<NodeId, Set<NodeId>>;
+  /** For each candidate, the nodes whose votes it may have got, with a doubt if a message was not understood. */
+  readonly grants: Map<NodeId, Map<NodeId, Doubt | undefined>>;
 }
 
 export class Elections {
-  /** The nodes that have asked or been asked for a vote. A majority of them is no larger than the true one. */
-  readonly voters = new Set<NodeId>();
+  readonly #voters: Voters;
   readonly #breaches: Breaches;
   readonly #terms = new Map<number, Election>();
-  readonly #floors = new Map<NodeId, Floor>();
-  /** As they were when the last process of each node ended. */
+  readonly #floors = new Map<NodeId, Floor | undefined>();
+  readonly #saved = new Map<NodeId, Floor>();
+  /** The saved ones, as they were when the last process of each node ended. */
   readonly #inherited = new Map<NodeId, Floor | undefined>();
   #first: { readonly node: NodeId; readonly term: number } | undefined;
 
-  constructor(breaches: Breaches) {
+  constructor(breaches: Breaches, voters: Voters) {
     this.#breaches = breaches;
-  }
-
-  get majority(): number {
-    return Math.floor(this.voters.size / 2) + 1;
+    this.#voters = voters;
   }
 
   /** Whether the first leader has asked nobody for a vote, as in a cluster that grows from one node. */
@@ -46,12 +46,28 @@ export class Elections {
   }
 
   ended(node: NodeId): void {
-    this.#inherited.set(node, this.#floors.get(node));
+    for (const floors of [this.#inherited, this.#floors]) floors.set(node, this.#saved.get(node));
+  }
+
+  /** Nothing that the node has sent binds it any more. */
+  release(node: NodeId): void {
+    for (const floors of [this.#inherited, this.#floors, this.#saved]) floors.delete(node);
+    for (const { ballots } of this.#terms.values()) ballots.delete(node);
+  }
+
+  leaderOf(term: number): NodeId | undefined {
+    return this.#terms.get(term)?.leader?.node;
+  }
+
+  /** Whether the node leads the term, or may have won it. */
+  mayLead(node: NodeId, term: number): boolean {
+    const { leader, grants } = this.#of(term);
+    return leader ? leader.node === node : (grants.get(node)?.size ?? -1) + 1 >= this.#voters.majority;
   }
 
   /** A message may have waited in its process, so it is compared only with earlier ones, unless a `floor` is known. */
   shows(sent: Sent, term: number, floor = this.#inherited.get(sent.node)): void {
-    if (floor !== undefined && term < floor.term)
+    if (floor !== undefined && term < floor.term && (floor.isSaved || floor.process === sent.process))
       this.#breaches.add(
         "term regression",
         sent,
@@ -61,15 +77,16 @@ export class Elections {
       );
   }
 
-  binds(sent: Sent, term: number, how: "leads" | "votes in" | "follows in"): void {
-    if (term > (this.#floors.get(sent.node)?.term ?? 0))
-      this.#floors.set(sent.node, { ...sent, term, label: `${how} term ${term}` });
+  binds(sent: Sent, term: number, how: "leads" | "votes in" | "follows in", isSaved = true): void {
+    for (const floors of isSaved ? [this.#floors, this.#saved] : [this.#floors])
+      if (term > (floors.get(sent.node)?.term ?? 0))
+        floors.set(sent.node, { ...sent, term, label: `${how} term ${term}`, isSaved });
   }
 
   /** A node stands for a term above its own, and so above all that its earlier processes were bound to. */
-  asks(sent: Sent, voter: NodeId, term: number): void {
+  stands(sent: Sent, term: number): void {
     const { node: candidate } = sent;
-    const { grants } = this.#of(term);
+    this.shows(sent, term);
     const floor = this.#inherited.get(candidate);
     if (term === floor?.term)
       this.#breaches.add(
@@ -79,12 +96,19 @@ export class Elections {
         `${candidate} stood for term ${term}, which it had already reached`,
         floor,
       );
-    if (!grants.has(candidate)) grants.set(candidate, new Set());
-    this.voters.add(candidate).add(voter);
   }
 
-  counts(voter: NodeId, candidate: NodeId, term: number): void {
-    this.#of(term).grants.get(candidate)?.add(voter);
+  asks(candidate: NodeId, voter: NodeId, term: number): void {
+    const { grants } = this.#of(term);
+    if (!grants.has(candidate)) grants.set(candidate, new Map());
+    this.#voters.asks(candidate, voter);
+  }
+
+  /** With a `doubt`, the voter has sent something that may be a vote. */
+  counts(voter: NodeId, candidate: NodeId, term: number, doubt?: Doubt): void {
+    const grants = this.#terms.get(term)?.grants.get(candidate);
+    if (doubt === undefined) this.#voters.votes(voter);
+    if (doubt === undefined || !grants?.has(voter)) grants?.set(voter, doubt);
   }
 
   votes(sent: Sent, choice: NodeId, term: number): void {
@@ -102,9 +126,10 @@ export class Elections {
       );
   }
 
-  /** The votes that a node may have got in a term, its own among them. */
+  /** The votes that were granted to a node in a term, its own among them. */
   votesFor(node: NodeId, term: number): NodeId[] {
-    return [node, ...(this.#of(term).grants.get(node) ?? [])];
+    const grants = [...(this.#of(term).grants.get(node) ?? [])];
+    return [node, ...grants.flatMap(([voter, doubt]) => (doubt ? [] : voter))];
   }
 
   /** A candidate's vote for itself counts from here, since it may give up before and vote for another. */
@@ -124,12 +149,17 @@ export class Elections {
         `${leader.node} and ${node} both led term ${term}`,
         leader,
       );
-    if (votes.length < this.majority)
+    const { majority, size } = this.#voters;
+    const unread = [...(election.grants.get(node)?.values() ?? [])].filter(Boolean);
+    const most = votes.length + unread.length;
+    if (votes.length < majority)
       this.#breaches.add(
         "leader without a majority",
         sent,
         term,
-        `${node} led term ${term} with ${votes.length} of ${this.voters.size} votes (${votes.join(", ")})`,
+        `${node} led term ${term} with ${votes.length} of ${size} votes (${votes.join(", ")})`,
+        undefined,
+        () => (most < majority ? this.#voters.doubtOf(most, "election") : unread[0]),
       );
     this.votes(sent, node, term);
   }

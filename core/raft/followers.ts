@@ -1,8 +1,9 @@
 /** The rules of what followers have acknowledged. A node has to keep an entry until a later leader may have replaced it. */
 import type { NodeId } from "../history/op.ts";
-import type { Breaches, Earlier, Sent } from "./breaches.ts";
+import { finished } from "../wire/text.ts";
+import type { Breaches, Doubt, Earlier, Sent } from "./breaches.ts";
 import { described, isBehind, type Logs, logUpTo } from "./logs.ts";
-import { type Append, endOf, type Position } from "./messages.ts";
+import { type Append, endOf, type Position, type Reply } from "./messages.ts";
 
 /** The last entry that a node has acknowledged, to the leader of the term `leader`. */
 export interface Held {
@@ -11,7 +12,22 @@ export interface Held {
   readonly sent: Earlier;
   /** It binds the node while the node's own count is the same. */
   readonly replacements: number;
+  /** Set if the reply may have meant only the entries up to here. */
+  readonly limit: Reply["limit"];
 }
+
+interface Refusal {
+  readonly sent: Sent;
+  readonly request: Append;
+  readonly held: Held;
+  /** Whether it says that the entry is missing. A safe follower may also decline for no reason, as when it is busy. */
+  readonly isConflict: boolean;
+}
+
+const DECLINED: Doubt = {
+  why: "a follower refused entries after one that it had acknowledged",
+  remedy: "fields: { conflict: () => true } in protocol, or () => false if it may be busy",
+};
 
 class Follower {
   held: Held | undefined;
@@ -19,8 +35,8 @@ class Follower {
   replacements = 0;
   /** The highest term of the appends that were sent to it. They may arrive at any later time. */
   offered = 0;
-  /** A refusal of an entry that it holds. Only an earlier entry that it accepts shows that it had no other reason. */
-  refusal: { readonly sent: Sent; readonly request: Append; readonly held: Held } | undefined;
+  /** A refusal of an entry that it holds. It counts once the node accepts an earlier entry. */
+  refusal: Refusal | undefined;
   mayRefuse = false;
   /** The highest commit that it was sent, and the two requests that reach furthest. They bound what it has compacted. */
   commit = 0;
@@ -63,40 +79,45 @@ export class Followers {
     follower.replacements++;
   }
 
-  /** The node has accepted a request, and its entries up to `upTo`. */
-  accepts(sent: Sent, { term, previous, entries }: Append, upTo: number, askedAt: number): void {
+  /** Returns whether the node has surely saved an entry of the request. */
+  accepts(sent: Sent, request: Append, reply: Reply, askedAt: number): boolean {
+    const { term, previous, entries } = request;
     const follower = this.#of(sent.node);
     const { refusal, held, replacements } = follower;
-    if (entries.length === 0) return;
+    if (entries.length === 0) return false;
     if (refusal?.request.term === term && refusal.sent.time < askedAt) {
       const { index } = refusal.request.previous;
       if (previous.index < index && refusal.held.replacements === replacements && !follower.mayRefuse) {
         const text = `${acknowledged(refusal.held)}, but told the leader of term ${term} that it lacks entry ${index}`;
-        this.#breaches.add("acknowledged entry lost", refusal.sent, term, text, refusal.held.sent);
+        const doubt = doubtOf(refusal.held, index) ?? (refusal.isConflict ? undefined : DECLINED);
+        this.#breaches.add(
+          "acknowledged entry lost",
+          refusal.sent,
+          term,
+          text,
+          refusal.held.sent,
+          () => doubt,
+        );
       }
       follower.refusal = undefined;
     }
-    const entry = entries.findLast(({ index }) => index <= upTo);
-    if (
-      entry === undefined ||
-      entry.term === 0 ||
-      term < follower.offered ||
-      (held && !isBehind(held.entry, entry))
-    )
-      return;
-    follower.held = {
-      entry,
-      leader: term,
-      replacements,
-      sent: { ...sent, label: `acknowledges entry ${entry.index}` },
-    };
+    const entry = entries.findLast(({ index }) => index <= (reply.matchIndex ?? index));
+    if (entry === undefined) return false;
+    const limit = reply.matchIndex === undefined ? reply.limit : undefined;
+    if (entry.term > 0 && term >= follower.offered && (!held || isBehind(held.entry, entry))) {
+      const label = `acknowledges entry ${entry.index}`;
+      follower.held = { entry, leader: term, replacements, limit, sent: { ...sent, label } };
+    }
+    return (limit?.index ?? Infinity) > previous.index;
   }
 
   /** `held` is what the node held when the request was sent, since requests may overtake each other. */
-  refuses(sent: Sent, request: Append, held: Held | undefined): void {
+  refuses(sent: Sent, request: Append, reply: Reply, held: Held | undefined): void {
     const follower = this.#of(sent.node);
     const { term, previous } = request;
     if (held === undefined || term < held.leader || follower.refusal?.request.term === term) return;
+    if (reply.isConflict === false) return;
+    const isConflict = reply.isConflict ?? (reply.lastIndex ?? Infinity) < previous.index;
     // A node may refuse a request that lies wholly within its snapshot.
     const other = follower.furthest.find((each) => each !== request);
     const compacted = Math.min(follower.commit, other ? endOf(other) : 0);
@@ -107,7 +128,7 @@ export class Followers {
       this.#logs.has(term, previous) &&
       previous.term <= held.entry.term
     )
-      follower.refusal = { sent, request, held };
+      follower.refusal = { sent, request, held, isConflict };
   }
 
   stands(sent: Sent, term: number, last: Position): void {
@@ -119,6 +140,7 @@ export class Followers {
         term,
         `${acknowledged(held)}, but stood for term ${term} with ${logUpTo(last)}`,
         held.sent,
+        () => doubtOf(held, firstMissing(held, last)),
       );
   }
 
@@ -131,6 +153,7 @@ export class Followers {
         term,
         `${acknowledged(held)}, but voted in term ${term} for ${candidate} with ${logUpTo(last)}`,
         held.sent,
+        () => doubtOf(held, firstMissing(held, last)),
       );
   }
 
@@ -145,6 +168,21 @@ export class Followers {
     this.#nodes.set(node, follower);
     return follower;
   }
+}
+
+/** An index at which a log that ends at `last` surely lacks the held entry or one before it. */
+function firstMissing({ entry }: Held, last: Position): number {
+  return last.term === entry.term || last.term === 0 ? last.index + 1 : entry.index;
+}
+
+/** Set if the node may not have acknowledged the entry at `index`. */
+function doubtOf({ limit }: Held, index: number): Doubt | undefined {
+  if (limit === undefined || index <= limit.index) return undefined;
+  const name = JSON.stringify(finished(limit.name));
+  return {
+    why: `a reply's ${name} may say that only some entries were saved`,
+    remedy: `fields: { matchIndex: ${name.includes("next") ? "(reply) => its next index - 1" : name} } in protocol`,
+  };
 }
 
 function acknowledged({ sent, entry }: Held): string {

@@ -3,9 +3,9 @@
  * neither fill in nor compare the previous entry of a heartbeat.
  */
 import type { NodeId } from "../history/op.ts";
-import type { Breaches, Earlier, Sent } from "./breaches.ts";
-import type { Elections } from "./elections.ts";
+import type { Breach, Breaches, Doubt, Earlier, Sent } from "./breaches.ts";
 import type { Append, Entry, Position } from "./messages.ts";
+import type { Voters } from "./voters.ts";
 
 /** What the leader of one term has shown. */
 class Leader {
@@ -16,8 +16,20 @@ class Leader {
   /** For each follower, the last index that it was offered, and the last that it may have acknowledged. */
   readonly offered = new Map<NodeId, number>();
   readonly matched = new Map<NodeId, number>();
+  /** For each follower, what it was offered before its last message that was not understood. */
+  readonly unread = new Map<NodeId, { readonly index: number; readonly doubt: Doubt }>();
   firstOwn = Infinity;
   commit = 0;
+
+  /** How many nodes have the entry at an index, the leader among them. */
+  copiesOf(index: number, withUnread: boolean): number {
+    let copies = 1;
+    for (const node of this.offered.keys()) {
+      const unread = withUnread ? (this.unread.get(node)?.index ?? 0) : 0;
+      if (Math.max(this.matched.get(node) ?? 0, unread) >= index) copies++;
+    }
+    return copies;
+  }
 }
 
 /** An entry, as it was first shown. `term` is the entry's, and `leader` that of its sender. */
@@ -41,18 +53,18 @@ export function logUpTo(last: Position): string {
 
 export class Logs {
   readonly #breaches: Breaches;
-  readonly #elections: Elections;
+  readonly #voters: Voters;
   readonly #leaders = new Map<number, Leader>();
   /** By term and index. */
   readonly #entries = new Map<number, Map<number, Entry & { readonly after: number; readonly sent: Sent }>>();
   readonly #committed = new Map<number, Shown>();
   #lastCommitted: Shown | undefined;
-  /** Up to here, some leader was entitled to commit. Its successors inherit that, even if it was never announced. */
-  #committable: number | undefined;
+  /** The highest commit that was announced, or else the entries that the nodes began with, which may count as committed. */
+  #announced: number | undefined;
 
-  constructor(breaches: Breaches, elections: Elections) {
+  constructor(breaches: Breaches, voters: Voters) {
     this.#breaches = breaches;
-    this.#elections = elections;
+    this.#voters = voters;
   }
 
   /** Whether the leader of `term` is known to have an entry. A later entry of the same term proves it. */
@@ -73,6 +85,7 @@ export class Logs {
   /** A node has won `term` with a log that ended at `last`. */
   elected(sent: Sent, term: number, last: Position): void {
     const entry = this.#lastCommitted;
+    if (last.index > 0) this.#announced ??= last.index;
     if (entry !== undefined && entry.leader < term && (isBehind(last, entry) || last.index < entry.index))
       this.#lost(sent, term, entry);
   }
@@ -80,8 +93,7 @@ export class Logs {
   append(sent: Sent, to: NodeId, { term, previous, entries, commit }: Append): void {
     const leader = this.#leader(term);
     const end = entries.at(-1) ?? previous;
-    // The nodes may begin with entries that count as committed.
-    this.#committable ??= Math.max(0, previous.index);
+    if (end.index > 0 || entries.length > 0) this.#announced ??= Math.max(0, previous.index);
     leader.offered.set(to, Math.max(leader.offered.get(to) ?? 0, end.index));
     for (const { index, term: its } of [previous, ...entries])
       leader.ends.set(its, Math.max(leader.ends.get(its) ?? index, index));
@@ -95,22 +107,53 @@ export class Logs {
 
   /** Counts for a commit what a reply may stand for, which is at most what the follower was offered. */
   acknowledged(follower: NodeId, term: number, upTo: number): void {
-    const leader = this.#leader(term);
-    const { matched, offered } = leader;
+    const { matched, offered } = this.#leader(term);
     matched.set(follower, Math.max(matched.get(follower) ?? 0, Math.min(upTo, offered.get(follower) ?? 0)));
-    const onMajority = this.#storedOn(leader, this.#elections.majority);
-    // An entry that all nodes have is safe, whatever its term.
-    const onAll = this.#storedOn(leader, this.#elections.voters.size);
-    this.#committable = Math.max(
-      this.#committable ?? 0,
-      onAll,
-      onMajority >= leader.firstOwn ? onMajority : 0,
-    );
   }
 
-  /** The last index that so many nodes have, the leader among them. */
-  #storedOn({ matched }: Leader, nodes: number): number {
-    return [...matched.values()].sort((a, b) => b - a)[Math.max(0, nodes - 2)] ?? 0;
+  /** The follower has sent the leader of `term` something that may be an acknowledgement. */
+  mayHaveAcknowledged(follower: NodeId, term: number, doubt: Doubt): void {
+    const { unread, offered } = this.#leader(term);
+    unread.set(follower, { index: offered.get(follower) ?? 0, doubt });
+  }
+
+  /**
+   * The largest quorum with which some leader was entitled to commit an index. Its successors inherit that, even if it was
+   * never announced. An entry that all nodes have is safe, whatever its term.
+   */
+  #quorumFor(index: number, withUnread: boolean): number {
+    let most = 1;
+    for (const leader of this.#leaders.values()) {
+      const copies = leader.copiesOf(index, withUnread);
+      const isOnAll = copies >= this.#voters.size;
+      most = Math.max(
+        most,
+        isOnAll || index >= leader.firstOwn ? copies : leader.copiesOf(leader.firstOwn, withUnread),
+      );
+    }
+    return most;
+  }
+
+  #checkQuorum(sent: Sent, term: number, commit: number): void {
+    const { majority, size } = this.#voters;
+    if (this.#quorumFor(commit, false) >= majority) return;
+    const most = this.#quorumFor(commit, true);
+    const unread = [...this.#leaders.values()]
+      .flatMap((leader) => [...leader.unread.values()])
+      .findLast(({ index }) => index >= commit);
+    const copies = this.#leader(term).copiesOf(commit, false);
+    const [name, when]: [Breach, string] =
+      copies < majority
+        ? ["commit without a majority", `when only ${copies} of ${size} nodes were known to have it`]
+        : ["commit of an earlier term", "before a majority had any entry of that term"];
+    this.#breaches.add(
+      name,
+      sent,
+      term,
+      `${sent.node} committed entry ${commit} in term ${term}, ${when}`,
+      undefined,
+      () => (most < majority ? this.#voters.doubtOf(most, "commit") : unread?.doubt),
+    );
   }
 
   #shows(sent: Sent, term: number, entry: Position): void {
@@ -164,25 +207,8 @@ export class Logs {
 
   #commits(sent: Sent, term: number, commit: number): void {
     const leader = this.#leader(term);
-    const { majority, voters } = this.#elections;
-    if (commit > (this.#committable ?? 0) && majority > 1) {
-      const start = `${sent.node} committed entry ${commit} in term ${term}`;
-      const copies = 1 + [...leader.matched.values()].filter((index) => index >= commit).length;
-      if (copies < majority)
-        this.#breaches.add(
-          "commit without a majority",
-          sent,
-          term,
-          `${start}, when only ${copies} of ${voters.size} nodes were known to have it`,
-        );
-      else
-        this.#breaches.add(
-          "commit of an earlier term",
-          sent,
-          term,
-          `${start}, before a majority had any entry of that term`,
-        );
-    }
+    if (commit > (this.#announced ?? commit)) this.#checkQuorum(sent, term, commit);
+    this.#announced = Math.max(this.#announced ?? 0, commit);
     // A new leader's commit is far ahead of the few entries that it has shown.
     const isSparse = commit - leader.commit > leader.log.size;
     const indexes = isSparse

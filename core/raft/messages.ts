@@ -1,8 +1,11 @@
 /** Reads a store's messages as those of figure 2 in the Raft paper. */
 import { isObject } from "../history/json.ts";
 import { hashLabel } from "../runtime/random.ts";
+import { finished } from "../wire/text.ts";
+import type { Doubt } from "./breaches.ts";
 import type { RaftField, RaftProtocol } from "./declaration.ts";
-import { Fields, ownValuesOf, type Values } from "./fields.ts";
+import { Fields, isTrue, type Message, numberIn, ownValuesOf, property } from "./fields.ts";
+import { isCertain, isPreVote, kindOf, OUTCOMES, REFUSAL, type Rpc, rpcOf } from "./kinds.ts";
 
 /** A place in a log. Its term is 0 if it is unknown, or before the first entry. */
 export interface Position {
@@ -19,6 +22,8 @@ export interface Vote {
   readonly kind: "vote";
   readonly term: number;
   readonly last: Position;
+  /** False if it has so few fields that it may be another message. It then convicts nobody. */
+  readonly isCertain: boolean;
 }
 
 export interface Append {
@@ -27,6 +32,11 @@ export interface Append {
   readonly previous: Position;
   readonly entries: readonly Entry[];
   readonly commit: number;
+  readonly isCertain: boolean;
+  /** Its `leaderId` as a text, which is empty if it has none. */
+  readonly leader: string;
+  /** Whether an entry after the log's first looks like a change of members. */
+  readonly hasConfiguration: boolean;
 }
 
 /** The last index that a request covers. */
@@ -34,221 +44,199 @@ export function endOf({ previous, entries }: Append): number {
   return previous.index + entries.length;
 }
 
-export type Request = Vote | Append | { readonly kind: "snapshot" } | { readonly kind: "ignored" };
+/** A snapshot, or one of its chunks. Its numbers are 0 if it has none. */
+export interface Snapshot {
+  readonly kind: "snapshot";
+  readonly term: number;
+  readonly index: number;
+  readonly isFirst: boolean;
+  readonly isLast: boolean;
+}
+
+export type Request = Vote | Append | Snapshot | { readonly kind: "ignored"; readonly preVoteTerm?: number };
 
 export interface Reply {
   readonly kind: "reply";
-  readonly to: "vote" | "append";
+  readonly to: Request["kind"];
   /** 0 if it has none. */
   readonly term: number;
   readonly isOk: boolean;
-  /** 0 if it has none. */
-  readonly matchIndex: number;
+  readonly matchIndex: number | undefined;
   /** Its greatest number beside the term, by which it may tell the leader of more entries than it was sent. */
   readonly hint: number;
+  /** Its lowest field that may be a `matchIndex` by another name. */
+  readonly limit: { readonly name: string; readonly index: number } | undefined;
+  /** Of a refusal: whether it says that the previous entry is missing, and where it says that the log ends. */
+  readonly isConflict: boolean | undefined;
+  readonly lastIndex: number | undefined;
 }
 
-const PRE_VOTE = /pre[-_ ]?(vote|elect)/i;
-const RPC = /snapshot|vote|append|heartbeat/i;
-const OUTCOMES = { vote: "voteGranted", append: "success" } as const;
-const REPLY = /resp|repl(y|ies)|result|res$|ack$/i;
-/** The fields by which requests for votes may differ in their meaning. */
-const VARIANTS = /type|kind|phase|method|group|shard/;
+const CONFIGURATION = /conf|member|voter|learner|peer|server|joint|(add|remove)[-_ ]?node/i;
+const STORED = /match|durable|stored|persist|sync|flush|written|accepted/;
+const INDEX = /^(?!.*(conflict|commit|applied|prev|first|snapshot|read)).*(index|idx|last|next|upto|length)/;
 
 /** Stores omit zero and false, so that is what a missing field means, provided that it is `seen` at all. */
 export class Messages {
   readonly seen = new Set<RaftField>();
-  /** The sorts of requests for votes. A second one may be a pre-vote, or belong to another group. */
-  readonly sortsOfVotes = new Set<string>();
-  hasIgnored = false;
-  /** Set if replies are requests of their own. A response then says only that a message has arrived. */
-  isOneWay = false;
+  /** For a field that is not seen, the declaration that would probably show it. */
+  readonly advice = new Map<RaftField, string>();
+  /** Set if a term may have several leaders by design, or if entries have other indexes than their places say. */
+  readonly doubts: { terms?: Doubt; indexes?: Doubt } = {};
   readonly fields: Fields;
   readonly #ignore: RaftProtocol["ignore"];
+  readonly #ignored = new Set<string>();
+  /** By how much the own index of the first entry differed from its place. */
+  #shift: number | undefined;
 
   constructor(protocol: RaftProtocol) {
     this.fields = new Fields(protocol);
     this.#ignore = protocol.ignore;
   }
 
-  /** A message that has to say by itself what it is. Undefined if it is none of Raft's. */
-  read(body: object, route: string): Request | Reply | undefined {
-    const message = new Message(this.fields, body, route, this.seen);
+  /** Whether a one-way vote may answer a request that was ignored. */
+  get mixesVotes(): boolean {
+    return this.#ignored.has("vote") && !this.#ignored.has("vote reply");
+  }
+
+  /** A message that has to say by itself what it is. Undefined if it is not understood. */
+  read(message: Message): Request | Reply | undefined {
     const kind = kindOf(message);
-    if (kind === undefined) return undefined;
-    if (this.#isIgnored(message)) {
-      this.hasIgnored = true;
-      return kind.endsWith("reply") ? undefined : { kind: "ignored" };
+    const isExcluded = this.isExcluded(message);
+    if (isExcluded || isPreVote(message)) {
+      if (kind === undefined) return undefined;
+      this.#ignored.add(kind);
+      if (kind.endsWith("reply")) return this.reply(message, "ignored");
+      return { kind: "ignored", ...(!isExcluded && { preVoteTerm: numberIn(message.get("term")) ?? 0 }) };
     }
-    if (kind === "snapshot") return { kind };
-    if (kind === "vote reply" || kind === "append reply")
-      return replyIn(message, kind === "vote reply" ? "vote" : "append");
-    const term = message.number("term");
+    if (kind === undefined) return undefined;
+    if (kind.endsWith("reply")) return this.reply(message, kind.split(" ")[0] as Rpc);
+    const term = this.#number(message, "term");
+    if (kind === "snapshot") {
+      const { values } = message;
+      const index = this.#number(message, "lastIncludedIndex") ?? 0;
+      const isLast = values.has("done") ? isTrue(values.get("done")) : true;
+      return { kind, term: term ?? 0, index, isFirst: !numberIn(values.get("offset")), isLast };
+    }
     if (term === undefined) return undefined;
-    if (kind === "append") return appendIn(message, term);
-    if (this.#ignore === undefined && this.sortsOfVotes.size < 2) this.sortsOfVotes.add(sortOf(message));
-    return { kind, term, last: message.position("lastLogIndex", "lastLogTerm") };
+    this.#checkTerm(message);
+    if (kind === "append") return this.#append(message, term);
+    const last = this.#position(message, "lastLogIndex", "lastLogTerm");
+    return { kind: "vote", term, last, isCertain: isCertain(message, "vote") };
   }
 
-  /** A message as the reply to a request of this kind. If it `mayBeOther`, it must have the field of such a reply. */
-  reply(body: object, route: string, to: Request["kind"] | undefined, mayBeOther = false): Reply | undefined {
-    if (to !== "vote" && to !== "append") return undefined;
-    const message = new Message(this.fields, body, route, this.seen);
-    return mayBeOther && (!message.has(OUTCOMES[to]) || this.#isIgnored(message))
-      ? undefined
-      : replyIn(message, to);
+  /** Whether the system says that the message does not count. */
+  isExcluded(message: Message): boolean {
+    const ignore = this.#ignore;
+    return Boolean(ignore && this.fields.call(() => ignore(message.body, message.route, message.via)));
   }
 
-  #isIgnored({ body, route, label, values }: Message): boolean {
-    if (this.#ignore !== undefined && this.fields.call(this.#ignore, body, route)) return true;
-    if (PRE_VOTE.test(label) || PRE_VOTE.test(route)) return true;
-    for (const [name, value] of values)
-      if ((value === true || isObject(value)) && PRE_VOTE.test(name)) return true;
-    return false;
-  }
-}
-
-class Message {
-  readonly fields: Fields;
-  readonly body: object;
-  readonly route: string;
-  readonly values: Values;
-  readonly seen: Set<RaftField>;
-
-  constructor(fields: Fields, body: object, route: string, seen: Set<RaftField>) {
-    this.fields = fields;
-    this.body = body;
-    this.route = route.replace(/\?.*/, "");
-    this.values = fields.valuesOf(body);
-    this.seen = seen;
-  }
-
-  /** Its type if that names an RPC, or else the end of its route. */
-  get label(): string {
-    const type = this.get("type");
-    return typeof type === "string" && (RPC.test(type) || PRE_VOTE.test(type))
-      ? type
-      : this.route.slice(this.route.lastIndexOf("/") + 1);
-  }
-
-  get(field: RaftField): unknown {
-    return this.fields.get(field, this.body, this.values, this.route);
+  /** A message as the reply to a request of this kind. */
+  reply(message: Message, to: Request["kind"]): Reply {
+    const outcome = message.get(to === "vote" ? "voteGranted" : "success");
+    const isOk = isTrue(outcome ?? to === "snapshot");
+    if (to === "vote" || to === "append") {
+      if (isOk) this.seen.add(OUTCOMES[to]);
+      else if (outcome === undefined) this.advise(message, to);
+    }
+    let hint = 0;
+    let limit: Reply["limit"];
+    for (const [name, value] of message.values) {
+      const number = numberIn(value);
+      if (number === undefined || name.endsWith("term")) continue;
+      hint = Math.max(hint, number);
+      const index = name.includes("next") ? number - 1 : number;
+      if ((STORED.test(name) || (number > 0 && INDEX.test(name))) && index < (limit?.index ?? Infinity))
+        limit = { name, index };
+    }
+    const conflict = isOk ? undefined : message.get("conflict");
+    const omitted = this.seen.has("matchIndex") || this.fields.isDeclared("matchIndex") ? 0 : undefined;
+    return {
+      kind: "reply",
+      to,
+      term: numberIn(message.get("term")) ?? 0,
+      isOk,
+      matchIndex: isOk && to === "append" ? (this.#number(message, "matchIndex") ?? omitted) : undefined,
+      hint,
+      limit,
+      isConflict: this.fields.isDeclared("conflict") ? Boolean(conflict) : conflict === true || undefined,
+      lastIndex: numberIn(message.get("lastLogIndex")) || undefined,
+    };
   }
 
-  has(...fields: RaftField[]): boolean {
-    return fields.some((field) => this.get(field) !== undefined);
+  /** Returns the declaration that reads the message as a consent to this RPC, if it may be one. */
+  advise(message: Message, rpc: "vote" | "append"): string | undefined {
+    const { body, type, route, values } = message;
+    if ((rpcOf(message) ?? rpc) !== rpc || REFUSAL.test(type || route)) return undefined;
+    const [flag] = [...values].find(([, value]) => value === true) ?? [];
+    const [key] = Object.entries(body).find(([, value]) => value === type) ?? [];
+    const test = key ? `message${property(key)} === ${JSON.stringify(type)}` : "…";
+    const reader = flag ? JSON.stringify(flag) : `(message) => ${test}`;
+    const line = `fields: { ${OUTCOMES[rpc]}: ${finished(reader)} } in protocol`;
+    if (flag || (key && rpcOf(message))) this.advice.set(OUTCOMES[rpc], line);
+    return line;
   }
 
-  number(field: RaftField): number | undefined {
-    const number = numberIn(this.get(field));
+  /** openraft orders leaders by their term and their id. */
+  #checkTerm(message: Message): void {
+    const leader = message.get("leaderId");
+    if (isObject(leader) && "term" in leader && "node_id" in leader && !this.fields.isComputed("term"))
+      this.doubts.terms = {
+        why: "a leader's id includes its term, so that a term may have several",
+        remedy:
+          "fields: { term: ({ vote }) => 1000 * vote.leader_id.term + vote.leader_id.node_id } in protocol",
+      };
+  }
+
+  #append(message: Message, term: number): Append {
+    const { fields, seen } = this;
+    const previous = this.#position(message, "prevLogIndex", "prevLogTerm");
+    const given = message.get("entries");
+    let hasConfiguration = false;
+    const entries = (Array.isArray(given) ? given : []).map((each: unknown, i): Entry => {
+      const [entry, values] = [Object(each), ownValuesOf(isObject(each) ? each : {})];
+      const index = previous.index + 1 + i;
+      const own = numberIn(fields.get("entryTerm", entry, values, message.route));
+      const command = fields.get("command", entry, values, message.route);
+      seen.add("entries");
+      if (own !== undefined) seen.add("entryTerm");
+      if (command !== undefined) seen.add("command");
+      this.#checkIndex(numberIn(values.get("index")), index);
+      const text = canonical(command);
+      hasConfiguration ||=
+        index > 1 && CONFIGURATION.test(values.size === 2 && text ? text : canonical(each));
+      return { index, term: own ?? 0, command: text === "" ? undefined : hashLabel(0, text) };
+    });
+    return {
+      kind: "append",
+      term,
+      previous,
+      entries,
+      commit: this.#number(message, "leaderCommit") ?? 0,
+      isCertain: isCertain(message, "append"),
+      leader: canonical(message.get("leaderId")),
+      hasConfiguration,
+    };
+  }
+
+  #checkIndex(own: number | undefined, place: number): void {
+    if (!own || this.fields.isDeclared("prevLogIndex")) return;
+    this.#shift ??= own - place;
+    if (own - place !== this.#shift)
+      this.doubts.indexes = {
+        why: "the indexes of entries do not follow prevLogIndex",
+        remedy: "fields: { prevLogIndex: (message) => message.entries[0].index - 1 } in protocol",
+      };
+  }
+
+  #number(message: Message, field: RaftField): number | undefined {
+    const number = numberIn(message.get(field));
     if (number !== undefined) this.seen.add(field);
     return number;
   }
 
-  position(index: RaftField, term: RaftField): Position {
-    return { index: this.number(index) ?? 0, term: Math.max(0, this.number(term) ?? 0) };
+  #position(message: Message, index: RaftField, term: RaftField): Position {
+    return { index: this.#number(message, index) ?? 0, term: Math.max(0, this.#number(message, term) ?? 0) };
   }
-}
-
-/** JSON has 64-bit numbers as texts. */
-function numberIn(value: unknown): number | undefined {
-  const number = typeof value === "string" && /^-?\d+$/.test(value) ? Number(value) : value;
-  return Number.isSafeInteger(number) ? (number as number) : undefined;
-}
-
-function isTrue(value: unknown): boolean {
-  return value === true || value === 1 || value === "true";
-}
-
-type Kind = "vote" | "append" | "snapshot" | "vote reply" | "append reply";
-
-/** The fields decide. The label only chooses among them, since one type may have the fields of all messages. */
-function kindOf(message: Message): Kind | undefined {
-  const { label } = message;
-  const named = /snapshot/i.test(label)
-    ? "snapshot"
-    : /vote/i.test(label)
-      ? "vote"
-      : /append|heartbeat/i.test(label)
-        ? "append"
-        : undefined;
-  if (named !== undefined && REPLY.test(label)) return named === "snapshot" ? undefined : `${named} reply`;
-  if (named === "snapshot") return named;
-  const kinds = [voteKindOf(message, named === "vote"), appendKindOf(message, named === "append")];
-  if (named !== undefined) return kinds[named === "vote" ? 0 : 1];
-  const fitting = kinds.filter((kind) => kind !== undefined);
-  if (fitting.length === 0 && message.has("lastIncludedIndex")) return "snapshot";
-  return fitting.length === 1 ? fitting[0] : undefined;
-}
-
-/** A reply may repeat fields of its request. */
-function voteKindOf(message: Message, isNamed: boolean): Kind | undefined {
-  const hasLog = message.has("lastLogIndex") && message.has("lastLogTerm");
-  const granted = message.get("voteGranted");
-  if (granted !== undefined)
-    return hasLog && message.has("candidateId") && !isTrue(granted) ? "vote" : "vote reply";
-  return isNamed || message.has("candidateId") || (hasLog && !message.has("success", "leaderId"))
-    ? "vote"
-    : undefined;
-}
-
-function appendKindOf(message: Message, isNamed: boolean): Kind | undefined {
-  const success = message.get("success");
-  if (success !== undefined)
-    return message.has("entries", "leaderCommit") && !isTrue(success) ? "append" : "append reply";
-  if (message.has("prevLogIndex", "prevLogTerm", "leaderCommit")) return "append";
-  const signs = [
-    isNamed,
-    message.has("entries"),
-    message.has("leaderId"),
-    /appendentries/i.test(message.label),
-  ];
-  return signs.filter(Boolean).length > 1 ? "append" : undefined;
-}
-
-function appendIn(message: Message, term: number): Append {
-  const { fields, route, seen } = message;
-  const previous = message.position("prevLogIndex", "prevLogTerm");
-  const given = message.get("entries");
-  const entries = (Array.isArray(given) ? given : []).map((each: unknown, i): Entry => {
-    const [entry, values] = [Object(each), ownValuesOf(isObject(each) ? each : {})];
-    const own = numberIn(fields.get("entryTerm", entry, values, route));
-    const command = fields.get("command", entry, values, route);
-    seen.add("entries");
-    if (own !== undefined) seen.add("entryTerm");
-    if (command !== undefined) seen.add("command");
-    const text = canonical(command);
-    return {
-      index: previous.index + 1 + i,
-      term: own ?? 0,
-      command: text === "" ? undefined : hashLabel(0, text),
-    };
-  });
-  return { kind: "append", term, previous, entries, commit: message.number("leaderCommit") ?? 0 };
-}
-
-function replyIn(message: Message, to: Reply["to"]): Reply {
-  const field = OUTCOMES[to];
-  const isOk = isTrue(message.get(field));
-  if (isOk) message.seen.add(field);
-  let hint = 0;
-  for (const [name, value] of message.values)
-    if (!name.endsWith("term")) hint = Math.max(hint, numberIn(value) ?? 0);
-  return {
-    kind: "reply",
-    to,
-    term: message.number("term") ?? 0,
-    isOk,
-    matchIndex: message.number("matchIndex") ?? 0,
-    hint,
-  };
-}
-
-function sortOf({ route, values }: Message): string {
-  const marks = [...values].flatMap(([name, value]) =>
-    value === true || (VARIANTS.test(name) && typeof value !== "object") ? `${name}: ${value}` : [],
-  );
-  return `${route.replace(/\d+/g, "*")} {${marks.sort().join(", ")}}`.trim();
 }
 
 /** A value as a text that stays the same when a store saves and loads it: without order, and without empty fields. */

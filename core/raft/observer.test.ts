@@ -2,69 +2,8 @@ import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { describe, expect, it } from "vitest";
 import { FrameType, PREFACE } from "../http2/frames.ts";
 import { UsageError } from "../usage-error.ts";
-import { ProtoFiles } from "../wire/proto-files.ts";
 import { type RaftProtocol, raftOf, withQuorum } from "./declaration.ts";
-import { RaftObserver } from "./observer.ts";
-
-const VOTE = { candidateId: "x", lastLogIndex: 0, lastLogTerm: 0 };
-const BEAT = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
-
-class Wire {
-  readonly observer: RaftObserver;
-  #now = 0;
-
-  constructor(protocol: Omit<RaftProtocol, "name"> = {}, proto = "") {
-    this.observer = new RaftObserver({
-      nodes: ["a", "b", "c"],
-      protocol: { name: "raft", ...protocol },
-      schema: new ProtoFiles([proto]),
-      now: () => this.#now++,
-      emit() {},
-    });
-  }
-
-  get anomalies(): string[] {
-    return this.observer.verdict().anomalies.map(({ name }) => name);
-  }
-
-  get leftOut(): string[] {
-    return (this.observer.verdict().notCompared ?? []).map(({ what }) => what);
-  }
-
-  /** `link` names the two nodes. Each byte is a write of its own. */
-  send(link: string, ...turns: (string | Buffer)[]): this {
-    const write = this.observer.connection(link[0] as string, link[1] as string);
-    for (const [i, turn] of turns.entries())
-      for (const byte of Buffer.from(turn)) write(i % 2 === 0 ? "client" : "server", Buffer.of(byte));
-    return this;
-  }
-
-  post(link: string, route: string, request: object, reply?: object): this {
-    const body = JSON.stringify(request);
-    const response = reply ? [`HTTP/1.0 200 OK\r\n\r\n${JSON.stringify(reply)}`] : [];
-    return this.send(
-      link,
-      `POST ${route} HTTP/1.1\r\ncontent-length: ${body.length}\r\n\r\n${body}`,
-      ...response,
-    );
-  }
-
-  /** The first node of `link` wins a term with the vote of the second. */
-  elect(link: string, term: number): this {
-    this.post(link, "/vote", { term, ...VOTE }, { term, voteGranted: true });
-    return this.post(link, "/append", { term, ...BEAT }, { term, success: true });
-  }
-
-  /** Node a sends its first entry. */
-  append(link: string, leaderCommit: number, reply?: object): this {
-    return this.post(
-      link,
-      "/append",
-      { term: 1, ...BEAT, entries: [{ term: 1, command: "x" }], leaderCommit },
-      reply,
-    );
-  }
-}
+import { BEAT, VOTE, Wire } from "./testing/wire.ts";
 
 function withLength(message: object): Buffer {
   // The length is the byte of a brace.
@@ -144,29 +83,15 @@ describe("gRPC", () => {
     expect(new Wire({}, PROTO).send("ac", ...call).send("bc", ...call).anomalies).toEqual(["double vote"]);
   });
 
-  it("is unknown without one", () => {
-    const { validity, reason } = new Wire().send("ac", ...call).observer.verdict();
-    expect([validity, reason]).toEqual(["unknown", expect.stringMatching(/\/kv\.v1\.Raft\/Ask.*proto:/)]);
+  it("is left out without one", () => {
+    expect(new Wire().send("ac", ...call).verdict).toMatchObject({
+      detail: "/kv.v1.Raft/Ask",
+      remedy: expect.stringContaining("proto:"),
+    });
   });
 });
 
 describe("no alarm for", () => {
-  const preVotes = (wire: Wire, route: string, more: object): Wire =>
-    wire
-      .post("bc", route, { term: 1, ...VOTE, ...more }, { term: 1, voteGranted: true })
-      .post("ac", route, { term: 1, ...VOTE, ...more }, { term: 1, voteGranted: true })
-      .elect("ac", 1);
-
-  it.each<[string, object, Omit<RaftProtocol, "name">, string]>([
-    ["/pre-vote", {}, {}, "valid"],
-    ["/vote", { is_pre_vote: true }, {}, "valid"],
-    ["/vote", { dry: true }, {}, "unknown"],
-    ["/probe", {}, {}, "unknown"],
-    ["/vote", { dry: true }, { ignore: (message) => message.dry }, "valid"],
-  ])("pre-votes at %s with %j", (route, more, protocol, validity) => {
-    expect(preVotes(new Wire(protocol), route, more).observer.verdict().validity).toBe(validity);
-  });
-
   it("a response that only confirms a one-way message", () => {
     const wire = new Wire()
       .post("ab", "/raft", { term: 2, ...VOTE })
@@ -247,7 +172,9 @@ describe("no alarm for", () => {
     [true, []],
     [false, ["acknowledged entry lost"]],
   ])("a refusal, if the disk may fail (%s)", (mayFail, anomalies) => {
-    const wire = new Wire().elect("ab", 1).append("ab", 0, { success: true });
+    const wire = new Wire({ fields: { conflict: () => true } })
+      .elect("ab", 1)
+      .append("ab", 0, { success: true });
     if (mayFail) wire.observer.mayRefuse("b");
     wire.post(
       "ab",
@@ -270,12 +197,9 @@ it("reports only the first breach", () => {
   expect(new Wire().elect("ac", 1).elect("bc", 1).anomalies).toEqual(["double vote"]);
 });
 
-it("is unknown if nothing matches, and names what it saw without its values", () => {
-  const { validity, reason } = new Wire()
-    .post("ab", "/sync", { epoch: 1, token: "hidden" })
-    .observer.verdict();
-  expect(validity).toBe("unknown");
-  expect(reason).toMatch(/\/sync \{epoch, token\}.*fields/);
+it("gives no verdict if nothing matches, and names what it saw without its values", () => {
+  const { validity, detail } = new Wire().post("ab", "/sync", { epoch: 1, token: "hidden" }).verdict;
+  expect([validity, detail]).toEqual([undefined, "the nodes sent /sync {epoch, token}"]);
 });
 
 it("knows who leads until it shows a later term, or ends", () => {

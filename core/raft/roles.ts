@@ -22,6 +22,8 @@ class Role {
   /** The highest term that it has shown. */
   term = 0;
   leads = false;
+  /** The term of its last leadership that has ended. */
+  led = -1;
   /** For each kind of event that happens once in a term, its last term. */
   readonly reported = new Map<Kind, number>();
 }
@@ -47,12 +49,22 @@ export class Roles {
     this.#roles.delete(node);
   }
 
+  wiped(node: NodeId): void {
+    this.#logs.delete(node);
+  }
+
   shows(sent: Sent, term: number): void {
     const role = this.#of(sent.node);
     if (term <= role.term) return;
-    const { leads } = role;
-    [role.term, role.leads] = [term, false];
-    if (!leads) return;
+    this.stepsDown(sent, term);
+    role.term = term;
+  }
+
+  /** The node has shown or sought `term`, which ends its leadership of an earlier one. */
+  stepsDown(sent: Sent, term: number): void {
+    const role = this.#of(sent.node);
+    if (!role.leads || term <= role.term) return;
+    [role.leads, role.led] = [false, role.term];
     this.report(sent, "role", { leads: false, term });
     this.report(sent, "step-down", { term });
   }
@@ -60,7 +72,7 @@ export class Roles {
   /** Returns whether the node has just become the leader. */
   leads(sent: Sent, term: number, votes: () => readonly NodeId[]): boolean {
     const role = this.#of(sent.node);
-    if (role.leads || term < role.term) return false;
+    if (role.leads || term < role.term || term === role.led) return false;
     role.leads = this.hasShownLeader = true;
     this.report(sent, "role", { leads: true, term, isElected: true });
     this.report(sent, "become-leader", { term, votes: [...votes()] });

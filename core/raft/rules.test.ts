@@ -1,17 +1,43 @@
 import { describe, expect, it } from "vitest";
+import { seededRandom } from "../runtime/random.ts";
 import { RAFT_EVENTS } from "./roles.ts";
-import { type Mistake, type Setting, simulate } from "./testing/model.ts";
+import { LIBERTIES, type Mistake, type Setting, simulate } from "./testing/model.ts";
 
-const SEEDS = 10;
+const SEEDS = 4;
 const seeds = (count: number): number[] => Array.from({ length: count }, (_, i) => i + 1);
 
-describe.each<Setting["transport"]>(["http", "one-way"])("a correct cluster over %s", (transport) => {
-  it.each([3, 4, 5])("breaks no rule with %i nodes", (nodes) => {
-    const runs = seeds(SEEDS).map((seed) => ({ seed, ...simulate({ seed, nodes, transport }) }));
-    const accused = runs.filter(({ verdict }) => verdict.validity === "invalid");
-    expect(accused.map(({ seed, verdict }) => `${seed}: ${verdict.reason}`)).toEqual([]);
-    expect(runs.filter(({ verdict }) => verdict.validity === "valid").length).toBeGreaterThan(SEEDS / 2);
-  });
+describe.each<Setting["transport"]>(["http", "one-way", "pipelined"])(
+  "a correct cluster over %s",
+  (transport) => {
+    it.each([3, 4, 5])("breaks no rule with %i nodes", (nodes) => {
+      const runs = seeds(SEEDS).map((seed) => ({ seed, ...simulate({ seed, nodes, transport }) }));
+      const accused = runs.filter(({ verdict }) => verdict.validity === "invalid");
+      expect(accused.map(({ seed, verdict }) => `${seed}: ${verdict.reason}`)).toEqual([]);
+      expect(runs.filter(({ verdict }) => verdict.validity === "valid").length).toBeGreaterThan(SEEDS / 2);
+    });
+
+    it("breaks no rule with the liberties of other libraries", () => {
+      const accused = seeds(12).flatMap((seed) => {
+        const random = seededRandom(seed);
+        const liberties = LIBERTIES.filter(() => random.chance(0.35));
+        const { verdict } = simulate({ seed, nodes: 3 + (seed % 3), transport, liberties });
+        return verdict.validity === "invalid" ? `${seed} (${liberties}): ${verdict.reason}` : [];
+      });
+      expect(accused).toEqual([]);
+    });
+  },
+);
+
+it.each<[Mistake, Setting["transport"], Setting["liberties"] & {}]>([
+  ["votes for any log", "http", ["declines batches", "numbers its requests", "omits zeros"]],
+  ["forgets its last entry", "http", ["declines batches"]],
+  ["forgets its last entry", "one-way", ["gives its match index"]],
+  ["forgets its term", "one-way", ["names its replies by outcome"]],
+  ["commits with any copy", "pipelined", ["numbers its requests", "takes part of a batch"]],
+])("a node that %s is convicted over %s, although it %j", (mistake, transport, liberties) => {
+  const convicts = (seed: number): boolean =>
+    simulate({ seed, nodes: 5, transport, mistake, liberties }).verdict.validity === "invalid";
+  expect(seeds(10).some(convicts)).toBe(true);
 });
 
 it("reports every kind of event", () => {

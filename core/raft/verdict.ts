@@ -4,11 +4,14 @@ import { isObject } from "../history/json.ts";
 import type { Omission } from "../scope.ts";
 import type { Content } from "../wire/parser.ts";
 import { finished } from "../wire/text.ts";
-import { type Breach, type Breaches, type Premise, RAFT_INVARIANTS, RULES, type Rule } from "./breaches.ts";
+import { type Breach, type Breaches, type Doubt, type Premise, RAFT_INVARIANTS, RULES } from "./breaches.ts";
 import type { RaftField, RaftProtocol } from "./declaration.ts";
+import type { Marks } from "./marks.ts";
 import type { Messages, Request } from "./messages.ts";
+import type { Voters } from "./voters.ts";
 
-const GUIDE = "see docs/guides/raft.md";
+const GUIDE = "docs/guides/raft.md";
+const ALL_RULES = "Raft's rules";
 const MOST_SAMPLES = 4;
 
 /** What the nodes have sent each other, as far as it limits the verdict. */
@@ -18,6 +21,8 @@ export class Sightings {
   checked = 0;
   hasVotes = false;
   hasPairs = false;
+  /** Whether a node may have passed on the requests of its leader, and their replies. */
+  hasRelays = false;
   /** The fault after which nodes may have forgotten. */
   end: string | undefined;
   /** A few of the messages that did not match, by their routes and the names of their fields. */
@@ -38,8 +43,7 @@ export class Sightings {
     if (!isOver) this.checked++;
   }
 
-  replied(isPaired: boolean, isOver: boolean): void {
-    this.hasPairs ||= isPaired;
+  replied(isOver: boolean): void {
     if (!isOver) this.checked++;
   }
 
@@ -57,51 +61,54 @@ function pathOf(route: string): string {
 }
 
 /** Without values, which may be secret. */
-function namesIn(body: object, depth = 0): string {
+export function namesIn(body: object, depth = 0): string {
   const names = Object.entries(body)
     .slice(0, 12)
     .map(([name, value]) => (isObject(value) && depth < 1 ? `${name}: ${namesIn(value, depth + 1)}` : name));
   return `{${names.join(", ")}}`;
 }
 
-interface Cluster {
+/** What the observer knows at the end of a run. */
+interface Observed {
+  readonly breaches: Breaches;
+  readonly messages: Messages;
+  readonly sightings: Sightings;
+  readonly marks: Marks;
+  readonly voters: Voters;
+  readonly protocol: RaftProtocol;
   readonly nodes: number;
-  readonly voters: number;
   readonly beganAlone: boolean;
   readonly hasShownLeader: boolean;
 }
 
-type Lack = Pick<Omission, "why" | "remedy">;
-
-export function verdictOf(
-  breaches: Breaches,
-  messages: Messages,
-  sightings: Sightings,
-  protocol: RaftProtocol,
-  cluster: Cluster,
-): Verdict {
+/** If no rule could be checked, it is a line for the scope instead, so that the other checkers decide the run. */
+export function verdictOf(observed: Observed): Verdict | Omission {
+  const { breaches, messages, sightings, marks, voters, nodes } = observed;
   const { checked, end } = sightings;
   const checker = RAFT_INVARIANTS;
-  const doubt = doubtOf(messages, sightings, protocol, cluster);
-  const lackOf = ({ needs }: Rule): Lack | undefined =>
-    needs.map((need) => lacking(need, messages, sightings, protocol, cluster)).find(Boolean);
-  const [, anomaly] = [...breaches.first].find(([name]) => lackOf(RULES[name]) === undefined) ?? [];
-  if (doubt !== undefined && (anomaly === undefined || messages.sortsOfVotes.size > 1))
-    return { checker, validity: "unknown", reason: doubt, checked: 0, anomalies: [] };
+  const suspicions = [...breaches.suspicions.values()];
+  const lackOf = (name: Breach): Doubt | undefined =>
+    RULES[name].needs.map((need) => lacking(need, observed)).find(Boolean);
+  const { anomaly } = suspicions.find(({ name, doubt }) => !lackOf(name) && !doubt()) ?? {};
+  const mixture = suspicions.length > 0 ? (messages.doubts.terms ?? marks.groups) : undefined;
+  if (mixture !== undefined) return { what: ALL_RULES, ...mixture };
+  if (anomaly === undefined && !observed.hasShownLeader) return whyUnread(observed);
   const notCompared: Omission[] = (Object.keys(RULES) as Breach[]).flatMap((name) => {
-    const lack = lackOf(RULES[name]);
-    return lack ? { what: RULES[name].rule, ...lack } : [];
+    const doubt = lackOf(name) ?? suspicions.find((each) => each.name === name && each.doubt())?.doubt();
+    return doubt ? { what: RULES[name].rule, ...doubt } : [];
   });
   if (end !== undefined)
     notCompared.push({
-      what: `Raft's rules after a ${end}`,
+      what: `${ALL_RULES} after a ${end}`,
       why: "a correct node may forget what it had saved",
     });
-  if (
-    cluster.voters < cluster.nodes &&
-    lacking("voters", messages, sightings, protocol, cluster) === undefined
-  )
-    notCompared.push({ what: "majorities of all nodes", why: "some nodes took part in no election" });
+  if (2 * voters.majority <= nodes && lacking("voters", observed) === undefined)
+    notCompared.push({
+      what: "majorities of all nodes",
+      why: voters.hasChanged
+        ? "after a removal, the fewest members count"
+        : "some nodes took part in no election",
+    });
   const common = { checker, checked, evidence: ON_WIRE, ...(notCompared.length > 0 && { notCompared }) };
   return anomaly === undefined
     ? { ...common, validity: "valid", reason: `${checked} messages keep Raft's rules`, anomalies: [] }
@@ -121,50 +128,53 @@ export function isOfWire({ checker, evidence }: Verdict): boolean {
   return checker === RAFT_INVARIANTS && Object(evidence).isOnWire === true;
 }
 
-/** Why the messages say nothing of the rules, if that is so. */
-function doubtOf(
-  { sortsOfVotes, fields }: Messages,
-  { bytes, samples, lacksSchema, hasVotes }: Sightings,
-  { proto }: RaftProtocol,
-  { hasShownLeader }: Cluster,
-): string | undefined {
-  if (sortsOfVotes.size > 1)
-    return `the nodes ask for votes in two ways: ${finished([...sortsOfVotes].join(" and "))}. If one is a pre-vote or of another group, let protocol.ignore return true for it; if not, write ignore: () => false`;
-  if (hasShownLeader) return undefined;
-  if (bytes === 0) return "the nodes sent each other nothing over TCP";
-  const missing = hasVotes ? "no message matched AppendEntries" : "no message matched Raft's";
-  const seen = [...samples].join(", ");
-  if (lacksSchema && proto === undefined)
-    return `${missing}: the nodes speak gRPC (${seen}). Write protocol: { name: "raft", proto: "PATH.proto" }`;
-  if (lacksSchema) return `${missing}: protocol.proto does not define all of ${seen}`;
-  if (seen === "")
+/** Why the messages have shown no leader. */
+function whyUnread({ messages: { fields }, sightings, protocol }: Observed): Omission {
+  const { bytes, samples, lacksSchema, hasVotes } = sightings;
+  const what = ALL_RULES;
+  const sent = [...samples].join(", ");
+  if (bytes === 0) return { what, why: "the nodes sent each other nothing over TCP" };
+  if (lacksSchema) {
+    const why = protocol.proto ? "protocol.proto does not define every call" : "the nodes speak gRPC";
+    return { what, why, detail: sent, remedy: 'protocol: { name: "raft", proto: "PATH.proto" }' };
+  }
+  if (sent === "")
     return hasVotes
-      ? "no leader was elected"
-      : `${missing}: the nodes sent each other neither JSON nor gRPC; ${GUIDE}`;
-  const error = fields.error === undefined ? "" : ` (a function of protocol threw ${finished(fields.error)})`;
-  return `${missing}${error}; the nodes sent ${seen}. Map their fields, as in protocol: { name: "raft", fields: { term: "NAME", prevLogIndex: "NAME" } }; ${GUIDE}`;
+      ? { what: `${what} in a run without a leader`, why: "none was elected" }
+      : { what, why: "the nodes sent each other neither JSON nor gRPC" };
+  const error = fields.error === undefined ? "" : `; a function of protocol threw ${finished(fields.error)}`;
+  return {
+    what,
+    why: `no message matched ${hasVotes ? "AppendEntries" : "Raft's"}`,
+    detail: `the nodes sent ${sent}${error}`,
+    remedy: `protocol.fields, as in ${GUIDE}`,
+  };
 }
 
 function lacking(
   need: RaftField | Premise,
-  { seen }: Messages,
-  { hasGap, hasPairs }: Sightings,
-  { membership }: RaftProtocol,
-  { beganAlone }: Cluster,
-): Lack | undefined {
+  { messages, sightings, marks, protocol, beganAlone }: Observed,
+): Doubt | undefined {
   switch (need) {
     case "voters":
-      if (membership === "dynamic") return { why: "the membership may change" };
+      if (protocol.membership === "dynamic") return { why: "the membership may change" };
       return beganAlone
         ? { why: "the first leader asked for no votes, so the membership may change" }
         : undefined;
+    case "real votes":
+      return marks.preVotes;
+    case "indexes":
+      return messages.doubts.indexes;
     case "all messages":
-      return hasGap ? { why: "some of Raft's messages could not be read" } : undefined;
+      if (sightings.hasRelays) return { why: "nodes pass on their leader's requests" };
+      return sightings.hasGap ? { why: "some of Raft's messages could not be read" } : undefined;
     case "pairs":
-      return hasPairs ? undefined : { why: "one-way replies do not say which request they answer" };
-    default:
-      return seen.has(need)
+      return sightings.hasPairs
         ? undefined
-        : { why: `no message had ${need}`, remedy: `protocol.fields.${need}` };
+        : { why: "replies do not say which entries they acknowledge", remedy: "protocol.fields.matchIndex" };
+    default:
+      return messages.seen.has(need)
+        ? undefined
+        : { why: `no message had ${need}`, remedy: messages.advice.get(need) ?? `protocol.fields.${need}` };
   }
 }

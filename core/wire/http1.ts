@@ -82,6 +82,7 @@ export class Http1Parser implements Parser {
         bytes: part,
         isError: side === "server" && Number(message.start[0]) >= 400,
         isCompressed: isCompressed(message.headers),
+        headers: message.headers,
       });
       message.left -= part.length;
       if (message.left === 0 && !message.isChunked) this.#end(side, message);

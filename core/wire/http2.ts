@@ -129,7 +129,7 @@ export class Http2Parser implements Parser {
   #data(side: Side, stream: Stream, bytes: Buffer): void {
     const own = stream[side];
     const path = headerOf(stream.client.headers, ":path") ?? "";
-    const place = { side, stream: stream.id, route: path };
+    const place = { side, stream: stream.id, route: path, headers: own.headers };
     if (!isGrpc(own)) {
       this.#output.content?.({
         ...place,

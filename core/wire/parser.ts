@@ -31,6 +31,7 @@ export interface Content {
   /** Whether it belongs to a response with the status of an error. */
   readonly isError?: boolean;
   readonly isCompressed?: boolean;
+  readonly headers?: readonly (readonly [name: string, value: string])[];
 }
 
 /** Where a parser puts each message when its last byte has been read. */

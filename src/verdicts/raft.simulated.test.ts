@@ -16,7 +16,8 @@ const POWER = `${RUN} --faults power --target all --fault-interval 2s --duration
 
 /** A copy of the example with these edits of its source. */
 function store(edits: readonly Edit[] = [], system = SYSTEM): Project {
-  const project = open().write("system.mjs", `import { defineSystem } from "faultline";\n${system}`);
+  const built = system.replace(/^ *build: .*$/m, "");
+  const project = open().write("system.mjs", `import { defineSystem } from "faultline";\n${built}`);
   for (const file of ["compose.yaml", "Dockerfile"]) project.write(file, read(`examples/own-store/${file}`));
   const unused = new Set(edits);
   for (const name of ["raft", "server", "storage"]) {
@@ -68,6 +69,23 @@ it("a lost write names the breach before it", async () => {
     anomaly: "raft-invariants: vote for a stale log",
     prints: [/Lost write: .*\(first breach, in term 2: vote for a stale log/],
   });
+});
+
+it.each([
+  ["zero,omit,bare,prevote", "--plan away.yaml", /raft-invariants/],
+  ["busy", "--faults none", /conflict: \(\) => true/],
+  ["tagged", "--faults none", /message.type === \\"AppendEntriesAccepted/],
+  ["two,paths", "--faults none", /ignore: \(message, route\) => route.split/],
+])("a safe Raft with the ways %s passes", async (ways, more, scope) => {
+  const args = `${RUN.replace("system.mjs", "safe.mjs")} --set safe.ways=${ways} --seed 1 ${more}`;
+  const { result } = await open().check({ args, code: 0 });
+  expect(JSON.stringify(result.scope)).toMatch(scope);
+});
+
+it("a protocol that cannot be read stops no search", async () => {
+  const args = "explore --system ./safe.mjs --set safe.ways=opaque --jobs 1 --seed 1 --trials 3";
+  const { result } = await open().check({ args, code: 2, reason: /did not run/, prints: [/explored [1-9]/] });
+  expect(JSON.stringify(result)).toContain("neither JSON nor gRPC");
 });
 
 it("a stale read names the terms", async () => {

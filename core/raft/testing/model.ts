@@ -5,6 +5,7 @@
 import type { Verdict } from "../../checker.ts";
 import type { ClusterEvent } from "../../cluster.ts";
 import { type Random, seededRandom } from "../../runtime/random.ts";
+import type { Omission } from "../../scope.ts";
 import { ProtoFiles } from "../../wire/proto-files.ts";
 import { RaftObserver } from "../observer.ts";
 
@@ -20,10 +21,28 @@ export type Mistake =
   | "ignores the previous entry"
   | "reuses an index";
 
+/** What safe libraries do beyond the paper. */
+export const LIBERTIES = [
+  "declines batches",
+  "takes part of a batch",
+  "names its replies by outcome",
+  "repeats the request in a refusal",
+  "omits zeros",
+  "numbers its requests",
+  "gives its match index",
+  "saves no term for a heartbeat",
+  "sends entries before it saves them",
+  "asks learners for votes",
+  "commits with half of the nodes",
+] as const;
+
+export type Liberty = (typeof LIBERTIES)[number];
+
 export interface Setting {
   readonly seed: number;
   readonly nodes: number;
-  readonly transport: "http" | "one-way";
+  readonly transport: "http" | "one-way" | "pipelined";
+  readonly liberties?: readonly Liberty[];
   readonly mistake?: Mistake;
 }
 
@@ -36,6 +55,7 @@ interface Entry {
 interface Message {
   readonly term: number;
   readonly preVote?: boolean | undefined;
+  readonly candidateId?: string;
   readonly lastLogIndex?: number;
   readonly lastLogTerm?: number;
   readonly voteGranted?: boolean;
@@ -44,6 +64,8 @@ interface Message {
   readonly entries?: readonly Entry[];
   readonly leaderCommit?: number;
   readonly success?: boolean;
+  /** The last index that a follower has taken. */
+  readonly stored?: number;
   readonly lastIncludedIndex?: number;
   readonly state?: readonly Entry[];
 }
@@ -58,6 +80,8 @@ class Node {
   /** Entries up to here are only in its snapshot. */
   compacted = 0;
   commit = 0;
+  /** What a restart keeps at least. */
+  saved: { term: number; vote: Node | undefined; last: number } = { term: 0, vote: undefined, last: 0 };
   process = 0;
   /** Only a leader has them. */
   followers: Map<Node, { next: number; match: number }> | undefined;
@@ -74,12 +98,16 @@ class Node {
     return this.log[index]?.term ?? -1;
   }
 
+  save(): void {
+    this.saved = { term: this.term, vote: this.vote, last: this.last };
+  }
+
   observe(term: number): void {
     if (term > this.term) [this.term, this.vote, this.followers] = [term, undefined, undefined];
   }
 }
 
-export function simulate(setting: Setting): { verdict: Verdict; events: ClusterEvent[] } {
+export function simulate(setting: Setting): { verdict: Partial<Verdict & Omission>; events: ClusterEvent[] } {
   const cluster = new Cluster(setting);
   for (let step = 0; step < STEPS; step++) cluster.step();
   return { verdict: cluster.observer.verdict(), events: cluster.events };
@@ -93,6 +121,7 @@ class Cluster {
   readonly #nodes: readonly Node[];
   /** What is to happen, in any order. */
   readonly #pending: (() => void)[] = [];
+  readonly #streams = new Map<string, ReturnType<RaftObserver["connection"]>>();
   #isolated: Node | undefined;
   #now = 0;
 
@@ -102,7 +131,7 @@ class Cluster {
     this.#nodes = Array.from({ length: setting.nodes }, (_, i) => new Node(`n${i + 1}`));
     this.observer = new RaftObserver({
       nodes: this.#nodes.map(({ name }) => name),
-      protocol: { name: "raft" },
+      protocol: { name: "raft", fields: this.#has("declines batches") ? {} : { conflict: () => true } },
       schema: new ProtoFiles([]),
       now: () => this.#now,
       emit: (event) => this.events.push(event),
@@ -123,11 +152,20 @@ class Cluster {
     else if (random.chance(0.08)) this.#stand(node, random.chance(0.3));
   }
 
-  #has(mistake: Mistake): boolean {
-    return this.#setting.mistake === mistake;
+  #has(trait: Mistake | Liberty): boolean {
+    const { mistake, liberties = [] } = this.#setting;
+    return mistake === trait || liberties.includes(trait as Liberty);
+  }
+
+  get #voters(): readonly Node[] {
+    return this.#has("asks learners for votes") ? this.#nodes.slice(0, 3) : this.#nodes;
   }
 
   #restart(node: Node): void {
+    if (this.#has("saves no term for a heartbeat"))
+      [node.term, node.vote] = [node.saved.term, node.saved.vote];
+    if (this.#has("sends entries before it saves them"))
+      node.log.splice(1 + Math.max(node.saved.last, node.commit));
     if (this.#has("forgets its term")) node.term = Math.max(0, node.term - 1);
     if (this.#has("forgets its vote")) node.vote = undefined;
     if (this.#has("forgets its last entry") && node.last > node.compacted && !node.followers) node.log.pop();
@@ -137,10 +175,18 @@ class Cluster {
   }
 
   #stand(node: Node, preVote: boolean): void {
+    if (!this.#voters.includes(node)) return;
     const term = node.term + 1;
     if (!preVote) [node.term, node.vote] = [term, node];
-    const request = { term, preVote, lastLogIndex: node.last, lastLogTerm: node.termAt(node.last) };
-    const needed = this.#has("leads with any vote") ? 1 : this.#nodes.length >> 1;
+    node.save();
+    const request = {
+      term,
+      preVote,
+      candidateId: node.name,
+      lastLogIndex: node.last,
+      lastLogTerm: node.termAt(node.last),
+    };
+    const needed = this.#has("leads with any vote") ? 1 : this.#voters.length >> 1;
     let votes = 0;
     for (const peer of this.#peersOf(node))
       this.#call(node, peer, request, (reply) => {
@@ -172,22 +218,28 @@ class Cluster {
             entries,
             leaderCommit: node.commit,
           };
-      this.#call(node, peer, request, ({ success }) => {
+      this.#call(node, peer, request, ({ success, stored = end }) => {
         if (node.followers !== followers) return;
         if (success === false) progress.next = Math.max(1, previous - 1);
-        else [progress.next, progress.match] = [end + 1, Math.max(progress.match, end)];
-        const matches = [...followers.values()].map(({ match }) => match).sort((a, b) => b - a);
-        const index = matches[this.#has("commits with any copy") ? 0 : (this.#nodes.length >> 1) - 1] ?? 0;
+        else [progress.next, progress.match] = [stored + 1, Math.max(progress.match, stored)];
+        const matches = this.#voters
+          .flatMap((each) => followers.get(each)?.match ?? [])
+          .sort((a, b) => b - a);
+        const needed = (this.#voters.length - Number(this.#has("commits with half of the nodes"))) >> 1;
+        const index = matches[this.#has("commits with any copy") ? 0 : needed - 1] ?? 0;
         if (node.termAt(index) === term || this.#has("commits entries of earlier terms"))
           node.commit = Math.max(node.commit, index);
+        node.saved.last = Math.max(node.saved.last, node.commit);
       });
     }
   }
 
   #answer(node: Node, from: Node, request: Message): Message {
-    const { term, preVote, lastLogIndex, lastLogTerm = 0, prevLogIndex = 0, entries = [], state } = request;
+    const { term, preVote, lastLogIndex, lastLogTerm = 0, prevLogIndex = 0, state } = request;
+    const entries = request.entries?.slice(0, this.#has("takes part of a batch") ? 1 : undefined) ?? [];
     if (!preVote) node.observe(term);
     if (lastLogIndex !== undefined) {
+      if (!this.#voters.includes(node)) return { term: node.term, preVote, voteGranted: false };
       const isFit = (lastLogTerm - node.termAt(node.last) || lastLogIndex - node.last) >= 0;
       if (preVote) return { term, preVote, voteGranted: isFit && term > node.term };
       const voteGranted =
@@ -208,19 +260,43 @@ class Cluster {
       ? prevLogIndex <= node.last
       : node.termAt(prevLogIndex) === request.prevLogTerm;
     const isCompacted = prevLogIndex < node.compacted && end <= node.compacted;
-    if (term < node.term || !matches || isCompacted) return { term: node.term, success: false };
+    const isBusy = this.#has("declines batches") && this.#random.chance(0.2);
+    if (term < node.term || isBusy || !matches || isCompacted) return { term: node.term, success: false };
     const firstNew = entries.findIndex((entry, i) => entry.term !== node.termAt(prevLogIndex + 1 + i));
     if (firstNew >= 0) node.log.splice(prevLogIndex + 1 + firstNew, Infinity, ...entries.slice(firstNew));
     node.commit = Math.max(node.commit, Math.min(request.leaderCommit ?? 0, end));
-    return { term, success: true };
+    if (end > node.saved.last) node.save();
+    return { term, success: true, stored: end };
+  }
+
+  /** A reply as it is written. */
+  #spelled({ stored, ...reply }: Message, { prevLogIndex, prevLogTerm }: Message): object {
+    const { success } = reply;
+    const type = success ? "AppendEntriesAccepted" : "AppendEntriesRejected";
+    return {
+      ...reply,
+      ...(this.#has("gives its match index")
+        ? { matchIndex: stored }
+        : this.#has("takes part of a batch") && { stored }),
+      ...(success === false &&
+        this.#has("repeats the request in a refusal") && { prevLogIndex, prevLogTerm }),
+      ...(success !== undefined && this.#has("names its replies by outcome") && { type, success: undefined }),
+    };
   }
 
   #call(from: Node, to: Node, request: Message, then: (reply: Message) => void): void {
-    const write = this.observer.connection(from.name, to.name);
+    const isPipelined = this.#setting.transport === "pipelined";
+    const link = `${from.name} ${from.process} ${to.name} ${to.process}`;
+    const write = this.#streams.get(link) ?? this.observer.connection(from.name, to.name);
+    if (isPipelined) this.#streams.set(link, write);
     const asker = from.process;
     const isHttp = this.#setting.transport === "http";
-    const framed = (head: string, message: Message): Buffer => {
-      const body = JSON.stringify(message);
+    const framed = (head: string, message: object): Buffer => {
+      const whole = this.#has("numbers its requests") ? { ...message, id: this.#now } : message;
+      const body = JSON.stringify(
+        whole,
+        (_, value) => value || (this.#has("omits zeros") ? undefined : value),
+      );
       return Buffer.from(isHttp ? `${head}\r\ncontent-length: ${body.length}\r\n\r\n${body}` : `${body}\n`);
     };
     this.#send(
@@ -229,10 +305,12 @@ class Cluster {
       () => write("client", framed("POST /raft HTTP/1.1", request)),
       () => {
         const reply = this.#answer(to, from, request);
+        if (request.entries?.length !== 0) to.save();
+        const bytes = framed("HTTP/1.1 200 OK", this.#spelled(reply, request));
         const back = (): void =>
-          isHttp
-            ? write("server", framed("HTTP/1.1 200 OK", reply))
-            : this.observer.connection(to.name, from.name)("client", framed("", reply));
+          isHttp || isPipelined
+            ? write("server", bytes)
+            : this.observer.connection(to.name, from.name)("client", bytes);
         this.#send(to, from, back, () => {
           if (from.process !== asker) return;
           if (!reply.preVote) from.observe(reply.term);

@@ -1,0 +1,256 @@
+/** Messages that have two readings, and the lines that settle them. */
+import { describe, expect, it } from "vitest";
+import { BEAT, VOTE, Wire } from "./testing/wire.ts";
+
+const YES = { term: 1, voteGranted: true };
+const OK = { term: 1, success: true };
+const SECOND = { term: 1, ...BEAT, prevLogIndex: 1, prevLogTerm: 1, entries: [{ term: 1, command: "y" }] };
+
+/** Plays without a conviction, and then again with the line that the scope gives for `rule`. */
+function settled(rule: string, play: (wire: Wire) => unknown, nodes = "abc"): Wire {
+  const plain = new Wire({}, "", nodes);
+  play(plain);
+  const { verdict } = plain;
+  const { remedy = "" } = [verdict, ...(verdict.notCompared ?? [])].find(({ what }) => what === rule) ?? {};
+  expect([plain.anomalies, remedy]).toEqual([[], expect.stringContaining(" in protocol")]);
+  const wire = new Wire(new Function(`return { ${remedy.split(" in protocol")[0]} }`)(), "", nodes);
+  play(wire);
+  expect(wire.verdict.validity).toBeDefined();
+  expect(wire.leftOut).not.toContain(rule);
+  return wire;
+}
+
+/** Node a asks all others, and `voters` grant. */
+function campaign(wire: Wire, others: string, voters = others): Wire {
+  for (const node of others)
+    wire.post(`a${node}`, "/vote", { term: 1, ...VOTE }, { term: 1, voteGranted: voters.includes(node) });
+  return wire;
+}
+
+describe("two groups that differ by", () => {
+  type Mark = (
+    group: number,
+    link: string,
+  ) => { path?: string; query?: string; body?: object; port?: number; headers?: string };
+  const play = (mark: Mark) => (wire: Wire) => {
+    for (const [group, link] of ["ac", "bc"].entries()) {
+      const post = (rpc: string, request: object, reply: object): void => {
+        const { path = "", query = "", body, ...via } = mark(group, link);
+        Object.assign(wire, via).post(
+          link,
+          `${path}/${rpc}${query}`,
+          { term: 1, ...request, ...body },
+          reply,
+        );
+      };
+      post("vote", VOTE, YES);
+      for (let i = 0; i < 3; i++) post("append", BEAT, OK);
+    }
+  };
+
+  it.each<[string, Mark]>([
+    ["a number in the path", (group) => ({ path: `/raft/${group}` })],
+    ["a word in the path", (group) => ({ path: group ? "/data" : "/meta" })],
+    ["the query", (group) => ({ query: `?g=${group}` })],
+    ["a header", (group) => ({ headers: `x-ring: ${group}\r\n` })],
+    ["the port", (group) => ({ port: 7000 + group })],
+    ["a field of any name", (group) => ({ body: { head: { ring: group } } })],
+    ["a field that omits 0", (group) => ({ body: { ring: group || undefined } })],
+  ])("%s", (_, mark) => {
+    expect(settled("Raft's rules", play(mark)).verdict.validity).toBe("valid");
+  });
+
+  let id = 0;
+  it.each<[string, Mark]>([
+    ["their senders", (group, link) => ({ path: `/${link[0]}`, body: { from: group } })],
+    ["the numbers of requests", () => ({ body: { id: id++ } })],
+    ["the flag of a transfer", (group) => ({ body: { leadershipTransfer: group === 1 } })],
+  ])("only %s are one, with a double vote", (_, mark) => {
+    const wire = new Wire();
+    play(mark)(wire);
+    expect(wire.anomalies).toEqual(["double vote"]);
+  });
+});
+
+describe("pre-votes", () => {
+  const play = (route: string, more: object) => (wire: Wire) =>
+    wire
+      .post("bc", route, { term: 1, ...VOTE, ...more }, YES)
+      .post("ac", route, { term: 1, ...VOTE, ...more }, YES)
+      .elect("ac", 1);
+
+  it.each([
+    ["/pre-vote", {}],
+    ["/vote", { is_pre_vote: true }],
+  ])("at %s with %j are ignored", (route, more) => {
+    const wire = play(route, more)(new Wire());
+    expect([wire.verdict.validity, wire.leftOut.includes("one vote per term")]).toEqual(["valid", false]);
+  });
+
+  it.each([
+    ["/probe", {}],
+    ["/vote", { dry: true }],
+    ["/vote", { mode: "trial" }],
+  ])("at %s with %j need a line", (route, more) => {
+    expect(settled("one vote per term", play(route, more)).anomalies).toEqual([]);
+  });
+
+  it("end a leadership", () => {
+    const wire = new Wire().elect("ab", 1).post("ab", "/prevote", { term: 2, ...VOTE });
+    expect(wire.observer.roles.termLedBy("a")).toBeUndefined();
+  });
+});
+
+describe("a reply", () => {
+  it("that is named by its outcome", () => {
+    const wire = settled("commit by a majority", (each) =>
+      campaign(each, "bc")
+        .append("ab", 0)
+        .post("ba", "/message", { type: "AppendEntriesRejected", term: 1, prevLogIndex: 0 })
+        .post("ba", "/message", { type: "AppendEntriesAccepted", term: 1 })
+        .append("ac", 1),
+    );
+    expect(wire.anomalies).toEqual([]);
+    expect(wire.post("ab", "/append", { ...SECOND, leaderCommit: 2 }).anomalies).toEqual([
+      "commit without a majority",
+    ]);
+  });
+
+  it("that comes after a sync, as a message of its own", () => {
+    const play = (wire: Wire): Wire =>
+      wire.elect("ab", 1).append("ab", 0).post("ba", "/x", { type: "Flushed", term: 1 }).append("ab", 1);
+    expect(settled("commit by a majority", play).anomalies).toEqual([]);
+  });
+
+  it("that may acknowledge a part of its batch", () => {
+    const play = (durable: number) => (wire: Wire) =>
+      wire
+        .elect("ab", 1)
+        .append("ab", 0, { ...OK, durable })
+        .post("bc", "/vote", { term: 2, ...VOTE });
+    expect(settled("acknowledged entries survive", play(0)).anomalies).toEqual([]);
+    expect(play(1)(new Wire()).anomalies).toEqual(["acknowledged entry lost"]);
+  });
+
+  it("that refuses without a reason", () => {
+    const play = (wire: Wire): Wire =>
+      wire
+        .elect("ab", 1)
+        .append("ab", 0, OK)
+        .post("ab", "/append", SECOND, { term: 1, success: false })
+        .append("ab", 0, OK);
+    expect(settled("acknowledged entries survive", play).anomalies).toEqual(["acknowledged entry lost"]);
+    expect(play(new Wire({ fields: { conflict: () => false } })).verdict.notCompared).toBeUndefined();
+  });
+
+  it("that follows a receipt with the same field", () => {
+    const wire = new Wire({ fields: { voteGranted: "ok" } });
+    for (const link of ["ac", "bc"]) wire.post(link, "/raft", { term: 1, ...VOTE }, { ok: true });
+    expect(wire.post("ca", "/raft", { term: 1, ok: true }).append("ac", 0).verdict.validity).toBe("valid");
+  });
+});
+
+it.each<[string, string, object]>([
+  ["a forwarded proposal", "ba", { entries: [{ command: "x" }], leaderId: "a" }],
+  ["a request to catch up", "ba", { prevLogIndex: 3, prevLogTerm: 1 }],
+  ["a follower's heartbeat", "bc", { type: "heartbeat", leaderId: "a" }],
+  ["a relayed request", "bc", { ...BEAT, leaderId: "a" }],
+  ["a transfer", "ab", { type: "TimeoutNow", lastLogIndex: 0, lastLogTerm: 0 }],
+])("%s makes no second leader", (_, link, message) => {
+  const wire = campaign(new Wire(), "bc").post("ab", "/raft", { term: 1, ...BEAT, leaderId: "a" });
+  expect(wire.post(link, "/raft", { term: 1, ...message }).anomalies).toEqual([]);
+  expect(wire.leftOut).not.toContain("one vote per term");
+  expect(wire.post("bc", "/raft", { term: 1, ...BEAT, leaderId: "b" }).anomalies).toEqual([
+    "two leaders of a term",
+  ]);
+});
+
+it("leaders that are ordered by term and id", () => {
+  const wire = settled("Raft's rules", (each) => {
+    for (const [node_id, link] of ["ac", "bc"].entries()) {
+      const vote = { leader_id: { term: 1, node_id } };
+      each
+        .post(link, "/raft-vote", { vote }, { vote, vote_granted: true })
+        .post(link, "/raft-append", { vote, entries: [] });
+    }
+  });
+  expect(wire.anomalies).toEqual([]);
+});
+
+it("a first heartbeat does not hide the entries that all nodes began with", () => {
+  const wire = new Wire().post("ab", "/vote", { term: 1, ...VOTE, lastLogIndex: 3, lastLogTerm: 1 }, YES);
+  wire
+    .post("ab", "/append", { term: 1, leaderId: "a" }, OK)
+    .post("ab", "/append", { ...SECOND, prevLogIndex: 3, leaderCommit: 3 });
+  expect([wire.anomalies, wire.leftOut]).toEqual([[], []]);
+});
+
+describe("a majority", () => {
+  const commit = (wire: Wire): Wire => wire.append("ab", 0, OK).append("ab", 1);
+
+  it.each<[string, string, (wire: Wire) => unknown]>([
+    ["learners", "abcde", (wire) => commit(campaign(wire, "bcde", "bc"))],
+    ["an even number of nodes", "abcd", (wire) => commit(campaign(wire, "bcd"))],
+    [
+      "changes that nobody requested",
+      "abcde",
+      (wire) =>
+        commit(
+          campaign(wire, "bcde")
+            .append("ab", 0)
+            .post("ab", "/append", { ...SECOND, entries: [{ term: 1, voters: ["a", "b"] }] }),
+        ),
+    ],
+  ])("is unknown with %s", (_, nodes, play) => {
+    expect(settled("commit by a majority", play, nodes).anomalies).toEqual(["commit without a majority"]);
+  });
+
+  it.each([
+    ["e", ["commit without a majority"]],
+    ["de", []],
+  ])("follows the removal of %s", (removed, anomalies) => {
+    const wire = campaign(new Wire({}, "", "abcde"), "bcde");
+    for (const node of removed) wire.observer.membership(node, false);
+    expect(commit(wire).anomalies).toEqual(anomalies);
+  });
+});
+
+it("the rules outlast the wipe of a removed node, until it acts against what it forgot", () => {
+  const wiped = (): Wire => {
+    const wire = campaign(new Wire(), "bc").append("ab", 0, OK).append("ab", 1);
+    wire.observer.membership("b", false);
+    wire.observer.ended("b");
+    wire.observer.wiped("b");
+    return wire.post("ba", "/vote", { term: 1, ...VOTE });
+  };
+  expect(wiped().post("ac", "/append", { ...SECOND, leaderCommit: 2 }).anomalies).toEqual([
+    "commit without a majority",
+  ]);
+  const wire = wiped().elect("cb", 2);
+  expect([wire.anomalies, wire.leftOut]).toEqual([[], [expect.stringContaining("wiped node")]]);
+});
+
+it.each<[string, (wire: Wire, snapshot: object) => unknown]>([
+  [
+    "in chunks",
+    (wire, snapshot) =>
+      [0, 1, 2].map((offset) =>
+        wire.post("ab", "/snapshot", { ...snapshot, offset, done: offset === 2 }, { term: 1 }),
+      ),
+  ],
+  [
+    "one-way",
+    (wire, snapshot) => wire.post("ab", "/", snapshot).post("ba", "/", { type: "SnapshotReply", term: 1 }),
+  ],
+  [
+    "acknowledged like entries",
+    (wire, snapshot) => wire.post("ab", "/", snapshot).post("ba", "/", { ...OK, matchIndex: 9 }),
+  ],
+])("a snapshot that is %s gives each event once", (_, send) => {
+  const wire = new Wire().elect("ab", 1);
+  send(wire, { term: 1, lastIncludedIndex: 9 });
+  expect(wire.events.filter(({ kind }) => kind.startsWith("snapshot"))).toMatchObject([
+    { node: "a", kind: "snapshot-sent", detail: { to: "b", index: 9 } },
+    { node: "b", kind: "snapshot-restored", detail: { index: 9 } },
+  ]);
+});
