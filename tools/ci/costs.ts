@@ -13,6 +13,7 @@ export const STEPS: readonly string[] = ["lint", "types", "unit", "zoo"];
 export const DOWNLOADS: readonly string[] = [
   "compose",
   "daemons",
+  "emulators",
   "etcd35",
   "etcdnew",
   "gallery",

@@ -131,7 +131,9 @@ export function createProcess(
   });
 }
 
-let glibc: object | undefined;
+/** A machine without Linux shows that of Debian 12. */
+let glibc: object | undefined =
+  process.platform === "linux" ? undefined : { glibcVersionRuntime: "2.36", glibcVersionCompiler: "2.28" };
 
 /** Only the part that tells glibc from musl, which packages read to pick the build of an addon. */
 function report(guest: Guest): object {

@@ -4,6 +4,7 @@ import zlib from "node:zlib";
 import { intercept, type Method, wrap } from "../current.ts";
 import { unwatched } from "../watchdog.ts";
 import { bytesOf, POOL_TIME } from "./crypto.ts";
+import { OWNER } from "./tcp.ts";
 
 interface CompressionHandle {
   writeSync: Method;
@@ -24,6 +25,7 @@ export function patchCompute(): void {
     const sample = new (Reflect.get(zlib, name))() as zlib.Gzip & { readonly _handle: object };
     const prototype = Object.getPrototypeOf(sample._handle) as CompressionHandle;
     sample.close();
+    if (name === "Gzip" && process.platform !== "linux") patchGzipHeader(prototype);
     wrap(
       prototype,
       "init",
@@ -66,4 +68,15 @@ export function patchCompute(): void {
   });
   for (const name of ["compileStreaming", "instantiateStreaming"])
     intercept(wasm, name, (loop) => loop.refuse(`WebAssembly.${name}`, "compile the bytes of the response"));
+}
+
+/** The tenth byte of gzip names the operating system, where 3 is Unix. Checksums and ETags depend on it. */
+function patchGzipHeader(prototype: CompressionHandle): void {
+  const begun = new WeakSet<object>();
+  intercept(prototype, "writeSync", function (_, args, real) {
+    real.apply(this, args);
+    const [output, offset] = args.slice(4) as [Buffer, number];
+    if (!begun.has(this) && Reflect.get(this, OWNER) instanceof Object(zlib).Gzip) output[offset + 9] = 3;
+    begun.add(this);
+  });
 }

@@ -13,7 +13,10 @@ it("replay says when a run came from another build", async () => {
   expect(await replay("store/register/2025-01-31-040000-seed7")).toContain("another build");
   await faultline(["run", "-c", "plan.yaml"], home);
   expect(await replay()).not.toContain("another build");
-  writeFileSync(join(home, "store/latest/build.json"), '{ "version": "0.0.9", "hash": "abc" }');
+  const build = join(home, "store/latest/build.json");
+  writeFileSync(build, readFileSync(build, "utf8").replace(process.versions.node, "18.0.0"));
+  expect(await replay()).toMatch(/^IDENTICAL.*made with Node 18\.0\.0 \S+; this is Node/s);
+  writeFileSync(build, '{ "version": "0.0.9", "hash": "abc" }');
   expect(await replay()).toMatch(/^IDENTICAL.*another build, 0\.0\.9 \(abc\)/s);
 });
 

@@ -1,0 +1,1 @@
+module.exports = require(require("node:path").join(__dirname, "package.json")).config;
