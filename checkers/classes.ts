@@ -66,6 +66,7 @@ const CLASSES: { readonly [standard: string]: readonly string[] } = {
     "permission bypass by put in transaction",
     "permission bypass by lease request",
     "permission bypass by maintenance request",
+    "permission bypass by deleted user",
     "permission bypass under alarm",
     "permission bypass by watch",
     "forbidden act",

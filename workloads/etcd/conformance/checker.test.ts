@@ -101,9 +101,52 @@ const probed = (node: string, memberId: string): Line => ({
 });
 const COMPACT = { kind: "compact", revision: 1 } as const;
 const DELETE = { kind: "delete-range", key: "b" } as const;
+const COMPACTED_THRICE = [
+  ...[2, 3, 4, 5, 6, 7].map((revision) => served(put("k"), revision)),
+  ...[2, 4, 6].map((revision) => served({ kind: "compact", revision }, 7)),
+];
+const hashed = (revision: number, compactRevision: number) =>
+  served({ kind: "hash-kv", revision }, 7, { hash: 1, compactRevision });
+const LEASED = [granted("1"), served(put("a", { lease: "1" }), 2)];
+const KEYS = get("a", { keysOnly: true });
+const keyWith = (fields: object) => page({ ...kv("a", 2), value: "", ...fields });
+const WITHOUT_ANN = [...AUTH, served({ kind: "user-delete", name: "ann" }, 1)];
 
 describe.each<[anomaly: string, before: Line[], right: Line, wrong: Line]>([
   ["wrong response header", [...TWO, probed("n1", "7")], probed("n2", "8"), probed("n2", "7")],
+  ["stale hash", COMPACTED_THRICE, hashed(6, 4), hashed(7, 4)],
+  ["stale hash", COMPACTED_THRICE, hashed(0, 6), hashed(0, 0)],
+  ["unavailable revision served", COMPACTED_THRICE, hashed(4, 2), hashed(4, 6)],
+  [
+    "wrong lease in keys-only range",
+    LEASED,
+    served(KEYS, 2, keyWith({ lease: "1" })),
+    served(KEYS, 2, keyWith({})),
+  ],
+  [
+    "wrong lease in keys-only range",
+    LEASED,
+    served(txn(KEYS), 2, did(keyWith({ lease: "1" }))),
+    served(txn(KEYS), 2, did(keyWith({}))),
+  ],
+  [
+    "wrong key-value response",
+    LEASED,
+    served(KEYS, 2, keyWith({ lease: "1" })),
+    served(KEYS, 2, keyWith({ version: 2 })),
+  ],
+  [
+    "permission bypass by deleted user",
+    WITHOUT_ANN,
+    refused(COMPACT, error.USER_NOT_FOUND, "ann"),
+    served(grant("1"), 1, { id: "1", ttl: 1e6 }, "ann"),
+  ],
+  [
+    "permission bypass under alarm",
+    [...AUTH, NO_SPACE],
+    refused(txn(txn(get("c"))), error.DENIED, "ann"),
+    served(txn(txn(get("c"))), 1, did(did(page())), "ann"),
+  ],
   ["wrong revision", [], served(put("a"), 2), served(put("a"), 3)],
   ["stale response", TWO, served(get("c"), 3, page()), served(get("c"), 2, page())],
   [

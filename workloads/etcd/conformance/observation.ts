@@ -1,5 +1,5 @@
 /** Compares one completed operation with one state of the model, and names what is wrong with it. */
-import type { WatchCreateRequest, WatchEvent } from "../client/request.ts";
+import type { ResponseOp, WatchCreateRequest, WatchEvent } from "../client/request.ts";
 import { difference, show } from "./difference.ts";
 import * as error from "./model/errors.ts";
 import { keyOf, type LockRequest, ownerOf } from "./model/locks.ts";
@@ -10,6 +10,7 @@ import { eventsOwed, intervalOf, isInvalid, startOf } from "./model/watches.ts";
 import {
   type ApiRequest,
   mayWrite,
+  NOBODY,
   type Refusal,
   type Reply,
   type Served,
@@ -71,7 +72,28 @@ export function compareReply(
   if (wrong === undefined) return { after };
   if (wrongRevision && reply.revision < revision && !mayWrite(request))
     return found("stale response", wrong, state);
-  return wrongRevision ? found("wrong revision", wrong) : wrongResponse(request, wrong);
+  if (wrongRevision) return found("wrong revision", wrong);
+  if (request.kind === "hash-kv") return found("stale hash", wrong, after);
+  if (serviceOf(request) === "kv") {
+    const [actual, expected] = [reply.response, response].map((one) =>
+      withoutKeysOnlyLeases(request, one as ResponseOp),
+    );
+    if (difference(actual, expected, "") === undefined)
+      return found("wrong lease in keys-only range", wrong, after);
+  }
+  return wrongResponse(request, wrong);
+}
+
+/** The response without the leases in its ranges of keys only, as etcd 3.7 gives it (etcd-io/etcd#22209). */
+function withoutKeysOnlyLeases(request: ApiRequest | undefined, response: ResponseOp): ResponseOp {
+  if (request?.kind === "range" && request.keysOnly === true && response.kind === "range")
+    return { ...response, kvs: response.kvs.map((kv) => ({ ...kv, lease: "0" })) };
+  if (request?.kind !== "txn" || response.kind !== "txn") return response;
+  const branch = response.succeeded ? request.success : request.failure;
+  return {
+    ...response,
+    responses: response.responses.map((one, i) => withoutKeysOnlyLeases(branch[i], one)),
+  };
 }
 
 function wrongResponse(request: ApiRequest, detail: string): Comparison {
@@ -159,6 +181,9 @@ export function accepted(
 
 function bypass(state: State, request: ApiRequest, user: string, detail: string): Comparison {
   const service = serviceOf(request);
+  // An alarm lifts all checks of a transaction, also in releases that have fixed the next two bugs.
+  if (request.kind === "txn" && state.alarms.length > 0)
+    return found("permission bypass under alarm", detail);
   if (request.kind === "txn" && !refusedFlat(state, request, user, error.DENIED))
     return found("permission bypass in nested transaction", detail);
   if (request.kind === "txn" && !refusedFlat(state, withPlainPuts(request), user, error.DENIED))
@@ -167,7 +192,10 @@ function bypass(state: State, request: ApiRequest, user: string, detail: string)
     return found("permission bypass by maintenance request", detail);
   // To revoke a lease that has keys is to delete them, which every release of etcd checks.
   const deletes = request.kind === "lease-revoke" && keysOf(state, request.id).length > 0;
-  if (service === "lease" && !deletes) return found("permission bypass by lease request", detail);
+  if (service === "lease" && !deletes)
+    return user === NOBODY || state.users.has(user)
+      ? found("permission bypass by lease request", detail)
+      : found("permission bypass by deleted user", detail);
   return state.alarms.length > 0
     ? found("permission bypass under alarm", detail)
     : found("permission bypass", detail);

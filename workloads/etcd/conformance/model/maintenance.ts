@@ -59,6 +59,10 @@ export function runMaintenance(
     case "hash-kv": {
       const { revision = 0 } = request;
       errors.require(revision > head.revision, error.FUTURE_REVISION);
+      // From 3.5 on, etcd keeps the hash that it took at each recent compaction, with the compaction before that one.
+      // Faults compact too, so the model does not know all such revisions.
+      const isKept = revision > 0 && revision <= compacted && (seen.compactRevision ?? revision) < revision;
+      if (isKept) return [state, {}];
       errors.require(revision > 0 && revision < compacted, error.COMPACTED);
       errors.allow(revision > 0 && revision === compacted, error.COMPACTED);
       // A fault may have compacted further.

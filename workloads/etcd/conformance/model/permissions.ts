@@ -1,7 +1,7 @@
 /** Who may do what while authentication is on, as in the newest releases of etcd. */
 import type { RequestOp } from "../../client/request.ts";
-import { type ApiRequest, ROOT } from "../signature.ts";
-import { AUTH_FAILED, DENIED, type Errors, USER_EMPTY } from "./errors.ts";
+import { type ApiRequest, NOBODY, ROOT } from "../signature.ts";
+import { AUTH_FAILED, DENIED, type Errors, USER_EMPTY, USER_NOT_FOUND } from "./errors.ts";
 import { endOf, type Interval, isEmpty, keysOf, type State } from "./state.ts";
 
 export type Access = "read" | "write";
@@ -23,8 +23,9 @@ export class Permissions {
   check(request: ApiRequest): void {
     if (this.#unrestricted) return;
     const known = this.#state.users.has(this.#user);
-    // A user that does not exist has no token, and cannot get one.
+    // A user that does not exist cannot get a token, but a JSON Web Token outlives its user.
     this.#errors.allow(!known, DENIED, USER_EMPTY, AUTH_FAILED);
+    this.#errors.allow(!known && this.#user !== NOBODY, USER_NOT_FOUND);
     switch (request.kind) {
       case "range":
       case "put":
