@@ -26,9 +26,25 @@ on() {
   ETCDCTL_API=3 etcdctl --endpoints "$net.$1:23790" --dial-timeout 30s --command-timeout 30s "${@:2}" 2>&1
 }
 
-# post MEMBER PATH JSON: a request that etcdctl cannot make. Keys and values are in base64.
+# post MEMBER PATH JSON [CURL_FLAGS]: a request that etcdctl cannot make. Keys and values are in base64.
 post() {
-  curl --silent --noproxy '*' --max-time 30 "http://$net.$1:23790/v3/$2" --data "$3"
+  curl --silent --noproxy '*' --max-time 30 "http://$net.$1:23790/v3/$2" --data "${@:3}"
+}
+
+# enable_auth [PERMISSION KEY]: adds the users root and ann, whose password is "secret". Ann gets that permission.
+enable_auth() {
+  on 1 user add root:secret
+  on 1 user grant-role root root
+  on 1 user add ann:secret
+  on 1 role add staff
+  on 1 user grant-role ann staff
+  [ $# -eq 0 ] || on 1 role grant-permission staff "$@"
+  on 1 auth enable
+}
+
+# token_of USER: a new token, for the header Authorization.
+token_of() {
+  post 1 auth/authenticate "{\"name\": \"$1\", \"password\": \"secret\"}" | sed 's/.*"token": *"\([^"]*\).*/\1/'
 }
 
 # crash MEMBER: the line with which it panicked, if it does within ten seconds.

@@ -13,6 +13,7 @@ const knownIn = (version) => {
 it.each([
   ["3.4.23", "watches: watch: event behind a bookmark", true],
   ["3.4.25", "watches: watch: event behind a bookmark", false],
+  ["3.4.24", "watches: watch: duplicate event", true],
   ["3.5.9", "compactions: watch: missed event", true],
   ["3.5.9", "watches: watch: missed event", false],
   ["3.6.0", "compactions: watch: missed event", false],

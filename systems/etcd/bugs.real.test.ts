@@ -1,18 +1,25 @@
-/** The scripts of examples/etcd-bugs show their bugs on the installed etcd. */
+/** The scripts of examples/etcd-bugs show their bugs on the versions that the manual names, and on no other. */
 import { execFile } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { listedBugs } from "./testing/listed-bugs.ts";
+import { newestEtcd } from "./testing/newest-version.ts";
 import { versionOf } from "./versions.ts";
 
 const folder = fileURLToPath(new URL("../../examples/etcd-bugs", import.meta.url));
-const absent = versionOf("etcd").startsWith("3.4") ? ["false-corruption.sh"] : [];
-const scripts = readdirSync(folder).filter(
-  (name) => name.endsWith(".sh") && name !== "cluster.sh" && !absent.includes(name),
-);
+const scripts = readdirSync(folder).filter((name) => name.endsWith(".sh") && name !== "cluster.sh");
 
-it.concurrent.each(scripts)("%s", async (script) => {
-  await expect(promisify(execFile)(join(folder, script))).resolves.toMatchObject({ stderr: "" });
+describe.each([
+  ["installed", "etcd"],
+  ["newest", newestEtcd],
+])("the %s etcd", (_, ETCD) => {
+  it.skipIf(ETCD === undefined).concurrent.each(scripts)("%s", async (script) => {
+    const { isPresent } = listedBugs(versionOf(ETCD)).find((bug) => bug.script === script);
+    const ran = promisify(execFile)(join(folder, script), { env: { ...process.env, ETCD } });
+    const { code = 0, stdout, stderr } = await ran.catch((error) => error);
+    expect({ code, stderr }, stdout).toEqual({ code: isPresent ? 0 : 1, stderr: "" });
+  });
 });

@@ -17,7 +17,7 @@ const BUGS: readonly KnownBug[] = [
     needs: "watches",
     fixed: ["3.4.25", "3.5.8"],
   },
-  { finding: "watch: duplicate event", reference: 15274, needs: "watches", fixed: ["3.4.24", "3.5.8"] },
+  { finding: "watch: duplicate event", reference: 15271, needs: "watches", fixed: ["3.4.25", "3.5.8"] },
   {
     finding: "watch: bookmark before the start",
     reference: 20221,

@@ -4,6 +4,7 @@ import type { PlanInput, ScriptedCall } from "../../core/plan.ts";
 import { builtins } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 import { serverBugs } from "../raftkv/bugs/server.ts";
+import { newestEtcd } from "./testing/newest-version.ts";
 
 const polls = (f: string, from: number, until: number, thread = 2): ScriptedCall[] =>
   Array.from({ length: 5 * (until - from) }, (_, i) => ({ at: from + i / 5, thread, f, value: null }));
@@ -54,6 +55,14 @@ describe.concurrent("lapse", () => {
   it.each(["raftkv", "etcd"])("sees everything lapse on %s", async (system) => {
     const script = [...polls("token", 0, 6), ...polls("history", 0, 6)];
     const verdict = await check({ system }, [...script, ...leaderless(5)]);
+    expect(verdict?.reason).toMatch(/^nothing wrong|short of CPU/);
+  });
+
+  it.skipIf(newestEtcd === undefined)("sees streams end on an etcd whose status needs a login", async () => {
+    const plan = { system: "etcd", etcd: { binary: newestEtcd } };
+    const verdict = await check(plan, [...polls("token", 0, 6), ...leaderless(5)], {
+      checks: ["streams", "token"],
+    });
     expect(verdict?.reason).toMatch(/^nothing wrong|short of CPU/);
   });
 

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { program } from "../../../cluster/installation.ts";
+import { newestEtcd } from "../../../systems/etcd/testing/newest-version.ts";
 import { etcd35 } from "../../../systems/etcd/testing/second-version.ts";
 import { httpCases } from "./cases/http.ts";
 import { tlsCases } from "./cases/tls.ts";
@@ -82,3 +83,21 @@ it("the built-in server is a side, with TLS and without", async () => {
     await server.stop();
   }
 });
+
+it.skipIf(newestEtcd === undefined)(
+  "the built-in server differs from the newest etcd only as its manual says",
+  async () => {
+    const bugsOfEtcd =
+      /^(Txn with a range at a negative|Txn that puts a key, and deletes all|nested Txn that puts under|Range with an unknown sort|Watch of all keys from a permitted)/;
+    const listed = [
+      bugsOfEtcd,
+      /^(Compact|Lease(Grant|KeepAlive|Leases)|Status|MemberList|listing alarms|HashKV|Defragment|Snapshot) (without a token|by a user without)/,
+      /^(Status|HashKV|HashKV at the compact revision|Watch from a compacted revision)$/,
+      /^(GET \/metrics|POST \/v3\/kv\/range without a key|handshake with ECDHE-ECDSA-AES128-SHA256)$/,
+    ];
+    const sides = sidesOf(["raftkv", newestEtcd], {});
+    const { differences, notCompared } = await compareVersions(sides, { seed: 0, sequences: 2, seconds: 0 });
+    expect(differences.filter(({ request }) => !listed.some((pattern) => pattern.test(request)))).toEqual([]);
+    expect(notCompared).toEqual([]);
+  },
+);

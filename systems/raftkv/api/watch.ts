@@ -3,7 +3,7 @@ import type { WatchResponse } from "../../../workloads/etcd/client/api.ts";
 import type { WatchCreateRequest, WatchEvent } from "../../../workloads/etcd/client/request.ts";
 import { toBytes } from "../../etcd/protocol/bytes.ts";
 import type * as pb from "../../etcd/protocol/generated/rpc.ts";
-import { DUPLICATE_WATCH } from "../kv/errors.ts";
+import { DUPLICATE_WATCH, ErrCompacted } from "../kv/errors.ts";
 import { FROM_KEY } from "../kv/interval.ts";
 import { fromHeader } from "./convert.ts";
 import type { MemberClient, MemberConnection } from "./member.ts";
@@ -95,6 +95,10 @@ class WatchStream {
   }
 
   #create(request: pb.WatchCreateRequest): void {
+    if (request.startRevision < 0n) {
+      this.#refuse(ErrCompacted.message);
+      return;
+    }
     const { key, rangeEnd } = intervalOf(request);
     if (rangeEnd !== "" && rangeEnd !== FROM_KEY && key >= rangeEnd) {
       this.#refuse("mvcc: watcher range is empty");
