@@ -122,6 +122,8 @@ const real = [
     "launch",
     "node-paths",
     ...["inputs", "results", "store"].map((file) => `prepared/${file}`),
+    "image/tree",
+    "start/files",
     "start/packages",
     "start/relative-paths",
     "start/stores",

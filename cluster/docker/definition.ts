@@ -44,6 +44,8 @@ export interface Image {
 /** A compose file whose services are the nodes. */
 export interface Compose {
   readonly file: Location;
+  /** A second file that is merged into the first, such as `compose.override.yaml`. */
+  readonly override?: Location;
   /** The services that become n1, n2, …; by default all. The others run beside them, and no fault hits them. */
   readonly nodes?: readonly string[];
   /** Variables for the file, which override the environment and `.env`. */

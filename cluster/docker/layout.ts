@@ -37,6 +37,7 @@ const ImageFields = z.strictObject({
 
 const ComposeFields = z.strictObject({
   file: Existing,
+  override: Existing.optional(),
   nodes: z.array(z.string()).min(1).optional(),
   env: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).optional()).default({}),
 });

@@ -11,10 +11,18 @@ import { UsageError } from "../../core/usage-error.ts";
 import { textOf } from "../files.ts";
 import { addressesOf, portsAt, serviceAt, servicesOf } from "../services/services.ts";
 import { requireOrder } from "./layout.ts";
-import type { NodeContext, NumberedPeer, Peer, RealSystem, ServiceNodeContext } from "./program.ts";
+import type { NodeContext, NumberedPeer, Peer, Program, RealSystem, ServiceNodeContext } from "./program.ts";
 import { type Job, stepsOf } from "./start/job.ts";
 import { withOwnNetwork } from "./start/localhost.ts";
-import { commandsOf, inProject, jobOf, type Project, readsPwd } from "./start/project.ts";
+import {
+  commandsOf,
+  type ImagePlace,
+  inImage,
+  inProject,
+  jobOf,
+  type Project,
+  readsPwd,
+} from "./start/project.ts";
 import { withWorkingDirectory } from "./start/working-directory.ts";
 import { planOfNode } from "./versions.ts";
 
@@ -69,6 +77,10 @@ export const ProgramFields = z.strictObject({
     .optional()
     .describe("the working directory: the node's own view of the project, or its bare directory"),
 });
+
+/** The key of a field that only the services of a compose file have, and that no definition can write. */
+export const IN_IMAGE: unique symbol = Symbol.for("faultline.inImage");
+export type ProgramInImage = Program & { readonly [IN_IMAGE]?: ImagePlace };
 
 /** A `Program` whose `command` is among its `commands`. These are empty where an image's own command is meant. */
 export type Launch = Readonly<Omit<z.output<typeof ProgramFields>, "command" | "prepare">> & {
@@ -179,10 +191,13 @@ export function launchOf(
   const launch = { ...rest, commands: command === undefined ? commands : [command, ...commands] };
   // A container of an image of its own does not see the tester's files.
   const isForeign = backend === "docker" && ("image" in definition || "compose" in definition);
+  const image = (program as ProgramInImage)[IN_IMAGE];
   try {
     let fitted: Launch = isForeign
       ? launch
-      : withWorkingDirectory(inProject(launch, plan), plan, spec.directory);
+      : image
+        ? inImage(launch, plan, image)
+        : withWorkingDirectory(inProject(launch, plan), plan, spec.directory);
     if (plan.place === "simulated" && fitted.project === undefined && commandsOf(launch).some(readsPwd))
       fitted = inProject({ ...launch, worksIn: "directory" }, plan);
     noteSecrets(fitted);

@@ -52,7 +52,7 @@ function entriesOf(scope: Partial<Scope>): Entry[] {
       ),
     );
   const [open, others] = [those(({ remedy }) => remedy), those(({ remedy }) => !remedy)];
-  const fixed = scope.notTried?.find(({ isFixed }) => isFixed);
+  const fixed = scope.notTried?.find(({ isFixed, remedy }) => isFixed && remedy);
   const bounds =
     fixed && entryOf("not tried", [{ ...fixed, what: "larger cases", why: "beyond fixed bounds" }]);
   const kinds = kindsOf(scope.checked);

@@ -1,13 +1,17 @@
 /** Lets a backend run a project as it is laid out: from its compose file, and after its build. */
 
-import { buildStepsOf, EMPTY } from "../../cluster/docker/compose/dockerfile.ts";
-import { imageOf, portsOfService, programOfService } from "../../cluster/docker/compose/programs.ts";
+import { basename } from "node:path";
+import { imageOf } from "../../cluster/docker/compose/container.ts";
+import { omissionsOf } from "../../cluster/docker/compose/omissions.ts";
+import { portsOfService, programOfService } from "../../cluster/docker/compose/programs.ts";
+import { buildStepsOf } from "../../cluster/docker/dockerfile/image.ts";
 import { uniformLayout } from "../../cluster/docker/layout.ts";
-import type { Layout } from "../../cluster/docker/service.ts";
+import type { Layout, Service } from "../../cluster/docker/service.ts";
 import type { NodeContext, Program } from "../../cluster/services/program.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { Backend } from "../../core/backend.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
+import type { Omission } from "../../core/scope.ts";
 import { completePlan } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
@@ -65,38 +69,68 @@ function obstacleOf(system: SystemDefinition): string | undefined {
 
 const composed = new WeakMap<SystemDefinition, SystemDefinition>();
 
-/** What the output says if a backend without containers leaves out a part of the compose file. */
+const layouts = new WeakMap<Plan, readonly [compose: unknown, layout: Layout]>();
+
+/** The files are read once for each plan. Throws UsageError. */
+function layoutFor(system: SystemDefinition, plan: Plan): Layout {
+  const [compose, known] = layouts.get(plan) ?? [];
+  const layout = (compose === system.compose && known) || uniformLayout(system, plan);
+  layouts.set(plan, [system.compose, layout]);
+  return layout;
+}
+
+/** What the output says, also after a failed boot, if the nodes may lack a file or run an old build. */
 export function remarksOnCompose(system: SystemDefinition, plan: Plan): string[] {
   if (plan.place === "docker" || !isComposed(system)) return [];
   const remarks = (): string[] => {
-    const layout = uniformLayout(system, plan);
+    const layout = layoutFor(system, plan);
     const helpers = layout.helpers.map(({ hostname }) => hostname);
-    const [step] = system.build ? [] : layout.nodes.flatMap((node) => buildStepsOf(imageOf(node, layout)));
+    const images = layout.nodes.map((node) => imageOf(node, layout));
+    const [step] = system.build ? [] : images.flatMap(buildStepsOf);
+    const missing = images.flatMap(({ skipped }) => skipped).find(({ why }) => why === "missing");
     return [
       ...(helpers.length > 0 ? [`only --place docker runs ${helpers.join(", ")}`] : []),
       ...(step
         ? [`skipped ${step.line} of the Dockerfile: build again after a change, or give the system a build`]
         : []),
+      ...(missing ? [`${missing.text} found nothing: build the project, or check .dockerignore`] : []),
     ];
   };
   return unlessThrown(remarks, []).map((text) => `${system.name}: ${text}`);
 }
 
+/** What a verdict does not cover of the compose file. What is wrong with the file is reported when the run is checked. */
+export function notTriedOfCompose(system: SystemDefinition, plan: Plan): Omission[] {
+  const omissions = (): Omission[] => {
+    const layout = layoutFor(system, plan);
+    const file = layout.unmerged && basename(layout.unmerged);
+    return [
+      ...(file ? [{ what: file, why: "not merged", remedy: `compose: { file, override: "${file}" }` }] : []),
+      ...(plan.place === "docker" ? [] : omissionsOf(layout, plan.place === "simulated")),
+    ];
+  };
+  const isUsed = plan.place === "docker" ? system.compose !== undefined : isComposed(system);
+  return isUsed && plan.place !== "attached" ? unlessThrown(omissions, []) : [];
+}
+
 /** The system with a `program` for each service of its compose file, if it needs one. In a container, that only gives its ports and names. */
 export function withPrograms(system: SystemDefinition): SystemDefinition {
   if (!isComposed(system)) return system;
-  const layouts = new WeakMap<Plan, Layout>();
+  const programs = new WeakMap<Service, Program>();
   const program = ({ id, plan, backend }: NodeContext): Program => {
-    const layout = layouts.get(plan) ?? uniformLayout(system, plan);
-    layouts.set(plan, layout);
+    const layout = layoutFor(system, plan);
     const { length } = layout.nodes;
     const service = layout.nodes[id - 1];
     if (service === undefined || length !== plan.nodes)
       throw new UsageError(
         `the compose file of system ${system.name} has ${length} nodes, not ${plan.nodes}: say --nodes ${length}`,
       );
-    if (backend !== "docker") return programOfService(service, layout, plan.place === "simulated");
-    const image = unlessThrown(() => imageOf(service, layout), EMPTY);
+    if (backend !== "docker") {
+      const own = programs.get(service) ?? programOfService(service, layout, plan.place === "simulated");
+      programs.set(service, own);
+      return own;
+    }
+    const image = unlessThrown(() => imageOf(service, layout));
     return {
       ports: portsOfService(service, image).filter((port) => port > 0 && port < 2 ** 16),
       aliases: service.aliases.filter((name) => /^\w[\w.-]*$/.test(name)),

@@ -21,6 +21,7 @@ export function containerFields(here: string): { readonly Image: z.ZodType; read
   });
   const Compose = z.strictObject({
     file: Path.describe("the compose file"),
+    override: Path.optional().describe("a second file that is merged into the first"),
     nodes: z.array(z.string()).optional().describe("the services that are nodes"),
     env: z
       .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))

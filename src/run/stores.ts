@@ -1,4 +1,5 @@
 /** Recognises a user's replicated store, and reads what it declares. */
+
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { StoreTraits } from "../../core/runner/interfaces.ts";
@@ -6,6 +7,7 @@ import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
+import { notTriedOfCompose } from "../project/laid-out.ts";
 import { builtins } from "../registry.ts";
 
 /** How long the first election may take, unless the system has `bootTimeoutMs`. */
@@ -32,7 +34,8 @@ export function storeOf(
 }
 
 /** What a system that keeps nothing on disk is spared, and whether its protocol goes unchecked. */
-export function scopeOfStore({ durable, protocol }: SystemDefinition, { place, nodes }: Plan): Omissions {
+export function scopeOfStore(system: SystemDefinition, plan: Plan): Omissions {
+  const [{ durable, protocol }, { place, nodes }] = [system, plan];
   const unseen =
     place !== simulatedBackend.name
       ? { why: `backend ${place} does not show the nodes' messages`, remedy: "--place simulated" }
@@ -42,6 +45,7 @@ export function scopeOfStore({ durable, protocol }: SystemDefinition, { place, n
       ? [{ what: "restarts and disk faults", why: "the system says durable: false" }]
       : []),
     ...(protocol && unseen ? [{ what: "Raft's rules", ...unseen }] : []),
+    ...notTriedOfCompose(system, plan),
   ];
   return notTried.length > 0 ? { notTried } : {};
 }

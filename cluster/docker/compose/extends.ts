@@ -28,7 +28,8 @@ export function extended(
   return merged("", withWholePaths(Object(inherited), dirname(source)), own);
 }
 
-function merged(key: string, below: unknown, above: unknown): unknown {
+/** `above` on top of `below`, as Compose merges the values of the field `key`. */
+export function merged(key: string, below: unknown, above: unknown): unknown {
   if (below === undefined || above === undefined) return above === undefined ? below : above;
   const [a, b] = [below, above].map((value) => longForm(key, value));
   if (Array.isArray(a) && Array.isArray(b) && !WHOLE.includes(key)) return [...new Set([...a, ...b])];

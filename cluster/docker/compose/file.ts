@@ -1,14 +1,14 @@
 /** Reads a compose file as Compose does: its variables, its YAML, and the services that extend others. */
 import fs from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { parseDocument, visit } from "yaml";
+import { isNode, isPair, parseDocument, visit } from "yaml";
 import type { z } from "zod";
 import { isObject } from "../../../core/history/json.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { readEnvFile } from "./env-file.ts";
-import { extended } from "./extends.ts";
+import { extended, merged } from "./extends.ts";
 import { FileFields } from "./fields.ts";
-import { type Table, withoutExtensions } from "./values.ts";
+import { pairsOf, type Table, withoutExtensions } from "./values.ts";
 import { interpolate, interpolateAll, type Variables } from "./variables.ts";
 
 export interface ComposeFile extends Pick<z.output<typeof FileFields>, "services" | "secrets" | "configs"> {
@@ -22,9 +22,9 @@ export interface ComposeFile extends Pick<z.output<typeof FileFields>, "services
 const MOST_ALIASES = 100_000;
 
 /** `given` overrides the environment, which overrides `.env` beside the file. Throws UsageError. */
-export function readCompose(file: string, given: Variables): ComposeFile {
+export function readCompose(file: string, given: Variables, override?: string): ComposeFile {
   const directory = dirname(file);
-  const document = readYaml(file);
+  const document = readMerged(file, override);
   const variables = variablesOf(directory, document, given);
   const whole = interpolateAll(document, variables) as Table;
   const servicesIn = (path: string): Table =>
@@ -59,10 +59,44 @@ function variablesOf(directory: string, { name }: Table, given: Variables): Vari
   return { COMPOSE_PROJECT_NAME: project.toLowerCase().replace(/[^\w-]|^[_-]+/g, ""), ...variables };
 }
 
-function readYaml(file: string): Table {
+/** The file that `docker compose` merges into this one without being asked, if there is one. */
+export function overrideOf(file: string): string | undefined {
+  if (!/^(docker-)?compose\.ya?ml$/.test(basename(file))) return undefined;
+  return ["compose", "docker-compose"]
+    .flatMap((name) => ["yml", "yaml"].map((ending) => join(dirname(file), `${name}.override.${ending}`)))
+    .find((path) => fs.existsSync(path));
+}
+
+/** The YAML of a file with that of its override on top, before any variable is filled in. */
+export function readMerged(file: string, override: string | undefined): Table {
+  if (override === undefined) return readYaml(file);
+  // Services may share a table by an anchor.
+  const below: Table = JSON.parse(JSON.stringify(readYaml(file)));
+  const drop = (keys: readonly string[]): void => {
+    const parent = keys.slice(0, -1).reduce((table, key) => {
+      if (Array.isArray(table[key])) table[key] = pairsOf(table[key]);
+      return Object(table[key]);
+    }, Object(below));
+    delete parent[keys.at(-1) ?? ""];
+  };
+  try {
+    return merged("", below, readYaml(override, drop)) as Table;
+  } catch (error) {
+    throw new UsageError(`${basename(override)}: ${(error as Error).message}`);
+  }
+}
+
+/** `drop` gets the keys that lead to each value with the tag `!reset` or `!override`. */
+function readYaml(file: string, drop?: (keys: readonly string[]) => void): Table {
   const document = parseDocument(fs.readFileSync(file, "utf8"), { merge: true, logLevel: "error" });
   if (document.errors[0] !== undefined) throw document.errors[0];
   visit(document, {
+    Pair(_, pair, above) {
+      const tag = isNode(pair.value) ? pair.value.tag : undefined;
+      if (drop === undefined || (tag !== "!reset" && tag !== "!override")) return undefined;
+      drop([...above, pair].flatMap((each) => (isPair(each) ? String(each.key) : [])));
+      return tag === "!reset" ? visit.REMOVE : undefined;
+    },
     Scalar(key, node) {
       if (key !== "key" && node.type === "PLAIN" && node.tag === undefined)
         node.value = integerOf(node.source ?? "") ?? node.value;

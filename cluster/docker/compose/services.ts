@@ -4,13 +4,14 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { Compose } from "../definition.ts";
 import type { Condition, Layout, Service } from "../service.ts";
 import type { ComposeService } from "./fields.ts";
-import { type ComposeFile, isActive, readCompose } from "./file.ts";
+import { type ComposeFile, isActive, overrideOf, readCompose } from "./file.ts";
 import { mountsOf } from "./mounts.ts";
 import { filled, settingsOf, sysctlsOf } from "./settings.ts";
 
 interface Source {
   /** Absolute. */
   readonly file: string;
+  readonly override?: string | undefined;
   readonly nodes?: readonly string[] | undefined;
   readonly env?: Compose["env"];
 }
@@ -28,7 +29,9 @@ export interface ComposedService {
 
 /** `named` gives, by service, the names of its nodes; without it they are n1, n2, … Throws UsageError. */
 export function composeLayout(source: Source, named?: Names): Layout {
-  return reading(source, (file) => arrange(file, named ? [...named.keys()] : source.nodes, named));
+  const layout = reading(source, (file) => arrange(file, named ? [...named.keys()] : source.nodes, named));
+  const unmerged = source.override === undefined && overrideOf(source.file);
+  return { ...layout, ...(unmerged && { unmerged }) };
 }
 
 /** The services that keep running, by name: a job that others wait for is none. Throws UsageError. */
@@ -64,12 +67,12 @@ export function composedServices(source: Source): ReadonlyMap<string, ComposedSe
 
 type Names = ReadonlyMap<string, readonly string[]>;
 
-function reading<Result>({ file, env = {} }: Source, use: (file: ComposeFile) => Result): Result {
+function reading<Result>({ file, override, env = {} }: Source, use: (file: ComposeFile) => Result): Result {
   const given = Object.entries(env).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, String(value)]],
   );
   try {
-    return use(readCompose(file, Object.fromEntries(given)));
+    return use(readCompose(file, Object.fromEntries(given), override));
   } catch (error) {
     // Also what the parser of YAML throws, and files that cannot be read.
     const [cause = ""] = (error as Error).message.split("\n");

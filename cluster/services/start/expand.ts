@@ -1,9 +1,9 @@
 /** Finds the programs that a command runs. */
-import { basename, resolve } from "node:path";
+import { basename } from "node:path";
 import { UsageError } from "../../../core/usage-error.ts";
-import { isFile, textOf } from "../../files.ts";
 import { isNodeCommand } from "../command.ts";
-import type { Job, Scope } from "./job.ts";
+import { isFile, programInImage, resolve, textOf } from "./files.ts";
+import { type Job, type Scope, variableOf } from "./job.ts";
 import { managerJob } from "./managers.ts";
 import { without } from "./options.ts";
 import { behindShim, installedProgram, interpreterOf } from "./packages.ts";
@@ -31,12 +31,14 @@ export function expand(command: readonly string[], around: Scope): Job {
     if (words[0] === "--run") return expand(["npm", "run", "--ignore-scripts", ...words.slice(1)], scope);
     return step([program, ...unwatched(words, around)]);
   }
-  const file = program.includes("/") ? resolve(scope.cwd, program) : installedProgram(program, scope.cwd);
+  const file = program.includes("/")
+    ? resolve(scope.cwd, program)
+    : (installedProgram(program, scope.cwd) ?? programInImage(program, variableOf(scope, "PATH"), scope.cwd));
   if (file === undefined || !isFile(file)) return step(command);
   const real = behindShim(file);
   const interpreter = interpreterOf(real);
   const script = [...interpreter.slice(1), real, ...words];
-  const job = SHELL.test(interpreter[0] ?? "") ? shellJob(script, scope) : undefined;
+  const job = SHELL.test(interpreter[0] ?? "") ? shellJob([...interpreter.slice(1), real === file && program.includes("/") ? program : real, ...words], scope) : undefined;
   const direct = isNodeCommand(interpreter) ? [interpreter[0] as string, ...script] : [file, ...words];
   return job ?? { ...step(direct), written: [name, ...words] };
 }

@@ -1,11 +1,11 @@
 /** What npm, pnpm and yarn would run. None of them has to be installed, and nothing is downloaded. */
-import { basename, join, resolve } from "node:path";
+import { basename } from "node:path";
 import { suggestion } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { isFile } from "../../files.ts";
 import { onPath } from "../../installation.ts";
 import { quoted } from "../../shell.ts";
 import { isNodeCommand } from "../command.ts";
+import { isFile, join, resolve } from "./files.ts";
 import { type Expand, type Job, joined, NOTHING, type Scope, withEnv } from "./job.ts";
 import { Options } from "./options.ts";
 import {

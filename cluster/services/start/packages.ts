@@ -1,9 +1,8 @@
 /** The packages of a project: their manifests, workspaces and installed programs. */
-import fs from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join, resolve } from "node:path";
+import { dirname } from "node:path";
 import { UsageError } from "../../../core/usage-error.ts";
-import { headOf, isFile, textOf } from "../../files.ts";
+import { foldersIn, isFile, isFolder, join, realPath, resolve, textOf } from "./files.ts";
 
 type Fields = { readonly [name: string]: unknown };
 
@@ -65,15 +64,12 @@ export function workspacesAt(cwd: string): { readonly root: string; readonly mem
 
 function foldersAt(folder: string, pattern: readonly string[]): string[] {
   const [first, ...rest] = pattern;
-  if (!fs.existsSync(`${folder}/`)) return [];
+  if (!isFolder(folder)) return [];
   if (first === undefined) return [folder];
   if (!first.includes("*")) return foldersAt(resolve(folder, first), rest);
-  const below = fs
-    .readdirSync(folder, { withFileTypes: true })
-    .filter(
-      (entry) => entry.isDirectory() && !/^(\.|node_modules$)/.test(entry.name) && matches(first, entry.name),
-    )
-    .flatMap(({ name }) => foldersAt(join(folder, name), first === "**" ? pattern : rest));
+  const below = foldersIn(folder)
+    .filter((name) => !/^(\.|node_modules$)/.test(name) && matches(first, name))
+    .flatMap((name) => foldersAt(join(folder, name), first === "**" ? pattern : rest));
   return [...(first === "**" ? foldersAt(folder, rest) : []), ...below.sort()];
 }
 
@@ -86,7 +82,7 @@ export function matches(pattern: string, text: string): boolean {
 export function binFolders(cwd: string): string[] {
   return upwards(cwd)
     .map((folder) => join(folder, "node_modules/.bin"))
-    .filter((folder) => fs.existsSync(folder));
+    .filter(isFolder);
 }
 
 /** The file of a program of `node_modules/.bin`. */
@@ -114,14 +110,14 @@ export function behindShim(file: string): string {
   const target =
     interpreterOf(file)[0]?.endsWith("sh") && /"\$basedir\/([^"]+)" +"\$@"/.exec(textOf(file) ?? "")?.[1];
   const real = target ? resolve(dirname(file), target) : file;
-  return isFile(real) ? fs.realpathSync(real) : file;
+  return isFile(real) ? realPath(real) : file;
 }
 
 /** The words of a file's `#!` line, without `env`. */
 export function interpreterOf(file: string): string[] {
   return (
     /^#! *(?:\S*\/env +(?:-S +)?)?(.+)/
-      .exec(String(headOf(file, HEAD) ?? ""))?.[1]
+      .exec(textOf(file, HEAD) ?? "")?.[1]
       ?.trim()
       .split(/\s+/) ?? []
   );

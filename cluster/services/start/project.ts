@@ -1,11 +1,14 @@
 /** Fits a launch to the project in Faultline's working directory: its scripts, programs and files. */
+
 import { join, relative } from "node:path";
 import type { Plan } from "../../../core/plan.ts";
 import { quoted } from "../../shell.ts";
-import { isNodeCommand } from "../command.ts";
+import { isNodeCommand, programOf } from "../command.ts";
+import type { ImageFolder } from "../image/tree.ts";
 import type { Launch } from "../launch.ts";
 import { withPaths } from "../node-paths.ts";
 import { expand } from "./expand.ts";
+import { seenFrom } from "./files.ts";
 import { type Job, lineOf, mapSteps, NOTHING, type Step, stepsOf, wordsOf } from "./job.ts";
 import { binFolders } from "./packages.ts";
 import { skippedIn } from "./skipped.ts";
@@ -15,6 +18,21 @@ export interface Project {
   readonly folder: string;
   /** The paths within it that the node does not see. */
   readonly hidden: readonly string[];
+  /** The root of a simulated node that runs in an image. `folder` is then a path of that image. */
+  readonly image?: ImageFolder;
+  /** The name of such a node's container. */
+  readonly hostname?: string;
+}
+
+/** Where a node has the files of its image, and where among them it starts. */
+export interface ImagePlace {
+  readonly project: Project;
+  readonly cwd: string;
+}
+
+/** As `inProject`, for the command of an image. Throws UsageError. */
+export function inImage(launch: Launch, plan: Pick<Plan, "place">, { project, cwd }: ImagePlace): Launch {
+  return seenFrom(project.image, () => inProject({ ...launch, project }, plan, project.folder, cwd));
 }
 
 export function commandsOf({ init, commands, setup, ready }: Launch): (readonly string[])[] {
@@ -36,7 +54,10 @@ export function inProject(
   launch: Launch,
   plan: Pick<Plan, "place" | "services">,
   here = process.cwd(),
+  start = here,
 ): Launch {
+  // The command of an image keeps its arguments, since it runs among its files.
+  const isOfImage = launch.project !== undefined;
   const own = Object.keys(launch.files);
   const hasShell = plan.place !== "simulated";
   const isLocal = plan.place !== "ssh" && plan.place !== "docker";
@@ -68,7 +89,7 @@ export function inProject(
     if (isOwn) return plan.services === undefined ? command : withPaths(command, here, own);
     const needsShell = launch.worksIn === "directory" && readsPwd(command);
     const whole = expand(command, {
-      cwd: here,
+      cwd: start,
       env: {},
       inherited,
       hasShell: hasShell || needsShell,
@@ -76,7 +97,7 @@ export function inProject(
     });
     // A system without services gives absolute paths, unless it starts a script or a program of a package.
     const isDirect = "command" in whole && (whole.command[0] === command[0] || command[0]?.includes("/"));
-    if (plan.services === undefined && isDirect) return command;
+    if (plan.services === undefined && isDirect && !isOfImage) return command;
     const skipped = skippedIn(whole, isMigrated);
     for (const why of new Set(skipped.values()))
       remarks.add(
@@ -88,13 +109,15 @@ export function inProject(
     const job = mapSteps(whole, (step) => {
       const { cwd = here } = step;
       // The files that a script's other programs name may be theirs to change.
-      const isLocated = step === whole || isNodeCommand(step.command);
+      const isLocated = !isOfImage && (step === whole || isNodeCommand(step.command));
       const located = isLocated ? withPaths(step.command, cwd, own) : step.command;
       return skipped.has(step) ? NOTHING : { ...step, command: located, cwd: cwd === here ? undefined : cwd };
     });
     const isPlain = "command" in job && job.cwd === undefined && Object.keys(job.env).length === 0;
-    const words = isPlain ? [...job.command] : ["sh", "-c", lineOf(job, prelude)];
-    if (!isPlain || job.written !== undefined) jobs[quoted(words)] = job;
+    // Only the prelude puts a runner such as tsx on the PATH.
+    const needsPath = isOfImage && isPlain && programOf(job.command)?.runner !== undefined;
+    const words = isPlain && !needsPath ? [...job.command] : ["sh", "-c", lineOf(job, prelude)];
+    if (!isPlain || needsPath || job.written !== undefined) jobs[quoted(words)] = job;
     return words;
   };
   return {

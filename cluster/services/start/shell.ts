@@ -1,6 +1,5 @@
 /** The part of the shell's language that start scripts use: lists, variables, `cd` and `export`. */
-import { resolve } from "node:path";
-import { textOf } from "../../files.ts";
+import { resolve, textOf } from "./files.ts";
 import { type Expand, type Job, joined, NOTHING, type Scope, variableOf, withEnv } from "./job.ts";
 
 const TOKEN =

@@ -1,8 +1,9 @@
 /** The steps of a start script whose result a node has already, as a deployed program has. */
-import { createRequire } from "node:module";
-import { resolve } from "node:path";
+import { unlessThrown } from "../../../core/attempt.ts";
 import { isNodeCommand, parseCommand } from "../command.ts";
+import { isFile, resolve } from "./files.ts";
 import { type Job, type Step, stepsOf, wordsOf } from "./job.ts";
+import { fieldsOf } from "./packages.ts";
 
 const COMPILER =
   /^((lb-)?tsc|tsgo|tsup|tsdown|swc|babel|esbuild|webpack|rollup|(nest|next|nuxt|vite|remix|ncc|ace|strapi|medusa) build|prisma generate)( |$)/;
@@ -29,11 +30,9 @@ export function skippedIn(job: Job, isMigrated: boolean): Map<Step, string> {
 }
 
 function hasEntry({ command, cwd = "." }: Step): boolean {
-  try {
-    const main = isNodeCommand(command) ? parseCommand(command).main : {};
-    if ("file" in main) createRequire(resolve(cwd, "command")).resolve(resolve(cwd, String(main.file)));
-    return true;
-  } catch (error) {
-    return Object(error).code !== "MODULE_NOT_FOUND";
-  }
+  const main = isNodeCommand(command) ? unlessThrown(() => parseCommand(command).main) : undefined;
+  if (main === undefined || !("file" in main)) return true;
+  const path = resolve(cwd, main.file);
+  const paths = [path, resolve(path, String(fieldsOf(resolve(path, "package.json")).main ?? "."))];
+  return paths.some((each) => ["", ".js", "/index.js"].some((ending) => isFile(each + ending)));
 }

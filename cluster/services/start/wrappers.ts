@@ -2,11 +2,10 @@
  * Tools that only start other programs. A node runs those directly: a watcher or a supervisor would hide their crashes,
  * and each tool would be loaded at every start.
  */
-import { join, resolve } from "node:path";
 import util from "node:util";
 import { UsageError } from "../../../core/usage-error.ts";
-import { isFile, textOf } from "../../files.ts";
 import { quoted } from "../../shell.ts";
+import { isFile, join, resolve, textOf } from "./files.ts";
 import { type Expand, type Job, joined, type Scope, variableOf, withEnv } from "./job.ts";
 import { lineJob } from "./managers.ts";
 import { Options, without } from "./options.ts";
@@ -20,6 +19,12 @@ const env: Wrapper = (words, scope, expand) => {
   const [, name, value = ""] = ASSIGNMENT.exec(words[0] ?? "") ?? [];
   if (name !== undefined) return env(words.slice(1), withEnv(scope, { [name]: value }), expand);
   return /^[^-]/.test(words[0] ?? "") ? expand(words, scope) : undefined;
+};
+
+/** The first process of a container, which passes signals on. */
+const init: Wrapper = (words, scope, expand) => {
+  const { rest } = new Options(words, "-p -e -r --rewrite");
+  return rest.length > 0 ? expand(rest, scope) : undefined;
 };
 
 /** dotenv-cli and dotenvx. */
@@ -182,6 +187,8 @@ export const WRAPPERS: ReadonlyMap<string, Wrapper> = new Map(
     dotenv: (words, ...rest) => dotenv(words.slice(words[0] === "run" ? 1 : 0), ...rest),
     dotenvx: ([verb, ...words], ...rest) => (verb === "run" ? dotenv(words, ...rest) : undefined),
     "env-cmd": envCmd,
+    tini: init,
+    "dumb-init": init,
     nodemon,
     "node-dev": restarting("node"),
     "ts-node-dev": restarting("ts-node"),

@@ -1,11 +1,13 @@
 /**
- * The files that the guests of one node share: its simulated disk, over the files of this machine. A file of this
- * machine gets an inode when it is first looked up, and its contents are copied to the disk when it is first written.
+ * The files that the guests of one node share: its simulated disk, over the files of this machine or of an image. Such a
+ * file gets an inode when it is first looked up, and its contents are copied to the disk when it is first written.
  */
+
 import fs from "node:fs";
 import { Inode } from "../../disk/inode.ts";
 import { type Names, nameIn } from "../../disk/names.ts";
-import { statsOf } from "../../files.ts";
+import { namesIn, statsOf } from "../../files.ts";
+import { type ImageEntry, type ImageFolder, modeForOwner } from "../../services/image/tree.ts";
 import { Errno } from "./errno.ts";
 import { guestPath, hostPath } from "./host-paths.ts";
 
@@ -40,6 +42,10 @@ interface Origin {
   readonly size: number;
   /** Entries that have been looked up: one that is missing from the disk was removed. */
   readonly seen: Set<string>;
+  /** For a folder of an image. The folder at `path` shows through only if it stands in for the base image's. */
+  readonly folder?: ImageFolder;
+  /** For a file of an image that no file of this machine holds. */
+  readonly contents?: Buffer;
 }
 
 /** The events of inotify. */
@@ -60,6 +66,7 @@ export type ChangeListener = (change: Change, name: string | undefined, node: Vn
 const ROOT = "/.";
 /** What is in these differs from run to run. */
 const HIDDEN = ["proc", "sys", "dev"];
+const FOLDER_BYTES = 4_096;
 
 export class Volume {
   static readonly #all = new WeakMap<Names, Volume>();
@@ -71,9 +78,9 @@ export class Volume {
   /** Paths of this machine. */
   #hidden: readonly string[] = [];
 
-  /** The root of the disk is mounted at `directory`. */
-  static of(names: Names, directory: string, devices: Iterable<string>): Volume {
-    return Volume.#all.get(names) ?? new Volume(names).#mountAll(directory, devices);
+  /** The root of the disk is mounted at `directory`, or lies over the whole `image`. */
+  static of(names: Names, directory: string, devices: Iterable<string>, image?: ImageFolder): Volume {
+    return Volume.#all.get(names) ?? new Volume(names).#mountAll(directory, devices, image);
   }
 
   private constructor(names: Names) {
@@ -82,18 +89,21 @@ export class Volume {
   }
 
   get root(): Vnode {
-    return this.nodeOf(this.names.get(ROOT) as Inode);
+    return this.nodeOf((this.names.get(ROOT) ?? this.names.directory("")) as Inode);
   }
 
-  #mountAll(directory: string, devices: Iterable<string>): this {
+  #mountAll(directory: string, devices: Iterable<string>, image: ImageFolder | undefined): this {
     const { names } = this;
-    const root = this.create("directory", 0o755, 0);
-    root.origin = { path: "", size: 0, seen: new Set() };
-    names.establish(ROOT, root.inode);
+    if (image === undefined) names.establish(ROOT, this.create("directory", 0o755, 0).inode);
+    this.root.origin = { path: "", size: 0, seen: new Set(), ...(image && { folder: image }) };
+    this.#hasOverlay = image !== undefined;
     for (const name of HIDDEN) this.#mount(`/${name}`, this.create("directory", 0o755, 0));
     for (const target of devices)
       this.#mount(target, Object.assign(this.create("device", 0o666, 0), { target }));
-    this.#mount(directory, this.nodeOf(names.directory("") as Inode));
+    this.#mount(
+      directory,
+      image ? this.create("directory", 0o755, 0) : this.nodeOf(names.directory("") as Inode),
+    );
     return this;
   }
 
@@ -142,7 +152,7 @@ export class Volume {
   /** Sorted. */
   entries(directory: Vnode): (readonly [entry: string, node: Vnode])[] {
     const { origin, inode } = directory;
-    const real = origin === undefined ? [] : readable(() => fs.readdirSync(hostPath(`${origin.path}/`)));
+    const real = origin === undefined ? [] : entriesOf(origin);
     return [...new Set([...this.names.list(inode.key as string), ...real])].sort().flatMap((entry) => {
       const node = this.lookUp(directory, entry);
       const isLower = inode.key === "" && origin === undefined && node?.origin !== undefined;
@@ -154,7 +164,7 @@ export class Volume {
   contentsOf({ inode, origin }: Vnode): Inode {
     if (origin === undefined) return inode;
     const copy = new Inode(origin.path);
-    copy.append(readable(() => fs.readFileSync(hostPath(origin.path))));
+    copy.append(origin.contents ?? readable(() => fs.readFileSync(hostPath(origin.path))));
     return copy;
   }
 
@@ -162,7 +172,7 @@ export class Volume {
   copyUp(node: Vnode): void {
     const { inode, origin } = node;
     if (origin === undefined) return;
-    inode.append(readable(() => fs.readFileSync(hostPath(origin.path))));
+    inode.append(origin.contents ?? readable(() => fs.readFileSync(hostPath(origin.path))));
     inode.endSync(inode.beginSync());
     node.origin = undefined;
   }
@@ -173,7 +183,7 @@ export class Volume {
 
   /** The file belongs to the guest, and is as old as the epoch: its real times would make runs differ. */
   #mirror(
-    { path: parent, seen }: Origin,
+    { path: parent, seen, folder }: Origin,
     entry: string,
     name: string,
     upper: Vnode | undefined,
@@ -181,6 +191,9 @@ export class Volume {
     if (seen.has(entry)) return undefined;
     seen.add(entry);
     const path = `${parent}/${entry}`;
+    const given = folder?.entries().get(entry);
+    if (given !== undefined) return upper ?? this.#establish(given, path, name);
+    if (folder !== undefined && !folder.isOfBase) return undefined;
     const real = this.#hidden.includes(path) ? undefined : statsOf(hostPath(path), fs.lstatSync);
     const kind = real?.isFile()
       ? "file"
@@ -199,6 +212,19 @@ export class Volume {
     return node;
   }
 
+  /** Gives an inode to the entry of the image at `path`. */
+  #establish(entry: ImageEntry, path: string, name: string): Vnode {
+    const node = this.create(entry.kind, entry.kind === "symlink" ? 0o777 : modeForOwner(entry), 0);
+    const seen = new Set<string>();
+    if (entry.kind === "symlink") node.target = entry.target;
+    else if (entry.kind === "directory") node.origin = { path, size: FOLDER_BYTES, seen, folder: entry };
+    else if (typeof entry.source === "string")
+      node.origin = { path: guestPath(entry.source), size: statsOf(entry.source)?.size ?? 0, seen };
+    else node.origin = { path, size: entry.source.length, seen, contents: entry.source };
+    this.names.establish(name, node.inode);
+    return node;
+  }
+
   #mount(path: string, node: Vnode): Vnode {
     const slash = path.lastIndexOf("/");
     let directory = this.root;
@@ -213,6 +239,11 @@ export class Volume {
     this.names.establish(nameIn(directory.inode, entry), node.inode);
     return node;
   }
+}
+
+function entriesOf({ path, folder }: Origin): string[] {
+  if (folder === undefined) return readable(() => fs.readdirSync(hostPath(`${path}/`)));
+  return [...folder.entries().keys(), ...(folder.isOfBase ? namesIn(hostPath(`${path}/`)) : [])];
 }
 
 function readable<T>(read: () => T): T {

@@ -60,6 +60,7 @@ export class LinuxComputer implements Computer {
   readonly lingering: Computer["lingering"] = new Map();
   readonly refused = new Set<string>();
   readonly hosts: string;
+  readonly hostname: string;
   readonly onCall = callLog(process.env.FAULTLINE_STRACE);
   readonly beforeCall: Computer["beforeCall"];
   readonly #name: string;
@@ -82,9 +83,10 @@ export class LinuxComputer implements Computer {
       (node) => `${wire.addresses.of(node)} ${hostNames(node).join(" ")}`,
     );
     this.#name = name;
+    this.hostname = project?.hostname ?? name;
     this.#sites = project && {
       go: new GoSites(name),
-      python: new PythonSites(directoryOf(name), project.folder),
+      python: new PythonSites(directoryOf(name), project),
     };
     this.#around = around;
     this.#host = name === CLIENTS ? undefined : machines.host(name);
@@ -96,7 +98,7 @@ export class LinuxComputer implements Computer {
     const unstopped = UNSTOPPED.filter((number) => !watched.includes(number));
     const directory = directoryOf(name);
     this.machine = new Sandbox(
-      name,
+      this.hostname,
       wire.addresses.of(name),
       unstopped,
       project && { ...project, directory },
@@ -107,9 +109,10 @@ export class LinuxComputer implements Computer {
       new SimulatedDisk(world, world.lane(0, 0), world.random.fork("linux disk"));
     if (!(this.#host && (machines.service(name).definition as RealSystem).syncsDirectories))
       disk.useJournal();
-    this.storage = new Storage(this.machine, disk, { directory, folder: project?.folder }, (error) =>
-      this.abort(error),
-    );
+    const layout = project?.image
+      ? { directory, folder: undefined, isWhole: true }
+      : { directory, folder: project?.folder };
+    this.storage = new Storage(this.machine, disk, layout, (error) => this.abort(error));
   }
 
   close(): void {

@@ -1,7 +1,10 @@
 /** A program's variables. They move its stack and steer its searches, so it gets no more of the tester's than it needs. */
-import { dirname, isAbsolute } from "node:path";
+
+import { dirname, isAbsolute, resolve } from "node:path";
 import { statsOf, textOf } from "../../files.ts";
 import { onPath } from "../../installation.ts";
+import { sourceOf } from "../../services/image/tree.ts";
+import type { Project } from "../../services/start/project.ts";
 import { DISK } from "./kernel/machine.ts";
 import type { Executable } from "./kernel/spawn.ts";
 
@@ -26,6 +29,22 @@ const paths = new Map<string, string>();
 export function environmentOf({ command, env }: Executable): Executable["env"] {
   const inherited = INHERITED.flatMap((name) => (process.env[name] ? [[name, process.env[name]]] : []));
   return { PATH: pathFor(command), ...FIXED, ...Object.fromEntries(inherited), ...env };
+}
+
+/** The `PATH` of an image, with the tester's directories that the command needs before the standard ones. */
+export function pathInImage(
+  command: readonly string[],
+  PATH: string | undefined,
+  { image, folder }: Project,
+): string {
+  const files = command.join(" ").match(/[\w./-]+/g) ?? [];
+  const scripts = files.flatMap((file) => (image && sourceOf(image, resolve(folder, file))) ?? []);
+  const own = PATH?.split(":") ?? [];
+  const needed = pathFor([...command, ...scripts])
+    .split(":")
+    .filter((each) => !own.includes(each));
+  const first = own.findIndex((each) => STANDARD.includes(each));
+  return own.toSpliced(first < 0 ? own.length : first, 0, ...needed).join(":");
 }
 
 /** The standard directories, after those of the tester's PATH that have a program which the command or its script names. */

@@ -1,4 +1,5 @@
 /** The nodes of one run whose programs are supervised Linux processes. */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Child, ChildHandlers, ChildSettings } from "../../../core/child.ts";
@@ -6,12 +7,14 @@ import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Platform } from "../../../core/result.ts";
 import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { sourceOf } from "../../services/image/tree.ts";
 import type { Launch } from "../../services/launch.ts";
 import type { RealSystem } from "../../services/program.ts";
 import type { Launcher, ProgramEnd } from "../launcher.ts";
 import { directoryOf } from "../network/addresses.ts";
 import { CLIENTS } from "../network/network.ts";
 import { explained, LinuxComputer, type Neighbourhood, run, signalGroup } from "./computer.ts";
+import { pathInImage } from "./environment.ts";
 import { SIG } from "./kernel/abi.ts";
 import { Output } from "./kernel/files/devices.ts";
 import { Kernel, type KernelRuntime } from "./kernel/kernel.ts";
@@ -60,7 +63,7 @@ export class LinuxNodes implements Launcher {
       if (kind !== "phase-load") return;
       for (const { kernel } of this.#nodes.values())
         for (const { first } of kernel.processes)
-          for (const file of mappedBy(first.task.proc)) this.#code.add(file);
+          for (const file of mappedBy(first.task.proc)) this.#noteCode(kernel.runtime.node, file);
     });
   }
 
@@ -162,8 +165,15 @@ export class LinuxNodes implements Launcher {
 
   #executable(node: NodeId, command: readonly string[]): Executable {
     const { env, createDirectory, project } = this.#launches.get(node) as Launch;
-    for (const file of namedBy(command)) this.#code.add(file);
+    for (const file of namedBy(command)) this.#noteCode(node, file);
+    if (project?.image)
+      return { command, env: { TMPDIR: "/tmp", ...env, PATH: pathInImage(command, env.PATH, project) }, cwd: project.folder };
     return { command, env, cwd: project?.folder ?? (createDirectory ? directoryOf(node) : process.cwd()) };
+  }
+
+  #noteCode(node: string, file: string): void {
+    const image = this.#launches.get(node)?.project?.image;
+    this.#code.add((image && sourceOf(image, file)) ?? file);
   }
 
   #boot(runtime: KernelRuntime): LinuxNode {

@@ -19,6 +19,7 @@ import { type Parentage, type ProcessTable, terminates } from "./children/table.
 import { EventLoop, type LoopRuntime, type Surroundings } from "./event-loop.ts";
 import { ASSERTION_DIRECTORY } from "./fs/devices.ts";
 import { fileSystemOf } from "./fs/system.ts";
+import { ImageSources } from "./modules/image-sources.ts";
 import { Loader } from "./modules/loader.ts";
 import { isolatePrototypes } from "./modules/prototypes.ts";
 import type { Sources } from "./modules/sources.ts";
@@ -140,7 +141,11 @@ export class Guest extends EventLoop {
     this.processes = host.processes;
     this.parentage = program.parentage;
     this.pipes = program.parentage?.pipes.map((end) => end && new PipeHandle(this).attach(end)) ?? [];
-    this.loader = new Loader(this, host.sources, (name) => builtinOf(this, name));
+    this.loader = new Loader(
+      this,
+      this.image ? new ImageSources(host.sources, this.image) : host.sources,
+      (name) => builtinOf(this, name),
+    );
     const usual = {
       PATH: "/usr/bin:/bin",
       HOME: this.directory,
@@ -167,6 +172,10 @@ export class Guest extends EventLoop {
     return this.realm.globals;
   }
 
+  get image(): Project["image"] {
+    return this.host.project?.image;
+  }
+
   get isExiting(): boolean {
     return this.#exiting;
   }
@@ -189,7 +198,7 @@ export class Guest extends EventLoop {
 
   /** Files are named by the node's directory, which is the same on every machine. */
   override called(name: string, target: string, renamedFrom?: string): void {
-    const folder = this.host.project?.folder;
+    const folder = this.image ? undefined : this.host.project?.folder;
     const own = (path: string): string =>
       folder !== undefined && `${path}/`.startsWith(`${folder}/`)
         ? this.directory + path.slice(folder.length)

@@ -209,11 +209,8 @@ function config(
         ["defaults", '{ place: "simulated" }'],
         [
           "compose",
-          compose.nodes
-            ? objectOf([
-                ["file", literal(compose.file)],
-                ["nodes", literal(compose.nodes)],
-              ])
+          Object.keys(compose).length > 1
+            ? objectOf(Object.entries(compose).map(([key, value]) => [key, literal(value)]))
             : literal(compose.file),
         ],
         ...(isDeclared ? [] : [["ports", `[${[...new Set(ports)].join(", ")}]`] as const]),

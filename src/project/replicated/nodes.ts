@@ -1,10 +1,11 @@
 /** Recognises a cluster: services that repeat in a Compose file, a command for each node, or Raft in the source. */
-import { join, posix, relative } from "node:path";
+import { basename, join, posix, relative } from "node:path";
 import { split } from "shlex";
-import { parse } from "yaml";
-import { buildStepsOf } from "../../../cluster/docker/compose/dockerfile.ts";
-import { imageOf, portsOfService } from "../../../cluster/docker/compose/programs.ts";
+import { imageOf } from "../../../cluster/docker/compose/container.ts";
+import { overrideOf, readMerged } from "../../../cluster/docker/compose/file.ts";
+import { portsOfService } from "../../../cluster/docker/compose/programs.ts";
 import { composeLayout } from "../../../cluster/docker/compose/services.ts";
+import { buildStepsOf } from "../../../cluster/docker/dockerfile/image.ts";
 import type { Program } from "../../../cluster/services/program.ts";
 import { packageAt, scriptsOf } from "../../../cluster/services/start/packages.ts";
 import { ASSIGNMENT } from "../../../cluster/services/start/shell.ts";
@@ -28,7 +29,11 @@ export interface FoundCluster {
   /** Empty if the project does not show how they are started. */
   readonly nodes: readonly FoundNode[];
   /** `nodes` is left out if all services are nodes. */
-  readonly compose?: { readonly file: string; readonly nodes?: readonly string[] };
+  readonly compose?: {
+    readonly file: string;
+    readonly override?: string;
+    readonly nodes?: readonly string[];
+  };
   readonly build: readonly string[] | undefined;
 }
 
@@ -40,7 +45,7 @@ const BUILT = /\b(dist|build|lib|out)\b/;
 /** Undefined if the project shows no cluster. */
 export function clusterIn(tree: Tree): FoundCluster | undefined {
   const [composed] = tree.files
-    .filter((file) => COMPOSE_FILE.test(file))
+    .filter((file) => COMPOSE_FILE.test(file) && !file.includes(".override."))
     .flatMap((file) => inCompose(tree, file) ?? []);
   const found = composed ?? inScripts(tree) ?? inLines(tree, (line) => portsIn(line).length > 0);
   if (found !== undefined || !hasRaft(tree)) return found;
@@ -71,7 +76,11 @@ export function portsIn(text: string): number[] {
 }
 
 function inCompose(tree: Tree, file: string): FoundCluster | undefined {
-  const document = unlessThrown(() => parse(tree.text(file), { merge: true, logLevel: "error" }));
+  const path = join(tree.root, file);
+  const override = overrideOf(path);
+  const second = override && posix.join(posix.dirname(file), basename(override));
+  const document =
+    unlessThrown(() => readMerged(path, override)) ?? unlessThrown(() => readMerged(path, undefined));
   const services = new Map(
     Object.entries(partOf(partOf(document).services)).map(([name, each]) => [name, partOf(each)]),
   );
@@ -92,15 +101,21 @@ function inCompose(tree: Tree, file: string): FoundCluster | undefined {
     .find((group) => arePeers(group, services));
   if (names === undefined) return undefined;
   // What is wrong with the file is reported when the nodes are started.
-  const layout = unlessThrown(() => composeLayout({ file: join(tree.root, file), nodes: names }));
+  const layout = unlessThrown(() => composeLayout({ file: path, override, nodes: names }));
   const images = unlessThrown(() => layout?.nodes.map((service) => imageOf(service, layout))) ?? [];
   const steps = images.slice(0, 1).flatMap(buildStepsOf);
   const lines = steps.map(({ line, folder = "" }) =>
     relative(tree.root, folder) === "" ? line : `(cd ${quoted([relative(tree.root, folder)])} && ${line})`,
   );
-  const copied = images[0]?.copies.map(([, local]) => relative(tree.root, local)) ?? [];
+  const copied = images
+    .slice(0, 1)
+    .flatMap(({ origins, skipped, command }) => [
+      ...Array.from(origins.values(), (local) => relative(tree.root, local)),
+      ...skipped.flatMap(({ why, text }) => (why === "missing" ? text : [])),
+      ...command,
+    ]);
   return {
-    source: `${names.join(", ")} of ${file}`,
+    source: `${names.join(", ")} of ${file}${second ? ` with ${second}` : ""}`,
     nodes: names.map((name, i) => {
       const [service, image] = [layout?.nodes[i], images[i]];
       return {
@@ -108,7 +123,11 @@ function inCompose(tree: Tree, file: string): FoundCluster | undefined {
         ports: service && image ? portsOfService(service, image) : [],
       };
     }),
-    compose: { file, ...(names.length < services.size && { nodes: names }) },
+    compose: {
+      file,
+      ...(second && { override: second }),
+      ...(names.length < services.size && { nodes: names }),
+    },
     build: lines.length > 0 ? commandOf(lines.join(" && ")) : buildFor(tree, copied.join(" ")),
   };
 }

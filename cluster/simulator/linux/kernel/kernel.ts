@@ -46,6 +46,7 @@ export interface Computer {
   readonly refused: Set<string>;
   /** The text of /etc/hosts. */
   readonly hosts: string;
+  readonly hostname: string;
   /** Wall time since the simulator's epoch, minus the node's monotonic time. */
   wallOffset(): Nanos;
   isPaused(): boolean;

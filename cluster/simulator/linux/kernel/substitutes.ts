@@ -27,7 +27,7 @@ const parentOf = ({ parent }: Process): number => (parent?.hasEnded === false ? 
 const OF_NODE: { readonly [path: string]: (kernel: Kernel) => string } = {
   ...SOCKET_TABLES,
   "/etc/hosts": ({ computer }) => computer.hosts,
-  "/etc/hostname": ({ runtime }) => runtime.node,
+  "/etc/hostname": ({ computer }) => computer.hostname,
   "/etc/resolv.conf": () => `nameserver ${NAME_SERVER.address}`,
   "/etc/nsswitch.conf": () => "passwd: files\ngroup: files\nhosts: files dns",
   "/proc/cpuinfo": () => "processor\t: 0\nmodel name\t: simulated\n",
@@ -53,7 +53,7 @@ const OF_NODE: { readonly [path: string]: (kernel: Kernel) => string } = {
   "/proc/net/if_inet6": () => `${"1".padStart(32, "0")} 01 80 10 80       lo`,
   "/proc/sys/fs/aio-max-nr": () => String(MOST_REQUESTS),
   "/proc/sys/fs/aio-nr": () => "0",
-  "/proc/sys/kernel/hostname": ({ runtime }) => runtime.node,
+  "/proc/sys/kernel/hostname": ({ computer }) => computer.hostname,
   "/proc/sys/kernel/osrelease": () => RELEASE,
   "/proc/sys/kernel/random/uuid": ({ choices }) => uuidOf(choices),
   "/proc/sys/net/core/somaxconn": () => "4096",

@@ -2,9 +2,12 @@
  * The line of a Python program behind a write, from the stack of the thread that writes. While a coroutine runs, those
  * that await it are on that stack too.
  */
+
 import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { basename } from "node:path";
 import { unlessThrown } from "../../../../core/attempt.ts";
+import { sourceOf } from "../../../services/image/tree.ts";
+import type { Project } from "../../../services/start/project.ts";
 import { type Caller, type Locate, MOST_CALLERS, Sources } from "../../sources.ts";
 import type { Task } from "../kernel/machine.ts";
 import { type Frame, Interpreter } from "./interpreter.ts";
@@ -24,14 +27,16 @@ export class PythonSites {
   readonly #sources = new Sources();
   readonly #directory: string;
   readonly #project: string;
+  readonly #image: Project["image"];
   #hasOwnCode = false;
   /** Whether the application is its own server, so that its threads need not be in the background. */
   #servesInOwnThreads = false;
 
   /** The node's `directory` shows the files of the `project`. */
-  constructor(directory: string, project: string) {
+  constructor(directory: string, project: Project) {
     this.#directory = `${directory}/`;
-    this.#project = `${project}/`;
+    this.#project = `${project.folder}/`;
+    this.#image = project.image;
   }
 
   /** Undefined unless it is a Python program whose stack can be read. */
@@ -62,7 +67,7 @@ export class PythonSites {
       const number = line();
       const path = file.startsWith(this.#directory)
         ? this.#project + file.slice(this.#directory.length)
-        : file;
+        : ((this.#image && sourceOf(this.#image, file)) ?? file);
       return number === undefined ? [] : this.#sources.site(path, number);
     });
     const [site, ...callers] = new Set(sites);

@@ -1,9 +1,12 @@
 /** The files that a sandbox sees: the host's, read-only, and its own, in memory. */
+
 import fs from "node:fs";
+import { unlessThrown } from "../../../../core/attempt.ts";
 import type { Project } from "../../../services/start/project.ts";
 import { longs } from "../kernel/abi.ts";
 import { type Argument, DISK, MachineError, TEMPORARY } from "../kernel/machine.ts";
 import type { CallName } from "../kernel/numbers.ts";
+import { addImage, additionsOf } from "./image.ts";
 
 /** Makes a call in the sandbox's first process. Throws MachineError. */
 export type Perform = (name: CallName, ...args: Argument[]) => number;
@@ -40,9 +43,10 @@ export function mountRoot(perform: Perform, outside: string, project?: ProjectVi
   for (const name of DEVICES) bind(`/dev/${name}`, false);
   for (const [name, target] of Object.entries(LINKS))
     fs.symlinkSync(`/proc/self/fd${target}`, at(`/dev/${name}`));
+  const additions = project?.image && additionsOf(project.image, [project.folder, "/root"]);
   for (const entry of fs.readdirSync("/", { withFileTypes: true })) {
     const path = `/${entry.name}`;
-    if (OWN.includes(path)) continue;
+    if (OWN.includes(path) || additions?.get("/")?.has(entry.name)) continue;
     if (entry.isSymbolicLink()) fs.symlinkSync(fs.readlinkSync(path), at(path));
     else {
       bind(path, entry.isDirectory());
@@ -51,11 +55,11 @@ export function mountRoot(perform: Perform, outside: string, project?: ProjectVi
   }
   let layers = 0;
   /** Returns false if Linux refuses, as it does for a directory with mounts in it. */
-  const overlay = (path: string, hidden: readonly string[] = []): boolean => {
+  const overlay = (path: string, hidden: readonly string[] = [], lower = path): boolean => {
     const layer = `${NEW}/dev/.layers/${layers++}`;
     for (const each of ["", "/upper", "/work"]) perform("mkdir", layer + each, 0o755);
     // A path may hold the characters that separate options.
-    perform("symlink", path, `${layer}/lower`);
+    perform("symlink", lower, `${layer}/lower`);
     const options = `lowerdir=${layer}/lower,upperdir=${layer}/upper,workdir=${layer}/work,userxattr`;
     try {
       for (const folder of new Set(hidden.flatMap(foldersAbove)))
@@ -69,9 +73,10 @@ export function mountRoot(perform: Perform, outside: string, project?: ProjectVi
     }
   };
   /** Where a mount rules out one overlay, each folder gets its own. The files beside them stay read-only. */
-  const overlayEntries = (path: string): void => {
+  const overlayEntries = (path: string, hidden: readonly string[]): void => {
     perform("mount", "entries", NEW + path, "tmpfs", NO_DEVICES, "size=2g");
-    for (const entry of fs.readdirSync(path, { withFileTypes: true })) {
+    for (const entry of unlessThrown(() => fs.readdirSync(path, { withFileTypes: true }), [])) {
+      if (hidden.includes(entry.name)) continue;
       const inner = `${path}/${entry.name}`;
       try {
         if (entry.isSymbolicLink()) fs.symlinkSync(fs.readlinkSync(inner), at(inner));
@@ -85,8 +90,17 @@ export function mountRoot(perform: Perform, outside: string, project?: ProjectVi
       }
     }
   };
-  for (const path of TEMPORARY) if (!overlay(path) && fs.existsSync(path)) overlayEntries(path);
-  if (project) {
+  const cover = (path: string, hidden: readonly string[]): void => {
+    if (!overlay(path, hidden) && fs.existsSync(path)) overlayEntries(path, hidden);
+  };
+  const share = (installed: string, path: string): void => {
+    bind(path, true, installed);
+    restrict(NEW + path, NO_DEVICES);
+    overlay(path, [], installed);
+  };
+  if (additions) addImage(additions, { outside: at(""), cover, share });
+  for (const path of TEMPORARY) if (!additions?.has(path)) cover(path, []);
+  if (project && !additions) {
     const { folder, hidden, directory } = project;
     for (const path of [folder, directory])
       if (!fs.existsSync(at(path))) fs.mkdirSync(at(path), { recursive: true });

@@ -5,6 +5,7 @@ import { MICROSECOND, MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { isNodeCommand } from "../../../services/command.ts";
 import { expand } from "../../../services/start/expand.ts";
+import { seenFrom } from "../../../services/start/files.ts";
 import type { Job, Step, Variables } from "../../../services/start/job.ts";
 import { errno } from "../../files/constants.ts";
 import type { Code } from "../../network/socket.ts";
@@ -161,7 +162,9 @@ function stepOf(parent: Guest, options: SpawnOptions, inherited: Variables): Ste
   const isRedirected = isShell(options) && /[|>]/.test(line.replaceAll(/'[^']*'|"(?:[^"\\]|\\.)*"/g, ""));
   let job: Job;
   try {
-    job = expand(words, { cwd, env: {}, inherited, hasShell: isRedirected, depth: 0 });
+    job = seenFrom(parent.image, () =>
+      expand(words, { cwd, env: {}, inherited, hasShell: isRedirected, depth: 0 }),
+    );
   } catch (error) {
     if (error instanceof UsageError) parent.surroundings.scheduler.abort(error);
     throw error;

@@ -1,7 +1,9 @@
 /** The file system of one incarnation: its operations, and what they cost and make durable. */
+
 import type { Nanos } from "../../../../core/history/op.ts";
 import { type Done, MICROSECOND, MILLISECOND, type Runtime } from "../../../../core/runtime/runtime.ts";
 import type { Metadata } from "../../../disk/journal.ts";
+import type { ImageFolder } from "../../../services/image/tree.ts";
 import { Descriptors, type OpenFile } from "../../files/descriptors.ts";
 import { type SocketFiles, socketFiles } from "../../files/sockets.ts";
 import { type Caller, FileTree } from "../../files/tree.ts";
@@ -21,6 +23,7 @@ export interface FsProcess extends Outside, Caller, Watching {
   readonly runtime: Runtime;
   /** Where the disk is mounted. */
   readonly directory: string;
+  readonly image?: ImageFolder | undefined;
   readonly cwd: string;
   /** Otherwise the disk has the journal of ext4. */
   readonly syncsDirectories: boolean;
@@ -59,7 +62,7 @@ export function fileSystemOf(guest: FsProcess): FileSystem {
   const devices = devicesOf(guest, random.fork("devices"));
   const nowMs = (): number =>
     Math.floor((runtime.clock.wall() + guest.ahead) / MILLISECOND / TICK_MS) * TICK_MS;
-  const tree = new FileTree(Volume.of(disk.names, directory, devices.keys()), guest, nowMs);
+  const tree = new FileTree(Volume.of(disk.names, directory, devices.keys(), guest.image), guest, nowMs);
   const path = (value: unknown): Path => pathOf(value, guest.cwd);
   const descriptors = new Descriptors(tree, guest, devices, guest.openFiles);
   const simple = {

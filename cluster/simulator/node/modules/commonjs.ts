@@ -2,8 +2,10 @@
  * `node:module` of one set of modules. `require` takes the same steps as in Node, each through the property that hooks
  * replace: `require`, `_load`, `_resolveFilename`, `load`, `_extensions` and `_compile`.
  */
+
 import real, { createRequire, isBuiltin } from "node:module";
 import { hostPath } from "../../files/host-paths.ts";
+import { unlessThrown } from "../../../../core/attempt.ts";
 import type { Method } from "../current.ts";
 import type { Guest } from "../guest.ts";
 import type { Paths } from "../paths.ts";
@@ -205,6 +207,12 @@ export function createModuleClass(owner: ModuleOwner, naming: Paths, steps: Step
     ): string {
       const from = fileOf(parent);
       if (options?.paths !== undefined) {
+        // The folders may be an image's, which Node itself does not see.
+        const parents = isBuiltin(request)
+          ? []
+          : options.paths.map((path) => resolve(owner.cwd, path, "[eval]"));
+        const [file] = parents.flatMap((each) => unlessThrown(() => steps.resolve(request, each)) ?? []);
+if (file?.startsWith("/")) return file;
         const paths = options.paths.map((path) => hostPath(resolve(owner.cwd, path)));
         return naming.fromHost(createRequire(hostPath(from)).resolve(hostPath(request), { paths }));
       }

@@ -1,4 +1,5 @@
 /** `require` and `import` for one incarnation. */
+
 import { isBuiltin } from "node:module";
 import { dirname, join, resolve } from "node:path/posix";
 import { UsageError } from "../../../../core/usage-error.ts";
@@ -11,11 +12,12 @@ import { fileSystemOf } from "../fs/system.ts";
 import type { Guest } from "../guest.ts";
 import { fileURLToPath, GUEST_PATHS } from "../paths.ts";
 import { Addons } from "./addons.ts";
+import type { ModuleSources } from "./image-sources.ts";
 import { type How, Linker } from "./linker.ts";
 import { isolatePrototypes, notePrototypes } from "./prototypes.ts";
 import { IMPORT } from "./rewrite.ts";
 import { mappedStack } from "./source-maps.ts";
-import type { Compiled, Sources } from "./sources.ts";
+import type { Compiled } from "./sources.ts";
 import { type Dialect, isTypeScript } from "./typescript.ts";
 
 /** Stands for the hooks of a runner, which the loader has built in. */
@@ -26,7 +28,7 @@ const TRACING = /(import-in-the-middle|@opentelemetry\/instrumentation)\/hook/;
 export class Loader extends Linker {
   readonly addons: Addons;
   readonly #guest: Guest;
-  readonly #sources: Sources;
+  readonly #sources: ModuleSources;
   readonly #makeBuiltin: (name: string) => unknown;
   readonly #builtins = new Map<string, unknown>();
   readonly #unhooked: readonly unknown[];
@@ -34,7 +36,7 @@ export class Loader extends Linker {
   /** Code that may instrument Node's classes has run in this callback. */
   #hasLoaded = false;
 
-  constructor(guest: Guest, sources: Sources, makeBuiltin: (name: string) => unknown) {
+  constructor(guest: Guest, sources: ModuleSources, makeBuiltin: (name: string) => unknown) {
     super(guest, GUEST_PATHS);
     this.#guest = guest;
     this.#sources = sources;
@@ -124,7 +126,7 @@ export class Loader extends Linker {
   }
 
   protected addon(file: string): unknown {
-    return this.addons.load(file);
+    return this.addons.load(this.#sources.local?.(file) ?? file);
   }
 
   protected register(specifier: string): void {
@@ -139,6 +141,8 @@ export class Loader extends Linker {
 
   #hint(error: unknown): string {
     if (Object(error).isLoadFailure === true) return "";
+    if (this.#guest.image !== undefined)
+      return "; install and build the project, and check that the Dockerfile copies it";
     if (this.main === "" && this.#guest.host.project !== undefined)
       return "; build the project, or correct the path";
     return this.main === ""

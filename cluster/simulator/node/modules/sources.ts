@@ -102,7 +102,7 @@ export class Sources {
   /** Throws SyntaxError or UsageError. */
   compile(file: string, text: string, dialect: Dialect): Compiled {
     const isPlain = this.counters === undefined && isUsers(file);
-    const key = `${isPlain ? "plain " : ""}${file}${isTypeScript(file) ? keyOf(dialect) : ""}`;
+    const key = `${isPlain ? "plain " : ""}${file}${isTypeScript(file) ? keyOf(dialect) : ""}${JSON.stringify(dialect.inImage) ?? ""}`;
     const known = compiled.get(key) ?? [];
     let module = known.find((each) => each.text === text)?.module;
     if (module === undefined) {
@@ -156,7 +156,9 @@ function compile(file: string, text: string, dialect: Dialect, isPlain: boolean)
   const ending = extname(file);
   const byEnding = ending[1] === "m" ? "module" : "commonjs";
   // The source of `node -e` belongs to no package.
-  const byPackage = file.endsWith("[eval]") ? undefined : packageType(dirname(file));
+  const byPackage = file.endsWith("[eval]")
+    ? undefined
+    : (dialect.inImage?.type ?? packageType(dirname(file)));
   const type = /^\.[cm][jt]s$/.test(ending) ? byEnding : byPackage;
   const javaScript = (format?: "cjs"): string => {
     const source = isTypeScript(file) ? transpile(file, text, dialect, format) : text;

@@ -14,7 +14,10 @@ import { pathToFileURL } from "../paths.ts";
 import { cached } from "./cache.ts";
 
 /** Without a runner it is Node's own, which reads no tsconfig.json. */
-export type Dialect = Pick<NodeCommand, "runner" | "tsconfig">;
+export type Dialect = Pick<NodeCommand, "runner" | "tsconfig"> & {
+  /** The path of the file in an image, and the `type` of its package there. */
+  readonly inImage?: { readonly path: string; readonly type: string };
+};
 
 /** What is used of the package `typescript`. */
 interface Tsc {
@@ -42,7 +45,8 @@ export function transpile(file: string, source: string, dialect: Dialect, format
       withTsc(file, source, own),
     );
   }
-  const meta = { url: pathToFileURL(file).href, filename: file, dirname: dirname(file) };
+  const filename = dialect.inImage?.path ?? file;
+  const meta = { url: pathToFileURL(filename).href, filename, dirname: dirname(filename) };
   const define = Object.entries(meta).map(([name, value]) => [`import.meta.${name}`, JSON.stringify(value)]);
   const options: TransformOptions = {
     loader: file.endsWith("x") ? "tsx" : "ts",
@@ -125,16 +129,19 @@ export function resolveInPackage(specifier: string, parent: string, error: unkno
 }
 
 function fileAt(bases: readonly string[]): string | undefined {
-  return bases
-    .flatMap((base) => [
-      base.replace(/\.([cm]?)js(x?)$/, ".$1ts$2"),
-      base,
-      base.replace(/\.js$/, ".tsx"),
-      ...["", "/index"].flatMap((name) =>
-        [".ts", ".tsx", ".js", ".json"].map((ending) => base + name + ending),
-      ),
-    ])
-    .find(isFile);
+  return bases.flatMap(runnerCandidates).find(isFile);
+}
+
+/** The files that a path may mean to a runner, in its order. */
+export function runnerCandidates(base: string): string[] {
+  return [
+    base.replace(/\.([cm]?)js(x?)$/, ".$1ts$2"),
+    base,
+    base.replace(/\.js$/, ".tsx"),
+    ...["", "/index"].flatMap((name) =>
+      [".ts", ".tsx", ".js", ".json"].map((ending) => base + name + ending),
+    ),
+  ];
 }
 
 function basesOf(specifier: string, parent: string, dialect: Dialect): string[] {

@@ -41,8 +41,9 @@ function copyTree(from: string, to: string): void {
 function copyChanges(volume: Volume, directory: Vnode, path: string, root: string): void {
   const at = (entry: string): string => root + resolved(root, `${path}/${entry}`, false);
   const entries = volume.names.list(directory.inode.key as string);
+  const given = directory.origin?.folder?.entries();
   for (const entry of directory.origin?.seen ?? [])
-    if (!entries.includes(entry) && statOf(`${directory.origin?.path}/${entry}`))
+    if (!entries.includes(entry) && (given?.has(entry) || statOf(`${directory.origin?.path}/${entry}`)))
       unlessThrown(() => fs.rmSync(at(entry), { recursive: true }));
   for (const entry of entries) {
     const node = volume.lookUp(directory, entry);

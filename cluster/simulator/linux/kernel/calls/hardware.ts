@@ -13,7 +13,7 @@ export const hardware: Handlers = {
     return thread.write(out, thread.kernel.randomBytes(length)) + length;
   },
   uname(thread, out) {
-    const fields = ["Linux", thread.kernel.runtime.node, RELEASE, "#1 SMP", "x86_64", "(none)"];
+    const fields = ["Linux", thread.kernel.computer.hostname, RELEASE, "#1 SMP", "x86_64", "(none)"];
     return thread.write(
       out,
       Buffer.concat(fields.map((field) => Buffer.concat([Buffer.from(field).subarray(0, 64)], 65))),

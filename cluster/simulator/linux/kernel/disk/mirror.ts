@@ -31,6 +31,8 @@ export interface Layout {
   /** The node's directory, and the project's folder if that shows the same files. */
   readonly directory: string;
   readonly folder: string | undefined;
+  /** True for a node in an image, which has all its files on the disk, whatever their paths. */
+  readonly isWhole?: boolean;
 }
 
 const imageOf = ({ inode, mode, target }: Vnode): Image => ({ ...contentsOf(inode), mode, target });
@@ -53,8 +55,8 @@ export class Mirror {
     this.disk = disk;
     this.layout = layout;
     this.#names = disk.names;
-    this.#roots.set(layout.directory, this.nodeOf(disk.names.directory("") as Inode));
-    for (const path of [DISK, ...TEMPORARY])
+    this.#roots.set(layout.isWhole ? "/" : layout.directory, this.nodeOf(disk.names.directory("") as Inode));
+    for (const path of layout.isWhole ? [] : [DISK, ...TEMPORARY])
       this.#roots.set(path, this.nodeOf(disk.names.newDirectory(path)));
   }
 
@@ -266,12 +268,14 @@ export class Mirror {
   }
 
   #rootOf(path: string): string | undefined {
+    if (this.layout.isWhole) return /^\/(?!(dev|proc|sys)(\/|$))/.test(path) ? "/" : undefined;
     for (const root of this.#roots.keys()) if (isWithin(root, path)) return root;
     return undefined;
   }
 
   #pathOfName(name: string): string {
     const path = this.#names.pathOf(name);
+    if (this.layout.isWhole) return `/${path}`;
     return path.startsWith("/") ? path : this.layout.directory + (path && `/${path}`);
   }
 

@@ -1,0 +1,71 @@
+/** What the model of an image leaves out or refuses. The system tests compare the rest with Docker. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { contentsOf, find, walk } from "../../services/image/tree.ts";
+import { folderWith } from "../../services/start/testing/folder.ts";
+import { readDockerfile } from "./stages.ts";
+
+const context = folderWith({
+  ".dockerignore": "node_modules\ncompiled\ndata\n.env",
+  ".env": "",
+  "package.json": { scripts: { clean: "rm -r data .env" } },
+  "tsconfig.json": { compilerOptions: { outDir: "compiled" } },
+  "compiled/main.js": "",
+  "data/saved.json": "",
+  "node_modules/dep/index.js": "",
+  "a.tgz": "",
+});
+
+function imageOf(lines: string) {
+  writeFileSync(join(context, "Dockerfile"), `FROM scratch\nWORKDIR /app\nCOPY package.json .\n${lines}`);
+  return readDockerfile({ context, dockerfile: "Dockerfile", args: {} });
+}
+
+function read(lines: string) {
+  const { files, skipped } = imageOf(lines);
+  const paths = Array.from(walk(files), ([path]) => path.replace("/app/", ""));
+  return [paths.slice(2), skipped.map(({ why, text }) => `${why} ${text}`)];
+}
+
+it("takes the project's packages and build for those of the image, but not its ignored data", () => {
+  expect(read("RUN npm ci")).toEqual([["node_modules"], ["install RUN npm ci"]]);
+  expect(read("RUN npm run build")).toEqual([["compiled", "compiled/main.js"], ["build RUN npm run build"]]);
+});
+
+it.each([
+  "if false; then echo; touch made; fi",
+  "test -f absent && touch made; true",
+  "mkdir other || touch made",
+  "(cd /; touch made; ls)",
+  "cd $(mktemp -d) && touch made",
+  "touch made$UNKNOWN",
+  "mkdir {made,other}",
+  "cp /etc/hosts made",
+  "cp --parents package.json made",
+  "echo a | tr a b > made",
+])("names RUN %s, and does not guess its files", (line) => {
+  const [paths, skipped] = read(`RUN ${line}`);
+  expect(paths.join()).not.toContain("made");
+  expect(skipped).toContainEqual(expect.stringMatching(/^unknown RUN .*made/));
+});
+
+it.each([
+  ["COPY data data", "missing COPY data"],
+  ["COPY --from=redis /a /a", "foreign COPY --from=redis /a"],
+  ["ADD https://example.com/a /a", "foreign ADD https://example.com/a"],
+])("names %s", (line, skipped) => expect(read(line)).toEqual([[], [skipped]]));
+
+it.each(["ADD a.tgz .", "COPY --parents a.tgz .", "COPY --chmod=9 a.tgz .", "COPY a.tgz", "CPOY a b"])(
+  "refuses %s with its line",
+  (line) => expect(() => read(line)).toThrow(/Dockerfile:4: .*--place docker/),
+);
+
+it("reads Windows' line ends, and a last line that is continued", () => {
+  expect(read("RUN mkdir a \\\r\n\r\n  b \\")).toEqual([["a", "b"], []]);
+});
+
+it("reads here-documents, which only newer builders have", () => {
+  const { files } = imageOf(`ENV A=1\nCOPY --link <<a <<-'b' ./\n# "$A"\na\n\t$A\nb\nRUN <<END\nmkdir c\nmv b c\nEND`);
+  expect(["a", "c/b"].map((path) => String(contentsOf(find(files, `/app/${path}`).entry)))).toEqual(['# "1"\n', "$A\n"]);
+});
