@@ -43,6 +43,8 @@ export interface ServiceAddress {
     readonly name: NodeId;
     readonly address: string;
     readonly aliases?: readonly string[];
+    /** Its ports by those at which its Compose file publishes them. */
+    readonly published?: { readonly [port: string]: number };
   }[];
   /** What a client needs if the service speaks TLS. */
   readonly tls?: ServiceTls | undefined;

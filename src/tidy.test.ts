@@ -133,9 +133,7 @@ const real = [
   ].map((file) => `cluster/services/${file}.ts`),
   "cluster/privileges.ts",
   "cluster/proc.ts",
-  ...["lookup", "constants", "volume", "tree", "sockets"].map(
-    (file) => `cluster/simulator/files/${file}.ts`,
-  ),
+  ...["lookup", "constants", "volume", "tree", "sockets"].map((file) => `cluster/simulator/files/${file}.ts`),
   "cluster/simulator/network/addresses.ts",
   "cluster/simulator/network/socket.ts",
   "cluster/processes/",

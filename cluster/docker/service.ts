@@ -31,6 +31,8 @@ export interface Service extends Host {
   readonly healthcheck?: readonly string[] | undefined;
   /** The TCP ports that a compose file declares for it, those that it publishes first. */
   readonly ports?: readonly number[];
+  /** Its ports by those at which Compose would publish them. */
+  readonly published?: { readonly [port: string]: number };
   /** A helper that fails is started again. */
   readonly restarts?: boolean;
 }

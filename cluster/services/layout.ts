@@ -5,10 +5,15 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Program } from "./program.ts";
 
+/** The key under which the program of a compose file's service has its ports, by those at which they are published. */
+export const PUBLISHED: unique symbol = Symbol.for("faultline.published");
+export type PublishingProgram = Program & { readonly [PUBLISHED]?: NodeLayout["published"] };
+
 interface NodeLayout {
   /** Clients connect to the first. */
   readonly ports: readonly number[];
   readonly aliases: readonly string[];
+  readonly published?: { readonly [port: string]: number } | undefined;
   readonly startsAfter: readonly NodeId[];
 }
 
@@ -20,7 +25,7 @@ export const JOIN_PAUSE: Nanos = 3 * SECOND;
 /** `listed` are the service's `ports`. The programs are not validated yet, so what has a wrong type is left out. */
 export function layoutOf(
   listed: readonly number[],
-  programs: ReadonlyMap<NodeId, Program | undefined>,
+  programs: ReadonlyMap<NodeId, PublishingProgram | undefined>,
 ): Layout {
   const all = [...programs.values()];
   const declared = all.map((program) => listOf(program?.ports).map(Number));
@@ -39,6 +44,7 @@ export function layoutOf(
       {
         ports: [...new Set([...((isDivided && own[i]) || []), ...shared, ...(declared[i] ?? [])])],
         aliases: listOf(program?.aliases),
+        published: program?.[PUBLISHED],
         startsAfter: listOf(program?.startsAfter),
       },
     ]),

@@ -99,8 +99,13 @@ export function addressesOf(
     const { name, nodes: names, definition, plan } = service;
     const ports = names.map((node) => portsAt(service, node)[0] ?? 0);
     const nodes = names.map((node) => {
-      const aliases = service.layout?.().get(node)?.aliases ?? [];
-      return { name: node, address: addressOf(node), ...(aliases.length > 0 && { aliases }) };
+      const { aliases = [], published } = service.layout?.().get(node) ?? {};
+      return {
+        name: node,
+        address: addressOf(node),
+        ...(aliases.length > 0 && { aliases }),
+        ...(published && { published }),
+      };
     });
     const urls = nodes.map(({ address }, i) => {
       const port = ports[i] as number;

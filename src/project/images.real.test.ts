@@ -22,7 +22,11 @@ const [project, output] = [folder("src/project/testdata/images"), folder()];
 const cases = Object.entries(parse(fs.readFileSync(join(project.home, "dockerfiles.yaml"), "utf8")));
 const services = cases.map(([, { look = "", build, service }], i) => [
   `s${i}`,
-  { ...service, build: { dockerfile: `${i}.Dockerfile`, ...build }, environment: { LOOK: look, ...service?.environment } },
+  {
+    ...service,
+    build: { dockerfile: `${i}.Dockerfile`, ...build },
+    environment: { LOOK: look, ...service?.environment },
+  },
 ]);
 const files = {
   "conf/a.json": '"a"',
@@ -30,12 +34,15 @@ const files = {
   "conf/.hidden.json": "",
   "conf/with space.txt": "text",
   "conf/deep/c.json": '"c"',
-  "branching.sh": '#!/bin/sh\nif [ -d /app/sub ]; then echo "$WHO" > sub/written; fi\ncd sub && exec node ../probe.cjs "$@"',
+  "branching.sh":
+    '#!/bin/sh\nif [ -d /app/sub ]; then echo "$WHO" > sub/written; fi\ncd sub && exec node ../probe.cjs "$@"',
   "start.sh": '#!/bin/sh\nset -e\nexport STARTED=$0\nexec "$@"\n',
   "node_modules/dep/index.js": 'module.exports = require("./inner");',
   "node_modules/dep/inner.js": "module.exports = __filename;",
-  "lib/folder/index.js": 'module.exports = [require("../settings"), require.resolve("dep", { paths: [__dirname] })];',
-  "lib/child.cjs": 'process.send?.(__filename); require("node:worker_threads").parentPort?.postMessage(__dirname);',
+  "lib/folder/index.js":
+    'module.exports = [require("../settings"), require.resolve("dep", { paths: [__dirname] })];',
+  "lib/child.cjs":
+    'process.send?.(__filename); require("node:worker_threads").parentPort?.postMessage(__dirname);',
   "lib/main.mjs": `import { fork } from "node:child_process";
 import { once } from "node:events";
 import { createRequire } from "node:module";
@@ -78,18 +85,20 @@ const commands = new CommandLine();
 afterAll(() => commands.close());
 
 async function seenWith(flags: string) {
-for (const first of firsts) {
-  const line = `run --system ./${first}.mjs --faults none --duration 0.1s --shrink-budget 0 --set availability.minority=false ${flags}`;
-  const { code, out, err } = await commands.run(line.split(" "), { cwd: project.home });
-  // The client stores nothing, so the verdict is of no interest.
-  expect(code, out + err).toBeLessThan(3);
-}
+  for (const first of firsts) {
+    const line = `run --system ./${first}.mjs --faults none --duration 0.1s --shrink-budget 0 --set availability.minority=false ${flags}`;
+    const { code, out, err } = await commands.run(line.split(" "), { cwd: project.home });
+    // The client stores nothing, so the verdict is of no interest.
+    expect(code, out + err).toBeLessThan(3);
+  }
   return cases.map((_, i) => {
     const file = join(output.home, `${i - (i % NODES)}n${(i % NODES) + 1}`);
     const { env, ...rest } = JSON.parse(fs.readFileSync(file, "utf8"));
     fs.rmSync(file);
     // A Linux program also gets the folder of this machine's Node.
-    env.PATH = env.PATH.split(":").filter((each) => each.startsWith("/app") || PATH.split(":").includes(each));
+    env.PATH = env.PATH.split(":").filter(
+      (each) => each.startsWith("/app") || PATH.split(":").includes(each),
+    );
     return { ...rest, env: Object.fromEntries(Object.entries(env).filter(([name]) => !ADDED.test(name))) };
   });
 }

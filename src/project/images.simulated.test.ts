@@ -14,7 +14,12 @@ const OVERRIDE = { "compose.override.yaml": "services: { one: { environment: [dr
 const commands = new CommandLine();
 afterAll(() => commands.close());
 
-function test(name, status, pattern, { dockerfile = "", service = {}, files = {}, compose = {}, flags = CALM }) {
+function test(
+  name,
+  status,
+  pattern,
+  { dockerfile = "", service = {}, files = {}, compose = {}, flags = CALM },
+) {
   const { home } = folder("src/project/testdata/images");
   const all = {
     Dockerfile: `FROM node:22-slim AS base\nWORKDIR /app\nCOPY register.cjs ./\nEXPOSE 7000\nCMD ["node", "register.cjs"]\n${dockerfile}`,
@@ -47,16 +52,31 @@ const saved = { "saved.json": '{ "/r0": 77, "/r1": 77, "/r2": 77 }' };
 
 test("copy-renamed", 1, LOST, renamed);
 test("mount-elsewhere", 1, LOST, mounted);
-test("ignored-file", 0, /^VALID/m, { dockerfile: "COPY . .", files: { ...saved, ".dockerignore": "saved.json" } });
+test("ignored-file", 0, /^VALID/m, {
+  dockerfile: "COPY . .",
+  files: { ...saved, ".dockerignore": "saved.json" },
+});
 test("a file that is not ignored", 1, LOST, { dockerfile: "COPY . .", files: saved });
 test("entrypoint-on-path", 0, /^VALID/m, {
   dockerfile: 'COPY --chmod=755 start.sh /usr/local/bin/entry.sh\nENTRYPOINT ["entry.sh"]',
 });
-test("entrypoint-absolute, which the build makes executable", 0, /^VALID/m, { dockerfile: `${START} ["/start.sh"]` });
+test("entrypoint-absolute, which the build makes executable", 0, /^VALID/m, {
+  dockerfile: `${START} ["/start.sh"]`,
+});
 test("entrypoint-resets", 0, /^VALID/m, { dockerfile: 'FROM base\nENTRYPOINT ["node", "register.cjs"]' });
-test("a command that is not imitated", 0, /not tried.*RUN sed/, { dockerfile: "RUN sed -i s/a/b/ register.cjs" });
+test("a command that is not imitated", 0, /not tried.*RUN sed/, {
+  dockerfile: "RUN sed -i s/a/b/ register.cjs",
+});
 test("an override that is not named", 0, /not tried.*compose\.override\.yaml/, { files: OVERRIDE });
 test("an override", 1, LOST, { files: OVERRIDE, compose: { override: "compose.override.yaml" } });
+
+test("a redirect to a published port", 0, /\b(\d+) operations.* \1 succeeded/, {
+  files: {
+    "compose.yaml": `services:
+  one: { build: ., ports: ["127.0.0.1:7001:7000"] }
+  two: { build: ., ports: ["7002:7000"], environment: ["LEADER=http://localhost:7001"] }`,
+  },
+});
 
 for (const [kind, flags] of [
   ["guest", POWER],
@@ -68,5 +88,8 @@ for (const [kind, flags] of [
 }
 
 const flags = `${CALM} --place processes`;
-test("a process has the files of its image", 1, LOST, { dockerfile: `${renamed.dockerfile}\n${START} ["/start.sh"]`, flags });
+test("a process has the files of its image", 1, LOST, {
+  dockerfile: `${renamed.dockerfile}\n${START} ["/start.sh"]`,
+  flags,
+});
 test("the scope names what a process has at another path", 0, /not tried.*\/etc\/kv/, { ...mounted, flags });

@@ -1,12 +1,15 @@
 /** Lets a backend run a project as it is laid out: from its compose file, and after its build. */
 
-import { basename } from "node:path";
+import { basename, relative } from "node:path";
 import { imageOf } from "../../cluster/docker/compose/container.ts";
 import { omissionsOf } from "../../cluster/docker/compose/omissions.ts";
 import { portsOfService, programOfService } from "../../cluster/docker/compose/programs.ts";
 import { buildStepsOf } from "../../cluster/docker/dockerfile/image.ts";
+import { hasCode } from "../../cluster/docker/dockerfile/local-files.ts";
 import { uniformLayout } from "../../cluster/docker/layout.ts";
 import type { Layout, Service } from "../../cluster/docker/service.ts";
+import { namesIn } from "../../cluster/files.ts";
+import { PUBLISHED, type PublishingProgram } from "../../cluster/services/layout.ts";
 import type { NodeContext, Program } from "../../cluster/services/program.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { Backend } from "../../core/backend.ts";
@@ -79,7 +82,7 @@ function layoutFor(system: SystemDefinition, plan: Plan): Layout {
   return layout;
 }
 
-/** What the output says, also after a failed boot, if the nodes may lack a file or run an old build. */
+/** What the output says, also after a failed boot, if the nodes may lack a file, or have an old build or old data. */
 export function remarksOnCompose(system: SystemDefinition, plan: Plan): string[] {
   if (plan.place === "docker" || !isComposed(system)) return [];
   const remarks = (): string[] => {
@@ -88,7 +91,15 @@ export function remarksOnCompose(system: SystemDefinition, plan: Plan): string[]
     const images = layout.nodes.map((node) => imageOf(node, layout));
     const [step] = system.build ? [] : images.flatMap(buildStepsOf);
     const missing = images.flatMap(({ skipped }) => skipped).find(({ why }) => why === "missing");
+    const data = layout.nodes
+      .flatMap(({ volumes, copy }) => volumes.flatMap(({ path }) => copy[path] ?? []))
+      .find((folder) => namesIn(folder).some((name) => name[0] !== ".") && !hasCode(folder));
     return [
+      ...(data
+        ? [
+            `a node begins with the files in ${relative(".", data)}: remove old data, or mount settings with :ro`,
+          ]
+        : []),
       ...(helpers.length > 0 ? [`only --place docker runs ${helpers.join(", ")}`] : []),
       ...(step
         ? [`skipped ${step.line} of the Dockerfile: build again after a change, or give the system a build`]
@@ -117,7 +128,7 @@ export function notTriedOfCompose(system: SystemDefinition, plan: Plan): Omissio
 export function withPrograms(system: SystemDefinition): SystemDefinition {
   if (!isComposed(system)) return system;
   const programs = new WeakMap<Service, Program>();
-  const program = ({ id, plan, backend }: NodeContext): Program => {
+  const program = ({ id, plan, backend }: NodeContext): PublishingProgram => {
     const layout = layoutFor(system, plan);
     const { length } = layout.nodes;
     const service = layout.nodes[id - 1];
@@ -128,10 +139,11 @@ export function withPrograms(system: SystemDefinition): SystemDefinition {
     if (backend !== "docker") {
       const own = programs.get(service) ?? programOfService(service, layout, plan.place === "simulated");
       programs.set(service, own);
-      return own;
+      return { ...own, [PUBLISHED]: service.published };
     }
     const image = unlessThrown(() => imageOf(service, layout));
     return {
+      [PUBLISHED]: service.published,
       ports: portsOfService(service, image).filter((port) => port > 0 && port < 2 ** 16),
       aliases: service.aliases.filter((name) => /^\w[\w.-]*$/.test(name)),
     };

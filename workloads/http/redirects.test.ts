@@ -2,7 +2,12 @@ import { expect, it } from "vitest";
 import { redirectOf } from "./redirects.ts";
 
 function target(location: string, { status = 307, options = {}, ports = [80, 80], plan = {} } = {}) {
-  const nodes = [1, 2].map((n) => ({ name: `n${n}`, address: `10.0.0.${n}`, aliases: [`kv${n}`] }));
+  const nodes = [1, 2].map((n) => ({
+    name: `n${n}`,
+    address: `10.0.0.${n}`,
+    aliases: [`kv${n}`],
+    published: { [7000 + n]: 7001 },
+  }));
   const urls = nodes.map(({ address }, i) => `http://${address}:${ports[i]}`);
   const peers = { service: "kv", services: { kv: { nodes, urls } }, plan };
   const next = redirectOf({ status, headers: { location }, body: null }, options, peers, ["n1"]);
@@ -13,6 +18,8 @@ it.each([
   ["http://10.0.0.2:81/a?b", {}, "n2 http://10.0.0.2:81/a?b"],
   ["http://n2:81/a", { status: 302 }, "n2 http://10.0.0.2:81/a"],
   ["//n2:81/a", {}, "n2 http://10.0.0.2:81/a"],
+  ["http://localhost:7002/a", { ports: [7001, 7001] }, "n2 http://10.0.0.2:7001/a"],
+  ["http://kv2:7002/a", {}, "n2 http://10.0.0.2:7002/a"],
   ["http://kv2:81/a", {}, "n2 http://10.0.0.2:81/a"],
   ["http://localhost:82/a", { ports: [81, 82] }, "n2 http://10.0.0.2:82/a"],
 ])("follows a redirect to %s", (location, how, expected) => {

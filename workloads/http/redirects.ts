@@ -31,10 +31,12 @@ export function redirectOf(
   const named = nodes.filter(({ name, address, aliases = [] }) =>
     [name, address, ...aliases].includes(url.hostname),
   );
-  // Where each node has a port of its own, peers call each other localhost.
-  const [peer, other] =
-    named.length === 1 ? named : nodes.filter((_, i) => urls[i]?.endsWith(`:${url.port}`));
+  // Where each node has a port of its own, or publishes one, peers call each other localhost.
+  const publishing = named.length === 1 ? [] : nodes.filter(({ published }) => published?.[url.port]);
+  const listening = nodes.filter((_, i) => urls[i]?.endsWith(`:${url.port}`));
+  const [peer, other] = named.length === 1 ? named : publishing.length > 0 ? publishing : listening;
   if (peer === undefined || other !== undefined || visited.includes(peer.name)) return undefined;
+  if (publishing.length > 0) url.port = String(peer.published?.[url.port]);
   url.hostname = peer.address;
   return url.hostname === peer.address ? { node: peer.name, url } : undefined;
 }

@@ -46,20 +46,21 @@ const Volume = expanded(
   }),
 );
 
-/** The container's TCP ports: nothing is published. */
+/** The container's TCP ports, each with the one that Compose would publish it at, or 0. A run publishes nothing. */
 const Ports = expanded(
-  (short) => ({ target: short.split(":").at(-1) }),
+  (short) => ({ target: short.split(":").at(-1), published: short.split(":").at(-2) }),
   z.looseObject({
     target: Text.pipe(
       z.string().regex(/^\d{1,5}(-\d{1,5})?(\/\w+)?$/, "expected a port or a range, such as 8000-8002"),
     ),
     protocol: z.string().default("tcp"),
   }),
-).transform(({ target, protocol: usual }) => {
+).transform(({ target, protocol: usual, published }) => {
   const [range = "", protocol = usual] = target.split("/");
   const [first = 0, last = first] = range.split("-").map(Number);
+  const outer = Number.parseInt(String(published), 10) || 0;
   return protocol.toLowerCase() === "tcp"
-    ? Array.from({ length: last - first + 1 }, (_, i) => first + i)
+    ? Array.from({ length: last - first + 1 }, (_, i) => ({ port: first + i, published: outer && outer + i }))
     : [];
 });
 

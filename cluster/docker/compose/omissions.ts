@@ -70,7 +70,9 @@ function gapsOf(service: Service, layout: Layout, hasOwnRoot: boolean): Gap[] {
     ),
   ];
   return [
-    ...(image.base === "scratch" ? [] : [[STOCK.test(image.base) ? "install" : "foreign", `the image ${image.base}`] as const]),
+    ...(image.base === "scratch"
+      ? []
+      : [[STOCK.test(image.base) ? "install" : "foreign", `the image ${image.base}`] as const]),
     ...image.skipped.map(({ why, text }): Gap => [why, text]),
     ...unknown.map((what): Gap => ["unknown", what]),
     ...(hasOwnRoot ? [] : addedTo(baseImage("").files, containerOf(service, image).files, "")).map(

@@ -39,7 +39,8 @@ const here = folderWith({
   "kv.js": "",
   "dist/main.js": "",
   "faultline-kv": "",
-  "more.yaml": "services: { staged: { volumes: !override [/other], environment: { LOG: !reset null, PREFIX: /v2 } } }",
+  "more.yaml":
+    "services: { staged: { volumes: !override [/other], environment: { LOG: !reset null, PREFIX: /v2 } } }",
   Dockerfile: `ARG HOME_OF=/build
 FROM node AS builder
 ARG HOME_OF
@@ -73,8 +74,9 @@ RUN npm run build > /app/log; rm -r src
 RUN cd ui && npx tsc || rm -r .
 CMD ["npm", "start"]`,
   "server/package.json": { scripts: { start: "tsc && node out ./a" } },
-"server/out.js": "",
-  "server/Dockerfile": 'FROM node\nWORKDIR /app\nCOPY . .\nENTRYPOINT ["/sbin/tini", "--"]\nCMD ["npm", "start"]',
+  "server/out.js": "",
+  "server/Dockerfile":
+    'FROM node\nWORKDIR /app\nCOPY . .\nENTRYPOINT ["/sbin/tini", "--"]\nCMD ["npm", "start"]',
 });
 const layout = composeLayout({ file: join(here, "compose.yaml") });
 const serviceOf = (name: string) => layout.nodes[Object.keys(services).indexOf(name)];
@@ -87,12 +89,22 @@ const buildOf = (name: string) => buildStepsOf(imageOf(serviceOf(name), layout))
 it("gives a process its image in a folder, and moves the paths of its variables there", () => {
   const program = programOf("staged", false);
   const { folder } = program[IN_IMAGE].project;
-  expect(program.env).toMatchObject({ LOG: `${folder}/data/log`, PREFIX: "/v1", URL: "http://go/app", STATE_DIR: `${folder}/var/state` });
+  expect(program.env).toMatchObject({
+    LOG: `${folder}/data/log`,
+    PREFIX: "/v1",
+    URL: "http://go/app",
+    STATE_DIR: `${folder}/var/state`,
+  });
   expect(readFileSync(join(program[IN_IMAGE].cwd, "settings.json"), "utf8")).toBe("one");
 });
 
 it("follows the output of a stage back to the project", () => {
-  expect(programOf("staged")).toMatchObject({ command: ["node", "main.js"], env: { MODE: "fast", LOG: "/data/log" }, ports: [80], aliases: ["staged", "first"] });
+  expect(programOf("staged")).toMatchObject({
+    command: ["node", "main.js"],
+    env: { MODE: "fast", LOG: "/data/log" },
+    ports: [80],
+    aliases: ["staged", "first"],
+  });
   expect(sourceIn("staged", "/app/main.js")).toBe(join(here, "dist/main.js"));
   expect(buildOf("staged")).toEqual(["npm run build"]);
 });
@@ -116,11 +128,18 @@ it("takes a project that is mounted, or lies in a subfolder", () => {
 
 it("names the settings that only a container has", () => {
   expect(omissionsOf({ ...layout, nodes: layout.nodes.slice(-2) }, true).map(({ what }) => what)).toEqual([
-    "sharing /app/data between nodes", "the permissions of user kv", "resource limits", "the image node"]);
+    "sharing /app/data between nodes",
+    "the permissions of user kv",
+    "resource limits",
+    "the image node",
+  ]);
 });
 
 it("merges an override, whose tags replace and remove", () => {
-  const [{ volumes, settings }] = composeLayout({ file: join(here, "compose.yaml"), override: join(here, "more.yaml") }).nodes;
+  const [{ volumes, settings }] = composeLayout({
+    file: join(here, "compose.yaml"),
+    override: join(here, "more.yaml"),
+  }).nodes;
   expect(volumes).toMatchObject([{ path: "/other" }]);
   expect(settings.Env).toEqual(["PREFIX=/v2", "URL=http://go/app", "STATE_DIR=/var/state"]);
 });

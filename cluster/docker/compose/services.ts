@@ -55,7 +55,7 @@ export function composedServices(source: Source): ReadonlyMap<string, ComposedSe
         name,
         {
           replicas: replicasOf(name, service).length,
-          ports: [...new Set([...service.ports, ...service.expose].flat())],
+          ports: portsOf(service),
           dependsOn: [...new Set(needs(service))].filter((other) => lasting.has(other)),
           restarts: restarts(service),
           isScaled: service.deploy?.replicas !== undefined,
@@ -86,6 +86,10 @@ function activeIn({ services, variables }: ComposeFile): string[] {
   );
 }
 
+function portsOf({ ports, expose }: ComposeService): number[] {
+  return [...new Set([...ports, ...expose].flat().map(({ port }) => port))];
+}
+
 function restarts({ deploy, restart }: ComposeService): boolean {
   return !["no", "false", "none"].includes(deploy?.restart_policy?.condition ?? restart);
 }
@@ -108,7 +112,7 @@ function arrange(file: ComposeFile, chosen: readonly string[] | undefined, named
     }),
   );
   const convert = (name: string): readonly Service[] => servicesOf(name, { file, used, names });
-  const ports = [...used.values()].flatMap(({ ports, expose }) => [...ports, ...expose].flat());
+  const ports = [...used.values()].flatMap(portsOf);
   const layout = {
     nodes: nodes.flatMap(convert),
     helpers: helpers.flatMap(convert),
@@ -210,7 +214,10 @@ function servicesOf(name: string, { file, used, names }: Surroundings): readonly
     dependsOn: Object.fromEntries(dependencies),
     healthcheck: healthcheck?.disable ? ["NONE"] : healthcheck?.test,
     restarts: restarts(service),
-    ports: [...new Set([...service.ports, ...service.expose].flat())],
+    ports: portsOf(service),
+    published: Object.fromEntries(
+      service.ports.flat().flatMap(({ port, published }) => (published ? [[published, port]] : [])),
+    ),
   };
   const own = names.get(name) ?? [];
   return replicasOf(name, service, own.length).map((replica, i) => ({

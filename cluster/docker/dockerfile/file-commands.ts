@@ -134,6 +134,12 @@ const chmod: FileCommand = (call) => {
   });
 };
 
+const mkdir: FileCommand = (call) => {
+  if (!call.options.includes("m")) return forEach(call, withFolder);
+  const root = forEach({ ...call, operands: call.operands.slice(1) }, withFolder);
+  return root && chmod({ ...call, root });
+};
+
 const ln: FileCommand = (call) => {
   const [target = "", ...rest] = call.operands;
   if (!call.options.includes("s") || rest.length !== 1 || isPattern(target)) return undefined;
@@ -149,7 +155,7 @@ const COMMANDS = new Map<string, readonly [letters: string, command: FileCommand
   ["chmod", ["Rv", chmod]],
   ["cp", ["rRafpv", (call) => transfer(call, false)]],
   ["ln", ["sfv", ln]],
-  ["mkdir", ["pv", (call) => forEach(call, withFolder)]],
+  ["mkdir", ["pvm", mkdir]],
   ["mv", ["fv", (call) => transfer(call, true)]],
   ["rm", ["rRfv", (call) => forEach(call, remove)]],
   ["touch", ["", (call) => forEach(call, touch)]],

@@ -14,8 +14,8 @@ import { expanded, type Variables, wordsOf } from "./syntax.ts";
 
 const TOKEN = /(?<!\S)#.*|&&|\|\||[;|\n]|(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|>&|&>|[^\s;|&])+|&/g;
 const QUOTED = /'[^']*'|"(?:[^"\\]|\\.)*"|\\./g;
-/** With one of these, only a shell knows which commands run, and where. */
-const CONTROL = /^(if|for|while|until|case|pushd|umask|exit)\b|^[({]|^\w+ *\(\)|<</;
+/** From one of these on, only a shell knows which commands run, and where. */
+const CONTROL = /^(if|for|while|until|case|pushd|umask|exit)\b|^[({]|^\w+ *\(\)|\([^)]*$|<</;
 const IDLE = /^(set [-+]|true$|:$|echo\b[^>]*$)/;
 const BUILDING =
   /^(\w+=\S* +)*((npm run|pnpm( run)?|yarn( run)?) \S*(build|compile|proto|generate|tsc)|((npx|pnpm|yarn) )?(tsc|tsup|esbuild)\b|(go|cargo) build\b|make( build)?$)/;
@@ -37,11 +37,11 @@ export interface RunContext {
 }
 
 export function run(image: ImageModel, script: string, context: RunContext): void {
-  const commands = commandsOf(script);
-  let isKnown = !commands.some(({ text }) => CONTROL.test(text.replace(QUOTED, "")));
+  let isKnown = true;
   let { variables } = context;
   let cwd = image.workdir;
-  for (const { text, isCertain } of commands) {
+  for (const { text, isCertain } of commandsOf(script)) {
+    isKnown &&= !CONTROL.test(text.replace(QUOTED, ""));
     const words = plainWords(text, variables);
     const [name, folder] = wordsOf(text);
     if (IDLE.test(text) && isCertain) continue;

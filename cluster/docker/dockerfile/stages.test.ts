@@ -66,6 +66,11 @@ it("reads Windows' line ends, and a last line that is continued", () => {
 });
 
 it("reads here-documents, which only newer builders have", () => {
-  const { files } = imageOf(`ENV A=1\nCOPY --link <<a <<-'b' ./\n# "$A"\na\n\t$A\nb\nRUN <<END\nmkdir c\nmv b c\nEND`);
-  expect(["a", "c/b"].map((path) => String(contentsOf(find(files, `/app/${path}`).entry)))).toEqual(['# "1"\n', "$A\n"]);
+  const { files } = imageOf(
+    `ENV A=1\nCOPY --link <<a <<-'b' ./\n# "$A"\na\n\t$A\nb\nRUN <<END\nmkdir c\nmv b c\nEND`,
+  );
+  expect(["a", "c/b"].map((path) => String(contentsOf(find(files, `/app/${path}`).entry)))).toEqual([
+    '# "1"\n',
+    "$A\n",
+  ]);
 });

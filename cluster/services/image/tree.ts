@@ -1,6 +1,8 @@
 /** The files of an image as an immutable tree. Contents stay in the project, and a folder is read when it is first listed. */
+
 import fs from "node:fs";
 import { join, posix } from "node:path";
+import { UsageError } from "../../../core/usage-error.ts";
 
 export type ImageEntry = ImageFile | ImageFolder | { readonly kind: "symlink"; readonly target: string };
 export type ImageEntries = ReadonlyMap<string, ImageEntry>;
@@ -41,8 +43,15 @@ export function folderOf(
   return { kind: "directory", mode, entries: () => (entries ??= new Map(list())) };
 }
 
+/** Throws UsageError. */
 export function contentsOf({ source }: ImageFile): Buffer {
-  return typeof source === "string" ? fs.readFileSync(source) : source;
+  try {
+    return typeof source === "string" ? fs.readFileSync(source) : source;
+  } catch (error) {
+    throw new UsageError(
+      `${source} cannot be read (${Object(error).code}); allow that, or keep it out of the image and its mounts`,
+    );
+  }
 }
 
 /** A link at the end of the path is followed only if it `follows`. */

@@ -38,7 +38,12 @@ export function expand(command: readonly string[], around: Scope): Job {
   const real = behindShim(file);
   const interpreter = interpreterOf(real);
   const script = [...interpreter.slice(1), real, ...words];
-  const job = SHELL.test(interpreter[0] ?? "") ? shellJob([...interpreter.slice(1), real === file && program.includes("/") ? program : real, ...words], scope) : undefined;
+  const job = SHELL.test(interpreter[0] ?? "")
+    ? shellJob(
+        [...interpreter.slice(1), real === file && program.includes("/") ? program : real, ...words],
+        scope,
+      )
+    : undefined;
   const direct = isNodeCommand(interpreter) ? [interpreter[0] as string, ...script] : [file, ...words];
   return job ?? { ...step(direct), written: [name, ...words] };
 }

@@ -167,7 +167,11 @@ export class LinuxNodes implements Launcher {
     const { env, createDirectory, project } = this.#launches.get(node) as Launch;
     for (const file of namedBy(command)) this.#noteCode(node, file);
     if (project?.image)
-      return { command, env: { TMPDIR: "/tmp", ...env, PATH: pathInImage(command, env.PATH, project) }, cwd: project.folder };
+      return {
+        command,
+        env: { TMPDIR: "/tmp", ...env, PATH: pathInImage(command, env.PATH, project) },
+        cwd: project.folder,
+      };
     return { command, env, cwd: project?.folder ?? (createDirectory ? directoryOf(node) : process.cwd()) };
   }
 

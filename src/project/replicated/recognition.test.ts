@@ -19,6 +19,14 @@ describe("a cluster", () => {
     expect(withUi?.compose).toEqual({ file: "compose.yaml", nodes: ["nodeA", "nodeB"] });
   });
 
+  const overridden = found({
+    "compose.yaml": { services: { kv1: built() } },
+    "compose.override.yaml": { services: { kv2: built({ P: "kv1:1" }) } },
+  });
+  it("includes the override of its Compose file", () => {
+    expect(overridden?.compose).toEqual({ file: "compose.yaml", override: "compose.override.yaml" });
+  });
+
   const documented = found({
     "README.md": `$ go run ./cmd -id 1 -http :8001
       go run ./cmd -id 2 -http :8002 -join :8001 &

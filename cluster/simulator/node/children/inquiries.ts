@@ -19,7 +19,8 @@ export interface Reply {
 export function replyTo(guest: Guest, command: string, hasShell: boolean): Reply | undefined {
   const line = command.replace(/^\S+/, (program) => basename(program.replaceAll(/["']/g, "")));
   if (/^node (-v|--version)$/.test(line)) return { status: 0, stdout: `${process.version}\n` };
-  if (line === "hostname") return { status: 0, stdout: `${guest.host.project?.hostname ?? guest.runtime.node}\n` };
+  if (line === "hostname")
+    return { status: 0, stdout: `${guest.host.project?.hostname ?? guest.runtime.node}\n` };
   if (!INQUIRY.test(line) || !guest.host.doesWithout(line)) return undefined;
   guest.ignore(`the command ${line.slice(0, 100)}`, "it failed as if it were not installed");
   return { status: hasShell ? 127 : -errno.ENOENT, stdout: "" };

@@ -4,8 +4,8 @@
  */
 
 import real, { createRequire, isBuiltin } from "node:module";
-import { hostPath } from "../../files/host-paths.ts";
 import { unlessThrown } from "../../../../core/attempt.ts";
+import { hostPath } from "../../files/host-paths.ts";
 import type { Method } from "../current.ts";
 import type { Guest } from "../guest.ts";
 import type { Paths } from "../paths.ts";
@@ -212,7 +212,7 @@ export function createModuleClass(owner: ModuleOwner, naming: Paths, steps: Step
           ? []
           : options.paths.map((path) => resolve(owner.cwd, path, "[eval]"));
         const [file] = parents.flatMap((each) => unlessThrown(() => steps.resolve(request, each)) ?? []);
-if (file?.startsWith("/")) return file;
+        if (file?.startsWith("/")) return file;
         const paths = options.paths.map((path) => hostPath(resolve(owner.cwd, path)));
         return naming.fromHost(createRequire(hostPath(from)).resolve(hostPath(request), { paths }));
       }

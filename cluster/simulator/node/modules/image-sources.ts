@@ -2,14 +2,15 @@
  * The modules of a guest that runs in an image. The guest knows a module by its path in the image. It is compiled under
  * its path in the project, which stack traces, coverage and source maps need.
  */
-import { guestPath } from "../../files/host-paths.ts";
-import { fileURLToPath } from "../paths.ts";
+
 import { isBuiltin } from "node:module";
 import { basename, dirname, extname, join, resolve } from "node:path/posix";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { contentsOf, find, type ImageFolder, sourceOf, walk } from "../../../services/image/tree.ts";
 import { realPath, seenFrom } from "../../../services/start/files.ts";
 import { packageAt, upwards } from "../../../services/start/packages.ts";
+import { guestPath } from "../../files/host-paths.ts";
+import { fileURLToPath } from "../paths.ts";
 import type { How } from "./linker.ts";
 import { type Compiled, PLAIN, type Sources } from "./sources.ts";
 import { type Dialect, isTypeScript, runnerCandidates } from "./typescript.ts";

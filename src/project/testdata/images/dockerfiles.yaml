@@ -16,7 +16,7 @@ an ignore file:
     CMD node probe.cjs "$HOSTNAME" 'a  b'
   ignore: |
     # Not these.
-    *.Dockerfile*
+    *.dockerignore
     /store
     **/*.txt
     conf
@@ -90,7 +90,7 @@ a script that needs a real shell:
     ENV WHO=world
     COPY probe.cjs ./
     COPY branching.sh /start.sh
-    RUN mkdir sub && chmod +x /start.sh
+    RUN mkdir -m 700 sub && chmod +x /start.sh
     ENTRYPOINT /start.sh "$WHO"
     CMD ["ignored"]
 mounts, configs and secrets:
