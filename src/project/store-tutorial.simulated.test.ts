@@ -30,7 +30,8 @@ it("goes from init to a stale read, its report, the fix and a pass", async () =>
   const anomalies = new Set(anomaliesIn(JSON.parse(project.latest("result.json"))));
   expect([...anomalies]).toEqual(["linearizable: stale read"]);
   const takeover = /^Two leaders.*/m.exec(shown(/^text output$/)[0])?.[0];
-  expect(project.latest("report.html")).toContain(takeover);
+  const reported = /Two leaders \(.*?leads\./.exec(project.latest("report.html"))?.[0];
+  expect(reported?.replace(/[\d.]+ s/, "")).toBe(takeover.replace(/[\d.]+ s/, ""));
 
   patch(project, "src/server.ts", fix);
   expect(lines[2]).toBe(lines[1]);

@@ -104,10 +104,10 @@ export function runCommand(
 
 /** The node's computer, on which no fault waits for the command's calls. */
 function unobserved(computer: LinuxComputer, abort: Computer["abort"]): Computer {
-  const { machine, storage, wire, lingering, refused, hosts, onCall } = computer;
+  const { machine, storage, wire, lingering, refused, hosts, hostname, onCall } = computer;
   const ignore = (): void => {};
   return {
-    ...{ machine, storage, wire, lingering, refused, hosts, onCall, abort },
+    ...{ machine, storage, wire, lingering, refused, hosts, hostname, onCall, abort },
     ...{
       called: ignore,
       wrote: ignore,
