@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { join, sep } from "node:path";
 
 export const TABLE = ".ci/costs.tsv";
-const HEADER = "check\ttier\tcpu\twall\tneeds\tpassed";
+const HEADER = "check\ttier\tcpu\twall\tneeds\tpassed\tsees";
 const NONE = "-";
 const FOLDERS = ["checkers", "cluster", "core", "nemesis", "reports", "src", "systems", "workloads"];
 
@@ -31,6 +31,8 @@ export interface Check {
   readonly needs: readonly string[];
   /** The commit at which it passed with these costs. */
   readonly passedAt: string | undefined;
+  /** The folders that it tests, besides its own. */
+  readonly sees?: readonly string[];
 }
 
 export function parseCosts(text: string): Check[] {
@@ -39,7 +41,7 @@ export function parseCosts(text: string): Check[] {
 }
 
 function parseRow(row: string): Check {
-  const [name = "", tier, cpu, wall, listed = NONE, passed = NONE] = row.trim().split(/\s+/);
+  const [name = "", tier, cpu, wall, listed = NONE, passed = NONE, folders] = row.trim().split(/\s+/);
   const needs = listed === NONE ? [] : listed.split(",");
   const wrong = (rule: string): Error => new Error(`${TABLE}: ${name}: ${rule}`);
   if (tier !== "gate" && tier !== "full") throw wrong("the tier must be gate or full");
@@ -47,12 +49,22 @@ function parseRow(row: string): Check {
   if (!needs.every((need) => NEEDS.includes(need))) throw wrong(`it can need only ${NEEDS.join(", ")}`);
   if (!/^(-|[\da-f]+)$/.test(passed)) throw wrong(`passed must be a commit's id, or ${NONE}`);
   const passedAt = passed === NONE ? undefined : passed;
-  return { name, tier, cpuSeconds: Number(cpu), wallSeconds: Number(wall), needs, passedAt };
+  return {
+    name,
+    tier,
+    cpuSeconds: Number(cpu),
+    wallSeconds: Number(wall),
+    needs,
+    passedAt,
+    ...(folders && { sees: folders.split(",") }),
+  };
 }
 
 export function formatCosts(checks: readonly Check[]): string {
-  const rows = checks.map(({ name, tier, cpuSeconds, wallSeconds, needs, passedAt }) =>
-    [name, tier, cpuSeconds, wallSeconds, needs.join(",") || NONE, passedAt ?? NONE].join("\t"),
+  const rows = checks.map(({ name, tier, cpuSeconds, wallSeconds, needs, passedAt, sees }) =>
+    [name, tier, cpuSeconds, wallSeconds, needs.join(",") || NONE, passedAt ?? NONE, sees]
+      .join("\t")
+      .trimEnd(),
   );
   return `${[HEADER, ...rows.sort()].join("\n")}\n`;
 }

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -49,6 +49,11 @@ describe(TABLE, () => {
     expect(Math.max(...parts.map(minutes))).toBeLessThanOrEqual(MAX_SHARD_MINUTES);
   });
 
+  it("names only folders that exist", () => {
+    const folders = checks.flatMap(({ sees = [] }) => sees);
+    expect(folders.filter((folder) => !existsSync(join(root, folder)))).toEqual([]);
+  });
+
   it("is written as it is read", () => {
     expect(new Set(parseCosts(formatCosts(checks)))).toEqual(new Set(checks));
   });
@@ -84,7 +89,7 @@ describe("the gate adds", () => {
     core/cheap.simulated.test.ts full 30 30 - aa
     core/unmeasured.simulated.test.ts full 0 0 - -
     core/fetched.simulated.test.ts full 1 1 nodes aa
-    src/later.simulated.test.ts full 1 1 - bb`);
+    src/later.simulated.test.ts full 1 1 - bb nemesis,core/raft`);
   const added = (changes) =>
     names(gate(checks, (commit) => changes[commit])).filter((name) => name !== "unit");
 
@@ -97,6 +102,11 @@ describe("the gate adds", () => {
       "core/cheap.simulated.test.ts",
       "core/medium.simulated.test.ts",
     ]);
+  });
+
+  it("a file that names a changed folder", () => {
+    expect(added({ aa: [], bb: ["core/raft/rules.ts"] })).toEqual(["src/later.simulated.test.ts"]);
+    expect(added({ aa: [], bb: ["core/rafters/a.ts"] })).toEqual([]);
   });
 
   it("a file whose commit the clone lacks", () => {

@@ -34,10 +34,11 @@ export function minutes(checks: readonly Check[]): number {
 /** The paths that differ from a commit's; undefined if the clone lacks that commit. */
 export type ChangedSince = (commit: string) => readonly string[] | undefined;
 
-/** Whether anything in the check's folder may have changed since it passed. */
-export function isAffected({ name, passedAt }: Check, changedSince: ChangedSince): boolean {
+/** Whether anything in the check's folders may have changed since it passed. */
+export function isAffected({ name, passedAt, sees = [] }: Check, changedSince: ChangedSince): boolean {
   const changed = passedAt === undefined ? undefined : changedSince(passedAt);
-  return changed?.some((path) => path.startsWith(`${posix.dirname(name)}/`)) ?? true;
+  const folders = [posix.dirname(name), ...sees];
+  return changed?.some((path) => folders.some((folder) => path.startsWith(`${folder}/`))) ?? true;
 }
 
 /** The gate's own checks, and as many of the affected ones as are known to fit, cheapest first. */
