@@ -131,6 +131,7 @@ export const ScriptedCall = z.strictObject({
   f: z.string().describe("the function"),
   key: z.string().optional().describe("the key, if the workload has keys"),
   value: json.default(null).describe("the argument"),
+  expect: json.optional().describe("the result that it must have"),
 });
 export type ScriptedCall = z.infer<typeof ScriptedCall>;
 
@@ -413,15 +414,21 @@ function wording(schema: z.ZodType, issue: z.core.$ZodIssue): string {
     case "invalid_type":
       return `${given} is not ${TYPES[issue.expected] ?? issue.expected}`;
     case "too_small":
+      if (issue.origin === "array" && issue.minimum > 1)
+        return `${given} is too short; it needs ${issue.minimum} items`;
       return `${given} is too small; it must be ${issue.inclusive === false ? "more than" : "at least"} ${issue.minimum}`;
     case "too_big":
+      if (issue.origin === "array") return `the list is too long; it may have at most ${issue.maximum} items`;
       return `${given} is too big; it must be at most ${issue.maximum}`;
     case "invalid_value":
       return `${given} is not ${issue.values.map(String).join(" or ")}`;
     case "unrecognized_keys": {
       const fields = fieldsAt(schema, issue.path);
       return issue.keys
-        .map((key) => `there is no ${JSON.stringify(key)}; ${suggestion(key, fields)}`)
+        .map(
+          (key) =>
+            `there is no ${JSON.stringify(key)}; ${fields.length > 0 ? suggestion(key, fields) : "leave it out"}`,
+        )
         .join("; ");
     }
     default:
@@ -435,6 +442,7 @@ const TYPES: { readonly [expected: string]: string } = {
   string: "a string",
   boolean: "true or false",
   array: "a list",
+  tuple: "a list",
   object: "a map of settings",
   record: "a map of settings",
 };

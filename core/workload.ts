@@ -10,6 +10,7 @@ import type { ScriptedCall } from "./plan.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
 import type { Omissions } from "./scope.ts";
+import type { Functions } from "./script/functions.ts";
 import type { ClientContext } from "./system.ts";
 
 /** What a {@link WorkloadFactory} knows of the run. */
@@ -32,6 +33,8 @@ export interface WorkloadOptions {
 /** The generators, client and checkers of one run. `Api` is the connection to one node, such as {@link KvApi}. */
 export interface Workload<S extends Signature, Api> {
   readonly name: string;
+  /** Declares its functions, so that a script with a wrong call is refused before the run. */
+  readonly functions?: () => Functions<S>;
   /** Generates the load. It may be endless, since the runner adds the rate and the time limit. */
   readonly generator: OpGenerator<S>;
   /**

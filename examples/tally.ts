@@ -19,6 +19,7 @@ import {
   untyped,
   type WorkloadFactory,
   who,
+  z,
 } from "faultline";
 
 /** What each function takes and gives. A client without one of them does not compile. */
@@ -64,6 +65,7 @@ export const tally: WorkloadFactory<KvApi> = {
   create() {
     return untyped<TallySignature, KvApi>({
       name: "tally",
+      functions: () => ({ touch: {}, read: { isRead: true, result: z.int() } }),
       generator: mix(repeat(TOUCH), repeat(READ)),
       // Every thread reads until it succeeds, ten times at most.
       final: eachThread(untilOk(limit(10, repeat(READ)))),

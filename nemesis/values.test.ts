@@ -88,11 +88,11 @@ describe("a wrong value in a script", () => {
   });
 });
 
-it("names a field that no fault of the plan takes", () => {
-  const value = { target: "all", shape: "halves" };
-  expect(requireValue("kill", value, { ...names, faults: ["kill", "partition"] })).toEqual([]);
-  expect(requireValue("compact", { compacts: true }, { ...names, faults: ["compact"] })).toEqual([]);
-  expect(requireValue("kill", value, { ...names, faults: ["kill"] })).toEqual([
+it("names each field that a fault does not take", () => {
+  const value = { target: "all", shape: "halves", after: { event: "call-begun", on: "db-1" } };
+  expect(requireValue("compact", { compacts: true }, names)).toEqual([]);
+  expect(requireValue("kill", value, names)).toEqual([
     expect.stringContaining('ignores the field "shape"; its fields are target,'),
+    expect.stringContaining('ignores the field "after.on"'),
   ]);
 });

@@ -14,8 +14,6 @@ import { serviceTargets, targets } from "./targets.ts";
 
 /** What a value may name. */
 interface Names {
-  /** Those of the plan. A script may give one value to all of them. */
-  readonly faults: readonly string[];
   readonly nodes: readonly NodeId[];
   readonly services: readonly ServiceNodes[];
   readonly regions: readonly string[];
@@ -207,13 +205,20 @@ export function requireValue(fault: string, given: Json, names: Names): string[]
   if (otherNode !== undefined) throw new UsageError(complaint("after.node", node, otherNode));
   const taken = takenBy(fault, value);
   const known = namesOf(taken);
-  const shared = namesOf(names.faults.flatMap((other) => takenBy(other, value)));
   for (const field of known.filter((each) => each in value || taken.includes(`${each}!`))) {
     const wanted = RULES[field](value[field], names);
     if (wanted !== undefined) throw new UsageError(complaint(field, value[field], wanted));
   }
-  const instead = known.length === 0 ? "it has none" : `its fields are ${known.join(", ")}`;
-  return Object.keys(value)
-    .filter((field) => ![...known, ...shared].includes(field as Field))
-    .map((field) => `Fault ${fault} ignores the field ${JSON.stringify(field)}; ${instead}.`);
+  const ignored = (group: Json | undefined, own: readonly string[], path = ""): string[] =>
+    Object.keys(fields(group ?? null))
+      .filter((field) => !own.includes(field))
+      .map(
+        (field) =>
+          `Fault ${fault} ignores the field ${JSON.stringify(path + field)}; ${own.length === 0 ? "it has none" : `its fields are ${own.map((each) => path + each).join(", ")}`}.`,
+      );
+  return [
+    ...ignored(value, known),
+    ...ignored(after, ["event", "f", "node"], "after."),
+    ...ignored(value.afterSystemCall, ["name", "target", "node"], "afterSystemCall."),
+  ];
 }

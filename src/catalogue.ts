@@ -26,6 +26,7 @@ export function listCheckers(registry = builtins): Item[] {
     { name: "availability", summary: "checks runs whose plan bounds availability" },
     { name: "minority", summary: "checks services while a minority of a dependency stays broken" },
     { name: "conditions", summary: "checks scripts that wait for a condition in vain" },
+    { name: "expectations", summary: "checks the results that a script expects" },
     { name: "raft-invariants", summary: "checks Raft's invariants in every simulated run" },
     { name: "assertions", summary: "checks runs whose nodes have assertions" },
     { name: "client-assertions", summary: "reports the failed assertions of clients and workloads" },

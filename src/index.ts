@@ -120,6 +120,7 @@ export {
 } from "../core/runtime/runtime.ts";
 export { wait } from "../core/runtime/wait.ts";
 export type { Checked, Omission, Omissions, Scope } from "../core/scope.ts";
+export type { FunctionForm, Functions } from "../core/script/functions.ts";
 export type { ShrinkingHints, SwarmDraw, SwarmHints } from "../core/search/hints.ts";
 export { nodeNames, type ServiceAddress, type ServiceNodes } from "../core/services.ts";
 export type { Failure } from "../core/shrink/failure.ts";

@@ -7,6 +7,7 @@ import type { OpGenerator } from "../core/generator/generator.ts";
 import { empty } from "../core/generator/source.ts";
 import type { Process, Signature } from "../core/history/op.ts";
 import type { Runtime } from "../core/runtime/runtime.ts";
+import type { Functions } from "../core/script/functions.ts";
 import { untyped, type Workload } from "../core/workload.ts";
 import type { Connection, SystemConnection } from "./connection.ts";
 
@@ -23,6 +24,7 @@ export interface ClientWorkload<S extends Signature, Client>
     | "allowsStaleReads"
     | "hasStatelessClients"
   > {
+  functions(): Functions<S>;
   handlers(connection: Connection<Client>, process: Process, runtime: Runtime): Handlers<S>;
   /** With a system's client, before the first operation: calls its `setup`, and sees which optional methods it has. */
   setup(client: Client): unknown;

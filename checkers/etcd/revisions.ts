@@ -18,7 +18,7 @@ import { visitPrecedents } from "../precedence.ts";
 import { described, identity, ORDER, STATE, show, VERSIONS } from "./mismatch.ts";
 import { eventsOf } from "./order.ts";
 
-/** A key's new value; null for a deletion. Every value other than null is written once in a history, per key. */
+/** A key's new value; null for a deletion. */
 interface Change {
   readonly key: string;
   readonly value: Json;
@@ -120,6 +120,8 @@ class RevisionCheck {
   readonly #writes = new Map<number, Answered>();
   /** By key and value: who wrote, or tried to write, it. */
   readonly #writers = new Map<string, Reply>();
+  /** The keys and values that a script has written more than once, so that they name no revision. */
+  readonly #repeated = new Set<string>();
   /** By key and value: the revision of the change, where it is known. */
   readonly #placed = new Map<string, number>();
   /** By key: changes known from acknowledgements and from reads, by revision. */
@@ -225,7 +227,7 @@ class RevisionCheck {
       for (const { key, value } of reply.changes) {
         if (reply.type === "ok" && reply.revision !== undefined)
           listIn(this.#versions, key).push({ revision: reply.revision, value, by: reply });
-        if (value !== null) this.#writers.set(identity(key, value), reply);
+        if (value !== null) this.#noteWriter(identity(key, value), reply);
         else if (reply.type === "info") this.#maybeDeleted.add(key);
       }
     }
@@ -238,8 +240,15 @@ class RevisionCheck {
       const merged = this.#merged(key, versions);
       this.#versions.set(key, merged);
       for (const { value, revision } of merged)
-        if (value !== undefined && value !== null) this.#placed.set(identity(key, value), revision);
+        if (value !== undefined && value !== null && !this.#repeated.has(identity(key, value)))
+          this.#placed.set(identity(key, value), revision);
     }
+  }
+
+  #noteWriter(written: string, reply: Reply): void {
+    const earlier = this.#writers.get(written);
+    if (earlier === undefined || earlier.type === "fail") this.#writers.set(written, reply);
+    else if (reply.type !== "fail") this.#repeated.add(written);
   }
 
   /** One version per revision, the acknowledged ones before those that were only seen. */
@@ -377,6 +386,7 @@ class RevisionCheck {
       return;
     }
     if (modRevision === undefined || writer.revision === undefined || writer.revision === modRevision) return;
+    if (this.#repeated.has(identity(key, value))) return;
     this.#findings.add(
       "wrong revision",
       STATE,

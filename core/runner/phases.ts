@@ -200,6 +200,7 @@ export class Phases<Api> {
       faults,
       nodes: this.recording.nodes,
       probes: workload.singleCalls ?? workload.probes?.() ?? [],
+      functions: plan.script?.length ? workload.functions?.() : undefined,
       bound: this.#healer.bound,
       servesByMajority: servesByMajority === true || store?.traits.quorum === "majority",
       isLeaderInferred: store?.traits.hasLeads === false,

@@ -1,9 +1,10 @@
 /** The calls that a script makes as a client: on given nodes, and on whichever node serves them. */
 import type { Delivery } from "../cluster.ts";
 import { namesDefect } from "../error-kinds.ts";
-import type { Call, Json, Nanos, NodeId, Op, Thread } from "../history/op.ts";
+import type { Call, Nanos, NodeId, Op, Thread } from "../history/op.ts";
 import { PATIENCE, Poll } from "../runtime/poll.ts";
 import type { Probe } from "../workload.ts";
+import { Calls } from "./calls.ts";
 import type { Damage } from "./damage.ts";
 import type { Feed } from "./feed.ts";
 import type { Scene } from "./scene.ts";
@@ -15,8 +16,6 @@ const LATENCIES_OF_PATIENCE = 4;
 const MOST_PENDING = 100;
 /** The most reads of one wait that follow a message between nodes. */
 const MOST_PROMPT_READS = 12;
-/** Above the serials of a load, and of the runner's own writes. */
-const BESIDE_LOAD = 2_000_000;
 
 export class Clients {
   /** The node that has served last, unless it has failed since. */
@@ -25,12 +24,11 @@ export class Clients {
   hasServed = false;
   readonly read: Probe | undefined;
   readonly write: Probe | undefined;
+  readonly calls: Calls;
   readonly #scene: Scene;
   readonly #feed: Feed;
   readonly #damage: Damage;
   readonly #sleep: (time: Nanos) => Promise<void>;
-  /** The keys that the script has written, the latest last. */
-  readonly #keys = new Set<string>();
   #acknowledgedKey: string | undefined;
   readonly #pending = new Map<NodeId, number>();
   /** The index of the event at which `server` last served. */
@@ -38,7 +36,6 @@ export class Clients {
   /** The calls of steps to nodes that a fault held. */
   readonly #stranded: { readonly node: NodeId; readonly completion: Promise<Op> }[] = [];
   #latency: Nanos = 0;
-  #serial: number;
   #onMessage: ((delivery: Delivery) => void) | undefined;
   #isListening = false;
 
@@ -49,10 +46,7 @@ export class Clients {
     this.#sleep = sleep;
     this.read = scene.probes.find(({ isRead }) => isRead);
     this.write = scene.probes.find(({ isRead, draw }) => !isRead && draw);
-    const steps = scene.plan.scriptSteps;
-    const given = steps?.flatMap(({ value }) => [value].flat().filter(Number.isSafeInteger)) ?? [];
-    const isAlone = steps?.every(({ load }) => !load) === true;
-    this.#serial = 1 + given.reduce<number>((a, b) => Math.max(a, Number(b)), isAlone ? 0 : BESIDE_LOAD);
+    this.calls = new Calls(scene);
   }
 
   get patience(): Nanos {
@@ -63,9 +57,10 @@ export class Clients {
   async callOn(nodes: readonly NodeId[], step: Step, isLast: boolean): Promise<void> {
     const { rest } = this.#damage;
     const calls = nodes.flatMap((node) =>
-      this.#callsOf(step).map((call) => {
-        const completion = this.#invoke(node, call);
-        if (rest.includes(node) && !this.#damage.isAlone(node)) return completion;
+      this.calls.of(step).map((call) => {
+        const isHeld = !rest.includes(node) || this.#damage.isAlone(node);
+        const completion = this.calls.noted(step, this.#invoke(node, call), isHeld);
+        if (!isHeld) return completion;
         this.#stranded.push({ node, completion });
         return isLast ? Promise.race([completion, this.#sleep(this.patience)]) : undefined;
       }),
@@ -82,8 +77,8 @@ export class Clients {
 
   /** Makes the step's calls on a node that serves. Resolves to the probe that no node has served, if there is one. */
   async callAnywhere(step: Step): Promise<Probe | undefined> {
-    const { now, bound, probes } = this.#scene;
-    const isRead = probes.some((each) => each.f === step.f && each.isRead);
+    const { now, bound } = this.#scene;
+    const isRead = this.calls.isRead(step.f);
     const probe = isRead ? this.read : this.write;
     const deadline = now() + bound;
     for (;;) {
@@ -91,7 +86,9 @@ export class Clients {
       if (this.server !== undefined && (await this.#mayLackLeader())) this.server = undefined;
       if (this.server === undefined && probe && !(await this.awaitService(probe))) return probe;
       const node = this.server ?? this.#damage.rest[0] ?? (this.#scene.nodes[0] as NodeId);
-      const outcomes = await Promise.all(this.#callsOf(step).map((call) => this.#invoke(node, call)));
+      const outcomes = await Promise.all(
+        this.calls.of(step).map((call) => this.calls.noted(step, this.#invoke(node, call))),
+      );
       // A given value may be written only once.
       const mayRepeat = isRead || step.value === undefined || outcomes.every(({ type }) => type === "fail");
       const isOver = (outcome: Op): boolean => !("error" in outcome) || namesDefect(outcome.error);
@@ -146,7 +143,7 @@ export class Clients {
   /** A write goes to a spare key, where it hides no lost value. A node that is away may still serve after a redirect. */
   async #probe(asked: NodeId, probe: Probe): Promise<boolean> {
     const key = probe.isRead ? this.#acknowledgedKey : probe.spareKey;
-    const call = { ...this.#drawn(probe), ...(key !== undefined && { key }) };
+    const call = { ...this.calls.drawn(probe), ...(key !== undefined && { key }) };
     const { type, node = asked } = await this.#invoke(asked, call, Infinity);
     return type === "ok" && (node === asked || !this.#isAway(node));
   }
@@ -164,23 +161,6 @@ export class Clients {
     return !(await cluster.leaders()).some((node) => rest.includes(node));
   }
 
-  #callsOf({ f = "", key, value }: Step): Call[] {
-    const probe = this.#scene.probes.find((each) => each.f === f);
-    const drawn = probe ? this.#drawn(probe, value) : { f, value: value ?? null };
-    // A store with one register ignores keys, so all calls must name the same.
-    const own = probe?.overwrites ? drawn.key : (key ?? drawn.key);
-    if (own === undefined) return [drawn];
-    if (!probe?.isRead) this.#keys.add(own);
-    const keys = probe?.isRead && key === undefined && this.#keys.size > 0 ? [...this.#keys] : [own];
-    return keys.map((each) => ({ ...drawn, key: each }));
-  }
-
-  #drawn({ f, isRead, draw }: Probe, value?: Json): Call {
-    const serial = isRead || value !== undefined ? 0 : this.#serial++;
-    const drawn = draw?.(serial, this.#scene.runtime.random.fork("script").fork(serial));
-    return { f, value: null, ...drawn, ...(value !== undefined && { value }) };
-  }
-
   async #invoke(node: NodeId, call: Call, mostPending = MOST_PENDING): Promise<Op> {
     const began = this.#scene.now();
     const [threads, pending] = [this.#threadsOf(node), this.#pending.get(node) ?? 0];
@@ -193,7 +173,8 @@ export class Clients {
     this.hasServed = true;
     const server = completion.node ?? node;
     if (this.#damage.rest.includes(server)) [this.server, this.#lastServed] = [server, completion.index];
-    if (call.f !== this.write?.f || call.key === undefined || !this.#keys.has(call.key)) return completion;
+    if (call.f !== this.write?.f || call.key === undefined || !this.calls.keys.has(call.key))
+      return completion;
     this.#acknowledgedKey = call.key;
     if (this.#damage.spans.length === 0) this.#latency = completion.time - began;
     return completion;

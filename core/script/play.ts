@@ -2,7 +2,8 @@
 import { z } from "zod";
 import { faultCall } from "../history/fault-call.ts";
 import { CONCLUDE, PlanFields, type PlanInput, parse, type ScheduledFault, ScriptedCall } from "../plan.ts";
-import { isByRoles, type Step } from "./steps.ts";
+import { UsageError } from "../usage-error.ts";
+import { isByRoles, misspelling, type Step } from "./steps.ts";
 
 type Scripts = Pick<PlanInput, "script" | "scriptSteps" | "exploredCase" | "faultSchedule">;
 
@@ -39,6 +40,25 @@ export function playedFaults(plan: Scripts): string[] | undefined {
   return [...new Set(names)];
 }
 
+/** A call of a client, by roles or at a fixed time, with its position in the script. */
+export type StatedCall = Step & {
+  readonly f: string;
+  readonly position: number;
+  readonly thread?: number | undefined;
+};
+
+/** The calls that a valid plan spells out for clients, in the order in which they begin. */
+export function statedCalls(plan: Scripts): StatedCall[] {
+  const play = playOf(plan);
+  if (play.kind === "steps")
+    return play.steps.flatMap(({ f, ...step }, position) =>
+      f === undefined ? [] : { ...step, f, position },
+    );
+  return ((play.kind === "calls" ? play.calls : []) as readonly ScriptedCall[])
+    .flatMap((call, position) => (call.thread === undefined ? [] : { ...call, position }))
+    .sort((a, b) => a.at - b.at);
+}
+
 const ByRoles = z.object({ script: PlanFields.shape.scriptSteps });
 
 /**
@@ -46,7 +66,12 @@ const ByRoles = z.object({ script: PlanFields.shape.scriptSteps });
  * released programs rely on each call of `script` having a time. Throws UsageError that begins with `source`.
  */
 export function parsePlanWith<T>(schema: z.ZodType<T>, given: unknown, source: string): T {
-  const { script, scriptSteps } = Object(given) as { readonly [field: string]: unknown };
+  const { script, scriptSteps, faultSchedule } = Object(given) as { readonly [field: string]: unknown };
+  for (const [field, entries] of Object.entries({ script: isByRoles(script) && script, faultSchedule }))
+    for (const [i, entry] of Array.isArray(entries) ? entries.entries() : []) {
+      const mistake = misspelling(entry);
+      if (mistake !== undefined) throw new UsageError(`${source}: ${field}.${i}: ${mistake}`);
+    }
   const withSteps = (steps: unknown): T =>
     parse(schema, { ...Object(given), script: [{ at: 0, f: CONCLUDE }], scriptSteps: steps }, source);
   if (isByRoles(script)) return withSteps(parse(ByRoles, { script }, source).script);

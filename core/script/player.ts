@@ -12,6 +12,7 @@ import { Cast, NeverHeld } from "./cast.ts";
 import { Clients } from "./clients.ts";
 import { Damage, MEMBERSHIP, type Span } from "./damage.ts";
 import { Feed } from "./feed.ts";
+import { formOf } from "./functions.ts";
 import type { OptionsOf, Scene } from "./scene.ts";
 import { CUTS, ROLES, type Step, valueOfFault, wordsOf } from "./steps.ts";
 
@@ -54,9 +55,14 @@ export class Player {
   /** Plays the plan's steps, heals their faults, and then makes its calls. */
   playScript({ scriptSteps: steps, script = [] }: Plan): void {
     const finish = async (): Promise<void> => {
+      const { calls } = this.#clients;
+      const ends = this.#damage.spans.flatMap((span) => this.#due.get(span) ?? []);
+      if (ends.length > 0 && !this.#scene.isViolated()) await this.#sleepUntil(Math.max(...ends));
       this.isLoading = false;
       await this.#clients.awaitStranded();
       await this.#heal("all");
+      if (calls.expectsResults)
+        await this.feed.perform([NEMESIS], { f: IDLE, value: { stepCalls: await calls.made() } });
       this.#makeCalls(script);
     };
     if (steps === undefined) this.#makeCalls(script);
@@ -82,7 +88,10 @@ export class Player {
   }
 
   #makeCalls(calls: readonly ScriptedCall[]): void {
-    for (const { at, thread = NEMESIS, f, key, value } of calls.toSorted((a, b) => a.at - b.at))
+    const { functions } = this.#scene;
+    for (const { at, thread = NEMESIS, f, key = formOf(functions, f)?.key, value } of calls.toSorted(
+      (a, b) => a.at - b.at,
+    ))
       this.feed.add(Math.round(at * SECOND), thread, {
         f: thread === NEMESIS && f === CONCLUDE ? IDLE : f,
         ...(key !== undefined && { key }),
@@ -260,9 +269,10 @@ function drawn(fault: Fault, options: FaultOptions): Fields {
   return fields(start?.value ?? null);
 }
 
-/** The most that the steps of a plan may take, if a condition is waited for until `bound`. */
-export function lengthOfSteps({ scriptSteps: steps = [], timeout }: Plan, bound: Nanos): Nanos {
-  const each = ({ at = 0, wait = 0, times = 1 }: Step): Nanos =>
-    3 * bound + Math.round((at + wait + times * (timeout + 1)) * SECOND);
-  return steps.reduce((sum, step) => sum + each(step), 0);
+/** The most that the script of a plan may take, if a condition is waited for until `bound`. */
+export function lengthOfSteps({ scriptSteps: steps = [], script = [], timeout }: Plan, bound: Nanos): Nanos {
+  const each = ({ at = 0, wait = 0, duration = 0, times = 1 }: Step): Nanos =>
+    3 * bound + Math.round((at + wait + duration + times * (timeout + 1)) * SECOND);
+  const lastCall = script.reduce((last, { at }) => Math.max(last, at), 0);
+  return steps.reduce((sum, step) => sum + each(step), Math.round(lastCall * SECOND));
 }

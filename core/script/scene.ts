@@ -5,6 +5,7 @@ import type { Call, Nanos, NodeId, Op } from "../history/op.ts";
 import type { Plan } from "../plan.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { Probe } from "../workload.ts";
+import type { Functions } from "./functions.ts";
 
 export interface Scene {
   readonly plan: Plan;
@@ -15,6 +16,7 @@ export interface Scene {
   readonly faults: readonly Fault[];
   /** The workload's single operations, with which conditions are tested. */
   readonly probes: readonly Probe[];
+  readonly functions?: Functions | undefined;
   /** How long a condition is waited for. */
   readonly bound: Nanos;
   /** Whether the system says that any majority serves. */

@@ -15,6 +15,7 @@ export const Step = z
     value: (z.json() as z.ZodType<Json>)
       .optional()
       .describe("its argument, or the value of the fault; drawn if left out"),
+    expect: (z.json() as z.ZodType<Json>).optional().describe("the result that the call must have"),
     on: z
       .string()
       .optional()
@@ -45,7 +46,7 @@ export type Step = z.infer<typeof Step>;
 
 /** The field that makes each kind of step, and the others that it may have besides `at`. */
 const KINDS: { readonly [kind: string]: readonly string[] } = {
-  f: ["key", "value", "on", "times"],
+  f: ["key", "value", "expect", "on", "times"],
   fault: ["target", "on", "value", "duration", "as"],
   heal: [],
   until: ["as"],
@@ -69,7 +70,28 @@ function mistakeIn(step: { readonly fault?: string | undefined }): string | unde
   if (step.fault !== undefined && given.includes("on") && !REQUESTS.includes(step.fault))
     return `fault ${step.fault} has no on; name its nodes in target`;
   const stray = given.find((field) => ![kind, "at", ...(KINDS[kind] ?? [])].includes(field));
-  return stray && `a step with ${kind} has no ${stray}; leave it out`;
+  const advice = IN_PLACE[`${kind} ${stray}`] ?? `it takes only ${[...(KINDS[kind] ?? []), "at"].join(", ")}`;
+  return stray && `a step with ${kind} has no ${stray}; ${advice}`;
+}
+
+/** What to write for a field that belongs to another kind of step. */
+const IN_PLACE: { readonly [kindAndField: string]: string } = {
+  "f target": "write on for the nodes that get the call",
+  "heal target": "name the fault with as, and heal that name",
+  "load duration": "add a step with wait, and one with load: false",
+};
+
+/** What is wrong with the way in which an entry of a script by roles or a schedule was written, before its schema sees it. */
+export function misspelling(entry: unknown): string | undefined {
+  const fields = Object.entries(Object(entry));
+  if (Object(entry).thread !== undefined)
+    return "only calls at fixed times have a thread, and this script has steps by roles; write on with a role or a node";
+  // In YAML's braces, a comma ends the field, and the next word becomes one without a value.
+  const isLoose = ([field, value]: [string, unknown]): boolean => value === null && !(field in Step.shape);
+  const [field, first] = fields[fields.findIndex(isLoose) - 1] ?? [];
+  if (field !== "target" && field !== "on") return undefined;
+  const roles = [first, ...fields.filter(isLoose).map(([word]) => word)].join(",");
+  return `a comma ends the field ${field}; quote the roles, as in ${field}: ${JSON.stringify(roles)}`;
 }
 
 /** The roles that only a script knows. It also takes the targets of faults. */
@@ -90,17 +112,28 @@ export function wordsOf(target: string): string[] {
 
 /** Whether a script as it was written is one by roles: it has a step that is no call at a time. */
 export function isByRoles(script: unknown): script is readonly unknown[] {
-  const ofCalls = ["at", "thread", "f", "key", "value"];
+  const ofCalls = ["at", "thread", "f", "key", "value", "expect"];
   const isStep = (entry: object): boolean =>
     Object.keys(entry).some((field) => field in Step.shape && !ofCalls.includes(field)) ||
     !("at" in entry || "thread" in entry);
-  return Array.isArray(script) && script.some((entry) => Object(entry) === entry && isStep(entry));
+  if (!Array.isArray(script)) return false;
+  // Calls of clients without any thread are steps, even if each has a time.
+  const isOfClient = ({ f, thread }: { readonly [field: string]: unknown }): boolean =>
+    thread === undefined && typeof f === "string" && !/^(start-|heal-|idle$|conclude$)/.test(f);
+  if (script.length > 0 && script.every((entry) => isOfClient(Object(entry)))) return true;
+  return script.some((entry) => Object(entry) === entry && isStep(entry));
 }
 
 /** A step as a line of a file. */
 export function stepLine(step: Step): string {
-  const shown = (value: unknown): string =>
-    typeof value === "string" && /^[a-z][\w-]*$/i.test(value) ? value : JSON.stringify(value);
-  const fields = Object.entries(step).filter(([, value]) => value !== undefined);
-  return `- { ${fields.map(([field, value]) => `${field}: ${shown(value)}`).join(", ")} }`;
+  return `- ${inline(step)}`;
+}
+
+/** A value as one line of YAML. */
+export function inline(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
+  if (typeof value === "string" && /^(?!(null|true|false)$)[a-z][\w/-]*$/i.test(value)) return value;
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  const fields = Object.entries(value).filter(([, each]) => each !== undefined);
+  return `{ ${fields.map(([field, each]) => `${inline(field)}: ${inline(each)}`).join(", ")} }`;
 }

@@ -4,6 +4,7 @@
  * times. Every step is a run that was seen to fail with one of the signatures that the first run had.
  */
 
+import { EXPECTATIONS } from "../history/step-calls.ts";
 import type { Plan } from "../plan.ts";
 import { UsageError } from "../usage-error.ts";
 import { type Failure, failuresOf } from "./failure.ts";
@@ -61,6 +62,9 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
 /** Makes the best run of `shrinking` small. Resolves to a script by roles that fails too, if it has seen one. */
 async function search(shrinking: Shrinking): Promise<Plan | undefined> {
   const { plan, options } = shrinking;
+  // Without a step, a correct system could miss a result that the script expects.
+  if (shrinking.best.run.result.verdicts.some(({ checker }) => checker === EXPECTATIONS))
+    return plan.scriptSteps && plan;
   if (plan.scriptSteps !== undefined) {
     await shrinking.controlled(() => thinSteps(shrinking));
     return shrinking.plan;

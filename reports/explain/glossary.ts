@@ -412,6 +412,10 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "{nodes} did not serve within {limitNs} of healing",
     "not all healed nodes served within {limitNs}",
   ],
+  "unexpected result": [
+    "Unexpected result",
+    "the {f}[ of {key}] returned {result}, but script.{step} expects {expected}",
+  ],
   "no failover": ["No failover", "{f} still failed on {replica} after {limitNs}, while {outage}: {error}"],
   "no catch-up": [
     "No catch-up",

@@ -1,11 +1,15 @@
 /** What `--set` and `--place` change in plans that come from elsewhere: a suite, a study, a scenario or a planted bug. */
+
+import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { plansOf as plansOfSuite, type Suite } from "../campaign/suite/suite.ts";
 import { plansOf as plansOfStudy, type Study } from "../campaign/tune/study.ts";
 import { systemOf } from "../registry.ts";
+import { overriddenFields } from "../run/idle-fields.ts";
 import { idleFlags } from "../run/idle-flags.ts";
-import { FLAG_NAMES, type Settings } from "../settings/spellings.ts";
+import { FLAG_NAMES, planOf, type Settings } from "../settings/spellings.ts";
 import { assignment, type FlagContext } from "./plan.ts";
 
 interface OverridingFlags {
@@ -31,6 +35,17 @@ export function overridesOf(
 
 /** The suite with `--set` in every cell. A matrix that varies such a setting keeps only this value. Throws UsageError. */
 export function suiteWith(suite: Suite, { set }: OverridingFlags, context: Context): Suite {
+  for (const { name, base, vary } of suite.matrices) {
+    // The suite's own base may be meant for other matrices.
+    const stated = Object.keys({
+      ...((suite.base.script !== undefined || suite.matrices.length === 1) && suite.base),
+      ...base,
+      ...vary,
+    });
+    const plan =
+      (base.script ?? suite.base.script) && unlessThrown(() => parsePlan(planOf([suite.base, base], name)));
+    for (const sentence of plan ? overriddenFields(stated, plan) : []) context.warn(`${name}: ${sentence}`);
+  }
   if (set === undefined) return suite;
   const paths = new Set<string>();
   const matrices = suite.matrices.map((matrix) => {

@@ -7,6 +7,7 @@ import { isCode } from "../project/load.ts";
 import { builtins, systemOf } from "../registry.ts";
 import { requireDependencies } from "../run/dependency-guards.ts";
 import type { Gate } from "../run/gate/gate.ts";
+import { overriddenFields } from "../run/idle-fields.ts";
 import { idleFlags } from "../run/idle-flags.ts";
 import { withDefaults } from "../run/resolve.ts";
 import { number } from "../settings/numbers.ts";
@@ -109,6 +110,9 @@ export function planInput(flags: PlanFlags, { project, gate, warn }: FlagContext
   ];
   requireDependencies(plan, project);
   for (const sentence of idleFlags(flags, paths, plan, project)) warn(sentence);
+  // A stored plan has every field.
+  const stated = [...(isData ? [] : Object.keys(file)), ...(flags.faults === undefined ? [] : ["faults"])];
+  for (const sentence of overriddenFields(stated, plan)) warn(sentence);
   return plan;
 }
 

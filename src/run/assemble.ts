@@ -8,6 +8,8 @@ import { liveness } from "../../checkers/progress/liveness.ts";
 import { minority } from "../../checkers/progress/minority.ts";
 import { stats, statsExcusing } from "../../checkers/progress/stats.ts";
 import { clientAssertions } from "../../checkers/properties/client-assertions.ts";
+import { expectations } from "../../checkers/properties/expectations.ts";
+import { allowingForRepeats } from "../../checkers/properties/repeated-writes.ts";
 import { untilRollback } from "../../checkers/properties/rollbacks.ts";
 import { entryOf, type Service, servicesOf } from "../../cluster/services/services.ts";
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
@@ -43,10 +45,12 @@ import {
   workloadOf,
   workloadsFor,
 } from "../registry.ts";
+import { requireCalls } from "./call-guards.ts";
 import { withEndState } from "./end-state.ts";
 import { requireSchedule } from "./fault-schedule.ts";
 import { FaultTable } from "./fault-table.ts";
 import { requireEvents, requireFaults, requireValues, requireVersions } from "./guards.ts";
+import { idleStepFields } from "./idle-fields.ts";
 import { remarksOn } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
@@ -116,6 +120,11 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   if (system.services !== undefined)
     for (const { definition, plan: own } of services) definition.check?.(own, optionsOf(definition, own));
   const workload = createWorkload(factory, plan, entryOf(services).nodes.length);
+  const withoutClients = services.filter((each) => each !== entryOf(services)).flatMap(({ nodes }) => nodes);
+  ignored.push(
+    ...requireCalls(plan, workload, { withoutClients, takesBytes: clientOf(factory) === "etcd" }),
+    ...idleStepFields(plan, faults, services),
+  );
   const why = (plan.roundsPerBoot ?? 1) > 1 ? whyOneRound(plan, workload) : undefined;
   if (why !== undefined) throw new UsageError(`roundsPerBoot: ${why}; leave it out, and raise --duration`);
   // A case is compared with serial runs instead.
@@ -256,7 +265,8 @@ export function checkersFor(
     probes,
     isGenerated,
     checkers,
-  }: Pick<Workload<Signature, unknown>, "probes" | "isGenerated" | "checkers">,
+    functions,
+  }: Pick<Workload<Signature, unknown>, "probes" | "isGenerated" | "checkers" | "functions">,
 ): readonly Checker[] {
   const {
     script,
@@ -281,6 +291,8 @@ export function checkersFor(
   if (probes !== undefined) asked.push(newReplica, settledKeys);
   if (script === undefined)
     return [...(isGenerated ? [statsExcusing(isGenerated), liveness] : everyRun), ...asked, ...added];
+  const expected = expectations(plan, functions?.());
+  if (expected !== undefined) asked.push(expected);
   const healed =
     plan.exploredCase !== undefined ||
     concludes(script) ||
@@ -290,6 +302,12 @@ export function checkersFor(
 
 function allowingForRestores({ services, faults }: Plan, checkers: readonly Checker[]): readonly Checker[] {
   return services !== undefined && faults.includes("restore") ? checkers.map(untilRollback) : checkers;
+}
+
+function allowingForScript({ script }: Plan, workload: Workload<Signature, unknown>): readonly Checker[] {
+  const functions = (script && workload.functions?.()) ?? {};
+  if (Object.values(functions).every(({ unique }) => unique === undefined)) return workload.checkers;
+  return workload.checkers.map((checker) => allowingForRepeats(checker, functions));
 }
 
 /** `nodes` counts those that clients connect to. */
@@ -309,7 +327,7 @@ function createWorkload(
     options: plan.workloadOptions,
   });
   // In place: a workload may have getters, which a copy would evaluate too early.
-  const checkers = allowingForRestores(plan, workload.checkers);
+  const checkers = allowingForRestores(plan, allowingForScript(plan, workload));
   if (checkers !== workload.checkers) Object.assign(workload, { checkers });
   const { after, backoff } = plan.retry;
   if (after === undefined) return workload;

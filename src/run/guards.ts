@@ -99,7 +99,9 @@ function requireScript(script: readonly ScriptedCall[], { concurrency, faults: n
         `script.${i}: thread ${thread} does not exist; with a concurrency of ${concurrency} the last is ${concurrency - 1}`,
       );
     if (thread === undefined && !known.includes(f))
-      throw new UsageError(`script.${i}: the nemesis has no function ${f}; ${suggestion(f, known)}`);
+      throw new UsageError(
+        `script.${i}: the nemesis has no function ${f}; ${/^(start|heal)-/.test(f) ? "" : "a call of a client needs a thread, or else "}${suggestion(f, known)}`,
+      );
   });
 }
 
@@ -136,7 +138,6 @@ export function requireValues(
 ): string[] {
   const remarks = new Set<string>();
   const names = {
-    faults: plan.faults,
     nodes: services.flatMap(({ nodes }) => nodes),
     services: plan.services === undefined ? [] : services,
     regions: plan.regions?.nodes ?? [],

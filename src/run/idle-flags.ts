@@ -1,14 +1,8 @@
 /** Finds flags that have no effect on the run, so that the user can be warned. */
 import { servicesOf } from "../../cluster/services/services.ts";
-import type { Fault } from "../../core/fault.ts";
-import { limit } from "../../core/generator/combinators.ts";
-import { simulate } from "../../core/generator/simulate.ts";
-import { nemesis } from "../../core/generator/threads.ts";
-import { type Plan, PlanFields, type PlanInput } from "../../core/plan.ts";
-import { seededRandom } from "../../core/runtime/random.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
-import type { ServiceNodes } from "../../core/services.ts";
+import { PlanFields, type PlanInput } from "../../core/plan.ts";
 import { isDeterministic, type Registry } from "../registry.ts";
+import { usesTarget, whyOverridden } from "./idle-fields.ts";
 import { type Frame, frameOf } from "./resolve.ts";
 
 /** The flags of a run that can be without effect. */
@@ -16,12 +10,13 @@ interface Flags {
   readonly faultInterval?: string;
   readonly target?: string;
   readonly rate?: string;
+  readonly duration?: string;
   readonly shrinkBudget?: string;
 }
 
 /** A sentence for each of `flags`, and each path of a `--set`, that has no effect on `asked`. Throws UsageError. */
 export function idleFlags(
-  { faultInterval, target, rate, shrinkBudget }: Flags,
+  { faultInterval, target, rate, duration, shrinkBudget }: Flags,
   paths: readonly string[],
   asked: PlanInput,
   registry: Registry,
@@ -32,6 +27,7 @@ export function idleFlags(
   const reasons = [
     ["--fault-interval", faultInterval && why("faultInterval")],
     ["--target", target && why("target")],
+    ["--duration", duration && why("duration")],
     ["--rate", rate && why("rate")],
     [
       "--shrink-budget",
@@ -47,7 +43,8 @@ export function idleFlags(
 function whyIdle(path: string, { plan, input, registry, system }: Frame): string | undefined {
   const [field = ""] = path.split(".");
   const isOfFaults = field === "faultInterval" || field === "target";
-  if (plan.script !== undefined && (isOfFaults || field === "rate")) return "the plan has a script";
+  const overridden = whyOverridden(field, plan);
+  if (overridden !== undefined) return overridden;
   if (isOfFaults && plan.faults.length === 0) return "there are no faults";
   // Without a list, a sweep draws from more faults than the default ones.
   if (field === "target" && input.faults !== undefined) {
@@ -62,25 +59,4 @@ function whyIdle(path: string, { plan, input, registry, system }: Frame): string
   if (path === "retry.backoff" && plan.retry.after === undefined) return "retry.after is not set";
   if (!(field in PlanFields.shape) && field !== plan.system) return `the system is ${plan.system}`;
   return undefined;
-}
-
-/** How many draws of a fault are compared, since a single one may match the target by coincidence. */
-const DRAWS = 8;
-
-/** Whether the fault's draws depend on `--target`. This is sampled, so that it works for a user's faults too. */
-function usesTarget(fault: Fault, services: readonly ServiceNodes[], plan: Plan): boolean {
-  const { target, regions } = plan;
-  const firstCall = (seed: number, aim: { readonly target?: string }): string => {
-    const options = {
-      nodes: services.flatMap(({ nodes }) => nodes),
-      services: plan.services && services,
-      regions: regions?.nodes,
-      interval: SECOND,
-      span: SECOND / 2,
-      random: seededRandom(seed),
-    };
-    return JSON.stringify(simulate(nemesis(limit(1, fault.schedule({ ...options, ...aim })))));
-  };
-  const seeds = Array.from({ length: DRAWS }, (_, seed) => seed);
-  return target === undefined || seeds.some((seed) => firstCall(seed, { target }) !== firstCall(seed, {}));
 }

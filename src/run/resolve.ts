@@ -4,6 +4,7 @@ import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
 import { isObject } from "../../core/history/json.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
+import { playedFaults } from "../../core/script/play.ts";
 import { settingsOf } from "../../core/search/hints.ts";
 import { drawSwarm, type SwarmOptions } from "../../core/search/swarm.ts";
 import { optionsOf } from "../../core/system.ts";
@@ -110,7 +111,7 @@ export function resolveAll(input: PlanInput, registry = builtins): Resolved {
 
 /** Throws UsageError if the settings cannot be run, whatever a seed draws. */
 export function requireRunnable(input: PlanInput, registry = builtins): void {
-  const frame = { ...input, faults: withScheduledFaults(input).faults ?? [] };
+  const frame = { ...input, faults: input.faults ?? playedFaults(input) ?? [] };
   // A seed that draws a fault also draws the options that it needs.
   const drawn = resolve({ ...frame, seed: 0 }, registry, { allFaults: true });
   const options = { [drawn.system]: settingsOf(drawn, drawn.system) };

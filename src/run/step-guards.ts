@@ -56,7 +56,4 @@ export function requireSteps(plan: Plan, table: FaultTable, requireTarget: (targ
     if (as !== undefined) names.push(as);
     if (fault !== undefined) healable.push(fault, as ?? fault);
   }
-  const entry = plan.services === undefined ? nodes.length : 1;
-  if (plan.scriptSteps !== undefined && plan.concurrency < entry)
-    throw new UsageError(`script: it needs a client for each node; raise concurrency to ${entry} or more`);
 }

@@ -80,10 +80,13 @@ function repeatedKey(document: Document): { readonly message: string; readonly a
   visit(document, {
     Map(_, { items }) {
       const seen = new Set<unknown>();
-      for (const { key } of items) {
+      for (const { key, value } of items) {
         if (!isScalar(key)) continue;
         if (seen.has(key.value))
-          found ??= { message: `${JSON.stringify(key.value)} is set again`, at: key.range?.[0] ?? 0 };
+          found ??= {
+            message: `${JSON.stringify(key.value)} is set again${value === null ? " (quote a value that has commas)" : ""}`,
+            at: key.range?.[0] ?? 0,
+          };
         seen.add(key.value);
       }
     },

@@ -49,6 +49,7 @@ export const genericLock: WorkloadFactory<SystemConnection<LockClient>> = {
     const lock: Lock = { leaseMs: null, uncertain: false };
     return overClient<HoldsSignature, LockClient>({
       name: "lock",
+      functions: () => ({ acquire: {}, release: {}, try: {} }),
       generator: eachThread(stateful({ releases: 0, due: 0 }, turns(Math.round(holdMs * MILLISECOND)))),
       // Without a lease, a lock may rightly be lost for good, and a client that waits for it would look like an outage.
       final: deferred(() => (lock.uncertain && lock.leaseMs === null ? concat() : tries(lock.leaseMs))),

@@ -1,5 +1,6 @@
 /** Generates the arguments of operations, and simplifies them for the shrinker. */
 
+import { z } from "zod";
 import { mistake } from "../../checkers/properties/property.ts";
 import { recordable } from "../../checkers/properties/values.ts";
 import { fields } from "../../core/history/fault-spans.ts";
@@ -116,6 +117,8 @@ export interface ArgumentSource {
   draw(random: Random, serial: number, choose?: Choose): Json;
   /** Returns other values that it can draw, each with one part simplified. */
   simpler(value: Json): Json[];
+  /** What a script may give in its place: any value of the same type. */
+  schema?(): z.ZodType;
 }
 
 /** One in this many values of an arbitrary is small or extreme, about as in fast-check's own runs. */
@@ -137,6 +140,7 @@ export function argumentSource(where: string, described: unknown, link?: Linker)
     return {
       draw: (random, _, choose) => (choose ? choose(where, values) : random.pick(values)),
       simpler: (value) => before(value, values),
+      schema: () => typeOf(values),
     };
   }
   if (typeof described === "function") return sampled(where, described as Draw);
@@ -155,11 +159,22 @@ export function argumentSource(where: string, described: unknown, link?: Linker)
   return {
     draw: (random, serial, choose) =>
       Object.fromEntries(parts.map(([name, part]) => [name, part.draw(random.fork(name), serial, choose)])),
+    schema: () =>
+      z.strictObject(Object.fromEntries(parts.map(([name, part]) => [name, part.schema?.() ?? present()]))),
     simpler: (value) =>
       parts.flatMap(([name, part]) =>
         part.simpler(fields(value)[name] ?? null).map((one) => ({ ...fields(value), [name]: one })),
       ),
   };
+}
+
+function present(): z.ZodType {
+  return z.unknown().refine((value) => value !== undefined, "it is required");
+}
+
+function typeOf(values: readonly Json[]): z.ZodType {
+  const types = [z.null(), z.number(), z.string(), z.boolean(), z.array(z.unknown())];
+  return types.find((type) => values.every((value) => type.safeParse(value).success)) ?? present();
 }
 
 /** Whether the values depend on the serial number. */
@@ -195,6 +210,17 @@ function sampled(where: string, drawn: Draw): ArgumentSource {
   let shortest: Json[] | undefined;
   return {
     draw,
+    // A sample may miss a rare type, so it only shows up a number in quotes.
+    schema: () =>
+      present().refine(
+        (value) =>
+          typeof value !== "string" ||
+          !/^-?[\d.]+$/.test(value) ||
+          Array.from({ length: SAMPLES }, (_, i) => i).some(
+            (i) => typeof draw(seededRandom(i), i + 1) !== "number",
+          ),
+        "expected a number without quotes",
+      ),
     simpler(value) {
       shortest ??= sample();
       return shortest.filter((other) => isShorter(JSON.stringify(other), JSON.stringify(value)));

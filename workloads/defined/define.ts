@@ -20,6 +20,7 @@ import type { Generated } from "../openapi/operations.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../options.ts";
 import { DefinedClient, withLogins } from "./client.ts";
 import type { DefinedOperations, WorkloadDefinition } from "./definition.ts";
+import { functionsOf } from "./functions.ts";
 import { requireMakers } from "./links.ts";
 import { load, probesOf } from "./load.ts";
 import {
@@ -125,6 +126,7 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
   const reads = isReadBack ? new ModelReads(model, run.nodes.length) : undefined;
   return {
     name,
+    functions: () => functionsOf(shared),
     generator: deferred(() => load(shared.operations.map((each) => shared.drawing(each)))),
     ...(final !== undefined && { final: polling({ nodes: run.nodes.length, within, stable, holds }) }),
     ...(reads && { readBack: (history, pass) => reads.of(history, pass, shared.listed()) }),

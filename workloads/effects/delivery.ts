@@ -20,6 +20,7 @@ import { AttemptLog } from "../defined/attempt-log.ts";
 import { load, probesOf } from "../defined/load.ts";
 import { Wait } from "../defined/parse.ts";
 import { polling } from "../defined/polling.ts";
+import { PLAIN_READ } from "../functions.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../options.ts";
 import { BATCH_ITEMS, deliveredIds } from "./batches.ts";
 import { effectsUrl } from "./record.ts";
@@ -116,6 +117,13 @@ function deliveryWorkload<Client extends BaseClient>(
       };
       return {
         name,
+        functions: () => ({
+          [f]: {
+            argument: z.string().regex(new RegExp(`^${ids.source}$`), `expected ${prefix}- and a number`),
+            draw: (serial, random) => args.draw(random, serial),
+          },
+          [FINAL]: PLAIN_READ,
+        }),
         generator: load([{ f, args, weight: 1, retries }]),
         probes: () => probesOf([{ f, args, weight: 1, writes: true, invariants: [] }], within),
         isResumable: true,

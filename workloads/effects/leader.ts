@@ -11,6 +11,7 @@ import { isInteger } from "../client-errors.ts";
 import { OWN_CLIENT } from "../clients.ts";
 import { connection } from "../connection.ts";
 import { finalRead } from "../final-reads.ts";
+import { PLAIN_READ } from "../functions.ts";
 import { parseOptions } from "../options.ts";
 import { type Effect, effectsUrl } from "./record.ts";
 import { selectedEffects, selectionOptions } from "./selection.ts";
@@ -27,6 +28,7 @@ export const leader: WorkloadFactory<ServiceContext> = {
     const options = parseOptions("leader", Options, run.options);
     return {
       name: "leader",
+      functions: () => ({ observe: PLAIN_READ }),
       generator: delay(SECOND, repeat(OBSERVE)),
       final: finalRead(OBSERVE),
       checkers: [oneLeader],

@@ -4,6 +4,7 @@ import { type ScanSignature, scanLedger } from "../../checkers/durability/ledger
 import type { Signature } from "../../core/history/op.ts";
 import { untyped, type Workload } from "../../core/workload.ts";
 import { inTurn } from "../final-reads.ts";
+import { PLAIN_READ } from "../functions.ts";
 import { readingBack } from "../read-back.ts";
 import type { KvApi } from "./client/api.ts";
 import { attemptRead, ok } from "./client/outcome.ts";
@@ -21,6 +22,7 @@ export function withScan<S extends Signature>(
   const durable = durability(scanLedger(writesOf)) as unknown as ReturnType<typeof durability<Signature>>;
   return {
     ...inner,
+    functions: () => ({ ...inner.functions?.(), scan: PLAIN_READ }),
     readBack: readingBack(durable, () => inTurn([{ f: "scan", value: null }])),
     checkers: [...inner.checkers, durable],
     open(api, process, runtime) {

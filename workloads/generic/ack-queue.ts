@@ -18,6 +18,7 @@ import { completed, overClient } from "../client-workload.ts";
 import type { AckQueueClient } from "../clients.ts";
 import type { Connection, SystemConnection } from "../connection.ts";
 import { FINAL_ATTEMPTS, settled } from "../final-reads.ts";
+import { NEW_NUMBER, whole } from "../functions.ts";
 import { parseOptions } from "../options.ts";
 import { stateful } from "../stateful.ts";
 import { queueOptions } from "./queue.ts";
@@ -50,6 +51,12 @@ export const genericAckQueue: WorkloadFactory<SystemConnection<AckQueueClient>> 
     const within = Math.round(redeliveryMs * MILLISECOND);
     return overClient<AckQueueSignature, AckQueueClient>({
       name: "ack-queue",
+      functions: () => ({
+        enqueue: NEW_NUMBER,
+        dequeue: { result: whole.nullable() },
+        ack: { result: whole },
+        abandon: {},
+      }),
       generator: load(enqueues, abandons),
       final: eachThread(once<AckQueueSignature>({ f: "abandon", value: null })),
       readBack(history, pass) {

@@ -11,6 +11,7 @@ import { type ClientWorkload, completed, overClient } from "../client-workload.t
 import type { CounterClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { finalReads, settled } from "../final-reads.ts";
+import { counterFunctions } from "../functions.ts";
 import { parseOptions, settlingMs } from "../options.ts";
 import { consistencyOptions } from "./consistency.ts";
 
@@ -50,6 +51,7 @@ export function counterWorkload({
 }: Load): ClientWorkload<CounterSignature, CounterClient> {
   return {
     name: "counter",
+    functions: counterFunctions,
     generator: lift(({ random }) => {
       const draw = random.fork("counter");
       if (draw.chance(reads)) return READ;

@@ -17,6 +17,7 @@ import { overClient } from "../client-workload.ts";
 import type { LogClient } from "../clients.ts";
 import type { Connection, SystemConnection } from "../connection.ts";
 import { FINAL_ATTEMPTS, finalRead, settled } from "../final-reads.ts";
+import { consumerFunctions } from "../functions.ts";
 import { parseOptions, settlingMs } from "../options.ts";
 import { lastOffsets, POLL, untilDrained } from "../polls.ts";
 import { stateful } from "../stateful.ts";
@@ -56,6 +57,7 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
     const whole = concat<ConsumerSignature>(finalRead(assign), untilDrained(FINAL_ATTEMPTS));
     return overClient<ConsumerSignature, LogClient>({
       name: "log",
+      functions: () => consumerFunctions("k0", z.enum(keys)),
       generator: sendsAndPolls(keys, options.sends, assign),
       final: settled(
         settleMs,

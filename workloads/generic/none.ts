@@ -17,6 +17,7 @@ export const none: WorkloadFactory<{ close(): void } | undefined> = {
     parseOptions("none", z.strictObject({}), options);
     return {
       name: "none",
+      functions: () => ({}),
       generator: sleep(FOR_EVER),
       checkers: [],
       open: (api) => ({ invoke: {}, close: () => api?.close() }),

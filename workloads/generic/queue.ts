@@ -13,6 +13,7 @@ import type { QueueClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { deferred } from "../deferred.ts";
 import { FINAL_ATTEMPTS, finalRead, onEachReplica, persisting } from "../final-reads.ts";
+import { NEW_NUMBER, whole } from "../functions.ts";
 import { parseOptions } from "../options.ts";
 import { stateful } from "../stateful.ts";
 
@@ -44,6 +45,12 @@ export function queueWorkload(
   let enqueued = 0;
   return {
     name: "queue",
+    functions: () => ({
+      enqueue: NEW_NUMBER,
+      browse: { isRead: true, result: z.array(whole) },
+      dequeue: { result: whole.nullable() },
+      drain: { result: z.array(whole) },
+    }),
     generator: stateful<QueueSignature, number>(0, {
       draw: (next, _thread, random) =>
         random.chance(enqueues)

@@ -14,8 +14,10 @@ import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Call, Json, Signature } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
+import type { Functions } from "../../core/script/functions.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Probe } from "../../core/workload.ts";
+import { whole, word } from "../functions.ts";
 import { stateful } from "../stateful.ts";
 import { type Clients, reservingReaders } from "./reserved-readers.ts";
 
@@ -43,6 +45,24 @@ export const registerProbes: readonly (Probe & { readonly f: keyof RegisterSigna
   { f: "write", isRead: false, draw: (value) => ({ key: FIRST_KEY, value }) },
   { f: "cas", isRead: false, draw: (value) => ({ key: FIRST_KEY, value: [value - 1, value] }) },
 ];
+
+/** `value` is what a register can hold. */
+export function registerFunctions(
+  value: z.ZodType = whole,
+  keys: z.ZodType = word,
+): Functions<RegisterCalls> {
+  const keyed = { key: FIRST_KEY, keys };
+  return {
+    write: { ...keyed, argument: value, draw: (serial) => serial },
+    cas: {
+      ...keyed,
+      argument: z.tuple([value.nullable(), value]),
+      draw: (serial) => [serial - 1, serial],
+      result: z.boolean(),
+    },
+    read: { ...keyed, isRead: true, result: value.nullable() },
+  };
+}
 
 export const weight = z.number().int().min(0).max(1000);
 

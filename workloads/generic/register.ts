@@ -16,6 +16,7 @@ import {
   type RegisterSignature,
   readsOf,
   registerCheckers,
+  registerFunctions,
   registerLoad,
   registerOptions,
   registerProbes,
@@ -56,6 +57,7 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
     return overClient<RegisterSignature, RegisterClient>({
       name: "register",
       hasStatelessClients: true,
+      functions: registerFunctions,
       generator: deferred(() => registerLoad(load, run)),
       ...(asked.consistency === "linearizable"
         ? { final: deferred(() => readAll([...used])), checkers: registerCheckers() }

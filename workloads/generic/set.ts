@@ -13,6 +13,7 @@ import { type ClientWorkload, completed, overClient } from "../client-workload.t
 import type { SetClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { finalReads, settled } from "../final-reads.ts";
+import { setFunctions } from "../functions.ts";
 import { parseOptions, settlingMs } from "../options.ts";
 import { stateful } from "../stateful.ts";
 import { consistencyOptions } from "./consistency.ts";
@@ -59,6 +60,7 @@ export function setWorkload(
 ): ClientWorkload<SetSignature, SetClient> {
   return {
     name: "set",
+    functions: setFunctions,
     generator: additions<SetSignature>("add", reads),
     final: finalReads(READ),
     probes: () => [

@@ -35,6 +35,7 @@ export function uniqueIdsWorkload(
   parseOptions("unique-ids", z.strictObject({}), options);
   return {
     name: "unique-ids",
+    functions: () => ({ generate: {} }),
     generator: lift(() => GENERATE),
     // A generator that has lost its state shows that in its next identifiers.
     readBack: inOnePass(() => finalReads(GENERATE)),

@@ -10,6 +10,7 @@ import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Call, Signature } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { finalReads, settled } from "../final-reads.ts";
+import { counterFunctions, NEW_NUMBER, natural, setFunctions, whole } from "../functions.ts";
 import { additions } from "../generic/set.ts";
 import { acknowledged, field, integer, integers, readOnly } from "./client.ts";
 import { ATTEMPTS, type Load, type MaelstromWorkload, maelstromWorkload, settleMs } from "./workload.ts";
@@ -42,6 +43,7 @@ export const broadcast = maelstromWorkload(
   { name: "broadcast", summary: "a message given to one node reaches all of them" },
   setOptions,
   (options): Load<BroadcastSignature> => ({
+    functions: () => ({ broadcast: NEW_NUMBER, read: setFunctions().read }),
     generator: additions<BroadcastSignature>("broadcast", 0.5),
     final: settledReads(options.settleMs),
     checkers: withLimits(broadcastChecker(options.settleMs * MILLISECOND), options),
@@ -62,6 +64,7 @@ export const gSet = maelstromWorkload(
     const settle = options.settleMs * MILLISECOND;
     const checker = onEveryNode(setChecker({ linearizable: false, settle }), settle);
     return {
+      functions: () => ({ ...setFunctions(), add: { argument: whole, draw: (serial) => serial } }),
       generator: additions<SetSignature>("add", 0.5, REPEATS),
       final: settledReads(options.settleMs),
       checkers: withLimits(checker as unknown as Checker, options),
@@ -89,6 +92,10 @@ function counter(name: string, summary: string, leastDelta: number): MaelstromWo
   return maelstromWorkload({ name, summary }, { settleMs }, (options): Load<CounterSignature> => {
     const settle = options.settleMs * MILLISECOND;
     return {
+      functions: () => ({
+        ...counterFunctions(),
+        add: { argument: leastDelta < 0 ? whole : natural, draw: () => 1 },
+      }),
       generator: lift(({ random }) => {
         const draw = random.fork("counter");
         return draw.chance(0.5) ? READ : { f: "add", value: draw.between(leastDelta, 4) };

@@ -16,6 +16,7 @@ import type { Process } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { deferred } from "../deferred.ts";
 import { finalRead, settled } from "../final-reads.ts";
+import { consumerFunctions, word } from "../functions.ts";
 import { lastOffsets, POLL, untilDrained } from "../polls.ts";
 import { stateful } from "../stateful.ts";
 import {
@@ -48,6 +49,7 @@ export const kafka = maelstromWorkload(
   (options, { nodes }): Load<ConsumerSignature> => {
     const used = new Set<string>();
     return {
+      functions: () => consumerFunctions("0", word),
       generator: sendsAndPolls(options.keys, options.writesPerKey),
       final: settled(options.settleMs, onEachNode(nodes, drainOf(used))),
       checkers: [kafkaWithoutEnds as unknown as Checker, offsetsChecker(options.settleMs * MILLISECOND)],

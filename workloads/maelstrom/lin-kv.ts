@@ -1,11 +1,13 @@
 /** Reads, writes and compare-and-sets of integer keys, each of which must be linearizable. */
 
+import { z } from "zod";
 import { map } from "../../core/generator/combinators.ts";
 import { onEachReplica } from "../final-reads.ts";
 import {
   type RegisterSignature,
   readsOf,
   registerCheckers,
+  registerFunctions,
   registerLoad,
   registerOptions,
   registerStandIns,
@@ -34,6 +36,8 @@ export const linKv = maelstromWorkload(
     const [linearizable, durable] = registerCheckers();
     return {
       // A cas cannot create a key. Where no value is known, it expects one that is never written.
+      functions: () =>
+        registerFunctions(z.json(), z.string().regex(/^r(0|[1-9]\d*)$/, "expected r and a number")),
       generator: map(
         (call) => (call.f === "cas" ? { ...call, value: [call.value[0] ?? 0, call.value[1]] } : call),
         registerLoad(options, run),

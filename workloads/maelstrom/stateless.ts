@@ -1,5 +1,6 @@
 /** The workloads whose requests do not depend on each other: echo and unique-ids. */
 
+import { z } from "zod";
 import { echo as echoChecker } from "../../checkers/catalogue/echo.ts";
 import { uniqueIds as idsChecker, type UniqueIdsSignature } from "../../checkers/collections/unique-ids.ts";
 import { lift } from "../../core/generator/combinators.ts";
@@ -17,6 +18,9 @@ export const echo = maelstromWorkload(
   { name: "echo", summary: "every response repeats its request's payload" },
   {},
   (): Load<EchoSignature> => ({
+    functions: () => ({
+      echo: { isRead: true, argument: z.string(), draw: (serial) => `Please echo ${serial}` },
+    }),
     generator: lift(({ random }) => ({ f: "echo", value: `Please echo ${random.fork("echo").below(128)}` })),
     checkers: [echoChecker],
     availability: 1,
@@ -31,6 +35,7 @@ export const uniqueIds = maelstromWorkload(
   { name: "unique-ids", summary: "generates identifiers of any JSON type: no two are equal" },
   {},
   (): Load<UniqueIdsSignature> => ({
+    functions: () => ({ generate: {} }),
     generator: lift(() => ({ f: "generate", value: null })),
     readBack: inOnePass(() => finalReads({ f: "generate", value: null }, ATTEMPTS)),
     checkers: [idsChecker],

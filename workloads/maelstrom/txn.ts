@@ -10,6 +10,7 @@ import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Json } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { onEachReplica, settled } from "../final-reads.ts";
+import { transactionFunctions } from "../functions.ts";
 import { inOnePass, readingBack } from "../read-back.ts";
 import {
   readsOf,
@@ -54,6 +55,7 @@ function txnWorkload(name: string, what: string, write: Write): MaelstromWorkloa
     const everyKey = (keys: readonly Json[]): OpGenerator<TransactionSignature> =>
       onEachReplica(nodes.length, readsOf(keys, options.maxOps), ATTEMPTS);
     const load: Load<TransactionSignature> = {
+      functions: () => transactionFunctions(write, 0),
       generator: map(
         ({ f, value }) => ({
           f,

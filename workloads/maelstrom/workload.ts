@@ -32,7 +32,7 @@ export const settleMs = between(0, LONGEST_SETTLE_MS)
   .describe("how long healed nodes get to converge before the final reads");
 
 export interface Load<S extends Signature>
-  extends Pick<Workload<S, unknown>, "generator" | "final" | "readBack"> {
+  extends Pick<Workload<S, unknown>, "functions" | "generator" | "final" | "readBack"> {
   readonly checkers: readonly (Checker<S> | Checker)[];
   /** Unless the options say otherwise. */
   readonly availability?: number;

@@ -7,12 +7,13 @@ import { int, share } from "../../core/bounds.ts";
 import { DefiniteError } from "../../core/client.ts";
 import { lift } from "../../core/generator/combinators.ts";
 import type { Call } from "../../core/history/op.ts";
-import type { Workload, WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";
+import type { WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";
 import { integerOrNull, show, wrongResult } from "../client-errors.ts";
-import { overClient } from "../client-workload.ts";
+import { type ClientWorkload, overClient } from "../client-workload.ts";
 import type { BankClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { finalReads } from "../final-reads.ts";
+import { natural, whole } from "../functions.ts";
 import { parseOptions } from "../options.ts";
 import { again } from "../read-back.ts";
 
@@ -68,7 +69,10 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
 };
 
 interface BankLoad
-  extends Pick<Workload<BankSignature, unknown>, "name" | "generator" | "final" | "checkers"> {
+  extends Pick<
+    ClientWorkload<BankSignature, unknown>,
+    "name" | "functions" | "generator" | "final" | "checkers"
+  > {
   readonly accounts: readonly string[];
   /** The balance of each account at the start. */
   readonly balance: number;
@@ -82,6 +86,25 @@ export function bankLoad(options: WorkloadOptions["options"]): BankLoad {
     accounts,
     balance,
     name: "bank",
+    functions: () => ({
+      transfer: {
+        argument: z
+          .strictObject({ from: z.enum(accounts), to: z.enum(accounts), amount: natural.min(1) })
+          .refine(({ from, to }) => from !== to, "from and to must differ"),
+        draw: () => ({ from: accountName(0), to: accountName(1), amount: 1 }),
+      },
+      read: {
+        isRead: true,
+        result: z.partialRecord(z.enum(accounts), whole),
+        resultOf: (output) =>
+          Object.fromEntries(
+            Object.entries(output.accounts ?? output).map(([name, each]) => [
+              name,
+              Object(each).balance ?? each,
+            ]),
+          ),
+      },
+    }),
     generator: lift<BankSignature>(({ random }) => {
       const draw = random.fork("bank");
       if (draw.chance(reads)) return READ;

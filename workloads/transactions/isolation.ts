@@ -15,6 +15,7 @@ import { type Expected, integerOrNull, isInteger, returned } from "../client-err
 import { completed, overClient } from "../client-workload.ts";
 import type { TransactionClient } from "../clients.ts";
 import type { Connection, Request, SystemConnection } from "../connection.ts";
+import { whole, word } from "../functions.ts";
 import { parseOptions } from "../options.ts";
 import { interleaving } from "./interleaving.ts";
 import { lastScan, rowDurability } from "./last-scan.ts";
@@ -57,6 +58,20 @@ export const genericIsolation: WorkloadFactory<SystemConnection<TransactionClien
     const blocked = Math.min(blockedMs * MILLISECOND, timeout / 4);
     return overClient<StatementSignature, TransactionClient>({
       name: "isolation",
+      functions: () => {
+        // The key of a statement names its schedule.
+        const bare = { keys: word };
+        const pair = { ...bare, argument: z.tuple([whole, whole]), example: [0, 1] } as const;
+        const read = { ...bare, isRead: true, argument: whole, example: 0 };
+        return {
+          begin: bare,
+          read,
+          write: pair,
+          scan: { ...pair, isRead: true },
+          commit: bare,
+          rollback: bare,
+        };
+      },
       generator: interleaving({
         stages: (number) =>
           rounds > 0 && number > rounds * phenomena.length

@@ -12,6 +12,7 @@ import { overClient } from "../client-workload.ts";
 import type { BaseClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { onEachReplica } from "../final-reads.ts";
+import { transactionFunctions } from "../functions.ts";
 import { parseOptions } from "../options.ts";
 import { readingBack } from "../read-back.ts";
 import {
@@ -76,6 +77,7 @@ function txnWorkload(kind: Kind): WorkloadFactory<SystemConnection<TxnClient>> {
       const { generator, models, durable } = transactionLoad(write, shape, [consistency]);
       return overClient<TransactionSignature, TxnClient>({
         name,
+        functions: () => transactionFunctions(write, "k0"),
         generator,
         readBack: readingBack(
           durable,

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../../workloads/durable-registers.ts";
+import { versionedFunctions } from "../../../workloads/functions.ts";
 import { parseOptions } from "../../../workloads/options.ts";
 import { stateful } from "../../../workloads/stateful.ts";
 import { CurrentSession, ensure, type Server } from "../client/server.ts";
@@ -29,6 +30,7 @@ export const sequential: WorkloadFactory<Server> = {
     );
     return untyped<SequentialSignature, Server>({
       name: "sequential",
+      functions: () => versionedFunctions(z.enum(names)),
       generator: stateful<SequentialSignature, number>(1, {
         draw(next, _thread, random) {
           const key = random.pick(names);

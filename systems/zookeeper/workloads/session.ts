@@ -5,6 +5,7 @@ import type { OpGenerator } from "../../../core/generator/generator.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
+import { NEW_NUMBER, PLAIN_READ, whole } from "../../../workloads/functions.ts";
 import { parseOptions } from "../../../workloads/options.ts";
 import { stateful } from "../../../workloads/stateful.ts";
 import { on } from "../client/errors.ts";
@@ -37,6 +38,12 @@ export const session: WorkloadFactory<Server> = {
     const sessions: Sessions = { credentials: new Map(), timeoutMs: 0 };
     return untyped<SessionSignature, Server>({
       name: "session",
+      functions: () => ({
+        open: NEW_NUMBER,
+        resume: { argument: whole, example: 1 },
+        list: PLAIN_READ,
+        "final-list": PLAIN_READ,
+      }),
       generator: stateful<SessionSignature, number>(0, {
         draw(opened, _thread, random) {
           const f = opened === 0 ? "open" : random.pick(["open", "resume", "list", "list"] as const);

@@ -7,6 +7,7 @@ import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../../workloads/durable-registers.ts";
+import { PLAIN_READ, whole } from "../../../workloads/functions.ts";
 import { parseOptions } from "../../../workloads/options.ts";
 import { stateful } from "../../../workloads/stateful.ts";
 import { CurrentSession, ensure, type Server } from "../client/server.ts";
@@ -41,6 +42,7 @@ export const watch: WorkloadFactory<Server> = {
     );
     return untyped<WatchSignature, Server>({
       name: "watch",
+      functions: () => ({ write: { argument: whole, draw: (serial) => serial }, compare: PLAIN_READ }),
       generator: stateful<WatchSignature, number>(1, {
         draw: (next, _thread, random) =>
           random.chance(asked.writes)

@@ -15,6 +15,7 @@ export function overKv<S extends Signature, Client>(
   const { name, generator, final, readBack, checkers } = workload;
   return untyped<S, KvApi>({
     name,
+    functions: workload.functions,
     generator,
     ...(final !== undefined && { final }),
     ...(readBack !== undefined && { readBack }),

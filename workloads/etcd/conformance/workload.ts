@@ -9,6 +9,7 @@ import type { KvApi } from "../client/api.ts";
 import { patience } from "../client/wait-limit.ts";
 import { apiChecker } from "./checker.ts";
 import { ApiClient } from "./client.ts";
+import { apiFunctions } from "./functions.ts";
 import { apiLoad, callOf, READ_ALL } from "./load.ts";
 import { Options } from "./options.ts";
 import type { ApiRequest, ApiSignature } from "./signature.ts";
@@ -60,6 +61,7 @@ export const apiWorkload: WorkloadFactory<KvApi> = {
     );
     return untyped<ApiSignature, KvApi>({
       name: "api",
+      functions: apiFunctions,
       generator: apiLoad(parsed),
       final: concurrencyLimit(1, concat(...lastReads)),
       checkers: [apiChecker],

@@ -18,6 +18,7 @@ import type { KvApi } from "../client/api.ts";
 import { patience } from "../client/wait-limit.ts";
 import * as shared from "../options.ts";
 import { ElectionClient } from "./election-client.ts";
+import { electionFunctions } from "./functions.ts";
 
 const Options = z.strictObject({
   ...shared.waitingOptions,
@@ -47,6 +48,7 @@ export const election: WorkloadFactory<KvApi> = {
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
     return untyped<ElectionSignature, KvApi>({
       name: "election",
+      functions: electionFunctions,
       generator: eachThread(
         stateful<ElectionSignature, Turn>({ values: 0, left: undefined, due: 0 }, turns(parsed, concurrency)),
       ),

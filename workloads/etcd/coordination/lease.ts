@@ -17,6 +17,7 @@ import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import * as shared from "../options.ts";
 import { keysUnder, revisionOf, sendRead, sendWrite } from "../requests.ts";
+import { leaseFunctions } from "./functions.ts";
 
 const Options = z
   .strictObject({
@@ -54,6 +55,7 @@ export const lease: WorkloadFactory<KvApi> = {
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
     return untyped<LeaseSignature, KvApi>({
       name: "lease",
+      functions: () => leaseFunctions(PREFIX),
       generator: stateful<LeaseSignature, Memory>(
         { next: 0, leases: [], newest: "" },
         traffic(minTtl, maxTtl, pool),

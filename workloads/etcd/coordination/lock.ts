@@ -28,6 +28,7 @@ import type { Revision } from "../client/request.ts";
 import { patience } from "../client/wait-limit.ts";
 import * as shared from "../options.ts";
 import { createdAt, KvClient, sendRead, txn } from "../requests.ts";
+import { lockFunctions } from "./functions.ts";
 import { grantKept } from "./kept-lease.ts";
 
 const Options = z.strictObject({
@@ -90,6 +91,7 @@ export const lock: WorkloadFactory<KvApi> = {
     const acquire: Call<LockSignature> = { f: "acquire", value: { ttl, ...patient } };
     return untyped<LockSignature, KvApi>({
       name: "lock",
+      functions: lockFunctions,
       generator: eachThread(stateful<LockSignature, Turn>({ holding: false }, turns(parsed))),
       // Whatever became of its owners, somebody can have the lock again, and let go of it.
       final: phases<LockSignature>(

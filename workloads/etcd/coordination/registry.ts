@@ -26,6 +26,7 @@ import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import * as shared from "../options.ts";
 import { KvClient, keysUnder, revisionOf, sendRead, sendWrite } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
+import { registryFunctions } from "./functions.ts";
 
 const Options = z
   .strictObject({
@@ -70,6 +71,7 @@ export const registry: WorkloadFactory<KvApi> = {
     const idle: Instance = { made: 0, left: undefined, due: 0 };
     return untyped<RegistrySignature, KvApi>({
       name: "registry",
+      functions: registryFunctions,
       generator: eachThread(stateful<RegistrySignature, Instance>(idle, traffic(parsed, concurrency))),
       final: phases<RegistrySignature>(
         // Once the leases have expired, a loss no longer shows.

@@ -7,6 +7,7 @@ import { int, share } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../durable-registers.ts";
+import { versionedFunctions } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
@@ -35,6 +36,7 @@ export const causal: WorkloadFactory<KvApi> = {
     );
     return untyped<VersionedSignature, KvApi>({
       name: "causal",
+      functions: versionedFunctions,
       generator: stateful<VersionedSignature, number>(1, {
         draw(next, _thread, random) {
           const key = `k${random.fork("key").below(keys)}`;

@@ -1,4 +1,6 @@
 /** Puts, deletes and compactions in a pool of keys, for the workloads whose other clients copy that pool. */
+
+import { z } from "zod";
 import type { Evidence, Sight } from "../../../checkers/etcd/revisions.ts";
 import type { SnapshotSignature } from "../../../checkers/etcd/snapshot.ts";
 import { share } from "../../../core/bounds.ts";
@@ -6,6 +8,8 @@ import type { Handlers } from "../../../core/client.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Call } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
+import type { Functions } from "../../../core/script/functions.ts";
+import { natural, whole } from "../../functions.ts";
 import type { KvApi } from "../client/api.ts";
 import type { Revision } from "../client/request.ts";
 import { revisionOf, sendWrite } from "../requests.ts";
@@ -32,6 +36,18 @@ export function drawChange(pool: Pool, value: number, head: Revision, random: Ra
   const key = random.pick(keys);
   if (draw < compactions) return { f: "compact", value: { revision: Math.max(1, head - random.below(lag)) } };
   return draw < compactions + deletes ? { f: "delete", value: { key } } : { f: "put", value: { key, value } };
+}
+
+export function changeFunctions({ keys }: Pool): Functions<ChangeSignature> {
+  const [key = ""] = keys;
+  const keyed = z.strictObject({
+    key: z.string().refine((each) => keys.includes(each), `expected a key from ${key} to ${keys.at(-1)}`),
+  });
+  return {
+    put: { argument: keyed.extend({ value: whole }), draw: (value) => ({ key, value }) },
+    delete: { argument: keyed, example: { key } },
+    compact: { argument: z.strictObject({ revision: natural }), example: { revision: 2 } },
+  };
 }
 
 export function changeHandlers(api: KvApi, prefix: string): Handlers<ChangeSignature> {

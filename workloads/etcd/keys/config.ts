@@ -7,12 +7,14 @@ import type { Call, Nanos, Outcome } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
+import { natural, PLAIN_READ } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import { beforeWriting } from "../client/adapter.ts";
 import type { KvApi } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { KeyValue } from "../client/request.ts";
+import { followForm } from "../coordination/functions.ts";
 import * as shared from "../options.ts";
 import { KvClient, keysUnder, txn, unchanged } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
@@ -39,6 +41,15 @@ export const config: WorkloadFactory<KvApi> = {
     const keys = Array.from({ length: parts }, (_, i) => PREFIX + String(i).padStart(2, "0"));
     return untyped<ConfigSignature, KvApi>({
       name: "config",
+      functions: () => ({
+        update: {
+          argument: z.strictObject({ token: natural }),
+          draw: (token) => ({ token }),
+          unique: ({ token }) => [token],
+        },
+        read: PLAIN_READ,
+        follow: followForm(),
+      }),
       generator: stateful<ConfigSignature, number>(0, {
         draw(next, _thread, random) {
           if (random.chance(updates))

@@ -30,6 +30,7 @@ import { revisionOf, sendRead, sendWrite } from "../requests.ts";
 import { kvStandIns, simplerKv } from "../simpler.ts";
 import { follow, followAll } from "../watch/following.ts";
 import { WatchClient } from "../watch/watch-client.ts";
+import { kvFunctions } from "./kv-functions.ts";
 import { ALL_KEYS, kvLoad, PREFIX } from "./kv-load.ts";
 import { requestOf, resultOf } from "./kv-requests.ts";
 
@@ -115,6 +116,7 @@ function create(
   const rest = followAll<EtcdSignature>(ALL_KEYS, { f: "range", value: { ...ALL_KEYS, countOnly: true } });
   return {
     name: "kv",
+    functions: kvFunctions,
     generator: weightedMix([shares, kvLoad(weights, keys)], [watch, follower]),
     final: concurrencyLimit(1, concat(...ranges, ...(watch > 0 ? [rest] : []))),
     checkers: [etcdChecker(), ...(watch > 0 ? [recordedWatches] : [])],

@@ -12,6 +12,7 @@ import { share } from "../../../core/bounds.ts";
 import type { Call, Outcome } from "../../../core/history/op.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
+import { natural } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { again } from "../../read-back.ts";
 import { stateful } from "../../stateful.ts";
@@ -48,6 +49,11 @@ export const monotonic: WorkloadFactory<KvApi> = {
     );
     return untyped<MonotonicSignature, KvApi>({
       name: "monotonic",
+      functions: () => ({
+        inc: {},
+        read: { isRead: true, result: natural, resultOf: ([, value]) => value },
+        "read-at": { isRead: true, argument: natural.min(1), example: 1, resultOf: ([, value]) => value },
+      }),
       /** Remembers the newest revision that was heard of; 0 for none yet. */
       generator: stateful<MonotonicSignature, Revision>(0, {
         draw(newest, _thread, random) {

@@ -5,12 +5,15 @@ import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
 import type { Client } from "../../../core/client.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/history/op.ts";
+import type { Functions } from "../../../core/script/functions.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { deferred } from "../../deferred.ts";
 import { inTurn } from "../../final-reads.ts";
+import { whole } from "../../functions.ts";
 import {
   readsOf,
   registerCheckers,
+  registerFunctions,
   registerLoad,
   registerOptions,
   registerProbes,
@@ -62,6 +65,7 @@ const Options = z.strictObject({
 });
 type Options = z.infer<typeof Options>;
 
+const NUMERAL = /^-?\d{1,15}$/;
 const SINGLE_CALLS = registerProbes.map((probe) => ({ ...probe, spareKey: SPARE_KEY }));
 
 export const registerWorkload: WorkloadFactory<KvApi> = {
@@ -79,6 +83,7 @@ export const registerWorkload: WorkloadFactory<KvApi> = {
     );
     return untyped<RegisterSignature, KvApi>({
       name: "register",
+      functions,
       generator: registerLoad<RegisterSignature>(options, run, (seen) => seen.value),
       final: deferred(() => inTurn(readsOf<RegisterSignature>([...used]))),
       checkers: [linearizable, revisions(revisionEvidence, run.isShared), durable],
@@ -173,5 +178,14 @@ function open(api: KvApi, { compare, consistency }: Options, used: Set<string>):
 
 function valueIn(kv: KeyValue | undefined): Seen["value"] {
   if (kv === undefined) return null;
-  return /^\d{1,15}$/.test(kv.value) ? Number(kv.value) : kv.value;
+  return NUMERAL.test(kv.value) ? Number(kv.value) : kv.value;
+}
+
+function functions(): Functions<RegisterSignature> {
+  const text = z
+    .string()
+    .refine((value) => !NUMERAL.test(value), "a number in quotes would be read as a number");
+  const { read, write, cas } = registerFunctions(z.union([whole, text], "expected a whole number or a text"));
+  const reading = { ...read, resultOf: ({ value }: Seen) => value };
+  return { write, cas: { ...cas, resultOf: ({ swapped }) => swapped }, read: reading, "stale-read": reading };
 }

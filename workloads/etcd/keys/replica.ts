@@ -10,7 +10,9 @@ import { eachThread } from "../../../core/generator/threads.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import type { Functions } from "../../../core/script/functions.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
+import { keyUnder, natural, PLAIN_READ } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
@@ -43,6 +45,7 @@ export const replica: WorkloadFactory<KvApi> = {
     const parsed = parseOptions("replica", Options, options);
     const workload: Workload<ReplicaSignature, KvApi> = {
       name: "replica",
+      functions,
       generator: stateful<ReplicaSignature, Memory>({ values: 0, head: 1, compacted: 0 }, traffic(parsed)),
       final: eachThread(
         stateful<ReplicaSignature, Last>({ head: 0, done: false, attempts: 0, due: 0 }, lastHash),
@@ -141,3 +144,17 @@ const lastHash: Behaviour<ReplicaSignature, Last> = {
     return { ...last, done: event.f === "hash" };
   },
 };
+
+function functions(): Functions<ReplicaSignature> {
+  const put = z.strictObject({ key: keyUnder(PREFIX), value: z.string() });
+  const key = `${PREFIX}0`;
+  const atRevision = { argument: z.strictObject({ revision: natural.min(1) }), example: { revision: 2 } };
+  return {
+    put: { argument: put, draw: (serial) => ({ key, value: `v${serial}` }) },
+    txn: { argument: put.extend({ at: natural }), example: { key, value: "new", at: 2 } },
+    delete: { argument: put.pick({ key: true }), example: { key } },
+    head: PLAIN_READ,
+    hash: { ...atRevision, isRead: true },
+    compact: atRevision,
+  };
+}

@@ -21,8 +21,10 @@ import type { History } from "../../../core/history/history.ts";
 import type { Call, Outcome } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import type { Functions } from "../../../core/script/functions.ts";
 import { type Simpler, simplifier, untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { inTurn } from "../../final-reads.ts";
+import { word } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { inOnePass } from "../../read-back.ts";
 import { replaced } from "../../simpler.ts";
@@ -66,6 +68,7 @@ export const rights: WorkloadFactory<KvApi> = {
     const parsed = parseOptions("rights", Options, options);
     return untyped<PermissionsSignature, KvApi>({
       name: "rights",
+      functions,
       generator: stateful<PermissionsSignature, Memory>(
         { setup: "due", enrolled: 0, users: [] },
         behaviour(parsed),
@@ -301,4 +304,34 @@ function interval({ from, to }: Span): { readonly key: string; readonly rangeEnd
 
 function keyName(i: number): string {
   return `rights/${String(i).padStart(4, "0")}`;
+}
+
+function functions(): Functions<PermissionsSignature> {
+  const user = z.strictObject({ user: word.refine((name) => name !== ROOT, "that is the administrator") });
+  const span = (more: z.ZodRawShape): z.ZodType =>
+    user
+      .extend({ from: int(0, 9_999), to: int(0, 9_999), ...more })
+      .refine(({ from, to }) => Number(from) < Number(to), "to must be above from");
+  const ofUser = { argument: user, example: { user: "ann" } };
+  const example = { user: "ann", from: 0, to: 1 };
+  return {
+    setup: {},
+    enrol: { ...ofUser, unique: ({ user }) => [user] },
+    grant: { argument: span({ access: z.enum(Object.keys(USES)) }), example: { ...example, access: "read" } },
+    act: {
+      argument: span({ how: z.enum(WAYS.map(({ how }) => how)), access: z.string() }).superRefine(
+        (act, context) => {
+          const { how, access, from, to } = act as AccessRequest;
+          const needed = WAYS.find((way) => way.how === how)?.access;
+          if (access !== needed) context.addIssue(`the access of a ${how} is ${needed}`);
+          if (how.includes("put") && to > from + 1)
+            context.addIssue(`a put has one key, so to must be ${from + 1}`);
+        },
+      ),
+      example: { ...example, ...USES.read },
+    },
+    suspend: ofUser,
+    reinstate: ofUser,
+    revoke: { argument: span({}), example },
+  };
 }

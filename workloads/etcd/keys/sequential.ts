@@ -39,6 +39,10 @@ export const sequential: WorkloadFactory<KvApi> = {
     const name = (key: string | undefined, part: number): string => `sequential/${key}/${part}`;
     const workload: Workload<SequentialSignature, KvApi> = {
       name: "sequential",
+      functions: () => ({
+        write: { key: "k0", argument: int(1, parts), example: 1 },
+        read: { key: "k0", isRead: true },
+      }),
       generator: stateful<SequentialSignature, Memory>(
         { keys: 0, open: new Map() },
         {

@@ -12,6 +12,7 @@ import { eachThread } from "../../../core/generator/threads.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
+import { natural } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
@@ -19,6 +20,7 @@ import { attemptRead, ok } from "../client/outcome.ts";
 import type { KeyValue } from "../client/request.ts";
 import { keysUnder, sendRead, sendWrite, txn } from "../requests.ts";
 import {
+  changeFunctions,
   changeHandlers,
   changeOptions,
   drawChange,
@@ -66,6 +68,10 @@ export const snapshot: WorkloadFactory<KvApi> = {
     const fresh: Memory = { next: 1, head: 1, step: "backup" };
     return untyped<SnapshotSignature, KvApi>({
       name: "snapshot",
+      functions: () => {
+        const step = { argument: z.strictObject({ id: natural }), example: { id: 1 } };
+        return { ...changeFunctions(pool), backup: step, restore: step, verify: step, discard: step };
+      },
       generator: eachThread(stateful<SnapshotSignature, Memory>(fresh, traffic(pool, concurrency))),
       final: finalReads({ f: "backup", value: { id: FINAL } }),
       checkers: [

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { type G2Signature, g2 as g2Checker } from "../../../checkers/transactions/g2.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
+import { whole } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
@@ -18,6 +19,16 @@ export const g2: WorkloadFactory<KvApi> = {
     parseOptions("g2", z.strictObject({}), options);
     const workload: Workload<G2Signature, KvApi> = {
       name: "g2",
+      functions: () => ({
+        insert: {
+          key: "k0",
+          argument: z.union(
+            [z.tuple([whole, z.null()]), z.tuple([z.null(), whole])],
+            "expected one id and one null",
+          ),
+          draw: (id) => [id, null],
+        },
+      }),
       generator: stateful<G2Signature, number>(0, {
         draw: (next) => ({
           call: {

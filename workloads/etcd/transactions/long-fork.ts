@@ -7,6 +7,7 @@ import {
 } from "../../../checkers/transactions/long-fork.ts";
 import { int, share } from "../../../core/bounds.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
+import { natural } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
@@ -27,6 +28,18 @@ export const longFork: WorkloadFactory<KvApi> = {
     const { group, reads, serializable } = parseOptions("long-fork", Options, options);
     const workload: Workload<LongForkSignature, KvApi> = {
       name: "long-fork",
+      functions: () => ({
+        write: {
+          argument: z.tuple([z.tuple([z.literal("w"), natural, z.literal(1)])]),
+          draw: (key) => [["w", key, 1]],
+          unique: (writes) => writes,
+        },
+        read: {
+          isRead: true,
+          argument: z.array(z.tuple([z.literal("r"), natural, z.null()])),
+          example: Array.from({ length: group }, (_, key) => ["r", key, null]),
+        },
+      }),
       generator: stateful<LongForkSignature, number>(0, {
         draw: (next, _thread, random) => {
           if (!random.chance(reads))

@@ -8,6 +8,7 @@ import { int, share } from "../../../core/bounds.ts";
 import type { Json, Outcome, Signature } from "../../../core/history/op.ts";
 import { untyped, type Workload, type WorkloadFactory } from "../../../core/workload.ts";
 import { inTurn } from "../../final-reads.ts";
+import { transactionFunctions } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { readingBack } from "../../read-back.ts";
 import {
@@ -96,6 +97,7 @@ function workloadOf(shape: Shape, kind: Kind): Workload<Signature, KvApi> {
   const { generator, models, durable } = transactionLoad(kind.write, shape);
   return untyped<TransactionSignature, KvApi>({
     name: kind.name,
+    functions: () => transactionFunctions(kind.write, "k0", true),
     generator,
     // Every node gives the same, so any one is read.
     readBack: readingBack(durable, (keys) => inTurn(readsOf(keys, KEYS_PER_READ))),

@@ -14,6 +14,7 @@ import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { untyped, type WorkloadFactory, type WorkloadOptions } from "../../../core/workload.ts";
+import { PLAIN_READ } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import { enableAuthentication, LapseClient, type ServerApi } from "./lapse-client.ts";
@@ -112,6 +113,7 @@ export const lapseWorkload: WorkloadFactory<ServerApi> = {
     });
     return untyped<LapseSignature, ServerApi>({
       name: "lapse",
+      functions: () => ({ streams: PLAIN_READ, token: PLAIN_READ, history: {} }),
       generator,
       quiet: timeLimit(others.length === 0 ? 0 : calmFor(settings), stagger(PACE, generator)),
       omissions: () => ({

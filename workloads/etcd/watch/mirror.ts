@@ -16,12 +16,14 @@ import type { Call } from "../../../core/history/op.ts";
 import { type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
+import { PLAIN_READ } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { attemptRead, ok } from "../client/outcome.ts";
 import {
   type ChangeSignature,
+  changeFunctions,
   changeHandlers,
   changeOptions,
   drawChange,
@@ -72,6 +74,7 @@ export const mirror: WorkloadFactory<KvApi> = {
     const pool: Pool = { ...parsed, keys, lag: 3 };
     const workload: Workload<MirrorSignature, KvApi> = {
       name: "mirror",
+      functions: () => ({ ...changeFunctions(pool), look: PLAIN_READ }),
       generator: eachThread(
         stateful<MirrorSignature, Memory>({ next: 1, head: 1 }, traffic(pool, concurrency)),
       ),

@@ -15,6 +15,7 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { deferred } from "../../deferred.ts";
 import { persisting } from "../../final-reads.ts";
+import { keyUnder, PLAIN_READ } from "../../functions.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../../options.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
@@ -62,6 +63,17 @@ export const quiet: WorkloadFactory<KvApi> = {
     };
     return untyped<QuietSignature, KvApi>({
       name: "quiet",
+      functions: () => ({
+        put: { argument: z.strictObject({ key: keyUnder(PREFIX) }), draw: () => ({ key: `${PREFIX}0` }) },
+        poll: PLAIN_READ,
+        replay: PLAIN_READ,
+        notify: PLAIN_READ,
+        handover: {
+          argument: z.strictObject({ name: keyUnder("quiet-lock/"), release: z.enum(RELEASES) }),
+          draw: (serial) => ({ name: `quiet-lock/${serial}`, release: "unlock" }),
+          unique: ({ name }) => [name],
+        },
+      }),
       generator: stateful<QuietSignature, Memory>({ locks: 0, due: 0 }, bursts(parsed)),
       quiet: deferred(() => timeLimit(2 * bound + 10 * SECOND, eachThread(pollsUpTo(head)))),
       checkers: [catchUp(bound), wakeUp],

@@ -9,13 +9,16 @@
 import { z } from "zod";
 import { watchChecker } from "../../../checkers/watch/checker.ts";
 import type { Change, WatchRequest, WatchSignature } from "../../../checkers/watch/signature.ts";
+import { matches } from "../../../checkers/watch/signature.ts";
 import { int, positive, share } from "../../../core/bounds.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Call, Nanos, Op, Process, Thread } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import type { Functions } from "../../../core/script/functions.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
+import { keyUnder, natural, PLAIN_READ, watchForm, word } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
@@ -113,6 +116,7 @@ export const watch: WorkloadFactory<KvApi> = {
     };
     const workload: Workload<WatchSignature, KvApi> = {
       name: "watch",
+      functions,
       generator: stateful<WatchSignature, Knowledge>(ignorant, {
         draw(knowledge, thread, random) {
           const watches = concurrency === 1 ? random.chance(parsed.watchers) : thread >= writers;
@@ -143,7 +147,9 @@ function writesOf(operation: Operation<WatchSignature>, keys: number): (readonly
   if (operation.f !== "delete") return [];
   const { key, end } = operation.input;
   const pool = end === "" ? [] : Array.from({ length: keys }, (_, i) => keyName(i));
-  return [key, ...pool.filter((each) => key < each && each < end)].map((each) => [each, null]);
+  const inRange = [key, ...pool].filter((each) => matches(operation.input, each));
+  // A script may have put other keys.
+  return [...new Set([...inRange, ...(operation.output?.deleted ?? [])])].map((each) => [each, null]);
 }
 
 type Next = { readonly call: Call<WatchSignature>; readonly memory: Knowledge };
@@ -272,4 +278,26 @@ function learnWatch(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thr
   const open = input.keep && outcomes.some(({ ended }) => ended === "");
   const next = new Map(knowledge.next).set(thread, { watches: input.watches, starts, open });
   return { ...knowledge, watching, compacted, next };
+}
+
+function functions(): Functions<WatchSignature> {
+  const key = keyName(0);
+  const keyed = z.strictObject({ key: keyUnder(PREFIX) });
+  const put = keyed.extend({ value: word });
+  const change = z.discriminatedUnion("type", [
+    put.extend({ type: z.literal("put") }),
+    keyed.extend({ type: z.literal("delete") }),
+  ]);
+  return {
+    put: { argument: put, draw: (serial) => ({ key, value: `v${serial}` }), unique: ({ value }) => [value] },
+    delete: { argument: keyed.extend({ end: z.string() }), example: { key, end: "" } },
+    txn: {
+      argument: z.strictObject({ changes: z.array(change) }),
+      draw: (serial) => ({ changes: [{ type: "put", key, value: `v${serial}` }] }),
+      unique: ({ changes }) => changes.flatMap((each) => (each.type === "put" ? each.value : [])),
+    },
+    watch: watchForm(key),
+    compact: { argument: z.strictObject({ revision: natural }), example: { revision: 2 } },
+    read: PLAIN_READ,
+  };
 }

@@ -7,12 +7,12 @@ import type { Handlers } from "../../../core/client.ts";
 import type { Outcome } from "../../../core/history/op.ts";
 import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import type { Omissions } from "../../../core/scope.ts";
-import { UsageError } from "../../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import { describeFailure, type Expected, isDefect, isInteger, returned } from "../../client-errors.ts";
 import { overClient } from "../../client-workload.ts";
 import type { WatchClient } from "../../clients.ts";
 import type { Connection, SystemConnection } from "../../connection.ts";
+import { watchForm, word } from "../../functions.ts";
 import { parseOptions, settlingMs } from "../../options.ts";
 import {
   ending,
@@ -65,6 +65,16 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
     };
     const workload = overClient<Signature, WatchClient>({
       name: "watch",
+      functions: () => ({
+        put: {
+          argument: z.strictObject({
+            key: word,
+            value: z.string().regex(/^(0|[1-9]\d*)$/, "expected digits in quotes"),
+          }),
+          draw: (serial) => ({ key: "k0", value: String(serial) }),
+        },
+        watch: watchForm("k0"),
+      }),
       generator: load(shape),
       readBack(history, pass) {
         hasSilent ||= hasSilentWatch(history, pass);
@@ -87,8 +97,8 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
         const watcher = new Watcher(connection as SystemConnection<WatchClient>, writes, gaps, runtime);
         watchers.set(connection, watcher);
         return {
-          put: async (call) => put(connection, writes, wellFormed(call, "put", "key")),
-          watch: async (call) => watcher.watch(wellFormed(call, "watch", "watches")),
+          put: async (call) => put(connection, writes, call),
+          watch: async (call) => watcher.watch(call),
         };
       },
     });
@@ -107,14 +117,6 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
     };
   },
 };
-
-/** A script may give any value. Throws UsageError. */
-function wellFormed<Value>(value: Value, f: string, field: keyof Value): Value {
-  if (Object(value)[field] !== undefined) return value;
-  throw new UsageError(
-    `script: the value of ${f} lacks ${String(field)}; let the workload make its calls, with a step { load: true }`,
-  );
-}
 
 async function put(
   connection: Connection<WatchClient>,

@@ -13,6 +13,7 @@ import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
 import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
 import { isFile } from "../../../project/load.ts";
 import { isDeterministic, lookUp } from "../../../registry.ts";
+import { overriddenFields } from "../../../run/idle-fields.ts";
 import { setFlags } from "../../../run/repeat-line.ts";
 import { placeIn, requireRunnable } from "../../../run/resolve.ts";
 import { runInMemory, type StoredRun } from "../../../run/stored-run.ts";
@@ -163,6 +164,12 @@ function prepared(scenario: Scenario, command: Command) {
     plans.map(({ plan }) => plan),
     context(),
   );
+  // Other timings keep the limit.
+  const stated = Object.keys(scenario.isDemonstration ? {} : scenario.settings).filter(
+    (field) => field !== "maxFaultDuration" || !scenario.varyTimings,
+  );
+  for (const sentence of overriddenFields(stated, plans[0]?.plan ?? {}))
+    context().warn(`${printable(scenario.name)}: ${sentence}`);
   return { scenario, plans, changes: printable(setFlags(overrides).join(" ")) };
 }
 

@@ -1,0 +1,56 @@
+/** What a workload declares of its functions, so that a script's calls can be checked before the run. */
+import type { z } from "zod";
+import type { Json, Signature } from "../history/op.ts";
+import type { Random } from "../runtime/random.ts";
+
+/**
+ * How a script may call one function of a {@link Workload}.
+ *
+ * @example
+ * const add: FunctionForm = { argument: z.int(), example: 1 };
+ */
+export interface FunctionForm<In extends Json = Json, Out extends Json = Json> {
+  /** The schema of its `value`. Without one, it takes none. */
+  readonly argument?: z.ZodType | undefined;
+  /** A right `value`, for error messages. */
+  readonly example?: In;
+  /** Draws the `value` of a step that has none, and the example. `serial` is new in the run. */
+  draw?(serial: number, random: Random): In;
+  /** The key of a call that names none. Without this or `keys`, it takes no key. */
+  readonly key?: string;
+  /** The schema of its `key`; any string by default. */
+  readonly keys?: z.ZodType;
+  /** Whether it changes nothing. */
+  readonly isRead?: boolean;
+  /** The schema of what a step may `expect`. If the function takes no argument, the step's `value` is expected too. */
+  readonly result?: z.ZodType;
+  /** The part of its output that is compared with `expect`; all of it by default. */
+  resultOf?(output: Out): Json;
+  /** The values by which the checkers tell writes apart. If a script repeats one, their anomalies count as unknown. */
+  unique?(value: In, key: string | undefined): readonly Json[];
+}
+
+/** The forms of a workload's functions, by name. */
+export type Functions<S extends Signature = Signature> = {
+  readonly [F in keyof S]: FunctionForm<S[F]["in"], S[F]["out"]>;
+};
+
+interface Stated {
+  readonly f?: string | undefined;
+  readonly value?: Json | undefined;
+  readonly expect?: Json | undefined;
+}
+
+export function formOf(functions: Functions | undefined, f = ""): FunctionForm | undefined {
+  return functions !== undefined && Object.hasOwn(functions, f) ? functions[f] : undefined;
+}
+
+/** Whether a `value` says what the function returns. Null never does, since histories give it to every read. */
+export function isValueExpected(form: FunctionForm | undefined): boolean {
+  return form?.result !== undefined && form.argument === undefined;
+}
+
+/** The result that a step or a call expects, if any. */
+export function expectedOf({ f, value, expect }: Stated, functions: Functions | undefined): Json | undefined {
+  return expect === undefined && isValueExpected(formOf(functions, f)) ? (value ?? undefined) : expect;
+}

@@ -1,0 +1,173 @@
+/** A script means what it says: wrong calls are refused, expected results are checked, and idle fields are named. */
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { faultSpans } from "../../core/history/fault-spans.ts";
+import { exitCode } from "../../core/result.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { shrink } from "../../core/shrink/shrink.ts";
+import { defineWorkload, uniqueId } from "../index.ts";
+import { builtins } from "../registry.ts";
+import { assemble } from "./assemble.ts";
+import { requireCalls } from "./call-guards.ts";
+import { overriddenFields } from "./idle-fields.ts";
+import { resolve } from "./resolve.ts";
+import { runInMemory } from "./stored-run.ts";
+
+const planOf = (steps, more = {}) => resolve({ nodes: 3, seed: 1, script: parse(`[${steps}]`), ...more });
+const play = (steps, more) => runInMemory(planOf(steps, more), builtins);
+const created = (factory) =>
+  factory.create({ nodes: ["n1"], concurrency: 4, timeout: 5e9, random: seededRandom(0), options: {} });
+const WRITE = "{ f: write, key: x, value: 1 }";
+
+it.each([
+  [
+    '{ f: write, key: x, value: "1" }',
+    "register",
+    /script.0: value: .*quotes.* { f: write, key: x, value: 2 }$/,
+  ],
+  ["{ f: put, key: x, value: 1 }", "watch", "{ f: put, value: { key: watch/000, value: v2 } }"],
+  ["{ f: put, value: { key: x, value: a } }", "watch", "it must begin with watch/"],
+  ["{ f: cas, key: x, value: { from: 1, to: 2 } }", "register", "{ f: cas, key: x, value: [1, 2] }"],
+  ["{ at: 1, thread: 0, f: cas, key: x }", "register", "{ at: 1, thread: 0, f: cas, key: x, value: [1, 2] }"],
+  ['{ f: read, expect: "1" }', "register", "{ f: read, key: r0, expect: 1 }"],
+  ["{ f: read, value: 1, expect: 2 }", "register", "keep only expect"],
+  ["{ f: write, key: ключ }", "register", "Latin-1"],
+  ["{ f: inc, value: 5 }", "monotonic", "inc takes none"],
+  ["{ f: compact }", "kv", "compact needs a value"],
+  ["{ f: range, value: { key: a, limt: 1 } }", "kv", "did you mean limit?"],
+  ["{ f: wrote }", "register", "did you mean write?"],
+  ["{ f: constructor }", "register", "has no function constructor"],
+  ["{ f: read, target: follower }", "register", "write on for the nodes"],
+  [
+    "{ fault: partition, target: leader,follower }",
+    "register",
+    'quote the roles, as in target: "leader,follower"',
+  ],
+  [
+    "{ wait: 1 }, { at: 2, thread: 0, f: read }",
+    "register",
+    "script.1: only calls at fixed times have a thread",
+  ],
+])("refuses %s of %s", (steps, workload, error) => {
+  expect(() => assemble(planOf(steps, { workload }))).toThrow(error);
+});
+
+it("every built-in workload declares its functions, with examples that it takes", () => {
+  for (const factory of [
+    ...builtins.workloads,
+    ...builtins.systems.flatMap(({ workloads = [] }) => workloads),
+  ])
+    for (const [f, { argument, example, draw }] of Object.entries(created(factory).functions()))
+      expect(
+        argument?.safeParse(example ?? draw(1, seededRandom(0))).error,
+        `${factory.name} ${f}`,
+      ).toBeUndefined();
+});
+
+describe("a defined workload", () => {
+  const args = { id: uniqueId, quantity: [1, 2], price: (random) => random.between(1, 9) };
+  const operations = ({ read, write }) => ({
+    order: write({ args, run() {} }),
+    count: read({ run: () => 1 }),
+  });
+  const check = (steps) => () =>
+    requireCalls(planOf(steps), created(defineWorkload({ name: "shop", operations })));
+
+  it("takes any values of the types that it draws", () => {
+    expect(
+      check(
+        "{ f: order, value: { id: a, quantity: 70, price: 0.5 } }, { f: order }, { f: count, value: {}, expect: 2 }",
+      )(),
+    ).toEqual([]);
+  });
+
+  it.each([
+    "5",
+    '{ id: a, quantity: "1", price: 1 }',
+    '{ id: a, quantity: 1, price: "1" }',
+    "{ quantity: 1, price: 1 }",
+    "{ id: a, quantity: 1, price: 1, note: b }",
+  ])("refuses the value %s", (value) => {
+    expect(check(`{ f: order, value: ${value} }`)).toThrow(
+      "Write it as { f: order, value: { id: id-2, quantity:",
+    );
+  });
+});
+
+describe("an expected result", () => {
+  const CUT = "{ fault: partition, target: leader, as: old }, { until: new-leader }";
+  const TIMED = "{ at: 3, thread: 0, f: write, value: 1 }";
+
+  it.each([
+    [`${WRITE}, { f: read, key: x, value: 7 }`, "invalid"],
+    [`${WRITE}, { f: read, key: x, value: 1, on: all }`, "valid"],
+    [`${WRITE}, { f: read, key: x, expect: null }`, "invalid"],
+    [`${WRITE}, { f: read, key: y, expect: null }`, "valid"],
+    [`${WRITE}, { f: cas, key: x, value: [1, 2], expect: false }`, "invalid"],
+    [`${WRITE}, { fault: pause, target: leader, as: old }, { f: read, on: old, expect: 7 }`, "invalid"],
+    [`${WRITE}, ${CUT}, { f: read, key: x, on: old, expect: 1 }`, "valid"],
+    [`${WRITE}, { until: snapshot-restored }, { f: read, expect: 1 }`, "unknown"],
+    [`{ at: 4, thread: 0, f: read, value: 7 }, ${TIMED}`, "invalid"],
+    [`${TIMED}, { at: 4, thread: 1, f: read, expect: 1 }`, "valid"],
+    [
+      `{ at: 2, f: start-kill, value: { target: n1 } }, ${TIMED}, { at: 9, thread: 1, f: read, expect: 1 }`,
+      "unknown",
+    ],
+    ["{ f: add, value: 10 }, { f: add, value: 9 }, { f: read, expect: [10, 9] }", "valid", "set"],
+    ["{ f: transfer }, { f: read, expect: { a0: 99 } }", "valid", "bank"],
+    ["{ f: transfer }, { f: read, expect: { a0: 100 } }", "invalid", "bank"],
+  ])("in %s is %s", async (steps, validity, workload = "register") => {
+    const { result } = await play(steps, { workload });
+    expect(result.verdicts.find(({ checker }) => checker === "expectations")).toMatchObject({ validity });
+    expect(result.validity).toBe(validity);
+  });
+
+  it("keeps its steps from the shrinker", async () => {
+    const plan = planOf(`${WRITE}, { f: read, key: x, expect: 7 }`);
+    const small = await shrink(plan, { run: (each) => runInMemory(each, builtins), spent: () => 0 });
+    expect(small.plan.scriptSteps).toEqual(plan.scriptSteps);
+  });
+});
+
+it.each([
+  [
+    `${WRITE}, { f: cas, key: x, value: [1, 2] }, { f: write, key: x, value: 1, on: all }, { f: read }`,
+    "register",
+    0,
+  ],
+  ["{ f: write, value: -1 }, { f: read }, { f: write, value: a }, { f: stale-read }", "register", 0],
+  ["{ at: 1, f: write }, { at: 2, f: read }", "register", 0],
+  ["{ at: 5000, thread: 0, f: write, value: 1 }, { at: 5001, f: conclude }", "register", 0],
+  ["{ f: put, value: { key: kv/0, value: a }, times: 2 }", "kv", 2],
+])("%s of %s ends with %i", async (steps, workload, code) => {
+  const { result } = await play(steps, { workload, faults: [], nodes: steps.includes("5000") ? 1 : 3 });
+  expect(exitCode(result), result.summary).toBe(code);
+});
+
+it("the duration of a last fault is kept", async () => {
+  const [{ from, until }] = faultSpans(
+    (await play(`${WRITE}, { fault: pause, target: n1, duration: 3 }`)).history,
+  );
+  expect(Math.round((until - from) / 1e9)).toBe(3);
+});
+
+it.each([
+  ["{ f: add, key: x }", "The key of add"],
+  ["{ f: read, value: null }", "expect: null"],
+  ["{ fault: kill, target: n1, value: { target: n2 } }", "script.0.value.target has no effect"],
+  ["{ fault: kill, target: bridge }", "script.0.target has no effect"],
+  ["{ fault: depose, target: n1 }", "script.0.target has no effect"],
+  ["{ load: true }", "add a wait"],
+  ["{ at: 1, f: heal-kill, value: { target: n1 } }", "script.0.value has no effect"],
+])("names the idle field of %s", (steps, remark) => {
+  expect(assemble(planOf(steps, { workload: "set" })).remarks).toEqual([expect.stringContaining(remark)]);
+});
+
+it("names the fields of a plan that its script overrides", () => {
+  const stated = { nodes: 3, duration: 9, rate: 5, target: "n1", faults: ["kill", "pause"] };
+  const idle = (script) =>
+    overriddenFields(Object.keys(stated), { ...stated, script }).map((each) => each.split(/\W/)[0]);
+  expect(idle([{ fault: "kill", target: "n2" }])).toEqual(["duration", "rate", "target", "faults"]);
+  expect(idle([{ load: true }, { fault: "kill" }, { fault: "pause" }])).toEqual(["duration"]);
+  expect(idle(undefined)).toEqual([]);
+});

@@ -1,0 +1,137 @@
+/** Finds the fields of a script, and those beside it, that have no effect. Released plans have such fields, and still run. */
+import type { Fault } from "../../core/fault.ts";
+import { limit } from "../../core/generator/combinators.ts";
+import { simulate } from "../../core/generator/simulate.ts";
+import { nemesis } from "../../core/generator/threads.ts";
+import { faultCall } from "../../core/history/fault-call.ts";
+import { fields } from "../../core/history/fault-spans.ts";
+import { isObject } from "../../core/history/json.ts";
+import { type Plan, type PlanInput, type ScriptedCall, statedSteps } from "../../core/plan.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { playedFaults, playOf } from "../../core/script/play.ts";
+import { CUTS, type Step } from "../../core/script/steps.ts";
+import type { ServiceNodes } from "../../core/services.ts";
+import { faults as builtins } from "../../nemesis/index.ts";
+import { partitionShapes } from "../../nemesis/network/partition.ts";
+import { fieldsOfFault } from "../../nemesis/values.ts";
+
+/** Why a field of a valid plan has no effect beside its script, if so. */
+export function whyOverridden(field: string, plan: PlanInput): string | undefined {
+  const play = playOf(plan);
+  if (play.kind !== "steps" && play.kind !== "calls") return undefined;
+  const steps = play.kind === "steps" ? play.steps : [];
+  const faults = steps.filter(({ fault }) => fault !== undefined);
+  switch (field) {
+    case "duration":
+    case "roundsPerBoot":
+      return "the plan has a script, which runs once, to its end";
+    case "rate":
+    case "burstSize":
+      return steps.some(({ load }) => load)
+        ? undefined
+        : "the plan has a script without a step { load: true }";
+    case "faultInterval":
+    case "faultDuration":
+      return "the plan has a script, which says when its faults start and end";
+    case "maxFaultDuration":
+      return faults.some(({ duration = Infinity }) => duration > Number(plan.maxFaultDuration)) ||
+        play.kind === "calls"
+        ? "the plan has a script, which says when its faults end"
+        : undefined;
+    case "target":
+      return faults.some(({ target, value }) => (target ?? value) === undefined)
+        ? undefined
+        : "the plan has a script, which names its targets";
+    default:
+      return undefined;
+  }
+}
+
+/** A sentence for each of the `stated` fields that the plan's script overrides. */
+export function overriddenFields(stated: readonly string[], plan: PlanInput): string[] {
+  const started = plan.script !== undefined && stated.includes("faults") && playedFaults(plan);
+  const unused = (plan.faults ?? []).filter((fault) => started && !started.includes(fault));
+  return [
+    ...stated.flatMap((field) => {
+      const why = whyOverridden(field, plan);
+      return why === undefined ? [] : `${field} has no effect: ${why}`;
+    }),
+    ...(unused.length > 0 ? [`faults: the script never starts ${unused.join(", ")}`] : []),
+  ];
+}
+
+/** A sentence for each field of a fault's step or call that has no effect, apart from those in the value of a start. */
+export function idleStepFields(
+  plan: Plan,
+  faults: readonly Fault[],
+  services: readonly ServiceNodes[],
+): string[] {
+  const steps = statedSteps(plan);
+  const ofSteps = steps.map(({ path, step }, i) => {
+    const fault = faults.find(({ name }) => name === step.fault);
+    const isLast = step.load === true && i === steps.length - 1;
+    return [
+      path,
+      fault
+        ? idleAim(step, fault, services, plan)
+        : isLast && "load has no effect: the script ends there, so add a wait",
+    ];
+  });
+  const ofCalls = (plan.script ?? []).map((call, i) => [
+    `script.${i}`,
+    call.thread === undefined && idleInCall(call),
+  ]);
+  return [...ofSteps, ...ofCalls].flatMap(([path, remark]) => (remark ? `${path}.${remark}.` : []));
+}
+
+function idleAim(
+  { target, value }: Step,
+  fault: Fault,
+  services: readonly ServiceNodes[],
+  plan: Plan,
+): string | undefined {
+  if (target === undefined) return undefined;
+  const { name } = fault;
+  const field = CUTS.includes(name) ? "shape" : "target";
+  if ((fields(value ?? null)[field] ?? target) !== target)
+    return `value.${field} has no effect: the step has a target`;
+  if (builtins.every((each) => each.name !== name))
+    return isObject(value ?? {}) ? undefined : "value has no effect: beside a target, it must be a map";
+  const isShape = partitionShapes.some((shape) => shape === target);
+  if (CUTS.includes(name) || (fieldsOfFault(name).includes("target") && !isShape)) return undefined;
+  const isUsed =
+    value === undefined && usesTarget(fault, services, { ...plan, target: target.split(/[,|]/)[0] });
+  return isUsed ? undefined : `target has no effect: ${target} does not apply to ${name}`;
+}
+
+function idleInCall({ f, key, value, expect }: ScriptedCall): string | undefined {
+  if (key !== undefined || expect !== undefined)
+    return `${key === undefined ? "expect" : "key"} has no effect: the call has no thread`;
+  const isBare = value === null || (isObject(value) && Object.keys(value).every((field) => field === "span"));
+  const { verb, fault } = faultCall(f);
+  return verb === "heal" && !isBare && builtins.some(({ name }) => name === fault)
+    ? `value has no effect: ${f} takes only a span`
+    : undefined;
+}
+
+/** How many draws of a fault are compared, since a single one may match the target by coincidence. */
+const DRAWS = 8;
+
+/** Whether the fault's draws depend on `--target`. This is sampled, so that it works for a user's faults too. */
+export function usesTarget(fault: Fault, services: readonly ServiceNodes[], plan: Plan): boolean {
+  const { target, regions } = plan;
+  const firstCall = (seed: number, aim: { readonly target?: string }): string => {
+    const options = {
+      nodes: services.flatMap(({ nodes }) => nodes),
+      services: plan.services && services,
+      regions: regions?.nodes,
+      interval: SECOND,
+      span: SECOND / 2,
+      random: seededRandom(seed),
+    };
+    return JSON.stringify(simulate(nemesis(limit(1, fault.schedule({ ...options, ...aim })))));
+  };
+  const seeds = Array.from({ length: DRAWS }, (_, seed) => seed);
+  return target === undefined || seeds.some((seed) => firstCall(seed, { target }) !== firstCall(seed, {}));
+}
