@@ -3,32 +3,39 @@ import { readFileSync } from "node:fs";
 import type { Task } from "./machine.ts";
 
 interface Mapping {
+  readonly isWritable: boolean;
   readonly isShared: boolean;
   /** Device and inode. */
   readonly file: string;
   readonly path: string;
-  /** Of the address within the file. */
+  /** Of its start within the file. */
   readonly offset: number;
+  readonly start: number;
   /** The first address after it. */
   readonly end: number;
 }
 
 const PATH_COLUMN = 73;
 
-export function mappingAt({ proc }: Task, address: number): Mapping | undefined {
-  const lines = readFileSync(`${proc}/maps`, "utf8").matchAll(/^(\w+)-(\w+) ...(.) (\w+) (\S+ \d+) *(.*)$/gm);
-  for (const [, from, to, sharing, start, file = "", path = ""] of lines) {
-    const within = address - Number(`0x${from}`);
-    if (within >= 0 && address < Number(`0x${to}`))
-      return {
-        isShared: sharing === "s",
-        file,
-        path,
-        offset: Number(`0x${start}`) + within,
-        end: Number(`0x${to}`),
-      };
-  }
-  return undefined;
+export function mappingsOf({ proc }: Task): Mapping[] {
+  const lines = readFileSync(`${proc}/maps`, "utf8").matchAll(
+    /^(\w+)-(\w+) .(.).(.) (\w+) (\S+ \d+) *(.*)$/gm,
+  );
+  return Array.from(lines, ([, from, to, writing, sharing, offset, file = "", path = ""]) => ({
+    isWritable: writing === "w",
+    isShared: sharing === "s",
+    file,
+    path,
+    offset: Number(`0x${offset}`),
+    start: Number(`0x${from}`),
+    end: Number(`0x${to}`),
+  }));
+}
+
+/** The part of a mapping from that address on. */
+export function mappingAt(task: Task, address: number): Mapping | undefined {
+  const found = mappingsOf(task).find(({ start, end }) => start <= address && address < end);
+  return found && { ...found, start: address, offset: found.offset + (address - found.start) };
 }
 
 /**

@@ -8,6 +8,7 @@
 // Reading the clock takes time, so a loop that waits for it ends.
 #define READ_COST 200
 #define READS_PER_STOP 200
+#define OPERATIONS_PER_STOP 20000
 // Sets of clock ids.
 #define WALL (1 << 0 | 1 << 5)
 #define MONOTONIC (1 << 1 | 1 << 4 | 1 << 6 | 1 << 7)
@@ -108,6 +109,7 @@ __attribute__((used, force_align_arg_pointer)) static _Bool run_ahead(long call[
   ahead->count++;
   clock->now += ahead->cost;
   clock->free_reads = READS_PER_STOP;
+  *(int *)OPERATIONS_ADDRESS = OPERATIONS_PER_STOP;
   call[0] = note->result;
   return 1;
 }

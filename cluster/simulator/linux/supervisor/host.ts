@@ -27,6 +27,8 @@ export const SHARED = {
   ahead: PAGE / 2 + 64,
   /** A `struct parking`. */
   parking: 0xd00,
+  /** How many operations on channels are left before a stop. */
+  operations: PAGE - 4,
   vdso: PAGE,
   /** A `syscall` instruction. */
   instruction: 4 * PAGE,

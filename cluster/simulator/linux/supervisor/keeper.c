@@ -7,6 +7,9 @@
 
 #define SPINNING_SECONDS 10
 #define SLEEPING_SECONDS 120
+// The pauses between two looks. They are short after a cycle, since more will follow.
+#define MIN_PAUSE (SECOND / 1000)
+#define MAX_PAUSE (SECOND / 10)
 
 static long processor_time(int pid) {
   struct time used = {0, 0};
@@ -17,7 +20,6 @@ static long processor_time(int pid) {
 __attribute__((force_align_arg_pointer)) void _start(void) {
   // Ctrl-Z stops the keeper along with the tracer, and Ctrl-C is left to the tracer.
   static const long by_default[4], blocked = ~(1L << (SIGTSTP - 1));
-  static const struct time pause = {1, 0};
   for (int signal = 1; signal <= 64; signal++) CALL(rt_sigaction, signal, by_default, 0, 8);
   CALL(rt_sigprocmask, SIG_SETMASK, &blocked, 0, 8);
   CALL(mmap, SHARED_ADDRESS, SHARED_BYTES, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED | MAP_FIXED, SHARED_FD);
@@ -26,15 +28,25 @@ __attribute__((force_align_arg_pointer)) void _start(void) {
   if (error) CALL(exit, -error);
   CALL(kill, CALL(getpid, 0), SIGSTOP);
 
-  for (long moves = 0, began = 0, last = 0, slept = 0;; CALL(nanosleep, &pause)) {
+  struct time pause = {0, MAX_PAUSE};
+  for (long moves = 0, cycles = watch->cycles, began = 0, last = 0, slept = 0;; CALL(nanosleep, &pause)) {
     int pid = watch->pid, tid = watch->tid;
     long used = processor_time(pid);
     if (pid == 0 || moves != watch->moves) moves = watch->moves, began = last = -1;
     else if (began < 0) began = used;
-    slept = used == last ? slept + 1 : 0;
+    slept = used == last ? slept + pause.fraction : 0;
     last = used;
-    if (began < 0 || (used - began < SPINNING_SECONDS * SECOND && slept < SLEEPING_SECONDS)) continue;
-    watch->verdict = slept < SLEEPING_SECONDS ? SPINS : SLEEPS;
+    if (cycles != watch->cycles) cycles = watch->cycles, pause.fraction = MIN_PAUSE;
+    else if (pause.fraction < MAX_PAUSE) pause.fraction += pause.fraction / 8;
+    int verdict = began < 0                                        ? FINE
+                  : slept >= SLEEPING_SECONDS * SECOND             ? SLEEPS
+                  : used - began >= SPINNING_SECONDS * SECOND      ? SPINS
+                  : watch->is_preemptible && used > began && !slept ? EXAMINE
+                                                                   : FINE;
+    if (verdict == FINE || moves != watch->moves) continue;
+    // Each sandbox has a keeper, and one examination is enough.
+    if (verdict != EXAMINE) watch->verdict = verdict;
+    else if (!__sync_bool_compare_and_swap(&watch->verdict, FINE, EXAMINE)) continue;
     CALL(tgkill, pid, tid, SIGSTOP);
   }
 }

@@ -49,11 +49,15 @@ struct parking {
   char bytes[512];
 };
 _Static_assert(AHEAD_ADDRESS + sizeof(struct ahead) <= PARKING_ADDRESS, "they overlap");
-_Static_assert(PARKING_ADDRESS + sizeof(struct parking) <= SHARED_ADDRESS + 4096, "it reaches the vDSO");
+
+// See channels.ts. The vDSO follows this int.
+#define OPERATIONS_ADDRESS (SHARED_ADDRESS + 4096 - 4)
+_Static_assert(PARKING_ADDRESS + sizeof(struct parking) <= OPERATIONS_ADDRESS, "they overlap");
 
 struct watch {
   int moves, pid, tid;  // pid is 0 while no thread runs
-  enum { FINE, SPINS, SLEEPS } verdict;
+  enum { FINE, SPINS, SLEEPS, EXAMINE } verdict;
+  int is_preemptible, cycles;  // whether the thread is to be examined, and how often that has found a cycle: see cycles.ts
 };
 
 // One move of a stopped thread: see `move` in addon.c.

@@ -1,5 +1,7 @@
 /** A thread under ptrace. It is stopped, except within the methods that move it. */
 import { readFileSync } from "node:fs";
+import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
+import { functionAt } from "../go/functions.ts";
 import { E, ERESTARTNOINTR, ERESTARTSYS, longAt, longs, PAGE, SIG, signalBit, text } from "../kernel/abi.ts";
 import {
   type Argument,
@@ -12,12 +14,16 @@ import {
 import { mappingAt } from "../kernel/mappings.ts";
 import { nameOf, SYS } from "../kernel/numbers.ts";
 import { EarlyCalls } from "./ahead.ts";
+import { countOperations, isStartOfGo, OPERATIONS_PER_STOP } from "./channels.ts";
+import { type Step, stopInCycle } from "./cycles.ts";
 import { must, SHARED, SYSCALL_INSTRUCTION, theHost } from "./host.ts";
 import { PARK, Parking } from "./parking.ts";
 import { bringAlong } from "./processor.ts";
 import { mayHaveShortcut, SITE_BYTES, shortcutFor } from "./shortcuts.ts";
 
-const [POKETEXT, CONT, GETREGS, SETREGS, DETACH, SYSCALL] = [4, 7, 12, 13, 17, 24];
+const [POKETEXT, CONT, SINGLESTEP, GETREGS, SETREGS, GETFPREGS, DETACH, SYSCALL] = [
+  4, 7, 9, 12, 13, 14, 17, 24,
+];
 const [SETOPTIONS, GETEVENTMSG, PEEKSIGINFO, GETSIGMASK, SETSIGMASK] = [
   0x4200, 0x4201, 0x4209, 0x420a, 0x420b,
 ];
@@ -35,9 +41,15 @@ const [RAX, RCX, RDX, ORIG_RAX, RIP, RSP, FS_BASE, REGISTERS] = [10, 11, 12, 15,
 const ARGUMENTS = [14, 13, RDX, 7, 9, 8];
 /** Positions in the structures of shared.h. */
 const [NOW, WALL_OFFSET, FREE_READS, SOCKET, EPOLL, LENGTH, BYTES] = [0, 1, 4, 5, 6, 7, 8];
-const [MOVES, PID, TID, VERDICT] = [0, 1, 2, 3];
+const [MOVES, PID, TID, VERDICT, IS_PREEMPTIBLE, CYCLES] = [0, 1, 2, 3, 4, 5];
 const [SKIPS, REQUEST, MOVED, SIGNAL, WHOM, FLAGS, FOUND, STATUS] = [0, 1, 2, 3, 4, 5, 6, 7];
-const [SPINS, REP_MOVSB] = [1, 0xf3a4];
+const [SPINS, SLEEPS, EXAMINE, REP_MOVSB] = [1, 2, 3, 0xf3a4];
+/** `syscall`, `pushf` and `int3`, which would show a single step or be taken for one. */
+const UNSTEPPABLE = /^(0f05|9c|cc)/;
+/** In place of a wait status: the thread was stopped in a cycle. */
+const IN_CYCLE = 0x7f;
+/** The time that passes at each stop of a spinning goroutine. */
+const [OPERATIONS_COST, CYCLE_COST] = [MILLISECOND, 5 * MILLISECOND];
 const [CLONE_THREAD, AT_RANDOM, AT_SYSINFO_EHDR] = [0x1_0000, 25, 33];
 const [READS_PER_STOP, READ_COST] = [200, 200];
 
@@ -52,6 +64,7 @@ const leaders = new Set<number>();
 const early = new Map<number, number>();
 
 const isStop = (code: number): boolean => (code & 0xff) === 0x7f;
+const isStuck = (watch: Int32Array): boolean => watch[VERDICT] === SPINS || watch[VERDICT] === SLEEPS;
 
 /** Returns the result of ptrace, unless that is an error. */
 function traced(result: number): number {
@@ -91,6 +104,9 @@ export class Tracee implements Task {
   readonly #early = new EarlyCalls();
   /** Whether it has ended after its early calls. */
   #isGone = false;
+  #isGo = false;
+  /** How often it was stopped in a cycle. */
+  #cycles = 0;
   #end: number | undefined;
   #processor: number | undefined;
 
@@ -151,6 +167,10 @@ export class Tracee implements Task {
     // Linux restarts only a call that it has run.
     if ((result === -ERESTARTSYS || result === -ERESTARTNOINTR) && this.#isAtEntry)
       this.perform(SYS.getpid, []);
+    if (!this.#isGo && result !== undefined && isStartOfGo(this)) {
+      this.#isGo = true;
+      countOperations(this);
+    }
     if (result === undefined) this.#unpark();
     if (!this.#isParked && mayHaveShortcut(this.number)) this.#cutShort();
     if (!this.#isAtEntry) {
@@ -160,6 +180,7 @@ export class Tracee implements Task {
     clock[NOW] = time.now;
     clock[WALL_OFFSET] = time.wallOffset;
     counts[FREE_READS] = READS_PER_STOP;
+    counts[SHARED.operations / 4] = OPERATIONS_PER_STOP;
     counts[SOCKET] = socket;
     counts[EPOLL] = epoll;
     counts[LENGTH] = bytes.length;
@@ -208,6 +229,7 @@ export class Tracee implements Task {
     for (const at of [...ARGUMENTS, RIP]) task.#registers.set(own.subarray(2 * at, 2 * at + 2), 2 * at);
     task.blocked = this.blocked;
     task.mayRunAhead = this.mayRunAhead;
+    task.#isGo = this.#isGo;
     return { id, task };
   }
 
@@ -216,7 +238,7 @@ export class Tracee implements Task {
     if (result < 0) return result;
     this.#registers.set(changed);
     this.#sites.clear();
-    this.mayRunAhead = false;
+    this.mayRunAhead = this.#isGo = false;
     this.#mapShared();
     const long = (at: number): number => longAt(this.#bytes(at, 8), 0);
     let at = get(this.#registers, RSP);
@@ -260,7 +282,8 @@ export class Tracee implements Task {
     for (const queue of QUEUES)
       for (let i = this.#ptrace(PEEKSIGINFO, queue, queued) - 1; i >= 0; i--)
         all |= signalBit(queued.readInt32LE(128 * i));
-    return all;
+    // Only the keeper sends this one.
+    return all & ~signalBit(SIG.SIGSTOP);
   }
 
   get blocked(): bigint {
@@ -333,7 +356,7 @@ export class Tracee implements Task {
 
   /**
    * With a `result`, Linux skips the present call. Signals reach the thread on the way. Returns false if it has stopped
-   * for reading the cycle counter too often.
+   * for reading the cycle counter too often, or for spinning.
    */
   #runToCall(result: number | undefined): boolean {
     const { clock, counts, next } = this.#host;
@@ -352,6 +375,10 @@ export class Tracee implements Task {
       this.#left = 0;
       if (code >> 16 === FILTERED) return true;
       signal = code >> 8;
+      if (code === IN_CYCLE || (signal === SIG.SIGTRAP && (counts[SHARED.operations / 4] as number) < 0)) {
+        (clock[NOW] as number) += code === IN_CYCLE ? CYCLE_COST : OPERATIONS_COST;
+        return false;
+      }
       if (signal !== SIG.SIGSEGV && signal !== SIG.SIGBUS) continue;
       const at = get(this.#registers, RIP);
       if (this.#endsCopy(at)) {
@@ -435,6 +462,7 @@ export class Tracee implements Task {
     (watch[MOVES] as number)++;
     watch[VERDICT] = 0;
     watch[TID] = this.#tid;
+    watch[IS_PREEMPTIBLE] = Number(this.#isGo && request === CONT);
     watch[PID] = this.pid;
     next.result[0] = result ?? 0;
     fields[SKIPS] = result === undefined ? 0 : 1;
@@ -452,12 +480,49 @@ export class Tracee implements Task {
         code = this.#wait(collectsOthers, this.#own(fields[FOUND] as number, code));
         if (isStop(code)) this.#ptrace(GETREGS, 0, next.registers);
       }
+      while (isStop(code) && code >> 8 === SIG.SIGSTOP && !isStuck(watch)) {
+        const found = watch[IS_PREEMPTIBLE] ? this.#examine(collectsOthers) : undefined;
+        Atomics.compareExchange(watch, VERDICT, EXAMINE, 0);
+        code = found ?? this.#proceed(request, collectsOthers);
+      }
     } finally {
       watch[PID] = 0;
     }
     if (!isStop(code)) throw GONE;
-    if (watch[VERDICT] !== 0) throw this.#stuck(watch[VERDICT] === SPINS);
+    if (isStuck(watch)) throw this.#stuck(watch[VERDICT] === SPINS);
     return code;
+  }
+
+  /** Goes on with a move that the keeper has interrupted. */
+  #proceed(request: number, collectsOthers: boolean): number {
+    this.#ptrace(request, 0, 0);
+    const code = this.#wait(collectsOthers);
+    if (isStop(code)) this.#ptrace(GETREGS, 0, this.#host.next.registers);
+    return code;
+  }
+
+  /** Steps an interrupted thread. Returns IN_CYCLE, the status of another stop on the way, or else undefined. */
+  #examine(collectsOthers: boolean): number | undefined {
+    const { watch, next } = this.#host;
+    const { registers } = next;
+    const floats = Buffer.alloc(512);
+    let other: number | undefined;
+    const step: Step = () => {
+      const instruction = this.#bytes(get(registers, RIP), 2).toString("hex");
+      if (get(registers, ORIG_RAX) >= 0 || UNSTEPPABLE.test(instruction)) return undefined;
+      const code = this.#proceed(SINGLESTEP, collectsOthers);
+      if (!isStop(code) || code >> 8 !== SIG.SIGTRAP) {
+        other = code;
+        return undefined;
+      }
+      this.#ptrace(GETFPREGS, 0, floats);
+      return `${get(registers, RIP)} ${registers} ${floats.toString("latin1")}`;
+    };
+    this.#ptrace(GETREGS, 0, registers);
+    if (!stopInCycle(this, step, this.#cycles)) return other;
+    this.#cycles++;
+    (watch[CYCLES] as number)++;
+    return IN_CYCLE;
   }
 
   /** Linux reports an exec, and the end of a first thread, only once the process's other threads are collected. */
@@ -496,9 +561,10 @@ export class Tracee implements Task {
     const at = get(changed, RIP);
     const mapping = mappingAt(this, at);
     const place = mapping?.path ? `, at offset 0x${mapping.offset.toString(16)} of ${mapping.path}` : "";
+    const within = this.#isGo ? functionAt(this, at) : undefined;
     const name = readFileSync(`${this.proc}/comm`, "utf8").trim();
     return new MachineError(
-      `its thread ${name} is in a busy loop${place}: threads take turns only at system calls, and it has made none for 10 seconds; let the loop sleep or yield`,
+      `its thread ${name} is in a busy loop${within ? `, in ${within}` : ""}${place}: threads take turns only at system calls, and it has made none for 10 seconds; let the loop sleep or yield`,
     );
   }
 }
