@@ -1,5 +1,7 @@
 /** A program of the tester's that is spoken to in lines: a process, or a guest of the simulator. */
+
 import type { ClientContext } from "./system.ts";
+import type { Transport } from "./wire/transport.ts";
 
 export interface ChildSettings {
   readonly command: readonly string[];
@@ -28,4 +30,6 @@ export type StartChild = (settings: ChildSettings, handlers: ChildHandlers) => C
 /** The context of a client in a simulation that can run programs. */
 export interface ContextWithGuests extends ClientContext {
   readonly startChild: StartChild;
+  /** A cheaper way for plain HTTP requests. */
+  readonly transport?: Transport | undefined;
 }

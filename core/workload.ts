@@ -24,6 +24,12 @@ export interface WorkloadOptions {
   readonly roundTrip?: Nanos;
   /** Whether others may use the system during the run, as on an attached cluster. The history lacks their writes. */
   readonly isShared?: boolean;
+  /**
+   * Whether a script by roles makes all calls of the load.
+   *
+   * @hidden
+   */
+  readonly isScripted?: boolean;
   /** Randomness for draws that are made once per run. A generator takes its own from its context. */
   readonly random: Random;
   /** The plan's `workloadOptions`, for the workload to validate. */

@@ -107,6 +107,7 @@ const real = [
   "systems/effects/server.ts",
   "systems/maelstrom/real/",
   "workloads/http/client.ts",
+  "workloads/http/node-transport.ts",
   "workloads/openapi/document.ts",
   "workloads/program-client/",
   "cluster/fuse/",

@@ -1,5 +1,6 @@
 /** What clients do once every fault is healed. */
 
+import { isResponse } from "../core/error-kinds.ts";
 import { concat, concurrencyLimit, limit, phases, repeat, untilOk } from "../core/generator/combinators.ts";
 import type { OpGenerator } from "../core/generator/generator.ts";
 import { eachThread, onThreads } from "../core/generator/threads.ts";
@@ -28,6 +29,8 @@ export function inTurn<S extends Signature>(reads: readonly Call<S>[]): OpGenera
 interface Persistence<S extends Signature, State> {
   /** It gives up once so many calls in a row have not succeeded. */
   readonly attempts: number;
+  /** It gives up sooner if the node itself has refused so many. */
+  readonly refusals?: number;
   /** The time from the end of one call to the next. */
   readonly pause?: Nanos;
   /** Undefined once it is done. */
@@ -38,7 +41,7 @@ interface Persistence<S extends Signature, State> {
 /** Calls that each depend on the successes so far. It is for one thread at a time. */
 export function persisting<S extends Signature, State>(
   first: State,
-  { attempts, pause = 0, call, after }: Persistence<S, State>,
+  { attempts, refusals = attempts, pause = 0, call, after }: Persistence<S, State>,
 ): OpGenerator<S> {
   const start = { state: first, failures: 0, due: 0 };
   return stateful<S, typeof start>(start, {
@@ -49,7 +52,10 @@ export function persisting<S extends Signature, State>(
     learn(memory, event, { time }) {
       const { state, failures } = memory;
       if (event.type === "invoke" || event.f !== call(state)?.f) return memory;
-      if (event.type !== "ok") return { state, failures: failures + 1, due: time + pause };
+      if (event.type !== "ok") {
+        const weight = refusals < attempts && isResponse(event) ? attempts / refusals : 1;
+        return { state, failures: failures + weight, due: time + pause };
+      }
       return { state: after(state, event as Op<S> & { type: "ok" }), failures: 0, due: time + pause };
     },
   });
@@ -60,9 +66,11 @@ export function onEachReplica<S extends Signature>(
   replicas: number,
   reads: readonly Call<S>[],
   attempts = FINAL_ATTEMPTS,
+  refusals = attempts,
 ): OpGenerator<S> {
   const reader = persisting<S, number>(0, {
     attempts,
+    refusals,
     call: (done) => reads[done],
     after: (done) => done + 1,
   });

@@ -20,6 +20,8 @@ import type { SimulatedService } from "./services.ts";
 
 /** The pause between two attempts of a probe. */
 const PAUSE: Nanos = 100 * MILLISECOND;
+/** The same in the script of a store, since its nodes refuse every read during an election. */
+const ELECTION_PAUSE: Nanos = 500 * MILLISECOND;
 /** The most that an attempt may take during the boot. */
 const LONGEST_ATTEMPT: Nanos = 30 * SECOND;
 const USUAL_BOOT: Nanos = BOOT_MS * MILLISECOND;
@@ -228,7 +230,9 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
         if (this.#readyAt === undefined)
           timeout = Math.min(Math.max(timeout, 2 * (world.now - began)), LONGEST_ATTEMPT);
         this.#failing.set(node, error instanceof Stuck ? error : new Stuck([node], what, error));
-        await wait(this.#machines.runtime, PAUSE);
+        const { plan, runtime } = this.#machines;
+        const mayElect = plan.scriptSteps !== undefined && plan.services === undefined;
+        await wait(runtime, mayElect ? ELECTION_PAUSE : PAUSE);
       }
     }
   }

@@ -42,20 +42,29 @@ export function isFullerThan(share: number, bytes: number): boolean {
 /** The heap may grow by this share, or else by these bytes, between two collections. */
 const GROWTH = { share: 0.2, bytes: 40 * MEGABYTE };
 /** A smaller heap is left to V8: a forced collection also discards much of the simulator's optimized code. */
-const SMALL = 128 * MEGABYTE;
+const SMALL = { ofLargeGuests: 128 * MEGABYTE, ofSmallGuests: Math.min(400 * MEGABYTE, heapLimit / 4) };
+/** The characters of code from which guests count as large. */
+const LARGE_CODE = 2 * MEGABYTE;
 /** Optimized code ends with its guest, so in large ones only the hottest repays its cost. */
 const OPTIMIZE_LATE = process.versions.node.startsWith("20.")
   ? "--interrupt-budget=3000000"
   : "--invocation-count-for-turbofan=100000";
 let survived = 0;
+let guestCode = 0;
 let gc: (() => void) | undefined;
+
+export function noteGuestCode(length: number): void {
+  guestCode += length;
+}
 
 /** Collects garbage if the heap has grown much. V8 alone would let dead guests pile up to four times the live heap. */
 export function trimHeap(): void {
   survived ||= usedByOld();
-  if (usedByOld() < Math.max(SMALL, survived * (1 + GROWTH.share), survived + GROWTH.bytes)) return;
+  const isLarge = guestCode >= LARGE_CODE;
+  const small = Math.max(SMALL.ofLargeGuests, isLarge ? 0 : SMALL.ofSmallGuests);
+  if (usedByOld() < Math.max(small, survived * (1 + GROWTH.share), survived + GROWTH.bytes)) return;
   collect();
-  setFlagsFromString(OPTIMIZE_LATE);
+  if (isLarge) setFlagsFromString(OPTIMIZE_LATE);
   survived = usedByOld();
 }
 

@@ -323,6 +323,7 @@ function createWorkload(
     timeout,
     roundTrip: Math.round(longestRoundTripMs(plan) * MILLISECOND),
     isShared: plan.place === "attached",
+    isScripted: plan.scriptSteps?.every(({ load }) => !load) === true,
     random: seededRandom(plan.bootSeed ?? plan.seed).fork("workload"),
     options: plan.workloadOptions,
   });

@@ -9,7 +9,7 @@ import { completed, overClient } from "../client-workload.ts";
 import type { RegisterClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { deferred } from "../deferred.ts";
-import { onEachReplica } from "../final-reads.ts";
+import { FINAL_ATTEMPTS, onEachReplica } from "../final-reads.ts";
 import { parseOptions } from "../options.ts";
 import {
   FIRST_KEY,
@@ -53,7 +53,10 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
       used.add(key);
       return key;
     };
-    const readAll = (keys: readonly Json[]) => onEachReplica<RegisterSignature>(nodes.length, readsOf(keys));
+    // The clients of a script do not pause, so a follower would refuse all attempts within a few milliseconds.
+    const refusals = run.isScripted ? 2 : FINAL_ATTEMPTS;
+    const readAll = (keys: readonly Json[]) =>
+      onEachReplica<RegisterSignature>(nodes.length, readsOf(keys), FINAL_ATTEMPTS, refusals);
     return overClient<RegisterSignature, RegisterClient>({
       name: "register",
       hasStatelessClients: true,

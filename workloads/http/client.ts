@@ -2,16 +2,17 @@
  * HTTP for clients. Each request has a connection of its own and is sent once: a pooled connection may have died
  * unnoticed, and only a connection that never opened proves that a request had no effect.
  */
-import { type ClientRequest, request as open } from "node:http";
-import { request as openSecurely } from "node:https";
 import { isIPv6 } from "node:net";
+import type { ContextWithGuests } from "../../core/child.ts";
 import { type Endpoint, httpOptionsOf } from "../../core/endpoint.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import type { ExchangeEvents, OutgoingRequest } from "../../core/wire/transport.ts";
 import { overLimit, REPLY_BYTES } from "../reply-limits.ts";
 import { bodyOf, encoded } from "./bodies.ts";
 import { Credentials, OWN_SERVICE, withCookies } from "./credentials.ts";
 import { dataOf } from "./graphql.ts";
+import { sendByNode } from "./node-transport.ts";
 import { type Http, HttpError, type HttpOptions, type HttpResponse, merged, resultOf } from "./protocol.ts";
 import { type Peers, redirectOf } from "./redirects.ts";
 
@@ -90,7 +91,8 @@ export interface Sender {
 /** The requests of one client. */
 export class HttpSession {
   readonly #target: HttpTarget & Peers;
-  readonly #open = new Set<ClientRequest>();
+  /** What fails each request that is in progress. */
+  readonly #open = new Set<(error: Error) => void>();
   #operation = new OperationRequests();
   readonly #sender: Sender;
   /** Whether the last operation was sent on to another node. */
@@ -184,7 +186,7 @@ export class HttpSession {
 
   /** Breaks off the requests that are in progress. */
   close(): void {
-    for (const request of this.#open) request.destroy(new Error("the client was closed"));
+    for (const fail of this.#open) fail(new Error("the client was closed"));
   }
 
   /** A name of the query is taken from the request's `own` query, else the path, the client or the endpoint. */
@@ -231,74 +233,55 @@ export class HttpSession {
       throw new UsageError(`http: maxReplyBytes must be a whole number from 1 to ${REPLY_BYTES.most}`);
     return new Promise((resolve, reject) => {
       const headers = { ...(type !== undefined && { "content-type": type }), ...options.headers };
-      const isSecure = url.protocol === "https:";
-      const request = (isSecure ? openSecurely : open)(url, {
-        method,
-        agent: false,
-        ...httpOptionsOf(endpoint, headers),
-      });
-      // Node gives the body of a DELETE or a GET no length, so the server would take it for the next request.
-      if (
-        content !== undefined &&
-        !request.useChunkedEncodingByDefault &&
-        !request.hasHeader("transfer-encoding")
-      )
-        request.setHeader("content-length", Buffer.byteLength(content));
+      const request: OutgoingRequest = { method, url, headers, content };
+      const what = `the response to ${method} ${url.pathname}`;
+      const chunks: Buffer[] = [];
+      let length = 0;
       let isConnected = false;
       const end = (): void => {
         for (const timer of timers) timer.cancel();
-        this.#open.delete(request);
+        this.#open.delete(failed);
       };
-      const fail = (error: Error): void => {
+      const failed = (error: Error): void => {
         end();
-        request.destroy();
+        abort();
         if (error instanceof UsageError) this.refusal ??= error;
-        const what = `${isConnected ? "" : "no connection: "}${Object(error).code ?? error.message}`;
+        const why = `${isConnected ? "" : "no connection: "}${Object(error).code ?? error.message}`;
         reject(
           error instanceof UsageError
             ? error
-            : new HttpError(`${method} ${url.pathname}: ${what}`, { definite: !isConnected }),
+            : new HttpError(`${method} ${url.pathname}: ${why}`, { definite: !isConnected }),
         );
       };
-      const timers = [
-        // Giving up before the operation's own timeout keeps the proof that nothing was sent.
-        runtime.timer(Math.round(timeout / 2), () => isConnected || fail(new Error("timed out"))),
-        runtime.timer(timeout, () => fail(new Error("timed out"))),
-      ];
-      this.#open.add(request);
-      request.on("error", fail);
-      request.on("socket", (socket) => {
-        if (!isSecure && !socket.connecting && !socket.destroyed) isConnected = true;
-        socket.prependOnceListener(isSecure ? "secureConnect" : "connect", () => {
+      const events: ExchangeEvents = {
+        failed,
+        connected() {
           isConnected = true;
-        });
-      });
-      request.on("response", (response) => {
-        const chunks: Buffer[] = [];
-        const what = `the response to ${method} ${url.pathname}`;
-        let length = 0;
-        response.on("data", (chunk: Buffer) => {
+        },
+        data(chunk) {
           length += chunk.length;
-          if (length > limit) fail(overLimit(what, limit));
+          if (length > limit) failed(overLimit(what, limit));
           else chunks.push(chunk);
-        });
-        response.on("error", fail);
-        response.on("end", () => {
+        },
+        responded(status, got) {
           end();
           if (length > limit) return;
-          const { statusCode: status = 0, headers } = response;
           try {
-            resolve({
-              status,
-              headers: { ...headers },
-              body: bodyOf(what, Buffer.concat(chunks), headers, limit),
-            });
+            resolve({ status, headers: { ...got }, body: bodyOf(what, Buffer.concat(chunks), got, limit) });
           } catch (error) {
-            fail(error as Error);
+            failed(error as Error);
           }
-        });
-      });
-      request.end(content);
+        },
+      };
+      const abort =
+        (this.#target as Partial<ContextWithGuests>).transport?.(request, events) ??
+        sendByNode(request, { ...httpOptionsOf(endpoint, headers) }, events);
+      const timers = [
+        // Giving up before the operation's own timeout keeps the proof that nothing was sent.
+        runtime.timer(Math.round(timeout / 2), () => isConnected || failed(new Error("timed out"))),
+        runtime.timer(timeout, () => failed(new Error("timed out"))),
+      ];
+      this.#open.add(failed);
     });
   }
 }

@@ -117,6 +117,11 @@ export class StreamSocket {
     return !this.isClosed && (this.isBroken || this.#room() >= this.#buffers / 3);
   }
 
+  /** Whether both ends are open, which a real socket cannot know. */
+  get isIntact(): boolean {
+    return !this.isClosed && !this.isBroken && !this.#gotEnd && this.#peer?.isClosed === false;
+  }
+
   get isBroken(): boolean {
     return this.#refusal !== undefined;
   }

@@ -20,6 +20,7 @@ import { LinuxNodes } from "../linux/nodes.ts";
 import { lockstepSystem, prepareLockstep } from "../lockstep/system.ts";
 import { addressAt } from "../network/addresses.ts";
 import { describeBytes } from "../node/describe.ts";
+import { directTransport } from "../node/fetch/direct.ts";
 import type { Guests } from "../node/guests.ts";
 import { GuestNodes } from "../node/nodes.ts";
 import { runTool, startTool } from "../node/tools.ts";
@@ -99,6 +100,8 @@ export async function guestSystem(
         const writeLogs = (): void => {
           if (watching.remains !== undefined) guests.logs.write(watching.remains);
         };
+        const isStore = simulation.plan.services === undefined && simulation.plan.nodes > 1;
+        const transport = isStore ? directTransport(simulation.plan.scriptSteps !== undefined) : undefined;
         return {
           ...(managed && isAdministered && operatorHooks(managed)),
           ...(hasEvents && { events: afterTheCall(logged, machines) }),
@@ -108,6 +111,7 @@ export async function guestSystem(
             address: addressOf(context.node),
             addressOf,
             startChild,
+            transport,
             ...(reported && { report: (event, at) => reported.report(context.node, event, at) }),
           }),
           systemCalls: guests.guests.hooks.systemCalls,

@@ -1,4 +1,5 @@
 /** Finds the files of modules and compiles each once, for all incarnations and runs of this thread. Paths are a guest's. */
+
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { dirname, extname, join } from "node:path/posix";
@@ -7,6 +8,7 @@ import { Script } from "node:vm";
 import { resolve as resolveImport } from "import-meta-resolve";
 import type { Block } from "../../../../core/coverage.ts";
 import type { Plan } from "../../../../core/plan.ts";
+import { noteGuestCode } from "../../../../core/runtime/heap.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { guestPath, hostPath } from "../../files/host-paths.ts";
 import { debugging } from "../debugger.ts";
@@ -209,6 +211,7 @@ function codeOf(
   const whole = counted ? `(${COUNTS}, ${FIRST}) => ${code}` : code;
   const steps = counted ? [counted.edited, body] : [body];
   const blocks = counted?.blocks;
+  noteGuestCode(code.length);
   if (debugging.active === undefined) {
     if (!isPlain) noteEdits(file, steps);
     return { script: new Script(whole, { filename: file, lineOffset: -1 }), blocks };
