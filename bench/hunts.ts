@@ -27,7 +27,10 @@ import type { HuntTask } from "../src/campaign/hunt/trial.ts";
 import type { Project } from "../src/project/config.ts";
 import { buildGo } from "../src/project/testing/languages.ts";
 import { edit, FIX, MISTAKES as GATEWAY, REPLICAS } from "../src/verdicts/testing/gateway.ts";
+import { plant, MISTAKES as SIMPLE } from "../src/verdicts/testing/styled.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+import { mutantsOf } from "./store-mistakes/mutants.ts";
+import { type ReportedMistake, reported } from "./store-mistakes/reported.ts";
 
 interface Mistake {
   readonly name: string;
@@ -54,6 +57,20 @@ const inFolder = (folder: string, name: string, system: string, options: object 
   input: { system, [system]: options },
 });
 
+const STYLED = `${VERDICTS}/styled`;
+
+type Planted = Pick<ReportedMistake, "edits" | "nodes"> & {
+  readonly system: string;
+  readonly options?: object;
+};
+
+const styled = (name: string, { system, options = {}, nodes, edits }: Planted): Mistake => ({
+  name,
+  folder: STYLED,
+  input: { system, [system]: options, ...(nodes && { nodes }) },
+  prepare: () => plant(".", edits),
+});
+
 const MISTAKES: readonly Mistake[] = [
   ...plantedBugs.map(({ name: bug }) => ({ name: `planted/${bug}`, input: { bug } })),
   // Like most users' systems, these have one workload.
@@ -65,8 +82,12 @@ const MISTAKES: readonly Mistake[] = [
     ...inFolder("examples/npm-raft", `npm-raft/${system}`, system),
     prepare: () => execFileSync("npm", ["install", "--ignore-scripts", "--prefix", "."]),
   })),
-  ...["leader-reads", "no-election", "in-place"].map((mistake) =>
-    inFolder(`${VERDICTS}/own-store`, `own-store/${mistake}`, "fourth", { mistake }),
+  ...(["leader-reads", "no-election", "never-rejoins"] as const).map((name) =>
+    styled(`styled/${name}`, { system: "programs", edits: SIMPLE[name] }),
+  ),
+  ...reported.map((mistake) => styled(`reported/${mistake.name}`, mistake)),
+  ...mutantsOf(STYLED, ["src/raft.mjs", "src/storage.mjs"], 60).map(({ name, edit }, i) =>
+    styled(`mutant/${i + 1} ${name}`, { system: "operated-raft", edits: [edit] }),
   ),
   ...["watch", "lock", "registration"].map((bug) =>
     inFolder("examples/etcd-service", `billing/${bug}`, "billing", { bug }),

@@ -421,7 +421,7 @@ export class Phases<Api> {
     if (call.f === PROBE) return this.#probe();
     if (call.f === AWAIT_MAJORITY) return this.#minority.awaitMajority(call.value as Minority);
     if (call.f === END_MINORITY) return this.#minority.end();
-    if (call.f === "heal-core") return this.#healer.healCore();
+    if (call.f === "heal-core") return this.#healer.healCore(this.store?.servesAmong);
     if (call.f === "heal-all") return this.#healer.healAll();
     return this.recording.injectors.invoke(call);
   }

@@ -19,6 +19,8 @@ const HEALING_ROUNDS = 60;
 /** How often a wait looks whether it is still worth its time. */
 const LOOK: Nanos = 250 * MILLISECOND;
 
+/** Resolves to whether one of the nodes has served a client in that time. */
+type Serves = (nodes: readonly NodeId[], within: Nanos) => Promise<boolean>;
 type Ending = "done" | "late" | "abandoned";
 
 export class Healer {
@@ -50,12 +52,15 @@ export class Healer {
     this.#patience = patience === undefined ? undefined : patience + ROUND_TRIPS.patience * roundTrip;
   }
 
-  /** Heals a quorum and measures how long it takes until each of its members serves a write. */
-  async healCore(): Promise<Json> {
+  /**
+   * Heals a quorum and measures how long it takes until each of its members serves a write. A store's followers may count as
+   * ready without a leader, so it also has to pass `serves`.
+   */
+  async healCore(serves?: Serves): Promise<Json> {
     const { recovery } = this.#cluster.can;
     if (recovery === undefined) throw new Error("this backend cannot heal a part of a cluster");
     const { core } = await recovery.healCore();
-    return { core, ...(await this.#recovery(core)) };
+    return { core, ...(await this.#recovery(core, serves)) };
   }
 
   /** How long these nodes take to serve; null if they do not within the bound, which is no failure of the run. */
@@ -112,7 +117,7 @@ export class Healer {
   }
 
   /** How long it takes until each of the nodes serves a write, or which do not by the bound. */
-  async #recovery(nodes: readonly NodeId[]): Promise<Fields> {
+  async #recovery(nodes: readonly NodeId[], serves?: Serves): Promise<Fields> {
     const [cluster, runtime, bound] = [this.#cluster, this.#runtime, this.#bound];
     const from = runtime.clock.monotonic();
     const unserving = new Set(nodes);
@@ -120,7 +125,11 @@ export class Healer {
     const { processes } = cluster.can;
     const stop =
       this.#faultyDisks && processes !== undefined ? reviveOnce(processes, nodes, runtime) : undefined;
-    const ending = await this.#within(Promise.all(ready), bound);
+    let ending = await this.#within(Promise.all(ready), bound);
+    if (ending === "done" && serves !== undefined && !(await serves(nodes, bound))) {
+      ending = "late";
+      for (const node of nodes) unserving.add(node);
+    }
     const took = runtime.clock.monotonic() - from;
     const restarted = stop?.() ?? [];
     if (ending === "late") this.#late = true;

@@ -14,8 +14,8 @@ import type { Step } from "./steps.ts";
 const LATENCIES_OF_PATIENCE = 4;
 /** The most calls of steps that are pending on one node. Further ones wait for a thread. */
 const MOST_PENDING = 100;
-/** The most reads of one wait that follow a message between nodes. */
-const MOST_PROMPT_READS = 12;
+/** The most messages between nodes that prompt reads in one wait. */
+const MOST_PROMPTS = 12;
 
 export class Clients {
   /** The node that has served last, unless it has failed since. */
@@ -35,6 +35,8 @@ export class Clients {
   #lastServed = -1;
   /** The calls of steps to nodes that a fault held. */
   readonly #stranded: { readonly node: NodeId; readonly completion: Promise<Op> }[] = [];
+  /** The last fault since which every node has served a write itself. */
+  #allServedAfter: number | undefined;
   #latency: Nanos = 0;
   #onMessage: ((delivery: Delivery) => void) | undefined;
   #isListening = false;
@@ -112,31 +114,48 @@ export class Clients {
       now,
       sleep: this.#sleep,
     });
-    let reads = probe.isRead ? MOST_PROMPT_READS : 0;
+    let prompts = probe.isRead ? MOST_PROMPTS : 0;
+    let candidate: NodeId | undefined;
     // Messages between the remaining nodes are an election, and a new leader's first reads are the likeliest to be stale.
-    this.#listen((node) => {
+    this.#listen((from, to) => {
+      if (now() - heardAt > this.patience) candidate = from;
       heardAt = now();
-      if (reads-- > 0) runtime.timer(0, () => void poll.ask(node));
+      if (prompts-- <= 0) return;
+      for (const node of from === candidate ? [from, to] : [to]) runtime.timer(0, () => void poll.ask(node));
     });
     const isServed = await poll.run();
     this.#onMessage = undefined;
     return isServed;
   }
 
-  /** Sends a write to each node, since the refusals of followers show who leads. */
+  /** Sends a write to each node, since the refusals of followers show who leads. Followers that forward show nothing. */
   async writeEverywhere(): Promise<void> {
     const { write } = this;
-    for (const node of write ? this.#damage.rest : [])
-      await Promise.race([this.#probe(node, write as Probe), this.#sleep(this.patience)]);
+    const { lastFault } = this.#feed;
+    if (write === undefined || this.#allServedAfter === lastFault) return;
+    let allServe = true;
+    for (const node of this.#damage.rest) {
+      const isServed = await Promise.race([this.#probe(node, write), this.#sleep(this.patience)]);
+      allServe &&= isServed === true && this.server === node;
+    }
+    if (allServe) this.#allServedAfter = lastFault;
   }
 
-  /** Reports the receiver of each message between the nodes that the faults leave. */
-  #listen(heard: (node: NodeId) => void): void {
+  /** Reports each message between the nodes that the faults leave. */
+  #listen(heard: (from: NodeId, to: NodeId) => void): void {
     if (!this.#isListening) this.#scene.cluster.onMessage?.((delivery) => this.#onMessage?.(delivery));
     this.#isListening = true;
     const { rest } = this.#damage;
-    this.#onMessage = ({ from, to, deliveredAt }) => {
-      if (deliveredAt !== undefined && from !== to && rest.includes(from) && rest.includes(to)) heard(to);
+    this.#onMessage = ({ from, to, message, deliveredAt }) => {
+      const isEndOfStream = typeof Object(message).data === "string";
+      if (
+        deliveredAt !== undefined &&
+        !isEndOfStream &&
+        from !== to &&
+        rest.includes(from) &&
+        rest.includes(to)
+      )
+        heard(from, to);
     };
   }
 

@@ -116,12 +116,20 @@ export class Player {
       if (step.fault !== undefined && plan.scriptSteps !== undefined && isViolated()) return;
       const [began, wasTolerable] = [now(), this.#damage.isTolerable];
       try {
+        if (this.#precedesRoles(steps, position)) await this.#cast.groupsOf("leader");
         await this.#playStep(step, position, due);
       } catch (error) {
         if (!(error instanceof NeverHeld)) throw error;
         return this.#giveUp(error, position, now() - began, wasTolerable);
       }
     }
+  }
+
+  /** Whether it is a call before the first fault, and that needs the leader. Inferring that would delay the fault. */
+  #precedesRoles(steps: readonly Step[], position: number): boolean {
+    const next = steps.findIndex(({ f }) => f === undefined);
+    const needsLeader = wordsOf(steps[next]?.target ?? "").some((word) => /^(leader|follower)s?$/.test(word));
+    return this.#scene.isLeaderInferred && position === next - 1 && needsLeader;
   }
 
   async #playStep(step: Step, position: number, due: Nanos | undefined): Promise<void> {

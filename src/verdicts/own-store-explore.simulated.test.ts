@@ -1,22 +1,25 @@
 /** Explores a replicated store that has only a program and a client. */
 import { projectsOf, testCases } from "./testing/cases.ts";
+import { MISTAKES } from "./testing/styled.ts";
 
 const EXPLORE = "explore --seed 1 --jobs 1 --system";
 
-testCases(projectsOf("own-store"), {
+testCases(projectsOf("styled"), {
   "a former leader serves reads": {
-    args: `${EXPLORE} fourth --set mistake=leader-reads --set electionMs=3000 --trials 3`,
+    edits: MISTAKES["leader-reads"],
+    args: `${EXPLORE} probed --set electionMs=3000 --trials 3`,
     code: 1,
     anomaly: "linearizable: stale read",
     prints: ["target: leader"],
   },
   "a follower never rejoins": {
-    args: `${EXPLORE} ./majority.mjs --set mistake=never-rejoins --faults partition,kill --trials 12`,
+    edits: MISTAKES["never-rejoins"],
+    args: `${EXPLORE} programs --faults partition,kill --trials 12`,
     code: 1,
     anomaly: "conditions: no failover",
   },
   "the correct store has no finding in the same scripts": {
-    args: `${EXPLORE} ./majority.mjs --faults partition,kill --trials 12`,
+    args: `${EXPLORE} programs --faults partition,kill --trials 12`,
     code: 2,
     reason: "did not run",
   },

@@ -2,8 +2,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { projectsOf, testCases } from "./testing/cases.ts";
+import { MISTAKES } from "./testing/styled.ts";
 
-const open = projectsOf("own-store");
+const open = projectsOf("styled");
 const RUN = "run --seed 1 --shrink-budget 0";
 
 testCases(open, {
@@ -25,25 +26,27 @@ it("log-events", async () => {
 
 it("torn-file", async () => {
   const project = open();
-  const power = `${RUN} --system fourth --faults power --target all --fault-interval 2s --duration 4s --rate 5`;
-  const lost = /n2 crashe[ds][^<\n]*after its state\.json lost/;
+  const power = `${RUN} --system probed --set snapshotEvery=2 --faults power --target all --fault-interval 2s --duration 4s --rate 5`;
+  const lost = /n\d crashe[ds][^<\n]*after its snapshot lost/;
   await project.check({
-    args: `${power} --set mistake=in-place`,
+    edits: MISTAKES["unsynced-snapshot"],
+    args: power,
     code: 1,
     anomaly: "linearizable: stale read",
     prints: [lost],
   });
   expect(project.read("store/latest/report.html")).toMatch(lost);
-  await project.check({ args: power, code: 0 });
+  await open().check({ args: power, code: 0 });
 });
 
 it.each([
-  ["fourth", /Two leaders \(inferred\): n\d takes over at [^<]* while n2 still leads/],
-  ["logged", /Two leaders: n\d is promoted at [^<]* while n2 still leads/],
+  ["probed", /Two leaders \(inferred\): n\d takes over at [^<]* while n\d still leads/],
+  ["logged", /Two leaders: n\d is promoted at [^<]* while n\d still leads/],
 ])("the steps of %s say that the old leader still led", async (system, step) => {
   const project = open();
   await project.check({
-    args: `${RUN} --system ${system} --set mistake=leader-reads --set electionMs=3000 --plan cut-off.yaml`,
+    edits: MISTAKES["leader-reads"],
+    args: `${RUN} --system ${system} --set electionMs=3000 --plan failover.yaml`,
     code: 1,
     anomaly: "linearizable: stale read",
   });

@@ -1,19 +1,22 @@
 /** Hunts in a replicated store that does not say who leads. */
 import { expect, it } from "vitest";
 import { projectsOf, testCases } from "./testing/cases.ts";
+import { MISTAKES } from "./testing/styled.ts";
 
-const open = projectsOf("own-store");
-const HUNT = "hunt --system fourth --seed 1 --jobs 1 --no-corpus --shrink-budget 0";
+const open = projectsOf("styled");
+const HUNT = "hunt --system probed --seed 1 --jobs 1 --no-corpus --shrink-budget 0";
 
 testCases(open, {
   "a former leader serves reads": {
-    args: `${HUNT} --set mistake=leader-reads --set electionMs=3000 --trials 15`,
+    edits: MISTAKES["leader-reads"],
+    args: `${HUNT} --set electionMs=3000 --trials 15`,
     code: 1,
     anomaly: "linearizable: stale read",
     omits: ["no recovery"],
   },
   "no leader is elected after a restart": {
-    args: `${HUNT} --set mistake=no-election --faults kill --trials 12`,
+    edits: MISTAKES["no-election"],
+    args: `${HUNT} --faults kill --trials 12`,
     code: 1,
     anomaly: "liveness: no recovery",
   },
@@ -23,7 +26,8 @@ testCases(open, {
 it("cuts off the inferred leader in the second trial, until the load reads from it after a failover", async () => {
   const project = open();
   await project.check({
-    args: `${HUNT} --set mistake=leader-reads --set electionMs=3000 --trials 2 --keep-going --shard 1/1`,
+    edits: MISTAKES["leader-reads"],
+    args: `${HUNT} --set electionMs=3000 --trials 2 --keep-going --shard 1/1`,
     code: 1,
     anomaly: "linearizable: stale read",
   });

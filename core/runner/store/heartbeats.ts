@@ -59,6 +59,7 @@ export class Heartbeats {
   #predecessor: NodeId | undefined;
   /** Whether the leader is known to lead no more, although its messages may still arrive. */
   #isVacant = false;
+  #hasSuccessor = false;
   /** Whether a heartbeat has used a connection. Datagrams are then taken for gossip, which goes on without a leader. */
   #usesConnections = false;
 
@@ -97,6 +98,11 @@ export class Heartbeats {
     this.#isVacant ||= node === this.#leader;
   }
 
+  /** The others serve without the leader. So one of them has been elected, and two heartbeats in a row tell which. */
+  expectSuccessor(): void {
+    this.#hasSuccessor = this.#isVacant;
+  }
+
   #count(beat: Beat): Nanos | undefined {
     if (this.#isOutvoted(beat)) return undefined;
     const last = this.#beats.findLast(({ from }) => from === beat.from)?.time ?? beat.time;
@@ -107,7 +113,9 @@ export class Heartbeats {
     const beats = [...this.#beats.slice(1 - window), beat];
     this.#beats = beats;
     const own = beats.filter(({ from }) => from === beat.from);
-    if (own.length < DOMINANCE.share * window) return undefined;
+    const succeeds = this.#hasSuccessor && beat.from !== this.#leader && beats.at(-2)?.from === beat.from;
+    if (own.length < DOMINANCE.share * window && !succeeds) return undefined;
+    this.#hasSuccessor = false;
     // A node that talks to one peer may be a replica that polls, unless the store is known to have heartbeats.
     if (this.#leader === undefined && own.every(({ to }) => to === beat.to)) return undefined;
     if (this.#leader !== beat.from) [this.#predecessor, this.#leader] = [this.#leader, beat.from];

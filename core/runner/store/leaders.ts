@@ -149,6 +149,7 @@ export class InferredLeaders {
     if (isNews && last && !last.isCutOff && last.node !== node && !this.#hasTakenPart(last.node, invoked))
       this.#lose(last, { isCutOff: true });
     const lost = this.#lost;
+    if (lost !== undefined && isNews) this.#heartbeats.expectSuccessor();
     if (lost !== undefined && isNews && !this.#firstWrites.has(node)) this.#firstWrites.set(node, time);
     this.#refusing.delete(node);
     const away = new Set([...this.#refusing, lost].filter((other) => other !== undefined && other !== node));

@@ -133,6 +133,24 @@ export class Store {
     return probe !== undefined && this.anyNode.serves(probe, this.#setting.nodes, deadline);
   }
 
+  /** Whether a majority serves a read while the other nodes stay away, or has not promised to. */
+  readonly servesAmong = async (majority: readonly NodeId[], within: Nanos): Promise<boolean> => {
+    const { nodes, now, history } = this.#setting;
+    const { read } = this.probes;
+    const isOwed =
+      this.traits.quorum === "majority" && this.exemption === undefined && majority.length < nodes.length;
+    // A read that never works may be a mistake of the client.
+    if (
+      !isOwed ||
+      !read ||
+      !history()
+        .byFunction(read.f)
+        .some(({ type }) => type === "ok")
+    )
+      return true;
+    return this.anyNode.serves(read, majority, now() + within);
+  };
+
   /** Whether it says that a majority suffices, or says nothing of that and has shown a leader. */
   get shouldServeByMajority(): boolean {
     const { quorum, hasLeads } = this.traits;

@@ -21,6 +21,7 @@ import { CommandLine, type Ended, NODE } from "../../cli/testing/command-line.ts
 import { install } from "../../compatibility/testing/installation.ts";
 import { type Expectation, type Outcome, verify } from "./expectation.ts";
 import { goProgram } from "./go-program.ts";
+import { type Edit, plant } from "./styled.ts";
 
 export interface Command {
   /** The arguments of `faultline`. Quotes group words, and nothing is expanded. */
@@ -32,7 +33,8 @@ export interface Command {
   readonly node?: readonly string[];
 }
 
-export type Case = Command & Expectation;
+/** `edits` are made in the project first. */
+export type Case = Command & Expectation & { readonly edits?: readonly Edit[] };
 
 /** Returns a new copy of a folder of testdata/. */
 export type Open = () => Project;
@@ -91,6 +93,7 @@ export class Project {
 
   /** Runs a command that gives a verdict, and fails unless that is the expected one. */
   async check(given: Case): Promise<Outcome> {
+    plant(this.#root, given.edits ?? []);
     const file = `${this.#root}.json`;
     rmSync(file, { force: true });
     const ended = await this.run({ ...given, args: `${given.args} --json='${file}'` });

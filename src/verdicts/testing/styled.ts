@@ -11,11 +11,21 @@ const STORAGE = "src/storage.mjs";
 const FOLLOWS = "    const { prevLogIndex, prevLogTerm, entries";
 const STANDS = "if (this.config.members.includes(this.id) || this.config.index > this.commit)";
 const LEADS = '  if (raft.role !== "leader")';
+const LOYAL: Edit = [
+  RAFT,
+  '    if (this.role === "leader") return;',
+  "    if (this.leader !== null) return;",
+];
 
 export const MISTAKES = {
   none: [],
   /** Followers stay loyal to the first leader. */
-  "no-failover": [[RAFT, '    if (this.role === "leader") return;', "    if (this.leader !== null) return;"]],
+  "no-failover": [LOYAL],
+  /** The first leader serves alone, and is never replaced. */
+  "fixed-leader": [
+    LOYAL,
+    [RAFT, "  isMajority(agrees) {", '  isMajority(agrees) {\n    if (this.role === "leader") return true;'],
+  ],
   /** A pending write is acknowledged once any entry is committed in its place. */
   "acks-replaced": [[RAFT, "proposal.term === term ? {} : REFUSED", "{}"]],
   /** A leader serves reads without asking the others. */
@@ -66,8 +76,3 @@ export const STYLES = [
   { followers: "forward", messages: "rpc", electionMs: 3000, system: "compose" },
   { followers: "forward", messages: "one-way", electionMs: 300, system: "programs" },
 ] as const;
-
-export function flagsOf({ system, ...options }: { readonly [name: string]: string | number }): string {
-  const settings = Object.entries(options).map(([name, value]) => `--set ${name}=${value}`);
-  return `--system ${system} ${settings.join(" ")}`;
-}

@@ -1,4 +1,5 @@
 # The leader is replaced while a write is pending on it.
+timeout: 10
 script:
   - { f: write, key: x, value: 1 }
   - { fault: partition, target: leader, as: old }

@@ -20,6 +20,14 @@ const clients = (settings) => ({
     write: (key, value) => http.put(`/kv/${key}`, { value }, settings),
   }),
 });
+const fetching = ({ address }) => {
+  const send = async (key, request) => {
+    const response = await fetch(`http://${address}:4100/kv/${key}`, request);
+    if (!response.ok) throw new Error(`status ${response.status}`);
+    return (await response.json()).value;
+  };
+  return { read: (key) => send(key), write: (key, value) => send(key, { method: "PUT", body: JSON.stringify({ value }) }) };
+};
 const program = ({ id, nodes, options }) => ({
   command: ["node", fileURLToPath(new URL("src/server.mjs", import.meta.url))],
   env: { ID: id, HOSTS: nodes.map(({ address }) => address).join(), ...env(options) },
@@ -33,7 +41,7 @@ const admin = {
   add: ({ http }, node) => http.put(`/members/${node.id}`),
 };
 
-const common = { options, defaults: { place: "simulated", nodes: 3 }, clients: clients({ fail: [503] }) };
+const common = { options, bootTimeoutMs: 30_000, defaults: { place: "simulated", nodes: 3 }, clients: clients({ fail: [503] }) };
 const plain = { ...common, program, ports: [4100, 4200] };
 const programs = { ...plain, quorum: "majority" };
 const systems = {
@@ -44,6 +52,7 @@ const systems = {
   memory: { ...plain, durable: false },
   programs,
   compose: { ...common, compose, ready, quorum: "majority" },
+  fetching: { ...programs, clients: { register: fetching } },
   raft: { ...programs, protocol: "raft" },
   operated: { ...programs, admin },
   "operated-raft": { ...programs, admin, protocol: "raft" },

@@ -1,3 +1,0 @@
-import { variant } from "./variant.mjs";
-
-export default variant({ quorum: "majority" });
