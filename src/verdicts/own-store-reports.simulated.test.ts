@@ -32,7 +32,7 @@ it("torn-file", async () => {
     edits: MISTAKES["unsynced-snapshot"],
     args: power,
     code: 1,
-    anomaly: "linearizable: stale read",
+    anomaly: "liveness: no recovery",
     prints: [lost],
   });
   expect(project.read("store/latest/report.html")).toMatch(lost);

@@ -58,7 +58,7 @@ testCases(open, {
   },
   "it rejoins late": {
     edits: MISTAKES["rejoins-late"],
-    args: `${RUN} programs ${REJOIN}`,
+    args: `${RUN} probed ${REJOIN}`,
     code: 0,
     prints: ["without a minority right after the faults"],
   },
@@ -86,7 +86,7 @@ testCases(open, {
 it.each(["redirect", "forward"])("finds the leader if followers send clients on (%s)", async (followers) => {
   const project = open();
   const { result } = await project.check({
-    args: `${RUN} bare --rate 10 --set followers=${followers} --faults kill --target leaders --fault-interval 3s --duration 5s --seed 1`,
+    args: `${RUN} bare --rate 25 --set followers=${followers} --faults kill --target leaders --fault-interval 3s --duration 5s --seed 1`,
     code: 0,
     omits: ["no node ever said"],
   });
