@@ -73,6 +73,8 @@ export const reported: readonly ReportedMistake[] = [
     options: { followers: "refuse", messages: "one-way", electionMs: 3000 },
     edits: [
       [RAFT, "    this.transferee = null;\n    this.propose(null);", "    this.propose(null);"],
+      [RAFT, "this.transferee = to;", "[this.transferee, this.transferTerm] = [to, this.term];"],
+      [RAFT, "from === this.transferee &&", "from === this.transferee && term === this.transferTerm &&"],
       [
         RAFT,
         "setTimeout(() => (this.transferee = null),",

@@ -161,6 +161,7 @@ export class Raft {
 
   setMember(member, isMember) {
     if (!this.hasCommitted || this.config.index > this.commit) return REFUSED;
+    if (this.config.members.includes(member) === isMember) return this.propose(null);
     const others = this.config.members.filter((each) => each !== member);
     return this.propose({ members: isMember ? [...others, member] : others });
   }
