@@ -17,7 +17,10 @@ import { unzipSync } from "fflate";
 import type { Hono } from "hono";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parsePlan } from "../../systems/plan.ts";
+import { suite } from "../campaign/from-code.ts";
+import { tiny } from "../campaign/hunt/testing/tiny.ts";
 import { CampaignFiles } from "../store/campaign-files.ts";
+import { FindingRecords } from "../store/finding-records.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { serveApp } from "./app.ts";
 import { Replays } from "./replays.ts";
@@ -375,4 +378,38 @@ describe("requests", () => {
     const headers = { origin: "http://localhost:8080" };
     expect((await ask(`http://localhost:8080${page}replay`, { method: "POST", headers })).status).toBe(404);
   });
+});
+
+it("lists the open findings of an exploration and of an interrupted night, with their pages", async () => {
+  const interruption = new AbortController();
+  const onEvent = ({ kind }) => kind === "shrinking" && interruption.abort();
+  const base = { system: tiny.name, workload: "counter", faults: [], duration: 2, tiny: { miscounts: true } };
+  const options = {
+    store,
+    config: { systems: [tiny] },
+    shrinkBudget: 600,
+    signal: interruption.signal,
+    onEvent,
+  };
+  const { outcome } = await suite(
+    { name: "night", matrices: [{ name: "m", base, seeds: 1 }] },
+    options,
+  ).catch((error) => error);
+  const records = new FindingRecords(store);
+  const record = records.read(outcome.tracked[0].id);
+  records.write({ ...record, id: "F-000001", by: "explore", headline: "<i>explored" });
+  records.write({ ...record, id: "F-000002", gone: record.last });
+  writeFileSync(records.fileOf("F-000003"), "{");
+  concluded("explorations/tiny", "summary.json", { findings: [{ id: "F-000001" }] });
+
+  const front = await textOf("/");
+  for (const text of ["2 open findings", record.id, "&lt;i&gt;explored", "F-000003</code> is damaged"])
+    expect(front).toContain(text);
+  expect(front).not.toContain("F-000002");
+  const follow = (text) => textOf(new RegExp(`href="([^"]+)">${text}<`).exec(front)[1]);
+  expect(await follow("explore")).toBe("the page");
+  for (const page of [await follow("latest night"), readFileSync(outcome.page, "utf8")]) {
+    expect(page).toMatch(/<h1>.*interrupted/);
+    expect(page).toContain(record.id);
+  }
 });

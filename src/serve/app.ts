@@ -183,6 +183,9 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
   app.get("/tunings/:subject/:name/", (c) => storedPage(c, "tunings", "tuning"));
   app.get("/runs/tunings/:subject/:name/index.html", (c) => storedPage(c, "tunings", "tuning"));
   app.get("/runs/hunts/:subject/:name/index.html", (c) => storedPage(c, "hunts", "hunt"));
+  app.get("/runs/explorations/:subject/:name/index.html", (c) =>
+    storedPage(c, "explorations", "exploration"),
+  );
 
   app.on("GET", ["/suites/:suite/", "/suites/:suite/:night/"], (c) => {
     const { suite = "", night } = c.req.param();

@@ -9,9 +9,9 @@ import { HUNTS } from "../campaign/hunt/output.ts";
 import { historySection, type Listing, PAGE } from "../campaign/output/files.ts";
 import { type LinkTo, pageBody, sectionOf } from "../campaign/output/page.ts";
 import type { Section } from "../campaign/output/summary.ts";
-import { NIGHTS, SUITES, summaryOfSuite } from "../campaign/suite/output.ts";
+import { INTERRUPTED_NIGHTS, NIGHTS, SUITES, summaryOfSuite } from "../campaign/suite/output.ts";
 import { seriesIn } from "../campaign/suite/series.ts";
-import type { SuiteSummary } from "../campaign/suite/summary.ts";
+import { findingsIn, type SuiteSummary } from "../campaign/suite/summary.ts";
 import { TUNINGS } from "../campaign/tune/output.ts";
 import { quote } from "../run/repeat-line.ts";
 import { CampaignFiles, type Kept, keptIn, namesBelow } from "../store/campaign-files.ts";
@@ -19,6 +19,7 @@ import { keptReport, namesOfRun, REPORT } from "../store/night-reports.ts";
 import { RunList } from "../store/run-list.ts";
 import { findingsOverNights, otherSeries } from "./findings.ts";
 import { address, notice } from "./layout.ts";
+import { openFindings } from "./open-findings.ts";
 
 /** How many runs of a suite are read. It is more than are shown, so that experiments do not push the nights out. */
 const MOST_READ = 5 * NIGHTS;
@@ -60,16 +61,28 @@ export function listPage(store: string, [listing, purpose, command]: List): Html
       );
 }
 
-/** The findings of each suite over the nights of its main series. Undefined if the store has no suite. */
+/** The findings of each suite over the nights of its main series, and all other open ones. Undefined if there is neither. */
 export function findingsPage(store: string): Html | undefined {
+  const links = linksOf(store);
+  const shown = new Set<string>();
   const suites = namesBelow(store, SUITES.folder).flatMap((suite) => {
     const nights = nightsOf(store, suite);
     const [main = [], ...others] = recentSeries(nights);
-    return nights.length === 0
+    for (const { id, state } of main[0]?.outcome ? findingsIn(main[0].outcome) : [])
+      if (state !== "gone") shown.add(id);
+    const [last] = nights;
+    return last === undefined
       ? []
-      : findingsOverNights(suite, main, linksOf(store), otherSeries(suite, others));
+      : findingsOverNights(suite, main, links, html`${unfinished(last)}${otherSeries(suite, others)}`);
   });
-  return suites.length === 0 ? undefined : html`${suites}`;
+  const open = openFindings(store, shown, links);
+  return suites.length === 0 ? open : html`${shown.size > 0 ? [suites, open] : [open, suites]}`;
+}
+
+function unfinished({ directory, outcome }: Kept<SuiteSummary>): Html | undefined {
+  if (outcome !== undefined) return undefined;
+  const state = directory.has(INTERRUPTED_NIGHTS.file) ? "was interrupted" : "is running, or was interrupted";
+  return html`<p>Its <a href="${linkTo(join(directory.path, PAGE))}">latest night</a> ${state}.</p>`;
 }
 
 function nightsOf(store: string, suite: string): readonly Kept<SuiteSummary>[] {
@@ -96,7 +109,7 @@ export function nightPage(store: string, suite: string, night: string): Html | u
   const position = all.findIndex(({ name }) => name === night);
   const directory = all[position];
   if (directory === undefined) return undefined;
-  const summary = directory.outcome(SUITES);
+  const summary = directory.outcome(SUITES) ?? directory.outcome(INTERRUPTED_NIGHTS);
   const resume = `npx faultline suite --resume ${quote(directory.path)}`;
   return summary === undefined
     ? notice(`Suite ${suite}`, "It is running, or was interrupted. To resume:", html`<code>${resume}</code>`)
@@ -128,8 +141,8 @@ function linksOf(store: string): (night: string) => LinkTo {
 function linkTo(path: string): string {
   const parts = slashed(path).split("/");
   if (basename(path) !== PAGE) return `${address(...parts.slice(-2))}/`;
-  // The page of a hunt or a tuning is served where it lies in the store, so that its links lead to the reports.
-  return parts.at(-4) === HUNTS.folder || parts.at(-4) === TUNINGS.folder
+  // The page of any other campaign is served where it lies in the store, so that its links lead to the reports.
+  return parts.at(-4) !== SUITES.folder
     ? address("runs", ...parts.slice(-4))
     : `${address(...parts.slice(-4, -1))}/`;
 }

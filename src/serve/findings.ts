@@ -47,7 +47,7 @@ export function findingsOverNights(
   const title = html`<a href="${address(SUITES.folder, suite)}/">suite ${suite}</a>`;
   const [last] = nights;
   if (last === undefined)
-    return html`<header class="unknown"><p class="origin">${title}</p><h1>No night has finished</h1></header>`;
+    return html`<header class="unknown"><p class="origin">${title}</p><h1>No night has finished</h1>${footer}</header>`;
   const { state, started, commit } = last.summary;
   const rows = rowsOf(nights);
   const shown = new Set(nights.flatMap(({ findings }) => [...findings.values()].map(labelOf)));

@@ -11,7 +11,7 @@ import { writeSummary } from "../output/files.ts";
 import { isInterrupted, type Session } from "../session.ts";
 import type { SuiteDirectory } from "./directory.ts";
 import { writeNight } from "./night.ts";
-import { SUITES, summaryOfSuite } from "./output.ts";
+import { INTERRUPTED_NIGHTS, SUITES, summaryOfSuite } from "./output.ts";
 import { type Past, reviewSuite } from "./review.ts";
 import { seriesIn } from "./series.ts";
 import { type Cell, plansOf } from "./suite.ts";
@@ -55,7 +55,7 @@ export async function concludeSuite(
     scope: mergeScopes([{ notCompared }, own.scope]),
   };
   // Without a summary, the night is unfinished: later ones do not compare themselves with it.
-  if (!isInterrupted(session)) directory.writeJson(SUITES.file, summary);
+  directory.writeJson((own.isInterrupted ? INTERRUPTED_NIGHTS : SUITES).file, summary);
   const plans = plansOf(suite);
   // A page is sent around, so it does not name the queue.
   const resume = resumeLine("suite", path, plans, { project: session.project });

@@ -40,6 +40,9 @@ export const SUITES: Listing<SuiteSummary> = {
   }),
 };
 
+/** What a night had when it was interrupted. Only pages read it. */
+export const INTERRUPTED_NIGHTS: Listing<SuiteSummary> = { ...SUITES, file: "interrupted.json" };
+
 /** How many earlier runs of a suite are shown. */
 export const NIGHTS = 30;
 
@@ -75,7 +78,9 @@ export function summaryOfSuite(
       ...cells
         .filter((cell) => cell.state === "vacuous" || cell.state === "unknown")
         .map((cell) => `${cell.state} ${cell.id}: ${whyInconclusive(cell)}`),
-      ...(done < planned || broken.length > 0 ? [["resume: ", span("code", resume)]] : []),
+      ...(done < planned || suite.isInterrupted || broken.length > 0
+        ? [["resume: ", span("code", resume)]]
+        : []),
     ],
     figure: grid(matrices),
     findings,
@@ -109,7 +114,8 @@ function headlineOf(suite: SuiteSummary): string {
   );
   const untried = cells.filter(({ state }) => state === "not run").length;
   if (done > 0 && untried > 0) parts.push(`${counted(untried, "cell")} never run`);
-  if (done > 0 && suite.state === "unknown" && parts.length === 0) parts.push(INTERRUPTED);
+  if (done > 0 && (suite.isInterrupted || (suite.state === "unknown" && parts.length === 0)))
+    parts.push(INTERRUPTED);
   const all = [tallyOf(findingsIn(suite)), listed(parts)].filter((part) => part !== "");
   return all.join("; ") || (done > 0 ? "no anomaly" : "nothing was run");
 }

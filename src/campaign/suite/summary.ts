@@ -80,6 +80,8 @@ export interface SuiteSummary {
   readonly state: "broken" | "invalid" | "unknown" | "valid";
   /** Missing in the summaries of earlier releases. */
   readonly scope?: Scope;
+  /** True if a signal ended it. */
+  readonly isInterrupted?: boolean;
   readonly planned: number;
   readonly done: number;
   readonly cells: readonly CellSummary[];
@@ -118,6 +120,7 @@ export function summarize(
     started,
     elapsed: trials.reduce((most, { elapsed }) => Math.max(most, elapsed), 0),
     state: stateOf(summaries, isInterrupted),
+    ...(isInterrupted && { isInterrupted }),
     scope: scopeOfSuite(summaries, byCell, isInterrupted),
     planned: summaries.reduce(
       (sum, { planned, impossible }) => sum + (impossible === undefined ? planned : 0),
