@@ -5,9 +5,13 @@
  *
  * It makes ten histories of 32 commits, finds the bug at the last one, and bisects from the first. Each history has four
  * changes of timing, a commit that does not build, and a second bug that crashes a node now and then. A seed places them.
+ *
+ *   npm run bench -- bisect speed [FOLDER...]
+ *
+ * How long the built package in each folder takes to bisect the tutorial's stale read through eight commits.
  */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { digestOf } from "../cluster/digest.ts";
@@ -211,8 +215,56 @@ function run(cwd: string, command: string, ...words: readonly string[]) {
   return spawnSync(command, words, { cwd, encoding: "utf8" });
 }
 
-const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
-try {
+const TUTORIAL = `const system = defineSystem({
+  name: "kv",
+  defaults: { place: "simulated" },
+  compose: "compose.yaml",
+  build: ["npm", "run", "build"],
+  quorum: "majority",
+  clients: {
+    register: ({ http }) => ({
+      write: (key, value) => http.put("/kv/" + key, { value }, { fail: [503] }),
+      read: async (key) => (await http.get("/kv/" + key, { results: { 404: null } }))?.value ?? null,
+    }),
+  },
+});`;
+
+/** The package at `root` finds the bug in a night, and bisects its own finding. Returns the CPU-seconds of the latter. */
+function timeBisection(root: string, top: string): number {
+  const history = new History(top);
+  cpSync("examples/own-store", top, { recursive: true });
+  history.git("add", ".");
+  const base = { faults: ["partition"], duration: 12, faultInterval: 6, rate: 10 };
+  const suite = JSON.stringify({ name: "night", base, matrices: [{ name: "reads", first: 2, seeds: 3 }] });
+  const first = history.commit("Begin", { "faultline.config.mjs": configOf(TUTORIAL), "suite.json": suite });
+  const stale = {
+    "src/server.ts": read(join(top, "src/server.ts")).replace("await raft.propose(null);", ""),
+  };
+  for (let i = 1; i < 8; i++)
+    history.commit(i === 5 ? "Culprit" : `Commit ${i}`, i === 5 ? stale : { NOTES: `${i}` });
+  history.write({ "node_modules/.bin/.keep": "" });
+  for (const name of [".bin/tsc", "@types"])
+    symlinkSync(resolve("node_modules", name), join(top, "node_modules", name));
+  const main = [process.execPath, resolve(root, "dist/src/cli/main.js")];
+  const faultline = (line: string) =>
+    run(top, "bash", "-c", 'TIMEFORMAT="%R %U %S"; time "$@"', "-", ...main, ...line.split(" "));
+  const night = faultline("suite suite.json --jobs 1 --shrink-budget 20");
+  const [id] = new FindingRecords(join(top, "store")).ids();
+  const { stdout, stderr } = id === undefined ? night : faultline(`bisect ${id} --good ${first}`);
+  if (!/FOUND.*Culprit/.test(stdout))
+    throw new Error(`${root} does not name the culprit:\n${stdout}${stderr}`);
+  const [seconds, user = 0, system = 0] = stderr.trim().split(/\s/).slice(-3).map(Number);
+  console.log(`${stdout}${root}: ${seconds} s, ${(user + system).toFixed(1)} CPU-seconds`);
+  return user + system;
+}
+
+function compareSpeed(home: string, roots: readonly string[]): void {
+  const [own = 0, ...others] = roots.map((root, i) => timeBisection(root, join(home, `${i}`)));
+  for (const [i, other] of others.entries())
+    console.log(`${roots[0]} takes ${(own / other).toFixed(2)} of the CPU time of ${roots[i + 1]}`);
+}
+
+function checkHistories(home: string): void {
   const tally = { right: 0, range: 0, wrong: 0, "no answer": 0 };
   for (const subject of SUBJECTS.filter(({ name }) => new RegExp(process.argv[2] ?? "").test(name))) {
     const history = new History(join(home, subject.name));
@@ -247,6 +299,13 @@ try {
       .map(([result, count]) => `${count} ${result}`)
       .join(", "),
   );
+}
+
+const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
+try {
+  const [mode, own = ".", ...others] = process.argv.slice(2);
+  if (mode === "speed") compareSpeed(home, [own, ...others]);
+  else checkHistories(home);
 } finally {
   rmSync(home, { recursive: true });
 }

@@ -17,6 +17,7 @@ import { CommandLine } from "../cli/testing/command-line.ts";
 import { checkOut } from "./checkout.ts";
 import { Repository } from "./repository.ts";
 import { Scratch } from "./scratch.ts";
+import { copyVariables, redirectPaths } from "./surroundings.ts";
 import { History } from "./testing/history.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-bisect-test-"));
@@ -71,7 +72,7 @@ it("names the second of three commits between two nights, which adds a planted b
   const commit = { hash, subject, files: ["suite.json"] };
   expect(found).toMatchObject({ code: 0, state: "commit", commit, page: red.page });
   expect(found.steps.at(-1)).toMatchObject({ isFinal: true, state: "gone" });
-  expect(found.steps.at(-1).counted).toBeGreaterThan(100);
+  expect(found.steps.at(-1).counted).toBeGreaterThan(30);
   for (const each of [red, await night(top)]) {
     expect(pageOf(top, each)).toContain(
       `${hash.slice(0, 7)}, &quot;Read from &lt;b&gt;followers&lt;/b&gt; $&amp;`,
@@ -254,14 +255,99 @@ it("tests only commits, and blames a new cell for its setting although its night
   });
 });
 
-it("gives a checkout its own path where a file names the work tree", async () => {
-  const history = new History(join(home, "absolute"));
-  const { top } = history;
-  const text = (path: string) => `node "${path}/é.mjs" ${top}-other /old${top}`;
-  const commit = history.commit("Name the program by its path", { "config.mjs": text(top) });
+async function checkedOut(top: string, commit: string) {
   const scratch = new Scratch(new AbortController().signal, 60);
   onTestFinished(() => scratch.close());
-  const target = join(scratch.path, "tree");
-  await checkOut(new Repository(top), commit, target, scratch);
-  expect(readFileSync(join(target, "config.mjs"), "utf8")).toBe(text(target));
+  const [source, target] = [new Repository(top), join(scratch.path, "tree")];
+  await checkOut(source, commit, target, scratch);
+  return { source, target, read: (file: string) => readFileSync(join(target, file), "utf8") };
+}
+
+it("gives a checkout's path only to whole paths in Faultline's own files", async () => {
+  const history = new History(join(home, "absolute"));
+  const { top } = history;
+  const text = (path: string) =>
+    `node "${path}/é.mjs" '${path}' ${top}-other /old${top} "@${top}/é.mjs" "${top}/route"`;
+  const commit = history.commit("Name paths", {
+    "config.mjs": text(top),
+    Dockerfile: text(top),
+    "é.mjs": "",
+  });
+  const { source, target, read } = await checkedOut(top, commit);
+  expect(redirectPaths(source, commit, target, ["config.mjs"])).toEqual([
+    expect.stringMatching(/^Dockerfile names/),
+  ]);
+  expect(["config.mjs", "Dockerfile"].map(read)).toEqual([text(target), text(top)]);
+});
+
+it("gives a checkout the untracked files of variables, and none that a later commit added", async () => {
+  const history = new History(join(home, "variables"));
+  const compose = "services: { a: { env_file: [.env, { path: local/vars }, later.env] } }";
+  const commit = history.commit("Begin", { "deploy/compose.yaml": compose });
+  history.commit("Add variables", { "deploy/later.env": "" });
+  history.write({ "deploy/.env": "A=1", "deploy/local/vars": "B=2" });
+  const { source, target, read } = await checkedOut(history.top, commit);
+  expect(copyVariables(source, commit, target, "")).toHaveLength(2);
+  expect(["deploy/.env", "deploy/local/vars"].map(read)).toEqual(["A=1", "B=2"]);
+});
+
+it.each(["blob:none", "tree:0"])("checks out old commits of a clone with the filter %s", async (filter) => {
+  const history = new History(join(home, filter.slice(0, 4)));
+  const commits = ["1", "2", "3"].map((version) => history.commit(version, { "a/version": version }));
+  const clone = `${history.top}-clone`;
+  history.git("config", "uploadpack.allowFilter", "true");
+  history.git("clone", "--quiet", `--filter=${filter}`, `file://${history.top}`, clone);
+  expect((await checkedOut(clone, commits[1])).read("a/version")).toBe("2");
+  rmSync(history.top, { recursive: true });
+  await expect(checkedOut(clone, commits[0])).rejects.toThrow("cannot be fetched into this partial clone");
+});
+
+describe("a project whose installation changes a package", () => {
+  const history = new History(join(home, "patched"));
+  const { top } = history;
+  const OFFLINE = { npm_config_offline: "true" };
+  const hooked = (postinstall: string) => ({ "package.json": JSON.stringify({ scripts: { postinstall } }) });
+  let id: string;
+  let culprit: string;
+
+  beforeAll(async () => {
+    history.commit("Begin", {
+      ...hooked("mkdir -p node_modules/codec && cp patch.mjs node_modules/codec/"),
+      "faultline.config.mjs": CONFIG,
+      "built.mjs": 'export * from "codec/patch.mjs";',
+      "patch.mjs": codec("value"),
+      "suite.json": suiteOf("m", { script: [{ f: "write" }, { f: "read" }] }),
+    });
+    for (const README of ["1", "2"]) history.commit("Innocent", { README });
+    culprit = history.commit("Culprit", { "patch.mjs": codec("-1") });
+    history.write({ "node_modules/codec/patch.mjs": codec("-1") });
+    [{ id }] = (await call("suite suite.json --jobs 1", top)).tracked;
+  });
+
+  it("gives each commit its own change, and needs few runs of a sure script", async () => {
+    const found = await call(`bisect ${id} --good HEAD~3`, top, OFFLINE);
+    expect(found).toMatchObject({ code: 0, commit: { hash: culprit } });
+    expect([found.steps[1].runs, found.steps.at(-1).counted]).toEqual([3, 38]);
+  });
+
+  it("says how to go on after Ctrl-C", async () => {
+    const build = "test ! -e README || grep -q -- -1 patch.mjs || sleep 600";
+    const command = background(["bisect", id, "--good", "HEAD~3", "--build", build], top, {
+      TMPDIR,
+      ...OFFLINE,
+    });
+    await expect.poll(command.output, PATIENT).toContain("gone");
+    command.kill("SIGINT");
+    const [good, bad] = ["HEAD~3", "HEAD"].map((name) => history.git("rev-parse", name).slice(0, 7));
+    expect((await command.ended).output).toContain(
+      `npx faultline bisect ${id} --build '${build}' --good ${good} --bad ${bad}\n`,
+    );
+  });
+
+  it("says that nothing was tested if the commit cannot be installed", async () => {
+    history.commit("Break the installation", hooked("false"));
+    const { code, err } = await call(`bisect ${id} --bad HEAD`, top, OFFLINE);
+    expect([code, err]).toEqual([2, expect.stringContaining("no commit could be tested")]);
+    expect(err).not.toMatch(/does not show|--build/);
+  });
 });

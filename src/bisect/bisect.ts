@@ -18,7 +18,7 @@ import { Scratch } from "./scratch.ts";
 import { type Bounds, type Start, type Step, search } from "./search.ts";
 import { type Setup, Tester } from "./tester.ts";
 
-export interface Request extends Pick<Setup, "record" | "build" | "seed" | "trials"> {
+export interface Request extends Pick<Setup, "record" | "build" | "seed" | "trials" | "warn"> {
   readonly repository: Repository;
   readonly project: Project;
   readonly store: string;
@@ -30,7 +30,6 @@ export interface Request extends Pick<Setup, "record" | "build" | "seed" | "tria
   /** The limit for each installation, build or test of a commit. */
   readonly timeoutSeconds: number;
   readonly signal: AbortSignal;
-  warn(message: string): void;
   onStep(step: Step): void;
 }
 
@@ -109,7 +108,7 @@ function fetching({ isShallow }: Repository): string {
 }
 
 function setupOf(request: Request, { bad }: Start): Setup {
-  const { repository, project, set, allow, build, seed, trials } = request;
+  const { repository, project, set, allow, build, seed, trials, warn } = request;
   const here = realpathSync(".");
   /** Each commit has its own form of such a file. */
   const fileOf = (flag: string, path: string): string[] => {
@@ -146,5 +145,9 @@ function setupOf(request: Request, { bad }: Start): Setup {
   const isFree = (setting: string): boolean => !fixed.some((path) => `.${setting}`.includes(path));
   const settings = (record.suite && patterns[0]?.settings.filter(isFree)) ?? [];
   const code = builtins.systems.includes(system) ? "faultline" : system.build ? "self-building" : "project";
-  return { record, folder, code, build, settings, flags, seed, trials };
+  const configs = isDefault ? ["ts", "mts", "js", "mjs"].map((ending) => `faultline.config.${ending}`) : [];
+  const ownFiles = [...configs, project.configFile, isPath && systemFile, suite?.file].flatMap((file) =>
+    file ? relative(repository.top, resolve(here, file)) : [],
+  );
+  return { record, folder, code, build, settings, ownFiles, flags, seed, trials, warn };
 }

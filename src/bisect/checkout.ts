@@ -2,13 +2,14 @@
  * Checks a commit out into a repository of its own, which borrows the user's objects. Unlike `git worktree`, that leaves no
  * trace in the user's repository. Unlike a clone, it also has the commits that no ref leads to.
  */
-import { existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { textOf } from "../../cluster/files.ts";
 import { Repository } from "./repository.ts";
 import type { Scratch } from "./scratch.ts";
 
 const SHA_256_DIGITS = 64;
+const NO_UPKEEP = ["-c", "gc.auto=0", "-c", "maintenance.auto=false"];
 
 /** Leaves nothing of an earlier commit in `target` but its installed packages. Rejects with Untestable. */
 export async function checkOut(
@@ -27,24 +28,18 @@ export async function checkOut(
     const shallow = textOf(source.pathOf("shallow"));
     if (shallow) writeFileSync(join(target, ".git/shallow"), shallow);
   }
+  // Only the user's clone can reach its remote. A diff makes it fetch what it lacks in one request, and changes no ref.
+  if (source.isPartial)
+    await scratch.run(
+      "its files cannot be fetched into this partial clone",
+      ["git", ...NO_UPKEEP, "diff-tree", "-r", "--shortstat", source.emptyTree, commit],
+      source.top,
+    );
   await git("checkout", "--quiet", "--force", "--detach", "--no-recurse-submodules", commit);
   await git("clean", "--quiet", "-ffdx", "--exclude=node_modules");
   // A checkout that lacks an object leaves its file out, and may succeed all the same.
   await git("diff", "--quiet", "--diff-filter=D", "--ignore-submodules");
-  for (const file of source.filesWith(source.top, commit)) redirect(join(target, file), source.top, target);
   for (const { path, commit: its } of source.submodulesOf(commit))
     if (existsSync(join(source.top, path, ".git")))
       await checkOut(new Repository(join(source.top, path)), its, join(target, path), scratch);
-}
-
-/** A file that names the user's work tree by its absolute path would have that tested instead of the commit. */
-function redirect(file: string, top: string, target: string): void {
-  if (!lstatSync(file).isFile()) return;
-  const [from, to] = [top, target].map((path) => Buffer.from(path).toString("latin1")) as [string, string];
-  const path = new RegExp(`(?<![\\w.-])${from.replace(/\W/g, "\\$&")}(?![\\w.-])`, "g");
-  writeFileSync(
-    file,
-    readFileSync(file, "latin1").replace(path, () => to),
-    "latin1",
-  );
 }

@@ -55,3 +55,13 @@ it("installs a workspace once, with its own package manager", async () => {
   };
   expect(await checkoutsOf(files, "app").checkOut(files)).toEqual(["pnpm install"]);
 });
+
+it.each([
+  [{ postinstall: "patch-package" }, ["npm ci"]],
+  [{ prepare: "husky", build: "tsc" }, []],
+])("with the scripts %j, each commit gets %j", async (scripts, lines) => {
+  const files = { ...LOCKED, "package.json": JSON.stringify({ dependencies: { a: "1" }, scripts }) };
+  const { checkOut } = checkoutsOf({ ...files, "node_modules/a/index.js": "" });
+  // The last commit has no such script, and must not get what one has changed.
+  for (const each of [files, files, LOCKED]) expect(await checkOut(each)).toEqual(lines);
+});

@@ -1,4 +1,4 @@
-/** Gives a checkout the packages that its commit declares. They are installed only when that declaration changes. */
+/** Gives a checkout the packages that its commit declares. They are installed again only if they may differ. */
 import fs from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { digestOf } from "../../cluster/digest.ts";
@@ -19,7 +19,19 @@ const INSTALLATIONS = {
   "package-lock.json": `npm ci ${QUIET}`,
 };
 const LOCKS = Object.keys(INSTALLATIONS) as (keyof typeof INSTALLATIONS)[];
-const DECLARING = ["dependencies", "devDependencies", "optionalDependencies", "overrides", "workspaces"];
+const DECLARING = [
+  "dependencies",
+  "devDependencies",
+  "optionalDependencies",
+  "overrides",
+  "resolutions",
+  "pnpm",
+  "workspaces",
+];
+/** The scripts that an installation runs. */
+const HOOK = /^((pre|post)?(install|prepare)|prepublish|dependencies)$/;
+/** The usual hooks that change no package: Git's hooks, and the build, which each commit gets anyway. */
+const HARMLESS = /^(husky( install)?|npm run( -s| --silent)? build)$/;
 /** How long after the packages a package manager may write its lock file. */
 const LOCK_DELAY_MS = 10_000;
 
@@ -28,17 +40,19 @@ export class Packages {
   readonly #target: string;
   /** The folders that may need packages, relative to the top of the repository, each after those above it. */
   readonly #folders: readonly string[];
+  /** All folders that have a manifest. */
+  readonly #packages: readonly string[];
   /** The declaration whose packages the target has. */
   #installed: string | undefined;
 
   /** Those of the folders from the top down to `project`, and of any other in which the user has installed some. */
   constructor(source: Pick<Repository, "top" | "filesNamed">, project: string, target: string) {
     const above = project.split(sep).map((_, i, names) => join(...names.slice(0, i + 1)));
-    const others = source
+    this.#packages = source
       .filesNamed([MANIFEST])
       .map((file) => join(dirname(file)))
-      .filter((folder) => !folder.split(sep).includes(MODULES))
-      .filter((folder) => fs.existsSync(join(source.top, folder, MODULES)));
+      .filter((folder) => !folder.split(sep).includes(MODULES));
+    const others = this.#packages.filter((folder) => fs.existsSync(join(source.top, folder, MODULES)));
     this.#folders = [...new Set([".", ...[...above, ...others].sort()])];
     this.#source = source.top;
     this.#target = target;
@@ -47,11 +61,14 @@ export class Packages {
   /** Rejects with Untestable. */
   async provide(scratch: Pick<Scratch, "run" | "signal">): Promise<void> {
     const wanted = this.#declarationIn(this.#target);
-    if (wanted === this.#installed) return;
+    const isOwn = this.#dependsOnFiles(this.#target);
+    if (wanted === this.#installed && !isOwn) return;
     this.#installed = undefined;
     for (const folder of this.#folders)
       fs.rmSync(join(this.#target, folder, MODULES), { recursive: true, force: true });
     const isShared =
+      !isOwn &&
+      !this.#dependsOnFiles(this.#source) &&
       wanted === this.#declarationIn(this.#source) &&
       this.#folders.every((folder) => this.#isInWorkspace(folder) || isInstalled(join(this.#source, folder)));
     for (const folder of this.#folders) {
@@ -62,7 +79,24 @@ export class Packages {
       else if (!isShared && line !== undefined && !this.#isInWorkspace(folder))
         await scratch.run(`its packages cannot be installed by ${line}`, line, cwd);
     }
-    this.#installed = wanted;
+    this.#installed = isOwn ? undefined : wanted;
+  }
+
+  /** Whether any file may change what is installed: through a script, as with patch-package, or as a package that is copied. */
+  #dependsOnFiles(top: string): boolean {
+    const members = this.#packages.filter((folder) => this.#isInWorkspace(folder));
+    return [...this.#folders, ...members].some((name) => {
+      const folder = join(top, name);
+      const lock = lockIn(folder) ?? lockIn(top);
+      // npm links a folder, and every lock file has the hash of an archive.
+      const isCopied = (path: string): boolean =>
+        isInside(top, path) &&
+        fs.existsSync(resolve(this.#target, relative(top, path))) &&
+        (statsOf(path)?.isDirectory() ? lock?.endsWith(".json") === false : lock === undefined);
+      const versions = declaredIn(folder).flatMap(([, group]) => Object.values(Object(group)));
+      const paths = versions.flatMap((version) => /^file:(.+)/.exec(String(version))?.[1] ?? []);
+      return hasHook(folder) || paths.some((path) => isCopied(resolve(folder, path)));
+    });
   }
 
   #declarationIn(top: string): string {
@@ -119,6 +153,11 @@ function declaredIn(folder: string): readonly (readonly [field: string, value: u
   return Object.entries(manifestIn(folder)).filter(([field]) => DECLARING.includes(field));
 }
 
+function hasHook(folder: string): boolean {
+  const scripts = Object.entries(Object(manifestIn(folder).scripts));
+  return scripts.some(([name, line]) => HOOK.test(name) && !HARMLESS.test(String(line)));
+}
+
 function lockIn(folder: string): (typeof LOCKS)[number] | undefined {
   return LOCKS.find((name) => fs.existsSync(join(folder, name)));
 }
@@ -126,7 +165,9 @@ function lockIn(folder: string): (typeof LOCKS)[number] | undefined {
 function installationIn(folder: string): string | undefined {
   const lock = lockIn(folder);
   if (lock !== undefined) return INSTALLATIONS[lock];
-  return declaredIn(folder).length > 0 ? `npm install --no-package-lock ${QUIET}` : undefined;
+  return declaredIn(folder).length > 0 || hasHook(folder)
+    ? `npm install --no-package-lock ${QUIET}`
+    : undefined;
 }
 
 /** False if nothing is installed, or if the lock file has changed since, as after a pull. */

@@ -1,4 +1,4 @@
-/** Reads a Git repository of the user's, and never changes it. */
+/** Reads a Git repository of the user's, and changes none of its files or refs. */
 import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
@@ -110,6 +110,21 @@ export class Repository {
   /** The absolute path of one of Git's own files, such as "objects". */
   pathOf(name: string): string {
     return resolve(this.top, this.#lines("rev-parse", "--git-path", name)[0] ?? "");
+  }
+
+  tracks(path: string): boolean {
+    return this.#fields("ls-files", "-z", "--", `:(literal)${path}`).length > 0;
+  }
+
+  get emptyTree(): string {
+    return this.#lines("hash-object", "-t", "tree", "--stdin")[0] as string;
+  }
+
+  /** Whether it was cloned with a filter, and so fetches objects on demand. */
+  get isPartial(): boolean {
+    return (
+      this.#lines("config", "--get-regexp", "^(remote\\..*\\.promisor|extensions\\.partialclone)$").length > 0
+    );
   }
 
   get isShallow(): boolean {

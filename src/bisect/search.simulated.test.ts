@@ -66,7 +66,9 @@ it("blames no commit if its parent cannot get the runs that a rarer bug needs", 
 
 it("needs few tests, and only one long one", async () => {
   const { asked } = await blamed(".".repeat(21) + "#".repeat(12), 0);
-  expect(asked.map(({ isFinal }) => isFinal)).toEqual([...Array(7).fill(false), true]);
+  expect(asked.length).toBeLessThanOrEqual(8);
+  // A test of a commit with the bug ends at its first failure.
+  expect(asked.filter(({ commit, isFinal }) => isFinal && line.indexOf(commit) < 21)).toHaveLength(1);
 });
 
 it("gives up on a long stretch of untestable commits", async () => {

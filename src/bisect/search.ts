@@ -84,8 +84,11 @@ export async function search(
           (good.length === 0 ? earlier.find(isUntested) : undefined) ??
           repository.midpoints([...good, ...skipped], bad.commit).find(isUntested) ??
           repository.midpoints(good, bad.commit).find(isUntested));
+    const finalRarity = Math.max(FINAL_RARITY, FINAL_MARGIN * bad.runs * start.share);
     if (next !== undefined) {
-      const step = await test(next);
+      // A pass of the only parent would end the search, so it is not built and started twice.
+      const isParent = repository.between([next], bad.commit).length === 1;
+      const step = await test(next, isParent ? finalRarity : undefined);
       if (step.state === "there") bad = step;
       continue;
     }
@@ -95,7 +98,7 @@ export async function search(
     const doubted = answers.find(({ isFinal }) => !isFinal);
     if (doubted === undefined)
       return { bad, good: answers, between: repository.between(good, bad.commit).slice(1) };
-    const step = await test(doubted.commit, Math.max(FINAL_RARITY, FINAL_MARGIN * bad.runs * start.share));
+    const step = await test(doubted.commit, finalRarity);
     if (step.state === "unknown") return { bad, good: [], between: [], open: { step } };
     if (step.state === "gone") continue;
     bad = step;

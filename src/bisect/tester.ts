@@ -5,6 +5,7 @@ import { z } from "zod";
 import { textOf } from "../../cluster/files.ts";
 import { program } from "../../cluster/installation.ts";
 import { unlessThrown } from "../../core/attempt.ts";
+import { playOf } from "../../core/script/play.ts";
 import { reproducersIn } from "../findings/recheck.ts";
 import { rarer, type StoredReproducer } from "../findings/reproducer.ts";
 import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
@@ -13,6 +14,7 @@ import { manifestIn, Packages } from "./packages.ts";
 import type { Repository } from "./repository.ts";
 import { type Scratch, Untestable } from "./scratch.ts";
 import type { Answer, Question } from "./search.ts";
+import { copyVariables, redirectPaths } from "./surroundings.ts";
 
 export interface Setup {
   readonly record: FindingRecord;
@@ -24,16 +26,23 @@ export interface Setup {
   readonly build: string | undefined;
   /** The settings of the finding that only a cell of its suite can give a commit. */
   readonly settings: readonly string[];
+  /** The config, the system and the suite, relative to the top of the repository. */
+  readonly ownFiles: readonly string[];
   /** Further words for `repro`. */
   readonly flags: readonly string[];
   readonly seed: number;
   readonly trials: number | undefined;
+  warn(message: string): void;
 }
 
 const MAIN = "src/cli/main";
 const BUILD_SCRIPT = "npm run build";
 /** How many runs the last of several reproducers gets in a final question. */
 const MOST_SECOND_RUNS = 50;
+/** How many runs of a sure script steer the search. One with the bug fails in the first of them. */
+const STEERING_RUNS = 3;
+/** The rarity of a final question for a sure script. Its conditions and its neighbours allow for other timings already. */
+const SURE_RARITY = 3;
 
 const count = z.int().min(0);
 const Reply = z.object({
@@ -59,10 +68,13 @@ export class Tester {
   #ready: string | undefined;
   /** Each question gets other seeds. */
   #asked = 0;
+  /** Whether the best reproducer is a sure script, which has also failed at once at each commit with the bug so far. */
+  #isSure: boolean | undefined;
+  readonly #warnings = new Set<string>();
 
   constructor(setup: Setup, repository: Repository, scratch: Scratch) {
     this.#setup = setup;
-    this.#reproducers = reproducersIn(setup.record);
+    this.#reproducers = reproducersIn(setup.record).toSorted((a, b) => Number(isSure(b)) - Number(isSure(a)));
     this.#repository = repository;
     this.#scratch = scratch;
     this.#top = join(scratch.path, "tree");
@@ -70,25 +82,47 @@ export class Tester {
     this.#packages = new Packages(repository, setup.folder, this.#top);
   }
 
-  async ask({ commit, rarity, isFinal }: Question): Promise<Answer> {
-    const { trials } = this.#setup;
-    const all = this.#reproducers;
+  async ask(question: Question): Promise<Answer> {
     try {
-      await this.#prepare(commit);
-      const answer = await this.#reproduce(
-        all.map((each) => rarer(each, rarity)),
-        trials,
-      );
-      if (!isFinal || answer.state !== "gone" || all.length < 2) return answer;
-      // The first reproducer was made for the timing of a later commit. The last is a whole trial, which aims at none.
-      const second = await this.#reproduce(all.slice(-1), Math.min(MOST_SECOND_RUNS, trials ?? Infinity));
-      if (second.state !== "there") return answer;
-      this.#reproducers = all.toReversed();
-      return second;
+      await this.#prepare(question.commit);
+      const answer = (this.#isSure && (await this.#askBriefly(question))) || (await this.#askFully(question));
+      if (answer.state === "there")
+        this.#isSure = (this.#isSure ?? isSure(this.#reproducers[0])) && answer.runs < STEERING_RUNS;
+      return answer;
     } catch (error) {
       if (!(error instanceof Untestable)) throw error;
       return { state: "unknown", runs: 0, counted: 0, needed: 0, why: error.message };
     }
+  }
+
+  /** With the sure script alone. Resolves to undefined if that decides nothing. */
+  async #askBriefly({ isFinal }: Question): Promise<Answer | undefined> {
+    const script = rarer(this.#reproducers[0] as StoredReproducer, isFinal ? SURE_RARITY : 1);
+    const { trials } = this.#setup;
+    const answer = await this.#reproduce(
+      [script],
+      isFinal ? trials : Math.min(STEERING_RUNS, trials ?? Infinity),
+    );
+    if (answer.state !== "unknown") return answer;
+    // The first run may be that of the shrunk plan, which does not count.
+    return !isFinal && answer.counted >= STEERING_RUNS - 1
+      ? { ...answer, state: "gone", needed: answer.counted, why: undefined }
+      : undefined;
+  }
+
+  async #askFully({ rarity, isFinal }: Question): Promise<Answer> {
+    const { trials } = this.#setup;
+    const all = this.#reproducers;
+    const answer = await this.#reproduce(
+      all.map((each) => rarer(each, rarity)),
+      trials,
+    );
+    if (!isFinal || answer.state !== "gone" || all.length < 2) return answer;
+    // The first reproducer was made for the timing of a later commit. The last is a whole trial, which aims at none.
+    const second = await this.#reproduce(all.slice(-1), Math.min(MOST_SECOND_RUNS, trials ?? Infinity));
+    if (second.state !== "there") return answer;
+    [this.#reproducers, this.#isSure] = [all.toReversed(), false];
+    return second;
   }
 
   /** Whether the checkout is one of Faultline's own source. */
@@ -99,9 +133,15 @@ export class Tester {
   async #prepare(commit: string): Promise<void> {
     if (this.#ready === commit) return;
     this.#ready = undefined;
-    const { folder, code, build } = this.#setup;
+    const { folder, code, build, ownFiles, warn } = this.#setup;
     await checkOut(this.#repository, commit, this.#top, this.#scratch);
     if (!existsSync(this.#cwd)) throw new Untestable(`it has no folder ${folder}`);
+    const warnings = [
+      ...redirectPaths(this.#repository, commit, this.#top, ownFiles),
+      ...copyVariables(this.#repository, commit, this.#top, folder),
+    ];
+    for (const warning of warnings)
+      if (!this.#warnings.has(warning) && this.#warnings.add(warning)) warn(warning);
     await this.#packages.provide(this.#scratch);
     const run = (line: string, cwd: string): Promise<void> =>
       this.#scratch.run("it does not build", line, cwd);
@@ -151,4 +191,10 @@ export class Tester {
       );
     return { state, ...rest, ...(explored !== undefined && { explored }) };
   }
+}
+
+/** Whether it is a script by roles that failed with every seed and timing that was tried. */
+function isSure(reproducer: StoredReproducer | undefined): boolean {
+  const { plan = {}, failed = 0, runs = 0 } = reproducer ?? {};
+  return playOf(plan).kind === "steps" && failed === runs && runs >= STEERING_RUNS;
 }

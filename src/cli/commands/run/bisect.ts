@@ -12,6 +12,7 @@ import { namesCommit } from "../../../findings/bisection.ts";
 import { locate } from "../../../findings/located.ts";
 import { evidenceInWords } from "../../../findings/words.ts";
 import { bestEffort } from "../../../run/best-effort.ts";
+import { quote } from "../../../run/repeat-line.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { shortHash } from "../../../store/commit.ts";
 import { abortOnSignal } from "../../interrupt.ts";
@@ -94,7 +95,7 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
     .finally(deaf);
   if (signal.aborted) {
     stderr.write(
-      `interrupted after ${counted(steps.length, "test")}; --good and --bad start a narrower search\n`,
+      `interrupted after ${counted(steps.length, "test")}; go on with: ${continuation(steps, repository)}\n`,
     );
     return signal.reason;
   }
@@ -115,10 +116,28 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
   return state === "commit" ? 0 : 2;
 }
 
+/** This command line, between the commits that the steps have reached. */
+function continuation(steps: readonly Step[], repository: Repository): string {
+  const bad = steps.findLast(({ state }) => state === "there")?.commit;
+  const good = steps.findLast(
+    ({ state, commit }) => state === "gone" && bad && commit !== bad && repository.isAncestor(commit, bad),
+  )?.commit;
+  const words = process.argv.slice(2);
+  const without = (flag: string, all: readonly string[]): string[] =>
+    all.filter((word, i) => word.split("=")[0] !== flag && all[i - 1] !== flag);
+  // An earlier --good may have proved to have the bug.
+  const hasMoved = steps.filter(({ state }) => state === "there").length > 1;
+  const kept = bad ? without("--bad", good || hasMoved ? without("--good", words) : words) : words;
+  const bounds = [...(good ? ["--good", shortHash(good)] : []), ...(bad ? ["--bad", shortHash(bad)] : [])];
+  return ["npx", "faultline", ...kept, ...bounds].map(quote).join(" ");
+}
+
 function stepLines(step: Step, repository: Repository): Text[] {
   const { commit, state, isFinal } = step;
   const line = ["  ", shortHash(commit), " ", STATES[state], " ", repository.subjectOf(commit)];
-  return [[line, span("muted", `  (${isFinal ? "confirming: " : ""}${answerInWords(step)})`)]];
+  return [
+    [line, span("muted", `  (${isFinal && state === "gone" ? "confirming: " : ""}${answerInWords(step)})`)],
+  ];
 }
 
 function answerInWords(step: Step): string {
@@ -156,12 +175,19 @@ function resultLines({ bisection, bounds }: Bisected, repository: Repository): T
 }
 
 function absenceLines(steps: readonly Step[], { isDirty }: Repository): Text[] {
+  const gone = steps.filter(({ state }) => state === "gone").map(({ commit }) => shortHash(commit));
+  const skipped = steps.filter(({ state }) => state === "unknown");
+  const fails = (start: string): boolean => skipped.some(({ why }) => why?.startsWith(start));
+  const advice = fails("its packages")
+    ? "make that command work in a fresh clone, and commit the lock file"
+    : fails("it does not")
+      ? "a checkout has only tracked files, their packages and .env; name a command that makes the rest with --build"
+      : "name another commit that has it with --bad";
   return [
-    `does not show at ${steps.map(({ commit }) => shortHash(commit)).join(" or ")}`,
+    gone.length > 0 ? `does not show at ${gone.join(" or ")}` : "was not bisected: no commit could be tested",
+    ...skipped.map((step) => `at ${shortHash(step.commit)}, ${answerInWords(step)}`),
     ...(isDirty ? ["only commits are tested, and your working tree has uncommitted changes"] : []),
-    steps.some(({ state }) => state === "gone")
-      ? "name a commit that has it with --bad"
-      : "a checkout has only tracked files and their packages; name a command that makes the rest with --build",
+    advice,
   ];
 }
 
