@@ -1,4 +1,6 @@
-/** A node of a cluster that somebody else runs, as its clients see it (docs/guides/attached.md). */
+/** How clients reach a node: of a cluster that somebody else runs (docs/guides/attached.md), or of a service with TLS. */
+import type { ServiceTls } from "./services.ts";
+import type { ServiceContext } from "./system.ts";
 
 /** A node of an attached cluster, as its clients see it. */
 export interface Endpoint {
@@ -40,4 +42,36 @@ export function httpOptionsOf(endpoint: Endpoint | undefined, headers: Endpoint[
   const { tls, authority, user, password } = endpoint;
   const auth = user !== undefined && { auth: `${user}:${password ?? ""}` };
   return { ...tls, ...auth, headers: { host: authority, ...endpoint.headers, ...headers } };
+}
+
+type TlsTarget = Partial<Pick<ServiceContext, "endpoint" | "service" | "services">>;
+
+/** The options for the first port of the context's node; undefined if that takes plain text. */
+export function tlsOf({ endpoint, service = "", services }: TlsTarget): EndpointTls | undefined {
+  if (endpoint !== undefined) return endpoint.tls;
+  const own = services?.[service];
+  return own?.tls === undefined || own.url.startsWith("http://") ? undefined : tlsOptionsOf(own.tls);
+}
+
+/** The options for a host of any service; undefined unless that declares `tls`. */
+export function tlsAt({ services = {} }: TlsTarget, host: string): EndpointTls | undefined {
+  const tls = Object.values(services).find(({ nodes }) => nodes.some(({ address }) => address === host))?.tls;
+  return tls && tlsOptionsOf(tls);
+}
+
+/** The same declaration gives the same object, under which clients keep what they make of it. */
+const known = new WeakMap<ServiceTls, EndpointTls>();
+
+/** No name is checked: the backend chooses the addresses of nodes, so a user's certificate cannot have them. */
+export function tlsOptionsOf(tls: ServiceTls): EndpointTls {
+  const { ca, cert, key, servername } = tls;
+  const options = known.get(tls) ?? {
+    ...(ca && { ca }),
+    ...(cert && { cert, key }),
+    ...(servername && { servername }),
+    rejectUnauthorized: ca !== "",
+    checkServerIdentity: () => undefined,
+  };
+  known.set(tls, options);
+  return options;
 }

@@ -34,7 +34,7 @@ export interface ServiceAddress {
   readonly address: string;
   /** The first of the service's `ports`; 0 if it has none. */
   readonly port: number;
-  /** What a driver connects to, such as `postgres://…`; by default `http://ADDRESS:PORT`. */
+  /** What a driver connects to, such as `postgres://…`; by default `http://ADDRESS:PORT`, or `https://…` with `tls`. */
   readonly url: string;
   /** The URL of each node. */
   readonly urls: readonly string[];
@@ -50,11 +50,16 @@ export interface ServiceAddress {
   readonly tls?: ServiceTls | undefined;
 }
 
-/** The certificate of an authority, and a certificate of it with its key. All are texts in PEM. */
+/** What a client needs for a service that speaks TLS. The first three are texts in PEM, or empty. */
 export interface ServiceTls {
+  /** The authority of the server's certificate. Without one, Faultline's clients accept any certificate. */
   readonly ca: string;
+  /** The client's certificate. */
   readonly cert: string;
+  /** The private key of `cert`. */
   readonly key: string;
+  /** The name that clients ask for (SNI). */
+  readonly servername?: string | undefined;
 }
 
 export type ServiceAddresses<Name extends string = string> = { readonly [name in Name]: ServiceAddress };

@@ -24,6 +24,7 @@ export type {
   ServiceNodeContext,
   Versions,
 } from "../cluster/services/program.ts";
+export { testCertificate } from "../cluster/services/tls/certificates.ts";
 export { quoted as shellLine } from "../cluster/shell.ts";
 export { simulatedBackend } from "../cluster/simulator/backend.ts";
 export type {
@@ -122,7 +123,7 @@ export { wait } from "../core/runtime/wait.ts";
 export type { Checked, Omission, Omissions, Scope } from "../core/scope.ts";
 export type { FunctionForm, Functions } from "../core/script/functions.ts";
 export type { ShrinkingHints, SwarmDraw, SwarmHints } from "../core/search/hints.ts";
-export { nodeNames, type ServiceAddress, type ServiceNodes } from "../core/services.ts";
+export { nodeNames, type ServiceAddress, type ServiceNodes, type ServiceTls } from "../core/services.ts";
 export type { Failure } from "../core/shrink/failure.ts";
 export { type ShrinkOptions, type Shrunk, shrink } from "../core/shrink/shrink.ts";
 export type { Bug, ClientContext, ServiceContext, SystemBase } from "../core/system.ts";

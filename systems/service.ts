@@ -36,6 +36,7 @@ const SHARED = [
   "lockstep",
   "hasPeers",
   "ports",
+  "tls",
   "logs",
   "admin",
   "versions",

@@ -27,10 +27,13 @@ export interface ServiceSettings<Options = unknown> {
   readonly ready?: string | { probe(context: ServiceContext<Options>): Promise<unknown> }["probe"];
   /** The port that drivers take by default. It replaces the first of `ports` wherever a node can have it. */
   readonly usualPort?: number;
-  /** Returns the URL that a driver connects to; `http://ADDRESS:PORT` by default. */
+  /** Returns the URL that a driver connects to; `http://ADDRESS:PORT` by default, or `https://…` with `tls`. */
   url?(node: { readonly address: string; readonly port: number; readonly options: Options }): string;
-  /** Returns what a client needs, if the service speaks TLS with these options. */
-  tls?(options: Options): ServiceTls | undefined;
+  /**
+   * Returns what a client needs, if the first port speaks TLS with these options. `http`, `ready` and the built-in clients
+   * then use it. `{}` is enough for a server that asks for no certificate.
+   */
+  tls?(options: Options): Partial<ServiceTls> | undefined;
   /**
    * Abilities that the service lacks, each with a reason. Faults that need one skip the service: `{ disks: "it is a
    * managed service" }`.
@@ -56,7 +59,9 @@ export interface ServiceBase<Options = unknown>
   readonly ports?: readonly number[];
 }
 
-export interface SystemOfServices<Options = unknown> extends SystemBase<Options> {
+export interface SystemOfServices<Options = unknown>
+  extends SystemBase<Options>,
+    Pick<ServiceSettings<Options>, "tls"> {
   /** The system's services, by name. A system without them is one service, whose nodes are n1, n2, … */
   readonly services?: { readonly [name: string]: ServiceBase };
   /**

@@ -1,24 +1,28 @@
 /** Readiness probes that need no driver. In the simulator, their sockets are simulated. */
+
 import { get } from "node:http";
 import { get as getSecurely } from "node:https";
 import { connect } from "node:net";
-import { httpOptionsOf } from "../../core/endpoint.ts";
+import { httpOptionsOf, tlsOf } from "../../core/endpoint.ts";
 import type { ServiceContext } from "../../core/system.ts";
 
 export type Probe = (context: ServiceContext) => Promise<void>;
 
 /** Resolves if a GET of `path` has a status of 2xx. */
 export function respondsAt(path: string): Probe {
-  return ({ address: host, port, timeoutMs: timeout, endpoint }) =>
+  return (context) =>
     new Promise((resolve, reject) => {
+      const { address: host, port, timeoutMs: timeout, endpoint } = context;
+      const tls = tlsOf(context);
       const options = {
         host,
         port,
         path: (endpoint?.path ?? "") + path,
         timeout,
+        ...tls,
         ...httpOptionsOf(endpoint),
       };
-      const request = (endpoint?.tls ? getSecurely : get)({ ...options, agent: false }, (response) => {
+      const request = (tls ? getSecurely : get)({ ...options, agent: false }, (response) => {
         const { statusCode = 0, headers } = response;
         const isReady = statusCode >= 200 && statusCode < 300;
         const settle = (body?: Buffer): void => {

@@ -14,6 +14,7 @@ import { dependenciesOf, programText, sampleProgram, whollyKnown } from "./depen
 import { type Layout, layoutOf } from "./layout.ts";
 import { isPortFree } from "./ports.ts";
 import { respondsAt } from "./probes.ts";
+import { declaredTls } from "./tls/declaration.ts";
 
 export interface Service<System = SystemOfServices> extends ServiceNodes {
   /** For messages: "service api", or "system etcd" if it is the only one. */
@@ -107,15 +108,15 @@ export function addressesOf(
         ...(published && { published }),
       };
     });
+    const tls = declaredTls(service);
     const urls = nodes.map(({ address }, i) => {
       const port = ports[i] as number;
       return (
         definition.url?.({ address, port, options: optionsOf(definition, plan) }) ??
-        `http://${address}:${port}`
+        `${tls ? "https" : "http"}://${address}:${port}`
       );
     });
     const [port = 0] = ports;
-    const tls = definition.tls?.(optionsOf(definition, plan));
     return [name, { address: nodes[0]?.address, port, url: urls[0], urls, nodes, ...(tls && { tls }) }];
   });
   return Object.fromEntries(entries);

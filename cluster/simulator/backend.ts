@@ -1,4 +1,5 @@
 /** The simulated backend: one process, virtual time, nothing to install. */
+
 import type { Backend } from "../../core/backend.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { Place } from "../../core/place.ts";
@@ -6,11 +7,12 @@ import { type Plan, reseedsOf } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { type Service, servicesOf } from "../services/services.ts";
+import { startFor } from "../services/tls/declaration.ts";
 import type { SimulatedSystem } from "./definition.ts";
 import type { WorldWatching } from "./divergence.ts";
 import { Machines } from "./machines.ts";
 import { SimulatedStage } from "./stage.ts";
-import { World } from "./world/world.ts";
+import { WALL_EPOCH, World } from "./world/world.ts";
 
 const NAME = "simulated";
 const SUMMARY = "one process in virtual time, deterministic: the same plan gives the same bytes";
@@ -60,12 +62,12 @@ export function simulatedPlace<Api>(
     summary: SUMMARY,
     systems: [system.name],
     abilities(plan) {
-      const { can } = stageOf(worldOf(plan, system), plan, { messages: false }).cluster;
+      const { can } = stageOf(worldOf(plan, system, services(plan)), plan, { messages: false }).cluster;
       return new Set((Object.keys(can) as Ability[]).filter((ability) => can[ability] !== undefined));
     },
     lacks: (ability) => SOURCES[ability] && `the system has to ${SOURCES[ability]}`,
     async boot(plan, watching: WorldWatching, needs) {
-      const world = worldOf(plan, system);
+      const world = worldOf(plan, system, services(plan));
       watching.world?.(world);
       for (const { at, seed } of reseedsOf(plan)) world.reseedAt(Math.round(at * SECOND), seed);
       const stage = stageOf(world, plan, watching, needs);
@@ -80,11 +82,16 @@ export function simulatedPlace<Api>(
  * hundreds per second. A node that catches up over half a millisecond of reordered datagrams takes 200,000 in one
  * second, but not for long.
  */
-function worldOf(plan: Plan, { simulation }: SimulatedSystem): World {
+function worldOf(plan: Plan, { simulation }: SimulatedSystem, services: readonly Service[]): World {
   const usual = plan.rate > 0 ? 20_000 + 100 * plan.rate : 10_000_000;
   return new World(plan.bootSeed ?? plan.seed, {
     eventsPerSecond: simulation?.eventsPerSecond?.(plan) ?? usual,
     burst: 1_000_000,
-    ...(plan.simulatedClock?.start && { epoch: Date.parse(plan.simulatedClock.start) * MILLISECOND }),
+    epoch: startOf(plan, services) * MILLISECOND,
   });
+}
+
+/** The date at which a run begins, in milliseconds. */
+export function startOf({ simulatedClock: clock }: Plan, services: readonly Service[]): number {
+  return clock?.start ? Date.parse(clock.start) : startFor(services, WALL_EPOCH / MILLISECOND);
 }

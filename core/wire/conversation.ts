@@ -52,12 +52,19 @@ const OPENINGS = {
   http1: [/^[A-Z-]+ \S+ HTTP\/1\.[01]\r/, /^[A-Z-]{1,20}( [/*h]\S*( [HTP/.01]*)?| )?$/],
   resp: [/^\*\d+\r\n\$/, /^\*\d*\r?\n?$/],
   postgres: [/^\0\0..(\0\cC\0.|\cD\xd2\cV[./0])/s, /^\0(\0.{0,5})?$/s],
-  tls: [/^\cV\cC.{3}\{/s, /^\cV(\cC.{0,3})?$/s],
+  tls: [/^\cV\cC.{3}[{\cA]/s, /^\cV(\cC.{0,3})?$/s],
 } as const;
 /** An HTTP/2 server sends its settings without waiting for the client. */
 const SETTINGS = /^\0(\0(.(\cD.*)?)?)?$/s;
 /** MySQL's server speaks first: a packet with the protocol's version, 10, and its own. Then the same, incomplete. */
 const GREETING = [/^.\0\0\0\n\d/s, /^.(\0{0,3}|\0{3}\n)$/s] as const;
+
+/** Whether these bytes begin the server's part of a real TLS handshake. Nothing after that can be decoded. */
+export function isRealServerHello(bytes: Uint8Array): boolean {
+  return (
+    bytes[0] === TLS_DATA - 1 && bytes[1] === 3 && bytes[TLS_HEADER] === 2 && bytes[TLS_HEADER + 4] === 3
+  );
+}
 
 export class Conversation<Tag> {
   readonly #listener: Listener<Tag>;
@@ -177,10 +184,14 @@ export class Conversation<Tag> {
     return mayBegin && (answer === "" || SETTINGS.test(answer)) ? undefined : "none";
   }
 
-  /** The simulator's TLS has real records around plain text. */
+  /** The simulator's TLS has real records around plain text. A Linux client's hello is real, whoever responds. */
   #unwrap(side: Side, bytes: Buffer): number {
     const end = bytes.length < TLS_HEADER ? Infinity : TLS_HEADER + bytes.readUInt16BE(3);
     if (bytes.length < end) return 0;
+    if (side === "server" && isRealServerHello(bytes)) {
+      this.#wasUnderstood = false;
+      throw new Error("encrypted");
+    }
     this.#inner ??= new Conversation(this.#listener);
     if (bytes[0] === TLS_DATA)
       this.#inner.push(side, bytes.subarray(TLS_HEADER, end), this.#tags[side] as Tag);

@@ -32,6 +32,7 @@ const Image = some({
 const SHARED: Rules<SystemDefinition | ServiceDefinition> = {
   program: [Callback, '() => ({ command: ["node", "api.js"] })'],
   ports: [z.array(z.int().min(0).max(65_535)), "[8080]"],
+  tls: [Callback, "() => ({ ca, cert, key }), or () => ({})"],
   image: [z.union([z.string(), Callback, Image]), '"redis:7", or { build: ".", entrypoint: ["serve"] }'],
   compose: [
     z.union([

@@ -1,4 +1,5 @@
 /** How the nodes of a YAML system run: the fields of each of its services, or of the system if it has none. */
+import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { z } from "zod";
 import { withPaths } from "../../cluster/services/node-paths.ts";
@@ -22,6 +23,10 @@ const Pattern = z.string().transform((source, context) => {
   }
 });
 
+const TlsFiles = z
+  .strictObject({ ca: z.string(), cert: z.string(), key: z.string(), servername: z.string() })
+  .partial();
+
 export const NodeFields = z.strictObject({
   program: Fields.optional().describe("how a node is started"),
   image: z.unknown().optional().describe("the nodes' image: a name, or how to build one"),
@@ -29,6 +34,10 @@ export const NodeFields = z.strictObject({
     .array(int(1, 65_535))
     .optional()
     .describe("TCP ports of a node; it is up when the first accepts connections"),
+  tls: z
+    .union([z.boolean(), TlsFiles], "expected true, or ca, cert, key and servername")
+    .optional()
+    .describe("the first port speaks TLS: `true`, or the PEM files `ca`, `cert` and `key` of its clients"),
   logs: z
     .strictObject({
       fatal: Pattern.optional(),
@@ -97,13 +106,27 @@ function beside(here: string, value: unknown): unknown {
 
 /** `fields` with functions in place of templates. `prefix` comes before a field's name in an error. */
 export function nodeSettings(fields: z.output<typeof NodeFields>, prefix: string, here: string): object {
-  const { program, image, failoverMs, ...plain } = fields;
+  const { program, image, failoverMs, tls, ...plain } = fields;
   return {
     ...plain,
+    ...(tls && { tls: () => readTls(tls === true ? {} : tls, prefix, here) }),
     ...(failoverMs !== undefined && { failoverMs: () => failoverMs }),
     ...(program !== undefined && { program: programOf(program, `${prefix}program`, here) }),
     ...yamlContainers({ image }, prefix, here),
   };
+}
+
+function readTls({ servername, ...files }: z.output<typeof TlsFiles>, prefix: string, here: string): object {
+  const texts = Object.entries(files).map(([field, file = ""]) => {
+    try {
+      return [field, readFileSync(resolve(here, file), "utf8")];
+    } catch (error) {
+      throw new UsageError(
+        `${prefix}tls.${field} cannot be read (${Object(error).code}); give the path of a PEM file`,
+      );
+    }
+  });
+  return { servername, ...Object.fromEntries(texts) };
 }
 
 /** The backend validates the fields of the returned program. */

@@ -78,6 +78,8 @@ describe("a system in YAML", () => {
   });
 
   it.each([
+    [{ tls: "{ ca: absent.pem }" }, /tls.ca cannot be read \(ENOENT\)/],
+    [{ tls: "{ cacert: ca.pem }" }, /tls/],
     [{ port: "[1]" }, /system.yaml: there is no "port".*ports/],
     [{ program: "{ command: ['{{ adress }}'] }" }, /program.command.0: there is no variable adress.*address/],
     [{ program: "{ command: [{{ address }}] }" }, /program.command.0: .* needs quotes/],

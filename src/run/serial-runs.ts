@@ -1,15 +1,15 @@
 /** Makes the serial runs that a case is compared with. They follow from its plan, so a replay has the same verdict. */
 import type { Conditions } from "../../checkers/serial/repetitions.ts";
 import { checkAgainstSerialRuns, SERIAL } from "../../checkers/serial/serial-runs.ts";
-import { WALL_EPOCH } from "../../cluster/simulator/world/world.ts";
+import { type Service, servicesOf } from "../../cluster/services/services.ts";
+import { startOf } from "../../cluster/simulator/backend.ts";
 import { type Case, type Course, faultsOf } from "../../core/case.ts";
 import type { Plan } from "../../core/plan.ts";
 import { run, type Test } from "../../core/runner/run.ts";
-import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { skipSequences } from "../../systems/sql/sequences.ts";
-import { isDeterministic, type Registry } from "../registry.ts";
+import { isDeterministic, type Registry, systemOf } from "../registry.ts";
 
 /**
  * Many cases share their serial runs. A project that is loaded anew may have other code, and starts without any. A string
@@ -33,6 +33,7 @@ export function withSerialRuns(
   if (!given.compare) return { ...test, skip };
   const courses = known.get(registry) ?? new Map<string, Course | string>();
   known.set(registry, courses);
+  const services = servicesOf(systemOf(plan, registry), plan);
   const courseOf = async (serial: Plan, skipped: number, signal?: AbortSignal): Promise<Course> => {
     const key = JSON.stringify([serial, skipped]);
     let found = courses.get(key);
@@ -56,7 +57,7 @@ export function withSerialRuns(
         intended: workload.exploring?.().intended ?? {},
         isKnown,
         run: (serial, conditions = {}) =>
-          courseOf(planUnder(plan, serial, conditions), conditions.skipped ?? 0, signal),
+          courseOf(planUnder(plan, services, serial, conditions), conditions.skipped ?? 0, signal),
       }).catch((error: unknown) => {
         if (!(error instanceof Unfinished)) throw error;
         return { checker: SERIAL, validity: "unknown", reason: error.message, checked: 0, anomalies: [] };
@@ -65,9 +66,14 @@ export function withSerialRuns(
 }
 
 /** The plan with another case, and with another seed, clock or latency. */
-function planUnder(plan: Plan, given: Case, { reseed = 0, laterMs, slowerMs = 0 }: Conditions): Plan {
+function planUnder(
+  plan: Plan,
+  services: readonly Service[],
+  given: Case,
+  { reseed = 0, laterMs, slowerMs = 0 }: Conditions,
+): Plan {
   const { seed, network, simulatedClock: clock } = plan;
-  const began = clock?.start === undefined ? WALL_EPOCH / MILLISECOND : Date.parse(clock.start);
+  const began = startOf(plan, services);
   return {
     ...plan,
     seed: seed + reseed,

@@ -15,6 +15,7 @@ testCases(open, {
   "restored-with-tls": {
     args: "run -s 1 --system flags --set fixed=true --set linuxPrograms=store,api --faults restore -d 2s --fault-interval 4s",
     code: 0,
+    prints: ["single calls from api to store (encrypted between two Linux programs)"],
   },
   migrations: { args: "run -s 1 --system migrated", code: 0 },
 });

@@ -1,11 +1,11 @@
-/** How `etcd()` admits its callers: by TLS, and as users. */
+/** How etcd admits its callers: by TLS, and as users. */
 import type { NodeContext, Program } from "../../cluster/services/program.ts";
+import { testCertificate } from "../../cluster/services/tls/certificates.ts";
 import { hostNames, type ServiceTls } from "../../core/services.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { connected } from "./admin.ts";
-import { issue } from "./certificates.ts";
 import { ROOT } from "./client/client.ts";
-import { CLIENT_PORT, hasUsers, rootPassword, TESTER_PORT } from "./members.ts";
+import { CLIENT_PORT, ETCDCTL_PORT, hasUsers, rootPassword } from "./members.ts";
 import type { EtcdServiceOptions } from "./options.ts";
 import { Permission_Type } from "./protocol/generated/auth.ts";
 import { AuthService } from "./protocol/generated/rpc.ts";
@@ -18,7 +18,7 @@ export function urlOf(address: string, { tls }: EtcdServiceOptions): string {
 
 /** etcd takes the common name of a certificate for the user of a request that has no token. */
 export function clientTls({ tls, users = {} }: EtcdServiceOptions): ServiceTls | undefined {
-  return tls ? issue(Object.keys(users)[0] ?? "client") : undefined;
+  return tls ? testCertificate(Object.keys(users)[0] ?? "client") : undefined;
 }
 
 /** With TLS, the node's directory also holds the certificates. */
@@ -32,11 +32,11 @@ export function withTls(program: (node: Node) => Program): (node: Node) => Progr
     const { name, address, listen, directory, options } = node;
     const plain = program({ ...node, directory: dataDirectoryOf(node) });
     if (!options.tls) return plain;
-    const { ca, cert, key } = issue(name, [
+    const { ca, cert, key } = testCertificate(name, [
       ...new Set([address, listen, ...hostNames(name), "localhost", "127.0.0.1"]),
     ]);
     const urls = new Map([
-      ["--listen-client-urls", `${urlOf(listen, options)},http://${listen}:${TESTER_PORT}`],
+      ["--listen-client-urls", `${urlOf(listen, options)},http://${listen}:${ETCDCTL_PORT}`],
       ["--advertise-client-urls", urlOf(address, options)],
     ]);
     const words = plain.command ?? [];
@@ -45,7 +45,9 @@ export function withTls(program: (node: Node) => Program): (node: Node) => Progr
       command: [
         ...words.map((word, i) => urls.get(String(words[i - 1])) ?? word),
         ...[`--cert-file=${directory}/server.pem`, `--key-file=${directory}/server.key`],
-        ...(options.tls === "mutual" ? [`--trusted-ca-file=${directory}/ca.pem`, "--client-cert-auth"] : []),
+        ...(options.tls === "mutual" ? [`--trusted-ca-file=${directory}/ca.pem`] : []),
+        // This makes a certificate's name a user. The workloads of etcd itself also send requests as nobody.
+        ...(options.tls === "mutual" && node.plan.services !== undefined ? ["--client-cert-auth"] : []),
       ],
       files: { "ca.pem": ca, "server.pem": cert, "server.key": key },
       createDirectory: true,

@@ -5,7 +5,7 @@ import type { ClientContext } from "../../core/system.ts";
 import type { EtcdClient } from "./client/client.ts";
 import { isAlarm } from "./errors.ts";
 import { listKeys } from "./keys.ts";
-import { clientAt, connect, peerUrl } from "./members.ts";
+import { connect, peerUrl } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
 import { ClusterService, MaintenanceService } from "./protocol/generated/rpc.ts";
 
@@ -16,11 +16,8 @@ const TENANT_KEY = "faultline-tenant";
 export function connected<Arguments extends readonly unknown[], T>(
   operation: (client: EtcdClient, ...rest: Arguments) => Promise<T>,
 ): (context: ClientContext, ...rest: Arguments) => Promise<T> {
-  return async ({ address, endpoint, timeout, options, network }, ...rest) => {
-    const client =
-      endpoint === undefined
-        ? connect(address, timeout, Object(options), network !== undefined)
-        : clientAt(endpoint, timeout);
+  return async (context, ...rest) => {
+    const client = connect(context);
     try {
       return await operation(client, ...rest);
     } finally {

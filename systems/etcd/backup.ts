@@ -6,7 +6,7 @@ import type { BackupCommands } from "../../cluster/services/program.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { dataDirectoryOf } from "./access.ts";
 import { isAtLeast } from "./flags.ts";
-import { founderFlags, rootFlags, testerAddress } from "./members.ts";
+import { etcdctlAddress, founderFlags, rootFlags } from "./members.ts";
 import type { EtcdOptions, EtcdServiceOptions } from "./options.ts";
 import { expectedVersion } from "./versions.ts";
 
@@ -15,7 +15,7 @@ const ONLY_ETCDUTL = "3.6.0";
 
 export const backup: BackupCommands<EtcdServiceOptions> = {
   save: ({ address, plan, options }, file) => [
-    ...[saver(options), "--endpoints", `http://${testerAddress(address, options)}`],
+    ...[saver(options), "--endpoints", `http://${etcdctlAddress(address, options)}`],
     ...["snapshot", "save", ...rootFlags(plan, options), file],
   ],
   restore: (node, file) => [

@@ -2,7 +2,9 @@
 
 import type { MemberSpec } from "../../cluster/real/system.ts";
 import type { RealSystem } from "../../cluster/services/program.ts";
+import { testCertificate } from "../../cluster/services/tls/certificates.ts";
 import type { Endpoint } from "../../core/endpoint.ts";
+import { tlsOf, tlsOptionsOf } from "../../core/endpoint.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
@@ -16,8 +18,8 @@ import type { EtcdOptions, EtcdServiceOptions } from "./options.ts";
 export const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 export const PORTS = [CLIENT_PORT, PEER_PORT];
-/** Where a member that speaks TLS also serves the tester, in plain text: simulated clients have no real TLS. */
-export const TESTER_PORT = 2378;
+/** Where a member that speaks TLS also takes plain text, for the `etcdctl` of backups and visits, which has no files. */
+export const ETCDCTL_PORT = 2378;
 
 /** The password of every user, once a workload has enabled authentication. */
 const PASSWORD = "faultline";
@@ -27,8 +29,8 @@ type Access = Pick<EtcdServiceOptions, "users" | "tls">;
 
 export const hasUsers = ({ users = {} }: Access): boolean => Object.keys(users).length > 0;
 export const rootPassword = ({ users }: Access): string => users?.[ROOT]?.password ?? PASSWORD;
-export const testerAddress = (address: string, { tls }: Access): string =>
-  `${address}:${tls ? TESTER_PORT : CLIENT_PORT}`;
+export const etcdctlAddress = (address: string, { tls }: Access): string =>
+  `${address}:${tls ? ETCDCTL_PORT : CLIENT_PORT}`;
 
 /** The flags with which a command logs in as root, if the options or the workload enable authentication. */
 export function rootFlags({ workload, services }: Plan, access: Access = {}): string[] {
@@ -36,14 +38,14 @@ export function rootFlags({ workload, services }: Plan, access: Access = {}): st
   return isEnabled ? ["--user", `${ROOT}:${rootPassword(access)}`] : [];
 }
 
-/** With these, `etcdctl` reaches the member as the tester does. */
+/** With these, `etcdctl` reaches the member as root. */
 export const clientDefaults: Required<RealSystem<EtcdOptions & Access>>["clientDefaults"] = ({
   address,
   options,
   plan,
 }) => {
   const [flag, login] = rootFlags(plan, options);
-  const endpoint = `http://${testerAddress(address, options)}`;
+  const endpoint = `http://${etcdctlAddress(address, options)}`;
   return { flags: { etcdctl: { "--endpoints": endpoint, ...(flag && login && { [flag]: login }) } } };
 };
 
@@ -90,16 +92,16 @@ export function memberFlags(member: MemberSpec): string[] {
   ];
 }
 
-export function connect(
-  address: string,
-  timeout: Nanos,
-  access: Access = {},
-  isSimulated = false,
-): EtcdClient {
-  return new EtcdClient(testerAddress(address, access), {
+/** A client for administration. With users, the service's own certificate would name one who may do too little. */
+export function connect(context: ClientContext): EtcdClient {
+  const { address, endpoint, timeout, network } = context;
+  if (endpoint !== undefined) return clientAt(endpoint, timeout);
+  const access: Access = Object(context.options);
+  return new EtcdClient(`${address}:${CLIENT_PORT}`, {
     timeout,
     password: rootPassword(access),
-    isSimulated,
+    tls: access.tls && hasUsers(access) ? tlsOptionsOf(testCertificate(ROOT)) : tlsOf(context),
+    isSimulated: network !== undefined,
   });
 }
 
@@ -117,6 +119,6 @@ export function clientAt(
 export function clientOf(context: ClientContext): EtcdClient {
   const { address, endpoint, timeout, network } = context;
   if (endpoint !== undefined) return clientAt(endpoint, timeout);
-  const options = { timeout, password: PASSWORD, isSimulated: network !== undefined };
+  const options = { timeout, password: PASSWORD, tls: tlsOf(context), isSimulated: network !== undefined };
   return new ReportingClient(`${address}:${CLIENT_PORT}`, options, context);
 }

@@ -24,6 +24,10 @@ export const EtcdOptions = z.strictObject({
     .describe("the remaining TTL of leases is replicated, and from 3.5.2 persisted"),
   authToken: z.enum(["simple", "jwt"]).optional().describe("the kind of tokens"),
   corruptCheckMs: int(1).optional().describe("members compare hashes at startup, and at this interval"),
+  tls: z
+    .union([z.boolean(), z.literal("mutual")])
+    .optional()
+    .describe("whether clients connect by TLS; with `mutual` they need a certificate"),
   flags: z.array(z.string()).default([]).describe("more flags, one word an item"),
 });
 export type EtcdOptions = z.infer<typeof EtcdOptions>;
@@ -47,10 +51,6 @@ export const EtcdServiceOptions = EtcdOptions.extend({
   tokenTtlSeconds: int(1)
     .optional()
     .describe("how long a token lasts; a simple one 300 s after its last use"),
-  tls: z
-    .union([z.boolean(), z.literal("mutual")])
-    .optional()
-    .describe("whether clients connect by TLS; with `mutual` they need a certificate"),
 });
 export type EtcdServiceOptions = z.infer<typeof EtcdServiceOptions>;
 

@@ -2,12 +2,10 @@
 import { defineService, type SharedService, type SystemDefinition } from "../define.ts";
 import { etcdStandIn } from "../raftkv/simulated/stand-in.ts";
 import { type ServiceOptions, serviceOf } from "../service.ts";
-import { clientTls, createUsers, urlOf, withTls } from "./access.ts";
+import { createUsers, urlOf } from "./access.ts";
 import { checkBackup } from "./backup.ts";
-import { PORTS, TESTER_PORT } from "./members.ts";
 import { EtcdServiceOptions } from "./options.ts";
 import { descriptors } from "./protocol/generated/descriptors.ts";
-import { program } from "./real.ts";
 import { etcd as system } from "./system.ts";
 
 /** Users get it through src/compatibility/etcd.ts, which describes it. */
@@ -18,10 +16,7 @@ export function etcd(options: ServiceOptions<EtcdServiceOptions> = {}): SharedSe
     check({ faults }, given) {
       if (faults.includes("restore")) checkBackup(given);
     },
-    program: withTls(program),
-    ports: [...PORTS, TESTER_PORT],
     url: ({ address, options }) => urlOf(address, options),
-    tls: clientTls,
     setup: createUsers,
     simulation: { protobuf: descriptors },
     simulatedAs: etcdStandIn,

@@ -1,10 +1,11 @@
 /** The definition of etcd as a system under test. */
 
 import { defineSystem } from "../define.ts";
-import { clientOf } from "./members.ts";
+import { clientTls, withTls } from "./access.ts";
+import { clientOf, ETCDCTL_PORT, PORTS } from "./members.ts";
 import { EtcdOptions } from "./options.ts";
 import { descriptors } from "./protocol/generated/descriptors.ts";
-import { check, real } from "./real.ts";
+import { check, program, real } from "./real.ts";
 import { swarm } from "./search.ts";
 import { etcdTenancy } from "./tenancy.ts";
 
@@ -14,6 +15,9 @@ export const etcd = defineSystem({
   options: EtcdOptions,
   check,
   ...real,
+  program: withTls(program),
+  ports: [...PORTS, ETCDCTL_PORT],
+  tls: clientTls,
   simulation: { protobuf: descriptors },
   clients: { etcd: clientOf, "etcd-server": clientOf },
   tenancy: etcdTenancy,

@@ -1,4 +1,5 @@
 /** Redis's clients for a system of one's own, which may be a cluster that redirects. */
+import { tlsOf } from "../../core/endpoint.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import type { Connected } from "../connect.ts";
 import type { ProtocolClients } from "../define.ts";
@@ -53,7 +54,7 @@ export function redisClients<Options = unknown>(
       const { address, port, endpoint, timeoutMs } = context;
       const { user, password } = settingsOf(context);
       const login = { ...(user !== undefined && { user }), ...(password !== undefined && { password }) };
-      return new RedisConnection(endpoint ?? { address, port, ...login }, timeoutMs);
+      return new RedisConnection(endpoint ?? { address, port, tls: tlsOf(context), ...login }, timeoutMs);
     },
     clients: {
       register: on(registerOn),

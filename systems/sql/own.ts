@@ -1,5 +1,7 @@
 /** The SQL clients for a system of one's own that speaks a built-in database's protocol. */
+
 import type { Endpoint } from "../../core/endpoint.ts";
+import { tlsOf } from "../../core/endpoint.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import type { Clients } from "../../workloads/clients.ts";
 import type { ProtocolClients } from "../define.ts";
@@ -35,9 +37,17 @@ export function sqlProtocol<Options, Settings extends SqlSettings & SqlOptions>(
     (context: ServiceContext<Options>) => open?.({ ...context, options: settingsOf(context.options) }),
   ]);
   return {
-    connect({ address, port, endpoint, options, timeoutMs }) {
+    connect(context) {
+      const { address, port, endpoint, options, timeoutMs } = context;
       const { user, password, database = "" } = settingsOf(options);
-      const own = { address, port, user, password, path: `/${encodeURIComponent(database)}` };
+      const own = {
+        address,
+        port,
+        user,
+        password,
+        tls: tlsOf(context),
+        path: `/${encodeURIComponent(database)}`,
+      };
       return connect(endpoint ?? (own as Endpoint), timeoutMs);
     },
     clients: Object.fromEntries(clients) as Clients<Options>,

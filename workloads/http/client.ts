@@ -4,7 +4,7 @@
  */
 import { isIPv6 } from "node:net";
 import type { ContextWithGuests } from "../../core/child.ts";
-import { type Endpoint, httpOptionsOf } from "../../core/endpoint.ts";
+import { type Endpoint, httpOptionsOf, tlsAt, tlsOf } from "../../core/endpoint.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ExchangeEvents, OutgoingRequest } from "../../core/wire/transport.ts";
@@ -15,6 +15,7 @@ import { dataOf } from "./graphql.ts";
 import { sendByNode } from "./node-transport.ts";
 import { type Http, HttpError, type HttpOptions, type HttpResponse, merged, resultOf } from "./protocol.ts";
 import { type Peers, redirectOf } from "./redirects.ts";
+import { withSecureContext } from "./tls.ts";
 
 export type HttpTarget = Pick<ClientContext, "address" | "timeout" | "runtime" | "network" | "endpoint"> & {
   readonly port?: number | undefined;
@@ -202,12 +203,18 @@ export class HttpSession {
     const isPath = typeof path === "string" && path.startsWith("/");
     if (isPath && !port)
       throw new UsageError(`http: ${path} has no port; give the system ports, or the request { port }`);
-    const origin = `${endpoint?.tls ? "https" : "http"}://${isIPv6(address) ? `[${address}]` : address}:${port}`;
+    // A service's other ports, such as that of its metrics, often take plain text.
+    const isSecure = (endpoint !== undefined || port === this.#target.port) && tlsOf(this.#target);
+    const origin = `${isSecure ? "https" : "http"}://${isIPv6(address) ? `[${address}]` : address}:${port}`;
     const whole = isPath ? `${origin}${endpoint?.path ?? ""}${path}` : path;
     const url = URL.canParse(whole) ? new URL(whole) : undefined;
-    if (url === undefined || !(url.protocol === "http:" || (endpoint && url.protocol === "https:")))
+    if (url === undefined || !/^https?:$/.test(url.protocol))
       throw new UsageError(
         `http: ${path} is neither a path that starts with / nor a URL that starts with http://`,
+      );
+    if (url.protocol === "https:" && endpoint === undefined && !tlsAt(this.#target, url.hostname))
+      throw new UsageError(
+        `http: ${path} is at no service that declares tls; give its service tls: () => ({})`,
       );
     const standing = isPath && endpoint ? new URL(endpoint.url).searchParams : [];
     const { searchParams } = url;
@@ -273,9 +280,10 @@ export class HttpSession {
           }
         },
       };
+      const tls = url.protocol === "https:" ? tlsAt(this.#target, url.hostname) : undefined;
       const abort =
         (this.#target as Partial<ContextWithGuests>).transport?.(request, events) ??
-        sendByNode(request, { ...httpOptionsOf(endpoint, headers) }, events);
+        sendByNode(request, { ...withSecureContext(tls), ...httpOptionsOf(endpoint, headers) }, events);
       const timers = [
         // Giving up before the operation's own timeout keeps the proof that nothing was sent.
         runtime.timer(Math.round(timeout / 2), () => isConnected || failed(new Error("timed out"))),

@@ -6,7 +6,7 @@ import type { Random } from "../../../core/runtime/random.ts";
 import type { Connection, ConnectionHandlers, NodeRuntime, Protocol } from "../../../core/runtime/runtime.ts";
 import { type Addresses, destinationOf, portsAt, type Route } from "./addresses.ts";
 import { CLIENTS } from "./network.ts";
-import { End, SEGMENT_SIZE } from "./stream.ts";
+import { End, SEGMENT_SIZE, type Translator } from "./stream.ts";
 import {
   type ByteProtocol,
   DEFAULT_KEEP_ALIVE,
@@ -84,6 +84,12 @@ export class StreamSocket {
   end: End | undefined;
   isUnix = false;
   isClosed = false;
+  /** Whether it takes a translator from its peer: a Linux program does not speak the TLS of guests. */
+  translates = false;
+  /** Counted on the wire. */
+  bytesSent = 0;
+  #bytesReceived = 0;
+  #translator: Translator | undefined;
   /** Whether its connection has ended in any other way than by the peer's orderly close. */
   wasReset = false;
   /** Both change when the socket is passed to another process. */
@@ -102,6 +108,10 @@ export class StreamSocket {
 
   constructor(process: Process) {
     this.process = process;
+  }
+
+  get peer(): StreamSocket | undefined {
+    return this.#peer;
   }
 
   get inbox(): readonly (Buffer | "FIN" | Code)[] {
@@ -205,8 +215,13 @@ export class StreamSocket {
       return fits ? bytes.length : this.write(bytes);
     }
     const taken = Math.max(0, Math.min(bytes.length, this.#room()));
-    this.end?.tcp?.wrote(taken);
-    if (taken > 0) this.#send(taken === bytes.length ? bytes : bytes.subarray(0, taken));
+    const part = taken === bytes.length ? bytes : bytes.subarray(0, taken);
+    if (this.#translator === undefined) this.#send(part);
+    else {
+      // The translator keeps incomplete records, and the writer may use its buffer again.
+      this.#translator.written(Buffer.from(part));
+      this.#passOn(this.#translator);
+    }
     return taken;
   }
 
@@ -253,7 +268,9 @@ export class StreamSocket {
   /** TCP keeps no boundaries: writes are joined and split at random. The draws do not depend on the bytes. */
   #send(written: Buffer): void {
     const end = this.end;
-    if (end === undefined || this.isClosed) return;
+    end?.tcp?.wrote(written.length);
+    this.bytesSent += written.length;
+    if (end === undefined || this.isClosed || written.length === 0) return;
     const { traffic } = end.network;
     const bytes = traffic.written(end, written);
     if (bytes.length === 0) return;
@@ -285,10 +302,28 @@ export class StreamSocket {
       message: (segment) => {
         if (this.#peer !== undefined && this.#peer.#last?.segment === segment) this.#peer.#last = undefined;
         if (segment.data === "RST") this.#lose("reset");
+        else if (this.translates && segment.data !== "FIN") this.#translate(segment.data);
         else this.#arrive(segment.data);
       },
       closed: (reason) => this.#lose(reason),
     };
+  }
+
+  #translate(bytes: Buffer): void {
+    const translation = this.end?.translation;
+    const before = Math.max(0, (translation?.from ?? Infinity) - this.#bytesReceived);
+    this.#bytesReceived += bytes.length;
+    if (translation === undefined || before >= bytes.length) return void this.#arrive(bytes);
+    if (before > 0) this.#arrive(bytes.subarray(0, before));
+    this.#translator = translation.by;
+    this.#translator.arrived(bytes.subarray(before));
+    this.#passOn(this.#translator);
+  }
+
+  #passOn(translator: Translator): void {
+    const [output, input] = [translator.takeOutput(), translator.takeInput()];
+    this.#send(output);
+    if (input.length > 0) this.#arrive(input);
   }
 
   #lose(reason: string): void {

@@ -55,12 +55,23 @@ export function openStream<M>(
  */
 type EndState = "fresh" | "opening" | "open" | "closed";
 
+/** Stands between a program and the wire, where the two speak different forms of a protocol. */
+export interface Translator {
+  arrived(bytes: Buffer): void;
+  written(bytes: Buffer): void;
+  /** Removes and returns what the program is to read, and what is to be sent. Either call above may add to both. */
+  takeInput(): Buffer;
+  takeOutput(): Buffer;
+}
+
 export class End implements Connection<unknown> {
   readonly peer: string;
   readonly endpoint: Endpoint;
   readonly port: string;
   /** Only if the connection carries bytes. */
   readonly tcp: TcpState | undefined;
+  /** Set by the peer. If this end's socket `translates`, it does so once more than `from` bytes have arrived. */
+  translation: { readonly by: Translator; readonly from: number } | undefined;
   #protocol: Protocol<unknown>;
   readonly #network: SimulatedNetwork;
   readonly #out: Pipe;

@@ -156,10 +156,10 @@ describe("TLS", () => {
     expect(lines).toEqual(["n1 trusted", `n1 ${outcome}`]);
   });
 
-  it("is refused with a peer that speaks the real protocol", async () => {
+  it("is refused with a guest that passes the real protocol on", async () => {
     const source = `require("net").createServer((socket) => socket.write(Buffer.of(21, 3, 3, 0, 2, 2, 50))).listen(443);
       require("tls").connect(443);`;
-    await expect(play(source)).rejects.toThrow(/uses TLS with a peer that is no Node program/);
+    await expect(play(source)).rejects.toThrow(/uses TLS with a Linux program through a tunnel/);
   });
 });
 

@@ -5,6 +5,7 @@ import { readAssertions } from "../../../core/assertions/antithesis.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { isRealServerHello } from "../../../core/wire/conversation.ts";
 import { parseCommand } from "../../services/command.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
 import { SimulatedDisk } from "../files/disk.ts";
@@ -77,6 +78,8 @@ export class Guests {
     this.#sources = new Sources(plan, new Counters((block) => world.reach(block)));
     simulation.frequent.add(SENT);
     const remarks = new Remarks();
+    const nameOf = (node: string): string =>
+      nodes.includes(node) ? simulation.service(node).name : "the clients";
     this.#surroundings = {
       scheduler: new Scheduler(world, (loop, stack) => this.#endless(loop, stack)),
       addresses: new Addresses(links, nodes, remarks),
@@ -88,11 +91,17 @@ export class Guests {
       callListeners: new Set(),
       ignored: (node, setting) =>
         remarks.omit({
-          what: `${setting} in ${nodes.includes(node) ? simulation.service(node).name : "the clients"}`,
+          what: `${setting} in ${nameOf(node)}`,
           why: "having no effect in the simulator",
           remedy: "--place processes",
         }),
       sent(from, to, bytes) {
+        if (from !== to && isRealServerHello(bytes))
+          remarks.omit({
+            what: `reading or failing single calls from ${nameOf(to)} to ${nameOf(from)}`,
+            why: "encrypted between two Linux programs",
+            remedy: "switch TLS off between them",
+          });
         const detail = () => ({ to, bytes: bytes.length, crc: crc32(bytes) });
         // A driver may send its process id or the name of this machine, which changes nothing else.
         if (from === CLIENTS || to === CLIENTS) world.witness?.(from, SENT, detail());

@@ -134,7 +134,7 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
   });
   const isBuiltIn = builtins.systems.some(({ name }) => name === system.name);
   const hasPrograms = deterministic && !simulatedBackend.runs(system);
-  const timed = hasPrograms ? { ...slowed(plan, chooser, fixed), ...drawClock(chooser, fixed) } : plan;
+  const timed = hasPrograms ? { ...slowed(plan, chooser, fixed), ...drawClock(chooser, space) } : plan;
   return { ...(isBuiltIn ? plan : failingOnErrors(timed, fixed)), [system.name]: { ...drawn, ...given } };
 }
 

@@ -1,7 +1,11 @@
 /** What a hunt of programs draws about time: the date, the time that code takes, and trials that outlast timers and leases. */
+import { servicesOf } from "../../../cluster/services/services.ts";
+import { areCertificatesValid } from "../../../cluster/services/tls/declaration.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { SLOW_FAULTS, WAITS } from "../../../core/search/waits.ts";
+import { parsePlan } from "../../../systems/plan.ts";
 import type { Chooser } from "./draw.ts";
+import type { Space } from "./space.ts";
 
 const SPECIAL_DATE = "special date";
 const DATES = [
@@ -17,8 +21,9 @@ export const LONG_WAITS: readonly number[] = WAITS.filter((wait) => wait > 60);
 /** A slow trial has a few operations after each wait. */
 export const SLOW = { waits: 12, burstSize: 3 };
 
-export function drawClock({ pick }: Chooser, fixed: PlanInput): PlanInput {
-  const start = pick(SPECIAL_DATE, [false, true]) && pick("date", DATES);
+export function drawClock({ pick }: Chooser, { fixed, system }: Space): PlanInput {
+  const date = pick(SPECIAL_DATE, [false, true]) && pick("date", DATES);
+  const start = date && areCertificatesValid(servicesOf(system, parsePlan(fixed)), date) && date;
   const readMs = pick("clock reading", [0, 0, 0.1]);
   const clock = { ...(start && { start }), ...(readMs > 0 && { readMs }), ...fixed.simulatedClock };
   return Object.keys(clock).length > 0 ? { simulatedClock: clock } : {};

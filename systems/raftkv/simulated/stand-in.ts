@@ -6,7 +6,7 @@ import { defineService, type SharedService } from "../../define.ts";
 import { createUsers, withTls } from "../../etcd/access.ts";
 import { admin, defragment, leads, quota, ready } from "../../etcd/admin.ts";
 import { tokenSettings } from "../../etcd/flags.ts";
-import { clientDefaults, hasUsers, memberFlags, PORTS, TESTER_PORT } from "../../etcd/members.ts";
+import { clientDefaults, ETCDCTL_PORT, hasUsers, memberFlags, PORTS } from "../../etcd/members.ts";
 import { EtcdServiceOptions } from "../../etcd/options.ts";
 import { descriptors } from "../../etcd/protocol/generated/descriptors.ts";
 import { real } from "../real.ts";
@@ -34,7 +34,7 @@ export function etcdStandIn(given: Partial<EtcdServiceOptions>): SharedService {
       ],
     })),
     simulation: { protobuf: descriptors },
-    ports: [...PORTS, TESTER_PORT],
+    ports: [...PORTS, ETCDCTL_PORT],
     clientDefaults,
     setup: createUsers,
     ...(given.tls || hasUsers(given) ? { ready, leads } : { ready: "/health", leads: leadsByGateway }),

@@ -1,31 +1,49 @@
 /** Reads a response as it arrives, which `http` cannot: it waits for the whole body. */
+import { get, type IncomingMessage } from "node:http";
+import { get as getSecurely } from "node:https";
+import { text } from "node:stream/consumers";
 import { DefiniteError } from "../../../core/client.ts";
+import { httpOptionsOf, tlsOf } from "../../../core/endpoint.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { ClientError, shortened } from "../../client-errors.ts";
+import { withSecureContext } from "../../http/tls.ts";
 
 const LONGEST_LINE = 1 << 20;
+/** A response that ends with its connection would not show that its last line was cut off. */
+const HEADERS = { accept: "*/*", connection: "keep-alive" };
 
 /** The lines of the response to a GET, without the empty ones. */
 export async function* linesOf(
-  { address, port, endpoint }: ServiceContext,
+  context: ServiceContext,
   path: string,
   signal: AbortSignal,
 ): AsyncGenerator<string> {
   if (!path.startsWith("/"))
     throw new ClientError(`lines got ${shortened(path)}, but needs a path that begins with /`);
-  const origin = `${endpoint?.tls ? "https" : "http"}://${address.includes(":") ? `[${address}]` : address}:${port}`;
-  const response = await fetch(`${origin}${endpoint?.path ?? ""}${path}`, { signal, redirect: "manual" });
-  if (!response.ok)
-    throw new DefiniteError(
-      `GET ${path}: HTTP ${response.status} ${shortened(await response.text())}`.trimEnd(),
-    );
+  const response = await responseTo(context, path, signal);
+  const { statusCode: status = 0 } = response;
+  if (status < 200 || status >= 300)
+    throw new DefiniteError(`GET ${path}: HTTP ${status} ${shortened(await text(response))}`.trimEnd());
   const decoder = new TextDecoder();
   let rest = "";
-  for await (const chunk of response.body ?? []) {
+  for await (const chunk of response) {
     const lines = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n/);
     rest = lines.pop() as string;
     if (rest.length > LONGEST_LINE) throw new ClientError(`GET ${path} sent a line of over 1 MiB`);
     yield* lines.filter((line) => line !== "");
   }
   if (rest !== "") yield rest;
+}
+
+function responseTo(context: ServiceContext, path: string, signal: AbortSignal): Promise<IncomingMessage> {
+  const { address, port, endpoint } = context;
+  const tls = withSecureContext(tlsOf(context));
+  const origin = `${tls ? "https" : "http"}://${address.includes(":") ? `[${address}]` : address}:${port}`;
+  const options = { ...tls, ...httpOptionsOf(endpoint, HEADERS), agent: false, signal };
+  return new Promise((resolve, reject) => {
+    (tls ? getSecurely : get)(`${origin}${endpoint?.path ?? ""}${path}`, options, resolve).on(
+      "error",
+      reject,
+    );
+  });
 }

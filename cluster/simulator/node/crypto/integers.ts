@@ -11,14 +11,14 @@ export function bytesOfInteger(value: bigint, length = 0): Buffer {
   return Buffer.from(hex.padStart(Math.max(2 * length, hex.length + (hex.length % 2)), "0"), "hex");
 }
 
-export function randomBytes(loop: EventLoop, length: number): Buffer {
+export function randomBytes(loop: Pick<EventLoop, "fill">, length: number): Buffer {
   const bytes = Buffer.alloc(length);
   loop.fill(bytes);
   return bytes;
 }
 
 /** A random integer from 1 to `limit` - 1. */
-export function randomBelow(loop: EventLoop, limit: bigint): bigint {
+export function randomBelow(loop: Pick<EventLoop, "fill">, limit: bigint): bigint {
   return (integerOf(randomBytes(loop, bytesOfInteger(limit).length + 8)) % (limit - 1n)) + 1n;
 }
 

@@ -7,7 +7,12 @@ import { type Curve, curveOf, pointOf } from "./keys.ts";
 const padding = crypto.constants.RSA_NO_PADDING;
 
 /** FIPS 186-5, section 6.4.1. Returns r and s, one after the other. */
-export function signEcdsa(loop: EventLoop, key: KeyObject, hash: string, data: Uint8Array): Buffer {
+export function signEcdsa(
+  loop: Pick<EventLoop, "fill">,
+  key: KeyObject,
+  hash: string,
+  data: Uint8Array,
+): Buffer {
   const curve = curveOf(key.asymmetricKeyDetails?.namedCurve) as Curve;
   const { order } = curve;
   const digest = digestOf(hash, data);
@@ -23,7 +28,7 @@ export function signEcdsa(loop: EventLoop, key: KeyObject, hash: string, data: U
 
 /** RFC 8017, section 9.1.1. */
 export function signPss(
-  loop: EventLoop,
+  loop: Pick<EventLoop, "fill">,
   key: KeyObject,
   hash: string,
   data: Uint8Array,
@@ -40,7 +45,7 @@ export function signPss(
 
 /** RFC 8017, section 7.1.1. */
 export function encryptOaep(
-  loop: EventLoop,
+  loop: Pick<EventLoop, "fill">,
   key: KeyObject,
   hash: string,
   data: Uint8Array,

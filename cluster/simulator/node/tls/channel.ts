@@ -1,7 +1,10 @@
 /** The part of a TLS socket's handle that moves bytes: records over a TCP socket. Node calls its public methods. */
+import type { KeyObject } from "node:crypto";
 import type { NetConnectOpts } from "node:net";
 import { errno } from "../../files/constants.ts";
+import type { Translator } from "../../network/stream.ts";
 import type { EventLoop } from "../event-loop.ts";
+import { TcpHandle } from "../patches/tcp.ts";
 import {
   type Carrier,
   divertReads,
@@ -10,6 +13,8 @@ import {
   type StreamRequest,
   UV_EOF,
 } from "../stream-handle.ts";
+import { MessageType } from "./bridge/encoding.ts";
+import { ServerBridge } from "./bridge/server.ts";
 import { RecordReader, RecordType, recordsOf } from "./records.ts";
 
 export const TLS_ELSEWHERE = "use --place processes";
@@ -19,7 +24,7 @@ interface ConnectRequest {
   oncomplete(status: number, handle: unknown, request: unknown, readable: boolean, writable: boolean): void;
 }
 
-type Message = { readonly alert?: string };
+type Message = { readonly alert?: string; readonly unsupported?: string };
 
 export abstract class Channel extends StreamHandle {
   /** Node's own flag. */
@@ -36,6 +41,8 @@ export abstract class Channel extends StreamHandle {
   #local: { readonly localAddress?: string; readonly localPort?: number } = {};
   /** The status with which the socket has ended, until all records before it are handled. */
   #end: number | undefined;
+  /** It goes to the peer's socket with the next records. */
+  #offered: Translator | undefined;
   #established = false;
   #writing: boolean;
   #scheduled = false;
@@ -54,6 +61,17 @@ export abstract class Channel extends StreamHandle {
 
   /** Takes a message of the handshake. */
   protected abstract handshake(message: object): void;
+
+  protected abstract privateKey(): KeyObject | undefined;
+
+  /** Whether the peer is a Linux program. */
+  protected get isTranslated(): boolean {
+    return this.#tcp?.kernel.peer?.translates === true;
+  }
+
+  get #tcp(): TcpHandle | undefined {
+    return this.socket._handle instanceof TcpHandle ? this.socket._handle : undefined;
+  }
 
   get writeQueueSize(): number {
     return this.#writes.reduce((sum, { bytes }) => sum + bytes.length, 0);
@@ -162,6 +180,11 @@ export abstract class Channel extends StreamHandle {
     this.#wake();
   }
 
+  /** If the peer is a Linux program, all that is sent from now on reaches it through `translator`. */
+  protected offer(translator: Translator): void {
+    this.#offered = translator;
+  }
+
   protected establish(): void {
     this.#established = true;
     this.#wake();
@@ -209,15 +232,29 @@ export abstract class Channel extends StreamHandle {
   }
 
   #message(payload: Buffer): void {
-    if (payload.toString("latin1", 0, 1) !== "{")
-      this.loop.refuse("TLS with a peer that is no Node program", `switch TLS off, or ${TLS_ELSEWHERE}`);
+    if (payload.toString("latin1", 0, 1) !== "{") return void this.#realHello(payload);
     const message = JSON.parse(payload.toString()) as Message;
+    if (message.unsupported !== undefined)
+      this.loop.refuse(`${message.unsupported} in TLS with a Linux program`, TLS_ELSEWHERE);
     if (message.alert === undefined) this.handshake(message);
     else if (message.alert !== CLOSE) this.fail(message.alert);
     else {
       this.#over = true;
       this.#end ??= UV_EOF;
     }
+  }
+
+  /** The first record of a Linux client comes as it was written, since nobody knew yet that a guest would read it. */
+  #realHello(payload: Buffer): void {
+    if (!this.isTranslated || payload[0] !== MessageType.clientHello)
+      this.loop.refuse(
+        "TLS with a Linux program through a tunnel or a proxy in Node",
+        `connect to it directly, or ${TLS_ELSEWHERE}`,
+      );
+    const bridge = new ServerBridge(() => this.privateKey());
+    bridge.written(recordsOf(RecordType.handshake, payload));
+    this.offer(bridge);
+    this.#reader.push(bridge.takeOutput());
   }
 
   #flush(): void {
@@ -227,6 +264,10 @@ export abstract class Channel extends StreamHandle {
     const records = [...this.#records, ...writes.map(({ bytes }) => recordsOf(RecordType.data, bytes))];
     this.#records = [];
     if (records.length === 0) return void this.#finish();
+    const tcp = this.#tcp;
+    if (this.#offered && tcp?.kernel.end)
+      tcp.kernel.end.other.translation = { by: this.#offered, from: tcp.bytesWritten };
+    this.#offered = undefined;
     this.#writing = true;
     socket._writeGeneric(false, Buffer.concat(records), "buffer", (error?: NodeJS.ErrnoException | null) =>
       this.loop.soon("pending", () => {

@@ -1,5 +1,5 @@
 /** What a native secure context was given and does not give back: its chain, its trust, and its cipher suites. */
-import { X509Certificate } from "node:crypto";
+import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { wrap } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 import { internalBinding } from "../internals.ts";
@@ -14,6 +14,8 @@ export interface NativeContext {
 export interface Credentials {
   /** The own certificate first. */
   readonly chain: readonly X509Certificate[];
+  /** Returns the key of the own certificate, if it was given as PEM. */
+  readonly key?: () => KeyObject;
   readonly trusted: readonly X509Certificate[];
   /** Whether the process's default authorities are trusted too. */
   readonly trustsDefaults: boolean;
@@ -21,7 +23,7 @@ export interface Credentials {
   readonly allowsPartialChain: boolean;
   /** The suites of TLS 1.3, in order of preference. */
   readonly suites: readonly string[];
-  /** Which of the two simulated ciphers below TLS 1.3 its list names. */
+  /** Which of the simulated ciphers below TLS 1.3 its list names. */
   readonly ciphers: readonly string[];
   readonly hasRevocations: boolean;
 }
@@ -31,6 +33,7 @@ const SUITES = ["TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_A
 const CACHED = 1_000;
 const recorded = new WeakMap<object, Credentials>();
 const parsed = new Map<string, X509Certificate>();
+const parsedKeys = new Map<string, KeyObject>();
 
 /** Parsing costs more than the rest of a handshake. */
 export function certificateOf(pem: string): X509Certificate {
@@ -39,12 +42,21 @@ export function certificateOf(pem: string): X509Certificate {
   return parsed.get(pem) as X509Certificate;
 }
 
+function keyOf(key: string, passphrase: string): KeyObject {
+  if (parsedKeys.size > CACHED) parsedKeys.clear();
+  if (!parsedKeys.has(key)) parsedKeys.set(key, createPrivateKey({ key, passphrase }));
+  return parsedKeys.get(key) as KeyObject;
+}
+
+function textOf(pem: unknown): string {
+  return typeof pem === "string" ? pem : Buffer.from(pem as Uint8Array).toString();
+}
+
 /** As OpenSSL does with authorities, this stops at the first that it cannot read. */
 export function certificatesIn(pem: unknown): X509Certificate[] {
-  const text = typeof pem === "string" ? pem : Buffer.from(pem as Uint8Array).toString();
   const certificates: X509Certificate[] = [];
   try {
-    for (const [one] of text.matchAll(PEM)) certificates.push(certificateOf(one));
+    for (const [one] of textOf(pem).matchAll(PEM)) certificates.push(certificateOf(one));
   } catch {}
   return certificates;
 }
@@ -64,7 +76,12 @@ export function recordContexts(): void {
   ).SecureContext;
   const after = (
     name: string,
-    change: (own: Credentials, given: unknown, context: NativeContext) => Partial<Credentials>,
+    change: (
+      own: Credentials,
+      given: unknown,
+      context: NativeContext,
+      second: unknown,
+    ) => Partial<Credentials>,
   ): void =>
     wrap(
       prototype,
@@ -81,18 +98,19 @@ export function recordContexts(): void {
             ciphers: [],
             hasRevocations: false,
           };
-          recorded.set(this, { ...own, ...change(own, args[0], this) });
+          recorded.set(this, { ...own, ...change(own, args[0], this, args[1]) });
           return result;
         },
     );
   after("init", () => ({}));
   after("setCert", (_, pem) => ({ chain: certificatesIn(pem) }));
+  after("setKey", (_, pem, __, passphrase) => ({ key: () => keyOf(textOf(pem), String(passphrase ?? "")) }));
   after("addCACert", ({ trusted }, pem) => ({ trusted: [...trusted, ...certificatesIn(pem)] }));
   after("addRootCerts", () => ({ trustsDefaults: true }));
   after("setAllowPartialTrustChain", () => ({ allowsPartialChain: true }));
   after("setCipherSuites", (_, list) => (list ? { suites: String(list).split(":") } : {}));
   after("setCiphers", (_, list) => ({
-    ciphers: String(list).match(/(?<![^:, ])ECDHE-(RSA|ECDSA)-AES128-GCM-SHA256/g) ?? [],
+    ciphers: String(list).match(/(?<![^:, ])ECDHE-(RSA|ECDSA)-AES(128-GCM-SHA256|256-GCM-SHA384)/g) ?? [],
   }));
   after("addCRL", () => ({ hasRevocations: true }));
   after("loadPKCS12", ({ trusted }, _, context) => {

@@ -2,34 +2,18 @@
  * What stands in for OpenSSL under Node's `TLSSocket`. The handshake has the three flights of TLS 1.3, and negotiates
  * the version, the suite, the protocol and the certificates. No session is ever resumed. Node calls the public methods.
  */
-import { createHash, type X509Certificate } from "node:crypto";
+
+import { createHash, type KeyObject, type X509Certificate } from "node:crypto";
 import type { EventLoop } from "../event-loop.ts";
 import { internalModule } from "../internals.ts";
 import type { Carrier } from "../stream-handle.ts";
+import { ClientBridge } from "./bridge/client.ts";
 import { Channel, TLS_ELSEWHERE } from "./channel.ts";
 import { type Credentials, certificateOf, credentialsOf, type NativeContext } from "./context.ts";
+import { type ClientHello, type ServerHello, TLS_1_3 } from "./messages.ts";
 import { isSelfSigned, type Verification, verify } from "./verification.ts";
 
-const TLS_1_3 = 0x304;
 const VERSIONS = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
-
-interface ClientHello {
-  readonly random: number;
-  readonly versions: readonly [min: number, max: number];
-  readonly suites: readonly string[];
-  readonly ciphers: readonly string[];
-  readonly protocols: readonly string[];
-  readonly servername: string | false;
-}
-
-interface ServerHello {
-  readonly version: number;
-  readonly suite: string;
-  readonly protocol: string | false;
-  readonly wantsCertificate: boolean;
-  /** PEM, as in the client's last message. */
-  readonly chain: readonly string[];
-}
 
 export class TlsHandle extends Channel {
   /** Set by Node. */
@@ -62,6 +46,7 @@ export class TlsHandle extends Channel {
       protocols: this.#protocols,
       servername: this.#servername,
     };
+    this.offer(new ClientBridge(() => this.privateKey()));
     this.send(this.#clientHello);
   }
 
@@ -161,7 +146,7 @@ export class TlsHandle extends Channel {
 
   getCipher(): object | undefined {
     const name = this.#serverHello?.suite;
-    const standardName = name?.replace(/^ECDHE-(\w+)-.*/, "TLS_ECDHE_$1_WITH_AES_128_GCM_SHA256");
+    const standardName = name?.replace(/^ECDHE-(\w+)-AES(\d+)-GCM-/, "TLS_ECDHE_$1_WITH_AES_$2_GCM_");
     return name === undefined
       ? undefined
       : this.loop.adopt({ name, standardName, version: this.getProtocol() });
@@ -181,6 +166,7 @@ export class TlsHandle extends Channel {
 
   /** The result is the same at both ends of a connection, and differs for any other. */
   exportKeyingMaterial(outputLength: number, label: string, context: Uint8Array = Buffer.alloc(0)): Buffer {
+    if (this.isTranslated) this.loop.refuse("the keying material of TLS with a Linux program", TLS_ELSEWHERE);
     return createHash("shake256", { outputLength })
       .update(`${this.#clientHello?.random} ${label}`)
       .update(context)
@@ -193,6 +179,10 @@ export class TlsHandle extends Channel {
 
   setMaxSendFragment(size: number): number {
     return Number(size >= 512 && size <= 16_384);
+  }
+
+  protected privateKey(): KeyObject | undefined {
+    return this.#credentials.key?.();
   }
 
   protected handshake(message: object): void {
@@ -223,7 +213,9 @@ export class TlsHandle extends Channel {
     const own = credentialsOf(this.loop, this.#context);
     if (this.sni_context === undefined) return own;
     const chosen = credentialsOf(this.loop, this.sni_context);
-    return chosen.chain.length > 0 ? chosen : { ...chosen, chain: own.chain };
+    return chosen.chain.length > 0
+      ? chosen
+      : { ...chosen, chain: own.chain, ...(own.key && { key: own.key }) };
   }
 
   /** OpenSSL completes a lone certificate from the authorities that it trusts. */

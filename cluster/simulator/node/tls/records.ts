@@ -1,6 +1,6 @@
 /** The wire of simulated TLS: records with TLS's own header, around plain text. Those of the handshake hold JSON. */
 
-export const RecordType = { alert: 21, handshake: 22, data: 23 } as const;
+export const RecordType = { changeCipherSpec: 20, alert: 21, handshake: 22, data: 23 } as const;
 
 export interface TlsRecord {
   readonly type: number;
@@ -10,7 +10,7 @@ export interface TlsRecord {
 const HEADER = 5;
 const MAJOR_VERSION = 3;
 /** Bytes of data in a record. A message of the handshake may fill the whole length field. */
-const MAX_DATA = 16_384;
+export const MAX_DATA = 16_384;
 
 export function recordsOf(type: number, payload: Buffer): Buffer {
   const size = type === RecordType.data ? MAX_DATA : payload.length;

@@ -161,6 +161,7 @@ export class TcpSocket extends InternetSocket {
     if (this.#state === "connecting") return undefined;
     if (stream?.end === undefined || this.#outputEnded) return fail(this.takeError() || E.EPIPE);
     if (bytes.length === 0) return 0;
+    const { bytesSent } = stream;
     const taken = stream.write(bytes);
     this.#reviewPromise();
     // A write to a peer that has closed succeeds, and draws the reset.
@@ -168,7 +169,7 @@ export class TcpSocket extends InternetSocket {
     if (typeof taken === "string") return fail(this.takeError());
     this.#wasFull ||= taken < bytes.length;
     if (taken > 0 && !stream.isBroken) {
-      this.kernel.computer.wrote(stream.end, taken, this.kernel.current?.task);
+      this.kernel.computer.wrote(stream.end, stream.bytesSent - bytesSent, this.kernel.current?.task);
       this.kernel.computer.called("send", stream.end.peer);
     }
     return taken || undefined;
@@ -256,6 +257,7 @@ export class TcpSocket extends InternetSocket {
       tcpRandom,
       timer: (delay, fire) => runtime.timer(delay, fire),
     });
+    stream.translates = true;
     stream.events = {
       connected: (code) => {
         this.#state = "open";

@@ -1,10 +1,10 @@
 /**
- * The certificates of a test's etcd: X.509 on P-256. Keys and signatures are derived from their content, so that a
+ * Certificates for tests: X.509 on P-256. Keys and signatures are derived from their content, so that a
  * simulated run repeats. Anybody can derive them too, so they protect nothing.
  */
 import { createECDH, createHash, createPrivateKey } from "node:crypto";
 import { isIPv4 } from "node:net";
-import type { ServiceTls } from "../../core/services.ts";
+import type { ServiceTls } from "../../../core/services.ts";
 
 const AUTHORITY = "Faultline test CA";
 /** The order of the curve's group. */
@@ -99,8 +99,21 @@ function keyOf(name: string): string {
 /** Each start of a node asks again. */
 const issued = new Map<string, ServiceTls>();
 
-/** A certificate with this common name, for a client, and for a server at these names and IPv4 addresses. */
-export function issue(name: string, hosts: readonly string[] = []): ServiceTls {
+/**
+ * Makes a certificate with this common name, for a client, and for a server at these host names and IPv4 addresses. All
+ * have the same authority, and are valid at any date. Anybody can derive their keys, so they protect nothing.
+ *
+ * @example
+ * const api = defineService({
+ *   ports: [8443],
+ *   tls: () => testCertificate("client"),
+ *   program: ({ name, address }) => {
+ *     const { ca, cert, key } = testCertificate(name, [address]);
+ *     return { command: ["./api"], env: { TLS_CA: ca, TLS_CERT: cert, TLS_KEY: key } };
+ *   },
+ * });
+ */
+export function testCertificate(name: string, hosts: readonly string[] = []): ServiceTls {
   const id = JSON.stringify([name, hosts]);
   const known = issued.get(id);
   if (known !== undefined) return known;
