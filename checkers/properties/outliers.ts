@@ -7,15 +7,27 @@ import { decisive } from "./retries.ts";
 type Write = readonly Operation[];
 
 const WORD = /[\w@.-]*\w/g;
+const MOST_SEGMENTS = 10;
 
 /**
  * The writes whose id is in the check's `message`. If there is none, those whose id is in the `state` more or less often
- * than those of most acknowledged calls of their function, unless their outcome explains that.
+ * than those of most acknowledged calls of their function, unless their outcome explains that. Last, the names that were
+ * made from an id count too, such as id-7-child.
  */
 export function outliers(writes: readonly Write[], state: Json, message: string): Write[] {
+  const [stated, said] = [idsIn(state), idsIn(message)];
+  const exact = outliersAmong(writes, stated, said);
+  return exact.length > 0 ? exact : outliersAmong(writes, stated.flatMap(partsOf), said.flatMap(partsOf));
+}
+
+function outliersAmong(
+  writes: readonly Write[],
+  state: readonly string[],
+  message: readonly string[],
+): Write[] {
   const words = writes.map((write) => [...new Set(idsIn(decisive(write).input))]);
   const users = tally(words.flat());
-  const [inMessage, inState] = [tally(idsIn(message)), tally(idsIn(state))];
+  const [inMessage, inState] = [tally(message), tally(state)];
   const all = writes.flatMap((write, i) => {
     const ids = words[i]?.filter((id) => users.get(id) === 1) ?? [];
     if (ids.length === 0) return [];
@@ -40,6 +52,14 @@ function idsIn(value: Json): string[] {
     JSON.stringify(value)
       .match(WORD)
       ?.filter((word) => /\d/.test(word) && Number.isNaN(Number(word))) ?? []
+  );
+}
+
+/** Each run of a word's segments: a-1 has a, a-1 and 1. */
+function partsOf(word: string): string[] {
+  const segments = [...word.matchAll(/[^@._-]+/g)].slice(0, MOST_SEGMENTS);
+  return segments.flatMap(({ index }, i) =>
+    segments.slice(i).map((last) => word.slice(index, last.index + last[0].length)),
   );
 }
 

@@ -298,3 +298,16 @@ it("leaves out the polls of clients and workers, although their results change",
   expect(stepsWith("GET")).toEqual(["like", "read"]);
   expect(stepsWith("POST")).toEqual(["like", ...seconds.map(() => "count"), "read"]);
 });
+
+it("shows where a node that responds from memory has last read, with the end of a long path", () => {
+  const list = (to, ms) =>
+    exchange("api-1", to, ms, "GET /api/v1/namespaces/default/configmaps?a=0", "200 OK", ms + 3, {
+      serves: null,
+    }).map((message) => ({ ...message, decoded: { ...message.decoded, protocol: "http" } }));
+  const linesWith = (...queries) => {
+    const messages = [...list("db-1", 100), ...list("db-2", 200), ...served(1_001, 2_000, ...queries)];
+    return accountLines(found(READ, TWICE, { messages })).join("\n");
+  };
+  expect(linesWith()).toMatch(/^ {2}1 {2}api-1 {2}to db-2: GET …\S*\/configmaps\?a=0 {2}200 OK\n✗ 2/);
+  expect(linesWith([1_100, "select 1", "SELECT 1"])).not.toContain("GET");
+});

@@ -78,8 +78,13 @@ export function callRows(focus: Focus, shown: ReadonlySet<MessageRecord>, leadin
       : undefined;
   };
   const meddling = meddlingIn(focus, start, isPoll);
+  const remembered = rememberedRead(focus);
   return calls.flatMap((call) => {
     if (call.request.sent > focus.until || shown.has(call.request)) return [];
+    if (call === remembered) {
+      const row = rowOf(call, Math.min(RANK.read, rankOf(call) ?? RANK.read), focus);
+      return { ...row, text: `to ${call.request.to}: ${row.text}` };
+    }
     const ranks = [rankOf(call), meddling.get(call)].filter((each) => each !== undefined);
     if (ranks.length === 0) return [];
     const rank = Math.min(...ranks);
@@ -87,6 +92,31 @@ export function callRows(focus: Focus, shown: ReadonlySet<MessageRecord>, leadin
     if (!leading || call.hitBy) return timed(rowOf(call, rank, focus), call, focus);
     return rowOf(call, rank <= RANK.result ? RANK.context : isCulprit ? RANK.read : RANK.detail, focus);
   });
+}
+
+/** If a node gave the wrong result without asking anybody, the last HTTP read that it had made in the background. */
+function rememberedRead({ calls, culprit, isBroken }: Focus): Call | undefined {
+  const asked = calls.find(
+    ({ request, replies }) =>
+      request.from === CLIENTS && culprit && replies.at(-1)?.arrived === culprit.completeTime,
+  )?.request;
+  if (asked === undefined || isBroken) return undefined;
+  const made = calls.filter(
+    ({ request }) => request.from === asked.to && serviceOf(request.to) !== serviceOf(asked.to),
+  );
+  if (
+    made.some(({ request, operation }) => operation === culprit || request.serves === asked.decoded?.exchange)
+  )
+    return undefined;
+  return made.findLast(
+    ({ request: { decoded, what, serves }, operation, replies: [reply] }) =>
+      decoded?.protocol === "http" &&
+      what.startsWith("GET ") &&
+      operation === undefined &&
+      typeof serves !== "number" &&
+      !reply?.decoded?.isError &&
+      (reply?.arrived ?? Infinity) <= (asked.arrived ?? 0),
+  );
 }
 
 /**

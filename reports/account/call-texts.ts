@@ -1,15 +1,24 @@
 /** Requests and replies, shortened to what fits in a row. */
+
 import type { MessageRecord } from "../../core/result.ts";
 import { STRINGS } from "../../core/wire/sql.ts";
 import { etcdReplyText, etcdRequestText } from "./etcd/texts.ts";
+import { routeWithin } from "./focus.ts";
 
 const PLACEHOLDERS = new RegExp(`${STRINGS.mysql.source}|\\?`, "g");
+/** In a row, a longer method and path would lose their end, which names the object. */
+const ROUTE_LENGTH = { longest: 40, shortened: 24 };
 
 export function requestText(request: MessageRecord): string {
   const { what, decoded, to } = request;
+  if (decoded?.protocol === "http") return what.replace(/^\S+ [^\s?]+/, withShortPath);
   if (decoded?.protocol !== "postgres" && decoded?.protocol !== "mysql")
     return etcdRequestText(request) ?? what;
   return decoded.operation === "connect" ? `connect to ${to}` : statementOf(what, decoded.protocol);
+}
+
+function withShortPath(route: string): string {
+  return route.length > ROUTE_LENGTH.longest ? routeWithin(route, ROUTE_LENGTH.shortened) : route;
 }
 
 export function replyText(reply: MessageRecord, request: MessageRecord): string {

@@ -69,9 +69,10 @@ function paired(messages: readonly MessageRecord[], fronts: ReadonlySet<string>)
     messages.flatMap(({ decoded, connection }) => (decoded?.protocol === "grpc" ? connection : [])),
   );
   for (const message of messages) {
-    const { decoded, connection, from, to, site } = message;
-    // HTTP/2 has frames that belong to no call, such as pings.
-    if (connection === undefined || (decoded === undefined && ofGrpc.has(connection))) continue;
+    const { decoded, connection, from, to, site, what } = message;
+    // HTTP/2 and TLS have messages that belong to no call, such as pings and handshakes.
+    if (connection === undefined || (!decoded && (ofGrpc.has(connection) || what.startsWith("TLS "))))
+      continue;
     const key = `${connection} ${decoded?.exchange}`;
     const call = open.get(key);
     const isReply = decoded ? decoded.role === "response" : call?.request.to === from;

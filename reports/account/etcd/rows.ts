@@ -60,7 +60,7 @@ export function etcdBackground(focus: Focus, shown: ReadonlySet<MessageRecord>):
             (a, b) =>
               score(b) - score(a) || isOwn(b) - isOwn(a) || b.thread.period.from - a.thread.period.from,
           );
-  if (first === undefined) return { rows: [], requests: new Set() };
+  if (first === undefined || isBystander(first.thread, focus)) return { rows: [], requests: new Set() };
   const { thread } = first;
   const prominence = prominenceOf(first, focus);
   // Of two watchers that missed the change in different ways, either may be the one behind the result.
@@ -97,6 +97,18 @@ export function etcdBackground(focus: Focus, shown: ReadonlySet<MessageRecord>):
     ...(thread.trouble !== "none" && prominence !== "possible" && { trouble }),
     diagnosis: rival ? undefined : thread.diagnosis,
   };
+}
+
+/** Whether it lost nothing, while a fault hit the call of another service to its own. That caller is the story. */
+function isBystander({ trouble, diagnosis, node }: Thread, { hits }: Focus): boolean {
+  const own = serviceName(node);
+  return (
+    trouble === "none" &&
+    diagnosis === undefined &&
+    hits.some(
+      ({ request: { from, to } }) => serviceName(to) === own && from !== CLIENTS && serviceName(from) !== own,
+    )
+  );
 }
 
 /** Whether both are watchers of the same keys on one node, and as badly off. */
