@@ -11,6 +11,19 @@ export const LOG_LINE = "log";
 /** The limit on remembered log templates, since a system may print unique words forever. */
 const MOST_TEMPLATES = 1_000;
 
+type Listener = (call: SystemCall) => void;
+const watchers = new WeakSet<Listener>();
+
+/** Marks a listener that injects no fault, so that the simulator makes the same run as without it. */
+export function onlyWatching(listener: Listener): Listener {
+  watchers.add(listener);
+  return listener;
+}
+
+export function mayInject(listener: Listener): boolean {
+  return !watchers.has(listener);
+}
+
 /** Reports each line of a log the first time that any node prints one like it. */
 export class NewLogLines implements SystemCalls {
   readonly #seen = new Set<string>();

@@ -96,11 +96,13 @@ export const liveness: Checker = {
     const excused: Excused[] = (probedIn(history)?.refused ?? []).filter(({ f }) =>
       history.byFunction(f).some(({ type }) => type === "ok"),
     );
+    const removed = strings(fields(event.value).removed);
     let successes = 0;
     let operations = 0;
     for (const operation of history.client) {
       if (operation.invokeIndex < event.index || operation.completeIndex > (relapse?.index ?? Infinity))
         continue;
+      if (removed.includes(operation.node ?? "")) continue;
       operations++;
       const { f, type, invokeTime, completeTime, invokeIndex, completeIndex, error } = operation;
       const late = completeTime - invokeTime > healed.bound;

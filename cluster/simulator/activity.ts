@@ -1,4 +1,5 @@
-/** The activity of simulated nodes. Nothing is observed while no fault listens. */
+/** The activity of simulated nodes. Nothing is observed while nothing listens. */
+import { mayInject } from "../../core/activity.ts";
 import type { SystemCall, SystemCalls } from "../../core/cluster.ts";
 import type { Machines } from "./machines.ts";
 import { kindOfMessage } from "./message-log.ts";
@@ -7,10 +8,12 @@ export function activityOf(machines: Machines): SystemCalls {
   return {
     subscribe(listener) {
       const { nodes, links, world, hooks, newLogLines } = machines;
-      const report = (call: SystemCall): void => {
+      const wake = (call: SystemCall): void => {
         listener(call);
         world.touch();
       };
+      const report = mayInject(listener) ? wake : listener;
+      if (report === listener && hooks.systemCalls && !links.traffic.isDecoding) machines.decodeTraffic();
       // The system calls of guests include their syncs and sends, whose bytes have no kind.
       const ends = hooks.systemCalls
         ? [hooks.systemCalls.subscribe(report), newLogLines.subscribe(report)]

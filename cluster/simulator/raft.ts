@@ -2,10 +2,10 @@
 import type { Verdict } from "../../core/checker.ts";
 import type { ClusterEvent, DiskFault, Events } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import { MEMBER_STANDING } from "../../core/members.ts";
 import { raftOf } from "../../core/raft/declaration.ts";
 import { RaftObserver } from "../../core/raft/observer.ts";
 import { RAFT_EVENTS } from "../../core/raft/roles.ts";
+import { MEMBER_STANDING } from "../../core/runner/members.ts";
 import type { Omission } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { ProtoFiles } from "../../core/wire/proto-files.ts";

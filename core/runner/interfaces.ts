@@ -110,7 +110,10 @@ export interface Sink {
    *
    * @hidden
    */
-  onStage?(stage: Pick<Stage<unknown>, "bootProgress" | "writeLogs">): void;
+  onStage?(
+    stage: Pick<Stage<unknown>, "bootProgress" | "writeLogs"> &
+      Partial<Pick<Stage<unknown>, "cluster" | "runtime">>,
+  ): void;
   /**
    * Whether another case has shown this difference from serial runs, and it has outlasted all their repetitions.
    *

@@ -1,4 +1,5 @@
 /** Plays the stage of a run in which a minority of a dependency or a store stays broken; history/minority.ts describes its record. */
+
 import { abilityOf, linksOf } from "../abilities.ts";
 import type { Cluster, LinkHandle } from "../cluster.ts";
 import { faultStarts } from "../error-kinds.ts";
@@ -11,6 +12,7 @@ import { SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
 import type { Probe } from "../workload.ts";
 import type { Test } from "./interfaces.ts";
+import { membersAmong } from "./members.ts";
 import { brokenMinority, drawMinorityFaults, minoritiesOf, tolerantOf } from "./minority.ts";
 import { endOfBackoff, LONGEST_BACKOFF } from "./patience.ts";
 import type { Healer } from "./recovery.ts";
@@ -118,7 +120,8 @@ export class MinorityStage {
    * whether that has failed in a way that bears on the verdict.
    */
   async #failsWithoutMinority({ traits, probes, anyNode }: Store, isRepeated: boolean): Promise<boolean> {
-    const { nodes, cluster, nemesis, now } = this.#setting;
+    const { cluster, nemesis, now } = this.#setting;
+    const nodes = membersAmong(this.#setting.nodes, cluster);
     const [write, read] = [probes.write, probes.read] as [Probe, Probe];
     const { links } = cluster.can;
     // To the others, a paused node is as good as cut off.
@@ -155,7 +158,7 @@ export class MinorityStage {
   async #cutOff(minority: Minority): Promise<Json> {
     const { cluster, nodes } = this.#setting;
     const { away, fault } = minority;
-    const entry = nodes.filter((node) => !away.includes(node));
+    const entry = membersAmong(nodes, cluster).filter((node) => !away.includes(node));
     if (fault === "partition") {
       const pairs = away.flatMap((a) => entry.flatMap((b) => [[a, b] as const, [b, a] as const]));
       const handle = await linksOf(cluster).inject(pairs, { cut: true });

@@ -1,4 +1,5 @@
 /** Makes the calls of a run's clients and of its nemesis, and records their events. */
+
 import { isFaultlessRace } from "../case.ts";
 import type { Fault, Injector } from "../fault.ts";
 import { script } from "../generator/script.ts";
@@ -21,6 +22,7 @@ import { Driver } from "./driver.ts";
 import type { EndingScene } from "./ending.ts";
 import { Injectors } from "./injectors.ts";
 import type { Test } from "./interfaces.ts";
+import { membersAmong } from "./members.ts";
 import { Worker, type WorkerOptions } from "./worker.ts";
 
 interface Hooks {
@@ -119,7 +121,7 @@ export class Recording<Api> {
 
   /** Gives `play` clients of its own, whose calls stay out of the history. */
   async offRecord<T>(play: (clients: UnrecordedClients) => T): Promise<Awaited<T>> {
-    const { nodes } = this;
+    const nodes = membersAmong(this.nodes, this.#stage.cluster);
     this.driver.retireClients();
     const unused = this.events.reduce((most, { process }) => Math.max(most, process), 0) + 1;
     const workers = nodes.map((node) => new Worker(this.#clientsOf(() => node)));

@@ -7,8 +7,8 @@ import type { Cluster } from "../cluster.ts";
 import { BrokenFaultError, type Fault, type Injector } from "../fault.ts";
 import type { Fields } from "../history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../history/op.ts";
-import { rosterOf } from "../members.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
+import { rosterOf } from "./members.ts";
 import { reviveOnce } from "./revival.ts";
 
 const USUAL_BOUND: Nanos = 60 * SECOND;
@@ -86,7 +86,8 @@ export class Healer {
     const nodes = rosterOf(this.#cluster).members;
     const outcome = await this.#recovery(nodes);
     this.#allServe = typeof outcome.recovered === "number";
-    return { nodes, ...outcome };
+    const removed = this.#cluster.nodes.filter((node) => !nodes.includes(node));
+    return { nodes, ...(removed.length > 0 && { removed }), ...outcome };
   }
 
   /** Whether final operations would only wait for their timeouts, one after another. */

@@ -1,6 +1,6 @@
 /** Roles, and what a store owes, on an invented cluster whose faults take effect at once. */
 import { expect, it } from "vitest";
-import { rosterOf } from "../members.ts";
+import { rosterOf } from "../runner/members.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { Cast, NO_LEADER } from "./cast.ts";
 import { Damage, SETTLING_SECONDS } from "./damage.ts";
@@ -86,12 +86,14 @@ it("owes service without a minority, but not with one cut link", async () => {
 
 it("owes service only by a majority of members that are sure", async () => {
   const { damage, roster, cut } = invented();
+  await cut("n3");
+  roster.set("n1", "removed");
+  expect(damage.isTolerable).toBe(false);
   roster.set("n1", "leaving");
   expect(damage.isTolerable).toBe(false);
-  roster.set("n1", "removed");
+  // Without n1, n2 could not have acknowledged it.
+  damage.noteWrite();
   expect(damage.isTolerable).toBe(true);
-  await cut("n3");
-  expect(damage.isTolerable).toBe(false);
 });
 
 it.each([

@@ -2,7 +2,7 @@
 
 import { type Fields, fields, strings } from "../history/fault-spans.ts";
 import { type Json, type Nanos, NEMESIS, type NodeId } from "../history/op.ts";
-import { rosterOf } from "../members.ts";
+import { rosterOf } from "../runner/members.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { Feed } from "./feed.ts";
 import type { Scene } from "./scene.ts";
@@ -29,6 +29,8 @@ export class Damage {
   #hasDestroyed = false;
   /** Whether a node may not have heard of the last change of members. */
   #isUnsettled = false;
+  /** The nodes whose removal was requested, and has been seen not to have happened. */
+  readonly #staying = new Set<NodeId>();
   #healedAt: Nanos = 0;
 
   constructor(scene: Scene, feed: Feed) {
@@ -72,7 +74,17 @@ export class Damage {
     this.#noteChange(span);
   }
 
+  /** Notes that `rest` has acknowledged a write. A node without which it would be no majority is still a member. */
+  noteWrite(): void {
+    const { rest } = this;
+    if (this.#isUnsettled || this.#doubtful.length !== 1 || 2 * (rest.length - 1) > this.#members.length - 1)
+      return;
+    for (const node of rest)
+      if (rosterOf(this.#scene.cluster).standing(node) === "leaving") this.#staying.add(node);
+  }
+
   #noteChange({ fault, did }: Span): void {
+    if (fault === MEMBERSHIP) this.#staying.clear();
     this.#isUnsettled ||= fault === MEMBERSHIP;
     if (did.instant !== true) this.#healedAt = this.#scene.now();
   }
@@ -88,18 +100,18 @@ export class Damage {
 
   /** Whether the system has promised to serve: nothing is broken, or only a minority that the others do not hear. */
   get isTolerable(): boolean {
-    const { cluster, servesByMajority, plan } = this.#scene;
-    const [active, roster] = [this.#active, rosterOf(cluster)];
+    const { servesByMajority, plan } = this.#scene;
+    const active = this.#active;
     // A schedule runs beside random faults, and a service may lack what it depends on.
     if (this.#hasDestroyed || plan.scriptSteps === undefined || plan.services !== undefined) return false;
-    if (roster.isChanging) return false;
     const { rest } = this;
     if (active.length === 0 && rest.length === this.#members.length) return true;
     const others = this.#running.filter((node) => !rest.includes(node));
     return (
       servesByMajority &&
       !this.#isUnsettled &&
-      roster.isQuorum(rest) &&
+      this.#doubtful.length === 0 &&
+      2 * rest.length > this.#members.length &&
       active.every(({ fault }) => CLEAN.includes(fault)) &&
       rest.every((a) => rest.every((b) => !this.#isCut(a, b))) &&
       rest.every((a) => others.every((b) => this.#isCut(a, b) && this.#isCut(b, a)))
@@ -123,6 +135,12 @@ export class Damage {
   get #members(): NodeId[] {
     const { nodes, cluster } = this.#scene;
     return nodes.filter((node) => rosterOf(cluster).standing(node) !== "removed");
+  }
+
+  /** Those of them that may also be none. */
+  get #doubtful(): NodeId[] {
+    const { members } = rosterOf(this.#scene.cluster);
+    return this.#members.filter((node) => !members.includes(node) && !this.#staying.has(node));
   }
 
   get #running(): NodeId[] {

@@ -1,4 +1,5 @@
 /** Plays a script on any backend: calls at their times, steps by roles, and a schedule of faults beside the load. */
+
 import type { Fault, FaultOptions } from "../fault.ts";
 import { limit } from "../generator/combinators.ts";
 import { simulate } from "../generator/simulate.ts";
@@ -13,6 +14,7 @@ import { Clients } from "./clients.ts";
 import { Damage, MEMBERSHIP, type Span } from "./damage.ts";
 import { Feed } from "./feed.ts";
 import { formOf } from "./functions.ts";
+import { STEP_BEGINS } from "./position.ts";
 import type { OptionsOf, Scene } from "./scene.ts";
 import { CUTS, ROLES, type Step, valueOfFault, wordsOf } from "./steps.ts";
 
@@ -114,14 +116,27 @@ export class Player {
       await this.#sleepUntil(due ?? 0);
       // Further faults would only make the failure look as if it needed them.
       if (step.fault !== undefined && plan.scriptSteps !== undefined && isViolated()) return;
-      const [began, wasTolerable] = [now(), this.#damage.isTolerable];
-      try {
-        if (this.#precedesRoles(steps, position)) await this.#cast.groupsOf("leader");
-        await this.#playStep(step, position, due);
-      } catch (error) {
-        if (!(error instanceof NeverHeld)) throw error;
-        return this.#giveUp(error, position, now() - began, wasTolerable);
-      }
+      if (plan.scriptSteps !== undefined) this.#scene.runtime.trace(STEP_BEGINS, { position });
+      if (!(await this.#tryStep(steps, position, due))) return;
+    }
+  }
+
+  /** Resolves to whether the script goes on. If a fault has ended during a wait, the store gets its whole bound once more. */
+  async #tryStep(steps: readonly Step[], position: number, due: Nanos | undefined): Promise<boolean> {
+    const step = steps[position] as Step;
+    const { now } = this.#scene;
+    const [began, wasTolerable] = [now(), this.#damage.isTolerable];
+    try {
+      if (this.#precedesRoles(steps, position)) await this.#cast.groupsOf("leader");
+      await this.#playStep(step, position, due);
+      if (step.until === "writable") this.#damage.noteWrite();
+      return true;
+    } catch (error) {
+      if (!(error instanceof NeverHeld)) throw error;
+      const mayRepeat = error.probe !== undefined && (step.f === undefined || step.value === undefined);
+      if (mayRepeat && !wasTolerable && this.#damage.isTolerable) return this.#tryStep(steps, position, due);
+      await this.#giveUp(error, position, now() - began, wasTolerable);
+      return false;
     }
   }
 

@@ -4,7 +4,7 @@ import type { Cluster, LinkHandle, MemberChanges } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import { MEMBER_STANDING, rosterOf, type Standing } from "../../core/members.ts";
+import { MEMBER_STANDING, rosterOf, type Standing } from "../../core/runner/members.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import { cutBetween } from "../network/partition.ts";
@@ -34,7 +34,9 @@ export const membership: Fault = spanFault({
   }),
   begin(cluster, value, random, runtime) {
     const change = new Change(cluster, value, random, runtime);
-    return change.isAddition ? change.beginAddition() : withAbsence(cluster, () => change.beginRemoval());
+    if (change.isAddition) return change.beginAddition();
+    // A script may ask one node for a second change, which the store has to refuse or to order.
+    return askedNode(value) ? change.beginRemoval() : withAbsence(cluster, () => change.beginRemoval());
   },
 });
 
@@ -68,7 +70,8 @@ class Change {
     const on = askedNode(value);
     const listed = on === undefined ? await this.#members.list?.() : undefined;
     const voters = listed?.voters ?? rosterOf(cluster).members;
-    if (voters.length < 3) throw new Error(`only ${voters.length} voters are left, so none can be removed`);
+    if (voters.length < 3 && on === undefined)
+      throw new Error(`only ${voters.length} voters are left, so none can be removed`);
     const victim = random.pick((await candidatesOf(value, cluster, random)) ?? voters);
     const others = voters.length < ROOM_FOR_A_PAIR ? [victim] : voters.filter((node) => node !== victim);
     // Two members that return empty under their old names could outvote the others.

@@ -2,7 +2,7 @@
 import { abilityOf, linksOf } from "../../core/abilities.ts";
 import type { Cluster, Transfers } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
-import { rosterOf } from "../../core/members.ts";
+import { rosterOf } from "../../core/runner/members.ts";
 import { cutBetween, cutTowards, written } from "../network/partition.ts";
 import { spanFault, total } from "../spans.ts";
 import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";

@@ -5,14 +5,13 @@ import type { Cluster, SystemCall } from "../../core/cluster.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
-import { wait } from "../../core/runtime/wait.ts";
 import { kindOf } from "../aimed/system-calls.ts";
 import { type Damage, nthOf } from "../spans.ts";
 
 /** How many kinds of call a span that never fired lists. */
 const MOST_KINDS = 100;
 
-/** The first of `victims` to make the call that `value` names is hit. If none does, the heal says what they did. */
+/** The first of `victims` to make the call that `value` names is hit, until `downMs` or the heal. If none does, the heal says what they did. */
 export function restartAtCall(
   cluster: Cluster<unknown>,
   victims: readonly NodeId[],
@@ -30,9 +29,15 @@ export function restartAtCall(
   let matches = 0;
   const seen = new Map<string, { name: string; target: string; count: number }>();
   let hit: { readonly call: SystemCall; readonly restarted: Promise<unknown> } | undefined;
+  let endOutage = (): void => {};
+  const healed = new Promise<void>((resolve) => {
+    endOutage = resolve;
+  });
   const restart = async (node: NodeId): Promise<void> => {
     await (losesPower ? power.off(node) : processes.kill(node));
-    await wait(runtime, Number(value.downMs ?? 0) * MILLISECOND);
+    const timer = runtime.timer(Math.round(Number(value.downMs ?? 0) * MILLISECOND), endOutage);
+    await healed;
+    timer.cancel();
     await processes.start(node);
   };
   const unsubscribe = activity?.subscribe((call) => {
@@ -51,6 +56,7 @@ export function restartAtCall(
       unsubscribe?.();
       const kinds = [...seen.values()].filter(({ name }) => name !== LOG_LINE).slice(0, MOST_KINDS);
       if (hit === undefined) return { evidence: { seen: kinds }, hits: 0, idle: true };
+      endOutage();
       await hit.restarted;
       return { evidence: { struck: [hit.call.node], after: [{ ...hit.call }] }, hits: 1 };
     },

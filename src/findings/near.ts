@@ -64,7 +64,7 @@ export async function exploreNear(
       const cases = source.finished.length;
       const [failing, doubt] = [source.finished.find(shows), limit(cases)];
       if (failing !== undefined || doubt !== undefined) return { cases, failing, doubt };
-      // A store has a verdict before its scripts of two rounds.
+      // A store has a verdict before its drawn scripts.
       const isDone = exploredCase === undefined && cases > 0 && source.doubt() === undefined;
       const running = isDone ? undefined : source.next(engine, known());
       if (running === undefined) return { cases, doubt: source.doubt() };

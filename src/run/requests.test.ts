@@ -1,8 +1,8 @@
 /** An operator's requests as steps of a script, on the simulated Raft KV. */
 import { expect, it } from "vitest";
 import { fields } from "../../core/history/fault-spans.ts";
-import { MEMBER_STANDING } from "../../core/members.ts";
 import { exitCode } from "../../core/result.ts";
+import { MEMBER_STANDING } from "../../core/runner/members.ts";
 import type { Step } from "../../core/script/steps.ts";
 import { builtins } from "../registry.ts";
 import { runInMemory } from "./stored-run.ts";

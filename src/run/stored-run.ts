@@ -54,7 +54,7 @@ export async function runInMemory(
   input: PlanInput,
   registry: Registry,
   record: (event: Op) => void = () => {},
-  limits: Pick<Sink, "signal" | "isEnough" | "replayed"> = {},
+  limits: Pick<Sink, "signal" | "isEnough" | "replayed" | "onStage"> = {},
 ): Promise<Run> {
   return runMasked(await freshTest(resolveAll(input, registry)), { ...limits, record, messages: false });
 }

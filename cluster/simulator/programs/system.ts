@@ -1,5 +1,6 @@
 /** A system with programs or servers in lock-step, as the simulator runs it. Its clients have simulated sockets. */
 
+import { mayInject } from "../../../core/activity.ts";
 import type { ContextWithGuests, StartChild } from "../../../core/child.ts";
 import type { Ability } from "../../../core/cluster.ts";
 import type { Watching } from "../../../core/place.ts";
@@ -162,7 +163,7 @@ function neighbourhoodOf(guests: Guests): Neighbourhood {
     wire: surroundings,
     abort: (error) => guests.abort(error),
     recorder: () => surroundings.recorder,
-    isAiming: () => surroundings.callListeners.size > 0,
+    isAiming: () => surroundings.callListeners.size > 0 && [...surroundings.callListeners].some(mayInject),
     called(node, name, target) {
       for (const listener of surroundings.callListeners) listener({ node, name, target });
     },

@@ -2,6 +2,7 @@
  * What the runner does for a replicated store. Which of its nodes serve, and from when, is only known by trying. A store
  * that acknowledges its first write and its final reads gets no operation beyond those of its workload.
  */
+
 import type { Verdict } from "../../checker.ts";
 import type { Cluster } from "../../cluster.ts";
 import { classify, faultStarts, isResponse, namesDefect } from "../../error-kinds.ts";
@@ -13,6 +14,7 @@ import type { Omission, Omissions } from "../../scope.ts";
 import { UsageError } from "../../usage-error.ts";
 import type { Probe } from "../../workload.ts";
 import type { StoreTraits, Test } from "../interfaces.ts";
+import { rosterOf } from "../members.ts";
 import { AnyNode, type Caller } from "../serving.ts";
 import { aimsAtLeaders, type InferredLeaders } from "./leaders.ts";
 import { byError } from "./readiness.ts";
@@ -164,6 +166,12 @@ export class Store {
     const { write, read } = this.probes;
     if (plan.availability.minority === false) return "availability.minority is false";
     if (!write || !read) return `workload ${workload.name} has no single write and read`;
+    const { nodes, cluster } = this.#setting;
+    const standings = nodes
+      .map((node) => rosterOf(cluster).standing(node))
+      .filter((each) => each !== "removed");
+    if (standings.some((each) => each !== "member")) return "a change of members has no known outcome";
+    if (standings.length < Math.min(3, nodes.length)) return "too few members are left";
     const { links, processes } = this.#setting.cluster.can;
     return (links && !links.onlyClients) || processes ? undefined : "this backend cannot cut a node off";
   }

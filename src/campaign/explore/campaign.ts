@@ -26,7 +26,7 @@ import type { ExploreCoverage } from "./summary.ts";
 /** The result of {@link explore}. */
 export interface ExploreOutcome extends Pick<Review, "findings" | "earlier"> {
   readonly system: string;
-  /** It is "valid" only if every case was run, apart from a store's scripts of two rounds. */
+  /** It is "valid" only if every case was run, apart from a store's drawn scripts. */
   readonly validity: Validity;
   /** Why it is unknown. */
   readonly reason?: string | undefined;
@@ -103,10 +103,10 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
   }
 
   get tally(): Tally {
-    const { finished, open } = this.#explorer;
+    const { finished, open, undrawn = 0 } = this.#explorer;
     const { invalid, broken } = this.#counts;
     const done = finished.length;
-    return { done, planned: done + open.size, cases: this.#cases, invalid, broken };
+    return { done, planned: done + open.size + undrawn, cases: this.#cases, invalid, broken };
   }
 
   sightingIn(entry: CaseEntry): Sighted | undefined {

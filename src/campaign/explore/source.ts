@@ -27,6 +27,9 @@ export interface CaseSource {
   /** The seconds that the quickest run took. */
   readonly quickest: number;
   readonly seesWatches: boolean;
+  /** For a store: whether its likeliest scripts have run, and how many more will be drawn. */
+  readonly isPastOpening?: boolean;
+  readonly undrawn?: number;
   /** Runs the next case, or waits for a running one that it depends on. `known` are the violations that have a stored run. */
   next(engine: Engine<CaseEntry>, known: readonly string[]): Promise<void> | undefined;
   /** Returns the case that the entry ends. */

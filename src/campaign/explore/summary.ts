@@ -23,6 +23,8 @@ export interface ExploreCoverage {
   /** For a replicated store: up to how many rounds every script was run, and its cases in words. */
   readonly rounds?: number;
   readonly extent?: string;
+  /** How many situations its drawn scripts have reached: kinds of act of a node, in each of its states. */
+  readonly situations?: number;
   /** How many known cases were not run. Running them may discover more. */
   readonly remaining: number;
   /** The omissions of the scope, a sentence for each reason. */

@@ -46,7 +46,8 @@ export class Hunter {
   /** For each workload, what its finished trials were charged, and how many are in progress. */
   readonly #spent = new Map<string, number>();
   readonly #running = new Map<string, number>();
-  #cost = 0;
+  /** The work of the ordinary trials so far. */
+  cost = 0;
   #issued = 0;
   /** How many of the issued trials are not ordinary. */
   #outlasting = 0;
@@ -104,7 +105,7 @@ export class Hunter {
     const isOrdinary = draft.outlasts === undefined;
     this.ledger.absorb(seen ? asRun(task, seen) : task, result);
     if (isOrdinary) this.ordinary.absorb(task, result);
-    const cost = seen ? this.#costOf(seen) : this.#meanCost();
+    const cost = seen ? this.costOf(seen) : this.#meanCost();
     const discovered = seen && isOrdinary ? this.corpus.count(seen.features) : [];
     const wasted = !seen || (seen.validity === "invalid" && this.ledger.signatures.length === known);
     if (seen) this.outlaster.absorb(draft, seen, cost);
@@ -114,7 +115,7 @@ export class Hunter {
     if (seen?.cost) this.sizer?.absorb(seen.cost, seen.counts.operations, faults);
     this.#spent.set(workload, (this.#spent.get(workload) ?? 0) + cost / this.#share(workload));
     this.#running.set(workload, Math.max(0, (this.#running.get(workload) ?? 0) - 1));
-    this.#cost += cost;
+    this.cost += cost;
     if (seen?.unreached) this.unreached = unreachedInBoth(this.unreached, seen.unreached);
     if (discovered.length === 0) return;
     this.growth.push({ trial: this.ledger.total, features: this.corpus.features });
@@ -122,12 +123,12 @@ export class Hunter {
   }
 
   /** Stands in for CPU time in the simulator, so that the same seed gives the same hunt on every machine. */
-  #costOf({ counts: { events, operations, virtualSeconds } }: Observation): number {
+  costOf({ counts: { events, operations, virtualSeconds } }: Observation): number {
     return this.space.deterministic ? 2_000 + events + 70 * operations : 5 + virtualSeconds;
   }
 
   #meanCost(): number {
-    return this.#cost === 0 ? 1 : this.#cost / this.ordinary.total;
+    return this.cost === 0 ? 1 : this.cost / this.ordinary.total;
   }
 
   #share(workload: string): number {

@@ -77,6 +77,10 @@ const OF_RAFT = ["depose", "leader-hunt", "commit-hunt", "voter-restart", "trunc
 const OF_DEPENDENCIES = ["error-reply", "split-reply", "cut-reply", "demote", "new-address", ...SLOW_FAULTS];
 /** What an operator does to a store. Only a service with that part of `admin`, or a plan with an upgrade, has them. */
 const OF_STORES = ["compact", "restore", "transfer", "membership", "defragment", "quota", "upgrade"];
+/** An operator's requests to a system that is a store. It has them if it declares them in `admin`. */
+const REQUESTS = ["snapshot", "transfer", "transfer-cut", "membership"];
+/** What a simulated store of programs gets too, if it says that a majority serves. */
+const OF_REPLICAS = ["disk-slow", "disk-error"];
 /** After this many failed draws, a workload or fault counts as impossible with the fixed settings. */
 const ATTEMPTS = 8;
 
@@ -201,7 +205,8 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
     ...AIMED,
     ...(system.protocol ? OF_RAFT : []),
     ...OF_DEPENDENCIES,
-    ...(system.services ? OF_STORES : []),
+    ...(system.services ? OF_STORES : REQUESTS),
+    ...(deterministic && !system.services && system.quorum === "majority" ? OF_REPLICAS : []),
   ];
   const survived = survivedFaults(system, known, usual);
   for (const name of survived) lookUp("fault", name, registry.faults);

@@ -33,7 +33,7 @@ import { isInterrupted, type Session } from "../session.ts";
 import type { Sighted } from "../sighted.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
-import { type ExploredCell, exploreCell } from "./exploring.ts";
+import { type ExploredCell, exploreCell, scriptsOfHunt } from "./exploring.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import {
@@ -203,9 +203,11 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
       },
       hunter: (cell) => this.#hunter(cell, done.length),
       explore: (cell, seed) => {
-        const explored = exploreCell(cell, seed, this.#session, engine);
-        this.#explored.push(explored);
-        return explored.done;
+        const explored = cell.hunt
+          ? scriptsOfHunt(this.#hunter(cell, done.length).space, cell, seed, this.#session, engine)
+          : exploreCell(cell, seed, this.#session, engine);
+        if (explored) this.#explored.push(explored);
+        return explored?.done;
       },
       record,
       elapsed: () => Math.round(1_000 * spent().seconds),

@@ -1,4 +1,5 @@
 /** A cell that explores. One trial runs all of its cases, one at a time, beside the trials of other cells. */
+
 import { mergeAssertions } from "../../../core/assertions/summary.ts";
 import { kindOf } from "../../findings/violation.ts";
 import type { Engine } from "../engine.ts";
@@ -6,9 +7,12 @@ import { OutOfTime } from "../executor/executor.ts";
 import type { CaseEntry } from "../explore/explorer.ts";
 import { type CaseSource, explorerOf } from "../explore/source.ts";
 import { coverageLine } from "../explore/summary.ts";
+import type { Space } from "../hunt/space.ts";
+import { casesOfHunt, SCRIPTS_PER_WORKLOAD } from "../hunt/strategies/exploring.ts";
 import type { End } from "../scope.ts";
 import { isInterrupted, type Session } from "../session.ts";
 import { sightedIn } from "../sighted.ts";
+import { HUNT_TURNS } from "./scheduler.ts";
 import type { Cell } from "./suite.ts";
 import { distinct, keyOf, type Trial } from "./trial.ts";
 
@@ -24,11 +28,42 @@ export interface ExploredCell {
 }
 
 export function exploreCell(cell: Cell, seed: number, session: Session, engine: Engine<Trial>): ExploredCell {
-  const explorer = explorerOf({ ...cell.plan, seed }, session.project);
+  return trialOfCases(
+    explorerOf({ ...cell.plan, seed }, session.project),
+    Infinity,
+    cell,
+    seed,
+    session,
+    engine,
+  );
+}
+
+/** The trial that gives the hunt of a replicated store its share of scripts for one round. Undefined for any other system. */
+export function scriptsOfHunt(
+  space: Space,
+  cell: Cell,
+  seed: number,
+  session: Session,
+  engine: Engine<Trial>,
+): ExploredCell | undefined {
+  const isStore = !space.system.services && space.system.quorum === "majority";
+  const explorer = isStore ? casesOfHunt(space, seed) : undefined;
+  const most = HUNT_TURNS * Math.max(1, SCRIPTS_PER_WORKLOAD / space.workloads.length);
+  return explorer && trialOfCases(explorer, most, cell, seed, session, engine);
+}
+
+function trialOfCases(
+  explorer: CaseSource,
+  most: number,
+  cell: Cell,
+  seed: number,
+  session: Session,
+  engine: Engine<Trial>,
+): ExploredCell {
   const soFar = (): Trial => ({
     cell: cell.id,
     seed,
-    ...resultOf(explorer, isInterrupted(session) ? "interruption" : "budget"),
+    ...resultOf(explorer, cell, isInterrupted(session) ? "interruption" : "budget"),
     elapsed: Math.round(1_000 * engine.spent().seconds),
   });
   // The cases that an interruption abandons end in errors, which say nothing.
@@ -39,7 +74,12 @@ export function exploreCell(cell: Cell, seed: number, session: Session, engine: 
   };
   const explore = async (): Promise<void> => {
     try {
-      while (explorer.open.size > 0 && engine.remaining() > 0 && !isInterrupted(session))
+      while (
+        explorer.open.size > 0 &&
+        explorer.finished.length < most &&
+        engine.remaining() > 0 &&
+        !isInterrupted(session)
+      )
         await explorer.next(
           { ...engine, record },
           runsOf(explorer).flatMap(({ violations }) => violations.map(kindOf)),
@@ -47,7 +87,7 @@ export function exploreCell(cell: Cell, seed: number, session: Session, engine: 
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
     }
-    if (!isInterrupted(session)) engine.record(soFar());
+    if (!isInterrupted(session) && (cell.explore || explorer.finished.length > 0)) engine.record(soFar());
   };
   return {
     key: keyOf({ cell: cell.id, seed }),
@@ -61,14 +101,15 @@ function runsOf({ finished }: CaseSource) {
   return finished.flatMap(({ plan, result }) => (result.validity === "broken" ? [] : { ...result, plan }));
 }
 
-function resultOf(explorer: CaseSource, end: End): Omit<Trial, "cell" | "seed" | "elapsed"> {
+function resultOf(explorer: CaseSource, { hunt }: Cell, end: End): Omit<Trial, "cell" | "seed" | "elapsed"> {
   const runs = runsOf(explorer);
   const failing = runs.filter(({ validity }) => validity === "invalid");
   const failures = distinct(
     failing.flatMap(({ violations }) => violations.map(({ failure, summary }) => ({ ...failure, summary }))),
   );
   const [first] = failing;
-  const doubt = explorer.doubt();
+  // A hunt does not promise to run every case.
+  const doubt = hunt && runs.some(({ validity }) => validity === "valid") ? undefined : explorer.doubt();
   const broken = explorer.finished.flatMap(({ result }) => (result.validity === "broken" ? result : []));
   const isBroken = broken.length > 0;
   return {
@@ -84,6 +125,6 @@ function resultOf(explorer: CaseSource, end: End): Omit<Trial, "cell" | "seed" |
     seconds: runs.reduce((sum, { counts }) => sum + counts.virtualSeconds, 0),
     faults: [],
     assertions: mergeAssertions(runs.map(({ assertions }) => assertions)),
-    scope: explorer.scope(end),
+    scope: hunt ? explorer.scopeOfCases() : explorer.scope(end),
   };
 }

@@ -27,8 +27,8 @@ export interface Hands {
   };
   /** The hunter of a cell that is a hunt. Every call for a cell returns the same one. */
   hunter?(cell: Cell): Pick<Hunter, "next" | "absorb">;
-  /** Runs and records a trial of a cell that explores. */
-  explore?(cell: Cell, seed: number): Promise<void>;
+  /** Runs and records a trial of a cell that explores, or the scripts of a hunt if it has any. */
+  explore?(cell: Cell, seed: number): Promise<void> | undefined;
   /** Called once for each trial, when it is over. */
   record(trial: Trial): void;
   /** Milliseconds that the suite has run. */
@@ -53,7 +53,9 @@ interface Due {
 }
 
 /** How many trials a simulated hunt gets in each round after the first, in which every other cell gets one. */
-const HUNT_TURNS = 100;
+export const HUNT_TURNS = 100;
+/** The turn of each round in which a hunt that has whole rounds runs scripts. */
+const TURN_OF_SCRIPTS = 20;
 
 /**
  * A function that begins the next trial which `done` lacks, or holds as broken, if one is due. Its promise rejects only
@@ -86,7 +88,8 @@ export function schedule(
     const trial = take();
     if (trial === undefined) return undefined;
     if (trial.cell.explore) return hands.explore?.(trial.cell, trial.seed);
-    if (isSimulated(trial.cell)) return runner.simulated(trial);
+    if (isSimulated(trial.cell))
+      return (isForScripts(trial) && hands.explore?.(trial.cell, trial.seed)) || runner.simulated(trial);
     clusters++;
     return runner.real(trial).finally(() => clusters--);
   };
@@ -110,6 +113,11 @@ function* dueIn(
     }
     left = left.filter(([, cell]) => cell.seeds.length > trialsBefore(round + 1, cell));
   }
+}
+
+function isForScripts({ cell: { hunt, seeds }, seed }: Due): boolean {
+  const turn = ((seed - seeds.first) / (seeds.step ?? 1)) % HUNT_TURNS;
+  return hunt === true && seeds.length > HUNT_TURNS && turn === TURN_OF_SCRIPTS;
 }
 
 function trialsBefore(round: number, cell: Cell): number {

@@ -2,12 +2,21 @@
 import type { PlanInput } from "../../../../core/plan.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
 import type { Step } from "../../../../core/script/steps.ts";
-import { isTelling, plainRounds, type Round, twoRounds, variedRounds } from "./rounds.ts";
-import type { ScriptResult } from "./trial.ts";
-import { type CrashPoint, ScriptWriter, type Situation, type Style } from "./writer.ts";
+import { isTelling, plainRounds, type Round, variedRounds } from "./rounds.ts";
+import { type ScriptResult, withEffect } from "./trial.ts";
+import { type CrashPoint, type Occasion, ScriptWriter, type Style } from "./writer.ts";
 
 /** The kinds of case, in their order. */
-export const KINDS = ["no fault", "failover", "one round", "election", "crash point", "two rounds"] as const;
+export const KINDS = [
+  "no fault",
+  "failover",
+  "one round",
+  "election",
+  "crash point",
+  "long",
+  "drawn",
+  "aimed",
+] as const;
 export type Kind = (typeof KINDS)[number];
 
 export interface Pending {
@@ -17,15 +26,15 @@ export interface Pending {
   readonly rank: number;
   readonly steps: readonly Step[];
   readonly settings?: PlanInput;
-  readonly rounds?: readonly Round[] | undefined;
+  readonly round?: Round | undefined;
   learn?(result: Exclude<ScriptResult, { readonly validity: "broken" }>): void;
 }
 
-export const RANKS = { first: 0, telling: 1, crashPoint: 2, varied: 3, costly: 4, twoRounds: 5 };
+export const RANKS = { first: 0, telling: 1, crashPoint: 2, varied: 3, costly: 4, drawn: 5 };
 
-const REGISTER = "register";
-const SITUATIONS: readonly Situation[] = ["follower's write", "leader's write", "election"];
-/** The most calls of one kind at which a node crashes in a situation. A leader sends each message to two followers. */
+export const REGISTER = "register";
+const OCCASIONS: readonly Occasion[] = ["follower's write", "leader's write", "election"];
+/** The most calls of one kind at which a node crashes on one occasion. A leader sends each message to two followers. */
 export const MOST_NTH = 2;
 /** Long enough for a write to be acknowledged while a sync that nothing waits for is still under way. */
 const SLOW_DISKS: PlanInput = { disk: { syncMs: 50 } };
@@ -33,6 +42,8 @@ const LOAD: PlanInput = { rate: 20 };
 
 export class StoreCases {
   style: Style;
+  /** Whether the first cases have shown the style. */
+  isStyled = false;
   readonly #workloads: readonly string[];
   readonly #add: (pending: Pending) => void;
 
@@ -46,7 +57,7 @@ export class StoreCases {
   begin(): void {
     const [workload = REGISTER] = this.#workloads;
     const writer = new ScriptWriter({ ...this.style, hasEnding: false });
-    const steps = workload === REGISTER ? writer.calm() : writer.underLoad([]);
+    const steps = workload === REGISTER ? writer.calm() : writer.underLoad();
     const learn: Pending["learn"] = ({ validity, lack }) => {
       const { hasLeader, readsFollowers } = this.style;
       const isWrong = validity === "invalid" && workload === REGISTER && hasLeader && readsFollowers;
@@ -66,46 +77,42 @@ export class StoreCases {
   }
 
   /** The plainest round comes before the ending alone, since a failure of that repeats on any backend. */
-  #tryFailover(rounds?: readonly Round[]): void {
-    const writer = new ScriptWriter({ ...this.style, hasEnding: rounds === undefined });
+  #tryFailover(round?: Round): void {
+    const writer = new ScriptWriter({ ...this.style, hasEnding: round === undefined });
     const learn: Pending["learn"] = ({ validity, lack }) => {
       const failsOver = lack === undefined;
-      this.style = { ...this.style, failsOver, hasEnding: rounds ? failsOver : validity === "valid" };
-      if (rounds && failsOver) this.#tryFailover();
+      this.style = { ...this.style, failsOver, hasEnding: round ? failsOver : validity === "valid" };
+      if (round && failsOver) this.#tryFailover();
       else this.#addAll();
     };
-    const steps = rounds ? writer.ofRounds(rounds) : writer.calm();
+    const steps = round ? writer.ofRound(round) : writer.calm();
     if (!this.style.hasEnding || this.#workloads[0] !== REGISTER) this.#addAll();
-    else this.#add({ workload: REGISTER, event: "failover", rank: RANKS.first, steps, rounds, learn });
+    else this.#add({ workload: REGISTER, event: "failover", rank: RANKS.first, steps, round, learn });
   }
 
   #addAll(): void {
+    this.isStyled = true;
     const { nodes, hasLeader, failsOver } = this.style;
     const writer = new ScriptWriter(this.style);
     for (const workload of this.#workloads.filter((name) => name !== REGISTER))
-      for (const rounds of plainRounds(nodes))
+      for (const round of plainRounds(nodes))
         this.#add({
           workload,
           event: "one round",
           rank: RANKS.costly,
-          steps: writer.underLoad(rounds),
+          steps: writer.underLoad(round),
           settings: LOAD,
         });
     if (!this.#workloads.includes(REGISTER)) return;
-    const add = (event: Kind, rank: number, rounds: readonly Round[]): void =>
+    for (const round of [...plainRounds(nodes), ...variedRounds(nodes)])
       this.#add({
         workload: REGISTER,
-        event,
-        rank,
-        rounds,
-        steps: writer.ofRounds(rounds),
-        ...(rounds[0]?.variation === "slow disks" && { settings: SLOW_DISKS }),
+        event: "one round",
+        rank: isTelling(round) ? RANKS.telling : RANKS.varied,
+        round,
+        steps: writer.ofRound(round),
+        ...(round.variation === "slow disks" && { settings: SLOW_DISKS }),
       });
-    for (const rounds of [...plainRounds(nodes), ...variedRounds(nodes)]) {
-      const rank = rounds[0]?.variation === "many writes" ? RANKS.costly : RANKS.varied;
-      add("one round", rounds.every(isTelling) ? RANKS.telling : rank, rounds);
-    }
-    for (const rounds of twoRounds(nodes, failsOver)) add("two rounds", RANKS.twoRounds, rounds);
     if (!hasLeader || !failsOver || nodes < 3) return;
     this.#add({
       workload: REGISTER,
@@ -115,31 +122,25 @@ export class StoreCases {
     });
     for (const steps of writer.ofElections())
       this.#add({ workload: REGISTER, event: "election", rank: RANKS.telling, steps });
-    for (const situation of SITUATIONS) {
+    for (const occasion of OCCASIONS) {
       const learn: Pending["learn"] = ({ calls = [] }) => {
-        for (const point of crashPointsAt(calls))
+        for (const point of crashPointsAt(withEffect(calls)))
           this.#add({
             workload: REGISTER,
             event: "crash point",
             rank: point.power && point.nth === 1 ? RANKS.crashPoint : RANKS.varied,
-            steps: writer.atCrashPoint(situation, point),
+            steps: writer.atCrashPoint(occasion, point),
           });
       };
-      this.#add({ workload: REGISTER, rank: RANKS.crashPoint, steps: writer.atCrashPoint(situation), learn });
+      this.#add({ workload: REGISTER, rank: RANKS.crashPoint, steps: writer.atCrashPoint(occasion), learn });
     }
   }
 }
 
-/** Decoded messages stand for the bytes that carry them, and a node's output changes nothing. */
 function crashPointsAt(calls: readonly { name: string; target: string; count: number }[]): CrashPoint[] {
-  const isDecoded = calls.some(({ name }) => name === "request" || name === "reply");
-  const isToPeer = ({ name, target }: (typeof calls)[number]): boolean =>
-    name === "send" && /^n\d+$/.test(target);
-  return calls
-    .filter((call) => !(isDecoded && isToPeer(call)) && !["stdout", "stderr", "pipe"].includes(call.target))
-    .flatMap(({ name, target, count }) =>
-      Array.from({ length: Math.min(count, MOST_NTH) }, (_, i) => i + 1).flatMap((nth) =>
-        [true, false].map((power) => ({ name, target, nth, power })),
-      ),
-    );
+  return calls.flatMap(({ name, target, count }) =>
+    Array.from({ length: Math.min(count, MOST_NTH) }, (_, i) => i + 1).flatMap((nth) =>
+      [true, false].map((power) => ({ name, target, nth, power })),
+    ),
+  );
 }

@@ -7,12 +7,15 @@ import { builtins } from "../../../registry.ts";
 import type { Engine } from "../../engine.ts";
 import { spaceOf, whyRefused } from "../../hunt/space.ts";
 import type { CaseEntry } from "../explorer.ts";
-import { ScriptExplorer } from "./explorer.ts";
+import { type FinishedScript, ScriptExplorer } from "./explorer.ts";
 
 const PASS = {
   validity: "valid",
   isHit: true,
   summary: "",
+  points: ["become-leader"],
+  faults: [{ fault: "kill", starts: 1, bites: 1 }],
+  counts: { operations: 100 },
   scope: { checked: [], notCompared: [], notTried: [] },
 };
 const CALLS = [{ name: "fsync", target: "log", count: 3 }];
@@ -29,22 +32,23 @@ async function explored(
     calls: CALLS,
     ...outcomeOf(plan.script as Step[]),
   });
-  const record = (entry: CaseEntry) => explorer.absorb(entry);
+  const all: FinishedScript[] = [];
+  const record = (entry: CaseEntry) => all.push(...[explorer.absorb(entry) ?? []].flat());
   const engine = { executor: { run }, spent: () => ({ seconds: 0, cpuSeconds: 0 }), record };
   while (explorer.open.size > 0 && explorer.finished.length < most)
     await explorer.next(engine as unknown as Engine<CaseEntry>, []);
-  return explorer;
+  return Object.assign(explorer, { all });
 }
 
-const stepsOf = (explorer: ScriptExplorer) => explorer.finished.flatMap(({ job }) => job.steps);
+const stepsOf = ({ all }: { all: FinishedScript[] }) => all.flatMap(({ job }) => job.steps);
 const omissions = (explorer: ScriptExplorer) =>
   explorer.scope("budget").notTried.map(({ what, why }) => `${what}: ${why}`);
 
 it.each([3, 5])("writes different scripts that can all be run on %i nodes", async (nodes) => {
   const own = { ...space, fixed: { ...space.fixed, nodes } };
-  const { finished } = await explored(undefined, Infinity, own);
+  const { all: finished } = await explored(undefined, Infinity, own);
   expect(finished.flatMap(({ plan }, i) => (i % 7 === 0 ? (whyRefused(own, plan) ?? []) : []))).toEqual([]);
-  const plans = finished.map(({ plan: { script, disk } }) => JSON.stringify([script, disk]));
+  const plans = finished.map(({ plan: { script, disk, seed } }) => JSON.stringify([script, disk, seed]));
   expect(new Set(plans).size).toBe(plans.length);
 });
 
@@ -56,10 +60,10 @@ it("passes with the size up to which everything was tried", async () => {
   ];
   expect(early.doubt()).toMatch(/did not run/);
   expect([most.doubt(), most.coverage().rounds]).toEqual([undefined, 1]);
-  expect(omissions(most)).toContainEqual(expect.stringMatching(/^\d+ scripts of two rounds: out of time/));
+  expect(omissions(most)).toContainEqual(expect.stringMatching(/^\d+ drawn scripts: out of time/));
   expect([all.doubt(), all.coverage().rounds, all.coverage().events["crash point"]]).toEqual([
     undefined,
-    2,
+    1,
     12,
   ]);
 });
@@ -81,8 +85,10 @@ it("leaves out the scripts that contain a failing round", async () => {
   const explorer = await explored((steps) =>
     steps.some(({ fault }) => fault === "pause") ? { validity: "invalid" } : {},
   );
-  expect(explorer.finished.filter(({ result }) => result.validity === "invalid")).toHaveLength(2);
-  expect(explorer.superseded.length).toBeGreaterThan(20);
+  expect(
+    explorer.finished.filter(({ job, result }) => job.round && result.validity === "invalid"),
+  ).toHaveLength(2);
+  expect(explorer.superseded.length).toBeGreaterThan(3);
 });
 
 it("names nodes if no leader is known", async () => {
@@ -98,9 +104,8 @@ it("asks for no successor of a leader if the store does not fail over", async ()
   const explorer = await explored((steps) =>
     steps.some(({ as }) => as === "last") ? { validity: "unknown", lack: "no node served a write" } : {},
   );
-  const asksAgain = ({ job }: (typeof explorer.finished)[number]) =>
-    job.rounds?.[0]?.lasts && job.rounds[0].target === "leader" && job.rounds[1]?.target.includes("leader");
-  expect(explorer.finished.filter(asksAgain)).toEqual([]);
+  const drawn = explorer.all.filter(({ job }) => job.event === "drawn").flatMap(({ job }) => job.steps);
+  expect([drawn.length > 0, drawn.filter(({ as }) => as?.startsWith("old"))]).toEqual([true, []]);
   expect(explorer.doubt()).toBeUndefined();
 });
 

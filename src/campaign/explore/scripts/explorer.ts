@@ -1,9 +1,10 @@
-/** A source of trials: the small scripts of a replicated store. Its state is a fold over its journal's entries. */
-import { simulatedBackend } from "../../../../cluster/simulator/backend.ts";
+/** A source of trials: the listed and the drawn scripts of a replicated store. Its state is a fold over its journal's entries. */
+
 import { fields } from "../../../../core/history/fault-spans.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
+import { hitsOf } from "../../../../core/result.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
-import type { Scope } from "../../../../core/scope.ts";
+import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import type { Engine } from "../../engine.ts";
 import { ExecutorError } from "../../executor/executor.ts";
 import { type Space, whyRefused } from "../../hunt/space.ts";
@@ -12,11 +13,12 @@ import { breakdown } from "../../trial.ts";
 import type { CaseEntry } from "../explorer.ts";
 import type { CaseSource } from "../source.ts";
 import type { ExploreCoverage } from "../summary.ts";
-import { type Pending, RANKS, StoreCases } from "./cases.ts";
-import { contains } from "./rounds.ts";
-import { coverageOfScripts, doubtOfScripts, scopeOfRuns, scopeOfScripts } from "./scope.ts";
+import { type Pending, RANKS, REGISTER, StoreCases } from "./cases.ts";
+import { DrawnSearch, SEEDS } from "./drawn/search.ts";
+import { contains, type Round } from "./rounds.ts";
+import { coverageOfScripts, doubtOfScripts, scopeOfRun, scopeOfRuns, scopeOfScripts } from "./scope.ts";
 import { type ScriptResult, scriptTrial } from "./trial.ts";
-import { type Style, THREADS_PER_NODE } from "./writer.ts";
+import type { Style } from "./writer.ts";
 
 interface Job extends Pending {
   readonly subject: { readonly workload: string };
@@ -35,9 +37,10 @@ export interface FinishedScript {
 const WORKLOADS = ["register", "watch"];
 /** Seconds. Such a call should still wait when its leader comes back. */
 const TIMEOUT = 10;
-/** A write costs a program a hundred times as much as a node that is written for the simulator. */
-const MANY_WRITES = { programs: 200, models: 1_500 };
-const SEEDS = 1_000_000_000;
+/** How many scripts an exploration draws. A hunt draws as long as it lasts. */
+const MOST_DRAWN = 300;
+/** After a hunt's opening, one in so many of its scripts is a listed one. */
+const TURNS_PER_LISTED = 5;
 
 export class ScriptExplorer implements CaseSource {
   readonly workloads: readonly string[];
@@ -49,20 +52,28 @@ export class ScriptExplorer implements CaseSource {
   readonly spared = new Map<string, string>();
   readonly seesWatches = false;
   quickest = Number.POSITIVE_INFINITY;
+  readonly drawn: DrawnSearch;
+  /** What the drawn scripts that passed have checked. A long hunt could not keep each of them whole. */
+  scopeOfPasses: Scope = mergeScopes([]);
+  readonly #isHunt: boolean;
+  readonly #failing: Round[] = [];
+  #begun = 0;
   readonly #space: Space;
   readonly #seed: number;
   readonly #cases: StoreCases;
   readonly #running = new Map<number, Promise<void>>();
   #count = 0;
 
-  constructor(space: Space, seed: number, isOpening = false) {
+  constructor(space: Space, seed: number, isHunt = false) {
     const { system, fixed } = space;
     const nodes = fixed.nodes ?? (space.nodes.includes(3) ? 3 : Math.min(...space.nodes));
     const names = space.workloads.map(({ name }) => name);
-    const usual = WORKLOADS.slice(0, isOpening ? 1 : undefined).filter((name) => names.includes(name));
-    this.workloads = nodes < 2 ? [] : usual.length > 0 || isOpening ? usual : names.slice(0, 1);
+    const usual = WORKLOADS.slice(0, isHunt ? 1 : undefined).filter((name) => names.includes(name));
+    this.workloads = nodes < 2 ? [] : usual.length > 0 || isHunt ? usual : names.slice(0, 1);
     this.#space = space;
     this.#seed = seed;
+    this.#isHunt = isHunt;
+    this.drawn = new DrawnSearch(space, seed, isHunt);
     const failsOver = nodes > 2 && system.quorum !== "all";
     const style: Style = {
       nodes,
@@ -70,11 +81,9 @@ export class ScriptExplorer implements CaseSource {
       failsOver,
       readsFollowers: true,
       hasEnding: failsOver && this.#allows("partition"),
-      manyWrites: MANY_WRITES[simulatedBackend.runs(system) ? "models" : "programs"],
     };
-    this.#cases = new StoreCases(this.workloads, style, (pending) => {
-      if (!isOpening || pending.rank <= RANKS.telling) this.#add(pending);
-    });
+    this.#cases = new StoreCases(this.workloads, style, (pending) => this.#add(pending));
+    for (const request of failsOver ? ["membership", "transfer"] : []) this.#allows(request);
     if (this.workloads.length > 0) this.#cases.begin();
   }
 
@@ -82,16 +91,30 @@ export class ScriptExplorer implements CaseSource {
     return this.#cases.style;
   }
 
+  get isPastOpening(): boolean {
+    return this.drawn.count > 0 && [...this.open.values()].every(({ rank }) => rank > RANKS.telling);
+  }
+
+  /** How many scripts an exploration has yet to draw. */
+  get undrawn(): number {
+    return this.#isHunt || !this.#canDraw ? 0 : MOST_DRAWN - this.drawn.count;
+  }
+
   next(engine: Engine<CaseEntry>, known: readonly string[]): Promise<void> | undefined {
+    const prefersDrawn = this.#isHunt && this.#begun % TURNS_PER_LISTED !== 0;
+    const rankOf = ({ rank }: Job): number =>
+      prefersDrawn && rank === RANKS.drawn ? RANKS.telling + 0.5 : rank;
     let best: readonly [number, Job] | undefined;
     for (const each of this.open)
-      if (!this.#running.has(each[0]) && each[1].rank < (best?.[1].rank ?? Infinity)) best = each;
+      if (!this.#running.has(each[0]) && (best === undefined || rankOf(each[1]) < rankOf(best[1])))
+        best = each;
     if (best === undefined) return this.#running.size > 0 ? Promise.race(this.#running.values()) : undefined;
-    const [number, { plan }] = best;
+    const [number, { plan, rank, event }] = best;
+    const reached = rank !== RANKS.drawn ? undefined : event === "long" ? [] : this.drawn.known;
     engine.record({ begun: number, digest: digestOf(plan) });
     const began = engine.spent().seconds;
     const running = engine.executor
-      .run(scriptTrial, { plan, known })
+      .run(scriptTrial, { plan, known, reached })
       .catch((error: unknown) => {
         if (error instanceof ExecutorError) throw error;
         return breakdown(error);
@@ -107,24 +130,33 @@ export class ScriptExplorer implements CaseSource {
 
   absorb(entry: CaseEntry): FinishedScript | undefined {
     const job = this.open.get("begun" in entry ? entry.begun : entry.case);
-    if (job !== undefined && "begun" in entry) job.isBegun = entry.digest === digestOf(job.plan);
+    if (job !== undefined && "begun" in entry) {
+      job.isBegun = entry.digest === digestOf(job.plan);
+      this.#begun++;
+      this.#draw();
+    }
     if ("begun" in entry || job?.isBegun !== true) return undefined;
     this.open.delete(entry.case);
     const result = entry.outcome as ScriptResult;
     const finished = { job, plan: job.plan, result };
-    this.finished.push(finished);
-    if (result.validity !== "broken") job.learn?.(result);
-    const failing = this.finished.filter((each) => each.result.validity === "invalid");
-    for (const [number, other] of failing.length > 0 ? this.open : [])
-      if (!other.isBegun && failing.some((each) => contains(other.rounds ?? [], each.job.rounds ?? []))) {
+    this.finished.push(this.#kept(finished));
+    if (result.validity !== "broken") {
+      this.drawn.absorb(job, result);
+      job.learn?.(result);
+    }
+    if (result.validity === "invalid" && job.round) this.#failing.push(job.round);
+    for (const [number, other] of this.open)
+      if (!other.isBegun && this.#failing.some((round) => other.round && contains(other.round, round))) {
         this.open.delete(number);
         this.superseded.push(other);
       }
+    this.#draw();
     return finished;
   }
 
   scopeOfCases(): Scope {
-    return scopeOfRuns(this.finished);
+    const missing = this.#canDraw ? this.drawn.missing(this.style) : [];
+    return mergeScopes([{ notTried: missing }, scopeOfRuns(this.finished), this.scopeOfPasses]);
   }
 
   scope(end: End): Scope {
@@ -139,6 +171,37 @@ export class ScriptExplorer implements CaseSource {
     return doubtOfScripts(this, limit);
   }
 
+  get #canDraw(): boolean {
+    return this.#cases.isStyled && this.workloads.includes(REGISTER) && this.#space.faults.length > 0;
+  }
+
+  /** Keeps one drawn script ready, so that each is drawn with all that is known by then. */
+  #draw(): void {
+    const isReady = [...this.open.values()].some(({ rank, isBegun }) => rank === RANKS.drawn && !isBegun);
+    if (!isReady && (this.#isHunt ? this.#canDraw : this.undrawn > 0)) this.#add(this.drawn.next(this.style));
+  }
+
+  #kept(finished: FinishedScript): FinishedScript {
+    const { job, result } = finished;
+    if (job.rank !== RANKS.drawn || result.validity !== "valid") return finished;
+    // One of its many faults may well find nothing to hit, and the scope counts only those that did.
+    const isHit = result.faults.some((each) => hitsOf(each) > 0);
+    if (isHit) this.scopeOfPasses = mergeScopes([this.scopeOfPasses, scopeOfRun(result)]);
+    const nothing = {
+      scope: mergeScopes([]),
+      faults: [],
+      points: [],
+      verdicts: [],
+      acts: [],
+      situations: [],
+    };
+    return {
+      job: { ...job, steps: [], settings: {}, plan: {} },
+      plan: {},
+      result: { ...result, ...nothing, isHit },
+    };
+  }
+
   #add(pending: Pending): void {
     const { workload, steps, settings } = pending;
     const faults = [...new Set(steps.flatMap(({ fault }) => fault ?? []))];
@@ -146,24 +209,28 @@ export class ScriptExplorer implements CaseSource {
       fault === "restart" ? (fields(value).power ? "power" : "kill") : (fault ?? []),
     );
     if (!effects.map((effect) => this.#allows(effect)).every(Boolean)) return;
-    const { fixed, workloads } = this.#space;
-    const { nodes } = this.style;
+    const { fixed, workloads, system } = this.#space;
+    const nodes = settings?.nodes ?? this.style.nodes;
+    const options: unknown = Object(settings)[system.name];
     const plan: PlanInput = {
       ...settings,
       ...fixed,
+      ...(options !== undefined && { [system.name]: options }),
       workload,
       workloadOptions: workloads.find(({ name }) => name === workload)?.fixed,
       nodes,
-      ...(settings?.rate === undefined && { concurrency: THREADS_PER_NODE * nodes }),
+      ...(settings?.rate === undefined && { concurrency: nodes }),
       timeout: Math.max(TIMEOUT, fixed.timeout ?? 0),
       // The ending of a script takes the place of that stage.
       availability: { ...fixed.availability, minority: false },
-      seed: hashLabel(this.#seed, JSON.stringify([workload, steps])) % SEEDS,
+      seed: settings?.seed ?? hashLabel(this.#seed, JSON.stringify([workload, steps])) % SEEDS,
       faults,
       script: [...steps],
     };
     // Only these wait for an event, which the system may not report.
-    if (pending.event === "election" && whyRefused(this.#space, plan) !== undefined)
+    const hasReported = ({ result }: FinishedScript): boolean =>
+      "points" in result && result.points.includes("become-leader");
+    if (pending.event === "election" && (!this.finished.some(hasReported) || whyRefused(this.#space, plan)))
       return void this.spared.set(
         "faults at the moment of an election",
         "the system reports no become-leader",

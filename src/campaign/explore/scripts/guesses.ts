@@ -5,7 +5,7 @@ import type { Step } from "../../../../core/script/steps.ts";
 import { scripted } from "../../../../core/shrink/script.ts";
 import type { Resolved } from "../../../run/assemble.ts";
 import { isTelling, plainRounds } from "./rounds.ts";
-import { ScriptWriter, THREADS_PER_NODE } from "./writer.ts";
+import { ScriptWriter } from "./writer.ts";
 
 /** The faults in the order in which the shrinker prefers them. */
 const FAULTS: readonly string[] = ["kill", "partition", "pause", "power"];
@@ -23,18 +23,18 @@ export function guessesFor({ plan: failing, system }: Pick<Resolved, "plan" | "s
   const { nodes } = plan;
   if (plan.workload !== "register" || plan.services !== undefined || nodes < 2) return [];
   const failsOver = nodes > 2 && system.quorum !== "all";
-  const style = { nodes, failsOver, hasLeader: true, readsFollowers: true, manyWrites: 0 };
+  const style = { nodes, failsOver, hasLeader: true, readsFollowers: true };
   const [plain, ending] = [false, true].map((hasEnding) => new ScriptWriter({ ...style, hasEnding })) as [
     ScriptWriter,
     ScriptWriter,
   ];
   const rounds = FAULTS.flatMap((fault) =>
-    plainRounds(nodes).filter(([round]) => round?.fault === fault && isTelling(round)),
+    plainRounds(nodes).filter((round) => round.fault === fault && isTelling(round)),
   );
   const scripts = [
     plain.calm(),
-    ...rounds.map((each) => plain.ofRounds(each)),
-    ...(failsOver ? rounds.map((each) => ending.ofRounds(each)) : []),
+    ...rounds.map((each) => plain.ofRound(each)),
+    ...(failsOver ? rounds.map((each) => ending.ofRound(each)) : []),
   ];
   return scripts.flatMap((steps, i) => {
     const used = [...new Set(steps.flatMap(({ fault }) => fault ?? []))];
@@ -45,7 +45,7 @@ export function guessesFor({ plan: failing, system }: Pick<Resolved, "plan" | "s
       scriptSteps: steps,
       faults: used,
       duration: plan.duration,
-      concurrency: THREADS_PER_NODE * nodes,
+      concurrency: Math.max(nodes, plan.concurrency),
       availability: { ...plan.availability, minority: false },
     };
   });

@@ -4,7 +4,7 @@ import { type Checked, mergeScopes, type Omission, type Scope } from "../../../.
 import { counted, listed } from "../../../../reports/html/format.ts";
 import { amount, cutShort, type End, omitted, scopeOfTrial, undecided } from "../../scope.ts";
 import { type ExploreCoverage, leftOutOf } from "../summary.ts";
-import { KINDS, type Kind, MOST_NTH } from "./cases.ts";
+import { KINDS, type Kind, RANKS } from "./cases.ts";
 import type { FinishedScript, ScriptExplorer } from "./explorer.ts";
 
 const WORDS: { readonly [kind in Kind]: readonly [one: string, several: string] } = {
@@ -13,7 +13,9 @@ const WORDS: { readonly [kind in Kind]: readonly [one: string, several: string] 
   "one round": ["script of one round", "scripts of one round"],
   election: ["race of an election", "races of an election"],
   "crash point": ["crash point", "crash points"],
-  "two rounds": ["script of two rounds", "scripts of two rounds"],
+  long: ["script of many writes", "scripts of many writes"],
+  drawn: ["drawn script", "drawn scripts"],
+  aimed: ["script aimed at a situation", "scripts aimed at situations"],
 };
 
 function inWords(kind: Kind, count: number): string {
@@ -55,23 +57,27 @@ export function scopeOfRuns(finished: readonly FinishedScript[]): Scope {
       notCompared: undecided("script", unknown.length, open.length - unknown.length, open[0]?.result.summary),
     },
     { notTried: omitted(amount(vain.length, "script"), "a fault found nothing to hit") },
-    ...checked.map(({ result }) => {
-      const { notTried = [], ...rest } = scopeOfTrial(result);
-      // The scripts have an ending of their own in place of that stage.
-      return { ...rest, notTried: notTried.filter(({ why }) => !why.startsWith("availability.minority")) };
-    }),
+    ...checked.map(({ result }) => scopeOfRun(result)),
   ]);
 }
 
-export function scopeOfScripts(
-  { open, finished, superseded, spared, style }: ScriptExplorer,
-  end: End,
-): Scope {
-  const left = [...groupBy([...open.values()], ({ event }) => event ?? "crash point")];
+export function scopeOfRun(result: FinishedScript["result"]): Partial<Scope> {
+  const { notTried = [], ...rest } = scopeOfTrial(result);
+  // The scripts have an ending of their own in place of that stage.
+  return { ...rest, notTried: notTried.filter(({ why }) => !why.startsWith("availability.minority")) };
+}
+
+export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
+  const { open, superseded, spared, style, undrawn } = explorer;
+  const left = [
+    ...groupBy([...open.values()], ({ event = "crash point", rank }) =>
+      rank === RANKS.drawn ? "drawn" : event,
+    ),
+  ];
   const unless = (holds: boolean, omission: Omission): Omission[] => (holds ? [] : [omission]);
   const notTried: Omission[] = [
     ...cutShort(
-      left.map(([kind, { length }]) => inWords(kind, length)),
+      left.map(([kind, { length }]) => inWords(kind, length + (kind === "drawn" ? undrawn : 0))),
       end,
     ),
     ...omitted(amount(superseded.length, "script"), "with a round that fails by itself"),
@@ -93,28 +99,23 @@ export function scopeOfScripts(
       what: "reads of followers under faults",
       why: "they fail without any",
     }),
-    ...[...spared].map(([what, why]) => ({ what, why })),
-    ...omitted(
-      [
-        "three rounds",
-        "concurrent clients",
-        `more than ${style.manyWrites} writes`,
-        `more than ${counted(style.nodes, "node")}`,
-        `crashes after more than ${MOST_NTH} calls of one kind`,
-      ],
-      "beyond the small scripts",
-      "faultline hunt",
-    ),
   ];
-  return mergeScopes([{ notTried }, scopeOfRuns(finished)]);
+  const beyond = [
+    ...[...spared].map(([what, why]) => ({ what, why })),
+    ...omitted(["further drawn scripts", "long random loads"], "beyond exploring", "faultline hunt"),
+  ];
+  return mergeScopes([{ notTried }, explorer.scopeOfCases(), { notTried: beyond }]);
 }
 
-export function coverageOfScripts({ finished, open }: ScriptExplorer, scope: Scope): ExploreCoverage {
+export function coverageOfScripts(
+  { finished, open, undrawn, drawn }: ScriptExplorer,
+  scope: Scope,
+): ExploreCoverage {
   const checked = finished.filter(isChecked);
   const countOf = (kind: Kind): number => checked.filter(({ job }) => job.event === kind).length;
   const isWhole = (kind: Kind): boolean =>
     countOf(kind) > 0 && [...open.values()].every(({ event }) => event !== kind);
-  const rounds = !isWhole("one round") ? 0 : isWhole("two rounds") ? 2 : 1;
+  const rounds = Number(isWhole("one round"));
   const kinds = KINDS.filter((kind) => countOf(kind) > 0);
   return {
     operations: scope.checked.filter(({ kind }) => kind === "operation").length,
@@ -126,19 +127,22 @@ export function coverageOfScripts({ finished, open }: ScriptExplorer, scope: Sco
     events: Object.fromEntries(kinds.map((kind) => [kind, countOf(kind)])),
     rounds,
     extent: listed(kinds.map((kind) => inWords(kind, countOf(kind)))),
-    remaining: open.size,
+    situations: drawn.reached.situations.size,
+    remaining: open.size + undrawn,
     leftOut: leftOutOf(scope),
   };
 }
 
-/** A pass needs all cases but those of two rounds, and says whether it has these too. */
+/** A pass needs all listed scripts. A drawn one may ask for more than the store owes, and then ends without a verdict. */
 export function doubtOfScripts(
   { finished, open }: ScriptExplorer,
   limit: "budget" | "trials",
 ): string | undefined {
-  const [first] = undecidedAmong(finished);
+  const [first] = undecidedAmong(finished).filter(
+    ({ job, result }) => job.rank !== RANKS.drawn || result.validity === "broken",
+  );
   if (first !== undefined) return `a script has no verdict: ${first.result.summary}`;
-  const due = [...open.values()].filter(({ event }) => event !== "two rounds");
+  const due = [...open.values()].filter(({ rank }) => rank !== RANKS.drawn);
   if (due.length > 0) return `at least ${counted(due.length, "script")} did not run; raise --${limit}`;
   if (finished.some((each) => isChecked(each) && each.job.event !== "no fault")) return undefined;
   return "no script had a fault; name partition, kill, pause or power in --faults";

@@ -1,9 +1,16 @@
 /** One small script: a plan in, JSON out. */
+
 import { z } from "zod";
+import { onlyWatching } from "../../../../core/activity.ts";
+import type { SystemCall } from "../../../../core/cluster.ts";
 import { fields } from "../../../../core/history/fault-spans.ts";
+import type { Op } from "../../../../core/history/op.ts";
 import { unmetIn } from "../../../../core/history/unmet.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
-import type { Run } from "../../../../core/runner/run.ts";
+import type { Run, Sink } from "../../../../core/runner/run.ts";
+import { SECOND } from "../../../../core/runtime/runtime.ts";
+import type { Step } from "../../../../core/script/steps.ts";
+import { kindOf as kindOfAct } from "../../../../nemesis/aimed/system-calls.ts";
 import { locationOf } from "../../../findings/sightings.ts";
 import { kindOf } from "../../../findings/violation.ts";
 import { notRepeated } from "../../../run/repeatability.ts";
@@ -11,29 +18,37 @@ import { runInMemory } from "../../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../../executor/executor.ts";
 import { type Observation, observe } from "../../hunt/trial.ts";
 import { type Breakdown, breakdown } from "../../trial.ts";
+import { type Act, EVENT, keyOf, type Situation, situationsOf, timesOfSteps } from "./drawn/situations.ts";
 
 interface ScriptTask {
   readonly plan: PlanInput;
   /** The kinds of violation for which a run is already stored. */
   readonly known: readonly string[];
+  /** The situations that the search knows. Without them, the nodes are not watched. */
+  readonly reached?: readonly string[] | undefined;
 }
 
 const Calls = z.array(z.object({ name: z.string(), target: z.string(), count: z.int() }));
 
-interface ScriptObservation extends Observation {
+export interface ScriptObservation extends Observation {
   /** Whether each of its kinds of fault took effect. */
   readonly isHit: boolean;
   /** What the script waited for in vain. */
   readonly lack?: string | undefined;
   /** The kinds of call that the nodes made while a restart waited for another. */
   readonly calls?: z.infer<typeof Calls> | undefined;
+  /** The seconds for which it waited for a successor of a leader. */
+  readonly failovers?: readonly number[];
+  /** All kinds of act of its nodes, and the situations that were new. */
+  readonly acts?: readonly string[];
+  readonly situations?: readonly Situation[];
 }
 
 export type ScriptResult = ScriptObservation | Breakdown;
 
 export const scriptTrial: TrialKind<ScriptTask, ScriptResult> = {
   name: "script",
-  task: (plan) => z.object({ plan, known: z.array(z.string()) }),
+  task: (plan) => z.object({ plan, known: z.array(z.string()), reached: z.array(z.string()).optional() }),
   run: (task, context) =>
     runScript(task, context).catch((error: unknown) => {
       context.signal?.throwIfAborted();
@@ -41,16 +56,29 @@ export const scriptTrial: TrialKind<ScriptTask, ScriptResult> = {
     }),
 };
 
-async function runScript({ plan, known }: ScriptTask, context: TrialContext): Promise<ScriptObservation> {
-  const { coverage: _, ...run } = await runInMemory(plan, context.project, undefined, {
+async function runScript(
+  { plan, known, reached }: ScriptTask,
+  context: TrialContext,
+): Promise<ScriptObservation> {
+  const steps = plan.script as readonly Step[];
+  const watcher = reached && new Watcher();
+  const { coverage: _, ...run } = await runInMemory(plan, context.project, watcher?.record, {
+    ...(watcher && { onStage: watcher.attach }),
     signal: context.signal,
   });
+  const situations = watcher && situationsOf(steps, watcher.actsIn(run), run.trace, run.history.nemesis);
+  const old = new Set(reached);
   const seen: ScriptObservation = {
     ...observe(plan.workload ?? "", run),
     features: [],
     isHit: !run.result.vacuous,
     lack: unmetIn(run.history)?.lack,
     calls: callsIn(run),
+    failovers: failoversIn(steps, run),
+    ...(situations && {
+      acts: [...new Set(situations.map(kindOfAct))],
+      situations: situations.filter((each) => !old.has(keyOf(each))),
+    }),
   };
   if (seen.violations.every((each) => known.includes(kindOf(each)))) return seen;
   const again = await context.keep(plan, run.result);
@@ -60,6 +88,55 @@ async function runScript({ plan, known }: ScriptTask, context: TrialContext): Pr
       `two runs of one script differ: only the first was invalid (${seen.summary})`,
     );
   return { ...seen, stored: locationOf(again) };
+}
+
+/** Collects what the nodes do, without changing the run. */
+class Watcher {
+  #calls: Act[] = [];
+  #events: readonly string[] = [];
+  #nodes: readonly string[] = [];
+  #writes = 0;
+
+  readonly record = ({ f, type }: Op): void => {
+    if (f === "write" && type === "ok") this.#writes++;
+  };
+
+  readonly attach: NonNullable<Sink["onStage"]> = ({ cluster, runtime }) => {
+    if (cluster === undefined || runtime === undefined) return;
+    const { can, nodes } = cluster;
+    [this.#calls, this.#events, this.#nodes] = [[], can.events?.kinds ?? [], nodes];
+    const listener = ({ node, name, target }: SystemCall): void =>
+      void this.#calls.push({ node, name, target, time: runtime.clock.monotonic(), writes: this.#writes });
+    can.activity?.subscribe(onlyWatching(listener));
+  };
+
+  actsIn({ trace }: Pick<Run, "trace">): Act[] {
+    const events = trace.flatMap(({ node, time, kind, detail }) => {
+      const target = kind === "logged" ? String(detail.event) : kind;
+      return this.#events.includes(target) && this.#nodes.includes(node)
+        ? { node, time, name: EVENT, target }
+        : [];
+    });
+    return [...withEffect(this.#calls), ...events].sort((a, b) => a.time - b.time);
+  }
+}
+
+/** Decoded messages stand for the bytes that carry them, and a node's output changes nothing. */
+export function withEffect<Call extends Omit<SystemCall, "node">>(calls: readonly Call[]): Call[] {
+  const isDecoded = calls.some(({ name }) => name === "request" || name === "reply");
+  const isToPeer = ({ name, target }: Call): boolean => name === "send" && /^n\d+$/.test(target);
+  return calls.filter(
+    (call) => !(isDecoded && isToPeer(call)) && !["stdout", "stderr", "pipe"].includes(call.target),
+  );
+}
+
+function failoversIn(steps: readonly Step[], { trace }: Pick<Run, "trace">): number[] {
+  const times = timesOfSteps(trace);
+  return steps.flatMap(({ target, as }, i) => {
+    const wait = steps.findIndex(({ until }, later) => later > i && until !== undefined);
+    const [from, to] = [times[i + 1], times[wait + 1]];
+    return as && target?.startsWith("leader") && from && to && to > from ? (to - from) / SECOND : [];
+  });
 }
 
 function callsIn({ history }: Pick<Run, "history">): ScriptObservation["calls"] {

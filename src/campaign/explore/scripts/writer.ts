@@ -13,12 +13,10 @@ export interface Style {
   readonly readsFollowers: boolean;
   /** Whether a script has its `Ending`. */
   readonly hasEnding: boolean;
-  /** How many writes exceed the usual threshold of a snapshot. */
-  readonly manyWrites: number;
 }
 
 /** Where nodes crash at a call: while a bare majority replicates a write, or during an election. */
-export type Situation = "leader's write" | "follower's write" | "election";
+export type Occasion = "leader's write" | "follower's write" | "election";
 
 export interface CrashPoint extends Omit<SystemCall, "node"> {
   readonly nth: number;
@@ -35,19 +33,16 @@ interface Ending {
   readonly turns?: number;
 }
 
-/** A stranded leader keeps several calls waiting, beside the reads of each key. */
-export const THREADS_PER_NODE = 24;
-
 const WRITE: Step = { f: "write" };
-/** The keys of the writes that a stranded leader gets, and of many in a row. Those of `WRITE` must not hide them. */
-const [STRANDED_KEY, BULK_KEY] = ["r1", "r2"];
+/** The key of the writes that a stranded leader gets. Those of `WRITE` must not hide them. */
+const STRANDED_KEY = "r1";
 /** More than the entries that its successors add, so that its log is the longer one. */
 const STRANDED_WRITES = 16;
 /** Seconds that outlast the usual election timeouts and leases. */
 const WHILE = 5;
 /** Shorter than the bound of a condition, so that a timer on the wall clock still fires within that. */
 const JUMP_MS = 20_000;
-const NAMES = ["first", "second"] as const;
+const NAME = "first";
 const TURNS = ["next", "last"] as const;
 
 export class ScriptWriter {
@@ -62,23 +57,14 @@ export class ScriptWriter {
     return this.#script([this.#read("all")]);
   }
 
-  /** Each fault comes right after an acknowledged write, of whose commit the followers have yet to hear. */
-  ofRounds(rounds: readonly Round[]): Step[] {
-    let active: string[] = [];
-    const steps = rounds.flatMap((round, i): Step[] => {
-      const name = NAMES[i] as string;
-      const write = i > 0 && round.join !== "with" ? [this.#write(active.length > 0)] : [];
-      const injection = injectionOf(round, name);
-      active = [...(round.join === "instead" ? [] : active), ...injection.flatMap(({ as }) => as ?? [])];
-      return [
-        ...write,
-        ...injection,
-        ...(strandsLeader(round) && round.variation !== "no write" ? [strandedWrites(name)] : []),
-        ...(rounds[i + 1]?.join === "with" ? [] : this.#activity(round, active.length > 0)),
-      ];
-    });
-    const { variation, keepsLeader } = rounds.at(-1) ?? {};
-    return this.#script(steps, { active, keepsLeader, hasWrite: variation !== "no write" });
+  /** The fault comes right after an acknowledged write, of whose commit the followers have yet to hear. */
+  ofRound(round: Round): Step[] {
+    const injection = injectionOf(round, NAME);
+    const active = injection.flatMap(({ as }) => as ?? []);
+    const hasWrite = round.variation !== "no write";
+    const stranded = strandsLeader(round) && hasWrite ? [strandedWrites(NAME)] : [];
+    const steps = [...injection, ...stranded, ...this.#activity(round, active.length > 0)];
+    return this.#script(steps, { active, keepsLeader: round.keepsLeader, hasWrite });
   }
 
   /** No majority is left for a while. The old leader then comes back first, with the writes that it has stranded. */
@@ -95,21 +81,21 @@ export class ScriptWriter {
   }
 
   /** The same faults under a workload's random load, for one that has no single writes and reads. */
-  underLoad([round]: readonly Round[]): Step[] {
+  underLoad(round?: Round): Step[] {
     const { failsOver, hasLeader } = this.#style;
     const outage: Step = round?.lasts && !(failsOver && hasLeader) ? { wait: WHILE } : this.#settled;
-    const fault = round ? [...injectionOf(round, NAMES[0]), outage, { wait: 1 }, { heal: "all" }] : [];
+    const fault = round ? [...injectionOf(round, NAME), outage, { wait: 1 }, { heal: "all" }] : [];
     return this.#cast([this.#settled, { load: true }, { wait: 1 }, ...fault, { wait: 1 }]);
   }
 
-  /** Without a `point`, it only lists the calls that the nodes make in this situation. */
-  atCrashPoint(situation: Situation, point?: CrashPoint): Step[] {
+  /** Without a `point`, it only lists the calls that the nodes make on this occasion. */
+  atCrashPoint(occasion: Occasion, point?: CrashPoint): Step[] {
     const { name = "none", target = "", nth = 1, power = false } = point ?? {};
     const value = { afterSystemCall: { name, target }, nth, power };
     const crash = (nodes: string): Step => ({ fault: "restart", target: nodes, value });
-    const isLeaders = situation === "leader's write";
+    const isLeaders = occasion === "leader's write";
     const steps: Step[] =
-      situation === "election"
+      occasion === "election"
         ? [
             { fault: "partition", target: "leader", as: "away" },
             crash("rest"),
@@ -193,11 +179,9 @@ export class ScriptWriter {
   /** A successor is awaited by reads, since a write would hide a stale state. */
   #activity({ variation }: Pick<Round, "variation">, isBroken: boolean): Step[] {
     const write = this.#write(isBroken);
-    const bulk = { ...write, key: BULK_KEY, times: this.#style.manyWrites };
     return [
       isBroken && !this.#style.failsOver ? { wait: WHILE } : { until: "readable" },
       this.#read("all"),
-      ...(variation === "many writes" ? [bulk] : []),
       ...(variation === "no write" ? [] : [write, this.#read("all")]),
       ...(variation === "long" ? [{ wait: WHILE }, write, this.#read("all")] : []),
     ];
@@ -212,23 +196,27 @@ export class ScriptWriter {
   }
 
   #cast(steps: readonly Step[]): Step[] {
-    if (this.#style.hasLeader) return [...steps];
-    const others = Array.from({ length: this.#style.nodes - 1 }, (_, i) => `n${i + 2}`);
-    // Without a leader, each turn of the ending takes other nodes.
-    const named = (text: string, isLast = false): string => {
-      const [leader, ...followers] = isLast ? [...others.toReversed(), "n1"] : ["n1", ...others];
-      const roles = text.replace("followers", followers.join(",")).replace("leader", leader as string);
-      return roles.replace(/follower/g, () => followers.shift() as string);
-    };
-    return steps.map(({ target, on, ...step }) => ({
-      ...step,
-      ...(target && { target: named(target, step.as === TURNS[1]) }),
-      ...(on && { on: named(on) }),
-    }));
+    return withoutRoles(steps, this.#style);
   }
 }
 
-function injectionOf({ fault, target, lasts, join, variation }: Round, name: string): Step[] {
+/** The steps with nodes in place of roles, if the store has no leader. Each fault on the "leader" takes the next node. */
+export function withoutRoles(steps: readonly Step[], { hasLeader, nodes }: Style): Step[] {
+  if (hasLeader) return [...steps];
+  let turn = 0;
+  const named = (text: string): string => {
+    const [leader, ...followers] = Array.from({ length: nodes }, (_, i) => `n${((turn + i) % nodes) + 1}`);
+    const roles = text.replace("followers", followers.join(",")).replace("leader", leader as string);
+    return roles.replace(/follower/g, () => followers.shift() as string);
+  };
+  return steps.map(({ target, on, ...step }) => {
+    const own = { ...step, ...(target && { target: named(target) }), ...(on && { on: named(on) }) };
+    if (step.as && target?.startsWith("leader")) turn++;
+    return own;
+  });
+}
+
+function injectionOf({ fault, target, lasts, variation }: Round, name: string): Step[] {
   const jump = (kind: string, nodes: string): Step => ({
     fault: "clock",
     target: nodes,
@@ -236,8 +224,7 @@ function injectionOf({ fault, target, lasts, join, variation }: Round, name: str
     as: "jump",
   });
   return [
-    { fault, target: target === "former" ? NAMES[0] : target, ...(lasts ? { as: name } : { duration: 0 }) },
-    ...(join === "instead" ? [{ heal: NAMES[0] }] : []),
+    { fault, target, ...(lasts ? { as: name } : { duration: 0 }) },
     // Either keeps the leader within a lease that the others take for expired.
     ...(variation === "clock back" ? [jump("jump-back", name)] : []),
     ...(variation === "clock forward" ? [jump("jump-forward", "rest")] : []),

@@ -1,4 +1,8 @@
-/** Opens a hunt with the small cases of `faultline explore`. They run on the engine, and have entries of their own. */
+/**
+ * Opens a hunt with the small cases of `faultline explore`. A store's drawn scripts then take turns with the trials. Cases
+ * run on the engine, and have entries of their own.
+ */
+
 import { mergeScopes } from "../../../../core/scope.ts";
 import { kindOf } from "../../../findings/violation.ts";
 import type { Engine } from "../../engine.ts";
@@ -6,6 +10,7 @@ import { CaseEntry } from "../../explore/explorer.ts";
 import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
 import { amount, omitted } from "../../scope.ts";
 import type { Hunter } from "../hunter.ts";
+import type { Space } from "../space.ts";
 import type { Strategy } from "./strategy.ts";
 
 export { CaseEntry };
@@ -14,18 +19,27 @@ export { CaseEntry };
 const LEAST = { runs: 10, trials: 100 };
 /** At most so many trials of a program with watches come before exploring. */
 const OPENING = 4;
+/** The work of a store's scripts for each unit that the trials of one of its workloads get. */
+export const SCRIPTS_PER_WORKLOAD = 4;
+
+/** Undefined if there are none, or if they would go beyond what the settings allow. */
+export function casesOfHunt(space: Space, seed: number): CaseSource | undefined {
+  const { target, concurrency, maxFaultDuration } = space.fixed;
+  const limitsScripts = maxFaultDuration !== undefined && !space.system.services;
+  const isNarrowed = target !== undefined || concurrency === 1 || space.faults.length === 0 || limitsScripts;
+  return isNarrowed ? undefined : caseSourceOf(space, seed, true);
+}
 
 export class Exploring {
   readonly #hunter: Hunter;
   readonly #explorer: CaseSource | undefined;
+  #cost = 0;
 
-  /** Cases cannot be dealt out to shards, and would go beyond what some settings allow. */
+  /** Cases cannot be dealt out to shards. */
   constructor(hunter: Hunter, shards: number) {
     const { space, seed } = hunter;
-    const isNarrowed =
-      space.fixed.target !== undefined || space.fixed.concurrency === 1 || space.faults.length === 0;
     this.#hunter = hunter;
-    this.#explorer = shards === 1 && !isNarrowed ? caseSourceOf(space, seed, true) : undefined;
+    this.#explorer = shards === 1 ? casesOfHunt(space, seed) : undefined;
   }
 
   /** The cases that do not count as trials. */
@@ -40,6 +54,8 @@ export class Exploring {
   strategy(engine: Engine<CaseEntry>, budget = Infinity, most = Infinity): Strategy {
     const [explorer, { ledger, scheduler }] = [this.#explorer, this.#hunter];
     let began = 0;
+    const isBehind = (): boolean =>
+      this.#cost * this.#hunter.space.workloads.length <= SCRIPTS_PER_WORKLOAD * this.#hunter.cost;
     return {
       applies(turn) {
         const hasWatchesDue = turn.number <= OPENING && scheduler.strategies.get("watches")?.applies?.(turn);
@@ -49,8 +65,9 @@ export class Exploring {
       },
       propose(_, work) {
         const done = explorer?.finished.length ?? most;
-        if (explorer === undefined || done >= most || engine.spent().seconds >= began + work * budget)
-          return undefined;
+        if (explorer === undefined || done >= most) return undefined;
+        const isOpening = !explorer.isPastOpening && engine.spent().seconds < began + work * budget;
+        if (!isOpening && !(explorer.isPastOpening !== undefined && isBehind())) return undefined;
         // The first run also fills caches, so it does not show what a case costs.
         if (done > 1 && explorer.quickest * LEAST.runs > work * budget) return undefined;
         const known = ledger.sightings.all.map(({ violation }) => kindOf(violation));
@@ -62,6 +79,7 @@ export class Exploring {
   /** Only a case that fails counts as a trial, since the others are too small to say what a trial says. */
   absorb(entry: CaseEntry): void {
     const { job, plan, result } = this.#explorer?.absorb(entry) ?? {};
+    if (result && result.validity !== "broken") this.#cost += this.#hunter.costOf(result);
     if (!job || !plan || result?.validity !== "invalid") return;
     const { ledger } = this.#hunter;
     ledger.trials.invalid++;
@@ -72,7 +90,9 @@ export class Exploring {
   conclude(): void {
     const [explorer, { ledger }] = [this.#explorer, this.#hunter];
     if (!explorer?.finished.length) return;
-    const left = amount(explorer.open.size, "case").map((cases) => `at least ${cases}`);
+    const left = amount(explorer.open.size - Number(explorer.isPastOpening === true), "case").map(
+      (cases) => `at least ${cases}`,
+    );
     const notTried = omitted(left, "beyond the hunt's share for exploring", "faultline explore");
     ledger.explored = explorer.coverage();
     ledger.exploredScope = mergeScopes([explorer.scopeOfCases(), { notTried }]);

@@ -1,6 +1,6 @@
 /** Which nodes are members of a store, as far as the outcomes of an operator's requests tell. */
-import type { Cluster } from "./cluster.ts";
-import type { NodeId } from "./history/op.ts";
+import type { Cluster } from "../cluster.ts";
+import type { NodeId } from "../history/op.ts";
 
 /** A node is "leaving" or "joining" from the request until its acknowledgement, so it may be a member or not. */
 export type Standing = "member" | "leaving" | "removed" | "joining";
@@ -28,16 +28,11 @@ export class Roster {
   get members(): NodeId[] {
     return this.#nodes.filter((node) => this.standing(node) === "member");
   }
+}
 
-  /** Whether the outcome of a change is unknown. */
-  get isChanging(): boolean {
-    return [...this.#standings.values()].some((each) => each === "leaving" || each === "joining");
-  }
-
-  /** Whether `nodes` are a majority in any configuration, since a node that lags may still count a removed one. */
-  isQuorum(nodes: readonly NodeId[]): boolean {
-    return 2 * this.members.filter((node) => nodes.includes(node)).length > this.#nodes.length;
-  }
+/** Those of `nodes` that are sure to be members. */
+export function membersAmong(nodes: readonly NodeId[], cluster: Pick<Cluster<unknown>, "nodes">): NodeId[] {
+  return nodes.filter((node) => rosterOf(cluster).standing(node) === "member");
 }
 
 const rosters = new WeakMap<object, Roster>();

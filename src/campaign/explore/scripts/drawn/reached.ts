@@ -1,0 +1,167 @@
+/** What the scripts of a search have reached, what that says of the store, and what is missing. */
+
+import { LOG_LINE } from "../../../../../core/activity.ts";
+import { hitsOf } from "../../../../../core/result.ts";
+import type { Omission } from "../../../../../core/scope.ts";
+import type { Step } from "../../../../../core/script/steps.ts";
+import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
+import { counted } from "../../../../../reports/html/format.ts";
+import type { ScriptObservation } from "../trial.ts";
+import type { MoveKind } from "./moves.ts";
+import { EVENT, keyOf, type Situation, type State } from "./situations.ts";
+import { KEYS, type Knowledge } from "./sketch.ts";
+
+/** An important situation that no script has reached, with the moves that lead there. */
+interface Missing extends Omission {
+  readonly moves: readonly MoveKind[];
+}
+
+const MESSAGES = ["request", "reply", "send", "receive"];
+/** Any write is reported as this too, if it happens to cross the end of a page. */
+const PARTIAL_WRITE = "partial write";
+/** The position of the write with which each drawn script opens. */
+const FIRST_WRITE = 1;
+const RECIPIENTS: readonly (readonly [State, string])[] = [
+  ["lagging", "a follower that fell behind"],
+  ["former leader", "a former leader"],
+  ["joined", "a new member"],
+];
+
+export class Reached {
+  /** The first instance of each situation. */
+  readonly situations = new Map<string, Situation>();
+  writesPerSnapshot: number | undefined;
+  /** The most writes in a row that a script has made. */
+  mostWrites = 0;
+  #scripts = 0;
+  /** How many scripts have had each kind of act. */
+  readonly #counts = new Map<string, number>();
+  /** The acts that came only with a request for a snapshot, or with many writes. */
+  readonly #ofSnapshots = new Set<string>();
+  /** The acts that come with the first election and the first write. */
+  readonly #usual = new Set<string>();
+  /** For each fault that was tried, whether it has taken effect. */
+  readonly #faults = new Map<string, boolean>();
+
+  absorb(steps: readonly Step[], { situations = [], acts = [], faults = [] }: ScriptObservation): void {
+    this.#scripts++;
+    for (const each of faults)
+      this.#faults.set(each.fault, hitsOf(each) > 0 || this.#faults.get(each.fault) === true);
+    for (const act of acts) this.#counts.set(act, (this.#counts.get(act) ?? 0) + 1);
+    for (const each of situations) {
+      if (each.step <= FIRST_WRITE || each.name === PARTIAL_WRITE) this.#usual.add(kindOf(each));
+      if (steps[each.step]?.fault === "snapshot" && isOnFile(each) && !this.#usual.has(kindOf(each)))
+        this.#ofSnapshots.add(kindOf(each));
+      if (!this.situations.has(keyOf(each))) this.situations.set(keyOf(each), each);
+    }
+  }
+
+  /** Gets all situations of a long script. A snapshot shows as an event, or as a call on a file that the first writes did not make. */
+  measure(steps: readonly Step[], { situations = [] }: ScriptObservation): void {
+    const bulk = steps.findIndex(({ key }) => key === KEYS.bulk);
+    const writes = steps[bulk]?.times ?? 0;
+    if (situations.some(({ step }) => step > bulk)) this.mostWrites = Math.max(this.mostWrites, writes);
+    // The follower that is cut off may write its term, and the others do nothing but store entries.
+    const ofAbsent = new Set(
+      situations.filter(({ step, state }) => step === bulk && state === "cut off").map(kindOf),
+    );
+    const signs = situations.filter(
+      (each) =>
+        each.step === bulk &&
+        (isSnapshotEvent(each) ||
+          (isOnFile(each) && !this.#usual.has(kindOf(each)) && !ofAbsent.has(kindOf(each)))),
+    );
+    for (const each of signs) this.#ofSnapshots.add(kindOf(each));
+    if (signs.length > 0) this.writesPerSnapshot = signs.find((each) => each.writes)?.writes ?? writes;
+    else if (situations.some(isSnapshotEvent)) this.writesPerSnapshot = writes;
+  }
+
+  /** The share of the scripts that have had an act of this kind. */
+  frequency(situation: Situation): number {
+    return (this.#counts.get(kindOf(situation)) ?? 1) / this.#scripts;
+  }
+
+  get calls(): Knowledge["calls"] {
+    const calls = [...this.situations.values()].filter(({ name }) => name !== EVENT && name !== LOG_LINE);
+    return [
+      ...new Map(calls.map(({ name, target }) => [kindOf({ name, target }), { name, target }])).values(),
+    ];
+  }
+
+  get callsOfSnapshots(): Knowledge["calls"] {
+    return this.calls.filter((call) => this.#ofSnapshots.has(kindOf(call)));
+  }
+
+  get usualSync(): Knowledge["usualSync"] {
+    return this.calls.findLast((call) => call.name === "fsync" && this.#usual.has(kindOf(call)));
+  }
+
+  get events(): string[] {
+    return [
+      ...new Set([...this.situations.values()].flatMap(({ name, target }) => (name === EVENT ? target : []))),
+    ];
+  }
+
+  missing({ faults, failsOver, joins }: Pick<Knowledge, "faults" | "failsOver" | "joins">): Missing[] {
+    const all = [...this.situations.values()];
+    const never = (what: string, ...moves: MoveKind[]): Missing => ({
+      what,
+      why: "never reached",
+      remedy: "a longer search",
+      moves,
+    });
+    const request = (what: string, fault: string, move: MoveKind): Missing[] => {
+      if (!faults.includes(fault) || this.#faults.get(fault)) return [];
+      const refused = { why: "no request succeeded", remedy: `faultline run --faults ${fault} shows why` };
+      return [{ ...never(what, move), ...(this.#faults.has(fault) && refused) }];
+    };
+    const missing = [
+      ...request("a snapshot on request", "snapshot", "snapshot"),
+      ...request("a change of members", "membership", "members"),
+      ...request("a transfer of leadership", "transfer", "transfer"),
+    ];
+    const snapshots = all.filter((each) => isSnapshotEvent(each) || this.#ofSnapshots.has(kindOf(each)));
+    if (snapshots.length === 0 && !faults.includes("snapshot"))
+      missing.push({
+        ...never("a snapshot"),
+        ...(this.mostWrites > 0 && { why: `none seen in ${counted(this.mostWrites, "write")}` }),
+        remedy: "lower its threshold, or give `admin.snapshot`",
+      });
+    const hasChanges = this.#faults.get("membership") === true;
+    const restored = snapshots.filter(({ target }) => target === "snapshot-restored");
+    // Where events tell of snapshots, one that a node has taken by itself is not mistaken for one that it got.
+    const received =
+      snapshots.some(isSnapshotEvent) && this.events.includes("snapshot-sent")
+        ? restored
+        : snapshots.filter(isOnFile);
+    for (const [state, whom] of snapshots.length > 0 && failsOver ? RECIPIENTS : [])
+      if (
+        !received.some((each) => each.state === state) &&
+        (state !== "joined" || (hasChanges && joins !== "never"))
+      )
+        missing.push({
+          ...never(
+            `a snapshot sent to ${whom}`,
+            "snapshot",
+            ...(state === "joined" ? ["members" as const] : []),
+          ),
+          ...(received.length === 0 && { remedy: "keep fewer entries behind a snapshot" }),
+        });
+    const truncations = all.filter(({ name, target }) => name === EVENT && target === "log-truncated");
+    if (
+      hasChanges &&
+      truncations.length > 0 &&
+      !truncations.some(({ state }) => state === "changing members")
+    )
+      missing.push(never("a log truncated over a change of members", "members"));
+    return missing;
+  }
+}
+
+export function isOnFile({ name }: Situation): boolean {
+  return ![EVENT, LOG_LINE, ...MESSAGES].includes(name);
+}
+
+function isSnapshotEvent({ name, target }: Situation): boolean {
+  return name === EVENT && target.startsWith("snapshot-");
+}

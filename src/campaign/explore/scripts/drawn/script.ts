@@ -1,0 +1,149 @@
+/**
+ * Draws a script by roles: a few rounds that each take a minority away, with moves in between, and a tour in which each
+ * node leads. As in swarm testing, a script has few kinds of move, so that they repeat and meet.
+ */
+import type { Random } from "../../../../../core/runtime/random.ts";
+import { SETTLING_SECONDS } from "../../../../../core/script/damage.ts";
+import type { Step } from "../../../../../core/script/steps.ts";
+import { withoutRoles } from "../writer.ts";
+import { type MoveKind, makeMoves } from "./moves.ts";
+import { KEYS, type Knowledge, Sketch } from "./sketch.ts";
+
+export function drawScript(store: Knowledge, kinds: readonly MoveKind[], random: Random): Step[] {
+  const sketch = opening(store, random);
+  // etcd refuses a change of members until they have been connected for a while.
+  if (kinds.includes("members") && store.joins === "after its addition")
+    sketch.add({ wait: SETTLING_SECONDS });
+  // A later round may repair the damage before anybody sees it.
+  for (let round = 0, rounds = sketch.pick(1, 1, 1, 2, 2, 3); round < rounds; round++) {
+    sketch.key = KEYS.rounds[round % KEYS.rounds.length] as string;
+    addRound(sketch, kinds);
+  }
+  if (sketch.change !== undefined) settle(sketch);
+  // What is wrong on a disk shows only after a restart, and what is wrong in memory only without one.
+  if (sketch.away === undefined && sketch.chance(0.3)) sketch.restart(sketch.pick("rest", sketch.returned));
+  addTour(sketch);
+  return withoutRoles(sketch.steps, store);
+}
+
+/** A script in which a follower misses so many writes. It shows whether they bring a snapshot about. */
+export function longScript(store: Knowledge, writes: number, random: Random): Step[] {
+  const sketch = opening(store, random);
+  if (store.hasEnding) sketch.takeAway({ fault: "partition", target: "follower" }, false);
+  sketch.write(writes, KEYS.bulk);
+  sketch.bringBack();
+  sketch.add({ wait: sketch.seconds(2, 2) });
+  // The writes were costly, so they get a tour with their memory and one from their disks.
+  addTour(sketch, true);
+  sketch.restart("all");
+  addTour(sketch);
+  return withoutRoles(sketch.steps, store);
+}
+
+function opening(store: Knowledge, random: Random): Sketch {
+  const sketch = new Sketch(store, random);
+  sketch.add({ until: store.hasLeader ? "leader" : "writable" });
+  sketch.write();
+  return sketch;
+}
+
+function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
+  if (sketch.away === undefined) makeMoves(sketch, kinds, "before");
+  addFault(sketch, kinds);
+  sketch.endLoad();
+  if (sketch.stranded && sketch.chance(0.8))
+    sketch.write(sketch.pick(1, 4, 16, 16), KEYS.stranded, sketch.stranded);
+  // It then has those entries, but no longer takes itself for the leader.
+  if (sketch.stranded && sketch.chance(kinds.includes("election") ? 0.4 : 0.1))
+    sketch.restart(sketch.stranded);
+  makeMoves(sketch, kinds, "early");
+  if (sketch.chance(0.85)) {
+    if (sketch.away?.hasLed) sketch.add({ until: "readable" });
+    sketch.write();
+    if (sketch.away?.isRunning && sketch.store.readsFollowers)
+      sketch.add({ f: "read", key: sketch.key, on: sketch.away.name });
+    makeMoves(sketch, kinds, "late");
+  }
+  // Otherwise the next fault comes at the instant of the heal, and the stalest node is needed at once.
+  if (sketch.change === undefined && !sketch.isLoading && sketch.chance(0.45)) return;
+  const former = sketch.away?.hasLed ? sketch.away.first : undefined;
+  sketch.bringBack();
+  sketch.endLoad();
+  makeMoves(sketch, kinds, "back");
+  sketch.add({ wait: sketch.seconds(0.2, 1.5) });
+  // A node that leads again may still have something of its last term.
+  if (former && sketch.removed === undefined && sketch.allows("transfer") && sketch.chance(0.4))
+    sketch.add({ fault: "transfer", target: former, duration: 0 }, { wait: sketch.seconds(0.3, 0.3) });
+}
+
+function addFault(sketch: Sketch, kinds: readonly MoveKind[]): void {
+  const { failsOver, hasLeader, joins } = sketch.store;
+  const fault = sketch.fault("partition", "partition", "partition", "partition", "kill", "pause");
+  if (fault === undefined || !failsOver) return;
+  if (sketch.spare === 0) {
+    // A follower can miss an addition only if the new member takes its place in the majority.
+    if (joins === "before its addition" && sketch.chance(0.7))
+      sketch.takeAway({ fault, target: "follower" }, false);
+    sketch.rejoin();
+    return;
+  }
+  const isWhole = hasLeader && (sketch.away ?? sketch.removed) === undefined;
+  const role = sketch.pick(
+    "leader",
+    "leader",
+    "leader",
+    "follower",
+    kinds.includes("election") ? "leader" : "follower",
+  );
+  if (isWhole && kinds.includes("transfer") && sketch.allows("transfer-cut") && sketch.chance(0.3)) {
+    sketch.add({ until: "leader" });
+    sketch.takeAway(
+      { fault: "transfer-cut", value: { whom: "leader", deaf: true }, duration: sketch.seconds(3, 3) },
+      true,
+    );
+  } else if (isWhole && fault === "partition" && !kinds.includes("members") && sketch.chance(0.1))
+    sketch.takeAway({ fault, target: "follower|leader" }, false);
+  else
+    sketch.takeAway(
+      { fault, target: kinds.includes("members") ? role : sketch.minority(role) },
+      role === "leader",
+    );
+}
+
+/** A store owes a failover only once all nodes know the members. A stranded change stays, since the next would repair it. */
+function settle(sketch: Sketch): void {
+  sketch.bringBack();
+  if (sketch.spare === 0 || sketch.chance(0.5)) sketch.rejoin();
+  const timed = sketch.steps.flatMap(({ fault, duration }) => (fault && duration ? fault : []));
+  sketch.add(...[...new Set(timed)].map((heal) => ({ heal })), { wait: SETTLING_SECONDS });
+}
+
+/**
+ * Lets each node lead and serve, since a follower's damage shows only then. Without a transfer, each turn cuts the leader
+ * off as the last one returns. That one has missed a write, so the third has to win.
+ */
+function addTour(sketch: Sketch, strands = sketch.chance(0.3)): void {
+  const { nodes, hasEnding, hasLeader } = sketch.store;
+  const canCut = hasEnding && sketch.spare > 0;
+  const isCalm = (sketch.away ?? sketch.change) === undefined && !strands;
+  if (hasLeader && sketch.allows("transfer") && (!canCut || (isCalm && sketch.chance(0.4)))) {
+    sketch.bringBack();
+    for (let turn = 0; turn < nodes; turn++) {
+      sketch.read();
+      sketch.add({ fault: "transfer", target: "follower", duration: 0 }, { wait: sketch.seconds(0.1, 0.1) });
+    }
+  } else if (canCut) {
+    for (let turn = 0; turn < (sketch.change === "stranded" ? 4 : 3); turn++) {
+      const role = turn === 0 && sketch.away && sketch.chance(0.35) ? "follower" : "leader";
+      sketch.takeAway({ fault: "partition", target: sketch.minority(role) }, role === "leader");
+      if (strands && sketch.stranded) sketch.write(2, KEYS.stranded, sketch.stranded);
+      sketch.read();
+      sketch.add({ until: "writable" });
+    }
+    sketch.bringBack();
+    return;
+  }
+  sketch.bringBack();
+  sketch.read();
+  sketch.add({ until: "writable" });
+}

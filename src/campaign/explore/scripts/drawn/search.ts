@@ -1,0 +1,203 @@
+/** Chooses the next drawn script: a long one that looks for a snapshot, one that aims at a rare situation, or a new one. */
+import { LOG_LINE } from "../../../../../core/activity.ts";
+import { NetworkOptions, type PlanInput } from "../../../../../core/plan.ts";
+import { type Random, seededRandom } from "../../../../../core/runtime/random.ts";
+import type { Omission } from "../../../../../core/scope.ts";
+import { settingsOf } from "../../../../../core/search/hints.ts";
+import { drawOptions } from "../../../../../core/search/swarm.ts";
+import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
+import type { Space } from "../../../hunt/space.ts";
+import { type Pending, RANKS, REGISTER } from "../cases.ts";
+import type { ScriptObservation } from "../trial.ts";
+import type { Style } from "../writer.ts";
+import { aimedAt, canAim } from "./aim.ts";
+import { MOVE_KINDS, MOVES, type MoveKind } from "./moves.ts";
+import { isOnFile, Reached } from "./reached.ts";
+import { drawScript, longScript } from "./script.ts";
+import { keyOf, type Situation } from "./situations.ts";
+import type { Knowledge } from "./sketch.ts";
+
+/** The writes of the long scripts. Each is a little above some usual thresholds of snapshots. */
+const LONG_WRITES = [70, 270, 1_100, 4_200];
+/** A search without an end makes a long script once its other scripts have had so many times as many operations. */
+const OPERATIONS_PER_LONG_WRITE = 6;
+const AIMED_SHARE = 0.2;
+/** The share of the new scripts whose moves lead to a missing situation. */
+const STEERED_SHARE = 0.2;
+/** The limit on remembered situations, since a store may name its files or routes anew forever. */
+const MOST_SITUATIONS = 2_000;
+const FAILOVER_SECONDS = { least: 0.2, usual: 1.5, most: 8 };
+const OPERATIONS_PER_FAILOVER = 100;
+export const SEEDS = 1_000_000_000;
+
+/** A situation, with a script that reaches it. */
+interface Aim {
+  readonly situation: Situation;
+  readonly script: Pending;
+}
+
+export class DrawnSearch {
+  readonly reached = new Reached();
+  /** How many scripts it has made. */
+  count = 0;
+  readonly #space: Space;
+  readonly #random: Random;
+  readonly #isEndless: boolean;
+  /** Each is used once, and then the next script that reaches its situation takes its place. */
+  readonly #aims = new Map<string, Aim>();
+  /** How often each situation, and each kind of act, has been aimed at. */
+  readonly #tries = new Map<string, number>();
+  readonly #failovers: number[] = [];
+  #longWrites = LONG_WRITES[0];
+  #operations = 0;
+
+  constructor(space: Space, seed: number, isEndless: boolean) {
+    this.#space = space;
+    this.#random = seededRandom(seed).fork("drawn");
+    this.#isEndless = isEndless;
+  }
+
+  /** The situations that a trial need not report. */
+  get known(): string[] {
+    return [...this.reached.situations.keys()].filter((key) => this.#aims.has(key) || !this.#tries.has(key));
+  }
+
+  /** Gets the listed scripts too. */
+  absorb(script: Pending, result: ScriptObservation): void {
+    const isFull = this.reached.situations.size >= MOST_SITUATIONS;
+    const situations = (result.situations ?? []).filter(
+      (each) => !isFull || this.reached.situations.has(keyOf(each)),
+    );
+    this.#operations += result.counts.operations;
+    if (script.round) this.#failovers.push(...(result.failovers ?? []));
+    if (result.acts === undefined) return;
+    this.reached.absorb(script.steps, { ...result, situations });
+    for (const situation of situations.filter(({ name }) => name !== LOG_LINE)) {
+      const key = keyOf(situation);
+      this.#tries.set(key, this.#tries.get(key) ?? 0);
+      if (result.validity === "valid" && script.event === "drawn" && canAim(script.steps, situation))
+        this.#aims.set(key, { situation, script });
+    }
+  }
+
+  next(style: Style): Pending {
+    const random = this.#random.fork(this.count++);
+    const store = this.#knowledge(style);
+    return this.#long(store, random) ?? this.#aimed(store, random) ?? this.#fresh(store, random);
+  }
+
+  missing(style: Style): Omission[] {
+    return this.reached.missing(this.#knowledge(style)).map(({ moves: _, ...omission }) => omission);
+  }
+
+  #knowledge(style: Style): Knowledge {
+    const { calls, callsOfSnapshots, usualSync, events, writesPerSnapshot } = this.reached;
+    const { admin } = this.#space.system;
+    const { least, usual, most } = FAILOVER_SECONDS;
+    const median = this.#failovers.toSorted((a, b) => a - b)[this.#failovers.length >> 1] ?? usual;
+    return {
+      ...style,
+      ...{ calls, callsOfSnapshots, usualSync, events, writesPerSnapshot },
+      faults: this.#space.faults.map(({ name }) => name),
+      failoverSeconds: Math.min(most, Math.max(least, median)),
+      joins:
+        admin === undefined || admin.members
+          ? "after its addition"
+          : admin.add
+            ? "before its addition"
+            : "never",
+    };
+  }
+
+  #long(store: Knowledge, random: Random): Pending | undefined {
+    const writes = this.#longWrites;
+    const isEarly =
+      (writes ?? 0) * OPERATIONS_PER_LONG_WRITE * (store.faults.includes("snapshot") ? 3 : 1) >
+      this.#operations;
+    if (writes === undefined || (isEarly && (this.#isEndless || this.count % 2 === 1))) return undefined;
+    this.#longWrites = undefined;
+    const steps = longScript(store, writes, random);
+    const learn: Pending["learn"] = (result) => {
+      this.reached.measure(steps, result);
+      if (this.reached.writesPerSnapshot === undefined)
+        this.#longWrites = LONG_WRITES.find((more) => more > writes);
+    };
+    return {
+      workload: REGISTER,
+      event: "long",
+      rank: RANKS.drawn,
+      steps,
+      learn,
+      settings: this.#options({ faults: [] }, (_, [first]) => first as never),
+    };
+  }
+
+  #aimed(store: Knowledge, random: Random): Pending | undefined {
+    if (MOVES.restart.weight(store) === 0 || !random.chance(AIMED_SHARE)) return undefined;
+    const keysOf = ({ situation }: Aim): string[] => [keyOf(situation), kindOf(situation)];
+    const aim = weighted(random, [...this.#aims.values()], (each) =>
+      keysOf(each).reduce(
+        (weight, key) => weight / (1 + (this.#tries.get(key) ?? 0)),
+        (isOnFile(each.situation) ? 3 : 1) / Math.max(0.1, this.reached.frequency(each.situation)),
+      ),
+    );
+    if (aim === undefined) return undefined;
+    for (const key of keysOf(aim)) this.#tries.set(key, (this.#tries.get(key) ?? 0) + 1);
+    this.#aims.delete(keyOf(aim.situation));
+    const { workload, rank, settings = {}, steps } = aim.script;
+    return { workload, rank, settings, event: "aimed", steps: aimedAt(steps, aim.situation, store, random) };
+  }
+
+  #fresh(store: Knowledge, random: Random): Pending {
+    const weightOf = (kind: MoveKind): number => MOVES[kind].weight(store);
+    const missing = this.reached.missing(store);
+    const steered = missing.length > 0 && random.chance(STEERED_SHARE) ? random.pick(missing).moves : [];
+    const kinds = steered.filter((kind) => weightOf(kind) > 0);
+    for (let more = random.pick([1, 2, 2, 3, 3]) - kinds.length; more > 0; more--)
+      kinds.push(
+        weighted(random, MOVE_KINDS, (kind) => (kinds.includes(kind) ? 0 : weightOf(kind))) ?? "clients",
+      );
+    // A snapshot has to carry the members too, which is where many changes go wrong.
+    if (kinds.includes("members") && weightOf("snapshot") > 1 && random.chance(0.3)) kinds.push("snapshot");
+    const larger = this.#space.nodes.filter((size) => size > store.nodes && size <= 5);
+    const isLarger = larger.length > 0 && random.chance(kinds.includes("members") ? 0.5 : 0.1);
+    const nodes = isLarger ? random.pick(larger) : store.nodes;
+    const steps = drawScript({ ...store, nodes }, kinds, random);
+    const faults = steps.flatMap(({ fault }) => fault ?? []);
+    const rate = Math.ceil(OPERATIONS_PER_FAILOVER / store.failoverSeconds);
+    const settings: PlanInput = {
+      nodes,
+      seed: random.below(SEEDS),
+      ...(steps.some(({ load }) => load) && { rate, concurrency: 4 * nodes }),
+      ...(random.chance(0.2) && { disk: { syncMs: random.pick([5, 20]) } }),
+      ...this.#options({ faults }, (_, values) => random.pick(values)),
+    };
+    return { workload: REGISTER, event: "drawn", rank: RANKS.drawn, steps, settings };
+  }
+
+  /** The system's own settings, as a hunt draws them. */
+  #options(
+    { faults }: Pick<Knowledge, "faults">,
+    pick: <Value>(label: string, values: readonly Value[]) => Value,
+  ): PlanInput {
+    const { system, fixed } = this.#space;
+    const given = settingsOf(fixed, system.name);
+    const network = NetworkOptions.parse(fixed.network ?? {});
+    const drawn = drawOptions(system.swarm ?? {}, { pick, given, faults, network, input: fixed });
+    return Object.keys(drawn).length === 0 ? {} : { [system.name]: { ...drawn, ...given } };
+  }
+}
+
+/** Undefined if no item has any weight. */
+function weighted<Item>(
+  random: Random,
+  items: readonly Item[],
+  weightOf: (item: Item) => number,
+): Item | undefined {
+  const weights = items.map(weightOf);
+  let left = random.next() * weights.reduce((a, b) => a + b, 0);
+  return items.find((_, i) => {
+    left -= weights[i] as number;
+    return left < 0;
+  });
+}

@@ -1,0 +1,140 @@
+/** A situation is something that a node did, as seen from outside, together with the state that the script had put it in. */
+import type { ClusterEvent, SystemCall } from "../../../../../core/cluster.ts";
+import { fields, strings } from "../../../../../core/history/fault-spans.ts";
+import type { Nanos, NodeId, Op } from "../../../../../core/history/op.ts";
+import { isInferred } from "../../../../../core/runner/store/leaders.ts";
+import { SECOND } from "../../../../../core/runtime/runtime.ts";
+import { STEP_BEGINS } from "../../../../../core/script/position.ts";
+import type { Step } from "../../../../../core/script/steps.ts";
+import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
+
+/** The `name` of an act whose `target` is the kind of an event. */
+export const EVENT = "event";
+
+/** A call, a message, a line of a log or an event. */
+export interface Act extends SystemCall {
+  readonly time: Nanos;
+  /** How many writes had been acknowledged by then. */
+  readonly writes?: number | undefined;
+}
+
+export type State =
+  | "leading"
+  | "following"
+  | "cut off"
+  | "deposed"
+  | "lagging"
+  | "former leader"
+  | "restarted"
+  | "removed"
+  | "joined"
+  | "faulty disk"
+  | "changing members";
+
+/** The first time that a run was in a situation. */
+export interface Situation extends Pick<Act, "name" | "target" | "writes"> {
+  readonly state: State;
+  /** The position of the step that was playing. */
+  readonly step: number;
+  /** What the script can call the node there, and which such act of those nodes it was within the step. */
+  readonly nodes: string;
+  readonly nth: number;
+}
+
+interface Period {
+  readonly state: State;
+  readonly nodes: readonly NodeId[];
+  readonly name: string | undefined;
+  /** The step that has caused it. */
+  readonly step: number;
+  readonly from: Nanos;
+  readonly until: Nanos;
+}
+
+/** How long a node counts as just returned, restarted or joined. */
+const AFTERMATH: Nanos = 4 * SECOND;
+
+export function keyOf(situation: Situation): string {
+  return `${kindOf(situation)}: ${situation.state}`;
+}
+
+/** When each step began that was played, and when the last one ended. */
+export function timesOfSteps(trace: readonly ClusterEvent[]): Nanos[] {
+  const end = trace.find(({ kind }) => kind === "phase-recovery") ?? trace.at(-1);
+  return [...trace.filter(({ kind }) => kind === STEP_BEGINS), end].map((event) => event?.time ?? 0);
+}
+
+/** `acts` are in the order of their times, and `nemesis` are those events of the history. */
+export function situationsOf(
+  steps: readonly Step[],
+  acts: readonly Act[],
+  trace: readonly ClusterEvent[],
+  nemesis: readonly Op[],
+): Situation[] {
+  const times = timesOfSteps(trace);
+  const periods = periodsOf(steps, times, nemesis);
+  const elections = trace.filter(isElection);
+  const found = new Map<string, Situation>();
+  const counts = new Map<string, number>();
+  const count = (key: string): number => counts.set(key, (counts.get(key) ?? 0) + 1).get(key) as number;
+  let step = -1;
+  for (const { node, time, name, target, writes } of acts) {
+    // At the instant at which a step begins, a crash has to be armed before it, and an event may be its effect.
+    for (; time + Number(name === EVENT) > (times[step + 1] ?? Infinity); step++) counts.clear();
+    if (step < 0 || step === times.length - 1) continue;
+    const kind = kindOf({ name, target });
+    const [ofAll, ofNode] = [count(kind), count(`${node} ${kind}`)];
+    const own = periods.filter(
+      (each) => each.step <= step && each.from < time && time <= each.until && each.nodes.includes(node),
+    );
+    const named = own.find((each) => each.name && each.step < step && each.nodes.length === 1)?.name;
+    const leads = elections.findLast((each) => each.time <= time)?.node === node;
+    for (const state of [leads ? "leading" : "following", ...own.map((each) => each.state)] as const) {
+      const key = `${kind} ${state}`;
+      if (!found.has(key))
+        found.set(key, {
+          name,
+          target,
+          writes,
+          state,
+          step,
+          nodes: named ?? "all",
+          nth: named ? ofNode : ofAll,
+        });
+    }
+  }
+  return [...found.values()];
+}
+
+function isElection(event: ClusterEvent): boolean {
+  const { kind, detail } = event;
+  return [kind, detail.event].includes("become-leader") || detail.leads === true || isInferred(event);
+}
+
+function periodsOf(steps: readonly Step[], times: readonly Nanos[], nemesis: readonly Op[]): Period[] {
+  const starts = nemesis.filter(({ f, type }) => type === "invoke" && f.startsWith("start-"));
+  return steps.flatMap(({ fault, target = "", duration, as: name }, step): Period[] => {
+    const start = fault === undefined ? undefined : starts.shift();
+    if (start === undefined) return [];
+    const { shape, target: hit, on } = fields(start.value);
+    const nodes =
+      String(shape ?? hit)
+        .split("|")[0]
+        ?.split(",") ?? [];
+    const from = times[step + 1] ?? Infinity;
+    const heal = steps.findIndex(({ heal }, i) => i > step && heal && [name, fault, "all"].includes(heal));
+    const end = Math.min(times[heal] ?? Infinity, from + (duration ?? Infinity) * SECOND);
+    const during = (state: State): Period => ({ state, nodes, name, step, from, until: end });
+    const after = (state: State): Period => ({ ...during(state), from: end, until: end + AFTERMATH });
+    const hasLed = target.startsWith("leader");
+    const returned = duration === 0 ? [] : [after(hasLed ? "former leader" : "lagging")];
+    if (fault === "partition" || fault === "pause")
+      return [during(hasLed ? "deposed" : "cut off"), ...returned];
+    if (fault === "kill" || fault === "power") return [after("restarted"), ...returned];
+    if (fault?.startsWith("disk-")) return [during("faulty disk")];
+    if (fault !== "membership") return [];
+    return on
+      ? [{ ...during("changing members"), nodes: strings([on]), name: undefined }]
+      : [during("removed"), after("joined")];
+  });
+}

@@ -1,0 +1,62 @@
+/** An operator's requests to a store of programs, and the searches that need them or many writes. */
+import { expect, it } from "vitest";
+import { projectsOf } from "./testing/cases.ts";
+import { type Edit, plant } from "./testing/styled.ts";
+
+const open = projectsOf("styled");
+const QUICK = "--seed 1 --shrink-budget 0";
+const CONFIG = "faultline.config.mjs";
+const FORGETS_SNAPSHOT: Edit = [
+  "src/storage.mjs",
+  "JSON.stringify(snapshot)",
+  "JSON.stringify({ ...snapshot, data: {} })",
+];
+const without = (request: string): Edit => [CONFIG, `  ${request}: (`, "  // ("];
+
+function planted(...edits: Edit[]) {
+  const project = open();
+  plant(project.path(), edits);
+  return project;
+}
+
+it.each<[string, string, Edit[]]>([
+  ["all requests", "snapshot,transfer,membership", []],
+  ["only transfers", "transfer", [without("add"), without("remove")]],
+  ["removals, which leave two members", "membership", [without("add")]],
+  ["removals, which leave three members", "membership --nodes 4 --fault-interval 20s", [without("add")]],
+  ["only additions", "membership", [without("remove")]],
+  [
+    "members that join empty",
+    "membership",
+    [
+      [CONFIG, "({ id, nodes,", "({ id, founding, nodes,"],
+      [CONFIG, "ID: id,", "ID: id, FOUNDS: String(founding),"],
+      // A leader must then forget what the member had matched.
+      ["src/raft.mjs", "const others =", "this.progress.delete(member);\nconst others ="],
+    ],
+  ],
+])("passes the right store with %s", async (_, faults, edits) => {
+  await planted(...edits).check({
+    args: `run --system operated --faults ${faults} --duration 15s --rate 5 ${QUICK}`,
+    code: 0,
+  });
+});
+
+it("names the line that a fault needs", async () => {
+  const { code, err } = await open().run({ args: "run --system programs --faults transfer" });
+  expect([code, err]).toEqual([254, expect.stringContaining("admin.transfer")]);
+});
+
+it.each([
+  ["on request", "operated --faults kill,snapshot --set snapshotEvery=1000000"],
+  ["after 1,000 writes", "programs --faults kill --set snapshotEvery=1000"],
+])("finds that a snapshot %s loses the data", async (_, flags) => {
+  const args = `explore --system ${flags} --set messages=one-way --trials 40 --jobs 1 ${QUICK}`;
+  await planted(FORGETS_SNAPSHOT).check({ args, code: 1, anomaly: "linearizable: stale read" });
+});
+
+it("explores changes of members", async () => {
+  const args = `explore --system raftkv --faults membership,transfer --trials 8 --jobs 1 ${QUICK}`;
+  const { result } = await open().check({ args, code: 0 });
+  expect(JSON.stringify(result)).toContain('"what":"membership","count"');
+});
