@@ -37,3 +37,13 @@ it("leaves no link to an older run if it can make none", () => {
   linkLatest(store, join(store, "b"));
   expect(fs.readdirSync(store)).toEqual(["a", "b"]);
 });
+
+it("moves aside the copy of a run that a downloaded store has in place of the link", () => {
+  const link = join(store, "latest");
+  fs.unlinkSync(link);
+  fs.mkdirSync(link);
+  fs.writeFileSync(join(link, "plan.json"), "{}");
+  linkLatest(store, join(store, "b"));
+  expect(fs.realpathSync(link)).toBe(join(store, "b"));
+  expect(fs.readdirSync(join(store, ".before-b"))).toEqual(["plan.json"]);
+});

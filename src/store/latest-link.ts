@@ -9,6 +9,9 @@ export function linkLatest(store: string, run: string): void {
   const link = join(store, "latest");
   const aside = join(store, `.latest-${basename(run)}`);
   removeLink(aside);
+  // The upload of a CI artifact follows links, so a downloaded store has a copy of a run here. It may be the only one.
+  if (statsOf(link, fs.lstatSync)?.isDirectory() && fs.existsSync(join(link, "plan.json")))
+    succeeds(() => fs.renameSync(link, join(store, `.before-${basename(run)}`)));
   const isMade =
     succeeds(() => fs.symlinkSync(relative(store, run), aside, "dir")) ||
     // Windows allows ordinary users only junctions, whose targets are absolute.
