@@ -40,6 +40,7 @@ const SEEDS: { readonly [bug: string]: number } = {
 /** About 40 CPU-seconds. */
 const BUDGET_EVENTS = 2_000_000;
 const COLUMNS = ["runs", "events", "nodes", "faults", "operations"] as const;
+const HINTS = "src/run/shrinking/hints";
 const GUESSES = "src/campaign/explore/scripts/guesses";
 
 type Row = { readonly [column in (typeof COLUMNS)[number]]: number };
@@ -51,10 +52,14 @@ async function shrunkBy(root: string, bug: string, seed: number): Promise<Row> {
   const { shrink } = await load<typeof import("../core/shrink/shrink.ts")>("core/shrink/shrink");
   const { assemble } = await load<typeof import("../src/run/assemble.ts")>("src/run/assemble");
   const { resolveAll } = await load<typeof import("../src/run/resolve.ts")>("src/run/resolve");
-  // Earlier builds make no guesses.
-  const guessing = existsSync(fileOf(GUESSES))
-    ? await load<typeof import("../src/campaign/explore/scripts/guesses.ts")>(GUESSES)
+  const hinting = existsSync(fileOf(HINTS))
+    ? await load<typeof import("../src/run/shrinking/hints.ts")>(HINTS)
     : undefined;
+  // Release 0.5 has only guesses, and earlier ones have neither.
+  const guessing =
+    !hinting && existsSync(fileOf(GUESSES))
+      ? await load<{ guessesFor(resolved: unknown): Plan[] }>(GUESSES)
+      : undefined;
   const { workload, plan: aimed } = plantedBugs.find(({ name }) => name === bug) ?? {};
   const resolved = resolveAll({
     ...aimed,
@@ -75,6 +80,7 @@ async function shrunkBy(root: string, bug: string, seed: number): Promise<Row> {
   const { plan, size } = await shrink(resolved.plan, {
     ...resolved,
     guesses: guessing?.guessesFor(resolved) ?? [],
+    ...hinting?.shrinkHintsOf(resolved),
     run: counted,
     spent: () => spent / BUDGET_EVENTS,
   });

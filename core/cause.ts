@@ -17,6 +17,10 @@ export interface Cause {
   readonly faults: readonly FaultEvidence[];
   /** The other fault kinds of the original run, which the failure does not need. */
   readonly removed: readonly string[];
+  /** The settings of a shrunk script by roles that are not at their default, each as "path=value". */
+  readonly settings?: readonly (Comparison & { readonly setting: string })[];
+  /** The fault that Faultline added at the end of the shrunk run, if the failure came after it. It was not tested. */
+  readonly ending?: string;
   /** How often new runs of the shrunk plan failed. Only real clusters have this. */
   readonly repeated?: Tally;
   /** Only simulated runs have futures. Their times are those of the shrunk run. */
@@ -25,11 +29,15 @@ export interface Cause {
   readonly suspects?: Suspects;
 }
 
-export interface FaultEvidence {
+export interface FaultEvidence extends Comparison {
   readonly fault: string;
+}
+
+/** The runs with a fault or a setting, and those without it. */
+export interface Comparison {
   readonly with: Tally;
   readonly without: Tally;
-  /** Whether no run failed without the fault, and so many failed with it that the difference is significant. */
+  /** Whether no run failed without it, and so many failed with it that the difference is significant. */
   readonly isNeeded: boolean;
 }
 

@@ -63,8 +63,8 @@ export async function experimentOn(
   };
   const faults = () => arms.map((arm) => evidenceOf(arm.fault, arm.with, arm.without));
   await compare(FEWEST);
-  // The calls of a service show the moment, and so do steps by roles.
-  if (plan.services !== undefined || plan.scriptSteps !== undefined) {
+  // The calls of a service show the moment.
+  if (plan.services !== undefined) {
     if (faults().some(({ isNeeded }) => !isNeeded)) await compare(FUTURES);
     return { faults: faults() };
   }

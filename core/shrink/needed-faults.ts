@@ -6,7 +6,7 @@ import type { Plan, ScriptedCall } from "../plan.ts";
 import type { RunResult } from "../result.ts";
 import { pValue } from "../statistics.ts";
 import { unitsOf } from "./script.ts";
-import { withSteps } from "./steps.ts";
+import { withoutSteps } from "./steps.ts";
 
 /** The significance level: 0.05, and a little more for rounding. */
 const CHANCE = 0.051;
@@ -20,8 +20,13 @@ export function counting({ runs, failed }: Tally, fails: boolean | undefined): T
 }
 
 export function evidenceOf(fault: string, having: Tally, without: Tally): FaultEvidence {
+  return { fault, with: having, without, isNeeded: isSignificant(having, without) };
+}
+
+/** Whether no run failed without a thing, and too many with it for a coincidence. */
+export function isSignificant(having: Tally, without: Tally): boolean {
   const chance = pValue({ times: 0, tries: without.runs }, { times: having.failed, tries: having.runs });
-  return { fault, with: having, without, isNeeded: without.failed === 0 && chance < CHANCE };
+  return without.failed === 0 && chance < CHANCE;
 }
 
 /** The kinds of faults that were injected in the run of a plan. */
@@ -38,11 +43,7 @@ export function injectedBy({ f, thread }: ScriptedCall): string | undefined {
 }
 
 export function withoutFault(plan: Plan, fault: string): Plan {
-  if (plan.scriptSteps !== undefined)
-    return withSteps(
-      plan,
-      plan.scriptSteps.filter((step) => step.fault !== fault),
-    );
+  if (plan.scriptSteps !== undefined) return withoutSteps(plan, (step) => step.fault === fault);
   if (plan.script === undefined) return { ...plan, faults: plan.faults.filter((name) => name !== fault) };
   return withoutInjections(plan, (call) => injectedBy(call) === fault);
 }

@@ -14,12 +14,13 @@ export class PlanSpace {
   readonly #except: readonly string[] | undefined;
 
   /** Without the system, its options stay as they are. */
-  constructor(plan: Plan, system: SearchableSystem | undefined) {
+  constructor(plan: Plan, system: SearchableSystem | undefined, usual?: Plan) {
     const { name = plan.system, defaults = {}, swarm, shrinking = {} } = system ?? {};
     this.hints = shrinking;
     this.group = name;
     const common = completePlan({ ...defaults, [name]: undefined }, { name });
-    this.defaults = { ...common, [name]: defaultOptions(system, settingsOf(plan, name)) };
+    const options = defaultOptions(system, settingsOf(plan, name));
+    this.defaults = { ...(usual ?? { ...common, workloadOptions: plan.workloadOptions }), [name]: options };
     this.tunables = shrinking.tunables ?? Object.keys(swarm?.options ?? {});
     this.#faults = new Set([...plan.faults, ...(swarm?.faults ?? [])]);
     this.#except = swarm?.allFaultsExcept;

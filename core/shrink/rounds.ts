@@ -3,7 +3,6 @@ import type { Plan } from "../plan.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { descend, shortenings } from "./descend.ts";
 import { type Failure, isSeen, LIVENESS, lastWitness } from "./failure.ts";
-import { takeCalls } from "./guesses.ts";
 import { reduce, thin, toScript } from "./reduce.ts";
 import { scriptOf, sizeOf } from "./script.ts";
 import { calm, unfavourable } from "./short-plans.ts";
@@ -55,11 +54,10 @@ export class Rounds {
   #insists: boolean;
   /** A short run that was passed over, as clients saw nothing in it. */
   #reserve: Found | undefined;
-  readonly #guess: Found | undefined;
+  /** A short run without faults, with which the first round begins. */
+  #faultless: Found | undefined;
 
-  /** `guess` is a script by roles that fails. */
-  constructor(shrinking: Shrinking, guess: Found | undefined) {
-    this.#guess = guess;
+  constructor(shrinking: Shrinking) {
     this.#shrinking = shrinking;
     this.#insists = isSeen(shrinking.best.failure.checker);
   }
@@ -90,13 +88,13 @@ export class Rounds {
     const shrinking = this.#shrinking;
     const first = shrinking.best;
     const hasReserve = !this.#insists && this.#takeReserve();
-    const guess = round === 0 ? this.#guess : undefined;
-    // A finding is identified by the faults that it needs, so a short run without any is better than a guess with one.
-    const isShort =
-      hasReserve || (guess !== undefined && guess.plan.faults.length > 0 && (await this.#dropFaults()));
-    if (!isShort && guess !== undefined && (await takeCalls(shrinking, guess)))
-      await thin(shrinking, 0, "own");
-    else if (!isShort && round % 2 === 1) await this.#slice(SHORTENED);
+    const faultless = round === 0 ? this.#faultless : undefined;
+    if (faultless !== undefined) {
+      shrinking.take(faultless);
+      this.#keepSeen();
+    }
+    const isShort = hasReserve || faultless !== undefined;
+    if (!isShort && round % 2 === 1) await this.#slice(SHORTENED);
     else if (isShort || (await this.#shorten(round))) {
       await this.#descend();
       await this.#strip();
@@ -106,8 +104,8 @@ export class Rounds {
     await reduce(shrinking, 1);
   }
 
-  /** Tries some short runs without faults, and returns whether it has taken one. */
-  async #dropFaults(): Promise<boolean> {
+  /** Tries some short runs without faults, and returns whether one fails. */
+  async failsWithoutFaults(): Promise<boolean> {
     const shrinking = this.#shrinking;
     shrinking.allowed = SHORTENED;
     const long = unfavourable({ ...this.#narrow(shrinking.plan), faults: [] }, shrinking.space);
@@ -116,8 +114,7 @@ export class Rounds {
       const plan = plans[i % plans.length] as Plan;
       const found = await shrinking.fail({ ...plan, seed: plan.seed + i });
       if (found === undefined || !this.#isWanted(found.failure)) continue;
-      shrinking.take(found);
-      this.#keepSeen();
+      this.#faultless = found;
       return true;
     }
     return false;

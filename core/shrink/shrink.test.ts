@@ -190,11 +190,19 @@ describe("shrink", () => {
     ["raft-invariants: election-safety", false],
     ["register: stale read", false],
   ])("takes a guess only if it shows the same failure: %s", async (ofGuess, isTaken) => {
-    const guess = { ...start, script: [], scriptSteps: [{ until: "leader" }] };
+    const guess = { ...start, faults: [], script: [], scriptSteps: [{ until: "leader" }] };
     const runs = failing(({ scriptSteps }) => [scriptSteps ? ofGuess : "raft-invariants: vote-kept"]);
     const { plan, byRoles } = await shrink(start, { ...runs, guesses: [guess] });
     expect(byRoles !== undefined).toBe(isTaken);
-    expect(plan.scriptSteps).toBeUndefined();
+    expect(plan.scriptSteps !== undefined).toBe(isTaken);
+  });
+
+  it("stops costly runs once they gain nothing, whatever its budget", async () => {
+    const script = Array.from({ length: 8 }, (_, value) => ({ at: value, thread: 0, f: "write", value }));
+    const { run } = failing((plan) => (plan.script?.length === 8 ? ["register: stale read"] : []));
+    expect(
+      (await shrink({ ...start, script }, { run, spent: () => 0, costly: true })).runs,
+    ).toBeLessThanOrEqual(50);
   });
 
   it("begins no run for which its budget would not last", async () => {

@@ -1,19 +1,21 @@
 /**
- * Shrinks a failing simulated run: to a guessed script or a short run first, then to a simpler configuration (descend),
- * to a script of its calls, from which all unneeded calls are removed (ddmin), and at last to plainer values and rounder
- * times. Every step is a run that was seen to fail with one of the signatures that the first run had.
+ * Shrinks a failing simulated run to a small script by roles, if one fails. Otherwise it goes to a short run, to a simpler
+ * configuration (descend), to a script of its calls without the unneeded ones (ddmin), and at last to plainer values and
+ * roles. Every step is a run that was seen to fail with one of the signatures that the first run had.
  */
 
 import { EXPECTATIONS } from "../history/step-calls.ts";
 import type { Plan } from "../plan.ts";
 import { UsageError } from "../usage-error.ts";
-import { type Failure, failuresOf } from "./failure.ts";
+import { thinSteps } from "./by-roles.ts";
+import { castInRoles } from "./casting.ts";
+import { type Failure, failuresOf, shows } from "./failure.ts";
 import { finish } from "./finish.ts";
-import { guessByRoles, restoreSettings, takeCalls } from "./guesses.ts";
+import { firstFailingGuess } from "./guesses.ts";
 import { Rounds } from "./rounds.ts";
 import { joined, scriptOf, sizeOf } from "./script.ts";
-import { callsOf, READABLE, Shrinking, type ShrinkOptions } from "./shrinking.ts";
-import { sizeOfSteps, thinSteps } from "./steps.ts";
+import { callsOf, type Found, READABLE, Shrinking, type ShrinkOptions } from "./shrinking.ts";
+import { sizeOfSteps } from "./steps.ts";
 
 export type { ShrinkOptions };
 
@@ -66,18 +68,32 @@ async function search(shrinking: Shrinking): Promise<Plan | undefined> {
   if (shrinking.best.run.result.verdicts.some(({ checker }) => checker === EXPECTATIONS))
     return plan.scriptSteps && plan;
   if (plan.scriptSteps !== undefined) {
-    await shrinking.controlled(() => thinSteps(shrinking));
+    await thinSteps(shrinking);
     return shrinking.plan;
   }
-  if (plan.script !== undefined) {
-    await shrinking.controlled(() => finish(shrinking, "given"));
-    return undefined;
+  const isCheap = options.costly !== true;
+  if (plan.script === undefined) {
+    const rounds = new Rounds(shrinking);
+    const guess = await firstFailingGuess(shrinking);
+    // A finding is identified by the faults that it needs, so a short run without any is better than a guess with one.
+    if (guess && !(isCheap && guess.plan.faults.length > 0 && (await rounds.failsWithoutFaults())))
+      return thinned(shrinking, guess);
+    if (isCheap) await rounds.search();
   }
-  const guess = await guessByRoles(shrinking);
-  if (options.costly !== true) await new Rounds(shrinking, guess).search();
-  else if (guess !== undefined) await takeCalls(shrinking, guess);
-  const isReduced = options.costly !== true && callsOf(shrinking.plan) <= READABLE;
-  await shrinking.controlled(() => finish(shrinking, isReduced ? "reduced" : "raw"));
-  if (guess !== undefined) await restoreSettings(shrinking, plan);
-  return guess?.plan;
+  const isReduced = isCheap && callsOf(shrinking.plan) <= READABLE;
+  await shrinking.controlled(() => finish(shrinking, plan.script ? "given" : isReduced ? "reduced" : "raw"));
+  const timed = shrinking.best;
+  const cast = await castInRoles(shrinking);
+  const byRoles = cast && (await thinned(shrinking, cast));
+  // Cheap runs get contrasts and futures, which need fixed times.
+  if (isCheap) shrinking.best = timed;
+  return byRoles;
+}
+
+async function thinned(shrinking: Shrinking, byRoles: Found): Promise<Plan> {
+  shrinking.take(byRoles);
+  shrinking.failures = [byRoles.failure];
+  await thinSteps(shrinking);
+  if (!shows(shrinking.best.run.result, byRoles.failure)) shrinking.take(byRoles);
+  return shrinking.plan;
 }

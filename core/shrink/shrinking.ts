@@ -1,4 +1,5 @@
 /** What all stages of shrinking share: the best run so far, the budget, and the test that a candidate has to pass. */
+import type { Nanos, NodeId } from "../history/op.ts";
 import type { Plan, ScriptedCall } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
 import type { SearchableSystem } from "../search/hints.ts";
@@ -37,6 +38,10 @@ export interface ShrinkOptions {
   readonly costly?: boolean;
   /** Small scripts by roles with the plan's settings, the likeliest first. They are tried before any search. */
   readonly guesses?: readonly Plan[];
+  /** The plan of the same system and workload that sets nothing else; without it, the workload's options stay as they are. */
+  readonly defaults?: Plan | undefined;
+  /** Says which node led at each time of a run. With it, a short script at fixed times is also tried by roles. */
+  readonly leadersIn?: (run: Run) => (time: Nanos) => NodeId | undefined;
   /** Called with each smaller plan that still fails. */
   readonly progress?: (plan: Plan) => void;
 }
@@ -56,6 +61,8 @@ export const TOLERABLE = 10;
 export const READABLE = 8;
 /** How many seeds are tried when a different run may fail with less. */
 export const SEEDS = 4;
+/** After so many costly runs in a row that removed nothing, a step gets only one seed, and then the stage ends. */
+const FRUITLESS = { seeds: 15, runs: 50 };
 /** Seconds that are added between two calls. */
 const SLACKS = [0, 0.002, 0.006];
 
@@ -80,6 +87,8 @@ export class Shrinking {
   #costliest = 0;
   /** The share of the budget that the last run took. */
   lastCost: number;
+  /** How many runs had been made at the last gain. */
+  #gainedAt = 0;
   /** Whether the run without the planted bug is left to the end of a stage. */
   #defersControl = false;
   /**
@@ -91,7 +100,7 @@ export class Shrinking {
   constructor(options: ShrinkOptions, failures: readonly Failure[], first: Found) {
     this.options = options;
     this.hints = options.workload ?? {};
-    this.space = new PlanSpace(first.plan, options.system);
+    this.space = new PlanSpace(first.plan, options.system, options.defaults);
     const kept = failures.filter((failure) => failure === first.failure || !LIVENESS.has(failure.checker));
     this.failures = [
       ...kept.filter(({ checker }) => isSeen(checker)),
@@ -111,7 +120,21 @@ export class Shrinking {
   }
 
   get isOver(): boolean {
-    return this.spent() >= this.allowed || this.options.spent() + this.#costliest >= 1;
+    const isSpent = this.spent() >= this.allowed || this.options.spent() + this.#costliest >= 1;
+    return isSpent || this.#fruitless >= FRUITLESS.runs;
+  }
+
+  /** The costly runs since the last gain. Services get few seeds anyway, and steps by roles few runs. */
+  get #fruitless(): number {
+    const { services, script, scriptSteps } = this.plan;
+    const counts =
+      this.options.costly === true && script !== undefined && (services ?? scriptSteps) === undefined;
+    return counts ? this.runs.count - this.#gainedAt : 0;
+  }
+
+  /** Forgets the fruitless runs, for a stage that tries something else. */
+  renewPatience(): void {
+    this.#gainedAt = this.runs.count;
   }
 
   acceptSeeds(script: readonly ScriptedCall[], seeds: number): Promise<boolean> {
@@ -128,7 +151,8 @@ export class Shrinking {
   }
 
   async acceptAny(plan: Plan, seeds: number): Promise<boolean> {
-    for (let i = 0; i < seeds; i++) if (await this.accept({ ...plan, seed: plan.seed + i })) return true;
+    for (let i = 0; i < (this.#fruitless < FRUITLESS.seeds ? seeds : Math.min(1, seeds)); i++)
+      if (await this.accept({ ...plan, seed: plan.seed + i })) return true;
     return false;
   }
 
@@ -140,6 +164,7 @@ export class Shrinking {
   }
 
   take(found: Found): void {
+    if (callsOf(found.plan) < callsOf(this.plan)) this.renewPatience();
     this.best = found;
     this.options.progress?.(found.plan);
   }

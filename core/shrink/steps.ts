@@ -1,47 +1,47 @@
-/** Shrinks a script by roles. It stays one, since roles and conditions hold with other seeds and on other backends. */
+/** Takes steps out of a script by roles, so that the others still mean what they did. */
 import type { Plan } from "../plan.ts";
-import { type Step, wordsOf } from "../script/steps.ts";
-import { ddmin } from "./ddmin.ts";
-import { hasSymptom } from "./failure.ts";
-import type { Shrinking } from "./shrinking.ts";
+import { ROLES, type Step, wordsOf } from "../script/steps.ts";
 
-/** Removes the faults that the failure does not need, and then calls. It keeps the waits, which make the rest reliable. */
-export async function thinSteps(shrinking: Shrinking): Promise<void> {
-  shrinking.needsSymptom = hasSymptom(shrinking.best.run.result);
-  const isFault = ({ fault }: Step): boolean => fault !== undefined;
-  const present = (): readonly Step[] => shrinking.plan.scriptSteps ?? [];
-  const accept = (steps: readonly Step[]): Promise<boolean> =>
-    shrinking.accept(withSteps(shrinking.plan, steps));
-  for (let last = present().findLastIndex(isFault); last >= 0; last = present().findLastIndex(isFault))
-    if (!(await accept(present().slice(0, last)))) break;
-  for (const isCandidate of [isFault, ({ f }: Step) => f !== undefined]) {
-    const all = present();
-    await ddmin(all.filter(isCandidate), (kept) =>
-      accept(all.filter((step) => !isCandidate(step) || kept.includes(step))),
-    );
+/**
+ * The plan without the steps at some positions, and with only the faults that are left. A name whose step is gone becomes
+ * the role that it stood for, so a script without its fault still makes all its calls.
+ */
+export function withoutSteps(plan: Plan, isGone: (step: Step, position: number) => boolean): Plan {
+  const roles = new Map<string, string | undefined>();
+  const healable = new Set<string>();
+  const kept: Step[] = [];
+  let isFaultGone = false;
+  for (const [position, given] of (plan.scriptSteps ?? []).entries()) {
+    const step = renamed(given, roles);
+    const { fault, heal, as, until } = given;
+    const isKept =
+      step !== undefined && !isGone(given, position) && (heal === undefined || healable.has(heal));
+    if (fault !== undefined) isFaultGone = !isKept;
+    if (as !== undefined && isKept) roles.delete(as);
+    else if (as !== undefined) roles.set(as, step && roleOf(step, kept));
+    if (!isKept) continue;
+    kept.push(until === "new-leader" && isFaultGone ? { ...step, until: "leader" } : step);
+    if (fault !== undefined) for (const name of ["all", fault, as ?? fault]) healable.add(name);
   }
-  for (const [i, { times, ...once }] of present().entries()) if (times) await accept(present().with(i, once));
-  while (present().length > 0 && (await accept(present().slice(0, -1))));
-  shrinking.isCutShort = shrinking.isOver;
+  return { ...plan, scriptSteps: kept, faults: plan.faults.filter((fault) => healable.has(fault)) };
 }
 
-/** The plan with those of `steps` that refer to nothing that is gone, and only the faults that they use. */
-export function withSteps(plan: Plan, steps: readonly Step[]): Plan {
-  const declared = new Set(plan.scriptSteps?.flatMap(({ as }) => as ?? []));
-  const known = new Set(["all"]);
-  const kept: Step[] = [];
-  for (const step of steps) {
-    const { on = "", target = "", heal, fault, as, until } = step;
-    const lacksName = [...wordsOf(on), ...wordsOf(target)].some(
-      (word) => declared.has(word) && !known.has(word),
-    );
-    const isIdle = heal !== undefined && !(known.has(heal) && kept.some((each) => each.fault));
-    const isRepeated = until !== undefined && as === undefined && kept.at(-1)?.until === until;
-    if (lacksName || isIdle || isRepeated) continue;
-    kept.push(step);
-    for (const name of [fault, as]) if (name !== undefined) known.add(name);
-  }
-  return { ...plan, scriptSteps: kept, faults: plan.faults.filter((fault) => known.has(fault)) };
+/** Undefined for a fault whose nodes are no longer known. A call then goes to all nodes. */
+function renamed(step: Step, roles: ReadonlyMap<string, string | undefined>): Step | undefined {
+  const { target, on } = step;
+  if (wordsOf(target ?? "").some((word) => roles.has(word) && roles.get(word) === undefined))
+    return undefined;
+  const replaced = (text: string): string =>
+    text.replace(/[\w-]+/g, (word) => (roles.has(word) ? (roles.get(word) ?? "all") : word));
+  return { ...step, ...(target && { target: replaced(target) }), ...(on && { on: replaced(on) }) };
+}
+
+/** What the name of a step stands for, unless its nodes are drawn. */
+function roleOf({ target = "", until }: Step, earlier: readonly Step[]): string | undefined {
+  if (until !== undefined) return until.endsWith("leader") ? "leader" : undefined;
+  const [side = ""] = target.split("|");
+  const known = [...ROLES, "followers", "all", ...earlier.map(({ as }) => as)];
+  return wordsOf(side).every((word) => known.includes(word) || /^n\d+$/.test(word)) ? side : undefined;
 }
 
 export function sizeOfSteps(steps: readonly Step[]): {

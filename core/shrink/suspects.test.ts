@@ -12,10 +12,15 @@ const blocks = Array.from({ length: 10 }, (_, line) => ({
 }));
 let made = 0;
 
-function runOf(validity: string, lines: readonly number[], functions = ["add", "read"]): Run {
+function runOf(validity: string, lines: readonly number[], functions = ["add", "read"], starts = 1): Run {
   const anomalies = [{ name: failure.anomaly }];
   return {
-    result: { validity, traceHash: `${made++}`, verdicts: [{ checker: "set", validity, anomalies }] },
+    result: {
+      validity,
+      faults: [{ fault: "kill", starts }],
+      traceHash: `${made++}`,
+      verdicts: [{ checker: "set", validity, anomalies }],
+    },
     history: { client: functions.map((f) => ({ f })) },
     coverage: [{ blocks, counts: Uint32Array.from(blocks, ({ line }) => Number(lines.includes(line))) }],
   } as unknown as Run;
@@ -36,6 +41,7 @@ it("names the lines that ran in all failing runs and in few passing ones", () =>
 });
 
 it("names none for few runs, many lines, or passing runs that prove nothing", () => {
+  expect(suspects(9, ["invalid", [0, 1]], ["valid", [0], undefined, 0])).toBeUndefined();
   expect(suspects(2, ["invalid", [0, 1]], ["valid", [0]])).toBeUndefined();
   expect(suspects(9, ["invalid", [0, 1, 2, 3, 4, 5, 6, 7]], ["valid", [0]])).toBeUndefined();
   expect(suspects(9, ["invalid", [0, 1]], ["valid", [0], ["add"]], ["unknown", [0]])).toBeUndefined();

@@ -43,7 +43,10 @@ export class Neighbours {
     const called = [...functionsOf(shrunk)];
     const failing = runs.filter(({ result }) => shows(result, failure));
     // A run without a read passes, and that says nothing against the code that reads.
-    const passing = runs.filter((run) => isPassed(run, failure) && called.every((f) => run.functions.has(f)));
+    const passing = runs.filter(
+      (run) =>
+        isPassed(run, failure) && called.every((f) => run.functions.has(f)) && hasFaultsOf(shrunk, run),
+    );
     const [inFailing, inPassing] = [runsByBlock(failing), runsByBlock(passing)];
     const always = { times: failing.length, tries: failing.length };
     const found = covered(shrunk.coverage ?? [])
@@ -58,6 +61,13 @@ export class Neighbours {
     if (blocks.length === 0 || blocks[MOST_BLOCKS]?.passing === blocks[0]?.passing) return undefined;
     return { failing: failing.length, passing: passing.length, blocks: blocks.slice(0, MOST_BLOCKS) };
   }
+}
+
+/** Any fault runs code that a calm run does not, such as that of an election. */
+function hasFaultsOf(shrunk: Run, { result }: Neighbour): boolean {
+  return shrunk.result.faults.every(
+    ({ fault, starts }) => starts <= (result.faults.find((each) => each.fault === fault)?.starts ?? 0),
+  );
 }
 
 function functionsOf({ history }: Run): Set<string> {

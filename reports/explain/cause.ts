@@ -3,8 +3,9 @@ import type { Cause, FaultEvidence, Moment, Suspects } from "../../core/cause.ts
 import { areApart, noReturn, rate, rise } from "../../core/shrink/futures.ts";
 import { at, counted, listed } from "../html/format.ts";
 
-/** The sentences for a terminal. */
-export function describeCause(cause: Cause): string[] {
+/** The sentences for a terminal. Unless it `isVerbose`, they only say what the failure needs. */
+export function describeCause(cause: Cause, isVerbose = false): string[] {
+  if (!isVerbose) return describeFaults(cause);
   const { futures, suspects } = cause;
   return [
     ...describeFaults(cause),
@@ -16,7 +17,7 @@ export function describeCause(cause: Cause): string[] {
   ];
 }
 
-export function describeFaults({ faults, removed, repeated }: Cause): string[] {
+export function describeFaults({ faults, settings = [], removed, repeated, ending }: Cause): string[] {
   const run = repeated === undefined ? "the shrunk run fails" : "a run failed";
   const without = removed.length === 0 ? "any" : listed(removed);
   return [
@@ -24,7 +25,11 @@ export function describeFaults({ faults, removed, repeated }: Cause): string[] {
       ? [`The shrunk plan fails in ${repeated.failed} of ${counted(repeated.runs, "new run")}.`]
       : []),
     ...faults.map(describeFault),
-    ...(faults.length === 0 ? [`Needs no fault: ${run} without ${without}.`] : []),
+    ...settings.map(({ setting, ...runs }) => describeFault({ fault: setting, ...runs })),
+    ...(ending
+      ? [`May need the ${ending} that Faultline adds at the end of a run: the failure came after it.`]
+      : []),
+    ...(faults.length === 0 && !ending ? [`Needs no fault: ${run} without ${without}.`] : []),
     ...(faults.length > 0 && removed.length > 0
       ? [`Does not need ${without}: ${run} without ${removed.length > 1 ? "them" : "it"}.`]
       : []),

@@ -1,5 +1,7 @@
 /** What the report of a violation opens with: its name and values, an account or a picture with steps, and how to repeat it. */
+
 import { accountTable } from "../account/table.ts";
+import { describeSender, sendersOf } from "../explain/sender.ts";
 import type { Story } from "../explain/story.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { wordsIn } from "../html/section.ts";
@@ -50,12 +52,13 @@ const SAVINGS: readonly Saving[] = [
 export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: string) => string): Html {
   const { run, title, headline } = whole;
   const bold = headline.startsWith(title) ? title : "";
+  const senders = sendersOf(whole).map(describeSender).join(" ");
   const screen = (content: Content): Html =>
     html`<header class="invalid first" id="verdict">
 ${verdictLine("invalid", "invalid", run, origin, content.isTerse.origin)}
 <h1><b>${shortened(bold, 80)}</b>${shortened(firstWords(headline.slice(bold.length), 2 * content.words), LONGEST_HEADLINE)}</h1>
 ${evidenceOf(content.story, colourOf, content)}
-${repeatBox(origin, content.isTerse.commands)}
+${senders && html`<p class="muted">${shortened(senders, LONGEST_STEP)}</p>`}${repeatBox(origin, content.isTerse.commands)}
 </header>`;
   let content: Content = {
     story: withOneContradiction(whole),

@@ -27,6 +27,8 @@ interface Entry {
   readonly texts: readonly string[];
   /** The form that leaves nothing out, if that matters. */
   readonly whole?: string;
+  /** Its shortest form without its remedy, which is never cut off. */
+  readonly bare?: string;
 }
 
 interface Brief {
@@ -73,13 +75,13 @@ function entriesOf(scope: Partial<Scope>): Entry[] {
 
 function entryOf(label: string, group: Group): Entry {
   const texts = EXTENTS.map((extent) => clause(group, extent).replace(/\s+/g, " "));
-  return { label, texts, whole: clause(group, FULL) };
+  return { label, texts, whole: clause(group, FULL), bare: texts.at(-1)?.split(" → ")[0] ?? "" };
 }
 
 function fitted(entries: readonly Entry[], columns: number, reserved: number): Brief {
   const lines: ScopeLine[] = [];
   let [free, isCut] = [MAX_LINES, false];
-  for (const [i, { label, texts, whole }] of entries.entries()) {
+  for (const [i, { label, texts, whole, bare = texts.at(-1) ?? "" }] of entries.entries()) {
     const rowsOf = (text: string, count: number): string[] => {
       const isLast = count === free || i === entries.length - 1;
       const widths = Array<number>(count)
@@ -96,11 +98,17 @@ function fitted(entries: readonly Entry[], columns: number, reserved: number): B
         ? []
         : (within(1, most === 1 ? texts : texts.slice(0, -2)) ??
           within(most, texts) ??
-          clipped(rowsOf(texts.at(-1) ?? "", most).slice(0, most)));
+          (bare === texts.at(-1) ? undefined : within(free, texts)) ??
+          clipped(
+            rowsOf(`${bare} `, most)
+              .slice(0, most)
+              .filter((row) => row.trim())
+              .map((row) => row.trimEnd()),
+          ));
     const text = rows.join("\n").slice(label.length + 2);
     if (rows.length > 0) lines.push({ label, text });
     free -= rows.length;
-    isCut ||= whole !== undefined && (text === "" || text.replace("\n  ", " ") !== whole);
+    isCut ||= whole !== undefined && (text === "" || text.replaceAll("\n  ", " ") !== whole);
   }
   return { lines, isCut };
 }

@@ -43,8 +43,10 @@ it("fits any scope into three lines, and admits what it leaves out", () => {
       const all =
         lines.map(({ label, text }) => `${label}: ${text}`).join("\n") + (isCut ? "#".repeat(20) : "");
       expect(all).toMatch(/^(.{1,98}(\n|$)){1,3}$/);
+      for (const { text } of lines) expect(text).not.toMatch(/→.*…$/s);
       if (!isCut) for (const { what } of notTried) expect(all.replace(/\s+/g, " ")).toContain(what);
     }),
+    { endOnFailure: true },
   );
 });
 

@@ -69,6 +69,7 @@ interface Shrinking {
   readonly budget?: number | undefined;
   readonly ignored?: (run: Run) => Ignored;
   readonly isReviewed?: boolean;
+  readonly failed?: Run | undefined;
   readonly original: RunLocation | undefined;
 }
 
@@ -76,13 +77,19 @@ interface Shrinking {
 export async function shrinkIn(
   session: Session,
   plan: Plan,
-  { budget = usualShrinkBudget([plan], session.project), ignored, original, isReviewed = false }: Shrinking,
+  {
+    budget = usualShrinkBudget([plan], session.project),
+    ignored,
+    original,
+    failed,
+    isReviewed = false,
+  }: Shrinking,
 ): Promise<ShrunkRun> {
   const { project, store, signal } = session;
   const run = await shrinkAndStore(
     plan,
     project,
-    { store, budget, isUsual: session.shrinkBudget === undefined, ignored, original, signal },
+    { store, budget, isUsual: session.shrinkBudget === undefined, ignored, original, failed, signal },
     (best, cpuSeconds, limit) => session.notify({ kind: "shrinking", best, cpuSeconds, budget: limit }),
   );
   session.notify({ kind: "shrunk", run, isReviewed });

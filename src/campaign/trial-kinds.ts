@@ -1,5 +1,6 @@
 /** The kinds of trial that may come from a queue. */
 
+import { passTrial } from "../findings/pass-trial.ts";
 import type { TrialKind } from "./executor/executor.ts";
 import { scriptTrial } from "./explore/scripts/trial.ts";
 import { caseTrial } from "./explore/trial.ts";
@@ -19,4 +20,5 @@ export const trialKinds: readonly TrialKind[] = [
   caseTrial,
   scriptTrial,
   tuneTrial,
+  passTrial,
 ];

@@ -20,6 +20,7 @@ export async function execute(
   input: PlanInput,
   store: string,
   print?: (run: StoredRun) => void,
+  shrinks = false,
 ): Promise<StoredRun> {
   holdReports();
   const status = new Status();
@@ -27,6 +28,7 @@ export async function execute(
   let ticker: NodeJS.Timeout | undefined;
   try {
     return await runAndStore(input, project(), store, {
+      shrinks,
       announce(run) {
         status.clear();
         if (print === undefined) return;

@@ -17,10 +17,10 @@ it("the demo shows on one screen a failure that needs its partition", () => {
     out: expect.stringMatching(/ VALID.* INVALID.*Stale read/s),
   });
   expect(out.split("\n").length).toBeLessThanOrEqual(25);
-  expect(out).toMatch(/start-partition.*write r0.*read r0.*Needs partition/s);
+  expect(out).toMatch(/fault: partition.*f: write.*f: read.*# returned.*Needs partition/s);
   const [report = "", ...others] = out.match(/\S+\/report\.html/g) ?? [];
   expect([existsSync(join(home, report)), others]).toEqual([true, []]);
-  expect(JSON.parse(latest("plan.json")).script.length).toBeLessThanOrEqual(5);
+  expect(JSON.parse(latest("plan.json")).scriptSteps.length).toBeLessThanOrEqual(5);
 });
 
 // After a change that is meant, `npm run counts` rewrites the table.

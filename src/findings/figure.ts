@@ -10,12 +10,14 @@ import type { Project } from "../project/config.ts";
 import { storedStory } from "../run/run-report.ts";
 import { without } from "../run/shrunk-run.ts";
 import { isOfKind, type Pattern } from "./pattern.ts";
+import { notesOn, type ScriptNotes } from "./script-notes.ts";
 import { isInvariant, partsOf, violationsOf } from "./violation.ts";
 
 export interface Figure {
   readonly headline: string;
   readonly evidence: Html;
   readonly explanation?: readonly string[];
+  readonly notes: ScriptNotes;
 }
 
 /** Undefined if the run is too large, or shows nothing. */
@@ -28,6 +30,7 @@ export function figureOf(path: string, patterns: readonly Pattern[], project: Pr
   return {
     headline: story.headline,
     evidence: evidenceOf(story, colourOf),
+    notes: notesOn(story),
     ...(explanation && { explanation }),
   };
 }

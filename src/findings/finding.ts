@@ -56,6 +56,16 @@ export interface Reduction {
   readonly isProven: boolean;
 }
 
+/** What is known of the faults, calls and settings of a finding. Each is in words, and may be "". */
+export interface Conditions {
+  /** Its shrunk plan failed with each of these, and never without. */
+  readonly needed: string;
+  /** A run failed without each of these. */
+  readonly needless: string;
+  /** Its runs had these too. */
+  readonly untested: string;
+}
+
 /** A finding, compared with those of earlier campaigns. */
 export interface TrackedFinding {
   readonly id: string;
@@ -67,8 +77,12 @@ export interface TrackedFinding {
   readonly explanation?: readonly string[];
   /** The conditions under which it occurs, in words; "" if none are known. */
   readonly needs: string;
-  /** True if experiments confirmed `needs`. Otherwise its trials merely had those conditions in common. */
+  /** True if experiments confirmed all of `needs`. */
   readonly isProven: boolean;
+  /** The same conditions, by what experiments have shown. Releases before 0.6 lack them. */
+  readonly conditions?: Conditions;
+  /** For a store, the lines of a plan file that shows it, with a script by roles if one fails. */
+  readonly script?: readonly string[];
   readonly patterns: readonly Pattern[];
   /** The reason for which it is accepted. */
   readonly accepted?: string;

@@ -2,9 +2,8 @@ import { expect, it } from "vitest";
 import { errors } from "../../checkers/progress/errors.ts";
 import { History } from "../../core/history/history.ts";
 import { group } from "./grouping.ts";
-import { explains, narrowed, needsInWords, Pattern } from "./pattern.ts";
+import { explains, narrowed, Pattern } from "./pattern.ts";
 import type { Sighting } from "./sightings.ts";
-import { needlessOf } from "./traits.ts";
 import { kindOf, type Violation, violationsOf } from "./violation.ts";
 
 function explored(violation: Partial<Violation>, ...during: string[]): Sighting {
@@ -54,17 +53,4 @@ it("a pattern of release 0.3 stands for what its plan shows, or else for the fir
     cases.map((each) => explains(narrowed(old, "Wrong state", failing, cases), each));
   expect(explained(cases[1])).toEqual([false, true]);
   expect(explained()).toEqual([true, false]);
-});
-
-it.each([
-  [[], "a restart and a pause"],
-  [["pause"], "a restart"],
-  [["kill", "pause"], ""],
-])("if a run failed without %j, its needs are %j", (spared, words) => {
-  const pattern = Pattern.parse({ signature: "a: b", faults: ["kill", "pause"] });
-  const faults = pattern.faults.map((fault) => ({
-    fault,
-    without: { failed: Number(spared.includes(fault)) },
-  }));
-  expect(needsInWords([pattern], needlessOf(pattern.faults, { faults, removed: [] } as never))).toBe(words);
 });

@@ -1,24 +1,23 @@
 /** What a campaign keeps of a finding: the runs that a reader needs, its plans, and its reproducers. */
-import type { Plan, PlanInput } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { Session } from "../campaign/session.ts";
 import { isDeterministic } from "../registry.ts";
-import type { ShrunkRun } from "../run/shrunk-run.ts";
 import type { FindingRecord } from "../store/finding-records.ts";
 import type { Bug } from "./finding.ts";
-import { isSubset } from "./pattern.ts";
 import { readPlan } from "./recheck.ts";
 import type { Rate, Reproducer, StoredReproducer } from "./reproducer.ts";
 import type { Scope } from "./review.ts";
-import { withoutSettings } from "./settings.ts";
+import { isAtDefault, settingsOf, withoutSettings } from "./settings.ts";
 import { locationOf, type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
 import type { Simulator } from "./simulator.ts";
-import { effectOf } from "./traits.ts";
 import { kindOf } from "./violation.ts";
 
 /** A record keeps its earlier plans and reproducers where these are missing. */
-export interface Kept extends Pick<FindingRecord, "experiments" | "reproducers"> {
+export interface Kept extends Pick<FindingRecord, "experiments" | "needless" | "reproducers"> {
   readonly stored?: StoredFinding | undefined;
   readonly shrunk?: StoredFinding | undefined;
+  /** The script that is printed. It has failed as it is. */
+  readonly script?: PlanInput | undefined;
   readonly plans?: readonly (PlanInput | StoredReproducer["plan"])[];
 }
 
@@ -65,7 +64,12 @@ export async function keptOf(
     const shrunk = stored ?? (await simulator.store(plan));
     return { stored, shrunk, plans: [bare(plan)], reproducers: await measured({ plan, ...ONCE }) };
   }
-  if (reduction === undefined && failing?.plans[0].script !== undefined) {
+  // After a partial fix, the neighbour that still fails is shrunk to the new reproducer.
+  if (
+    reduction === undefined &&
+    failing?.plans[0].script !== undefined &&
+    presence?.neighbours === undefined
+  ) {
     const [script] = failing.plans;
     const earlier = (record?.reproducers ?? []).map(({ plan: stored, passes: _, ...rest }) => ({
       ...rest,
@@ -77,30 +81,33 @@ export async function keptOf(
       { plan: script, ...UNMEASURED },
       earlier.find((each) => each.plan.script === undefined),
     );
-    return { stored, shrunk: await simulator.store(script), reproducers };
+    return { stored, shrunk: await simulator.store(script), script, reproducers };
   }
   const small = (reduction ?? (await simulator.shrink({ ...source, stored }, isOther)))?.shrunk;
   if (small === undefined && failing !== undefined)
     return { stored, shrunk: example ? undefined : await simulator.store(failing.plans[0]) };
   const { cause, traceHash = "" } = small?.result ?? {};
+  const smallest = small?.plan ?? plan;
+  const guess = mayRun && smallest.script === undefined ? await simulator.guess(plan, patterns) : undefined;
+  const byRoles = smallest.scriptSteps === undefined ? small?.byRoles : undefined;
+  const script = guess ?? byRoles ?? smallest;
+  const left = settingsOf(given, script);
   return {
     stored,
     shrunk: small && locationOf(small),
+    script,
     plans: [small?.plan ?? [], plan].flat().map(bare),
     experiments: cause && { cause: { ...cause, foundAt: scope.started }, traceHash },
-    reproducers: await measured(small && byRolesOf(small), small && { plan: small.plan, ...UNMEASURED }, {
-      plan,
-      ...((plan.script === undefined && rate) || UNMEASURED),
-    }),
+    needless: settingsOf(given, plan).filter(
+      (each) => !left.includes(each) && isAtDefault(each, script, session.project),
+    ),
+    reproducers: await measured(
+      guess && { plan: guess, ...ONCE },
+      byRoles && { plan: byRoles, ...UNMEASURED },
+      small && { plan: small.plan, ...(small.plan.scriptSteps ? ONCE : UNMEASURED) },
+      { plan, ...((plan.script === undefined && rate) || UNMEASURED) },
+    ),
   };
-}
-
-/** A script that needs a further fault may show another bug of the same name. */
-function byRolesOf({ plan, byRoles }: ShrunkRun): Reproducer | undefined {
-  if (!byRoles?.scriptSteps?.length || plan.scriptSteps !== undefined) return undefined;
-  const effectsOf = ({ faults }: Plan): string[] => faults.map((name) => effectOf(name) ?? name);
-  const isAlike = plan.faults.length === 0 || isSubset(effectsOf(byRoles), effectsOf(plan));
-  return isAlike ? { plan: byRoles, ...UNMEASURED } : undefined;
 }
 
 async function storedOf(
@@ -113,7 +120,9 @@ async function storedOf(
   const stored =
     reduction?.original ?? example.stored ?? (mayRun ? await simulator.store(example.plans[0]) : undefined);
   const trial = stored && cases.find((each) => each.stored === stored);
-  if (stored && trial && scope.shrinks && isDeterministic(scope))
+  // The shrunk run of a store shows the same lines.
+  const hasLines = reduction?.shrunk.plan.scriptSteps !== undefined;
+  if (stored && trial && !hasLines && scope.shrinks && isDeterministic(scope))
     await simulator.addCallSites(stored, trial.plans[0]);
   return stored;
 }

@@ -28,7 +28,6 @@ async function night(seed: number) {
     code,
     state,
     faults: /id="cause".*?<ul>(.*?)<\/ul>/s.exec(page)?.[1],
-    hasMoments: page.includes("When it became inevitable"),
   };
 }
 
@@ -50,12 +49,11 @@ beforeEach(() => {
 
 afterAll(() => commandLine.close().then(() => rmSync(cwd, { recursive: true })));
 
-it("keeps the cause of an ongoing finding, and its moments as long as the run is the same", async () => {
+it("keeps the cause of an ongoing finding, also if its run has changed", async () => {
   expect(first).toMatchObject({
     code: 1,
     state: "new",
     faults: expect.stringContaining("partition"),
-    hasMoments: true,
   });
   change();
   expect(await night(0)).toEqual({ ...first, state: "ongoing" });
@@ -63,7 +61,7 @@ it("keeps the cause of an ongoing finding, and its moments as long as the run is
   // As after a change of the code.
   const record = join(cwd, "store/findings", `${first.id}.json`);
   writeFileSync(record, readFileSync(record, "utf8").replace('"traceHash":"', "$&other"));
-  expect(await night(0)).toEqual({ ...first, state: "ongoing", hasMoments: false });
+  expect(await night(0)).toEqual({ ...first, state: "ongoing" });
 });
 
 it.each([12, 15])("finds the bug again with an election timeout of %i ticks", async (electionTicks) => {

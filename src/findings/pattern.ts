@@ -173,10 +173,7 @@ export function needsInWords(patterns: readonly Pattern[], needless: readonly st
   ) as [string[], string[], string[], string[]];
   const named = faults
     .filter((fault) => !needless.includes(fault) && (fault !== "kill" || !faults.includes("power")))
-    .map((fault) => {
-      const isAimed = services.length > 0 && ["kill", "power", "pause"].includes(fault);
-      return `${FAULT_WORDS.get(fault) ?? `the fault ${fault}`}${isAimed ? ` of ${services[0]}` : ""}`;
-    });
+    .map((fault) => faultInWords(fault, services));
   const calls = functions.filter((f) => f !== FINAL);
   return [
     listed(named),
@@ -187,11 +184,18 @@ export function needsInWords(patterns: readonly Pattern[], needless: readonly st
     .join(", and ");
 }
 
+/** Of a fault or an effect. It hit the first of the `services`. */
+export function faultInWords(fault: string, services: readonly string[] = []): string {
+  const isAimed = services.length > 0 && ["kill", "power", "pause"].includes(fault);
+  return `${FAULT_WORDS.get(fault) ?? `the fault ${fault}`}${isAimed ? ` of ${services[0]}` : ""}`;
+}
+
 const FAULT_WORDS: ReadonlyMap<string, string> = new Map([
   // Also the effect of a graceful stop.
   ["kill", "a restart"],
   ["power", "a power loss"],
   ["pause", "a pause"],
+  ["partition", "a partition"],
   ["network", "a network fault"],
   ["disk", "a disk fault"],
   ["clock", "clock skew"],

@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import { History } from "../../core/history/history.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { presenceAfter, presenceOf, rateOf } from "./presence.ts";
+import { presenceAfter, presenceOf, rateOf, withNeighbours } from "./presence.ts";
 import { passesNeeded } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";
 
 const RESULTS = {
-  pass: { validity: "valid", vacuous: false },
+  pass: { validity: "valid", vacuous: false, verdicts: [] },
   bug: { validity: "invalid", summary: "the bug" },
   other: { validity: "invalid", summary: "another bug" },
   vacuous: { validity: "valid", vacuous: true },
@@ -68,6 +68,45 @@ it("cannot tell if its plan cannot be run, or a limit comes first", async () => 
     counted: 9,
     why: "enough",
   });
+});
+
+it("is there if a neighbour shows it, whatever else the others show", async () => {
+  const lab = labOf(({ workload = "pass" }) => workload);
+  const gone = await presenceOf([often], lab);
+  const near = (...outcomes) =>
+    withNeighbours(
+      gone,
+      outcomes.map((workload) => ({ workload })),
+      lab,
+    );
+  expect(await near("pass", "other")).toMatchObject({
+    state: "gone",
+    runs: 12,
+    neighbours: { tried: 2, all: 2 },
+  });
+  expect(await near("other", "bug", "pass")).toMatchObject({
+    state: "there",
+    runs: 12,
+    failing: { workload: "bug" },
+  });
+});
+
+it.each([9, 99])(
+  "gives the same answer if its passes are made elsewhere, and seed %d fails",
+  async (failing) => {
+    const outcome = ({ seed }) => (seed === failing ? "bug" : seed === 4 ? "vacuous" : "pass");
+    const passing = async ({ length, at }) =>
+      [...Array(length).keys()].find((i) => outcome(at(i)) !== "pass") ?? length;
+    const own = [];
+    const shared = labOf((plan) => own.push(plan.seed) && outcome(plan), { passing });
+    expect(await presenceOf([often], shared)).toEqual(await presenceOf([often], labOf(outcome)));
+    expect(own.filter((seed) => seed !== failing)).toEqual([0, 4]);
+  },
+);
+
+it("counts no run that has not checked the broken rule of Raft", async () => {
+  const lab = labOf(() => "pass", { signatures: ["raft-invariants: double vote"] });
+  expect(await presenceOf([often], lab)).toMatchObject({ state: "unknown", counted: 0 });
 });
 
 it("adds the passes of earlier campaigns, but is never gone without a new one", async () => {

@@ -1,9 +1,11 @@
 /**
  * Whether a bug is in this code. One failure means that it is there. It is gone after as many passes as its reproducer's
- * rate needs, in runs that reached the situation.
+ * rate needs, in runs that reached the situation, if none of its neighbours fails either.
  */
+
 import { unmetIn } from "../../core/history/unmet.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import { RAFT_INVARIANTS, RULES } from "../../core/raft/breaches.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { reasonOf } from "../campaign/executor/executor.ts";
@@ -11,15 +13,25 @@ import { otherAims } from "./aims.ts";
 import { passesNeeded, type Rate, type Reproducer, type StoredReproducer } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";
 
+/** Plans in the order in which they are run. */
+export interface Series {
+  readonly length: number;
+  at(position: number): PlanInput;
+}
+
 export interface Lab {
   /** Rejects with UsageError if the plan cannot be run. */
   run(plan: PlanInput): Promise<Run>;
   /** Whether the run shows the bug. */
   shows(run: Run, plan: PlanInput): boolean;
+  /** Runs plans elsewhere, and resolves to how many of the first have passed. It may leave all of them to `run`. */
+  passing?(plans: Series): Promise<number>;
   /** Why no further run may start, if so. */
   limit?(): string | undefined;
   /** The variation that follows the plan itself, so that the passes of several campaigns have different seeds. */
   readonly first?: number | undefined;
+  /** The signatures of the bug. A run that has checked none of them is no pass. */
+  readonly signatures?: readonly string[] | undefined;
   /** Whether variations have only another seed. */
   readonly keepsTimings?: boolean | undefined;
 }
@@ -34,6 +46,8 @@ export interface Evidence {
   readonly rate: Rate;
   /** Set if the reproducer decided nothing, and all of so many cases near it passed instead. */
   readonly explored?: number;
+  /** After those passes: how many similar plans were run without showing the bug, and how many there are. */
+  readonly neighbours?: { readonly tried: number; readonly all: number };
 }
 
 export interface Presence extends Evidence {
@@ -68,6 +82,28 @@ export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): 
   return { ...(first ?? NO_PLAN), runs };
 }
 
+/** Tries the neighbours of a reproducer that has passed often enough. One that fails in another way says nothing. */
+export async function withNeighbours(
+  gone: Presence,
+  plans: readonly PlanInput[],
+  lab: Lab,
+): Promise<Presence> {
+  let [next, tried] = [0, 0];
+  const counts = () => ({ runs: gone.runs + tried, neighbours: { tried, all: plans.length - next + tried } });
+  while (next < plans.length && lab.limit?.() === undefined) {
+    const at = (i: number): PlanInput => plans[next + i] as PlanInput;
+    const passed = (await lab.passing?.({ length: plans.length - next, at })) ?? 0;
+    const outcome = passed > 0 ? undefined : await attempt(at(0), lab);
+    if (!(outcome instanceof UsageError)) {
+      if (outcome !== undefined && lab.shows(outcome, at(0)))
+        return { ...gone, ...counts(), state: "there", runs: gone.runs + tried + 1, failing: at(0) };
+      tried += passed || 1;
+    }
+    next += passed || 1;
+  }
+  return plans.length === 0 ? gone : { ...gone, ...counts() };
+}
+
 /** The same rule for runs that were made elsewhere: `runs` more passes of the first reproducer. */
 export function presenceAfter([best]: readonly (Reproducer | StoredReproducer)[], runs: number): Presence {
   if (best === undefined) return NO_PLAN;
@@ -77,8 +113,15 @@ export function presenceAfter([best]: readonly (Reproducer | StoredReproducer)[]
   return { state: "unknown", why: "too few runs have passed so far", ...evidence };
 }
 
-export function evidenceOf({ runs, counted, needed, rate, explored }: Evidence): Evidence {
-  return { runs, counted, needed, rate, ...(explored !== undefined && { explored }) };
+export function evidenceOf({ runs, counted, needed, rate, explored, neighbours }: Evidence): Evidence {
+  return {
+    runs,
+    counted,
+    needed,
+    rate,
+    ...(explored !== undefined && { explored }),
+    ...(neighbours && { neighbours }),
+  };
 }
 
 async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): Promise<Presence> {
@@ -93,9 +136,19 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
   for (let i = 0; passes + fresh < needed || fresh === 0; i++) {
     const limit = lab.limit?.();
     if (limit !== undefined) return answer("unknown", { why: limit });
-    const varied =
-      aims.shift() ??
-      variationOf(bases[i % bases.length] ?? plan, i && i + (lab.first ?? 0), lab.keepsTimings);
+    const at = (ahead: number): PlanInput =>
+      variationOf(
+        bases[(i + ahead) % bases.length] ?? plan,
+        i && i + ahead + (lab.first ?? 0),
+        lab.keepsTimings,
+      );
+    const length = i > 0 && aims.length === 0 ? Math.max(0, needed - passes - fresh) : 0;
+    const passed = (await lab.passing?.({ length, at })) ?? 0;
+    if (passed > 0) {
+      [runs, fresh, i] = [runs + passed, fresh + passed, i + passed - 1];
+      continue;
+    }
+    const varied = aims.shift() ?? at(0);
     const outcome = await attempt(varied, lab);
     if (outcome instanceof UsageError)
       return answer("unknown", { why: lab.limit?.() ?? `its plan cannot be run: ${reasonOf(outcome)}` });
@@ -108,7 +161,7 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
       needed += all.length;
       if (outcome.result.vacuous && all.length > 0) bases = all;
     }
-    const why = whyNoPass(outcome);
+    const why = whyNoPass(outcome, lab.signatures);
     if (why === undefined) fresh++;
     else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh) return answer("unknown", { why });
   }
@@ -137,10 +190,21 @@ function attempt(plan: PlanInput, lab: Lab): Promise<Run | UsageError> {
 }
 
 /** Undefined if the run is valid, its faults took effect, and its conditions held. */
-function whyNoPass({ result, history }: Run): string | undefined {
+export function whyNoPass({ result, history }: Run, signatures: readonly string[] = []): string | undefined {
   if (result.validity === "invalid") return `its plan fails in another way: ${result.summary}`;
   const unmet = unmetIn(history);
   if (unmet !== undefined) return `its script does not reach the situation: ${unmet.lack}`;
   if (result.validity === "unknown") return `its plan gives no verdict: ${result.summary}`;
+  if (signatures.length > 0 && signatures.every((each) => isUnchecked(each, result)))
+    return "the messages of its runs cannot be checked for the rule that it broke";
   return result.vacuous ? "a fault of its plan has no effect any more" : undefined;
+}
+
+/** A run is valid without those rules of Raft that its messages do not support. */
+function isUnchecked(signature: string, { verdicts }: Run["result"]): boolean {
+  const [, broken] =
+    Object.entries(RULES).find(([name]) => signature === `${RAFT_INVARIANTS}: ${name}`) ?? [];
+  if (broken === undefined) return false;
+  const verdict = verdicts.find(({ checker }) => checker === RAFT_INVARIANTS);
+  return verdict === undefined || verdict.notCompared?.some(({ what }) => what === broken.rule) === true;
 }

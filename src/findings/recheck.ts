@@ -1,4 +1,5 @@
 /** Answers whether a recorded finding is in this code. Nights, `repro` and `bisect` all ask here. */
+
 import { cpuClock } from "../../cluster/cpu-time.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
@@ -11,9 +12,19 @@ import { CpuBudget } from "../run/cpu-budget.ts";
 import { resolve } from "../run/resolve.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import type { FindingRecord } from "../store/finding-records.ts";
+import { Cores } from "./cores.ts";
 import { exploreNear, trialNear } from "./near.ts";
+import { neighboursOf } from "./neighbours.ts";
 import { explains, isSubset, type Pattern } from "./pattern.ts";
-import { type Lab, NO_PLAN, type Presence, presenceAfter, presenceOf } from "./presence.ts";
+import {
+  type Lab,
+  NO_PLAN,
+  type Presence,
+  presenceAfter,
+  presenceOf,
+  type Series,
+  withNeighbours,
+} from "./presence.ts";
 import { isTimed, type Reproducer, type StoredReproducer } from "./reproducer.ts";
 import { withSettings } from "./settings.ts";
 import { type Seen, type Sighting, seenIn, sightingsOf } from "./sightings.ts";
@@ -43,8 +54,10 @@ export interface Rechecked extends Presence {
   readonly run?: Run | undefined;
 }
 
-/** How many random trials are run near a script. A costly system may reach its limit before the last. */
-const NEAR_TRIALS = { least: 5, most: 20 };
+/** How many random trials are among the neighbours of a script. One that needs luck gets more. */
+const NEAR_TRIALS = { usual: 2, lucky: 20 };
+/** A costly system may reach its limit of CPU time before the last neighbour, but must have had so many. */
+const LEAST_NEIGHBOURS = 6;
 /** How many variations each campaign has to itself. */
 const VARIATIONS = 100_000;
 const SEEDS = 2 ** 31;
@@ -61,6 +74,8 @@ export async function recheck(record: FindingRecord, terms: Terms, session: Sess
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     presence = { ...presence, why: lab.limit() ?? `its plan cannot be run: ${reasonOf(error)}` };
+  } finally {
+    await lab.cores.close();
   }
   return { ...presence, runs: lab.runs, ...(presence.state === "there" && lab.shown) };
 }
@@ -92,26 +107,26 @@ async function decide(shrunk: Plan, reproducers: readonly Reproducer[], lab: Fin
     return { ...presenceAfter(reproducers, 0), state: "there", why: undefined };
   const presence = await presenceOf(reproducers, lab);
   const { state, position = 0 } = presence;
-  const isSettled = state === "there" || (state === "gone" && !needsLuck(reproducers[position]));
-  if (isSettled || shrunk.script === undefined || !isDeterministic(shrunk)) return presence;
-  const near = await lab.searchNear(shrunk, state === "gone");
+  if (state === "there" || !isDeterministic(shrunk)) return presence;
+  if (state === "gone") return lab.tryNeighbours(presence, shrunk, reproducers[position] as Reproducer);
+  if (shrunk.script === undefined) return presence;
+  const near = await lab.searchNear(shrunk);
   if (near.isFound) return { ...presence, state: "there", why: undefined };
-  if (near.explored) return { ...presence, state: "gone", why: undefined, explored: near.explored };
-  const why = presence.why ?? (near.isCutShort ? lab.limit() : undefined);
-  return { ...presence, state: why === undefined ? state : "unknown", why };
+  return near.explored ? { ...presence, state: "gone", why: undefined, explored: near.explored } : presence;
 }
 
 /**
  * Whether a script can pass without noticing that it has missed its moment. One at fixed times can, and so can one by
  * roles that mostly passed with the bug, since that depends on something which its steps do not control.
  */
-function needsLuck(reproducer: Reproducer | undefined): boolean {
-  if (reproducer?.plan.script === undefined || reproducer.plan.exploredCase !== undefined) return false;
-  return isTimed(reproducer.plan) || 2 * reproducer.failed <= reproducer.runs;
+function needsLuck({ plan, failed, runs }: Reproducer): boolean {
+  return isTimed(plan) || 2 * failed <= runs;
 }
 
 class FindingLab implements Lab {
   readonly first: number;
+  readonly signatures: readonly string[];
+  readonly cores: Cores;
   runs = 0;
   shown: Pick<Rechecked, "sighting" | "run" | "failing"> | undefined;
   readonly #record: FindingRecord;
@@ -122,6 +137,8 @@ class FindingLab implements Lab {
 
   constructor(record: FindingRecord, terms: Terms, session: Session) {
     this.first = VARIATIONS * (((terms.seed ?? record.misses) % SEEDS) + 1);
+    this.signatures = record.patterns.map(({ signature }) => signature);
+    this.cores = new Cores(session, this.signatures);
     this.#record = record;
     this.#terms = terms;
     this.#session = session;
@@ -145,10 +162,18 @@ class FindingLab implements Lab {
   async run(plan: PlanInput): Promise<Run> {
     const { project } = this.#session;
     const run = await this.#budget.spend(
-      (signal) => this.#terms.run?.(plan) ?? runInMemory(plan, project, undefined, { signal }),
+      (signal) =>
+        this.#terms.run?.(plan) ?? this.cores.timed(() => runInMemory(plan, project, undefined, { signal })),
     );
     this.runs++;
     return run;
+  }
+
+  async passing({ length, at }: Series): Promise<number> {
+    const allowed = Math.min(length, (this.#terms.trials ?? Infinity) - this.runs);
+    const passed = await this.cores.passing({ length: allowed, at }, () => this.limit() !== undefined);
+    this.runs += passed;
+    return passed;
   }
 
   shows(run: Run, plan: PlanInput): boolean {
@@ -159,14 +184,32 @@ class FindingLab implements Lab {
     return this.limit() === undefined && this.shows(await this.run(plan), plan);
   }
 
-  /** Only cases can rule a bug out, since they are all that there are. */
-  async searchNear(
-    shrunk: Plan,
-    hasPassed: boolean,
-  ): Promise<{ isFound: boolean; explored?: number; isCutShort?: boolean }> {
-    const { by, patterns } = this.#record;
-    const isOfStore = shrunk.scriptSteps !== undefined && by === "explore";
-    if (shrunk.exploredCase !== undefined || (isOfStore && !hasPassed)) {
+  async tryNeighbours(gone: Presence, shrunk: Plan, passed: Reproducer): Promise<Presence> {
+    const { trials = Infinity } = this.#terms;
+    if (shrunk.exploredCase !== undefined) return gone;
+    const isScript = passed.plan.script !== undefined;
+    const random = this.#trialsNear(
+      shrunk,
+      isScript ? NEAR_TRIALS[needsLuck(passed) ? "lucky" : "usual"] : 0,
+    );
+    const scripts = neighboursOf(isScript ? resolve(passed.plan, this.#session.project) : shrunk, this.first);
+    const presence = await withNeighbours(gone, [...scripts, ...random], this);
+    const { tried = 0, all = 0 } = presence.neighbours ?? {};
+    const isEnough = tried >= Math.min(all, LEAST_NEIGHBOURS) || (this.runs >= trials && !needsLuck(passed));
+    return presence.state === "there" || isEnough
+      ? presence
+      : { ...presence, state: "unknown", why: this.limit() };
+  }
+
+  #trialsNear(shrunk: Plan, length: number): PlanInput[] {
+    const trial = trialNear(shrunk, this.#record.patterns[0] as Pattern, this.#session.project);
+    return Array.from({ length }, (_, i) => variationOf(trial, this.first + i + 1));
+  }
+
+  /** For a reproducer that decides nothing. Only cases can rule a bug out, since they are all that there are. */
+  async searchNear(shrunk: Plan): Promise<{ isFound: boolean; explored?: number }> {
+    const isOfStore = shrunk.scriptSteps !== undefined && this.#record.by === "explore";
+    if (shrunk.exploredCase !== undefined || isOfStore) {
       const before = this.runs;
       const shows = ({ plan, result }: FinishedCase): boolean =>
         result.validity !== "broken" && this.#note(result, plan, undefined);
@@ -180,11 +223,8 @@ class FindingLab implements Lab {
       });
       return { isFound: failing !== undefined, ...(doubt === undefined && { explored: cases }) };
     }
-    const trial = trialNear(shrunk, patterns[0] as Pattern, this.#session.project);
-    for (let i = 1; i <= NEAR_TRIALS.most; i++) {
-      if (this.limit() !== undefined) return { isFound: false, isCutShort: i <= NEAR_TRIALS.least };
-      if (await this.fails(variationOf(trial, this.first + i))) return { isFound: true };
-    }
+    for (const trial of this.#trialsNear(shrunk, NEAR_TRIALS.lucky))
+      if (await this.fails(trial)) return { isFound: true };
     return { isFound: false };
   }
 

@@ -8,32 +8,26 @@ import { isInterrupted, type Session } from "../campaign/session.ts";
 import { ACCEPTED, type Acceptance, readAccepted } from "../project/accepted.ts";
 import { isDeterministic } from "../registry.ts";
 import { bestEffort } from "../run/best-effort.ts";
-import { projectFlags, quote } from "../run/repeat-line.ts";
+import { allowFlags, projectFlags, quote } from "../run/repeat-line.ts";
 import { usualShrinkBudget } from "../run/shrunk-run.ts";
 import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
 import { recordOf } from "./accept.ts";
+import { conditionsOf } from "./conditions.ts";
 import { figureOf } from "./figure.ts";
 import { type Bug, type Finding, findingOf, type Reduction, type TrackedFinding } from "./finding.ts";
 import { group } from "./grouping.ts";
 import { type Kept, keptOf } from "./kept.ts";
-import {
-  idOf,
-  isEqual,
-  isOfKind,
-  isSubset,
-  narrowed,
-  needsInWords,
-  type Pattern,
-  withQuote,
-} from "./pattern.ts";
+import { idOf, isEqual, isOfKind, isSubset, narrowed, type Pattern, withQuote } from "./pattern.ts";
 import { evidenceOf, presenceAfter } from "./presence.ts";
 import { type Rechecked, reproducersIn } from "./recheck.ts";
 import { hasLapsed, markOf } from "./regression.ts";
 import type { Rate } from "./reproducer.ts";
+import { scriptFile } from "./script.ts";
+import { withNotes } from "./script-notes.ts";
 import { defaultSettings, settingsOf } from "./settings.ts";
 import { type Sighting, trialsOf } from "./sightings.ts";
 import { Simulator } from "./simulator.ts";
-import { needlessOf, sorted } from "./traits.ts";
+import { sorted } from "./traits.ts";
 import { isInvariant, kindOf, namesSite } from "./violation.ts";
 
 /** What a campaign tested. */
@@ -128,7 +122,13 @@ export async function reviewFindings(
     if (example === undefined && bug.failing === undefined && isInterrupted(session)) continue;
     const id = before?.id ?? idOf(identityOf(bug, scope), taken);
     taken.add(id);
-    const { stored, shrunk, ...kept } = await keptOf(bug, scope, runsAgain(scope), simulator, session);
+    const { stored, shrunk, script, ...kept } = await keptOf(
+      bug,
+      scope,
+      runsAgain(scope),
+      simulator,
+      session,
+    );
     const shown = shrunk ?? stored;
     const figure =
       shown &&
@@ -136,9 +136,13 @@ export async function reviewFindings(
     if (figure !== undefined) pictures.set(id, figure.evidence);
     const headline = figure?.headline ?? example?.violation.summary ?? before?.headline ?? "";
     const record = nextRecord(bug, { id, headline, ...kept }, scope);
+    const lines =
+      script &&
+      bestEffort(`the script of ${id}`, () => scriptFile(script, givenTo(bug, scope), session.project));
     const tracked = {
       ...trackedOf(bug, record, scope, session),
       ...(figure?.explanation && { explanation: figure.explanation }),
+      ...(lines && { script: withNotes(lines, figure?.notes) }),
       ...(shrunk && { shrunk }),
       ...(stored && { stored }),
     };
@@ -275,7 +279,7 @@ function identityOf({ patterns, cases, reduction }: Bug, { system, place }: Scop
 /** The view of a bug that the store keeps. */
 function nextRecord(
   { cases, patterns, reduction, record, passes, failing, acceptance, lapsed, retest, presence }: Bug,
-  { id, headline, plans, experiments, reproducers }: Pick<FindingRecord, "id" | "headline"> & Kept,
+  { id, headline, plans, experiments, needless, reproducers }: Pick<FindingRecord, "id" | "headline"> & Kept,
   { system, place: backend, started, seenBefore, command, suiteOf }: Scope,
 ): FindingRecord {
   if (record !== undefined && cases.length === 0 && failing === undefined) {
@@ -292,7 +296,6 @@ function nextRecord(
   // A campaign that is resumed may yet see what it had found gone.
   const isBack = record?.gone !== undefined && record.gone < started && !(acceptance && passes);
   const isCounted = old?.last === started;
-  const cause = reduction?.shrunk.result.cause;
   return {
     version: 1,
     id,
@@ -301,7 +304,7 @@ function nextRecord(
     headline,
     patterns,
     isProven: reduction === undefined ? open?.isProven === true : proves(reduction, patterns),
-    needless: cause ? needlessOf(patterns[0]?.faults ?? [], cause) : open?.needless,
+    needless: plans === undefined ? record?.needless : needless,
     plans: plans?.map((plan) => ({ ...plan })) ?? record?.plans ?? [],
     reproducers: reproducers ?? record?.reproducers?.map(({ passes: _, ...each }) => each),
     suite: (cases[0] && suiteOf?.(trialsOf(cases)[0] ?? 0)) ?? record?.suite,
@@ -350,16 +353,18 @@ function trackedOf(
   const isAbsent = presence !== undefined && cases.length === 0 && failing === undefined;
   const where = store === "store" ? "" : ` --store ${quote(store)}`;
   const isNew = first === started && acceptance === undefined;
+  const conditions = conditionsOf(record, cases, defaultSettings({ ...given, system, place }, project));
+  // A record is data, so only what this campaign was given or has run is allowed.
+  const plans = [{ ...givenTo(bug, scope), system, place }, ...(cases[0]?.plans.slice(0, 1) ?? [])];
+  const flags = [...projectFlags(project), ...allowFlags(plans, project)];
   return {
     id,
     state: why !== undefined ? "unconfirmed" : gone !== undefined ? "gone" : isNew ? "new" : "ongoing",
     signature: pattern.signature,
     headline,
-    needs: needsInWords(patterns, [
-      ...(record.needless ?? []),
-      ...defaultSettings({ ...given, system, place }, project),
-    ]),
-    isProven: record.isProven,
+    needs: [conditions.needed, conditions.untested].filter(Boolean).join(", and "),
+    isProven: record.isProven && conditions.untested === "",
+    conditions,
     patterns,
     seen: { first, last, campaigns, trials },
     ...(acceptance && { accepted: acceptance.reason }),
@@ -370,11 +375,16 @@ function trackedOf(
     ...(isUndecided && { isUndecided }),
     ...(record.bisection && { bisection: record.bisection }),
     ...((fails || (why !== undefined && record.plans.length > 0)) && {
-      repro: ["npx faultline repro", `${id}${where}`, ...projectFlags(project)].join(" "),
+      repro: ["npx faultline repro", `${id}${where}`, ...flags].join(" "),
     }),
     fails,
     ...(fails && { accept: `npx faultline accept ${id} --reason TEXT${where}` }),
   };
+}
+
+/** What the user set for the runs that showed a bug, or for its stored plan. */
+function givenTo({ cases, failing, retest }: Bug, scope: Scope): PlanInput {
+  return (cases[0] ?? failing ?? (typeof retest === "object" ? retest : scope)).given;
 }
 
 export function hashOf({ seed: _, ...given }: PlanInput): number {

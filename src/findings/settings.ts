@@ -5,7 +5,7 @@
 
 import { unlessThrown } from "../../core/attempt.ts";
 import { isObject } from "../../core/history/json.ts";
-import type { PlanInput } from "../../core/plan.ts";
+import { type PlanInput, withSetting } from "../../core/plan.ts";
 import type { Project } from "../project/config.ts";
 import { leavesOf } from "../run/gate/guarded-values.ts";
 import { resolve } from "../run/resolve.ts";
@@ -39,6 +39,25 @@ export function withoutSettings(plan: PlanInput, given: PlanInput, project: Proj
 /** The settings that a plan has without setting any. A stored plan spells them all out. */
 export function defaultSettings({ system, workload, place }: PlanInput, project: Project): string[] {
   return unlessThrown(() => settingsOf(resolve({ system, workload, place, faults: [] }, project))) ?? [];
+}
+
+/** Whether a complete plan has the default in place of a setting, which is "path=value". */
+export function isAtDefault(setting: string, plan: PlanInput, project: Project): boolean {
+  const valueIn = (all: readonly string[]): string | undefined =>
+    all.find((each) => pathOf(each) === pathOf(setting));
+  return !setting.endsWith("={}") && valueIn(settingsOf(plan)) === valueIn(defaultSettings(plan, project));
+}
+
+/** The plan without those of the `settings` that it has. */
+export function withoutThese(settings: readonly string[], plan: PlanInput): PlanInput {
+  const own = settingsOf(plan).filter((each) => settings.includes(each));
+  return JSON.parse(
+    JSON.stringify(own.reduce((rest, each) => withSetting(rest, pathOf(each), undefined), plan)),
+  );
+}
+
+function pathOf(setting: string): string {
+  return setting.slice(0, setting.indexOf("="));
 }
 
 export function withSettings(plan: PlanInput, given: PlanInput): PlanInput {

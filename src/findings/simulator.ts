@@ -12,7 +12,7 @@ import { bestEffort } from "../run/best-effort.ts";
 import { CpuBudget } from "../run/cpu-budget.ts";
 import { runMasked } from "../run/masked-run.ts";
 import { resolve, resolveAll } from "../run/resolve.ts";
-import { runAndStore, runInMemory, storeCallSites } from "../run/stored-run.ts";
+import { runAndStore, runInMemory, type StoredRun, storeCallSites } from "../run/stored-run.ts";
 import { commitOf } from "../store/commit.ts";
 import type { FindingRecord } from "../store/finding-records.ts";
 import type { Reduction } from "./finding.ts";
@@ -20,6 +20,7 @@ import { areApart, type Pattern } from "./pattern.ts";
 import { type Lab, rateOf } from "./presence.ts";
 import { type Rechecked, recheck, showing, type Terms } from "./recheck.ts";
 import { isTimed, passesNeeded, type Reproducer } from "./reproducer.ts";
+import { smallScriptFor } from "./script.ts";
 import { locationOf, type Sighting, type StoredFinding, seenIn, sightingsOf } from "./sightings.ts";
 import { effectOf } from "./traits.ts";
 import { kindOf, partsOf } from "./violation.ts";
@@ -36,6 +37,8 @@ const FEW_PASSES = 150;
 const TRIAL_COST = 10;
 /** CPU-seconds for all findings together, unless the budget for shrinking one is larger. Each `rate` has its own. */
 const LIMITS = { experiments: 60, callSites: 30, rate: 20 };
+/** CPU-seconds for the small scripts of all findings that were not shrunk to one. An interruption waits for them. */
+const GUESSING_SECONDS = 8;
 /** The same for testing one finding again. A shared limit would let fixed findings hide one that still fails. */
 const RECHECK = 60;
 
@@ -44,6 +47,7 @@ export class Simulator {
   readonly #budget: number;
   readonly #experiments: CpuBudget;
   readonly #callSites: CpuBudget;
+  readonly #guesses = new CpuBudget(GUESSING_SECONDS);
   /** The directories that have got their call sites. Several findings may share one. */
   readonly #traced = new Set<string>();
   /** The causes that earlier campaigns found for the stored plans that still fail. */
@@ -77,11 +81,12 @@ export class Simulator {
         run,
         foreignIn(run).map(({ violation }) => violation),
       );
-    const original = failing.stored ?? (await this.store(failing.plans[0]));
+    const failed = failing.stored ? undefined : await this.#store(failing.plans[0], true);
+    const original = failed ? locationOf(failed) : failing.stored;
     const shrunk =
       failing.shrunk ??
       (await bestEffort("the shrunk run", () =>
-        shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original, isReviewed: true }),
+        shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original, failed, isReviewed: true }),
       ));
     if (shrunk === undefined) return undefined;
     const own = (evidence: Sighting): boolean => kindOf(evidence.violation) === kindOf(failing.violation);
@@ -89,7 +94,7 @@ export class Simulator {
     // A sweep shrinks its run for any one of its violations.
     if (shows.every((each) => !own(each) && areApart(failing, each))) return undefined;
     // A power loss is also a kill, and the kill alone may be enough.
-    if (shows[0]?.traits.faults.includes("power")) {
+    if (shows[0]?.traits.faults.includes("power") && shrunk.plan.scriptSteps === undefined) {
       const killed = await this.#experiment(shrunk.plan, given, false);
       const wanted = kindOf((shows.find(own) ?? shows[0]).violation);
       if (killed.some(({ violation }) => kindOf(violation) === wanted)) shows = killed;
@@ -100,12 +105,26 @@ export class Simulator {
     return { original, shrunk, shows: [first, ...others], isMinimal, isProven };
   }
 
+  /** A small script in place of a trial whose shrinking was interrupted, or had too little time. */
+  async guess(trial: PlanInput, patterns: readonly Pattern[]): Promise<PlanInput | undefined> {
+    const { project, sources } = this.#session;
+    // Without worker threads, an abandoned trial may still be running in this one.
+    if (this.#budget === 0 || (isInterrupted(this.#session) && sources === undefined)) return undefined;
+    return bestEffort("the script of a finding", () =>
+      smallScriptFor(trial, patterns, project, this.#guesses),
+    );
+  }
+
   async store(plan: PlanInput): Promise<StoredFinding | undefined> {
+    const stored = await this.#store(plan, false);
+    return stored && locationOf(stored);
+  }
+
+  async #store(plan: PlanInput, shrinks: boolean): Promise<StoredRun | undefined> {
     if (isInterrupted(this.#session)) return undefined;
     const { project, store } = this.#session;
-    return bestEffort("the run of a finding", async () =>
-      locationOf(await runAndStore(plan, project, store, { cause: this.#causes.get(plan) })),
-    );
+    const cause = this.#causes.get(plan);
+    return bestEffort("the run of a finding", () => runAndStore(plan, project, store, { cause, shrinks }));
   }
 
   async addCallSites(stored: StoredFinding, plan: PlanInput): Promise<void> {
@@ -158,6 +177,7 @@ export class Simulator {
       sighting &&
       run &&
       record.experiments &&
+      rechecked.neighbours === undefined &&
       isTimed(sighting.plans[0]) === isTimed(record.plans[0] ?? {})
     )
       this.#causes.set(sighting.plans[0], causeFor(run, record.experiments));

@@ -1,7 +1,8 @@
 /** The traits of a run: what happened in it, as far as that distinguishes bugs with the same signature. */
-import type { Cause } from "../../core/cause.ts";
+
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { lastStageFault } from "../../core/shrink/ending.ts";
 import { faults as builtinFaults } from "../../nemesis/index.ts";
 import { type Outage, outagesOf } from "../../reports/explain/outages.ts";
 
@@ -36,7 +37,9 @@ export function traitsOf(run: Pick<Run, "history" | "trace" | "result">): Traits
     faults: sorted([
       ...spans.flatMap(({ fault }) => effectOf(fault) ?? []),
       ...outages.flatMap(({ cause }) => EFFECTS[cause]),
-      ...(run.trace.some(({ kind }) => kind === "fault-cut") ? ["network"] : []),
+      ...(run.trace.some(({ kind }) => kind === "fault-cut") || lastStageFault(run) === "partition"
+        ? ["network"]
+        : []),
     ]),
     services: sorted(outages.flatMap(({ node }) => serviceOf(node) ?? [])),
     functions: sorted(run.history.client.map(({ f }) => f)),
@@ -49,17 +52,6 @@ export function effectOf(name: string): string | undefined {
   if (needs.includes("disks")) return "disk";
   if (needs.includes("processes")) return undefined;
   return needs.includes("links") ? "network" : name;
-}
-
-/** Those of the `effects` that a run failed without, as far as the names of its faults tell. */
-export function needlessOf(effects: readonly string[], { faults, removed }: Cause): string[] {
-  const left = faults.flatMap(({ fault, without }) => (without.failed === 0 ? fault : []));
-  const spared = [...removed, ...faults.flatMap(({ fault, without }) => (without.failed > 0 ? fault : []))];
-  const has = (names: readonly string[], effect: string): boolean =>
-    names.some((name) => (effectOf(name) ?? name) === effect);
-  // A fault that hits processes may have any effect, unless it is named after one.
-  const isOpen = left.some((name) => effectOf(name) === undefined && name !== "kill" && name !== "pause");
-  return effects.filter((each) => left.length === 0 || (has(spared, each) && !has(left, each) && !isOpen));
 }
 
 export function serviceOf(node: string): string | undefined {

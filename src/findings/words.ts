@@ -58,10 +58,16 @@ function historyOf({ state, seen, accepted, why, evidence }: TrackedFinding): st
 }
 
 /** Why a finding is gone: "0 of 24 runs fail; at commit 4e1d2aa, 19 of 20 did". */
-export function evidenceInWords({ counted: passes, rate, explored }: Evidence): string {
+export function evidenceInWords({ counted: passes, rate, explored, neighbours }: Evidence): string {
   if (explored !== undefined)
     return `its reproducer no longer applies, and none of the ${counted(explored, "case")} near it fails in that way`;
-  return `0 of ${passes} runs fail; ${rateInWords(rate)}`;
+  return `0 of ${passes} runs fail${neighboursInWords(neighbours)}; ${rateInWords(rate)}`;
+}
+
+/** It continues "0 of 10 runs fail". */
+export function neighboursInWords({ tried, all }: Evidence["neighbours"] = { tried: 0, all: 0 }): string {
+  const untried = all > tried ? ` (the limit left ${counted(all - tried, "similar plan")} untried)` : "";
+  return `${tried > 0 ? `, and 0 of ${counted(tried, "similar plan")}` : ""}${untried}`;
 }
 
 export function passesInWords({ counted: passes, needed, rate }: Evidence): string {
@@ -130,16 +136,31 @@ export function extentOf({
 
 /** What is said of a finding besides its headline and its extent. */
 export function remarksOn(finding: TrackedFinding): string[] {
-  const { needs, isProven, accepted, also = [] } = finding;
+  const { accepted, also = [] } = finding;
   return [
     ...returnOf(finding),
     commitsOf(finding),
     historyOf(finding),
     accepted === undefined ? "" : `accepted: ${accepted}`,
-    needs && `${isProven ? "needs" : "seen with"} ${needs}`,
+    conditionsInWords(finding),
     "plan" in finding && Object(finding.plan).beginsAtSnapshot ? RESTARTED : "",
     also.length === 0 ? "" : `also: ${also.map(({ signature }) => signature).join(", ")}`,
   ].filter((remark) => remark !== "");
+}
+
+/** What earlier releases called needs was not all tested. */
+function conditionsInWords({
+  needs,
+  conditions = { needed: "", needless: "", untested: needs },
+}: TrackedFinding): string {
+  const { needed, needless, untested } = conditions;
+  return [
+    needed && `needs ${needed}`,
+    untested && `seen with ${untested}`,
+    needless && `does not need ${needless}`,
+  ]
+    .filter(Boolean)
+    .join("; ");
 }
 
 function day(time: string): string {

@@ -24,7 +24,7 @@ describe("Go", () => {
     );
     expect((await project.cli("doctor")).stdout).not.toMatch(/yes +tickets/);
     EXAMPLES.go.build(project.home);
-    const found = await project.cli(`${commandOf(/^sh go$/)} --jobs 1 --budget 1h`);
+    const found = await project.cli(`${commandOf(/^sh go$/)} --jobs 1 --budget 1h --verbose`);
     expect(found).toMatchObject({ status: 1 });
     for (const line of words(String(blocks(guide, /^text go$/)[0]?.body)).split("\n"))
       expect(words(found.stdout)).toContain(line.trim());

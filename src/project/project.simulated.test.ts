@@ -63,7 +63,7 @@ describe("a project", () => {
     });
     expect((await cli("replay")).stdout).toContain("IDENTICAL");
     const again = await cli(`${repeatOf(found.stdout)} --shrink-budget 0`);
-    expect(again.stdout.split("  report: ")[0]).toBe(found.stdout.split("  report: ")[0]);
+    expect(/^INVALID(.*)/.exec(again.stdout)[1]).toBe(/^Shrunk.*\n(.*)/m.exec(found.stdout)[1]);
   });
 
   it("is swept, tuned and put into suites by worker threads", async () => {

@@ -150,7 +150,7 @@ describe("the bugs of libraries from npm", () => {
     ["drizzle", "lost-reply", "-d 3s --rate 10 --fault-interval 0.5s", "no recovery"],
     ["bullmq", "outage", "-d 60s --rate 0.5", "every job runs"],
   ])("%s fails under %s, and its control does not", async (system, fault, load, finding) => {
-    const hunt = `hunt --system ${system} --faults ${fault} ${load} --seed 1 --jobs 1 --trials 60 --shrink-budget 0`;
+    const hunt = `hunt --system ${system} --faults ${fault} ${load} --seed 1 --jobs 1 --trials 60 --shrink-budget 0 --verbose`;
     const { status, stdout } = await cli(hunt);
     expect({ status, stdout }).toMatchObject({ status: 1, stdout: expect.stringContaining(finding) });
     const repeat = /repeat: npx faultline (.*)/.exec(stdout)[1];

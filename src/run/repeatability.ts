@@ -111,14 +111,21 @@ function courseOf({ counts, phases, faults, summary }: RunResult): unknown {
  * call sites, and its messages replace those of the first run. If it has repeated an `earlier` run, only a case gets
  * them now, since this thread has its serial runs; others wait for `storeCallSites`.
  */
-export async function replayed(first: Run, resolved: Resolved, earlier?: RunResult): Promise<Run> {
+export async function replayed(
+  first: Run,
+  resolved: Resolved,
+  earlier?: RunResult,
+  takesSites = true,
+): Promise<Run> {
   const { result } = first;
   if (result.outOfMemory) return first;
   const repeatsEarlier = result.traceHash === earlier?.traceHash && result.validity === earlier?.validity;
   if (repeatsEarlier && resolved.plan.exploredCase === undefined) return first;
   const hasVanished = earlier?.validity === "invalid" && result.validity !== "invalid";
   if (!needsReplay(result, resolved) && !hasVanished) return first;
-  const traced = await bestEffort("the call sites", () => withCallSites(result, resolved));
+  const traced = takesSites
+    ? await bestEffort("the call sites", () => withCallSites(result, resolved))
+    : undefined;
   // Taking call sites may change a stack, or make a long callback so slow that it counts as an endless loop.
   const isKnown = repeatsEarlier || (traced !== undefined && isSame(traced, first));
   const again = isKnown ? undefined : await runMasked(await freshTest(resolved), UNRECORDED);

@@ -47,7 +47,7 @@ describe("the script of a deposed leader", () => {
     const plan = resolve({ nodes: 3, script, bug: "read-without-quorum", raftkv: { checkQuorum: false } });
     const small = await shrink(plan, { run: (each) => runInMemory(each, builtins), spent: () => 0 });
     expect(small.plan.faults).toEqual(["partition"]);
-    expect(small.plan.scriptSteps).toEqual(DEPOSED.slice(1));
+    expect(small.plan.scriptSteps).toEqual(DEPOSED.slice(1).filter(({ until }) => !until));
   });
 });
 

@@ -18,16 +18,16 @@ import { sizeOf } from "../../core/shrink/script.ts";
 import { type Shrunk, shrink } from "../../core/shrink/shrink.ts";
 import { sizeOfSteps } from "../../core/shrink/steps.ts";
 import { counted } from "../../reports/html/format.ts";
-import { guessesFor } from "../campaign/explore/scripts/guesses.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
 import { freshTest, resolveNames } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
-import { Experiments } from "./causes.ts";
 import { CpuBudget } from "./cpu-budget.ts";
 import { runMasked } from "./masked-run.ts";
 import { notRepeated } from "./repeatability.ts";
 import { type RunLocation, storeCause, storedAt } from "./run-report.ts";
+import { Experiments } from "./shrinking/causes.ts";
+import { shrinkHintsOf } from "./shrinking/hints.ts";
 import { runAndStoreShrunk, type StoredRun } from "./stored-run.ts";
 
 export interface ShrunkRun extends StoredRun, Pick<Shrunk, "isCutShort" | "byRoles"> {
@@ -50,6 +50,8 @@ interface Shrinking {
   readonly ignored?: ((run: Run) => Ignored) | undefined;
   /** The stored run of the plan, which gets the cause too, and a link to the shrunk run. */
   readonly original?: RunLocation | undefined;
+  /** The plan's run, if the caller still has it. */
+  readonly failed?: Run | undefined;
   /** Ends the search as the budget does: the smallest run so far is stored. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -109,7 +111,7 @@ export async function shrinkAndStore(
 async function search(
   plan: Plan,
   project: Project,
-  { budget: given, isUsual, ignored = () => [], signal: interruption }: Shrinking,
+  { budget: given, isUsual, failed, ignored = () => [], signal: interruption }: Shrinking,
   progress?: Progress,
 ): Promise<Shrunk & { readonly cause: Cause | undefined }> {
   const spent = cpuClock();
@@ -131,15 +133,19 @@ async function search(
     return { ...finished, result: without(ignored(finished), finished.result) };
   });
   const candidates = new CpuBudget(given, interruption, () => (spent() * given) / budget());
+  const first =
+    failed && plan.services === undefined
+      ? experiments.add(plan, { ...failed, result: without(ignored(failed), failed.result) })
+      : await experiments.run(plan);
+  const hints = shrinkHintsOf(resolved, first);
   let best = plan;
   const shrunk = await shrink(plan, {
     // A smaller plan may cost far more than the given one, whose own run the shrinker cannot do without.
     run: (candidate) =>
       candidate === plan
-        ? experiments.run(plan)
+        ? Promise.resolve(first)
         : candidates.spend((signal) => experiments.run(candidate, signal)),
-    ...resolved,
-    guesses: guessesFor(resolved),
+    ...hints,
     spent: () => {
       progress?.(best, spent(), budget());
       return interruption?.aborted ? Infinity : spent() / (budget() - reserved);
@@ -151,7 +157,7 @@ async function search(
   const { plan: small, failure } = shrunk;
   const end = Math.min(budget(), spent() + EXPERIMENTS.seconds);
   const cause = await bestEffort("the experiments", () =>
-    experiments.causeOf(small, failure, () => {
+    experiments.causeOf(small, failure, hints, () => {
       progress?.(small, spent(), budget());
       return interruption?.aborted ? 0 : end - spent();
     }),
@@ -179,13 +185,14 @@ export function extent({ nodes, faults, duration, rate, script, scriptSteps: ste
   return `${counted(nodes, "node")}, ${counted(size.faults, "fault")}, ${counted(size.operations, "operation")}`;
 }
 
-/** The calls of a plan's script, a line each. A client has the name that it has in the history. */
+/** A plan's script, a line for each step or call. A client has the name that it has in the history. */
 export function scriptLines({
   plan,
   directory,
   history,
-}: Pick<StoredRun, "plan" | "directory"> & Partial<Pick<StoredRun, "history">>): string[] {
-  if (plan.scriptSteps) return masked(plan.scriptSteps, new Secrets(directory.masks()?.texts)).map(stepLine);
+  byRoles: { scriptSteps } = plan,
+}: Pick<StoredRun, "plan" | "directory"> & Partial<Pick<ShrunkRun, "history" | "byRoles">>): string[] {
+  if (scriptSteps) return masked(scriptSteps, new Secrets(directory.masks()?.texts)).map(stepLine);
   const { client } = history ?? directory.read({ trace: [], messages: [] }).history;
   const ofThreads = groupBy(client, ({ process }) => process % plan.concurrency);
   const script = masked(plan.script ?? [], new Secrets(directory.masks()?.texts));

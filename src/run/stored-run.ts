@@ -64,7 +64,7 @@ export async function runAndStore(
   input: PlanInput,
   project: Project,
   store: string,
-  options: Pick<Following, "follow" | "announce" | "failed" | "signal" | "cause"> = {},
+  options: Pick<Following, "follow" | "announce" | "failed" | "signal" | "cause" | "shrinks"> = {},
 ): Promise<StoredRun> {
   return (await runInto(input, project, store, options)) as StoredRun;
 }
@@ -119,6 +119,8 @@ interface Following {
   /** An earlier run of the plan. See `replayed`. */
   readonly failed?: RunResult | undefined;
   readonly cause?: Cause | undefined;
+  /** Whether a failure is shrunk next. A store then gets its call sites only from the shrunk run, at far less cost. */
+  readonly shrinks?: boolean | undefined;
   readonly original?: RunDirectory | undefined;
   readonly follow?: ((plan: Plan, directory: RunDirectory) => Progress) | undefined;
   /** Gets the run as soon as its verdict is stored, which may be before its trace and its report. */
@@ -130,7 +132,7 @@ async function runInto(
   input: PlanInput,
   project: Project,
   store: string,
-  { follow, announce, wanted, cause, original, failed, signal }: Following,
+  { follow, announce, wanted, cause, original, failed, signal, shrinks }: Following,
 ): Promise<StoredRun | undefined> {
   const resolved = resolveAll(input, project);
   const { plan } = resolved;
@@ -181,7 +183,9 @@ async function runInto(
     const isTraceLast = announce !== undefined && !resolved.costly && plan.script === undefined;
     if (!isTraceLast) writeTrace();
     directory.writeResult(first.result);
-    const finished = await replayed(first, resolved, failed);
+    const takesSites =
+      !shrinks || (plan.services ?? plan.script) !== undefined || plan.workload !== "register";
+    const finished = await replayed(first, resolved, failed, takesSites);
     if (finished.files !== undefined) directory.writeCallSites(finished.messages, finished.files);
     if (finished.result !== first.result) directory.writeResult(finished.result);
     const experiments = { ...resolved, run: (other: PlanInput) => runInMemory(other, project) };

@@ -53,6 +53,7 @@ export async function assertScenario(path: string, options: ScenarioOptions = {}
     const outcome = await runForm(scenario, form, plan, {
       run: (each) => (repeats ? runInMemory(each, project) : runAndStore(each, project, store)),
       most,
+      registry: project,
     });
     if (outcome.code === 0) continue;
     const run = repeats ? await runAndStore(outcome.plan, project, store) : (outcome.run as StoredRun);

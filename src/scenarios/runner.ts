@@ -1,17 +1,23 @@
 /** Runs one form of a scenario until its result is known. The command line, suites and tests all come here. */
+
 import type { PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { type Presence, presenceOf } from "../findings/presence.ts";
+import { playedFaults } from "../../core/script/play.ts";
+import { neighboursOf } from "../findings/neighbours.ts";
+import { type Lab, type Presence, presenceOf, withNeighbours } from "../findings/presence.ts";
 import type { Rate } from "../findings/reproducer.ts";
 import { variationInWords } from "../findings/timings.ts";
 import { isNamed, type Violation, violationsOf } from "../findings/violation.ts";
-import { isDeterministic } from "../registry.ts";
+import { isDeterministic, type Registry } from "../registry.ts";
+import { resolve } from "../run/resolve.ts";
 import type { FormName, Scenario } from "./scenario.ts";
 
 type Checked = Pick<Run, "result" | "history">;
 
-interface Trials<R> {
+interface Trials<R> extends Pick<Lab, "passing"> {
+  /** The project, without which no neighbours are tried. */
+  readonly registry?: Registry | undefined;
   /** Runs a plan. It gets the number of earlier runs. */
   run(plan: PlanInput, earlier: number): Promise<R>;
   /** The most runs. */
@@ -33,7 +39,7 @@ export interface Outcome<R> {
 }
 
 /** What a scenario says about the runs that it takes. */
-export type Repetition = Partial<Pick<Scenario, "rate" | "varyTimings">>;
+export type Repetition = Partial<Pick<Scenario, "rate" | "varyTimings" | "anomalies">>;
 
 const UNMEASURED: Rate = { failed: 0, runs: 0 };
 /** How often a form is demonstrated on real servers while it shows nothing. */
@@ -58,28 +64,73 @@ export async function runRegression<R extends Run>(
   repetition: Repetition,
   trials: Trials<R>,
 ): Promise<Required<Outcome<R>>> {
-  const found = await search(plan, repetition, trials, ({ result }) => result.validity === "invalid");
+  const own = await search(plan, repetition, trials, ({ result }) => result.validity === "invalid");
+  const found = own.presence.state === "gone" ? await searchNear(plan, own, repetition, trials) : own;
   return { ...found, code: ({ gone: 0, there: 1, unknown: 2 } as const)[found.presence.state] };
+}
+
+type Found<R> = Omit<Required<Outcome<R>>, "code">;
+
+/** Only a saved finding has neighbours, and only its own anomaly counts in them. The timings that an author wrote stay. */
+async function searchNear<R extends Run>(
+  given: PlanInput,
+  passed: Found<R>,
+  { anomalies = [], rate, varyTimings }: Repetition,
+  trials: Trials<R>,
+): Promise<Found<R>> {
+  const { registry, first } = trials;
+  const mayVary = varyTimings ?? playedFaults(given) === undefined;
+  if (!registry || !rate || !mayVary || anomalies.length === 0 || !isDeterministic(given)) return passed;
+  let { run } = passed;
+  const presence = await withNeighbours(passed.presence, neighboursOf(resolve(given, registry), first), {
+    ...counting(trials, passed.presence.runs),
+    shows(made) {
+      run = made as R;
+      return shownBy({ anomalies }, made) !== undefined;
+    },
+  });
+  const { failing: plan } = presence;
+  return plan
+    ? { run, plan, presence, variation: "a similar script, while the file's own plan passes" }
+    : { ...passed, presence };
+}
+
+/** Keeps runs within their limit, of which `earlier` ones have been made. */
+function counting<R extends Run>(
+  { run, passing, most = Infinity }: Trials<R>,
+  earlier = 0,
+): Pick<Lab, "limit" | "passing"> & { run(plan: PlanInput): Promise<R> } {
+  let runs = earlier;
+  return {
+    limit: () => (runs < most ? undefined : "it needs more trials"),
+    run: (plan) => run(plan, runs++),
+    async passing({ length, at }) {
+      const passed = (await passing?.({ length: Math.min(length, most - runs), at })) ?? 0;
+      runs += passed;
+      return passed;
+    },
+  };
 }
 
 async function search<R extends Run>(
   given: PlanInput,
-  { rate = UNMEASURED, varyTimings }: Repetition,
-  { run, most = Infinity, first }: Trials<R>,
+  { rate = UNMEASURED, varyTimings, anomalies }: Repetition,
+  trials: Trials<R>,
   shows: (run: Run) => boolean,
-): Promise<Omit<Required<Outcome<R>>, "code">> {
+): Promise<Found<R>> {
   type Made = Pick<Outcome<R>, "run" | "plan">;
   /** The first run of each exit code, unless a later one shows the bug. */
   const examples: (Made | undefined)[] = [];
   const errors: unknown[] = [];
-  let runs = 0;
+  const lab = counting(trials);
   const presence = await presenceOf([{ plan: given, ...rate }], {
-    first,
+    ...lab,
+    first: trials.first,
+    signatures: anomalies,
     keepsTimings: !varyTimings,
     shows,
-    limit: () => (runs < most ? undefined : "it needs more trials"),
     async run(plan) {
-      const made = await run(plan, runs++).catch((error: unknown) => {
+      const made = await lab.run(plan).catch((error: unknown) => {
         errors.push(error);
         throw error;
       });
@@ -91,8 +142,8 @@ async function search<R extends Run>(
   // A finding's plan may be out of date, but a scenario that cannot be run is a mistake in its file.
   if (errors.length > 0) throw errors[0];
   const [passed, failed, undecided] = examples;
-  const isShort = presence.state === "gone" || (runs >= most && presence.counted > 0);
-  const shown = (failed ?? (isShort ? passed : undecided) ?? passed) as Made;
+  const isShort = presence.state === "gone" || (lab.limit?.() !== undefined && presence.counted > 0);
+  const shown = (failed ?? (isShort ? passed : undecided) ?? passed ?? undecided) as Made;
   return { ...shown, presence, variation: variationInWords(given, shown.plan) };
 }
 
@@ -124,7 +175,7 @@ export function departure(scenario: Scenario, form: FormName, run: Checked): 0 |
 }
 
 /** The first of the scenario's anomalies that a run has. A name may leave out its checker. */
-export function shownBy({ anomalies }: Scenario, run: Checked): Violation | undefined {
+export function shownBy({ anomalies }: Pick<Scenario, "anomalies">, run: Checked): Violation | undefined {
   const violations = violationsOf(run, true);
   const named = (name: string): readonly Violation[] =>
     violations.filter((each) => isNamed(each, name) || each.failure.anomaly === name);

@@ -27,7 +27,7 @@ const FindingRecord = z.object({
   patterns: z.array(Pattern).min(1),
   /** Whether experiments have shown that the first pattern needs its faults. */
   isProven: z.boolean().default(false),
-  /** The faults of its patterns that experiments have shown it not to need. */
+  /** The settings of its trial without which its shrunk run fails. Before release 0.6, such faults of its patterns. */
   needless: z.array(z.string()).optional(),
   /** The shrunk plan, if there is one, then its trial's. They have not passed the gate. */
   plans: z.array(z.record(z.string(), z.unknown())),

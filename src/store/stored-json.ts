@@ -31,6 +31,8 @@ const tally = z.object({ runs: count, failed: count });
 export const CauseOutline = z.object({
   failure: z.object(failure),
   faults: list({ fault: text, with: tally, without: tally, isNeeded: z.boolean() }),
+  settings: list({ setting: text, with: tally, without: tally, isNeeded: z.boolean() }).optional(),
+  ending: text.optional(),
   foundAt: text.optional(),
   removed: z.array(text),
   repeated: tally.optional(),

@@ -7,6 +7,10 @@ import type { Shown } from "./summary.ts";
 export const NEEDS_STORE =
   'these commands need the store: on another machine, first download the CI artifact "store" into store/';
 
+/** It follows the name of a finding, and introduces its script. */
+export const PASTE =
+  "repeats without the store if you paste this into a file, and run npx faultline repro FILE";
+
 export function toneOfFinding(finding: Parameters<typeof labelOf>[0]): Validity {
   const label = labelOf(finding);
   return label === "gone" ? "valid" : ["regressed", "new", "ongoing"].includes(label) ? "invalid" : "unknown";

@@ -3,7 +3,7 @@ import { capital } from "../../../reports/html/format.ts";
 import { escapeHtml, shortened, visible } from "../../../reports/html/html.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
 import { labelOf } from "../../findings/words.ts";
-import { commandsOf, factsOf, NEEDS_STORE } from "./finding.ts";
+import { commandsOf, factsOf, NEEDS_STORE, PASTE } from "./finding.ts";
 import {
   type Section,
   type Shown,
@@ -31,6 +31,7 @@ export function renderMarkdown(summary: Summary): string {
     list(facts),
     table(["State", "Id", "Finding", "To repeat or accept it"], findings.map(findingRow)),
     findings.flatMap(commandsOf).length === 0 ? "" : `${capital(NEEDS_STORE)}.`,
+    ...findings.flatMap(scriptBlocks),
     ...sectionsOf(summary, "terminal").flatMap(sectionBlocks),
     "<details><summary>What was checked, and what was not</summary>",
     ...sectionsOf(summary, "markdown").flatMap(sectionBlocks),
@@ -49,6 +50,14 @@ function findingRow(finding: Shown): string[] {
       .map(([, line]) => inline(span("code", line)))
       .join("<br>"),
   ];
+}
+
+function scriptBlocks({ id, fails, script }: Shown): string[] {
+  if (script === undefined || !fails) return [];
+  const text = script.map(visible).join("\n");
+  // No line of the script may end its block.
+  const fence = "`".repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
+  return [`${inline(span("code", id))} ${PASTE}:`, `${fence}yaml\n${text}\n${fence}`];
 }
 
 function sectionBlocks({ title, columns = [], rows = [], notes = [] }: Section): string[] {

@@ -24,7 +24,7 @@ const summaryOf = ({ rolls }: { rolls: number[] }): Summary => ({
   scope: undefined,
 });
 const terminal = (summary: Summary): string =>
-  terminalLines(summary, { isVerbose: false, isRemote: false, rest: "" }).map(plain).join("\n");
+  terminalLines(summary, { isVerbose: true, isRemote: false, rest: "" }).map(plain).join("\n");
 
 it("gives a new kind of campaign its page, JUnit file and summary", async () => {
   const store = mkdtempSync(join(tmpdir(), "faultline-output-"));
@@ -87,6 +87,15 @@ it.each([
     accept,
   ])
     expect(text).toContain(words);
+});
+
+it("has a finding's script ready to paste, and one command in a terminal", () => {
+  const script = ["nodes: 3", "script:", '  - { f: read, key: "```" }'];
+  const summary = { ...found, findings: [{ ...finding, script, repro: "npx faultline repro F-123456" }] };
+  expect(renderMarkdown(summary)).toContain(["````yaml", ...script, "````"].join("\n"));
+  const text = terminalLines(summary, { isVerbose: false, isRemote: false, rest: "" }).map(plain).join("\n");
+  expect(text).toContain(script.join("\n      "));
+  expect(text.match(/npx faultline \w+/g)).toEqual(["npx faultline repro"]);
 });
 
 it("fails one test for a finding, and none for a verdict that exits with 0", () => {

@@ -7,7 +7,7 @@ import { styleSheet } from "../../../reports/html/style.ts";
 import { PICTURE_STYLE } from "../../../reports/picture/style.ts";
 import { scopeBox, scopeSection } from "../../../reports/scope/section.ts";
 import { commitsOf, LABELS, labelOf, tallyOf } from "../../findings/words.ts";
-import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
+import { commandsOf, factsOf, NEEDS_STORE, PASTE, toneOfFinding } from "./finding.ts";
 import { type Section, type Shown, type Summary, sectionsOf, spansOf, type Text, toneOf } from "./summary.ts";
 
 /** Returns the link from the page to a file of the store, or undefined if that file is missing. */
@@ -114,7 +114,7 @@ function paragraph(remark: string): Html {
 }
 
 function card(finding: Shown, linkTo: LinkTo): Html {
-  const { id, headline, accept, stored, shrunk, picture } = finding;
+  const { id, headline, accept, stored, shrunk, picture, script } = finding;
   const label = labelOf(finding);
   const run = shrunk ?? stored;
   const [link, original] = [run, shrunk && stored].map((each) => each && linkTo(each.report));
@@ -122,6 +122,7 @@ function card(finding: Shown, linkTo: LinkTo): Html {
   const [origin, ...remarks] = factsOf(finding);
   const details = [
     picture,
+    script && html`<p class="muted">It ${PASTE}:</p><pre>${script.join("\n")}</pre>`,
     commandsOf(finding).map(
       ([name, line]) =>
         html`<div class="repeat"><span class="muted">${capital(name)}</span><code>${line}</code></div>`,

@@ -4,7 +4,7 @@ import { MARKS } from "../../../reports/account/text.ts";
 import { shortened } from "../../../reports/html/html.ts";
 import { briefLines } from "../../../reports/scope/brief.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
-import { labelOf } from "../../findings/words.ts";
+import { extentOf, labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
 import {
   type Section,
@@ -37,7 +37,7 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
     ...facts,
     // A campaign that fails has mostly ended at its first finding, so its omissions say little.
     ...(fails && !isVerbose ? [] : scopeText(scope, isVerbose, rest)),
-    ...findings.flatMap(findingLines),
+    ...findings.flatMap((finding) => findingLines(finding, isVerbose)),
     ...(fails && isRemote ? [NEEDS_STORE] : []),
   ];
   return [
@@ -68,19 +68,25 @@ export function marked(line: string): Text {
   );
 }
 
-function findingLines(finding: Shown): Text[] {
+/** What failed, its script, its report and one next command. The page has the other commands and names. */
+function findingLines(finding: Shown, isVerbose: boolean): Text[] {
   const { id, headline, fails, stored, shrunk: run = stored } = finding;
   // An explanation says itself what the finding needs. One that fails nothing is left to the page.
-  const explanation = fails ? finding.explanation : undefined;
-  const [origin, ...remarks] = factsOf(explanation ? { ...finding, needs: "" } : finding).map(brief);
+  const [explanation, script] = fails ? [finding.explanation, finding.script] : [];
+  const { conditions: _, ...unconditional } = { ...finding, needs: "" };
+  const [named, ...remarks] = factsOf(explanation ? unconditional : finding);
+  const origin = script && !isVerbose ? extentOf(finding) : named;
+  const commands = commandsOf(finding);
+  const next = commands.find(([, line]) => line === finding.repro) ?? commands[0];
   return [
     [span(toneOfFinding(finding), `${id} ${labelOf(finding)}`), ": ", span("strong", brief(headline))],
     ...indented([
-      origin,
+      ...(origin ? [brief(origin)] : []),
+      ...indented(script ?? []),
       ...(explanation ?? []).map(marked),
       ...remarks,
       ...(run === undefined ? [] : [`report: ${run.report}`]),
-      ...commandsOf(finding).map((command) => command.join(": ")),
+      ...commands.filter((each) => isVerbose || each === next).map((command) => command.join(": ")),
     ]),
   ];
 }

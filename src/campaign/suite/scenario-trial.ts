@@ -1,8 +1,10 @@
 /** The trial of a scenario in a suite: as many runs of its right form as `faultline repro` makes. */
+
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { Rate } from "../../findings/reproducer.ts";
+import type { Registry } from "../../registry.ts";
 import { type Repetition, runRegression } from "../../scenarios/runner.ts";
 import { passedInWords, withVariation } from "../../scenarios/words.ts";
 import type { TrialKind } from "../executor/executor.ts";
@@ -27,9 +29,11 @@ export async function tryScenario<R extends Run, Result extends Attempt>(
   { plan, seed, ...repetition }: ScenarioTask,
   run: (plan: PlanInput) => Promise<R>,
   resultOf: (run: R, plan: PlanInput) => Result,
+  registry?: Registry,
 ): Promise<Decided<Result>> {
   let [operations, virtualSeconds] = [0, 0];
   const outcome = await runRegression(plan, repetition, {
+    registry,
     first: VARIATIONS * (seed % SEEDS),
     async run(each) {
       const made = await run(each);
@@ -51,8 +55,14 @@ export async function tryScenario<R extends Run, Result extends Attempt>(
 export const scenarioTrial: TrialKind<ScenarioTask, Decided<Attempt>> = {
   name: "scenario",
   task: (plan) =>
-    z.object({ plan, rate: Rate.optional(), varyTimings: z.boolean().optional(), seed: z.int().min(0) }),
-  run: (task, context) => tryScenario(task, (plan) => runMetered(plan, context), attemptOf),
+    z.object({
+      plan,
+      rate: Rate.optional(),
+      varyTimings: z.boolean().optional(),
+      anomalies: z.array(z.string()).default([]),
+      seed: z.int().min(0),
+    }),
+  run: (task, context) => tryScenario(task, (plan) => runMetered(plan, context), attemptOf, context.project),
 };
 
 /** The same trial on a real cluster. */

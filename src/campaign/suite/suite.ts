@@ -81,7 +81,7 @@ export interface Cell {
   readonly explore?: true;
   readonly untilBudget?: true;
   /** Each trial runs the plan, which keeps its own seed, as often as this rate of failures needs. */
-  readonly scenario?: Pick<Scenario, "rate" | "varyTimings">;
+  readonly scenario?: Partial<Pick<Scenario, "rate" | "varyTimings" | "anomalies">>;
   /** The reason why this machine cannot run it, if there is one. */
   readonly impossible?: string;
 }
@@ -134,7 +134,9 @@ export function cellsOf(
         reruns: matrix.reruns,
         known: matrix.known,
         ...(matrix.untilBudget && { untilBudget: matrix.untilBudget }),
-        ...(scenario && { scenario: { rate: scenario.rate, varyTimings: scenario.varyTimings } }),
+        ...(scenario && {
+          scenario: { rate: scenario.rate, varyTimings: scenario.varyTimings, anomalies: scenario.anomalies },
+        }),
       };
       if (scenario?.right.none)
         return { ...cell, impossible: `it has no right form: ${scenario.right.none}` };

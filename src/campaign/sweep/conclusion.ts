@@ -123,13 +123,15 @@ export async function concludeSweep(swept: Swept, session: Session<SweepEvent>):
   if (isInterrupted(session) && session.sources === undefined && worst.kept === undefined)
     return { ...summary, tracked: (early ?? (await review(swept, plan, session)))?.findings ?? [] };
   const elsewhere = isDeterministic(plan) ? undefined : worst.kept;
-  const here = elsewhere === undefined ? await runAndStore(worst.input, project, store) : undefined;
+  const shrinks = shrinkBudget !== 0 && early === undefined;
+  const here =
+    elsewhere === undefined ? await runAndStore(worst.input, project, store, { shrinks }) : undefined;
   const run = (here ?? elsewhere) as RunSummary;
   session.notify({ kind: "kept", run, checkers: worst.found });
   if (early !== undefined) return { ...summary, run };
   const isShrunk = here !== undefined && isShrinkable(here) && shrinkBudget !== 0 && !isInterrupted(session);
   const shrunk = isShrunk
-    ? await shrinkIn(session, here.plan, { budget: shrinkBudget, original: here })
+    ? await shrinkIn(session, here.plan, { budget: shrinkBudget, original: here, failed: here })
     : undefined;
   const all = results.map((each) => (each === worst ? { ...each, kept: run, shrunk } : each));
   const tracked = (await review({ ...swept, results: all }, plan, session))?.findings ?? [];

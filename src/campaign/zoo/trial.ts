@@ -7,8 +7,8 @@ import { shrink } from "../../../core/shrink/shrink.ts";
 import { isDeterministic } from "../../registry.ts";
 import { assemble, resolveNames } from "../../run/assemble.ts";
 import { withDefaults } from "../../run/resolve.ts";
+import { shrinkHintsOf } from "../../run/shrinking/hints.ts";
 import type { TrialKind } from "../executor/executor.ts";
-import { guessesFor } from "../explore/scripts/guesses.ts";
 import { blindSearch } from "./blind.ts";
 import { aimedSearch, type Hunt, hunt, huntingPlan } from "./hunt.ts";
 import type { ShrunkSize } from "./matrix.ts";
@@ -51,8 +51,7 @@ export const zooTrial: TrialKind<ZooTask, ZooResult> = {
     const resolved = resolveNames(found, project);
     const { plan, size } = await shrink(found, {
       run: play,
-      ...resolved,
-      guesses: guessesFor(resolved),
+      ...shrinkHintsOf(resolved),
       spent: () => spent() / shrinkBudget,
     });
     return { ...hunted, shrunk: { nodes: plan.nodes, ...size, cpuSeconds: spent() } };

@@ -11,12 +11,15 @@ import { injectionsOf, type RunResult } from "../../../core/result.ts";
 import { scopeOfResult } from "../../../core/runner/run-scope.ts";
 import { accountLines } from "../../../reports/account/text.ts";
 import { afterLoss, lossBefore } from "../../../reports/explain/crash.ts";
+import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { omissionsBeside } from "../../../reports/scope/words.ts";
 import { marked } from "../../campaign/output/terminal.ts";
+import { notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
 import { isDeterministic } from "../../registry.ts";
 import { storedStory } from "../../run/run-report.ts";
-import type { RunSummary } from "../../run/stored-run.ts";
+import { scriptLines } from "../../run/shrunk-run.ts";
+import type { RunSummary, StoredRun } from "../../run/stored-run.ts";
 import { withPlaceholders } from "../../store/masks.ts";
 import type { RunParts } from "../../store/run-directory.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
@@ -35,6 +38,8 @@ interface Explained {
   readonly account: readonly string[] | undefined;
   /** What the first node that crashed had lost, as the end of a sentence. */
   readonly loss: string;
+  readonly senders: readonly string[];
+  readonly notes: ScriptNotes;
 }
 
 /** Reading a run again is costly, and both kinds of output want its words. A story would keep the run in memory. */
@@ -45,7 +50,16 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
     const story = storedStory(dirname(run.report), project(), run);
     const crash = run.result.nodeEnds.find(({ kind }) => kind === "crash");
     const loss = afterLoss(story && crash && lossBefore(crash, story.scene));
-    explained.set(run, story && { headline: story.headline, account: accountLines(story), loss });
+    explained.set(
+      run,
+      story && {
+        headline: story.headline,
+        account: accountLines(story),
+        loss,
+        notes: notesOn(story),
+        senders: sendersOf(story).map(describeSender),
+      },
+    );
   }
   return explained.get(run);
 }
@@ -59,6 +73,11 @@ export function headlineOf(run: RunSummary): string {
 export function explanationOf(run: RunSummary): string[] | undefined {
   const account = run.plan.services && explain(run)?.account;
   return account && highlighted(account);
+}
+
+/** The lines of a run's script with the wrong result and the code that sent it, ready to print. */
+export function scriptOf(run: StoredRun): string[] {
+  return withNotes(scriptLines(run), explain(run)?.notes).map(printable);
 }
 
 export function highlighted(explanation: readonly string[]): string[] {
@@ -76,9 +95,12 @@ export function runJson(run: RunSummary): object {
 
 /**
  * A service's finding is explained only once, so not here if it `isExplainedLater`. `error` is quoted whole, as that of
- * a crash is, if the headline had no room for it.
+ * a crash is, if the headline had no room for it. If it `isShrunkNext`, the shrunk run gives the details and the command.
  */
-export function printResult(run: RunSummary, { error = "", isExplainedLater = false } = {}): void {
+export function printResult(
+  run: RunSummary,
+  { error = "", isExplainedLater = false, isShrunkNext = false } = {},
+): void {
   const { plan, result, report, repeat } = run;
   const headline = headlineOf(run);
   const vacuous = result.vacuous && result.validity === "valid";
@@ -96,9 +118,11 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
       ? ", ended early"
       : "";
   const explanation = explanationOf(run);
-  const isBrief = explanation !== undefined && !isVerbose();
+  const isPreface = isShrunkNext && explanation === undefined && !isVerbose();
+  const isBrief = isPreface || (explanation !== undefined && !isVerbose());
+  const frames = (crash?.stack ?? []).map((frame) => `    at ${printable(frame)}`);
   const symptoms = [
-    ...(crash?.stack ?? []).map((frame) => `    at ${printable(frame)}`),
+    ...frames,
     ...(isVerbose() ? verdictLines(run, headline) : failedLine(result.verdicts)),
     ...result.verdicts.flatMap((verdict) => failedWithoutFault(verdict) ?? []).map((line) => printable(line)),
     ...(common ? [`commonest error, ${counted(common.count, "time")}: ${printable(common.error)}`] : []),
@@ -115,13 +139,14 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
   const lines = [
     ...(isExplainedLater ? [] : (explanation ?? [])),
     ...(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
-    ...(isBrief ? [] : symptoms),
+    ...(isPreface ? [...frames, ...failedLine(result.verdicts)] : isBrief ? [] : symptoms),
+    ...(isPreface ? [] : (explain(run)?.senders ?? []).map(printable)),
     ...omissionLines(result),
     ...(result.remarks ?? []).slice(0, isBrief ? 1 : undefined).map((note) => pc.dim(printable(note))),
     ...(result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line))),
     ...(isBrief ? [] : extent),
     `report: ${printable(report)}`,
-    ...(result.validity !== "valid" || result.vacuous
+    ...((result.validity !== "valid" || result.vacuous) && !isPreface
       ? [`${repeatLabel(plan)}: ${pc.bold(printable(repeat))}`]
       : []),
   ];

@@ -131,8 +131,13 @@ function testPage(page: string, counts?: Counts): void {
     if (PARALLEL.includes(words[2] ?? "") && !words.includes("--jobs")) words.push("--jobs", "1");
     // An exploration that runs out of time is unknown, and a busy machine must fail nothing.
     if (words[2] === "explore" && !words.includes("--budget")) words.push("--budget", "2h");
-    // No later line reads a shrunk run.
-    if (words[2] === "run" && exit === 1 && !words.includes("--shrink-budget"))
+    // No later line reads a shrunk run. A tutorial shrinks it all the same, as it does for its reader.
+    if (
+      words[2] === "run" &&
+      exit === 1 &&
+      !words.includes("--shrink-budget") &&
+      !page.startsWith("docs/start/")
+    )
       words.push("--shrink-budget", "0");
     const isProgram = words[0] === "node";
     if (!isProgram) expect(words.slice(0, 2)).toEqual(["npx", "faultline"]);
@@ -148,7 +153,8 @@ function testPage(page: string, counts?: Counts): void {
     // A usage error is one line, not a stack.
     if (exit === 254) expect(stderr).not.toMatch(/\n {4}at /);
     const isCheck = isProgram || words[2] === "check" || words[2] === "replay";
-    const failure = words[2] === "compat" ? /^DIFFERENT/ : isCheck ? /^invalid/im : /npx faultline run /;
+    const failure =
+      words[2] === "compat" ? /^DIFFERENT/ : isCheck ? /^invalid/im : /npx faultline (run|repro|bisect) /;
     if (exit === 1) expect(stdout).toMatch(failure);
   });
 }

@@ -57,13 +57,15 @@ it("gives its summary when it is interrupted", async () => {
     if (isFirst && out.includes("found after")) child.kill("SIGINT");
   });
   expect(await once(child, "close")).toEqual([130, null]);
-  expect(out).toMatch(/blind to its bug.*covered:.*INVALID.*F-\w+ new: .*repeat: npx faultline run/s);
+  expect(out).toMatch(/blind to its bug.*covered:.*INVALID.*F-\w+ new: .*is it fixed: npx faultline repro/s);
   expect(readdirSync(join(home, "cut/corpus/raftkv/simulated"))).not.toEqual([]);
 });
 
 it("repeats a trial with many settings by a command that fits a line", async () => {
   const flags = "--system raftkv --store drawn --shrink-budget 0 --json";
-  const hunted = await call(`hunt --bug lock-skips-queue --blind --seed 1 --trials 200 --jobs 1 ${flags}`);
+  const hunted = await call(
+    `hunt --bug lock-skips-queue --blind --seed 1 --trials 200 --jobs 1 --verbose ${flags}`,
+  );
   // Its worker thread reports the violation before it repeats the run.
   expect(hunted.stderr).toMatch(/^unconfirmed after \d+ s: \S+: .*^INVALID/ms);
   const [, line = ""] = /^ +repeat: npx faultline (.*)/m.exec(hunted.stderr) ?? [];

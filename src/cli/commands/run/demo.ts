@@ -13,12 +13,12 @@ import { counted } from "../../../../reports/html/format.ts";
 import { holdReports } from "../../../run/held-reports.ts";
 import { replayRun } from "../../../run/replay.ts";
 import { resolve } from "../../../run/resolve.ts";
-import { extent, type ShrunkRun, scriptLines, shrinkAndStore } from "../../../run/shrunk-run.ts";
+import { extent, type ShrunkRun, shrinkAndStore } from "../../../run/shrunk-run.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { storeOption } from "../../options/options.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
-import { headlineOf } from "../../output/print.ts";
+import { headlineOf, scriptOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
 import { printable, verdictLabel } from "../../output/terminal.ts";
 import { project } from "../../project.ts";
@@ -73,7 +73,7 @@ async function demonstrate(store: string): Promise<string | undefined> {
   step(`3. That run shrinks to ${extent(plan)}.`);
   say(
     pc.red(headlineOf(small)),
-    ...scriptLines(small),
+    ...scriptOf(small),
     ...(result.cause ? describeCause(result.cause) : []),
     "",
   );

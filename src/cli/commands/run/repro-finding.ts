@@ -1,28 +1,39 @@
 /** `faultline repro F-3fa9c1`: whether a finding is there in the working tree, or gone. */
+
 import type { Command } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { span, type Text } from "../../../campaign/output/summary.ts";
+import type { Session } from "../../../campaign/session.ts";
 import { type Located, locate } from "../../../findings/located.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { type Rechecked, readPlan, recheck, reproducersIn } from "../../../findings/recheck.ts";
-import type { Reproducer } from "../../../findings/reproducer.ts";
 import { evidenceInWords, passesInWords, rateInWords } from "../../../findings/words.ts";
+import { jobsOf } from "../../../flags/limits.ts";
+import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
-import { projectFlags, quote } from "../../../run/repeat-line.ts";
+import { parseAllowance } from "../../../run/gate/allowance.ts";
+import { allowFlags, projectFlags, quote, setFlags } from "../../../run/repeat-line.ts";
 import { runAndStore, runAndStoreIf, type StoredRun } from "../../../run/stored-run.ts";
+import { withOverrides } from "../../../settings/spellings.ts";
 import type { FindingRecord } from "../../../store/finding-records.ts";
 import { warnIfGiven } from "../../options/options.ts";
 import { rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { printJson } from "../../output/output.ts";
 import { printReport } from "../../output/page.ts";
+import { headlineOf, scriptOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
 import { printLines } from "../../output/summary.ts";
-import { context, gate, openProject, project } from "../../project.ts";
+import { context, gate, openProject, project, sources } from "../../project.ts";
 import { confirmFaults } from "./attach.ts";
 
-type Flags = TrialFlags & { readonly store: string; readonly only?: string };
+type Flags = TrialFlags & {
+  readonly store: string;
+  readonly only?: string;
+  readonly jobs?: string;
+  readonly allow?: readonly string[];
+};
 
 const LABELS = {
   there: span("invalid", "THERE"),
@@ -40,20 +51,17 @@ export function isFindingId(text: string): boolean {
   return /^f-[0-9a-f]+$/i.test(text);
 }
 
-/** Its reproducers have passed the gate, and have the working tree's settings. Throws UsageError. */
-export async function findingToSave(
-  id: string,
-  command: Command,
-): Promise<
-  Pick<FindingRecord, "id" | "headline" | "patterns"> & { readonly reproducers: readonly Reproducer[] }
-> {
-  const located = await locatedBy(id, command);
-  const reproducers = reproducersIn(located.record).map(({ plan, failed, runs }) => ({
-    plan: readPlan(plan, located, context()),
-    failed,
-    runs,
-  }));
-  return { ...located.record, reproducers };
+/** What the runs of `repro` need to use all cores. Throws UsageError. */
+export function reproSession(command: Command): Session {
+  const flags = command.opts<Flags>();
+  return {
+    project: project(),
+    sources: sources(),
+    gate: gate(),
+    store: flags.store,
+    jobs: jobsOf(flags),
+    notify() {},
+  };
 }
 
 /** Resolves to the exit code. It changes no record, so that it can run on any commit. */
@@ -86,13 +94,16 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     onRun: (runs: number) => status.update(() => `${record.id}  ${counted(runs, "run")}`),
     ...(isDeterministic({ place }) ? !trials && { cpuSeconds: MOST_CPU_SECONDS } : { run: keep }),
   };
-  const session = { project: project(), gate: gate(), store, notify() {} };
-  const found = await recheck({ ...record, reproducers: withoutPasses(record) }, terms, session);
+  const found = await recheck(
+    { ...record, reproducers: withoutPasses(record) },
+    terms,
+    reproSession(command),
+  );
   status.clear();
   const why = `passes on ${place} do not count, since it was found on ${record.backend}`;
   const presence: Rechecked = isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
   const shown = presence.failing && (stored ?? (await runAndStore(presence.failing, project(), store)));
-  printLines(linesOf(located, presence, shown, store));
+  printLines(linesOf(located, presence, shown, command));
   if (shown) await printReport(shown);
   const { id, headline } = record;
   printJson({
@@ -107,7 +118,8 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   return EXIT_CODES[presence.state];
 }
 
-async function locatedBy(name: string, command: Command): Promise<Located> {
+/** Throws UsageError. */
+export async function locatedBy(name: string, command: Command): Promise<Located> {
   await openProject(command);
   const { store, set = [], place } = command.opts<Flags>();
   const located = locate(name, store, set, context());
@@ -123,17 +135,29 @@ function linesOf(
   { record, suite }: Located,
   presence: Rechecked,
   shown: StoredRun | undefined,
-  store: string,
+  command: Command,
 ): Text[] {
+  const { store, set = [], allow = [] } = command.opts<Flags>();
+  const allowed = allow.map((text) => parseAllowance(text, project()));
   const { id, headline, patterns } = record;
-  const flags = [...(store === "store" ? [] : [`--store ${quote(store)}`]), ...projectFlags(project())];
+  const flags = [
+    ...(store === "store" ? [] : [`--store ${quote(store)}`]),
+    ...projectFlags(project()),
+    ...setFlags(overridesOf({ set }, record.system, context())),
+    ...allowFlags([withOverrides({ system: record.system }, Object.fromEntries(allowed))], project()),
+  ];
   const line = (words: string): string => ["npx faultline", words, ...flags].join(" ");
   const settings = patterns[0]?.settings ?? [];
   const details = {
     there: [
-      `run ${presence.runs} fails; ${rateInWords(presence.rate)}`,
+      presence.neighbours
+        ? `its reproducer passed ${counted(presence.counted, "run")}, but a similar plan fails`
+        : `run ${presence.runs} fails; ${rateInWords(presence.rate)}`,
+      ...(shown?.plan.scriptSteps ? scriptOf(shown) : []),
       `report: ${shown?.report}`,
-      `repeat: ${shown?.repeat}`,
+      presence.rate.commit && !record.bisection && !presence.neighbours
+        ? `which commit: ${line(`bisect ${id}`)}`
+        : `repeat: ${shown?.repeat}`,
     ],
     gone: [
       evidenceInWords(presence),
@@ -148,7 +172,7 @@ function linesOf(
         ? [`it was seen with ${settings.join(", ")}; --set changes that`]
         : [];
   return [
-    [LABELS[presence.state], `  ${id} ${headline}`],
+    [LABELS[presence.state], `  ${id} ${shown?.plan.scriptSteps ? headlineOf(shown) : headline}`],
     ...[...details[presence.state].slice(0, 1), ...origin, ...details[presence.state].slice(1)].map(
       (text) => `  ${text}`,
     ),

@@ -8,7 +8,7 @@ import type { StoredRun } from "../../../run/stored-run.ts";
 import { type Outcome, shownBy } from "../../../scenarios/runner.ts";
 import { type FormName, formOf, type Scenario } from "../../../scenarios/scenario.ts";
 import { outcomeInWords } from "../../../scenarios/words.ts";
-import { headlineOf, omissionLines, runJson } from "../../output/print.ts";
+import { headlineOf, omissionLines, runJson, scriptOf } from "../../output/print.ts";
 import { printable, verdictLabel } from "../../output/terminal.ts";
 
 export interface Shown extends Outcome<StoredRun> {
@@ -36,6 +36,7 @@ function printRegression(scenario: Scenario, shown: Shown): void {
   stdout.write(`${verdictLabel(VERDICTS[code])}  ${code === 1 ? printable(headlineOf(run)) : words}\n`);
   const lines = [
     ...(code === 1 ? [words] : []),
+    ...(code === 1 && shown.presence?.neighbours ? scriptOf(run) : []),
     ...(code === 1 && shownBy(scenario, run) ? adviceOf(scenario) : []),
     ...omissionLines(run.result),
     `report: ${run.report}`,

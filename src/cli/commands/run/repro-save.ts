@@ -1,11 +1,17 @@
 /** `faultline repro F-3fa9c1 --save FILE`: keeps a finding as a scenario file. */
+
 import { dirname, relative } from "node:path";
 import { stdout } from "node:process";
 import type { Command } from "commander";
 import { slashed } from "../../../../cluster/files.ts";
 import { listed } from "../../../../reports/html/format.ts";
-import { isTimed } from "../../../findings/reproducer.ts";
-import { settingsOf } from "../../../findings/settings.ts";
+import type { Located } from "../../../findings/located.ts";
+import { readPlan, reproducersIn } from "../../../findings/recheck.ts";
+import { isTimed, type Reproducer } from "../../../findings/reproducer.ts";
+import { smallScriptFor, withoutIdle } from "../../../findings/script.ts";
+import { settingsOf, withoutThese } from "../../../findings/settings.ts";
+import { isDeterministic } from "../../../registry.ts";
+import { CpuBudget } from "../../../run/cpu-budget.ts";
 import { projectFlags, quote } from "../../../run/repeat-line.ts";
 import { savedScenario } from "../../../scenarios/saved.ts";
 import { planOf } from "../../../scenarios/scenario.ts";
@@ -13,16 +19,19 @@ import { writeScenarioFile } from "../../../store/scenario-files.ts";
 import { warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
 import { printable } from "../../output/terminal.ts";
-import { gate, project } from "../../project.ts";
-import { findingToSave } from "./repro-finding.ts";
+import { context, gate, project } from "../../project.ts";
+import { locatedBy } from "./repro-finding.ts";
 
 const SCHEMA = "node_modules/faultline/schemas/scenario.json";
+/** CPU-seconds of the search for a script, if the finding was never shrunk. */
+const SEARCH_SECONDS = 30;
 
-/** It runs nothing. Rejects with UsageError. */
+/** Rejects with UsageError. */
 export async function saveFinding(name: string, path: string, command: Command): Promise<void> {
   const { seed, trials, only } = command.opts();
-  warnIfGiven({ "--seed": seed, "--trials": trials, "--only": only }, "--save runs nothing");
-  const finding = await findingToSave(name, command);
+  warnIfGiven({ "--seed": seed, "--trials": trials, "--only": only }, "--save keeps the finding's own plan");
+  const located = await locatedBy(name, command);
+  const finding = { ...located.record, reproducers: await reproducersToSave(located) };
   const schema = slashed(relative(dirname(path), SCHEMA));
   const { text, scenario } = savedScenario(finding, { project: project(), gate: gate(), path, schema });
   writeScenarioFile(path, text);
@@ -33,10 +42,27 @@ export async function saveFinding(name: string, path: string, command: Command):
       `the planted bug ${scenario.broken.settings.bug} is its broken form; without the bug, it must pass`,
     needed.length > 0 &&
       `it sets ${listed(needed)}; if your fix changes a setting, change it in the file too`,
+    finding.needless?.some((each) => settingsOf(located.given).includes(each)) &&
+      `it does not set ${listed(finding.needless)}, since the finding showed without that`,
     isTimed(plan) && "its calls have fixed times, so a change of a timeout can make it miss the bug",
     `run it: ${["npx faultline repro", quote(path), ...projectFlags(project())].join(" ")}`,
   ];
   stdout.write(`saved ${finding.id} as ${printable(path)}\n`);
   for (const note of notes) if (note) stdout.write(`  ${printable(note)}\n`);
   printJson({ id: finding.id, file: path });
+}
+
+/** The best one, if there is any, with the working tree's settings as far as it needs them. It has passed the gate. */
+async function reproducersToSave(located: Located): Promise<Reproducer[]> {
+  const { record, given } = located;
+  const [best] = reproducersIn(record);
+  if (best === undefined) return [];
+  const plan = readPlan(best.plan, located, context());
+  const script =
+    plan.script === undefined && isDeterministic(plan)
+      ? await smallScriptFor(plan, record.patterns, project(), new CpuBudget(SEARCH_SECONDS))
+      : undefined;
+  if (script !== undefined) return [{ plan: withoutIdle(script, given), failed: 1, runs: 1 }];
+  const needless = plan.script === undefined ? [] : (record.needless ?? []);
+  return [{ ...best, plan: withoutThese(needless, withoutIdle(plan, given)) }];
 }

@@ -8,6 +8,7 @@ import type { Run } from "../../../../core/runner/run.ts";
 import { mergeScopes } from "../../../../core/scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
+import { Cores } from "../../../findings/cores.ts";
 import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
 import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
@@ -41,7 +42,7 @@ import { printable, verdictLabel } from "../../output/terminal.ts";
 import { context, openProject, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
-import { isFindingId, reproduceFinding } from "./repro-finding.ts";
+import { isFindingId, reproduceFinding, reproSession } from "./repro-finding.ts";
 import { printForms, printHeading, type Shown, scenarioJson } from "./repro-output.ts";
 import { saveFinding } from "./repro-save.ts";
 
@@ -78,7 +79,8 @@ export function reproCommand(): Command {
       new Argument("[scenario]", "a file, a folder, a finding, or one of faultline list scenarios"),
     )
     .addOption(new Option("--only <form>", "run only this form").choices([...FORMS]))
-    .option("--save <file>", "write the finding to this new scenario file, and run nothing")
+    .option("--save <file>", "write the finding to this new scenario file")
+    .option("--jobs <count>", "worker threads for many simulated runs (default: one per core)")
     .addOption(systemOption())
     .addOption(allowOption())
     .addOption(storeOption())
@@ -183,13 +185,20 @@ async function runAndKeep(
   const { store } = command.opts<ReproFlags>();
   const storesAll = scenario.isDemonstration || !isDeterministic(plan);
   const status = new Status();
+  const cores = new Cores(reproSession(command), scenario.anomalies);
   const run = (each: PlanInput, earlier: number): Promise<Run> => {
     status.update(() => `${printable(scenario.name)}  ${counted(earlier, "run")} so far`);
-    return storesAll ? execute(each, store) : runInMemory(each, project());
+    return storesAll ? execute(each, store) : cores.timed(() => runInMemory(each, project()));
   };
-  const outcome = await runForm(scenario, form, plan, { run, most: rangeOf(command).seeds }).finally(() =>
-    status.clear(),
-  );
+  const outcome = await runForm(scenario, form, plan, {
+    run,
+    most: rangeOf(command).seeds,
+    registry: project(),
+    passing: (plans) => cores.passing(plans),
+  }).finally(() => {
+    status.clear();
+    return cores.close();
+  });
   return {
     ...outcome,
     form,

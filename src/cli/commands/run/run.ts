@@ -4,6 +4,7 @@ import { randomInt } from "node:crypto";
 import { Command } from "commander";
 import { exitCode } from "../../../../core/result.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
+import type { StoredRun } from "../../../run/stored-run.ts";
 import { execute } from "../../execute.ts";
 import { refusedOption, storeOption } from "../../options/options.ts";
 import { addPlanOptions, OF_ONE_RUN } from "../../options/plan-options.ts";
@@ -14,7 +15,7 @@ import { printResult, runJson } from "../../output/print.ts";
 import { context, project } from "../../project.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { coverageOption, printCoverage } from "./debugging.ts";
-import { type ShrinkFlags, shrinkFailure, shrinkOption, willShrink } from "./shrink.ts";
+import { budgetOf, type ShrinkFlags, shrinkFailure, shrinkOption, willShrink } from "./shrink.ts";
 
 const EXAMPLES = `
 Examples:
@@ -40,9 +41,11 @@ export function runCommand(): Command {
       const asked = planInput(flags, context());
       const input = asked.seed === undefined ? { ...asked, seed: randomInt(1_000_000_000) } : asked;
       await confirmFaults([input], project());
-      const executed = await execute(input, flags.store, (run) =>
-        printResult(run, { isExplainedLater: willShrink(run, flags) }),
-      );
+      const print = (run: StoredRun): void => {
+        const isShrunkNext = willShrink(run, flags);
+        printResult(run, { isExplainedLater: isShrunkNext, isShrunkNext });
+      };
+      const executed = await execute(input, flags.store, print, budgetOf(flags) > 0);
       if (flags.coverage) printCoverage(executed.coverage, executed.result);
       const shrunk = await shrinkFailure(executed, flags);
       await printReport(shrunk ?? executed);

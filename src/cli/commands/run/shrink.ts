@@ -23,7 +23,6 @@ import {
   SHOWN_CALLS,
   SHRINK_BUDGET,
   type ShrunkRun,
-  scriptLines,
   shrinkAndStore,
   usualShrinkBudget,
 } from "../../../run/shrunk-run.ts";
@@ -35,7 +34,7 @@ import { deferSignals } from "../../interrupt.ts";
 import { AliasOption, allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
-import { explanationOf, headlineOf, repeatLabel, runJson } from "../../output/print.ts";
+import { explanationOf, headlineOf, repeatLabel, runJson, scriptOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
 import { printable } from "../../output/terminal.ts";
 import { gate, project } from "../../project.ts";
@@ -99,25 +98,27 @@ export function willShrink(found: Pick<StoredRun, "plan" | "result">, flags: Shr
 }
 
 /** Shrinks what `executed` found, if it is a simulated failure, the budget allows it and it is not a script already. */
-export async function shrinkFailure(
-  found: Pick<StoredRun, "plan" | "result" | "report" | "repeat">,
-  flags: ShrinkFlags,
-): Promise<StoredRun | undefined> {
+export async function shrinkFailure(found: StoredRun, flags: ShrinkFlags): Promise<StoredRun | undefined> {
   if (!willShrink(found, flags)) return undefined;
   // A signal that has come since the verdict is delivered when the event loop turns.
   const signal = await setImmediate(deferSignals());
-  return signal.aborted ? undefined : shrinkAndKeep(found.plan, flags, found);
+  return signal.aborted ? undefined : shrinkAndKeep(found.plan, flags, found, found);
 }
 
 /** Shrinks a plan, runs what is left with everything kept, and prints it. A signal ends the search, as the budget does. */
-async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags, original: RunLocation): Promise<StoredRun> {
+async function shrinkAndKeep(
+  plan: Plan,
+  flags: ShrinkFlags,
+  original: RunLocation,
+  failed?: StoredRun,
+): Promise<StoredRun> {
   const budget = budgetOf(flags, [plan]);
   const status = new Status();
   const signal = deferSignals();
   const shrunk = await shrinkAndStore(
     plan,
     project(),
-    { store: flags.store, budget, isUsual: flags.shrinkBudget === undefined, original, signal },
+    { store: flags.store, budget, isUsual: flags.shrinkBudget === undefined, original, failed, signal },
     (best, spent, limit) => status.update(() => shrinkingLine(best, spent, limit)),
   ).finally(() => status.clear());
   printShrunk(shrunk);
@@ -178,15 +179,17 @@ function printRun(
   { isExplainedLater, isReviewed }: Later = {},
 ): void {
   const { plan, result, failure, report, repeat } = shrunk;
-  const name = pc.red(printable(`${failure.anomaly} (${failure.checker})`));
+  const name = isReviewed ? "" : `: ${pc.red(printable(`${failure.anomaly} (${failure.checker})`))}`;
   const reached = plan.script === undefined ? "no further than" : "to";
-  stdout.write(`${pc.bold("Shrunk")} ${reached} ${extent(plan)} in ${effort}: ${name}\n`);
+  stdout.write(`${pc.bold("Shrunk")} ${reached} ${extent(plan)} in ${effort}${name}\n`);
+  if (isReviewed && !isVerbose()) return;
   const headlines = new Set([headlineOf(shrunk), ...(isVerbose() ? [result.summary] : [])]);
   const explanation = explanationOf(shrunk);
   if (explanation !== undefined && isExplainedLater) return;
-  const steps =
-    explanation ??
-    [...scriptLines(shrunk), ...(result.cause ? describeCause(result.cause) : [])].map(printable);
+  const steps = explanation ?? [
+    ...scriptOf(shrunk),
+    ...(result.cause ? describeCause(result.cause, isVerbose()) : []).map(printable),
+  ];
   for (const line of [...[...(isReviewed ? [] : headlines)].map(printable), ...steps])
     stdout.write(`  ${line}\n`);
   if (!isReviewed) stdout.write(`  report: ${report}\n  ${repeatLabel(plan)}: ${pc.bold(repeat)}\n`);

@@ -1,14 +1,20 @@
 /** Finds the cause of a simulated failure, from the runs that shrinking makes anyway and a few more. */
+
 import { relative } from "node:path";
-import { unlessThrown } from "../../core/attempt.ts";
-import type { Cause, Suspects } from "../../core/cause.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { Run } from "../../core/runner/run.ts";
-import { experimentOn } from "../../core/shrink/cause.ts";
-import type { Failure } from "../../core/shrink/failure.ts";
-import { injectedIn } from "../../core/shrink/needed-faults.ts";
-import { Neighbours, type SuspectBlocks } from "../../core/shrink/suspects.ts";
-import { readText } from "../store/settings-file.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
+import type { Cause, Suspects } from "../../../core/cause.ts";
+import type { Plan } from "../../../core/plan.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { type Experiment, experimentOn } from "../../../core/shrink/cause.ts";
+import { endingFault } from "../../../core/shrink/ending.ts";
+import type { Failure } from "../../../core/shrink/failure.ts";
+import { injectedIn } from "../../../core/shrink/needed-faults.ts";
+import { testNeeds } from "../../../core/shrink/needs.ts";
+import { PlanSpace } from "../../../core/shrink/plan-space.ts";
+import type { ShrinkOptions } from "../../../core/shrink/shrink.ts";
+import { Neighbours, type SuspectBlocks } from "../../../core/shrink/suspects.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { readText } from "../../store/settings-file.ts";
 
 /** How many source lines of a suspect block are kept. */
 const QUOTED = 4;
@@ -29,7 +35,11 @@ export class Experiments {
 
   /** Runs a plan, and records the run as evidence for the cause. */
   async run(plan: Plan, signal?: AbortSignal): Promise<Run> {
-    const run = await this.#run(plan, signal);
+    return this.add(plan, await this.#run(plan, signal));
+  }
+
+  /** Records a run that was made elsewhere. */
+  add(plan: Plan, run: Run): Run {
     this.#injected ??= injectedIn(plan, run.result);
     // Any fault makes a service run its error handlers, so its lines are taken from its calls instead.
     if (plan.services === undefined) this.#neighbours.add(run);
@@ -38,17 +48,33 @@ export class Experiments {
   }
 
   /** Returns the cause of the shrunk `plan`. Starts no run that is likely to take more CPU-seconds than are `left`. */
-  async causeOf(plan: Plan, failure: Failure, left: () => number): Promise<Cause> {
+  async causeOf(
+    plan: Plan,
+    failure: Failure,
+    hints: Pick<ShrinkOptions, "system" | "defaults" | "costly">,
+    left: () => number,
+  ): Promise<Cause> {
     const run = this.#runs.get(plan) ?? (await this.run(plan));
     let cost = 0;
-    const { faults, futures } = await experimentOn({ plan, run, failure }, async (varied) => {
+    const experiment: Experiment = async (varied) => {
       const before = left();
       if (before <= cost) return undefined;
-      const tried = await this.run(varied);
+      const tried = await this.run(varied).catch((error: unknown) => {
+        // A setting at its default may contradict another.
+        if (error instanceof UsageError) return undefined;
+        throw error;
+      });
       cost = before - left();
       return tried;
-    });
-    const injected = this.#injected ?? [];
+    };
+    const shrunk = { plan, run, failure };
+    const { defaults } = new PlanSpace(plan, hints.system, hints.defaults);
+    const tested = await (plan.scriptSteps === undefined
+      ? experimentOn(shrunk, experiment)
+      : testNeeds(shrunk, experiment, { defaults, costly: hints.costly === true }));
+    const { faults } = tested;
+    const ending = endingFault(shrunk);
+    const injected = (this.#injected ?? []).filter((kind) => kind !== ending);
     // A plain fault may stand for the random one that had the same effect.
     const isReplaced = plan.services !== undefined && faults.some(({ fault }) => !injected.includes(fault));
     const removed = injected.filter((kind) => !isReplaced && faults.every(({ fault }) => fault !== kind));
@@ -56,9 +82,9 @@ export class Experiments {
     const suspects = found && quoted(found);
     return {
       failure,
-      faults,
+      ...tested,
       removed,
-      ...(futures && { futures }),
+      ...(ending && { ending }),
       ...(suspects !== undefined && suspects.blocks.length > 0 && { suspects }),
     };
   }

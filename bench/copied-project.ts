@@ -1,0 +1,26 @@
+/** Edited copies of the projects in src/verdicts/testdata. They are removed when the process ends. */
+import { chmodSync, cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import type { Project } from "../src/project/config.ts";
+import { loadProject } from "../src/project/load.ts";
+import { type Edit, plant } from "../src/verdicts/testing/styled.ts";
+
+const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
+process.once("exit", () => rmSync(home, { recursive: true }));
+// PostgreSQL runs as another user.
+chmodSync(home, 0o755);
+symlinkSync(resolve("node_modules"), join(home, "node_modules"));
+
+export function scratchFolder(): string {
+  const folder = mkdtempSync(join(home, "copy-"));
+  chmodSync(folder, 0o755);
+  return folder;
+}
+
+export function copiedProject(name: string, edits: readonly Edit[] = []): Promise<Project> {
+  const folder = scratchFolder();
+  cpSync(resolve("src/verdicts/testdata", name), folder, { recursive: true });
+  plant(folder, edits);
+  return loadProject({ configFile: join(folder, "faultline.config.mjs") });
+}

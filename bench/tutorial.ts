@@ -1,0 +1,40 @@
+/**
+ * The CPU time of each simulated step of docs/start/own-store.md, with its build, against that of the demo:
+ *
+ *   npm run bench -- tutorial
+ *
+ * It needs Bash, whose `time` counts child processes too.
+ */
+import { spawnSync } from "node:child_process";
+import { cpSync, readFileSync, symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { plant } from "../src/verdicts/testing/styled.ts";
+import { scratchFolder } from "./copied-project.ts";
+
+const MOST_DEMOS = 2;
+const MAIN = resolve("dist/src/cli/main.js");
+
+function cpuSecondsOf(words: readonly string[], cwd: string): number {
+  const timed = ["-c", 'TIMEFORMAT="%U %S"; time "$@"', "bash", process.execPath, MAIN, ...words];
+  const { status, stderr } = spawnSync("bash", timed, { cwd, encoding: "utf8" });
+  if (status !== 0 && status !== 1) throw new Error(stderr);
+  const [user, system] = stderr.trim().split(/\s/).slice(-2);
+  return Number(user) + Number(system);
+}
+
+const demo = cpuSecondsOf(["demo"], scratchFolder());
+console.log(`demo: ${demo.toFixed(1)} CPU-seconds`);
+const home = scratchFolder();
+cpSync("examples/own-store", home, { recursive: true });
+symlinkSync(resolve("node_modules"), join(home, "node_modules"));
+// The reader has installed Faultline.
+plant(home, [["package.json", '"devDependencies": {', '"devDependencies": { "faultline": "*",']]);
+const page = readFileSync("docs/start/own-store.md", "utf8");
+for (const [, kind, body = ""] of page.matchAll(/^```(sh|diff) store\n(.*?)\n```/gms)) {
+  const file = body.includes("quorum") ? "faultline.config.mjs" : "src/server.ts";
+  for (const [, from = "", to = ""] of body.matchAll(/^-(.*)\n\+(.*)$/gm)) plant(home, [[file, from, to]]);
+  if (kind === "diff") continue;
+  const seconds = cpuSecondsOf(body.split(" ").slice(2), home);
+  console.log(`${body}: ${seconds.toFixed(1)} CPU-seconds, ${(seconds / demo).toFixed(2)} demos`);
+  if (seconds > MOST_DEMOS * demo) process.exitCode = 1;
+}

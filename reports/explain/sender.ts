@@ -1,0 +1,53 @@
+/** The line of a store's code that sent the wrong reply, or the message that broke a rule of its protocol. */
+import type { CallSite } from "../../core/call-site.ts";
+import type { Operation } from "../../core/history/history.ts";
+import { isOfWire } from "../../core/raft/verdict.ts";
+import { CLIENTS } from "../../core/regions.ts";
+import type { MessageRecord } from "../../core/result.ts";
+import type { Incident, Recording } from "./incident.ts";
+
+export interface Sender {
+  readonly what: "reply" | "message";
+  readonly site: CallSite;
+}
+
+/** The message comes before the reply. A service has none, since its account has the line of each call. */
+export function sendersOf(incident: Incident<Recording>): Sender[] {
+  const { run, until } = incident;
+  if (run.plan?.services !== undefined) return [];
+  const sender = (what: Sender["what"], isIt: (message: MessageRecord) => boolean): Sender[] => {
+    const [site, ...others] = (run.messages ?? []).flatMap((each) => (isIt(each) && each.site) || []);
+    // Several messages may have the same instant, and only what they have in common is certain.
+    if (site === undefined || others.some((other) => placeOf(other) !== placeOf(site))) return [];
+    const isOneChain = others.every((other) => chainOf(other) === chainOf(site));
+    return [{ what, site: isOneChain ? site : { ...site, callers: [] } }];
+  };
+  const breach = run.result?.verdicts.find(isOfWire)?.anomalies.find(({ time = 0 }) => time <= until);
+  const wrong = wrongOperationOf(incident);
+  return [
+    ...sender(
+      "message",
+      ({ from, to, sent }) => from === breach?.facts?.node && to !== CLIENTS && sent === breach.time,
+    ),
+    ...sender("reply", ({ to, arrived }) => to === CLIENTS && arrived === wrong?.completeTime),
+  ];
+}
+
+/** The operation whose result is wrong, if the checker names one. */
+export function wrongOperationOf({ window: { culprit } }: Incident<Recording>): Operation | undefined {
+  return culprit?.type === "ok" ? culprit : undefined;
+}
+
+/** "The wrong message was sent by raft.ts:221, from raft.ts:160." */
+export function describeSender({ what, site }: Sender): string {
+  return `The wrong ${what} was sent by ${chainOf(site)}.`;
+}
+
+/** A line with those that called it. */
+export function chainOf(site: CallSite): string {
+  return [site, ...(site.callers ?? []).slice(0, 2)].map(placeOf).join(", from ");
+}
+
+function placeOf({ file, line }: CallSite): string {
+  return `${file}:${line}`;
+}

@@ -1,0 +1,43 @@
+import { expect, it } from "vitest";
+import { conditionsOf } from "./conditions.ts";
+import { Pattern } from "./pattern.ts";
+
+const patterns = [
+  Pattern.parse({ signature: "a: b", faults: ["kill", "network"], settings: ["kv.lease=5"] }),
+];
+const [needed, open, spare] = [
+  [true, 0],
+  [false, 0],
+  [false, 1],
+].map(([isNeeded, failed]) => ({ isNeeded, without: { failed } }));
+const after = (cause, cases = []) => conditionsOf({ patterns, experiments: cause && { cause } }, cases, []);
+
+it("claims nothing without experiments", () => {
+  expect(after(undefined)).toEqual({
+    needed: "",
+    needless: "",
+    untested: "a restart and a network fault, and kv.lease=5",
+  });
+});
+
+it("says of each fault and setting what its own runs have shown", () => {
+  const faults = [
+    { fault: "partition", ...needed },
+    { fault: "kill", ...open },
+  ];
+  expect(after({ faults, settings: [{ setting: "kv.lease=5", ...spare }] })).toEqual({
+    needed: "a partition",
+    needless: "kv.lease=5",
+    untested: "a restart",
+  });
+  expect(after({ faults }).untested).toBe("a restart, and kv.lease=5");
+});
+
+it("needs no fault that one of its trials lacked", () => {
+  const cause = { faults: [{ fault: "partition", ...needed }] };
+  expect(after(cause, [{ traits: { faults: ["kill"] } }]).needed).toBe("");
+});
+
+it("names the fault at the end of a run", () => {
+  expect(after({ faults: [], ending: "partition" }).untested).toMatch(/^a partition at the end/);
+});

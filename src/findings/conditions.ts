@@ -1,0 +1,60 @@
+/** The conditions of a finding in words. It "needs" only what runs with and without that thing have shown it to need. */
+import type { Comparison } from "../../core/cause.ts";
+import { listed } from "../../reports/html/format.ts";
+import type { FindingRecord } from "../store/finding-records.ts";
+import type { Conditions } from "./finding.ts";
+import { faultInWords, needsInWords } from "./pattern.ts";
+import type { Sighting } from "./sightings.ts";
+import { effectOf, NO_TRAITS } from "./traits.ts";
+
+/** `cases` are its trials, and `usual` the settings that go without saying. */
+export function conditionsOf(
+  { patterns, experiments, needless = [] }: Pick<FindingRecord, "patterns" | "experiments" | "needless">,
+  cases: readonly Pick<Sighting, "traits">[],
+  usual: readonly string[],
+): Conditions {
+  const { faults = [], settings = [], ending } = experiments?.cause ?? {};
+  const { faults: effects = [], services = [], settings: stated = [] } = patterns[0] ?? {};
+  // Grouping has tried a kill in place of a power loss.
+  const plain = (fault: string): string =>
+    fault === "power" && effects.includes("kill") && !effects.includes(fault) ? "kill" : fault;
+  // A trial that failed without a thing outweighs the runs of one script.
+  const isInAll = (fault: string): boolean => {
+    const effect = ["kill", "power", "pause"].includes(fault) ? fault : effectOf(fault);
+    return !effect || cases.every(({ traits }) => traits === NO_TRAITS || traits.faults.includes(effect));
+  };
+  const tested: (Comparison & { readonly words: string })[] = [
+    ...faults.map((each) => ({
+      ...each,
+      words: faultInWords(plain(each.fault), services),
+      isNeeded: each.isNeeded && isInAll(plain(each.fault)),
+    })),
+    ...settings.map(({ setting, ...each }) => ({
+      ...each,
+      words: setting,
+      isNeeded:
+        each.isNeeded &&
+        (!stated.includes(setting) || patterns.every((its) => its.settings.includes(setting))),
+    })),
+  ];
+  const those = (holds: (each: Comparison) => boolean): string[] =>
+    tested.filter(holds).map(({ words }) => words);
+  const open = [
+    ...those(({ isNeeded, without }) => !isNeeded && without.failed === 0),
+    ...(ending ? [`${faultInWords(ending)} at the end of the run`] : []),
+  ];
+  const said = [
+    ...(experiments ? effects : []),
+    ...settings.map(({ setting }) => setting),
+    ...needless,
+    ...usual,
+  ];
+  return {
+    needed: listed(those(({ isNeeded }) => isNeeded)),
+    needless: [
+      ...those(({ without }) => without.failed > 0),
+      ...needless.filter((each) => each.includes("=")),
+    ].join(" or "),
+    untested: [listed(open), needsInWords(patterns, said)].filter(Boolean).join(", and "),
+  };
+}

@@ -1,0 +1,38 @@
+import { expect, it } from "vitest";
+import { resolve } from "../run/resolve.ts";
+import { neighboursOf } from "./neighbours.ts";
+
+const script = [
+  { fault: "kill", target: "follower" },
+  { wait: 2 },
+  { heal: "all" },
+  { f: "write", times: 5 },
+];
+const stepsNear = (plan) => neighboursOf(resolve(plan)).flatMap(({ scriptSteps }) => scriptSteps);
+
+it("has shorter and longer waits, and more calls", () => {
+  expect(stepsNear({ script })).toEqual(
+    expect.arrayContaining([{ wait: 0.2 }, { wait: 20 }, { f: "write", times: 20 }]),
+  );
+});
+
+it("hits no more than the script does, while a random load may hit any node", () => {
+  const hitsNear = (plan) => [
+    ...new Set(stepsNear(plan).flatMap(({ fault, target }) => (fault ? `${fault} ${target}` : []))),
+  ];
+  expect(hitsNear({ script })).toEqual(["kill follower"]);
+  expect(hitsNear({ faults: ["kill"] })).toEqual(["kill leader", "kill follower", "kill all"]);
+});
+
+it("keeps the limits of the plan", () => {
+  const during = neighboursOf(resolve({ script, maxFaultDuration: 3 })).map(({ scriptSteps: steps }) =>
+    steps.slice(
+      steps.findIndex(({ fault }) => fault) + 1,
+      steps.findIndex(({ heal }) => heal),
+    ),
+  );
+  expect(new Set(during.map((steps) => steps.map(({ wait }) => wait).join()))).toEqual(
+    new Set(["0.2", "2", "3"]),
+  );
+  expect(stepsNear({ script, availability: { outage: 5 } })).toEqual([]);
+});

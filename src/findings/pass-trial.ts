@@ -1,0 +1,16 @@
+/** One run of a reproducer on a worker thread. Its result is whether it counts as a pass. */
+import { z } from "zod";
+import type { PlanInput } from "../../core/plan.ts";
+import type { TrialKind } from "../campaign/executor/executor.ts";
+import { runInMemory } from "../run/stored-run.ts";
+import { whyNoPass } from "./presence.ts";
+
+export const passTrial: TrialKind<
+  { readonly plan: PlanInput; readonly signatures: readonly string[] },
+  boolean
+> = {
+  name: "pass",
+  task: (plan) => z.object({ plan, signatures: z.array(z.string()) }),
+  run: async ({ plan, signatures }, { project, signal }) =>
+    whyNoPass(await runInMemory(plan, project, undefined, { signal }), signatures) === undefined,
+};

@@ -1,0 +1,44 @@
+/** What a script's run adds to its lines: the wrong result beside its step, and the code that sent it. */
+
+import { fields } from "../../core/history/fault-spans.ts";
+import { stepAt } from "../../core/script/position.ts";
+import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
+import type { Story } from "../../reports/explain/story.ts";
+
+const LONGEST_RESULT = 40;
+
+export interface ScriptNotes {
+  /** The step that got a wrong result, as the number of steps after it, and its comment. */
+  readonly step?: { readonly later: number; readonly comment: string };
+  readonly comments: readonly string[];
+}
+
+/** The `lines` end with the steps of the run that the notes are of. The notes become comments of YAML. */
+export function withNotes(
+  lines: readonly string[],
+  { step, comments }: ScriptNotes = { comments: [] },
+): string[] {
+  return [
+    ...lines.map((line, i) => (lines.length - 1 - i === step?.later ? `${line}  # ${step.comment}` : line)),
+    ...comments.map((comment) => `# ${comment}`),
+  ];
+}
+
+export function notesOn(story: Story): ScriptNotes {
+  const { plan, trace, result } = story.run;
+  const { scriptSteps: steps = [] } = plan;
+  const wrong = wrongOperationOf(story);
+  const position = (wrong && result && stepAt({ trace, result }, wrong.invokeTime)) ?? -1;
+  const isOfStep = wrong !== undefined && steps[position]?.f === wrong.f;
+  const senders = sendersOf(story);
+  const reply = senders.find(({ what }) => what === "reply" && isOfStep);
+  const { output = null } = wrong ?? {};
+  const { value = output } = wrong?.f === "read" ? fields(output) : {};
+  const shown = JSON.stringify(value);
+  const returned = shown.length > LONGEST_RESULT ? "the wrong result" : shown;
+  const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
+  return {
+    ...(isOfStep && { step: { later: steps.length - 1 - position, comment } }),
+    comments: senders.filter((each) => each !== reply).map(describeSender),
+  };
+}

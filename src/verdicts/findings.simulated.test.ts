@@ -1,0 +1,108 @@
+/** A store's finding is one short script, says only what was tested, and outlasts a partial fix. */
+import { execFileSync } from "node:child_process";
+import { cpSync } from "node:fs";
+import { expect, it } from "vitest";
+import { parse } from "yaml";
+import { projectsOf, testdata } from "./testing/cases.ts";
+import { PARTIAL_FIXES } from "./testing/partial-fixes.ts";
+import { MISTAKES, plant } from "./testing/styled.ts";
+
+const open = projectsOf("styled");
+const CUT = { fault: "partition", target: "leader", as: "old" };
+const DEPOSED = [CUT, { f: "write" }, { f: "read", on: "old" }];
+
+function edited(edits, project = open()) {
+  cpSync(testdata("styled/src"), project.path("src"), { recursive: true });
+  plant(project.path(), edits);
+  return project;
+}
+
+async function json(project, args) {
+  const { code, out, err } = await project.run({ args: `${args} --json` });
+  expect(code, err).toBeLessThan(3);
+  return { code, printed: err, ...JSON.parse(out) };
+}
+
+it("a night names its fault and no needless setting, and repeats from its summary or its artifact", async () => {
+  const script = [{ f: "write" }, CUT, { until: "new-leader" }, ...DEPOSED.slice(1)];
+  const base = {
+    system: "raftkv",
+    nodes: 3,
+    bug: "read-without-quorum",
+    raftkv: { checkQuorum: false },
+    script,
+  };
+  const project = open().write("night.json", { name: "night", base, matrices: [{ name: "a", seeds: 1 }] });
+  const { tracked } = await json(project, "suite night.json --jobs 1 --seed 1");
+  expect(tracked).toMatchObject([
+    { conditions: { needed: "a partition", needless: "raftkv.checkQuorum=false" } },
+  ]);
+
+  const [summary] = project.readAll("store/suites", "summary.md");
+  project.write("pasted.yaml", /```yaml\n(.*?)```/s.exec(summary)[1]);
+  expect(await json(project, "repro pasted.yaml --trials 1 --store empty")).toMatchObject({ code: 1 });
+
+  execFileSync("cp", ["-rL", "store", "downloaded"], { cwd: project.path() });
+  const again = await json(
+    project,
+    `repro ${tracked[0].id} --store downloaded --set raftkv.checkQuorum=true`,
+  );
+  expect(again.presence).toBe("there");
+});
+
+it("an explored finding is saved with its read, is there after a partial fix, and gone after the full one", async () => {
+  const project = edited(MISTAKES["leader-reads"]);
+  const config = project.read("faultline.config.mjs");
+  project.write("faultline.config.mjs", config.replace("z.object({", '$& mode: z.string().default("safe"),'));
+  const { findings, printed } = await json(
+    project,
+    "explore --system programs --set mode=fast --seed 1 --jobs 1",
+  );
+  expect(printed).toMatch(/f: read, on: \w+ } {2}# returned \w+, from src\/network\.mjs:\d+/);
+  expect(printed).not.toContain("Suspect");
+  const repro = `${findings[0].repro.replace("npx faultline ", "")} --jobs 1`;
+  await json(project, `${repro} --save saved.yaml`);
+  const { version, summary, anomaly, failed, varyTimings, seed, ...plan } = parse(project.read("saved.yaml"));
+  expect(Object.keys(plan)).toEqual(["system", "script"]);
+  expect(plan.script).toMatchObject([
+    { fault: "partition", target: "leader" },
+    { f: "write" },
+    { f: "read" },
+  ]);
+
+  const changed = (edits) => {
+    const copy = open();
+    cpSync(project.path(), copy.path(), { recursive: true, verbatimSymlinks: true });
+    return edited(edits, copy);
+  };
+  const partly = changed(PARTIAL_FIXES["leader-reads"]["a check only for missing keys"]);
+  expect(await json(partly, repro)).toMatchObject({ presence: "there", counted: 10 });
+  expect(await json(changed([]), repro)).toMatchObject({ presence: "gone", neighbours: {} });
+});
+
+it("a saved random trial fails after its lease was only shortened", async () => {
+  const project = edited(PARTIAL_FIXES["leader-reads"]["a lease of 1.5 election timeouts"]);
+  const trial = { system: "programs", faults: ["partition"], faultInterval: 0.5, duration: 1, rate: 20 };
+  const found = { anomaly: "linearizable: stale read", failed: "3 of 3", availability: { minority: false } };
+  const { forms } = await json(
+    project.write("saved.json", { ...found, ...trial }),
+    "repro saved.json --jobs 1",
+  );
+  expect(forms).toMatchObject([{ presence: "there", counted: 10 }]);
+});
+
+it("a failure of the last stage becomes a script with that partition", async () => {
+  const args = "run --system programs --faults clock --duration 2s --fault-interval 0.5s --rate 10 --seed 1";
+  const project = edited([
+    ["src/raft.mjs", "this.data[key] ?? null }", "(this.term > 1 ? null : this.data[key]) ?? null }"],
+  ]);
+  const { shrunk } = await json(project, args);
+  expect(shrunk.plan.scriptSteps).toContainEqual(
+    expect.objectContaining({ fault: "partition", target: "leader" }),
+  );
+  expect(shrunk.plan.scriptSteps.at(-1).f).toBe("read");
+  expect(shrunk.cause).toMatchObject({
+    faults: [{ fault: "partition", isNeeded: true }],
+    removed: ["clock"],
+  });
+});
