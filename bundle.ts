@@ -1,17 +1,18 @@
 /** What follows the compiler: the entry points of dist/, the server in one file, and a record of what they were made of. */
 import { chmodSync, rmSync, writeFileSync } from "node:fs";
-import { type BuildOptions, build, buildSync, type Plugin } from "esbuild";
+import { type BuildOptions, build, buildSync, type Metafile, type Plugin } from "esbuild";
 import manifest from "./package.json" with { type: "json" };
 import { pageScript } from "./reports/html/script.ts";
 import { HASH_FILE, hashOfCode } from "./src/store/build.ts";
 import { INPUTS, inputsOf, recordInputs } from "./src/store/stale-build.ts";
-import { CARRIED, carryLibraries, writeLicences } from "./tools/libraries.ts";
+import { writeLicences } from "./tools/licences.ts";
 import { buildSupervisor } from "./tools/supervisor.ts";
 
 const common = { platform: "node", target: "node20", logLevel: "warning" } satisfies BuildOptions;
 const bundled = {
   ...common,
   bundle: true,
+  metafile: true,
   format: "esm",
   // CommonJS libraries require Node's modules.
   banner: {
@@ -45,12 +46,12 @@ function builtScript(): Plugin {
 }
 
 /** Node takes longer to find and link a thousand modules than a short run lasts. The entry points share chunks, and so state. */
-async function bundlePackage(): Promise<void> {
-  rmSync("dist/bundle", { recursive: true, force: true });
-  const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies, ...CARRIED });
+async function bundlePackage(): Promise<Metafile> {
+  // Libraries in dist/node_modules, where a build of 0.5.0 has put some, would hide the installed ones.
+  for (const folder of ["dist/bundle", "dist/node_modules"]) rmSync(folder, { recursive: true, force: true });
+  const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
   const { metafile } = await build({
     ...bundled,
-    metafile: true,
     plugins: [builtScript()],
     entryPoints: [
       "src/index.ts",
@@ -65,8 +66,6 @@ async function bundlePackage(): Promise<void> {
     outdir: "dist",
     chunkNames: "bundle/[name]-[hash]",
   });
-  writeLicences([metafile, ...(await carryLibraries())]);
-  bundleAgent();
   buildSupervisor();
   chmodSync("dist/src/cli/main.js", 0o755);
   buildSync({
@@ -75,12 +74,13 @@ async function bundlePackage(): Promise<void> {
     format: "cjs",
     outfile: "dist/assert.cjs",
   });
+  return metafile;
 }
 
 /** What the backend `ssh` sends to each host: the agent, and the programs that it starts, at their usual paths. */
-function bundleAgent(): void {
+function bundleAgent(): Metafile {
   rmSync("dist/agent", { recursive: true, force: true });
-  buildSync({
+  return buildSync({
     ...bundled,
     entryPoints: [
       "cluster/ssh/agent/main.ts",
@@ -93,12 +93,12 @@ function bundleAgent(): void {
     outbase: ".",
     outdir: "dist/agent",
     chunkNames: "bundle/[name]-[hash]",
-  });
+  }).metafile;
 }
 
-function bundleServer(): void {
+function bundleServer(): Metafile {
   const entryPoints = ["src/cli/kv-main.ts"];
-  buildSync({
+  const { metafile } = buildSync({
     ...bundled,
     entryPoints,
     minifySyntax: true,
@@ -117,12 +117,12 @@ function bundleServer(): void {
     alias: { "@grpc/grpc-js": "data:text/javascript,module.exports = { makeGenericClientConstructor() {} }" },
     outfile: "dist/faultline-kv-guest.cjs",
   });
+  return metafile;
 }
 
 // The inputs are read first, so that a file which is saved during the build makes it stale.
 const inputs = inputsOf(".");
 rmSync(INPUTS, { force: true });
-await bundlePackage();
-bundleServer();
+writeLicences([await bundlePackage(), bundleAgent(), bundleServer()]);
 writeFileSync(`dist/${HASH_FILE}`, hashOfCode("dist", ".js"));
 recordInputs(".", inputs);

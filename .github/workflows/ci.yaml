@@ -51,6 +51,15 @@ jobs:
       - run: npm ci
       - run: npm run test:system src/portable
 
+  # Each bundled library is among these dependencies, at the version of the lock file.
+  audit:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v6
+      - run: npm audit --omit=dev
+
   full:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest

@@ -1,4 +1,4 @@
-/** The script of a report. The package has no bundler: bundle.ts replaces this module by one that returns the text. */
+/** The script of a report. In the package, bundle.ts replaces this module by one that returns the text. */
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
 

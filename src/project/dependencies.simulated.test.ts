@@ -7,8 +7,9 @@ import { parse } from "yaml";
 import { folder } from "./testing/folder.ts";
 
 const env = { NODE_EXTRA_CA_CERTS: process.env.INSTALL_CA_CERTS, ...process.env, npm_config_audit: "false" };
+// With a folder for Node's headers, the optional addons of ssh2 do not download them.
 const sh = (line: string, cwd: string): string =>
-  execSync(line, { cwd, env, encoding: "utf8", stdio: "pipe" });
+  execSync(line, { cwd, env: { ...env, npm_config_nodedir: cwd }, encoding: "utf8", stdio: "pipe" });
 
 describe("a project that had Faultline from outside its folder", () => {
   const [source, project, checkout] = [folder(), folder(), folder()];

@@ -68,7 +68,7 @@ async function pack(files: readonly string[], tarball: string): Promise<void> {
   const archive = tar.pack(PACKAGE, {
     entries: [MANIFEST, ...files.filter((file) => existsSync(join(PACKAGE, file)))],
     ignore: (path) =>
-      /(?<!^dist)[\\/]node_modules$|^examples.*[\\/]store$|\.tsbuildinfo$|^dist.inputs\.json$/.test(
+      /[\\/]node_modules$|^examples.*[\\/]store$|\.tsbuildinfo$|^dist.inputs\.json$/.test(
         path.slice(PACKAGE.length),
       ),
     map: (header) => ({ ...header, name: `package/${header.name}` }),
@@ -85,7 +85,7 @@ export async function declareDependencies(
   packages: readonly string[],
   isUndeclared = false,
 ): Promise<readonly string[]> {
-  const own: { version: string; files: string[]; devDependencies: Record<string, string> } = JSON.parse(
+  const own: { version: string; files: string[] } & z.infer<typeof manifestSchema> = JSON.parse(
     readFileSync(join(PACKAGE, MANIFEST), "utf8"),
   );
   const manifest = openJson(MANIFEST, manifestSchema);
@@ -98,7 +98,8 @@ export async function declareDependencies(
     written.add(MANIFEST);
   };
 
-  for (const name of packages) if (!(name in declared)) declare(name, `^${own.devDependencies[name]}`);
+  for (const name of packages)
+    if (!(name in declared)) declare(name, `^${own.dependencies?.[name] ?? own.devDependencies?.[name]}`);
   if (isUndeclared ? !IN_REGISTRY.test(declared.faultline ?? "") : !isPortable(declared.faultline ?? "")) {
     const tarball = `${COPIES}/faultline-${own.version}.tgz`;
     mkdirSync(COPIES, { recursive: true });

@@ -18,6 +18,7 @@ export const DOWNLOADS: readonly string[] = [
   "etcdnew",
   "gallery",
   "gopath",
+  "managers",
   "nodes",
 ];
 /** Besides those, a file may need idle cores, because it measures time. */

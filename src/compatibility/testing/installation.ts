@@ -26,10 +26,8 @@ export function install(home: string, others: readonly string[]): string {
   // With its scripts, `npm pack` would rebuild dist/ under other tests.
   const prepack = ["run", "prepack", "--", target];
   if (process.env.PACKED === undefined) execFileSync("npm", prepack, { cwd: root });
-  const { dependencies, optionalDependencies, bin } = JSON.parse(
-    readFileSync(join(target, "package.json"), "utf8"),
-  );
-  for (const name of [...Object.keys({ ...dependencies, ...optionalDependencies }), ...others]) {
+  const { dependencies, bin } = JSON.parse(readFileSync(join(target, "package.json"), "utf8"));
+  for (const name of [...Object.keys(dependencies), ...others]) {
     const link = join(home, "node_modules", name);
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(join(root, "node_modules", name), link);
