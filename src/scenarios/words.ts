@@ -24,8 +24,15 @@ export function outcomeInWords(
   return presence === undefined ? summary : passedInWords(presence);
 }
 
+const VARIED = "; varied: ";
+
+/** The variation that `withVariation` has added. */
+export function variationIn(failure: string): string | undefined {
+  return failure.split(VARIED).slice(1).at(-1);
+}
+
 export function withVariation(failure: string, variation: string | undefined): string {
-  return variation === undefined ? failure : `${failure}; varied: ${variation}`;
+  return variation === undefined ? failure : failure + VARIED + variation;
 }
 
 /** Of runs without a violation. */

@@ -75,6 +75,14 @@ describe("a pause of 3 s, under a watchdog of 5 s", () => {
     });
   });
 
+  it("says in a suite too what was varied", async () => {
+    const { out } = await open()
+      .write("a.yaml", { failed, varyTimings: true, script })
+      .write("suite.json", { name: "s", matrices: [{ name: "m", scenarios: "a.yaml" }] })
+      .run({ args: "suite suite.json --config dog.config.mjs --jobs 1 --shrink-budget 0" });
+    expect(out).toMatch(/a.yaml fails when varied: seed \d+, script.1.duration/);
+  });
+
   it.each([{}, { varyTimings: true, maxFaultDuration: 3 }])("passes as a scenario with %j", async (file) => {
     expect(await run("repro", { failed, ...file })).toMatchObject({ code: 0 });
   });

@@ -78,6 +78,7 @@ export function summaryOfSuite(
       ...cells
         .filter((cell) => cell.state === "vacuous" || cell.state === "unknown")
         .map((cell) => `${cell.state} ${cell.id}: ${whyInconclusive(cell)}`),
+      ...cells.flatMap(({ id, variation }) => (variation ? `${id} fails when varied: ${variation}` : [])),
       ...(done < planned || suite.isInterrupted || broken.length > 0
         ? [["resume: ", span("code", resume)]]
         : []),

@@ -6,6 +6,7 @@ import type { Scope } from "../../../core/scope.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import { areAccepted } from "../../findings/review.ts";
 import { isNamed, signatureOf } from "../../findings/violation.ts";
+import { variationIn } from "../../scenarios/words.ts";
 import type { Commit } from "../../store/commit.ts";
 import { isMostlyUnknown } from "../hunt/summary.ts";
 import { type IsolationRow, isolationTable } from "./isolation-table.ts";
@@ -40,6 +41,8 @@ export interface CellSummary {
   readonly seconds: number;
   /** The requested faults that never took effect. */
   readonly toothless: readonly string[];
+  /** For a scenario: how its first failing run differs from its file. */
+  readonly variation?: string;
   /** Why this machine cannot run it. */
   readonly impossible?: string;
 }
@@ -221,6 +224,8 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
     if (tracked.some((each) => each.isUndecided && each.cells?.includes(cell.id))) return "unknown";
     return numbers.invalid > 0 ? "known" : "valid";
   };
+  const variation =
+    cell.scenario && variationIn(trials.find(({ status }) => status === "invalid")?.summary ?? "");
   return {
     id: cell.id,
     matrix: cell.matrix,
@@ -230,6 +235,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
     operations: trials.reduce((sum, { operations }) => sum + operations, 0),
     seconds: trials.reduce((sum, { seconds }) => sum + seconds, 0),
     toothless: ineffective,
+    ...(variation && { variation }),
     ...(cell.impossible !== undefined && { impossible: cell.impossible }),
   };
 }
