@@ -144,6 +144,8 @@ export interface RunResult {
   readonly outOfMemory?: { readonly event: number; readonly reason: string } | undefined;
   /** The services that ran another program than their own. */
   readonly standIns?: readonly (StandIn & { readonly service: string })[];
+  /** What the user calls each node, such as the name of its Compose service. */
+  readonly nodeNames?: { readonly [node: string]: string } | undefined;
   /** What the backend says of the run, such as the endpoints that it was attached to. */
   readonly remarks?: readonly string[];
   /** In a workload of `defineWorkload`: the operations that never succeeded, each with an error, or "" if it never ran. */

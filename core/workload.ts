@@ -307,3 +307,6 @@ export function simplifier<S extends Signature>(
 export function untyped<S extends Signature, Api>(workload: Workload<S, Api>): Workload<Signature, Api> {
   return workload as unknown as Workload<Signature, Api>;
 }
+
+/** The register that the runner writes, to test whether a store serves. No load reaches it. */
+export const SPARE_KEY = "r999999999";

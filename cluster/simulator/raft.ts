@@ -5,6 +5,7 @@ import type { NodeId } from "../../core/history/op.ts";
 import { raftOf } from "../../core/raft/declaration.ts";
 import { RaftObserver } from "../../core/raft/observer.ts";
 import { RAFT_EVENTS } from "../../core/raft/roles.ts";
+import { LOG_SHOWN } from "../../core/raft/shown-log.ts";
 import { MEMBER_STANDING } from "../../core/runner/members.ts";
 import type { Omission } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -40,6 +41,7 @@ export class SimulatedRaft {
       schema: new ProtoFiles([declared.proto ?? []].flat().map((file) => protoAt(file, system.name))),
       now: () => world.now,
       emit: (event) => {
+        if (event.kind === LOG_SHOWN) return void (machines.recording && machines.note(event));
         if (event.kind !== "role" || logs?.role === undefined) machines.note(event);
         if (event.kind !== "role") machines.reach(event.kind);
         for (const listener of [...this.#listeners]) listener(event);

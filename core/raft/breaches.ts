@@ -79,10 +79,10 @@ export class Breaches {
     if (!this.isOver && !this.suspicions.has(name)) this.suspicions.set(name, { name, doubt: () => doubt });
   }
 
-  /** `explanation` is a clause. It gets a remark if the node has restarted since it sent `earlier`. */
+  /** `index` is the entry at fault. `explanation` is a clause, and gets a remark if the node has restarted since it sent `earlier`. */
   add(
     name: Breach,
-    { node, process, time }: Sent,
+    { node, process, time, index }: Sent & { readonly index?: number },
     term: number,
     explanation: string,
     earlier?: Earlier,
@@ -94,6 +94,7 @@ export class Breaches {
     const facts: Facts = {
       node,
       term,
+      ...(index !== undefined && { index }),
       rule: RULES[name].rule,
       ...(earlier && { earlier: { node: earlier.node, time: earlier.time, label: earlier.label } }),
     };

@@ -92,7 +92,7 @@ export class Followers {
         const doubt = doubtOf(refusal.held, index) ?? (refusal.isConflict ? undefined : DECLINED);
         this.#breaches.add(
           "acknowledged entry lost",
-          refusal.sent,
+          { ...refusal.sent, index },
           term,
           text,
           refusal.held.sent,
@@ -136,7 +136,7 @@ export class Followers {
     if (held !== undefined)
       this.#breaches.add(
         "acknowledged entry lost",
-        sent,
+        { ...sent, index: held.entry.index },
         term,
         `${acknowledged(held)}, but stood for term ${term} with ${logUpTo(last)}`,
         held.sent,
@@ -149,7 +149,7 @@ export class Followers {
     if (held !== undefined)
       this.#breaches.add(
         "vote for a stale log",
-        sent,
+        { ...sent, index: held.entry.index },
         term,
         `${acknowledged(held)}, but voted in term ${term} for ${candidate} with ${logUpTo(last)}`,
         held.sent,

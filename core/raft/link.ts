@@ -54,7 +54,16 @@ export class Link {
     this.#reach = Math.max(this.#reach, endOf(request));
     if (term !== known) this.#byEnd.clear();
     const last = request.entries.at(-1);
-    if (last === undefined) return;
+    if (last === undefined) {
+      // Its reply has the same index as that to the last entries.
+      const known = this.#byEnd.get(endOf(request));
+      if (known)
+        this.#byEnd.set(endOf(request), {
+          ...known,
+          request: { ...(known.request as Append), commit: request.commit },
+        });
+      return;
+    }
     this.#byEnd.set(last.index, call);
     if (isBehind(this.last, last)) this.last = last;
   }

@@ -148,7 +148,7 @@ export class Logs {
         : ["commit of an earlier term", "before a majority had any entry of that term"];
     this.#breaches.add(
       name,
-      sent,
+      { ...sent, index: commit },
       term,
       `${sent.node} committed entry ${commit} in term ${term}, ${when}`,
       undefined,
@@ -168,7 +168,7 @@ export class Logs {
     if (known !== entry.term)
       this.#breaches.add(
         "log mismatch",
-        sent,
+        { ...sent, index: entry.index },
         term,
         `${sent.node}, the leader of term ${term}, sent entry ${entry.index} with term ${known} and then with term ${entry.term}`,
       );
@@ -190,7 +190,7 @@ export class Logs {
     if (isOtherPlace)
       this.#breaches.add(
         "log mismatch",
-        sent,
+        { ...sent, index: entry.index },
         entry.term,
         `${start} after one of term ${after}, but ${before} sent it after one of term ${known.after}`,
         earlier,
@@ -198,7 +198,7 @@ export class Logs {
     else
       this.#breaches.add(
         "command mismatch",
-        sent,
+        { ...sent, index: entry.index },
         entry.term,
         `${start} with another command than ${before} sent`,
         earlier,
@@ -226,7 +226,7 @@ export class Logs {
 
   #lost(sent: Sent, term: number, entry: Shown): void {
     const text = `${sent.node} led term ${term} without entry ${entry.index}, which ${entry.sent.node} had committed in term ${entry.leader}`;
-    this.#breaches.add("committed entry lost", sent, term, text, {
+    this.#breaches.add("committed entry lost", { ...sent, index: entry.index }, term, text, {
       ...entry.sent,
       label: `commits entry ${entry.index}`,
     });

@@ -53,7 +53,7 @@ export interface Snapshot {
   readonly isLast: boolean;
 }
 
-export type Request = Vote | Append | Snapshot | { readonly kind: "ignored"; readonly preVoteTerm?: number };
+export type Request = Vote | Append | Snapshot | { readonly kind: "ignored"; readonly preVote?: Vote };
 
 export interface Reply {
   readonly kind: "reply";
@@ -106,7 +106,8 @@ export class Messages {
       if (kind === undefined) return undefined;
       this.#ignored.add(kind);
       if (kind.endsWith("reply")) return this.reply(message, "ignored");
-      return { kind: "ignored", ...(!isExcluded && { preVoteTerm: numberIn(message.get("term")) ?? 0 }) };
+      const term = kind === "vote" && !isExcluded ? numberIn(message.get("term")) : undefined;
+      return { kind: "ignored", ...(term !== undefined && { preVote: this.#vote(message, term) }) };
     }
     if (kind === undefined) return undefined;
     if (kind.endsWith("reply")) return this.reply(message, kind.split(" ")[0] as Rpc);
@@ -119,7 +120,10 @@ export class Messages {
     }
     if (term === undefined) return undefined;
     this.#checkTerm(message);
-    if (kind === "append") return this.#append(message, term);
+    return kind === "append" ? this.#append(message, term) : this.#vote(message, term);
+  }
+
+  #vote(message: Message, term: number): Vote {
     const last = this.#position(message, "lastLogIndex", "lastLogTerm");
     return { kind: "vote", term, last, isCertain: isCertain(message, "vote") };
   }

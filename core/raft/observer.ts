@@ -119,8 +119,8 @@ export class RaftObserver implements Listener<Call> {
 
   /** A disk is also wiped before its node first starts, and before it joins again. */
   wiped(node: NodeId): void {
-    this.roles.wiped(node);
     if (!this.#processes.has(node)) return;
+    this.roles.endsAt(this.#sent(node), { index: 0, term: 0 });
     if (!this.#voters.isAbsent(node)) return void this.forgets("disk fault (loss)");
     const term = Math.max(this.#elections.floorOf(node)?.term ?? 0, this.#forgotten.get(node)?.term ?? 0);
     const ends = [...this.#links.values()].map(({ last }) => last);
@@ -169,7 +169,11 @@ export class RaftObserver implements Listener<Call> {
     if (kind === "vote") this.#stands(sent, to, request);
     else if (kind === "append") this.#leads(sent, to, request);
     else if (kind === "snapshot") this.#sendsSnapshot(sent, to, request);
-    else if (request.preVoteTerm !== undefined) this.roles.stepsDown(sent, request.preVoteTerm);
+    else if (request.preVote !== undefined) {
+      const { term, last, isCertain } = request.preVote;
+      if (isCertain) this.roles.endsAt(sent, last, term);
+      this.roles.stepsDown(sent, term);
+    }
     const call = {
       request,
       time: sent.time,
@@ -186,7 +190,10 @@ export class RaftObserver implements Listener<Call> {
       return;
     const [sent, link] = [this.#sent(from), this.#link(to, from)];
     const restored = link.restoredBy(reply, paired);
-    if (restored !== undefined) this.roles.report(sent, "snapshot-restored", { index: restored.index });
+    if (restored !== undefined) {
+      this.roles.hasSnapshot(sent, restored.index);
+      this.roles.report(sent, "snapshot-restored", { index: restored.index });
+    }
     if (reply.to === "snapshot") return;
     const call = link.checked(reply, paired, message.content.protocol === "tcp");
     const request = (call?.request as Vote | Append | undefined) ?? link.latest[reply.to];
@@ -295,6 +302,7 @@ export class RaftObserver implements Listener<Call> {
   #stands(sent: Sent, to: NodeId, request: Vote): void {
     const { term, last, isCertain } = request;
     this.#elections.asks(sent.node, to, term);
+    if (isCertain) this.roles.endsAt(sent, last, term);
     this.roles.shows(sent, term);
     this.roles.once(sent, "become-candidate", term);
     if (term >= (this.#campaigns.get(sent.node)?.term ?? 0) + (isCertain || last.term > 0 ? 0 : 1))
@@ -315,7 +323,7 @@ export class RaftObserver implements Listener<Call> {
 
   #leads(sent: Sent, to: NodeId, request: Append): void {
     const { node } = sent;
-    const { term, entries, commit } = request;
+    const { term, commit } = request;
     const campaign = this.#campaigns.get(node);
     this.#checkForgotten(node, campaign?.term === term ? campaign : request);
     if (!this.#leaderIds.has(term)) this.#leaderIds.set(term, request.leader);
@@ -328,12 +336,13 @@ export class RaftObserver implements Listener<Call> {
     if (isNew && campaign?.term === term) this.#logs.elected(sent, term, campaign.last);
     this.#logs.append(sent, to, request);
     this.#followers.offered(to, request);
-    this.roles.stores(sent, entries);
+    this.roles.stores(sent, request);
     if (this.#logs.hasCommitted(term)) this.roles.once(sent, "first-commit-of-term", term, { index: commit });
   }
 
   #sendsSnapshot(sent: Sent, to: NodeId, { index, isFirst }: Snapshot): void {
     this.#followers.release(to);
+    this.roles.hasSnapshot(sent, index);
     if (isFirst) this.roles.report(sent, "snapshot-sent", { to, index });
   }
 
@@ -343,7 +352,8 @@ export class RaftObserver implements Listener<Call> {
     this.#logs.acknowledged(sent.node, request.term, call ? Math.max(endOf(request), reply.hint) : Infinity);
     if (!isBinding) return;
     this.#sightings.hasPairs ||= call !== undefined;
-    if (call !== undefined || reply.matchIndex === undefined) this.roles.stores(sent, request.entries);
+    if (call !== undefined || reply.matchIndex === undefined)
+      this.roles.stores(sent, request, reply.matchIndex);
     const isSaved = call !== undefined && this.#followers.accepts(sent, request, reply, call.time);
     this.#elections.binds(sent, request.term, "follows in", isSaved);
   }

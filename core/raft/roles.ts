@@ -2,7 +2,8 @@
 import type { ClusterEvent } from "../cluster.ts";
 import type { NodeId } from "../history/op.ts";
 import type { Sent } from "./breaches.ts";
-import type { Entry } from "./messages.ts";
+import { type Append, endOf, type Position } from "./messages.ts";
+import { LOG_SHOWN, type LogChange, ShownLog } from "./shown-log.ts";
 
 export const RAFT_EVENTS = [
   "become-candidate",
@@ -16,6 +17,9 @@ export const RAFT_EVENTS = [
 ] as const;
 
 type Kind = (typeof RAFT_EVENTS)[number];
+
+/** A longer run is read once it is shrunk. */
+const MOST_LOG_CHANGES = 50_000;
 
 /** One process of a node. */
 class Role {
@@ -32,8 +36,8 @@ export class Roles {
   hasShownLeader = false;
   readonly #emit: (event: ClusterEvent) => void;
   readonly #roles = new Map<NodeId, Role>();
-  /** For each node, the terms of the entries that it has sent or accepted, by index. */
-  readonly #logs = new Map<NodeId, Map<number, number>>();
+  readonly #logs = new Map<NodeId, ShownLog>();
+  #changes = 0;
 
   constructor(emit: (event: ClusterEvent) => void) {
     this.#emit = emit;
@@ -49,8 +53,14 @@ export class Roles {
     this.#roles.delete(node);
   }
 
-  wiped(node: NodeId): void {
-    this.#logs.delete(node);
+  /** The node's log ends here. With a `term`, that is said by a request for votes, which may have waited in its process. */
+  endsAt(sent: Sent, last: Position, term = Infinity): void {
+    if (term > this.#of(sent.node).term)
+      this.#change(sent, { first: last.index, terms: [last.term], isEnd: true });
+  }
+
+  hasSnapshot(sent: Sent, snapshot: number): void {
+    this.#change(sent, { first: 0, terms: [], snapshot });
   }
 
   shows(sent: Sent, term: number): void {
@@ -79,15 +89,23 @@ export class Roles {
     return true;
   }
 
-  stores(sent: Sent, entries: readonly Entry[]): void {
-    const log = this.#logs.get(sent.node) ?? new Map<number, number>();
-    this.#logs.set(sent.node, log);
-    const conflict = entries.find(({ index, term }) => (log.get(index) ?? term) !== term);
-    if (conflict !== undefined) {
-      for (let { index } = conflict; log.delete(index); ) index++;
-      if (!this.#of(sent.node).leads) this.report(sent, "log-truncated", { index: conflict.index });
-    }
-    for (const { index, term } of entries) log.set(index, term);
+  /** The node has sent a request, or has accepted its entries up to `upTo`. */
+  stores(sent: Sent, request: Append, upTo = endOf(request)): void {
+    const { term, previous, entries } = request;
+    const { leads, term: own } = this.#of(sent.node);
+    if (term < own) return;
+    const log = this.#logOf(sent.node);
+    const taken = entries.filter(({ index }) => index <= upTo).map((entry) => entry.term);
+    // A heartbeat's previous entry is often not compared, and a faulty follower may have another.
+    const terms =
+      taken.length === 0 ? [] : [leads || !log.terms.has(previous.index) ? previous.term : 0, ...taken];
+    const commit = leads
+      ? request.commit
+      : Math.min(request.commit, upTo, taken.length > 0 ? upTo : log.last);
+    const change = { first: terms.length === 0 ? 0 : previous.index, terms, commit };
+    const index = log.conflictWith(change);
+    if (index !== undefined && !leads) this.report(sent, "log-truncated", { index });
+    this.#change(sent, change);
   }
 
   /** Reports an event unless the process has had it in this term. */
@@ -100,6 +118,17 @@ export class Roles {
 
   report({ node, time }: Sent, kind: Kind | "role", detail: ClusterEvent["detail"] = {}): void {
     this.#emit({ time, node, kind, detail });
+  }
+
+  #change({ node, time }: Sent, change: LogChange): void {
+    if (this.#logOf(node).apply(change) && this.#changes++ < MOST_LOG_CHANGES)
+      this.#emit({ time, node, kind: LOG_SHOWN, detail: this.#changes < MOST_LOG_CHANGES ? change : {} });
+  }
+
+  #logOf(node: NodeId): ShownLog {
+    const log = this.#logs.get(node) ?? new ShownLog();
+    this.#logs.set(node, log);
+    return log;
   }
 
   #of(node: NodeId): Role {

@@ -42,7 +42,7 @@ it.each<[Mistake, Setting["transport"], Setting["liberties"] & {}]>([
 
 it("reports every kind of event", () => {
   const events = seeds(10).flatMap((seed) => simulate({ seed, nodes: 3, transport: "http" }).events);
-  expect(new Set(events.map(({ kind }) => kind))).toEqual(new Set([...RAFT_EVENTS, "role"]));
+  expect(new Set(events.map(({ kind }) => kind))).toEqual(new Set([...RAFT_EVENTS, "role", "log-shown"]));
 });
 
 it.each<[mistake: Mistake, anomaly: string, transport: Setting["transport"], nodes: number, seed: number]>([

@@ -39,6 +39,7 @@ export interface Test<Api> {
   readonly checkers: readonly Checker[];
   /** What the verdict depends on, such as a setting that is kinder than the stock one. */
   readonly remarks?: readonly string[];
+  readonly nodeNames?: RunResult["nodeNames"];
   /** What the verdict will not cover, whatever happens in the run. */
   readonly omissions?: Omissions;
   /**

@@ -94,7 +94,11 @@ async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record
     await stage.close(failed);
   }
   const remarks = [test.remarks, stage.remarks?.(), finished.result.remarks].flatMap((each) => each ?? []);
-  return remarks.length === 0 ? finished : { ...finished, result: { ...finished.result, remarks } };
+  const { nodeNames } = test;
+  return {
+    ...finished,
+    result: { ...finished.result, ...(remarks.length > 0 && { remarks }), ...(nodeNames && { nodeNames }) },
+  };
 }
 
 /** The time after which a run counts as stuck. */

@@ -81,9 +81,10 @@ export function copy({ navigator }: Page, text: string, button: Element, otherwi
   );
 }
 
-/** Shows the panel with this id, if there is one, and hides the others of its tabs. */
+/** Opens the tab that has the element with this id, if there is one. */
 export function openPanel({ document }: Page, id: string): Element | undefined {
-  const own = document.getElementById(document.getElementById(id)?.getAttribute("aria-labelledby") ?? "");
+  const shown = document.getElementById(id)?.closest("[role=tabpanel]");
+  const own = document.getElementById(shown?.getAttribute("aria-labelledby") ?? "");
   for (const tab of own?.closest("[role=tablist]")?.querySelectorAll("[role=tab]") ?? []) {
     tab.setAttribute("aria-selected", String(tab === own));
     const panel = document.getElementById(tab.getAttribute("aria-controls") ?? "");
@@ -95,8 +96,12 @@ export function openPanel({ document }: Page, id: string): Element | undefined {
 /** A panel opens by its tab, by the arrow keys on the tabs, and when the address names it. */
 export function listenToTabs(page: Page): void {
   const open = (tab: Element | null | undefined) => openPanel(page, tab?.getAttribute("aria-controls") ?? "");
-  const openNamed = (): void =>
-    openPanel(page, page.location.hash.slice(1))?.scrollIntoView({ block: "center" });
+  const openNamed = (): void => {
+    const id = page.location.hash.slice(1);
+    const tab = openPanel(page, id);
+    if (tab?.getAttribute("aria-controls") === id) tab.scrollIntoView({ block: "center" });
+    else if (tab !== undefined) elementOf(page, id).scrollIntoView({ block: "start" });
+  };
   page.document.addEventListener("click", ({ target }) => open(target.closest("[role=tab]")));
   page.document.addEventListener("keydown", ({ key, target }) => {
     const tabs = [...(target.closest("[role=tablist]")?.querySelectorAll("[role=tab]") ?? [])];

@@ -6,6 +6,7 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
+import type { Logs } from "./consensus/logs.ts";
 import type { Entry } from "./glossary.ts";
 import type { Incident } from "./incident.ts";
 import type { NodeEvent } from "./row.ts";
@@ -60,6 +61,12 @@ export interface Explanation {
   /** One more column in the tables of operations. */
   readonly column?: { readonly title: string; of(operation: Operation): string | undefined } | undefined;
   readonly tables?: readonly Table[] | undefined;
+  /**
+   * The replicated logs at the violation.
+   *
+   * @hidden
+   */
+  readonly logs?: Logs | undefined;
   /** More moments around which messages are drawn. */
   readonly moments?: readonly Moment[] | undefined;
 }

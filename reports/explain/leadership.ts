@@ -1,6 +1,8 @@
 /** Finds which node was leader when, in a system that has leaders. */
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { MessageRecord } from "../../core/result.ts";
+import { termOf } from "../../core/wire/gist.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";
 
 /** One node leading one term. `term` is 0 in a system without terms. */
@@ -84,6 +86,30 @@ export function endedByOutage(leadership: Leadership, outages: readonly Outage[]
   if (down === undefined) return leadership;
   const isOwn = down.cause === "crashed" || down.cause === "exited";
   return { ...leadership, until: Math.max(leadership.from, down.from), end: isOwn ? "ended" : "taken down" };
+}
+
+/**
+ * Messages show that a leader has stepped down only when it next speaks. It did so when a later term reached it, after its
+ * last message in its own.
+ */
+export function endedByLaterTerm(leadership: Leadership, messages: readonly MessageRecord[]): Leadership {
+  const { node, term, from, until } = leadership;
+  const acted = messages.findLast(
+    (each) => each.from === node && each.sent <= until && each.sent >= from && termOf(each) === term,
+  )?.sent;
+  let end = until;
+  for (const message of messages) {
+    const { to, arrived } = message;
+    if (
+      to === node &&
+      arrived !== null &&
+      arrived >= (acted ?? Infinity) &&
+      arrived < end &&
+      Number(termOf(message)) > term
+    )
+      end = arrived;
+  }
+  return end < until ? { ...leadership, until: end, end: "gave up" } : leadership;
 }
 
 /** For its bar: "leader, term 3". */

@@ -6,6 +6,7 @@ import type { Nanos } from "../../core/history/op.ts";
 import { isOfWire } from "../../core/raft/verdict.ts";
 import { at, listed } from "../html/format.ts";
 import { elected, rivalsOf } from "./circumstances.ts";
+import { isOutage } from "./consensus/repetitions.ts";
 import type { Incident, Recording } from "./incident.ts";
 import type { Leadership } from "./leadership.ts";
 import { type NodeEvent, RANK, type Row } from "./row.ts";
@@ -45,7 +46,7 @@ export function inTerms(incident: Incident<Recording>): string {
   if (breach === anomaly) return "";
   if (breach !== undefined) return ` (first breach, in term ${breach.facts?.term}: ${breach.name})`;
   const [own, other] = [window.culprit, window.against].map((operation) => leadershipOf(operation, incident));
-  if (own === undefined) return "";
+  if (own === undefined || isOutage(incident)) return "";
   const { node = own.node } = window.culprit ?? {};
   if (node !== own.node) return ` (on ${node}, while ${own.node} led term ${own.term})`;
   if (other === undefined || other === own) return ` (in term ${own.term}, led by ${own.node})`;
@@ -54,12 +55,12 @@ export function inTerms(incident: Incident<Recording>): string {
     : ` (${other.node} led term ${other.term}, and then ${own.node} won term ${own.term})`;
 }
 
-function verdictIn({ result }: Recording): Verdict | undefined {
+export function verdictIn({ result }: Recording): Verdict | undefined {
   return result?.verdicts.find(isOfWire);
 }
 
 /** A later breach explains nothing. */
-function breachIn({ run, until }: Incident<Recording>): Anomaly | undefined {
+export function breachIn({ run, until }: Incident<Recording>): Anomaly | undefined {
   return verdictIn(run)?.anomalies.find(({ time = 0 }) => time <= until);
 }
 

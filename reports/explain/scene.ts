@@ -3,7 +3,7 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { faultsInForce } from "./in-force.ts";
-import { type Leadership, leadersOf } from "./leadership.ts";
+import { endedByLaterTerm, type Leadership, leadersOf } from "./leadership.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";
 import { type DataLoss, dataLosses } from "./power-loss.ts";
 import { successionOf } from "./succession.ts";
@@ -25,7 +25,7 @@ export type Leaders = (run: FinishedRun, faults: readonly FaultSpan[], end: Nano
 
 /** Without `leaders`, they are those that the trace shows. */
 export function sceneOf<
-  Run extends Traced & Pick<FinishedRun, "history"> & Partial<Pick<FinishedRun, "plan">>,
+  Run extends Traced & Pick<FinishedRun, "history"> & Partial<Pick<FinishedRun, "plan" | "messages">>,
 >(run: Run, leaders?: (run: Run, faults: readonly FaultSpan[], end: Nanos) => readonly Leadership[]): Scene {
   const outages = outagesOf(run);
   const spans = faultsInForce(run, outages);
@@ -33,8 +33,10 @@ export function sceneOf<
   const end = Math.max(run.history.end, run.trace.at(-1)?.time ?? 0);
   // Each service has a leader of its own, so one does not succeed another.
   const succession = leaders || run.plan?.services ? [] : successionOf(run, spans, outages, end);
-  const leaderships =
-    leaders?.(run, spans, end) ?? (succession.length > 0 ? succession : leadersOf(run, end));
+  const known = leaders?.(run, spans, end) ?? (succession.length > 0 ? succession : leadersOf(run, end));
+  const isOnWire =
+    !leaders && run.trace.some(({ kind, detail }) => kind === "role" && detail.isElected === true);
+  const leaderships = isOnWire ? known.map((each) => endedByLaterTerm(each, run.messages ?? [])) : known;
   const losses = dataLosses(run, spans);
   return { spans, nodes: membersOf(run, spans), leaderships, reigns: leaderships, outages, losses };
 }

@@ -11,6 +11,8 @@ import { CRASH } from "../../core/result.ts";
 import { accountOf } from "../account/account.ts";
 import { at, sentence } from "../html/format.ts";
 import { circumstancesOf } from "./circumstances.ts";
+import { type Logs, shownLogs } from "./consensus/logs.ts";
+import { repetitionSteps } from "./consensus/repetitions.ts";
 import { contradictionOf } from "./contradiction.ts";
 import { crashSteps } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
@@ -20,8 +22,17 @@ import { factsOf, type Incident, incidentOf, listedOperations, type Recording } 
 import { turnStep, turnsIn } from "./last-stage.ts";
 import { narrativeOf } from "./narratives/index.ts";
 import { contradictionIn, type Narrative } from "./narratives/narrative.ts";
-import { periodOfBreach, raftSteps } from "./raft.ts";
-import { best, type Edge, type Labelled, MOST_STEPS, marksIn, type NodeEvent, type Row } from "./row.ts";
+import { breachIn, periodOfBreach, raftSteps } from "./raft.ts";
+import {
+  best,
+  type Edge,
+  type Labelled,
+  MOST_STEPS,
+  marksIn,
+  type NodeEvent,
+  RANK,
+  type Row,
+} from "./row.ts";
 import { sceneOf } from "./scene.ts";
 import { faultSteps, MOST_DRAWN, suspectsOf, withEssential } from "./suspects.ts";
 import { clipped, firstWords, wordCount } from "./values.ts";
@@ -44,6 +55,7 @@ export interface Story<Run extends Recording = FinishedRun> extends Incident<Run
   readonly isComplete: boolean;
   /** All operations beside the proof, if they are few. */
   readonly rest: readonly Operation[];
+  readonly logs: Logs | undefined;
   /** What the system adds. */
   readonly own: Explanation;
 }
@@ -96,10 +108,15 @@ function storyAbout<Run extends Recording>(
   const isExplained = isKnown || failover !== undefined;
   const account = whole.run.plan?.services && !isExplained ? accountOf(whole, faults) : undefined;
   const { title, headline } = headlineOf(incident, said, narrative ?? account?.diagnosis, own);
+  // A breach takes many words, which must not crowd out the faults that led to it.
+  const keepsFaults = breachIn(incident) !== undefined && contradiction.rows.length <= 2;
+  const kept = (row: Row, i: number): Row =>
+    keepsFaults && i < Math.min(2, faults.length) ? { ...row, rank: RANK.essential, isEssential: true } : row;
   const rows = account?.rows ?? [
-    ...(known && suspects.likeliest.length === 0 ? [] : faultSteps(incident, suspects)),
+    ...(known && suspects.likeliest.length === 0 ? [] : faultSteps(incident, suspects).map(kept)),
     ...(isComplete || failover ? [] : [...circumstancesOf(incident, suspects), ...causes]),
     ...raftSteps(incident),
+    ...(isComplete ? [] : repetitionSteps(incident)),
     ...(narrative ? [] : turnSteps(incident)),
     ...(isExplained ? [] : crashSteps(incident)),
     ...(failover ?? contradiction).rows,
@@ -125,6 +142,7 @@ function storyAbout<Run extends Recording>(
     isComplete,
     witness: proof,
     rest,
+    logs: own.logs ?? shownLogs(whole),
     own,
   };
 }

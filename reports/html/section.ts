@@ -33,8 +33,10 @@ export function figures(all: readonly (readonly [name: string, value: Content])[
   return html`<dl class="facts">${all.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
 }
 
-/** How many words a reader sees of `markup` on a wide screen. */
+/** How many words a reader sees of `markup` on a wide screen, apart from the grid of the logs. */
 export function wordsIn({ text }: Html): number {
-  const seen = text.replace(/<svg class="picture narrow".*?<\/svg>/gs, "").replace(/<[^>]*>/g, " ");
+  const seen = text
+    .replace(/<svg class="picture narrow".*?<\/svg>|<div class="logs">.*?<!--logs-->/gs, "")
+    .replace(/<[^>]*>/g, " ");
   return seen.split(/\s+/).filter((word) => word !== "").length;
 }

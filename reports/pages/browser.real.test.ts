@@ -139,7 +139,7 @@ const SCREEN = `(() => {
   const words = [];
   const walker = document.createTreeWalker(document.getElementById("verdict"), NodeFilter.SHOW_TEXT);
   for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
-    if (!node.parentElement.checkVisibility()) continue;
+    if (!node.parentElement.checkVisibility() || node.parentElement.closest(".logs")) continue;
     for (const { 0: word, index } of node.data.matchAll(/\\S+/g)) {
       const range = new Range();
       range.setStart(node, index);

@@ -2,6 +2,8 @@
 
 import { accountTable } from "../account/table.ts";
 import { describeSender, sendersOf } from "../explain/sender.ts";
+import { disagree } from "../explain/consensus/logs.ts";
+import { isOutage } from "../explain/consensus/repetitions.ts";
 import type { Story } from "../explain/story.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { wordsIn } from "../html/section.ts";
@@ -9,6 +11,7 @@ import { withOneContradiction, withoutAStep, withoutUnnamed } from "../picture/b
 import { MOST_OTHERS } from "../picture/faults.ts";
 import { findingPicture } from "../picture/finding.ts";
 import { culpritOf } from "../picture/finding-diagram.ts";
+import { logsPicture } from "../picture/logs.ts";
 import { prefixLine } from "../picture/prefix.ts";
 import { selecting } from "../viewer/address.ts";
 import { type Origin, repeatBox, verdictLine } from "./origin.ts";
@@ -17,6 +20,8 @@ import { type Origin, repeatBox, verdictLine } from "./origin.ts";
 const MOST_WORDS = 142;
 const LONGEST_HEADLINE = 200;
 const LONGEST_STEP = 220;
+const MOST_LOGS = 5;
+const MOST_ENTRIES = 6;
 
 interface Content {
   readonly story: Story;
@@ -87,7 +92,15 @@ export function evidenceOf(story: Story, colourOf: (fault: string) => string, fi
   const prefix =
     fit?.hasPrefix && anomaly.prefix?.next[0]?.event === culpritOf(story) ? anomaly.prefix : undefined;
   return html`<div class="evidence"><figure${fit && html` id="picture"`}>${picture}${prefix && prefixLine(prefix)}</figure>
-${steps.length === 0 ? undefined : html`<ol class="steps">${steps.map((step, i) => html`<li data-step="${i + 1}" ${selecting(step)}>${shortened(firstWords(step.text, fit?.words ?? Infinity), LONGEST_STEP)}</li>`)}</ol>`}</div>`;
+${steps.length === 0 ? undefined : html`<div class="beside"><ol class="steps">${steps.map((step, i) => html`<li data-step="${i + 1}" ${selecting(step)}>${shortened(firstWords(step.text, fit?.words ?? Infinity), LONGEST_STEP)}</li>`)}</ol>${tellingLogs(story)}</div>`}</div>`;
+}
+
+/** Logs that agree explain nothing, and under load their ends always differ. */
+function tellingLogs(story: Story): Html | undefined {
+  const { logs, scene } = story;
+  const isTelling =
+    logs && logs.nodes.length <= MOST_LOGS && (logs.marked || isOutage(story)) && disagree(logs);
+  return isTelling ? logsPicture(logs, scene, MOST_ENTRIES) : undefined;
 }
 
 function firstWords(text: string, most: number): string {

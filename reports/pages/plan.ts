@@ -1,9 +1,12 @@
 /** The panel "Plan": all that decided the run. */
 
 import type { FinishedRun } from "../../core/finished-run.ts";
-import { at, counted } from "../html/format.ts";
+import { CONCLUDE, concludes } from "../../core/plan.ts";
+import { SPARE_KEY } from "../../core/workload.ts";
+import { at, counted, listed } from "../html/format.ts";
 import { html } from "../html/html.ts";
 import { type Panel, panel } from "../html/section.ts";
+import { PROBE_KEY } from "../names.ts";
 import { commandLine, extentOf, type Origin } from "./origin.ts";
 import { hasRecoveryPartition } from "./summary.ts";
 
@@ -18,8 +21,21 @@ export function planPanel(run: FinishedRun, { repeat, replay }: Origin): Panel {
 ${commands.map((command, i) => commandLine(`command${i}`, command))}
 ${phases.length === 0 ? undefined : html`<p>Phases: ${phases.map(([phase, time], i) => html`${i > 0 ? ", " : ""}<b>${phase}</b> from ${at(time)}`)}.</p>`}
 ${result?.traceHash ? html`<p>Trace hash: <code>${result.traceHash}</code>. The same plan and build give the same hash on every machine.</p>` : undefined}
+${glossesOf(run).map((text) => html`<p class="muted">${text}</p>`)}
 <pre>${JSON.stringify(plan, null, 2)}</pre>`,
   );
+}
+
+/** What the plan and the stored files call otherwise than the page, or have of Faultline's own. */
+function glossesOf({ plan, history, result }: FinishedRun): string[] {
+  const names = Object.entries(result?.nodeNames ?? {}).map(([node, name]) => `${name} is ${node}`);
+  return [
+    names.length > 0 && `In plans and flags, ${listed(names)}.`,
+    history.columns.keys.includes(PROBE_KEY) &&
+      `${PROBE_KEY} is the key ${SPARE_KEY}, which Faultline writes to test whether the store serves.`,
+    concludes(plan.script ?? []) &&
+      `The step ${CONCLUDE} is Faultline's own: it heals all faults, and begins the final checks.`,
+  ].filter((text) => text !== false);
 }
 
 function inALine(run: FinishedRun): string {

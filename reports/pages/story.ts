@@ -18,9 +18,11 @@ import { at, sentence } from "../html/format.ts";
 import { type Content, type Html, html, shortened, shown } from "../html/html.ts";
 import { type Panel, panel } from "../html/section.ts";
 import { cycleFigure } from "../picture/cycle.ts";
+import { logsPicture } from "../picture/logs.ts";
 import { watchTable } from "./watch-table.ts";
 
 const MOST_FAULTS = 6;
+const MOST_ENTRIES = 20;
 
 /** Of a history that others recorded, it is not known what their faults did, or that there were none. */
 export function storyPanel(story: Story, glossary: Explainer["anomalies"], areFaultsKnown: boolean): Panel {
@@ -32,6 +34,7 @@ export function storyPanel(story: Story, glossary: Explainer["anomalies"], areFa
     sentences.length === 0 ? undefined : sentences.map((each) => html`<p>${shortened(each, 2_000)}</p>`);
   const parts: (readonly [title: string, content: Content])[] = [
     ["Witness", operationTable(story, witness)],
+    ["Logs", story.logs && logsPicture(story.logs, story.scene, MOST_ENTRIES)],
     ["Cycle", cycleFigure(history, verdict, anomaly, { hasPicture: story.form !== "ring" })],
     ["Delivered events and the log", watchTable(history, verdict, anomaly)],
     ["What the checker found", paragraphs(own.observed ?? [sentence(anomaly.explanation)])],

@@ -25,6 +25,12 @@ svg.picture.narrow{display:none}
 .picture .step circle{fill:var(--ink);stroke:var(--panel)}.picture .step text{fill:var(--panel);text-anchor:middle;font-weight:700}
 .picture .axis path{stroke:var(--muted);opacity:.6}.picture .axis text,.picture .note{fill:var(--muted);font-size:11px}.picture .note{text-anchor:end}
 .picture .card>rect{fill:var(--ok-soft);stroke:var(--ok);stroke-width:1.4}.picture .card>path{stroke:var(--ok);opacity:.4}.picture .card .name{font-weight:700}
+.logs{margin-top:.7rem;--term:var(--muted)}.logs p{margin:0;color:var(--muted);font-size:.75rem}.logs p span{white-space:nowrap;margin-right:.3rem}
+.logs table{width:auto;margin:0;border-collapse:separate;border-spacing:2px 3px;font:12px/17px var(--mono)}
+.logs :is(th,td){padding:0 1px;border:0;text-align:center;font:inherit;white-space:nowrap}.logs th,.logs :is(.gap,.role){color:var(--muted);font-size:10px}.logs th[scope=row]{color:var(--ink);font:700 12px var(--mono);text-align:right;padding-right:4px}
+.logs td:is(.entry,.none){min-width:24px}.logs i{display:inline-block;width:.8em;height:.8em;margin-right:.35em}
+.logs .entry{border:1.4px dashed var(--term)}.logs .committed{border-style:solid;background:color-mix(in srgb,var(--term) 35%,transparent)}
+.logs .snapshot{border-style:solid;background:repeating-linear-gradient(135deg,var(--muted) 0 1px,transparent 1px 4px)}.logs .marked{outline:2px solid var(--witness)}
 .undrawn{margin:0;text-align:right;color:var(--muted);font:11px var(--mono)}
 .prefix{border-top:1px solid var(--line);margin-top:.5rem;padding-top:.5rem;font-size:.85rem}
 .prefix a{color:var(--muted)}

@@ -25,6 +25,8 @@ export interface ViewerData extends OperationsData, Pick<Traffic, "sites"> {
   readonly rows: readonly Row[];
   /** The lanes of nodes, and of whatever else sends or receives. */
   readonly hosts: readonly string[];
+  /** The nodes that commands call otherwise. */
+  readonly nodeNames: readonly (readonly [node: string, host: string])[];
   readonly faults: readonly string[];
   readonly phases: readonly { readonly name: string; readonly at: number }[];
   /** What buttons lead to. */
@@ -93,6 +95,7 @@ export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
     until: micros(end),
     rows,
     sites: traffic?.sites ?? [],
+    nodeNames: Object.entries(run.result?.nodeNames ?? {}),
     hosts: hostsOf(rows, scene.nodes.map(visible)),
     faults: faults.map((fault) => visible(faultName(fault, scene.spans))),
     phases: Object.entries(run.result?.phases ?? {}).map(([name, at]) => ({ name, at: micros(at) })),

@@ -77,6 +77,9 @@ export function operationsData(
     if (isLong) long.push({ column, row: column.length, value, length: whole.length });
     column.push(whole === undefined || isLong ? -1 : texts.indexOf(visible(whole)));
   };
+  /** The functions whose null is a result. */
+  const returning = new Set(["read", "get"]);
+  for (const { type, f, output } of operations) if (type === "ok" && output !== null) returning.add(f);
   let time = 0;
   let index = 0;
   for (const op of operations) {
@@ -90,7 +93,9 @@ export function operationsData(
     columns.key.push(op.key === undefined ? -1 : keys.indexOf(text(op.key, KEPT.any)));
     columns.type.push(op.type === "ok" ? 0 : op.type === "fail" ? 1 : 2);
     add(columns.input, op.input);
-    add(columns.result, op.type === "ok" ? op.output : op.error);
+    if (op.type === "ok" && op.output === null && returning.has(op.f))
+      columns.result.push(texts.indexOf("null"));
+    else add(columns.result, op.type === "ok" ? op.output : op.error);
     columns.index.push(op.invokeIndex - index);
     columns.completion.push(ended ? op.completeIndex - op.invokeIndex : 0);
     time = at;

@@ -3,6 +3,7 @@
 import { tookEffect } from "../../core/history/fault-spans.ts";
 import { CLOCK_SET, KEYS_CHANGED } from "../../core/history/node-state.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { LOG_SHOWN } from "../../core/raft/shown-log.ts";
 import { LOOKED_AT } from "../../core/wire/text.ts";
 import { describeSpan, faultLabel } from "../explain/fault-effects.ts";
 import { stateIn, turnsIn } from "../explain/last-stage.ts";
@@ -149,6 +150,7 @@ export function traceEvents({ run, scene, style }: ViewerInput, stretches: reado
   const events = run.trace.filter(
     ({ node, kind }) =>
       nodes.has(node) &&
+      kind !== LOG_SHOWN &&
       kind !== CLOCK_SET &&
       kind !== KEYS_CHANGED &&
       (marks === undefined ? isOpaque : Object.hasOwn(marks, kind)),

@@ -45,7 +45,7 @@ aside dl{display:grid;grid-template-columns:fit-content(45%) minmax(0,1fr);gap:.
 .panels>.bar{display:flex;flex-wrap:wrap;padding:0 .4rem;border-bottom:1px solid var(--line)}
 .panels>.bar button{border:0;border-radius:0;background:none;padding:.4rem .6rem;color:var(--muted);outline-offset:-2px}
 .panels>.bar [aria-selected=true]{color:var(--ink);box-shadow:inset 0 -2px var(--focus)}
-.panel{padding:.2rem 1rem 1rem;min-height:24rem}.panel>h2{position:absolute;left:-999rem}#events>p{font-size:.78rem}
+.panel{padding:.2rem 1rem 1rem;min-height:24rem}.panel>h2{position:absolute;left:-999rem}.part{scroll-margin-top:9rem}.part>h2{margin:.9rem 0 .3rem}.part+.part{margin-top:1.2rem;border-top:1px solid var(--line)}#events>p{font-size:.78rem}
 #events select{min-height:1.5rem;padding-block:0}#events .controls{margin:.3rem 0}
 #list{position:relative;height:max(16rem,36vh);overflow:hidden auto;border:1px solid var(--line);border-radius:6px}
 .line{position:absolute;left:0;top:0;display:grid;grid-template-columns:4.4rem 11rem minmax(0,1fr);gap:.7rem;width:100%;padding:0 .5rem 0 .2rem;border-left:3px solid transparent;cursor:pointer;font:12px/22px var(--mono)}

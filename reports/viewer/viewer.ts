@@ -29,13 +29,12 @@ export function viewer(parts: ViewerParts): Html {
   const { data, hasViolation, tested, replay } = parts;
   if (data === undefined) return html`<section id="viewer">${tabs(parts.panels)}</section>`;
   const events = { id: "events", title: "Events", content: eventList(data) };
-  const [first = events, ...rest] = parts.panels;
   return html`<section id="viewer" class="whole" aria-label="The run"${replay && html` data-replay="${replay}"`}>
 <noscript><style>#viewer :is(.scripted,[role=tablist],#events){display:none!important}#viewer [role=tabpanel]{display:block}#viewer.whole{display:block}#viewer .panel>h2{position:static;margin-top:1rem}</style></noscript>
 ${toolbar(data, hasViolation)}
 ${lanes(data, parts)}
 <aside aria-label="Details of the selection"><div id="tested">${tested}</div><div id="selection" aria-live="polite" hidden></div></aside>
-${tabs(hasViolation ? [events, ...parts.panels] : [first, events, ...rest])}
+${tabs(parts.panels.toSpliced(hasViolation ? 0 : 1, 0, events))}
 <div id="tooltip" role="tooltip" hidden></div>
 ${embedded("viewer-data", data)}</section>`;
 }
@@ -91,7 +90,24 @@ function eventList({ rows, hosts, gaps, witness, omittedMessages }: ViewerData):
 ${omitted.length === 0 ? undefined : html`<p class="muted">This file leaves out ${omitted.join(" and ")} that are far from the moments above. <code>npx faultline report RUN --around 95s</code> shows those of another moment.</p>`}`;
 }
 
-function tabs(panels: readonly Panel[]): Html {
+/** The tabs that have several panels, each with the ids of those. Any other panel has a tab of its own. */
+const SHARED_TABS = [
+  { id: "finding", title: "Details", of: ["cause", "story", "life"] },
+  { id: "checks", title: "Checks", of: ["checkers", "scope"] },
+  { id: "run", title: "Run", of: ["faults", "exercise", "plan"] },
+];
+
+function tabs(all: readonly Panel[]): Html {
+  const tabOf = (panel: Panel) => SHARED_TABS.find(({ of }) => of.includes(panel.id)) ?? panel;
+  const part = ({ id, title, content }: Panel): Html =>
+    html`<div class="part" id="${id}"><h2>${title}</h2>${content}</div>`;
+  const panels = [...new Set(all.map(tabOf))].map((tab) => ({
+    ...tab,
+    content:
+      "of" in tab
+        ? all.filter((each) => tabOf(each) === tab).map(part)
+        : html`<h2>${tab.title}</h2>${tab.content}`,
+  }));
   return html`<div class="panels"><div class="bar" role="tablist" aria-label="Panels">${panels.map(({ id, title }, i) => html`<button type="button" role="tab" id="${id}-tab" aria-selected="${String(i === 0)}" aria-controls="${id}">${title}</button>`)}</div>
-${panels.map(({ id, title, content }, i) => html`<div class="panel" id="${id}" role="tabpanel" aria-labelledby="${id}-tab"${i === 0 ? undefined : html` hidden`}><h2>${title}</h2>${content}</div>`)}</div>`;
+${panels.map(({ id, content }, i) => html`<div class="panel" id="${id}" role="tabpanel" aria-labelledby="${id}-tab"${i === 0 ? undefined : html` hidden`}>${content}</div>`)}</div>`;
 }

@@ -34,6 +34,7 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import { retrying } from "../../systems/etcd/retrying.ts";
 import { OWN_CLIENT } from "../../workloads/clients.ts";
 import type { KvApi } from "../../workloads/etcd/client/api.ts";
+import { nodeNamesOf } from "../project/node-names.ts";
 import {
   builtins,
   clientOf,
@@ -139,6 +140,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     faults: faults.map((fault) => withinService(fault, table.services, plan.target)),
     checkers: checkersFor(plan, registry, workload),
     isServingAgain,
+    nodeNames: nodeNamesOf(system, plan),
     remarks: [...remarksOn(system, plan), ...ignored],
     servesByMajority: system.services === undefined && system.quorum === "majority",
     store,

@@ -12,6 +12,7 @@ import { TOO_LARGE } from "../../core/runtime/heap.ts";
 import { withTexts } from "../../core/secrets/secrets.ts";
 import type { Explainer } from "../../reports/explain/explainer.ts";
 import { type Story, storyOf } from "../../reports/explain/story.ts";
+import { withNames } from "../../reports/names.ts";
 import type { Related } from "../../reports/pages/origin.ts";
 import { renderReport } from "../../reports/pages/run.ts";
 import { parsePlan } from "../../systems/plan.ts";
@@ -61,7 +62,7 @@ export function runReport(
   const line = command ?? repeatLine(plan, directory, project);
   const [build, commit] = [directory.build(), directory.commit()];
   if (!isInterim) count({ kind: "report" });
-  return renderReport(run, {
+  return renderReport(forReaders(run, project), {
     // The stored plan is not sent along, but the report holds it too.
     repeat: plan.script !== undefined || namesStoredPlan(line) ? fromFile : portableCommand(line),
     replay: { command: fromFile, record: recordOf(directory, run) as unknown as Json },
@@ -167,7 +168,7 @@ export function storedStory(
   return bestEffort("the headline", () => {
     const directory = RunDirectory.open(path);
     if (!directory.hasRoomToRender()) return undefined;
-    const run = change(directory.readWhatFits(known));
+    const run = forReaders(change(directory.readWhatFits(known)), project);
     // The report says why an explainer failed.
     const own = attempt(
       "",
@@ -176,6 +177,11 @@ export function storedStory(
     );
     return own ?? storyOf(run);
   });
+}
+
+/** A system's explainer knows the nodes as n1, n2 and so on. */
+function forReaders(run: FinishedRun, project: Project): FinishedRun {
+  return withNames(run, { keepsNodes: explainerOf(run.plan, project) !== undefined });
 }
 
 /** None for a run whose trace was not read: an explainer would take that for a run in which nothing happened. */

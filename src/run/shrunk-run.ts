@@ -7,6 +7,7 @@ import type { Cause } from "../../core/cause.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
+import { CONCLUDE } from "../../core/plan.ts";
 import type { NodeEnd, RunResult } from "../../core/result.ts";
 import { overallVerdict } from "../../core/runner/overall-verdict.ts";
 import type { Run } from "../../core/runner/run.ts";
@@ -18,6 +19,7 @@ import { sizeOf } from "../../core/shrink/script.ts";
 import { type Shrunk, shrink } from "../../core/shrink/shrink.ts";
 import { sizeOfSteps } from "../../core/shrink/steps.ts";
 import { counted } from "../../reports/html/format.ts";
+import { named } from "../../reports/names.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
 import { freshTest, resolveNames } from "./assemble.ts";
@@ -199,7 +201,10 @@ export function scriptLines({
   const lines = script.slice(0, SHOWN_CALLS).map(({ at, thread, f, key, value }) => {
     const who =
       thread === undefined ? "nemesis" : `process ${ofThreads.get(thread)?.shift()?.process ?? thread}`;
-    const what = [f, key ?? "", value === null ? "" : JSON.stringify(value)].join(" ");
+    const isEnd = thread === undefined && f === CONCLUDE;
+    const what = isEnd
+      ? "(the run ends: all faults are healed, and the final checks begin)"
+      : [f, named(key ?? ""), value === null ? "" : JSON.stringify(value)].join(" ");
     return `${at.toFixed(3).padStart(8)} s  ${who.padEnd(10)}  ${what.replace(/ +/g, " ").trimEnd()}`;
   });
   return script.length > SHOWN_CALLS ? [...lines, `… and ${script.length - SHOWN_CALLS} more`] : lines;

@@ -79,6 +79,7 @@ const ResultOutline = z.object({
   reached: z.record(text, count),
   counts: z.object({ operations: count }),
   phases: z.record(text, count),
+  nodeNames: z.record(text, text).optional(),
   remarks: z.array(text).optional(),
   unsuccessful: z.record(text, text).optional(),
 });

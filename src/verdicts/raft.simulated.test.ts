@@ -1,8 +1,11 @@
 /** The tutorial's store with the line for Raft, as its guide has it, and with mistakes. */
+import { cpSync } from "node:fs";
+import { inflateRawSync } from "node:zlib";
 import { transformSync } from "esbuild";
 import { expect, it } from "vitest";
 import { blocks, read } from "../docs/testing/pages.ts";
-import { type Project, projectsOf } from "./testing/cases.ts";
+import { type Project, projectsOf, testdata } from "./testing/cases.ts";
+import { STYLES } from "./testing/styled.ts";
 
 type Edit = readonly [from: string | RegExp, to: string];
 
@@ -57,7 +60,7 @@ it("a term that is not loaded, in a store with other names", async () => {
     args: POWER,
     code: 1,
     anomaly: "raft-invariants: term regression",
-    prints: [/n\d stood for term 1, which it had already reached, after a restart/],
+    prints: [/kv\d stood for term 1, which it had already reached, after a restart/],
   });
   expect(result.verdicts?.find(({ checker }) => checker === "raft-invariants")?.notCompared).toBeUndefined();
 });
@@ -82,6 +85,22 @@ it.each([
   expect(JSON.stringify(result.scope)).toMatch(scope);
 });
 
+it.each(STYLES)(
+  "every rule passes the store whose followers $followers, with $messages messages",
+  async (style) => {
+    const project = open();
+    cpSync(testdata("styled"), project.path(), { recursive: true });
+    const { followers, messages, electionMs } = style;
+    const flags = `--system operated-raft --set followers=${followers} --set messages=${messages} --set electionMs=${electionMs} --set snapshotEvery=4`;
+    const { result } = await project.check({
+      args: `run ${flags} --plan operated.yaml --seed 1 --shrink-budget 0`,
+      code: 0,
+    });
+    const verdict = result.verdicts?.find(({ checker }) => checker === "raft-invariants");
+    expect([verdict?.validity, verdict?.notCompared]).toEqual(["valid", undefined]);
+  },
+);
+
 it("a protocol that cannot be read stops no search", async () => {
   const args = "explore --system ./safe.mjs --set safe.ways=opaque --jobs 1 --seed 1 --trials 3";
   const { result } = await open().check({ args, code: 2, reason: /did not run/, prints: [/explored [1-9]/] });
@@ -94,7 +113,32 @@ it("a stale read names the terms", async () => {
     args: `${RUN} --plan cut-off.yaml`,
     code: 1,
     anomaly: "linearizable: stale read",
-    prints: [/n1 still led term 1 after n\d had won term 2/],
+    prints: [/kv1 still led term 1 after kv\d had won term 2/],
   });
-  expect(project.read("store/latest/report.html")).toMatch(/n\d wins term 2 while n1 still leads term 1/);
+  expect(project.read("store/latest/report.html")).toMatch(/kv\d wins term 2 while kv1 still leads term 1/);
+});
+
+it("the report of a vote by the lengths of logs has the partitions and the logs", async () => {
+  const project = store([["lastLogTerm - this.#termAt(this.#lastIndex) || ", ""]]);
+  await project.check({
+    args: `${RUN} --plan longest-log.yaml --seed 1`,
+    code: 1,
+    anomaly: "raft-invariants: vote for a stale log",
+  });
+  const page = project.read("store/latest/report.html");
+  expect(page.split("</header>")[0]).toMatch(/(<li[^>]*>[^<]*partition.*){2}class="logs".*at fault/s);
+  expect(page.match(/role="tab" id="\w+-tab"/g)?.length).toBeLessThanOrEqual(5);
+});
+
+it("without the line, the report still shows two leaders, and the null that was read", async () => {
+  const project = store([["await raft.propose(null);", ""]], SYSTEM.replace('protocol: "raft",', ""));
+  await project.check({
+    args: `${RUN} --plan replaced.yaml --seed 2`,
+    code: 1,
+    anomaly: "linearizable: stale read",
+  });
+  const page = project.read("store/latest/report.html");
+  const [, data = ""] = /id="viewer-data"[^>]*>([^<]*)/.exec(page) ?? [];
+  expect(page).toMatch(/while kv\d still leads/);
+  expect(inflateRawSync(Buffer.from(data, "base64")).toString()).toContain('"null"');
 });

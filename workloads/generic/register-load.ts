@@ -37,8 +37,7 @@ export type RegisterSignature = {
 };
 
 export const FIRST_KEY = "r0";
-/** No load reaches it. */
-export const SPARE_KEY = "r999999999";
+export { SPARE_KEY } from "../../core/workload.ts";
 
 export const registerProbes: readonly (Probe & { readonly f: keyof RegisterSignature })[] = [
   { f: "read", isRead: true, draw: () => ({ key: FIRST_KEY, value: null }) },

@@ -92,6 +92,23 @@ export class Heartbeats {
     return (this.#link(from, to).arrivals.at(-1) ?? -Infinity) >= since;
   }
 
+  /**
+   * Since when a node that leads at `time` has done so, before its heartbeats are enough to tell. Its steady messages to a
+   * former follower begin with a request for a vote, and the reply elects it. Infinite if no link shows that.
+   */
+  beganToLead(node: NodeId, predecessor: NodeId, time: Nanos): Nanos {
+    const starts = this.#nodes.flatMap((peer) => {
+      const { sendings } = this.#link(node, peer);
+      const start = startOfRhythm(sendings, this.#silence);
+      if (peer === predecessor || start === undefined || Number(sendings.at(-1)) < time) return [];
+      const { sendings: replies } = this.#link(peer, node);
+      // Nodes that gossip have always talked.
+      if (start < (this.#link(predecessor, node).sendings.at(-1) ?? 0)) return [];
+      return replies.find((sent) => sent >= start) ?? [];
+    });
+    return Math.min(...starts);
+  }
+
   /** Drops the heartbeats of a node that is known to lead no more. */
   forget(node: NodeId): void {
     this.#beats = this.#beats.filter(({ from }) => from !== node);

@@ -49,6 +49,19 @@ describe("in the messages", () => {
     ]);
   });
 
+  it("dates a leader back to its election, and lets the old one lead while it serves", () => {
+    const { leaders, ask, every100, write, roles } = cluster({ server: "n1" });
+    every100(0, 2_000, (at) => ask("n1", ["n2", "n3"], at));
+    every100(3_000, 3_300, (at) => ask("n3", ["n2"], at));
+    write(3_200, "n3");
+    for (const type of ["invoke", "ok"])
+      leaders.record({ process: 1, type, f: "read", node: "n1", time: 3_400 * MILLISECOND }, false);
+    expect(roles().slice(1)).toEqual([
+      ["n3", 3_002, true],
+      ["n1", 3_400, false],
+    ]);
+  });
+
   it("takes no gossip for heartbeats while there is no leader", () => {
     const { leaders, send, ask, every100 } = cluster();
     every100(0, 1_000, (at) => ask("n2", ["n1", "n3"], at));

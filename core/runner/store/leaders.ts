@@ -140,7 +140,7 @@ export class InferredLeaders {
     const own = this.#replaced(node);
     if (own === undefined || own.isOver) return;
     if (this.#heartbeats.hasArrived(this.leader as NodeId, node, invoked)) own.isOver = true;
-    else if (this.#hasRefused) own.seenAt = time;
+    else if (this.#hasRefused || this.#sources.boot.server !== undefined) own.seenAt = time;
   }
 
   #acknowledges(node: NodeId, invoked: Nanos, time: Nanos, wasRedirected: boolean): void {
@@ -159,8 +159,11 @@ export class InferredLeaders {
     this.#writer = node;
     const servesAlone = this.followersRefuse || this.#sources.boot.server !== undefined;
     // A follower would have refused the write when it arrived.
-    if (isNews && (servesAlone || (wasRedirected && this.current().length === 0)))
-      this.#elect(node, wasRedirected ? time : invoked, time);
+    if (isNews && (servesAlone || (wasRedirected && this.current().length === 0))) {
+      const began =
+        last && last.node !== node ? this.#heartbeats.beganToLead(node, last.node, invoked) : Infinity;
+      this.#elect(node, Math.min(began, wasRedirected ? time : invoked), time);
+    }
   }
 
   /** Whether the node has both sent to and heard from its peers since then, as far as messages can be seen. */

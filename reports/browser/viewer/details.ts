@@ -231,7 +231,8 @@ function askPart({ page, model, selection: { time, node } }: Context): Part {
   const update = (): void => {
     dataset.exec = typed.value;
     copy.textContent = "Copy";
-    line.textContent = `${dataset.replay} --at ${time / 1e6}s --on ${quote(nodes.value)} --exec ${quote(typed.value)}`;
+    const [on = nodes.value] = model.data.nodeNames.find(([, host]) => host === nodes.value) ?? [];
+    line.textContent = `${dataset.replay} --at ${time / 1e6}s --on ${quote(on)} --exec ${quote(typed.value)}`;
   };
   for (const field of [nodes, typed]) field.addEventListener("input", update);
   update();

@@ -13,6 +13,7 @@ import { accountLines } from "../../../reports/account/text.ts";
 import { afterLoss, lossBefore } from "../../../reports/explain/crash.ts";
 import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import { counted } from "../../../reports/html/format.ts";
+import { named } from "../../../reports/names.ts";
 import { omissionsBeside } from "../../../reports/scope/words.ts";
 import { marked } from "../../campaign/output/terminal.ts";
 import { notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
@@ -66,7 +67,7 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
 
 /** The finding in one line, as the report opens with it; the summary if nothing was found. */
 export function headlineOf(run: RunSummary): string {
-  return explain(run)?.headline ?? run.result.summary;
+  return explain(run)?.headline ?? named(run.result.summary, run.result);
 }
 
 /** The account of a service's finding, ready to print. */
@@ -107,7 +108,9 @@ export function printResult(
   const colour = vacuous ? pc.yellow : VERDICT_COLOURS[result.validity];
   const label = vacuous ? "valid, but vacuous" : result.validity;
   const crash = result.nodeEnds.find(({ kind }) => kind === "crash");
-  const whole = error || (crash ? `${crash.node} crashed: ${crash.reason}${explain(run)?.loss ?? ""}` : "");
+  const whole =
+    error ||
+    (crash ? `${named(crash.node, result)} crashed: ${crash.reason}${explain(run)?.loss ?? ""}` : "");
   const [common] = result.verdicts.flatMap((verdict) => commonestError(verdict) ?? []);
   const faults = result.faults.filter((each) => injectionsOf(each) > 0);
   const { operations, succeeded, virtualSeconds } = result.counts;
@@ -125,7 +128,9 @@ export function printResult(
     ...frames,
     ...(isVerbose() ? verdictLines(run, headline) : failedLine(result.verdicts)),
     ...result.verdicts.flatMap((verdict) => failedWithoutFault(verdict) ?? []).map((line) => printable(line)),
-    ...(common ? [`commonest error, ${counted(common.count, "time")}: ${printable(common.error)}`] : []),
+    ...(common
+      ? [`commonest error, ${counted(common.count, "time")}: ${printable(named(common.error))}`]
+      : []),
   ];
   const extent = [
     `faults: ${faults.map((each) => `${each.fault} x${injectionsOf(each)}`).join(", ") || "none"}`,

@@ -45,6 +45,14 @@ it.each([
   expect(drawn.map(idOf)).toEqual(expect.arrayContaining(marks.map(idOf)));
 });
 
+it("has the logs of a commit that came too early", async () => {
+  const run = await real({ nodes: 3, seed: 1, duration: 1, faults: [], bug: "optimistic-match" });
+  const { nodes, marked } = storyOf(run, explainer).logs;
+  const committed = nodes.filter(({ commit }) => commit >= marked.index);
+  expect([nodes.length, committed.length, marked.label]).toEqual([3, 1, "at fault"]);
+  expect(nodes.some(({ last }) => last < marked.index)).toBe(true);
+});
+
 it("still explains a run whose anomalies and messages have no fields", async () => {
   const run = await real({ nodes: 3, seed: 1, duration: 1, faults: [], bug: "optimistic-match" });
   const stored = JSON.parse(

@@ -10,7 +10,7 @@ import { parsePlan } from "../../plan.ts";
 import { brokenInvariant, disruption, minorityElections, roleOf, rolesAt, trigger } from "./consensus.ts";
 import { anomalies, requirementOf } from "./glossary.ts";
 import { logTable } from "./log-table.ts";
-import { isFor, logEntries } from "./logs.ts";
+import { heldLogs, isFor, logEntries } from "./logs.ts";
 import { divergence, fates, lag } from "./replication.ts";
 import { caughtUp, faultyRestore } from "./snapshots.ts";
 
@@ -67,7 +67,16 @@ function explain(incident: Incident): Explanation {
     ...(isStuck ? roles.map((text) => ({ text, time: until })) : trigger(incident)),
   ];
   const requirement = requirementOf(anomaly.name);
+  const faulty = [diverged?.index, index].find(Number.isInteger) as number | undefined;
+  const { against } = incident.window;
+  const written = against && concerned.findLast((entry) => isFor(entry, against));
+  const marked =
+    faulty === undefined
+      ? written && { index: written.index, label: `the ${against.f}` }
+      : { index: faulty, label: "at fault" };
+  const nodes = heldLogs(run, incident.scene.nodes, until);
   return {
+    logs: nodes.length > 0 ? { time: until, nodes, marked } : undefined,
     title: diverged?.byTwoLeaders ? statementOf(anomaly).ofTwoLeaders : undefined,
     ...(restore && {
       title: "Replica divergence",

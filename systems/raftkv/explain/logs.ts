@@ -4,6 +4,8 @@ import type { FinishedRun } from "../../../core/finished-run.ts";
 import { strings } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import type { Logs } from "../../../reports/explain/consensus/logs.ts";
+import { LAST_FOLLOWED } from "../observers/log-events.ts";
 
 type Event = FinishedRun["trace"][number];
 
@@ -58,6 +60,24 @@ export interface LogEntry {
 
 /** Every entry that any node had had by then, in the order in which they were made. Linear in the trace. */
 export function logEntries({ trace }: Pick<FinishedRun, "trace">, until: Nanos): readonly LogEntry[] {
+  return replayed(trace, until).entries;
+}
+
+/** What each node held then. Empty if that was not recorded. */
+export function heldLogs(
+  { trace }: Pick<FinishedRun, "trace">,
+  nodes: readonly NodeId[],
+  until: Nanos,
+): Logs["nodes"] {
+  const { entries, logs } = replayed(trace, until);
+  const isWhole = entries.length > 0 && entries.every(({ index }) => index < LAST_FOLLOWED);
+  return isWhole ? nodes.flatMap((node) => logs.get(node)?.state ?? []) : [];
+}
+
+function replayed(
+  trace: FinishedRun["trace"],
+  until: Nanos,
+): { entries: LogEntry[]; logs: Map<NodeId, NodeLog> } {
   const entries = new Map<Json | undefined, LogEntry>();
   const committed = new Map<number, LogEntry>();
   const logs = new Map<NodeId, NodeLog>();
@@ -69,6 +89,10 @@ export function logEntries({ trace }: Pick<FinishedRun, "trace">, until: Nanos):
     const named = (): LogEntry[] =>
       (Array.isArray(detail.entries) ? detail.entries : []).flatMap((number) => entries.get(number) ?? []);
     const index = Number(detail.index);
+    if (kind === "recovered") log.snapshot = log.commit = Number(detail.snapshot);
+    if (kind === "snapshot-saved" || kind === "snapshot-restored")
+      log.snapshot = Math.max(log.snapshot, index);
+    if (kind === "entries-committed" || kind === "carried-out") log.commit = Math.max(log.commit, index);
     if (kind === "entry-made") entries.set(detail.number, entryOf(event));
     else if (kind === "entries-appended") log.append(named(), time);
     else if (kind === "entries-synced") log.sync(named(), time);
@@ -88,7 +112,7 @@ export function logEntries({ trace }: Pick<FinishedRun, "trace">, until: Nanos):
         committed.set(entry.index, entry);
       }
   }
-  return [...entries.values()];
+  return { entries: [...entries.values()], logs };
 }
 
 /** Whether an entry is a request that was sent for this operation. The next may begin in the moment in which it ends. */
@@ -116,6 +140,9 @@ function entryOf({ time, node, detail: { index, term, what, process, asked } }: 
 
 /** What one node holds; each change is noted with the entries that it concerns. */
 class NodeLog {
+  /** The last index of its snapshot, and the last that it has committed or applied. */
+  snapshot = 0;
+  commit = 0;
   readonly #node: NodeId;
   /** By index. */
   readonly #held: (LogEntry | undefined)[] = [];
@@ -130,6 +157,12 @@ class NodeLog {
 
   constructor(node: NodeId) {
     this.#node = node;
+  }
+
+  get state(): Logs["nodes"][number] {
+    const { snapshot, commit } = this;
+    const terms = new Map(this.#held.flatMap((entry) => (entry ? [[entry.index, entry.term] as const] : [])));
+    return { node: this.#node, terms, last: Math.max(this.#held.length - 1, snapshot), commit, snapshot };
   }
 
   append(entries: readonly LogEntry[], time: Nanos): void {

@@ -15,7 +15,7 @@ import { describeEntry } from "./describe.ts";
 type Detail = ClusterEvent["detail"];
 
 /** Later entries are not followed: that makes a trace two thirds longer, and a run so long is read once it is shrunk. */
-const LAST_FOLLOWED: Index = 20_000;
+export const LAST_FOLLOWED: Index = 20_000;
 
 const followed = (entries: readonly Entry[]) => entries.filter(({ index }) => index <= LAST_FOLLOWED);
 
