@@ -102,6 +102,16 @@ export class Followers {
       follower.refusal = undefined;
     }
     const entry = entries.findLast(({ index }) => index <= (reply.matchIndex ?? index));
+    const { matchIndex = 0 } = reply;
+    if (
+      matchIndex > 0 &&
+      matchIndex <= entries.length &&
+      matchIndex < Math.min(previous.index, request.commit)
+    )
+      for (const name of ["acknowledged entry lost", "vote for a stale log"] as const)
+        this.#breaches.doubt(name, {
+          why: "matchIndex looks like a count of entries, and not like an index",
+        });
     if (entry === undefined) return false;
     const limit = reply.matchIndex === undefined ? reply.limit : undefined;
     if (entry.term > 0 && term >= follower.offered && (!held || isBehind(held.entry, entry))) {
@@ -181,7 +191,7 @@ function doubtOf({ limit }: Held, index: number): Doubt | undefined {
   const name = JSON.stringify(finished(limit.name));
   return {
     why: `a reply's ${name} may say that only some entries were saved`,
-    remedy: `fields: { matchIndex: ${name.includes("next") ? "(reply) => its next index - 1" : name} } in protocol`,
+    remedy: `fields: { matchIndex: ${name.includes("next") ? "(reply) => its next index - 1" : name} } in protocol, if that is an index and no count`,
   };
 }
 

@@ -3,8 +3,9 @@
  * neither fill in nor compare the previous entry of a heartbeat.
  */
 import type { NodeId } from "../history/op.ts";
+import { finished } from "../wire/text.ts";
 import type { Breach, Breaches, Doubt, Earlier, Sent } from "./breaches.ts";
-import type { Append, Entry, Position } from "./messages.ts";
+import { type Append, type Entry, gainedFields, type Position } from "./messages.ts";
 import type { Voters } from "./voters.ts";
 
 /** What the leader of one term has shown. */
@@ -49,6 +50,18 @@ export function isBehind(last: Position, entry: Position): boolean {
 
 export function logUpTo(last: Position): string {
   return last.term === 0 ? "an empty log" : `a log up to ${described(last)}`;
+}
+
+/** A node may note something on a command as it applies it, such as its result. */
+function doubtOfCommands({ parts: one }: Entry, { parts: other }: Entry): Doubt | undefined {
+  const gained = gainedFields(one, other) ?? gainedFields(other, one);
+  const blanks = finished(gained?.map((name) => `${JSON.stringify(name)}: 0`).join(", ") ?? "");
+  return (
+    gained && {
+      why: "a command was sent with and without some fields",
+      remedy: `fields: { command: ({ command }) => ({ ...command, ${blanks} }) } in protocol`,
+    }
+  );
 }
 
 export class Logs {
@@ -202,6 +215,7 @@ export class Logs {
         entry.term,
         `${start} with another command than ${before} sent`,
         earlier,
+        () => doubtOfCommands(known, entry),
       );
   }
 

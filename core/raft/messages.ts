@@ -16,6 +16,8 @@ export interface Position {
 export interface Entry extends Position {
   /** A hash; undefined if the entry has none. */
   readonly command: number | undefined;
+  /** The command itself, unless the system has said which parts of it count. */
+  readonly parts: unknown;
 }
 
 export interface Vote {
@@ -71,6 +73,7 @@ export interface Reply {
   readonly lastIndex: number | undefined;
 }
 
+const DEEPEST_VALUE = 32;
 const CONFIGURATION = /conf|member|voter|learner|peer|server|joint|(add|remove)[-_ ]?node/i;
 const STORED = /match|durable|stored|persist|sync|flush|written|accepted/;
 const INDEX = /^(?!.*(conflict|commit|applied|prev|first|snapshot|read)).*(index|idx|last|next|upto|length)/;
@@ -208,7 +211,12 @@ export class Messages {
       const text = canonical(command);
       hasConfiguration ||=
         index > 1 && CONFIGURATION.test(values.size === 2 && text ? text : canonical(each));
-      return { index, term: own ?? 0, command: text === "" ? undefined : hashLabel(0, text) };
+      return {
+        index,
+        term: own ?? 0,
+        command: text === "" ? undefined : hashLabel(0, text),
+        parts: fields.isComputed("command") ? undefined : command,
+      };
     });
     return {
       kind: "append",
@@ -243,10 +251,20 @@ export class Messages {
   }
 }
 
+/** The fields in which one command has more than another, if it lacks and changes nothing. */
+export function gainedFields(less: unknown, more: unknown, depth = 0): string[] | undefined {
+  if (!isObject(less) || !isObject(more) || depth > DEEPEST_VALUE) return undefined;
+  const names = [...new Set([...Object.keys(less), ...Object.keys(more)])];
+  const changed = names.filter((name) => canonical(less[name]) !== canonical(more[name]));
+  const isGain = (name: string): unknown =>
+    canonical(less[name]) === "" || gainedFields(less[name], more[name], depth + 1);
+  return changed.every(isGain) ? changed : undefined;
+}
+
 /** A value as a text that stays the same when a store saves and loads it: without order, and without empty fields. */
 function canonical(value: unknown, depth = 0): string {
   if (typeof value !== "object" || value === null) return value ? String(value) : "";
-  if (depth > 32) return "";
+  if (depth > DEEPEST_VALUE) return "";
   const parts = Object.entries(value).map(([name, part]) => [name, canonical(part, depth + 1)]);
   return parts
     .flatMap(([name, text]) => (text === "" ? [] : `${name}(${text})`))

@@ -165,6 +165,27 @@ it.each<[string, string, object]>([
   ]);
 });
 
+it("a command that has only gained a field", () => {
+  const play = (later: object) => (wire: Wire) => {
+    wire.elect("ab", 1);
+    for (const command of [{ key: "x" }, later])
+      wire.post("ab", "/append", { term: 1, ...BEAT, entries: [{ term: 1, command }] });
+    return wire;
+  };
+  expect(settled("one command per entry", play({ key: "x", result: 1 })).anomalies).toEqual([]);
+  expect(play({ key: "y", result: 1 })(new Wire()).anomalies).toEqual(["command mismatch"]);
+});
+
+it("a matchIndex that counts entries leaves its rules undecided", () => {
+  const wire = new Wire().elect("ab", 1);
+  for (const at of [0, 1, 2])
+    wire.post("ab", "/append", { ...SECOND, prevLogIndex: at, leaderCommit: at }, { ...OK, matchIndex: 1 });
+  expect([wire.anomalies, wire.leftOut]).toEqual([
+    [],
+    ["election restriction", "acknowledged entries survive"],
+  ]);
+});
+
 it("leaders that are ordered by term and id", () => {
   const wire = settled("Raft's rules", (each) => {
     for (const [node_id, link] of ["ac", "bc"].entries()) {

@@ -1,9 +1,9 @@
 /** What the report of a violation opens with: its name and values, an account or a picture with steps, and how to repeat it. */
 
 import { accountTable } from "../account/table.ts";
-import { describeSender, sendersOf } from "../explain/sender.ts";
 import { disagree } from "../explain/consensus/logs.ts";
 import { isOutage } from "../explain/consensus/repetitions.ts";
+import { describeSender, sendersOf } from "../explain/sender.ts";
 import type { Story } from "../explain/story.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { wordsIn } from "../html/section.ts";
