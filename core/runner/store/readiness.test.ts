@@ -33,6 +33,12 @@ it("counts followers as up once they have refused for a while, and later at once
   expect(await probe(6, REFUSED, "", "GET /a: timed out")).toEqual(["up", "up", "GET /a: timed out"]);
 });
 
+it("says what to do about followers that hold their requests, and takes that remedy", async () => {
+  const probe = store();
+  expect((await probe(0, "", "timed out", "not the leader"))[1]).toMatch(/while n1 serves.*"not the leader"/);
+  expect((await probe(5, "", "timed out", "not the leader"))[2]).toBe("up");
+});
+
 it("demands a read of every node if all have served at the boot", async () => {
   const probe = store();
   await probe(0, "", "", "");

@@ -1,5 +1,5 @@
 /** The readiness probe of a store that has none of its own: a read, which followers may refuse. */
-import { isResponse } from "../../error-kinds.ts";
+import { isResponse, TIMED_OUT } from "../../error-kinds.ts";
 import type { Nanos, NodeId } from "../../history/op.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 import type { ClientContext } from "../../system.ts";
@@ -10,6 +10,9 @@ import { describeError } from "../worker.ts";
 const WARM_UP: Nanos = 5 * SECOND;
 /** A script by roles waits for what it needs, and is too short to pay for that much. */
 export const SCRIPTS_WARM_UP: Nanos = SECOND;
+/** Silence cannot count as a refusal, since a node that hangs would then pass. */
+const HOLDING =
+  'If followers hold requests until they lead, let the client give up before the timeout, and throw new Error("not the leader")';
 
 type Read = (context: ClientContext) => Promise<unknown>;
 
@@ -37,6 +40,9 @@ export function allowingFollowers(read: Read, boot: StoreTraits["boot"], warmUp 
       await read(context);
     } catch (thrown) {
       const error = describeError(thrown).replace(/^HttpError: /, "");
+      const mayHold = boot.server === undefined && served.size === 1 && !served.has(node);
+      if (mayHold && error.endsWith(TIMED_OUT) && !error.includes("no connection"))
+        throw new Error(`${error}, while ${[...served.keys()]} serves. ${HOLDING}`);
       if (!isResponse({ type: "fail", error })) throw thrown;
       if (boot.server !== undefined) return;
       if (served.size === nodes.length) throw thrown;
