@@ -35,7 +35,7 @@ export const conditions: Checker = {
       last.length === nodes.length &&
       !last.some(({ operation: { error = "" } }) => namesDefect(error));
     if (telling === undefined || !isProved) {
-      const reason = `the script ended at step ${step + 1}: ${what}${telling ? ` (${telling.error})` : ""}`;
+      const reason = `the script ended at step ${step + 1} (script.${step}): ${what}${telling ? ` (${telling.error})` : ""}`;
       return { checker: NAME, validity: "unknown", reason, checked: 0, anomalies: [] };
     }
     const { error } = telling;

@@ -51,9 +51,11 @@ export function expectations(plan: Plan, functions: Functions | undefined): Chec
           const result = form?.resultOf ? form.resultOf(output) : output;
           if (matches(result, expected)) continue;
           const text = `${claim}, but its ${f}${key ? ` of ${key}` : ""} on ${node} returned ${inline(result)}`;
-          const unsure = unsureWrite(made, operation, functions);
-          if (unsure)
-            doubt ??= `${text}, after script.${unsure.step} had not succeeded (${unsure.operation.error})`;
+          const isOtherForm = !form?.result && isObject(result) && typeof expected !== "object";
+          const excuse = isOtherForm
+            ? "so it needs a map in expect"
+            : unsureWrite(made, operation, functions);
+          if (excuse) doubt ??= `${text}, ${excuse}`;
           else
             findings.add(
               "unexpected result",
@@ -89,23 +91,31 @@ function madeIn(plan: Plan, history: History): Made[] {
   });
 }
 
-/** An earlier write that the script counts on, but that failed or timed out. A correct system may let it. */
+/** Names a write that lets a correct system give another result: one that overlaps the read, or fails although it counts. */
 function unsureWrite(
   made: readonly Made[],
   read: Operation,
   functions: Functions | undefined,
-): Made | undefined {
+): string | undefined {
   const hasSucceeded = (step: number): boolean =>
     made.some((each) => each.step === step && each.operation.type === "ok");
-  return made.find(
-    ({ step, isHeld, operation: { f, type, key, invokeIndex } }) =>
-      !isHeld &&
-      invokeIndex < read.invokeIndex &&
-      key === read.key &&
-      !formOf(functions, f)?.isRead &&
-      type !== "ok" &&
-      (type !== "fail" || !hasSucceeded(step)),
-  );
+  for (const { step, isHeld, operation } of made) {
+    const { f, type, key, invokeIndex, completeIndex, error } = operation;
+    if (
+      operation === read ||
+      key !== read.key ||
+      invokeIndex > read.completeIndex ||
+      formOf(functions, f)?.isRead
+    )
+      continue;
+    const isEarlier = invokeIndex < read.invokeIndex;
+    if (isHeld && isEarlier && type !== "ok") continue;
+    if (type !== "fail" && completeIndex > read.invokeIndex)
+      return `while script.${step} ran at the same time`;
+    if (isEarlier && type !== "ok" && (type !== "fail" || !hasSucceeded(step)))
+      return `after script.${step} had not succeeded (${error})`;
+  }
+  return undefined;
 }
 
 /** An expected map need not name all fields. */

@@ -16,6 +16,7 @@ import { fields } from "../history/fault-spans.ts";
 import type { Nanos, Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { missedNodes } from "../script/missed-nodes.ts";
 import { UsageError } from "../usage-error.ts";
 import { BootAgain } from "./boot-again.ts";
 import { checkedRun, concludedCase, failedAtBoot } from "./checking.ts";
@@ -93,7 +94,11 @@ async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record
   } finally {
     await stage.close(failed);
   }
-  const remarks = [test.remarks, stage.remarks?.(), finished.result.remarks].flatMap((each) => each ?? []);
+  const missed =
+    (test.plan.scriptSteps ?? test.plan.faultSchedule) && missedNodes(finished.history, stage.cluster.nodes);
+  const remarks = [test.remarks, missed, stage.remarks?.(), finished.result.remarks].flatMap(
+    (each) => each ?? [],
+  );
   const { nodeNames } = test;
   return {
     ...finished,

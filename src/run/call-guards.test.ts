@@ -35,6 +35,7 @@ it.each([
   ["{ f: inc, value: 5 }", "monotonic", "inc takes none"],
   ["{ f: compact }", "kv", "compact needs a value"],
   ["{ f: range, value: { key: a, limt: 1 } }", "kv", "did you mean limit?"],
+  ['{ fault: partition, target: "n1|n1" }', "register", "on two sides"],
   ["{ f: wrote }", "register", "did you mean write?"],
   ["{ f: constructor }", "register", "has no function constructor"],
   ["{ f: read, target: follower }", "register", "write on for the nodes"],
@@ -106,6 +107,11 @@ describe("an expected result", () => {
     [`${WRITE}, { f: cas, key: x, value: [1, 2], expect: false }`, "invalid"],
     [`${WRITE}, { fault: pause, target: leader, as: old }, { f: read, on: old, expect: 7 }`, "invalid"],
     [`${WRITE}, ${CUT}, { f: read, key: x, on: old, expect: 1 }`, "valid"],
+    [
+      `${WRITE}, { fault: pause, target: follower, as: a }, { f: read, on: a, expect: 1 }, { f: write, key: x }`,
+      "unknown",
+    ],
+    ["{ f: write, expect: true }", "unknown"],
     [`${WRITE}, { until: snapshot-restored }, { f: read, expect: 1 }`, "unknown"],
     [`{ at: 4, thread: 0, f: read, value: 7 }, ${TIMED}`, "invalid"],
     [`${TIMED}, { at: 4, thread: 1, f: read, expect: 1 }`, "valid"],
@@ -157,6 +163,7 @@ it.each([
   ["{ fault: kill, target: n1, value: { target: n2 } }", "script.0.value.target has no effect"],
   ["{ fault: kill, target: bridge }", "script.0.target has no effect"],
   ["{ fault: depose, target: n1 }", "script.0.target has no effect"],
+  ["{ fault: kill, target: n1, value: { nth: 3 } }", "nth has no effect without afterSystemCall"],
   ["{ load: true }", "add a wait"],
   ["{ at: 1, f: heal-kill, value: { target: n1 } }", "script.0.value has no effect"],
 ])("names the idle field of %s", (steps, remark) => {
@@ -170,4 +177,11 @@ it("names the fields of a plan that its script overrides", () => {
   expect(idle([{ fault: "kill", target: "n2" }])).toEqual(["duration", "rate", "target", "faults"]);
   expect(idle([{ load: true }, { fault: "kill" }, { fault: "pause" }])).toEqual(["duration"]);
   expect(idle(undefined)).toEqual([]);
+});
+
+it("names a fault whose node was paused already", async () => {
+  const { result } = await play(
+    `${WRITE}, { fault: pause, target: n1, duration: 1 }, { fault: pause, target: "n1,n2" }`,
+  );
+  expect(result.remarks).toEqual([expect.stringContaining("pause of n1 had no effect")]);
 });

@@ -82,7 +82,9 @@ export function idleStepFields(
     `script.${i}`,
     call.thread === undefined && idleInCall(call),
   ]);
-  return [...ofSteps, ...ofCalls].flatMap(([path, remark]) => (remark ? `${path}.${remark}.` : []));
+  return [...ofSteps, ...steps.map(({ path, step }) => [path, idleInValue(step)]), ...ofCalls].flatMap(
+    ([path, remark]) => (remark ? `${path}.${remark}.` : []),
+  );
 }
 
 function idleAim(
@@ -103,6 +105,20 @@ function idleAim(
   const isUsed =
     value === undefined && usesTarget(fault, services, { ...plan, target: target.split(/[,|]/)[0] });
   return isUsed ? undefined : `target has no effect: ${target} does not apply to ${name}`;
+}
+
+/** A field that counts only beside another. */
+function idleInValue({ fault, value = null }: Step): string | undefined {
+  const given = fields(value);
+  if (fault === "clock") {
+    const field = given.kind === "drift" ? "byMs" : "rate";
+    return field in given ? `value.${field} has no effect: the kind is ${given.kind}` : undefined;
+  }
+  if (fault !== "kill" && fault !== "power") return undefined;
+  const needs = { nth: "afterSystemCall", afterSystemCall: "aimMs", atStartup: "aimMs" };
+  const [field, other] =
+    Object.entries(needs).find(([one, needed]) => one in given && !(needed in given)) ?? [];
+  return field && `value.${field} has no effect without ${other}`;
 }
 
 function idleInCall({ f, key, value, expect }: ScriptedCall): string | undefined {

@@ -29,6 +29,9 @@ export function requireSteps(plan: Plan, table: FaultTable, requireTarget: (targ
     if (target === undefined) return;
     const words = wordsOf(target);
     const hasRole = words.some((word) => ROLES.includes(word) || names.includes(word));
+    const twice = words.find((word, i) => word !== "follower" && words.indexOf(word) < i);
+    if (twice !== undefined && target.split("|").filter((side) => side.trim() === twice).length > 1)
+      throw new UsageError(`${target} has ${twice} on two sides; name other nodes on one`);
     const isCut = CUTS.includes(fault);
     if (hasRole || words.every((word) => nodes.includes(word))) requireRoles(target);
     else requireTarget(target);

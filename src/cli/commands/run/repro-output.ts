@@ -1,6 +1,7 @@
 /** What `faultline repro` prints of a scenario. A file is the user's text, so its words are made printable. */
 import { stdout } from "node:process";
 import pc from "picocolors";
+import { suggestion } from "../../../../core/plan.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { setFlags } from "../../../run/repeat-line.ts";
@@ -39,6 +40,7 @@ function printRegression(scenario: Scenario, shown: Shown): void {
     ...(code === 1 && shown.presence?.neighbours ? scriptOf(run) : []),
     ...(code === 1 && shownBy(scenario, run) ? adviceOf(scenario) : []),
     ...omissionLines(run.result),
+    ...remarksOn(scenario, run),
     `report: ${run.report}`,
     ...(code === 0 ? [] : [`repeat: ${run.repeat}`]),
   ];
@@ -76,6 +78,7 @@ function printComparison(scenario: Scenario, shown: readonly Shown[], changes: s
         ? [code === 2 && !presence ? advice : printable(outcomeInWords(scenario, form, each))]
         : []),
       ...omissionLines(run.result, "the report", 8),
+      ...(scenario.isDemonstration ? [] : remarksOn(scenario, run)),
       `report: ${run.report}`,
       `repeat: ${run.repeat}`,
     ];
@@ -90,6 +93,19 @@ function observedIn(scenario: Scenario, shown: readonly Shown[]): string[] {
   const verdict = run?.result.verdicts.find(({ checker }) => checker === failure?.checker);
   const anomaly = verdict?.anomalies.find(({ name }) => name === failure?.anomaly);
   return paragraph("Observed.", anomaly?.explanation);
+}
+
+/** Those of the run, and one on each misspelt checker. Some checkers have a verdict only if they fail. */
+function remarksOn({ anomalies }: Scenario, { result }: StoredRun): string[] {
+  const checkers = result.verdicts.map(({ checker }) => checker);
+  const typos = anomalies.flatMap((anomaly) => {
+    const [name = ""] = anomaly.split(": ");
+    const advice = suggestion(name, checkers);
+    return !checkers.includes(name) && advice.endsWith("?")
+      ? `anomaly: no checker ${name} ran; ${advice}`
+      : [];
+  });
+  return [...(result.remarks ?? []), ...typos].map((remark) => printable(remark));
 }
 
 function adviceOf({ symptom, remedy }: Scenario): string[] {
