@@ -3,7 +3,6 @@ import { z } from "zod";
 import type { CounterSignature } from "../checkers/collections/counter.ts";
 import type { ConsumerSignature } from "../checkers/collections/offsets.ts";
 import type { SetSignature } from "../checkers/collections/set.ts";
-import type { VersionedSignature } from "../checkers/ordering/session.ts";
 import type { TransactionSignature } from "../checkers/transactions/transaction.ts";
 import type { WatchSignature } from "../checkers/watch/signature.ts";
 import type { Json } from "../core/history/op.ts";
@@ -41,16 +40,6 @@ export function setFunctions(): Functions<SetSignature> {
 
 export function counterFunctions(): Functions<CounterSignature> {
   return { add: { argument: whole, draw: () => 1 }, read: { isRead: true, result: whole } };
-}
-
-export function versionedFunctions(keys: z.ZodType = word): {
-  readonly [F in keyof VersionedSignature]: FunctionForm<VersionedSignature[F]["in"]>;
-} {
-  const keyed = { key: "k0", keys };
-  return {
-    write: { ...keyed, ...NEW_NUMBER },
-    read: { ...keyed, isRead: true, result: whole.nullable(), resultOf: (output) => Object(output).value },
-  };
 }
 
 /** `key` is an example, whose type all keys have. */

@@ -1,4 +1,4 @@
-/** What ties a commit to the user's machine: the path of the work tree, and files of variables that Git does not track. */
+/** What a commit needs of the user's machine: the path of the work tree, and files of variables that Git does not track. */
 import {
   copyFileSync,
   existsSync,

@@ -3,7 +3,6 @@
 import { z } from "zod";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../../workloads/durable-registers.ts";
-import { versionedFunctions } from "../../../workloads/functions.ts";
 import { parseOptions } from "../../../workloads/options.ts";
 import { stateful } from "../../../workloads/stateful.ts";
 import { CurrentSession, ensure, type Server } from "../client/server.ts";
@@ -30,7 +29,22 @@ export const sequential: WorkloadFactory<Server> = {
     );
     return untyped<SequentialSignature, Server>({
       name: "sequential",
-      functions: () => versionedFunctions(z.enum(names)),
+      functions: () => ({
+        write: {
+          key: "k0",
+          keys: z.enum(names),
+          argument: z.int(),
+          draw: (serial) => serial,
+          unique: (value) => [value],
+        },
+        read: {
+          key: "k0",
+          keys: z.enum(names),
+          isRead: true,
+          result: z.int().nullable(),
+          resultOf: ({ value }) => value,
+        },
+      }),
       generator: stateful<SequentialSignature, number>(1, {
         draw(next, _thread, random) {
           const key = random.pick(names);

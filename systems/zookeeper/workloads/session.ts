@@ -5,7 +5,6 @@ import type { OpGenerator } from "../../../core/generator/generator.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
-import { NEW_NUMBER, PLAIN_READ, whole } from "../../../workloads/functions.ts";
 import { parseOptions } from "../../../workloads/options.ts";
 import { stateful } from "../../../workloads/stateful.ts";
 import { on } from "../client/errors.ts";
@@ -39,10 +38,10 @@ export const session: WorkloadFactory<Server> = {
     return untyped<SessionSignature, Server>({
       name: "session",
       functions: () => ({
-        open: NEW_NUMBER,
-        resume: { argument: whole, example: 1 },
-        list: PLAIN_READ,
-        "final-list": PLAIN_READ,
+        open: { argument: z.int(), draw: (serial) => serial, unique: (session) => [session] },
+        resume: { argument: z.int(), example: 1 },
+        list: { isRead: true },
+        "final-list": { isRead: true },
       }),
       generator: stateful<SessionSignature, number>(0, {
         draw(opened, _thread, random) {

@@ -7,7 +7,6 @@ import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../../workloads/durable-registers.ts";
-import { PLAIN_READ, whole } from "../../../workloads/functions.ts";
 import { parseOptions } from "../../../workloads/options.ts";
 import { stateful } from "../../../workloads/stateful.ts";
 import { CurrentSession, ensure, type Server } from "../client/server.ts";
@@ -42,7 +41,10 @@ export const watch: WorkloadFactory<Server> = {
     );
     return untyped<WatchSignature, Server>({
       name: "watch",
-      functions: () => ({ write: { argument: whole, draw: (serial) => serial }, compare: PLAIN_READ }),
+      functions: () => ({
+        write: { argument: z.int(), draw: (serial) => serial },
+        compare: { isRead: true },
+      }),
       generator: stateful<WatchSignature, number>(1, {
         draw: (next, _thread, random) =>
           random.chance(asked.writes)

@@ -7,7 +7,7 @@ import { int, share } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../durable-registers.ts";
-import { versionedFunctions } from "../../functions.ts";
+import { NEW_NUMBER, whole } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
@@ -36,7 +36,10 @@ export const causal: WorkloadFactory<KvApi> = {
     );
     return untyped<VersionedSignature, KvApi>({
       name: "causal",
-      functions: versionedFunctions,
+      functions: () => ({
+        write: { key: "k0", ...NEW_NUMBER },
+        read: { key: "k0", isRead: true, result: whole.nullable(), resultOf: ({ value }) => value },
+      }),
       generator: stateful<VersionedSignature, number>(1, {
         draw(next, _thread, random) {
           const key = `k${random.fork("key").below(keys)}`;
