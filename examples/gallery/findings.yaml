@@ -76,3 +76,11 @@ sentinel-failover:
   broken: ""
   show: --plan sentinel-split.yaml
   title: Lost write
+kubernetes-time-travel:
+  system: ./kube-operator.ts
+  source: https://github.com/kubernetes/kubernetes/issues/59848
+  version: 1.34.3
+  broken: --set lists=any
+  right: --set lists=consistent --plan kube-restart.yaml
+  show: --plan kube-restart.yaml
+  title: went back in time

@@ -19,6 +19,7 @@ export const DOWNLOADS: readonly string[] = [
   "gallery",
   "gopath",
   "managers",
+  "kubernetes",
   "nodes",
 ];
 /** Besides those, a file may need idle cores, because it measures time. */
