@@ -6,6 +6,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { folder } from "./testing/folder.ts";
 
+const MAIN = join(import.meta.dirname, "../../dist/src/cli/main.js");
 const env = { NODE_EXTRA_CA_CERTS: process.env.INSTALL_CA_CERTS, ...process.env, npm_config_audit: "false" };
 // With a folder for Node's headers, the optional addons of ssh2 do not download them.
 const sh = (line: string, cwd: string): string =>
@@ -14,15 +15,16 @@ const sh = (line: string, cwd: string): string =>
 describe("a project that had Faultline from outside its folder", () => {
   const [source, project, checkout] = [folder(), folder(), folder()];
 
-  it("installs and runs in a fresh checkout, by its workflow", async () => {
+  it("installs and runs in a fresh checkout, by its lock file and its workflow", async () => {
     writeFileSync(join(source.home, "package.json"), '{ "name": "faultline", "version": "0.2.0" }');
     writeFileSync(join(project.home, ".gitignore"), "*.tgz");
     sh(`git init && npm init -y && npm install --save-dev ${source.home}`, project.home);
-    expect((await project.cli("init service")).status).toBe(0);
+    sh(`node ${MAIN} init service`, project.home);
     sh(`git add . && git checkout-index --all --prefix=${checkout.home}/`, project.home);
     for (const { home } of [source, project]) rmSync(home, { recursive: true });
     expect(existsSync(join(checkout.home, "node_modules"))).toBe(false);
 
+    sh("npm ci --dry-run", checkout.home);
     const { jobs } = parse(readFileSync(join(checkout.home, ".github/workflows/faultline.yml"), "utf8"));
     sh(jobs.nightly.steps.find(({ run }) => run?.startsWith("npm ")).run, checkout.home);
     expect(sh("npx --no faultline run -f none -d 2s --rate 10 -s 1", checkout.home)).toMatch(/\bVALID/);

@@ -13,6 +13,7 @@ const PACKAGE = fileURLToPath(new URL("../", built));
 const COPIES = ".faultline";
 const MANIFEST = "package.json";
 const LOCK = "package-lock.json";
+const LOCK_TIMEOUT_MS = 120_000;
 const IN_REGISTRY = /^(npm:|[\^~]?\d+\.\d)/;
 
 const ranges = z.record(z.string(), z.string()).optional();
@@ -126,4 +127,19 @@ export async function declareDependencies(
   }
   if (written.has(MANIFEST)) manifest.save();
   return [...written];
+}
+
+/** Has npm adapt its lock file, if there is one, to the paths that were `written`, as `npm ci` requires. False if that fails. */
+export function completeLock(written: readonly string[]): boolean {
+  if (
+    !existsSync(LOCK) ||
+    packageManager() !== "npm" ||
+    !(written.includes(MANIFEST) || written.includes(LOCK))
+  )
+    return true;
+  const flags =
+    "--package-lock-only --ignore-scripts --prefer-offline --fetch-retries=0 --no-audit --no-fund";
+  // On Windows npm is a batch file.
+  const options = { shell: process.platform === "win32", stdio: "ignore", timeout: LOCK_TIMEOUT_MS } as const;
+  return spawnSync("npm", ["install", ...flags.split(" ")], options).status === 0;
 }

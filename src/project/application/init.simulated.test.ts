@@ -108,7 +108,7 @@ it("gives the workflow the project's Node and build, and user namespaces even wi
 
 it("writes nothing into a project that it cannot read", async () => {
   const root = projectWith({ "Cargo.toml": "" });
-  expect(await faultline(["init"], root)).toMatchObject({
+  expect(await faultline(["init", "application"], root)).toMatchObject({
     status: 254,
     stderr: expect.stringContaining("defineSystem"),
   });

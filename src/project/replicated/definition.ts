@@ -9,11 +9,11 @@ import { runInMemory } from "../../run/stored-run.ts";
 import { type Application, nameOf } from "../application/definition.ts";
 import type { Note } from "../application/server.ts";
 import { type Field, fieldOf, literal, objectOf } from "../application/source.ts";
-import { codeIn, isSource, type Tree, treeAt } from "../application/tree.ts";
+import { codeIn, isSource, type Tree } from "../application/tree.ts";
 import { loadProject } from "../load.ts";
+import { type FoundCluster, portsIn } from "./commands.ts";
 import { GRPC_PACKAGES, grpcClientIn } from "./grpc-client.ts";
 import { type Client, httpClientOf, UNFINISHED } from "./http-client.ts";
-import { clusterIn, type FoundCluster, hasRaft, portsIn } from "./nodes.ts";
 import { candidatesIn } from "./requests.ts";
 import { type Trial, tryCluster } from "./trial.ts";
 
@@ -28,19 +28,12 @@ const FILL_IN = `const fillIn = (what) => {
 const UNKNOWN_NODES = `// What the nodes 1, 2 and 3 run. They find each other on localhost, and clients connect to the first port.
 const node = (id) => fillIn("start a node"); // FILL IN, as in: ({ command: ["node", "server.js", id], env: { PORT: 3000 + id }, ports: [3000 + id] })`;
 
-/**
- * Undefined unless the working directory has a cluster. It runs the project's build on this machine and the nodes in the
- * simulator, and calls `announce` before.
- */
-export async function replicatedStoreHere(
+/** Runs the project's build on this machine and the nodes in the simulator, and calls `announce` before. */
+export async function replicatedStore(
+  tree: Tree,
+  cluster: FoundCluster,
   announce: (line: string) => void,
-): Promise<Application | undefined> {
-  const tree = treeAt(process.cwd());
-  // There `init` refuses anyway.
-  const cluster = tree.files.some((file) => file.startsWith("faultline.config."))
-    ? undefined
-    : clusterIn(tree);
-  if (cluster === undefined) return undefined;
+): Promise<Application> {
   const textOf = (pattern: RegExp): string =>
     codeIn(
       tree,
@@ -49,6 +42,9 @@ export async function replicatedStoreHere(
   const [documents, code] = [textOf(/\.(md|sh)$/i), codeIn(tree, tree.files.filter(isSource))];
   const { build, source, nodes } = cluster;
   const settings = textOf(/\.(json|ya?ml|toml|conf|cfg|ini)$/);
+  const proto = tree.files.filter(
+    (file) => file.endsWith(".proto") && /\bmessage\s+\w+\s*\{[^}]*term\b/i.test(tree.text(file)),
+  );
   const isStartable = nodes.length > 0;
   if (isStartable && build) announce(`Building the project on this machine: ${build.join(" ")}`);
   if (isStartable) announce(`Starting ${nodes.length} nodes in the simulator, to try a write and a read.`);
@@ -57,12 +53,18 @@ export async function replicatedStoreHere(
         cluster,
         possiblePorts(cluster, [settings, documents, code]),
         candidatesIn(documents, code),
+        proto,
       )
     : { ports: [] };
   const name = nameOf(String(packageAt(tree.root).manifest.name ?? basename(tree.root)));
   // The project has been built by now.
   const configOf = (client: Client, ports: readonly number[]): string =>
-    config(name, { ...cluster, build: undefined }, client, ports, trial, false);
+    config(name, { ...cluster, build: undefined }, client, ports, trial);
+  const protocol = trial.speaksRaft
+    ? proto.length > 0
+      ? `{ name: "raft", proto: ${literal(proto)} }`
+      : '"raft"'
+    : undefined;
   const { client, ports } = trial.routes
     ? { client: httpClientOf(trial.routes), ports: trial.routes.ports }
     : await withoutRoutes(tree, cluster, trial, configOf);
@@ -73,10 +75,11 @@ export async function replicatedStoreHere(
     ...(ports.includes(0) ? [["to do", "give the nodes their ports: none was found"] as const] : []),
     ...(isStartable ? [] : [["to do", "say what a node runs: the first line marked FILL IN"] as const]),
     ...client.notes,
+    ...(protocol ? [["protocol", "the nodes' messages were read as Raft's"] as const] : []),
   ];
   const outputs = build?.join(" ").match(/\bfaultline-[\w.-]+/g) ?? [];
   return {
-    files: new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial, hasRaft(tree))]]),
+    files: new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial, protocol)]]),
     notes,
     databases: [],
     isCluster: true,
@@ -179,7 +182,7 @@ function config(
   client: Client,
   ports: readonly number[],
   trial: Trial,
-  isRaft: boolean,
+  protocol?: string,
 ): string {
   const { compose, nodes, build } = cluster;
   const rows = nodes.flatMap(({ program }, i) => {
@@ -235,8 +238,8 @@ function config(
         ...(build ? [["build", literal(build)] as const] : []),
       ].map((field) => `  ${fieldOf(field)},`),
       '  // quorum: "majority", // if a majority of the nodes has to serve while the others are gone',
-      ...(isRaft
-        ? ['  // protocol: "raft", // also checks the rules of Raft on its messages (docs/guides/raft.md)']
+      ...(protocol
+        ? [`  protocol: ${protocol}, // also checks the rules of Raft on its messages (docs/guides/raft.md)`]
         : []),
       "  clients: {",
       `    register: ${client.lines.join("\n    ")},`,

@@ -1,4 +1,5 @@
 /** Replicated stores as their authors lay them out: what `init` makes of them, and how they run in the simulator. */
+import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -6,6 +7,7 @@ import { CommandLine } from "../../cli/testing/command-line.ts";
 import { type Folder, folder } from "../testing/folder.ts";
 
 const STORE = "src/verdicts/testdata/own-store";
+const MAIN = join(import.meta.dirname, "../../../dist/src/cli/main.js");
 const CALM = "--faults none --duration 4s --rate 10 --seed 1 --shrink-budget 0";
 const CONFIG = "faultline.config.mjs";
 
@@ -122,4 +124,69 @@ describe("init", () => {
     await expectEnd(grpc, "init", 0, /Put and Get of registers\.v1\.Store/, /a read returned what/);
     await expectValid(grpc);
   });
+});
+
+describe("init with three start commands", () => {
+  const manifest =
+    '{ "scripts": { "start": "node register.cjs" }, "devDependencies": { "faultline": "^0.4.0" } }';
+  const README = "curl -X PUT localhost:7001/a -d '{\"value\":1}'\ncurl localhost:7001/a\n";
+  const lines = [1, 2, 3].map(
+    (id) => `PORT=700${id} ${id > 1 ? "LEADER=http://localhost:7001 " : ""}node register.cjs`,
+  );
+  const projectWith = (files: object, template = "src/project/testdata/images"): Folder => {
+    const project = folder(template || undefined);
+    for (const [path, text] of Object.entries({ "package.json": manifest, "README.md": README, ...files }))
+      writeFileSync(join(project.home, path), text);
+    return project;
+  };
+
+  const listed = projectWith({ Procfile: lines.map((line, i) => `kv${i}: ${line}\n`).join("") });
+  it("init-procfile", async () => {
+    await expectEnd(listed, "init", 0, /of the Procfile, at port 7001, 7002, 7003/);
+    expect(textOf(listed, CONFIG)).not.toContain("protocol");
+    await expectValid(listed);
+  });
+
+  const follower = { build: ".", environment: { LEADER: "http://kv1:7000" } };
+  const scripted = projectWith({
+    "start.sh": "#!/bin/sh\nexec node register.cjs\n",
+    Dockerfile:
+      'FROM node\nWORKDIR /app\nCOPY . .\nCOPY start.sh /\nRUN chmod +x /start.sh\nENTRYPOINT ["/start.sh"]',
+    "compose.yaml": JSON.stringify({ services: { kv1: { build: "." }, kv2: follower } }),
+    "compose.override.yaml": JSON.stringify({ services: { kv3: follower } }),
+  });
+  it("init-entrypoint", async () => {
+    await expectEnd(scripted, "init", 0, /kv3 of compose.yaml with compose.override.yaml, at port 7000/);
+    await expectValid(scripted);
+  });
+
+  const python = projectWith(
+    {
+      "package.json": '{ "devDependencies": { "faultline": "^0.4.0" } }',
+      "kv.py":
+        'import socket, sys\nserver = socket.create_server(("127.0.0.1", int(sys.argv[1]) + 1))\nwhile True: server.accept()[0].close()',
+    },
+    "",
+  );
+  it("init-python, after both ways were named", async () => {
+    expect(await expectEnd(python, "init", 254, /init application/, /Procfile.*init store/)).not.toContain(
+      "postgres",
+    );
+    edit(python, "README.md", () =>
+      [1, 2, 3].map((id) => `me@laptop:~/kv$ python3 kv.py 70${id}0\n`).join(""),
+    );
+    await expectEnd(python, "init", 0, /at port 7011, 7021, 7031/);
+  });
+
+  const [asked, unasked] = [projectWith({}), projectWith({})];
+  it("asks for them at a terminal", async () => {
+    const input = ["perhaps", "y", ...lines, "", ""].join("\n");
+    const options = { cwd: asked.home, input, env: { ...process.env, CI: "" }, encoding: "utf8" } as const;
+    const output = execFileSync("script", ["-qec", `node ${MAIN} init`, "/dev/null"], options);
+    expect(output).toMatch(/your commands, at port 7001, 7002, 7003/);
+    await expectValid(asked);
+  });
+
+  it("names the other way without a terminal", () =>
+    expectEnd(unasked, "init", 0, /taken for a service.*init store/));
 });

@@ -57,6 +57,60 @@ describe("a cluster", () => {
     expect(cluster?.nodes).toEqual([]),
   );
 
+  const three = (line) => ["a", "b", "c"].map((name, i) => line(name, i + 1));
+  const procfile = (line, more = "") => ({
+    Procfile: `\uFEFF# Nodes\r\n${three(line).join("\r\n")}\n${more}`,
+  });
+  const scripts = (line) => ({
+    "package.json": {
+      scripts: {
+        start: "node kv.js",
+        ...Object.fromEntries(["red", "green", "blue"].map((name, i) => [name, line(name, i + 1)])),
+      },
+    },
+  });
+  it.each(
+    [
+      [
+        "a Procfile",
+        procfile((name) => `${name}: ID=${name} perl kv.pl # c`, "ui: npm start"),
+        { command: ["perl", "kv.pl"], env: { ID: "c" } },
+      ],
+      [
+        "a Procfile with Foreman's ports",
+        procfile((name) => `${name}: kv -p $PORT`),
+        { command: ["kv", "-p", "5200"], env: { PORT: "5200" } },
+      ],
+      [
+        "a Procfile for a shell",
+        procfile((_, i) => `n${i}: cd ${i} && ../kv`),
+        { command: ["sh", "-c", "cd 3 && ../kv"] },
+      ],
+      [
+        "a Procfile that compiles",
+        procfile((name) => `${name}: go run a.go b.go ${name}`),
+        { command: ["./faultline-app", "c"] },
+      ],
+      [
+        "lines after a prompt",
+        { "README.md": three((_, i) => `me@laptop:~/kv$ python3 kv.py 700${i}`).join("\n") },
+        { command: ["python3", "kv.py", "7003"] },
+      ],
+      [
+        "scripts of any names",
+        scripts((name, i) => `node kv.js ${name} 700${i}`),
+        { command: ["npm", "run", "blue"] },
+      ],
+      [
+        "scripts without ports, beside Raft",
+        { ...scripts((name) => `node kv.js ${name}.json`), "raft.py": raft },
+        { command: ["npm", "run", "blue"] },
+      ],
+    ].map(([name, files, last]) => [name, found(files), last]),
+  )("is %s", (_, cluster, last) =>
+    expect(cluster?.nodes.slice(2).map(({ program }) => program)).toEqual([last]),
+  );
+
   const replica = built({ DATABASE_URL: "postgres://db/app" });
   const worker = (command: string) => built({ API: "http://api" }, { command });
   it.each([
@@ -67,6 +121,16 @@ describe("a cluster", () => {
     [
       "an API with its workers",
       composed({ api: built(), mail: worker("node mail.js"), cron: worker("node cron.js") }),
+    ],
+    [
+      "the Procfile of a service",
+      found(procfile((_, i) => `worker${i}: node jobs.js ${i}`, "web: node app.js")),
+    ],
+    [
+      "a script for each stage",
+      found({
+        "package.json": { scripts: { dev: "node a 3000", staging: "node a 3001", prod: "node a 8080" } },
+      }),
     ],
     ["numbered commands without ports", found(numbered)],
     ["an application that mentions Raft", found({ "main.go": '// etcd has Raft.\nvar kind = "raft"' })],

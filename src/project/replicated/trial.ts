@@ -1,7 +1,9 @@
 /** Boots a cluster in the simulator, sees which ports its nodes open, and tries requests until a read returns what was written. */
+
 import { accepts } from "../../../cluster/services/probes.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { isOfWire } from "../../../core/raft/verdict.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import type { ClientContext } from "../../../core/system.ts";
@@ -11,7 +13,7 @@ import { httpClient } from "../../../workloads/http/client.ts";
 import type { HttpResponse } from "../../../workloads/http/protocol.ts";
 import { runInMemory } from "../../run/stored-run.ts";
 import { projectOf } from "../config.ts";
-import type { FoundCluster } from "./nodes.ts";
+import type { FoundCluster } from "./commands.ts";
 import { type Candidates, filled, KEY, type Request } from "./requests.ts";
 
 /** A write and a read that belong together, and what the nodes responded. */
@@ -34,6 +36,8 @@ export interface Trial {
   /** For each node, the ports that it has opened, and those of them that speak HTTP/1. */
   ports: readonly { readonly open: readonly number[]; readonly http: readonly number[] }[];
   routes?: Routes;
+  /** Whether the nodes' messages were read as Raft's. */
+  speaksRaft?: boolean;
   /** Why the cluster did not start, or did not last. */
   failure?: string;
 }
@@ -47,11 +51,12 @@ const LIMIT_SECONDS = 600;
 /** A node may crash over a request that it does not expect. The next boot leaves that request out. */
 const BOOTS = 4;
 
-/** `ports` are those that nodes may open. No request leaves the simulator. */
+/** `ports` are those that nodes may open, and `proto` the files that may define their messages. No request leaves the simulator. */
 export async function tryCluster(
   cluster: FoundCluster,
   ports: readonly number[],
   candidates: Candidates,
+  proto: readonly string[],
 ): Promise<Trial> {
   const trial: Trial = { ports: [] };
   const harmful = new Set<Request>();
@@ -72,7 +77,12 @@ export async function tryCluster(
         duration: 0.1,
         timeout: LIMIT_SECONDS,
       };
-      await runInMemory(plan, projectOf({ systems: [system] }, "init"));
+      const observed: SystemDefinition = {
+        ...system,
+        protocol: { name: "raft", ...(proto.length > 0 && { proto }) },
+      };
+      const { result } = await runInMemory(plan, projectOf({ systems: [observed] }, "init"));
+      trial.speaksRaft = result.verdicts.some(isOfWire);
       delete trial.failure;
       break;
     } catch (error) {

@@ -1,13 +1,14 @@
 /** `faultline init`: a definition for the application in the working directory, or a small working project. */
 
 import { spawnSync } from "node:child_process";
-import { stdout } from "node:process";
+import { stdin, stdout } from "node:process";
+import { createInterface } from "node:readline";
 import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
 import { installAdvice } from "../../../../cluster/installation.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { Application } from "../../../project/application/definition.ts";
-import { installationOfCopy, packageManager } from "../../../project/dependencies.ts";
+import { completeLock, installationOfCopy, packageManager } from "../../../project/dependencies.ts";
 import {
   type ClusterSystem,
   clusterSystems,
@@ -16,6 +17,9 @@ import {
   writeStarter,
 } from "../../../project/starter.ts";
 import { printable } from "../../output/terminal.ts";
+
+const KINDS = ["store", "application"] as const;
+type Kind = (typeof KINDS)[number];
 
 const NO_APPLICATION = `This folder has no application, so it gets an example: the starter simulated.
 The other starters are ${starters.filter((name) => name !== "simulated").join(", ")}.
@@ -124,30 +128,50 @@ GitHub reads workflows only at the top of a repository. Move .github there, give
 "defaults: { run: { working-directory: ${folder} } }", and put ${folder} before its paths.`;
 }
 
+async function projectHere(kind: Kind | undefined): Promise<Application | undefined> {
+  const { recognise } = await import("../../../project/recognise.ts");
+  // The terminal edits the lines itself, so Ctrl-C keeps its meaning, and pasted lines wait for their questions.
+  const input =
+    stdin.isTTY && stdout.isTTY && !process.env.CI
+      ? createInterface({ input: stdin, terminal: false })
+      : undefined;
+  const answers = input?.[Symbol.asyncIterator]();
+  const ask = async (question: string): Promise<string> => {
+    stdout.write(question);
+    const answer = await answers?.next();
+    if (answer?.done !== false) throw new UsageError("init got no answer, and wrote nothing; run it again");
+    return answer.value.trim();
+  };
+  const say = (line: string): void => void stdout.write(`${printable(line)}\n`);
+  return recognise(process.cwd(), kind, { say, ask: input && ask }).finally(() => input?.close());
+}
+
 export function initCommand(): Command {
   return new Command("init")
     .description("define the application or the replicated store in this folder, or create a starter project")
     .addArgument(
-      new Argument("[kind]", "a starter; simulated, if the folder has no project").choices(starters),
+      new Argument("[kind]", "what this project is (store or application), or a starter").choices([
+        ...KINDS,
+        ...starters,
+      ]),
     )
     .addOption(
       new Option("--system <name>", "what the starter cluster tests (default: raftkv)").choices(
         clusterSystems,
       ),
     )
-    .action(async (kind: Starter | undefined, { system }: { readonly system?: ClusterSystem }) => {
+    .action(async (kind: Starter | Kind | undefined, { system }: { readonly system?: ClusterSystem }) => {
       if (system !== undefined && kind !== "cluster")
         throw new UsageError(
           `--system is for the starter cluster; run faultline init cluster --system ${system}`,
         );
-      const { applicationIn } = await import("../../../project/application/definition.ts");
-      const { replicatedStoreHere } = await import("../../../project/replicated/definition.ts");
-      const announce = (line: string): void => void stdout.write(`${printable(line)}\n`);
-      const starter =
-        kind ?? (await replicatedStoreHere(announce)) ?? (await applicationIn(process.cwd())) ?? "simulated";
+      const isStarter = kind !== undefined && kind !== "store" && kind !== "application";
+      const starter = isStarter ? kind : ((await projectHere(kind)) ?? "simulated");
       const paths = await writeStarter(starter, system);
-      if (kind === undefined && typeof starter === "string") stdout.write(NO_APPLICATION);
+      if (!isStarter && typeof starter === "string") stdout.write(NO_APPLICATION);
       for (const path of paths) stdout.write(`${pc.green("wrote")} ${path}\n`);
+      if (!completeLock(paths))
+        stdout.write("npm could not update package-lock.json, so run npm install before you commit it.\n");
       if (typeof starter !== "string") stdout.write(guessesOf(starter));
       const copy = typeof starter !== "string" && starter.isUndeclared && installationOfCopy(paths);
       if (copy)

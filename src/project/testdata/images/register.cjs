@@ -20,4 +20,4 @@ require("node:http")
     response.setHeader("content-type", "application/json");
     response.end(JSON.stringify({ value: values[request.url] ?? null }));
   })
-  .listen(7000);
+  .listen(process.env.PORT ?? 7000);

@@ -1,0 +1,82 @@
+/** Decides for `init` whether a project is a replicated store or a service. In doubt it asks, or names both ways. */
+import { UsageError } from "../../core/usage-error.ts";
+import { type Application, applicationIn } from "./application/definition.ts";
+import { type Tree, treeAt } from "./application/tree.ts";
+import { UnreadableProject } from "./application/unreadable.ts";
+import { clusterOf, type FoundCluster } from "./replicated/commands.ts";
+import { replicatedStore } from "./replicated/definition.ts";
+import { clusterIn } from "./replicated/nodes.ts";
+
+export interface Terminal {
+  say(line: string): void;
+  /** Undefined if nobody is there to answer. */
+  readonly ask: ((question: string) => Promise<string>) | undefined;
+}
+
+const AS_STORE = `write each node's start command into a file named Procfile, and run faultline init store:
+
+${[1, 2, 3].map((id) => `  n${id}: ./server --id ${id} --peers localhost:7001,localhost:7002,localhost:7003`).join("\n")}`;
+const AGAIN = "delete faultline.config.mjs, and run faultline init";
+
+/** `kind` is what the user has said. Undefined if the folder has no project. Rejects with UsageError. */
+export async function recognise(
+  root: string,
+  kind: "store" | "application" | undefined,
+  terminal: Terminal,
+): Promise<Application | undefined> {
+  const tree = treeAt(root);
+  const taken = tree.files.find((file) => /^faultline\.config\.[cm]?[jt]s$/.test(file));
+  if (taken && kind) throw new UsageError(`init would overwrite ${taken}; move it away`);
+  // With a definition in the folder, `init` refuses later, and must not run the project first.
+  if (taken || kind === "application") return applicationIn(root);
+  const cluster = clusterIn(tree, kind === "store");
+  if (cluster?.nodes.length) return replicatedStore(tree, cluster, terminal.say);
+  if (kind === "store") return replicatedStore(tree, await askedCluster(tree, terminal), terminal.say);
+  const application = await applicationIn(root).catch((error: unknown) => {
+    if (error instanceof UnreadableProject || (cluster && error instanceof UsageError)) return error;
+    throw error;
+  });
+  const isRead = !(application instanceof Error);
+  // A server that keeps its state in a database is no store.
+  if (cluster === undefined && isRead && application?.databases.length !== 0) return application;
+  if (terminal.ask) return recognise(root, await askedKind(terminal.ask), terminal);
+  if (cluster !== undefined)
+    return unsure(
+      await replicatedStore(tree, cluster, terminal.say),
+      `it was taken for a replicated store. For a service, ${AGAIN} application`,
+      `no start commands were found. To have them tried, write them into a Procfile, ${AGAIN} store`,
+    );
+  if (isRead)
+    return (
+      application &&
+      unsure(
+        application,
+        `it was taken for a service, but has no database. For a replicated store, ${AGAIN} store`,
+      )
+    );
+  throw new UsageError(
+    `${(application as UnreadableProject).reason}\nIf it is a service, faultline init application prints a definition to fill in.\nIf it is a replicated store, ${AS_STORE}`,
+  );
+}
+
+function unsure(application: Application, ...texts: string[]): Application {
+  return { ...application, notes: [...application.notes, ...texts.map((text) => ["unsure", text] as const)] };
+}
+
+async function askedKind(ask: NonNullable<Terminal["ask"]>): Promise<"store" | "application"> {
+  for (;;) {
+    const answer = await ask("Is this a replicated store, whose nodes keep the data themselves? (y/n) ");
+    if (/^(y|yes|n|no)$/i.test(answer)) return /^y/i.test(answer) ? "store" : "application";
+  }
+}
+
+/** Rejects with UsageError if no command is given. */
+async function askedCluster(tree: Tree, { say, ask }: Terminal): Promise<FoundCluster> {
+  const lines: string[] = [];
+  if (ask) say("Type the command that starts each node on this machine, and then an empty line.");
+  const next = async (): Promise<string | undefined> => ask?.(`n${lines.length + 1}: `);
+  for (let line = await next(); line; line = await next()) lines.push(line);
+  if (lines.length === 0)
+    throw new UsageError(`init has found no commands that start the nodes; ${AS_STORE}`);
+  return clusterOf(tree, "your commands", lines, tree.text("README.md"));
+}
