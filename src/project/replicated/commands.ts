@@ -33,7 +33,7 @@ export interface FoundCluster {
 const STARTER =
   /^(node|npm|npx|pnpm|yarn|tsx|ts-node|python[\d.]*|go|java|ruby|(\.|bin|build|target)\/[\w./-]+)$/;
 /** Such as `$ `, `> ` and `(venv) me@laptop:~/kv$ `. */
-const PROMPT = /^\s*(?:\(\S+\) )?(?:\[[^\]]*\]|\S+@\S+ ?\S*? ?|\S*?)[$%>❯] +/;
+const PROMPT = /^\s*(?:\(\S+\) )?(?:\[[^\]]*\]|\S+@\S+ ?\S*? ?|\S*?)[$%>❯➜] +/;
 const NOT_A_NODE = /test|lint|build|example|demo|bench|client|curl|kill|stop|clean|logs?\b/i;
 /** Scripts of these names start one server in several ways. */
 const OF_STAGE = /prod|stag|debug|preview/i;

@@ -15,7 +15,7 @@ import { type FoundCluster, portsIn } from "./commands.ts";
 import { GRPC_PACKAGES, grpcClientIn } from "./grpc-client.ts";
 import { type Client, httpClientOf, UNFINISHED } from "./http-client.ts";
 import { candidatesIn } from "./requests.ts";
-import { type Trial, tryCluster } from "./trial.ts";
+import { columnsOf, type Trial, tryCluster } from "./trial.ts";
 
 const MOST_PORTS = 300;
 const TRIAL_FILE = "faultline.trial.mjs";
@@ -130,9 +130,14 @@ async function withoutRoutes(
     const fitting = grpc ? open.filter((port) => !http.includes(port)) : http;
     return [fitting, open, ports, portsIn(text).slice(0, 1)].find(({ length }) => length > 0) ?? [];
   });
-  const columns = (lists[0] ?? []).map((_, i) => lists.map((ports) => ports[i] ?? 0));
+  const columns = columnsOf(lists);
   const [ports = nodes.map(() => 0)] = columns;
-  if (grpc === undefined) return { client: UNFINISHED, ports };
+  if (grpc === undefined) {
+    const { open = [], http = [] } = trial.ports[0] ?? {};
+    const text = `n1 speaks no HTTP at port ${open.join(" or ")}; in place of http, the client can take address and port, which is a node's first`;
+    const notes: Note[] = open.length > 0 && http.length === 0 ? [["to do", text]] : [];
+    return { client: { ...UNFINISHED, notes: [...UNFINISHED.notes, ...notes] }, ports };
+  }
   const noting = (note: Note): Client => ({ ...grpc, notes: [...grpc.notes, note] });
   const { resolve } = createRequire(join(tree.root, TRIAL_FILE));
   const missing = GRPC_PACKAGES.filter((name) => !unlessThrown(() => resolve(name)));

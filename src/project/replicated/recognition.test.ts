@@ -1,3 +1,4 @@
+import { columnsOf } from "./trial.ts";
 import { describe, expect, it } from "vitest";
 import { folderWith } from "../../../cluster/services/start/testing/folder.ts";
 import { treeAt } from "../application/tree.ts";
@@ -167,6 +168,10 @@ it.each([
   ],
 ])("takes curl %s for a write", (line, request) => {
   expect(candidatesIn(`curl ${line}`, "").writes).toEqual([request]);
+});
+
+it("pairs the ports of nodes by their rank, in whatever order they were found", () => {
+  expect(columnsOf([[8081, 9081], [9082, 8082]]).map(String)).toEqual(["8081,8082", "9081,9082"]);
 });
 
 it("takes no request that deletes for a read", () => {

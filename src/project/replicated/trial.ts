@@ -161,7 +161,7 @@ class Explorer {
   }
 
   async routes(ports: Trial["ports"], { writes, reads }: Candidates): Promise<Routes | undefined> {
-    const columns = (ports[0]?.http ?? []).map((_, i) => ports.map(({ http }) => http[i] ?? 0));
+    const columns = columnsOf(ports.map(({ http }) => http));
     let left = writes.flatMap((write) => columns.map((column) => ({ write, column })));
     for (let round = 0; round < ROUNDS && left.length > 0; round++) {
       if (round > 0) await wait(this.#context.runtime, PAUSE);
@@ -241,6 +241,13 @@ class Explorer {
   #http(node: NodeId, port: number): ReturnType<typeof httpClient> {
     return httpClient({ ...this.#context, address: this.#context.addressOf(node), port, timeout: TIMEOUT });
   }
+}
+
+/** For each port of the first node, each node's port of the same purpose: the one of the same rank, or else 0. */
+export function columnsOf(lists: readonly (readonly number[])[]): number[][] {
+  const sorted = lists.map((ports) => ports.toSorted((a, b) => a - b));
+  const [first = []] = sorted;
+  return (lists[0] ?? []).map((port) => sorted.map((own) => (own.includes(port) ? port : (own[first.indexOf(port)] ?? 0))));
 }
 
 export function isSuccess(response: HttpResponse | undefined): boolean {
