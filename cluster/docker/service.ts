@@ -19,7 +19,15 @@ export interface Service extends Host {
   /** Secrets and configs. */
   readonly files?: readonly Entry[];
   /** The first is its data directory. Services that give a volume the same name share it. */
-  readonly volumes: readonly { readonly path: string; readonly name?: string | undefined }[];
+  readonly volumes: readonly {
+    readonly path: string;
+    readonly name?: string | undefined;
+    readonly startsEmpty?: boolean;
+  }[];
+  /** The paths that Compose would mount read-only. Here they stay writable. */
+  readonly readOnly?: readonly string[];
+  /** The variables that it names without a value, which removes those of its image. */
+  readonly unset?: readonly string[];
   /** Where the image and the program do not decide. */
   readonly settings: Pick<
     Docker.ContainerCreateOptions,

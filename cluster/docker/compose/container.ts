@@ -73,6 +73,7 @@ export function containerOf(service: Service, image: ImageModel): Container {
   const home = user === undefined ? "/root" : /^\d/.test(user) ? "/" : `/home/${user}`;
   const given = Object.fromEntries((settings.Env ?? []).map((line) => line.split(/=(.*)/s, 2)));
   const env = { HOSTNAME: hostname, HOME: home, ...image.env, ...given };
+  for (const name of service.unset ?? []) delete env[name];
   const folder = settings.WorkingDir ?? image.workdir;
   const files = onBase(withFolder(withFolder(withMounts(image.files, service), folder), home), "");
   const workdir = find(files, folder).path;
@@ -87,14 +88,18 @@ export function containerOf(service: Service, image: ImageModel): Container {
 
 function withMounts(image: ImageFolder, { volumes, copy, files = [], settings }: Service): ImageFolder {
   const mounts = new Map<string, ImageEntry | undefined>();
-  for (const { path, name = "" } of volumes) {
+  for (const { path, name = "", startsEmpty } of volumes) {
     // A volume begins with the image's files. A folder of this machine, which is named by its path, covers them.
-    const first = /[\\/]/.test(name) ? undefined : find(image, path).entry;
+    const first = startsEmpty || /[\\/]/.test(name) ? undefined : find(image, path).entry;
     // The project's packages stand in for those that a container would install there.
     if (first !== undefined || !path.endsWith("/node_modules")) mounts.set(path, first);
   }
   for (const path of Object.keys(settings.HostConfig?.Tmpfs ?? {})) mounts.set(path, undefined);
   for (const [path, local] of Object.entries(copy)) mounts.set(path, localEntry(local));
+  for (const { path, name } of volumes) {
+    const { path: target = path } = volumes.find((each) => name !== undefined && each.name === name) ?? {};
+    if (target !== path) mounts.set(path, { kind: "symlink", target });
+  }
   for (const file of files) mounts.set(file.path, grantedEntry(file));
   return [...mounts]
     .sort(([a], [b]) => a.length - b.length)

@@ -40,7 +40,7 @@ const Volume = expanded(
     target: z.string().startsWith("/", "expected an absolute path"),
     read_only: Flag.default(false),
     tmpfs: fields({ size: Bytes.optional(), mode: Mode.optional() }).optional(),
-    volume: fields({ nocopy: Ignored, labels: Ignored }).optional(),
+    volume: fields({ nocopy: Flag.optional(), labels: Ignored }).optional(),
     bind: Ignored,
     consistency: Ignored,
   }),

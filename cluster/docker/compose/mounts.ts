@@ -16,14 +16,14 @@ export function mountsOf(
   name: string,
   service: ComposeService,
   file: ComposeFile,
-): Pick<Service, "copy" | "volumes" | "files"> {
+): Pick<Service, "copy" | "volumes" | "files" | "readOnly"> {
   const copy: { [path: string]: string } = {};
   const volumes: Service["volumes"][number][] = [];
   const copied: Service["volumes"][number][] = [];
-  for (const { type, source, target: path, read_only: readOnly } of volumesOf(service)) {
+  for (const { type, source, target: path, read_only: readOnly, volume } of volumesOf(service)) {
     if (type === "tmpfs") continue;
     if (type === "volume" || source === undefined) {
-      volumes.push({ path, name: source });
+      volumes.push({ path, name: source, ...(volume?.nocopy && { startsEmpty: true }) });
       continue;
     }
     const local = localPath(source, file);
@@ -35,7 +35,13 @@ export function mountsOf(
     if (stats?.isDirectory() && !readOnly) copied.push({ path, name: local });
   }
   const files = (["secrets", "configs"] as const).flatMap((kind) => grantedFiles(name, kind, service, file));
-  return { copy, volumes: [...volumes, ...copied], files };
+  const readOnly = volumesOf(service).flatMap(({ target, read_only }) => (read_only ? target : []));
+  return {
+    copy,
+    volumes: [...volumes, ...copied],
+    files,
+    readOnly: service.read_only ? ["/", ...readOnly] : readOnly,
+  };
 }
 
 /** Options by path, as the daemon takes them. */

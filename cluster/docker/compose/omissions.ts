@@ -14,7 +14,8 @@ const REASONS = {
   unknown: "not imitated without containers",
   build: "replaced by the project's own build",
   install: "replaced by what is installed on this machine",
-} as const satisfies Record<Skipped["why"] | "moved", string>;
+  owned: "a node owns all its files, on one writable disk",
+} as const satisfies Record<Skipped["why"] | "moved" | "owned", string>;
 
 /** Images with only a system or a language. Any other may bring files, variables and an entry point of the application. */
 const STOCK =
@@ -44,13 +45,13 @@ export function omissionsOf(layout: Layout, hasOwnRoot: boolean): Omission[] {
       what,
       why,
       // These hold for nearly every image, so a terminal leaves them to the page.
-      ...(reason === "build" || reason === "install" ? { isFixed: true } : { remedy: "--place docker" }),
+      ...(["build", "install", "owned"].includes(reason) ? { isFixed: true } : { remedy: "--place docker" }),
     })),
   );
 }
 
 function gapsOf(service: Service, layout: Layout, hasOwnRoot: boolean): Gap[] {
-  const { settings, volumes, dependsOn = {} } = service;
+  const { settings, volumes, dependsOn = {}, readOnly = [] } = service;
   const image = imageOf(service, layout);
   const user = userOf(service, image);
   const given = Object.entries({ ...service, ...settings, ...settings.HostConfig }).flatMap(
@@ -74,6 +75,11 @@ function gapsOf(service: Service, layout: Layout, hasOwnRoot: boolean): Gap[] {
       ? []
       : [[STOCK.test(image.base) ? "install" : "foreign", `the image ${image.base}`] as const]),
     ...image.skipped.map(({ why, text }): Gap => [why, text]),
+    ...[
+      ...readOnly.map((path) => `refusing writes to ${path}`),
+      ...volumes.map(({ path }) => `refusing a rename into ${path} (EXDEV)`),
+      ...(user === undefined && hasOwnRoot ? ["the id and the privileges of root"] : []),
+    ].map((what): Gap => ["owned", what]),
     ...unknown.map((what): Gap => ["unknown", what]),
     ...(hasOwnRoot ? [] : addedTo(baseImage("").files, containerOf(service, image).files, "")).map(
       (path): Gap => ["moved", path],

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
-import { sourceOf } from "../../services/image/tree.ts";
+import { contentsOf, find, sourceOf } from "../../services/image/tree.ts";
 import { IN_IMAGE, ProgramFields } from "../../services/launch.ts";
 import { stepsOf } from "../../services/start/job.ts";
 import { inImage, jobOf } from "../../services/start/project.ts";
@@ -30,6 +30,11 @@ const services = {
   nested: { build: "./server" },
   pulled: { image: "redis" },
   piecemeal: { build: "./lower" },
+  odd: {
+    build: ".",
+    environment: { MODE: null },
+    volumes: ["v:/a", "v:/b", { target: "/app", volume: { nocopy: true } }],
+  },
   limited: { build: "./server", user: "kv", mem_limit: "1g", volumes: ["all:/app/data"], scale: 2 },
 };
 const here = folderWith({
@@ -83,6 +88,7 @@ const serviceOf = (name: string) => layout.nodes[Object.keys(services).indexOf(n
 const programOf = (name: string, hasOwnRoot = true) => programOfService(serviceOf(name), layout, hasOwnRoot);
 const sourceIn = (name: string, path: string) => sourceOf(programOf(name)[IN_IMAGE].project.image, path);
 vi.stubEnv("XDG_CACHE_HOME", folderWith({}));
+vi.stubEnv("MODE", undefined);
 afterAll(() => vi.unstubAllEnvs());
 const buildOf = (name: string) => buildStepsOf(imageOf(serviceOf(name), layout)).map(({ line }) => line);
 
@@ -132,7 +138,23 @@ it("names the settings that only a container has", () => {
     "the permissions of user kv",
     "resource limits",
     "the image node",
+    "refusing a rename into /app/data (EXDEV)",
   ]);
+});
+
+it("unsets a variable, mounts a volume twice or empty, and writes the host name", () => {
+  const {
+    env,
+    [IN_IMAGE]: {
+      project: { image },
+    },
+  } = programOf("odd");
+  expect([env.MODE, find(image, "/b/x").path, find(image, "/app/main.js").entry]).toEqual([
+    undefined,
+    "/a/x",
+    undefined,
+  ]);
+  expect(String(contentsOf(find(image, "/etc/hostname").entry))).toBe("odd\n");
 });
 
 it("merges an override, whose tags replace and remove", () => {

@@ -1,5 +1,7 @@
 /** The services of a compose file as programs of this machine, for the backends that have no containers. */
+
 import { resolve } from "node:path";
+import { withEntry } from "../../services/image/tree.ts";
 import { IN_IMAGE, type ProgramInImage } from "../../services/launch.ts";
 import { isInside } from "../../services/start/project.ts";
 import type { ImageModel } from "../dockerfile/image.ts";
@@ -27,10 +29,15 @@ export function programOfService(service: Service, layout: Layout, hasOwnRoot: b
     aliases: [...new Set([hostname, ...service.aliases])],
     startsAfter: Object.keys(dependsOn),
   };
+  const named = withEntry(files, "/etc/hostname", {
+    kind: "file",
+    mode: 0o644,
+    source: Buffer.from(`${hostname}\n`),
+  });
   if (hasOwnRoot)
     return {
       ...program,
-      [IN_IMAGE]: { cwd: workdir, project: { folder: workdir, hidden: [], image: files, hostname } },
+      [IN_IMAGE]: { cwd: workdir, project: { folder: workdir, hidden: [], image: named, hostname } },
     };
   const { folder, moved, command, env } = relocated(container);
   const shared = volumes.find(

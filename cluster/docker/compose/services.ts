@@ -208,6 +208,9 @@ function servicesOf(name: string, { file, used, names }: Surroundings): readonly
     },
     ...mountsOf(name, service, file),
     settings: settingsOf(service, file),
+    unset: Object.entries(service.environment)
+      .flatMap(([key, value]) => ((value ?? file.variables[key]) === undefined ? key : []))
+      .sort(),
     sysctls: sysctlsOf(service, true),
     // The daemon's machine cannot be reached from the run's network.
     extraHosts: service.extra_hosts.filter((host) => !host.endsWith(":host-gateway")),

@@ -115,9 +115,11 @@ function destinationOf({ root, cwd, operands }: Call, source: string): string {
 function transfer(call: Call, moves: boolean): ImageFolder | undefined {
   return forEach({ ...call, operands: call.operands.slice(0, -1) }, (root, path) => {
     const { entry } = find(root, path, !moves && !/[rRa]/.test(call.options));
-    return (
-      entry && withCopy(moves ? withEntry(root, path, undefined) : root, destinationOf(call, path), entry)
-    );
+    const to = destinationOf(call, path);
+    const old = moves || /[ap]/.test(call.options) ? undefined : find(root, to).entry;
+    // A file that is overwritten keeps its mode.
+    const copy = old?.kind === "file" && entry?.kind === "file" ? { ...entry, mode: old.mode } : entry;
+    return copy && withCopy(moves ? withEntry(root, path, undefined) : root, to, copy);
   });
 }
 

@@ -74,3 +74,11 @@ it("reads here-documents, which only newer builders have", () => {
     "$A\n",
   ]);
 });
+
+it("keeps the mode of an overwritten file, and nothing of a mount", () => {
+  expect(find(imageOf("RUN touch a && cp a package.json").files, "/app/package.json").entry.mode).toBe(0o755);
+  expect(read("RUN --mount=type=cache,target=a --mount=type=tmpfs,dst=/b mkdir -p a/x c")).toEqual([
+    ["c"],
+    [],
+  ]);
+});

@@ -2,7 +2,7 @@
 import { posix, resolve } from "node:path";
 import { UsageError } from "../../../core/usage-error.ts";
 import { textOf } from "../../files.ts";
-import { withFolder } from "../../services/image/tree.ts";
+import { find, withEntry, withFolder } from "../../services/image/tree.ts";
 import { quoted } from "../../shell.ts";
 import { ignoredIn } from "../images/context.ts";
 import type { Build } from "../images/obtain.ts";
@@ -141,7 +141,17 @@ class Dockerfile {
         break;
       case "RUN": {
         const mounted = flags.has("mount") ? this.#build.context : undefined;
+        const before = stage.files;
         run(stage, scriptOf(instruction), { variables, dockerfile: this.#text, mounted });
+        // What it has written to a mount does not stay.
+        for (const [, target = ""] of flags.get("mount")?.matchAll(/\b(?:target|dst|destination)=([^,]+)/g) ??
+          []) {
+          const { entry, path } = find(
+            stage.files,
+            posix.resolve(stage.workdir, expanded(target, variables)),
+          );
+          if (entry !== undefined) stage.files = withEntry(stage.files, path, find(before, path).entry);
+        }
         break;
       }
       case "COPY":

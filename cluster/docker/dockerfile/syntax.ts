@@ -8,7 +8,7 @@ export interface Instruction {
   /** In capitals. */
   readonly name: string;
   readonly line: number;
-  /** The values of flags such as `--from=build`, by their names. */
+  /** The values of flags such as `--from=build`, by their names. Those of a repeated flag are joined by commas. */
   readonly flags: ReadonlyMap<string, string>;
   /** What follows the flags. */
   readonly text: string;
@@ -27,7 +27,7 @@ const PART = new RegExp(String.raw`${QUOTED}|\\.|${VARIABLE}`, "g");
 const WITHIN_QUOTES = new RegExp(String.raw`\\[$"\\]|${VARIABLE}`, "g");
 
 export function instructionsOf(source: string): Instruction[] {
-  const lines = source.split(/\r?\n/);
+  const lines = source.split(/\r\n?|\n/);
   const continued = /^(?:#.*=.*\r?\n)*#\s*escape\s*=\s*`/i.test(source) ? /`[ \t]*$/ : /\\[ \t]*$/;
   const instructions: Instruction[] = [];
   let whole = "";
@@ -43,7 +43,8 @@ export function instructionsOf(source: string): Instruction[] {
     whole = "";
     const flags = new Map<string, string>();
     for (let flag = FLAG.exec(text); flag !== null; flag = FLAG.exec(text)) {
-      flags.set(flag[1] as string, flag[2] ?? "true");
+      const [, key = "", value = "true"] = flag;
+      flags.set(key, flags.has(key) ? `${flags.get(key)},${value}` : value);
       text = text.slice(flag[0].length);
     }
     const documents = new Map<string, { text: string; isQuoted: boolean }>();

@@ -1,10 +1,10 @@
-import { columnsOf } from "./trial.ts";
 import { describe, expect, it } from "vitest";
 import { folderWith } from "../../../cluster/services/start/testing/folder.ts";
 import { treeAt } from "../application/tree.ts";
 import { grpcClientIn } from "./grpc-client.ts";
 import { clusterIn } from "./nodes.ts";
 import { candidatesIn } from "./requests.ts";
+import { columnsOf } from "./trial.ts";
 
 const found = (files: Parameters<typeof folderWith>[0]) => clusterIn(treeAt(folderWith(files)));
 const composed = (services: object) => found({ "compose.yaml": { services } });
@@ -171,7 +171,12 @@ it.each([
 });
 
 it("pairs the ports of nodes by their rank, in whatever order they were found", () => {
-  expect(columnsOf([[8081, 9081], [9082, 8082]]).map(String)).toEqual(["8081,8082", "9081,9082"]);
+  expect(
+    columnsOf([
+      [8081, 9081],
+      [9082, 8082],
+    ]).map(String),
+  ).toEqual(["8081,8082", "9081,9082"]);
 });
 
 it("takes no request that deletes for a read", () => {

@@ -247,7 +247,9 @@ class Explorer {
 export function columnsOf(lists: readonly (readonly number[])[]): number[][] {
   const sorted = lists.map((ports) => ports.toSorted((a, b) => a - b));
   const [first = []] = sorted;
-  return (lists[0] ?? []).map((port) => sorted.map((own) => (own.includes(port) ? port : (own[first.indexOf(port)] ?? 0))));
+  return (lists[0] ?? []).map((port) =>
+    sorted.map((own) => (own.includes(port) ? port : (own[first.indexOf(port)] ?? 0))),
+  );
 }
 
 export function isSuccess(response: HttpResponse | undefined): boolean {

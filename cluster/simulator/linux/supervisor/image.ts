@@ -28,7 +28,8 @@ export function additionsOf(image: ImageFolder, writable: readonly string[]): Ad
     for (const [name, entry] of folder.entries()) {
       const inner = posix.join(path, name);
       if (entry.kind === "directory" && entry.isOfBase && statsOf(inner)?.isDirectory()) visit(entry, inner);
-      else added.set(name, entry);
+      // The kernel makes that file up, which spares covering /etc.
+      else if (inner !== "/etc/hostname") added.set(name, entry);
     }
     if (added.size > 0 || writable.includes(path)) all.set(real, added);
   };
