@@ -42,7 +42,8 @@ interface Brief {
 export function briefLines(scope: Partial<Scope>, columns = PAGE_COLUMNS, reserved = 0): Brief {
   const entries = entriesOf(scope);
   const brief = fitted(entries, columns, 0);
-  return brief.isCut ? { ...fitted(entries, columns, reserved), isCut: true } : brief;
+  const hasMore = scope.notTried?.some(({ isFixed }) => isFixed);
+  return brief.isCut || hasMore ? { ...fitted(entries, columns, reserved), isCut: true } : brief;
 }
 
 /** What has a remedy comes first, but does not crowd out all the rest, such as a mask or a stand-in. */

@@ -32,7 +32,7 @@ const services = {
   piecemeal: { build: "./lower" },
   odd: {
     build: ".",
-    environment: { MODE: null },
+    environment: { KV_MODE: null },
     volumes: ["v:/a", "v:/b", { target: "/app", volume: { nocopy: true } }],
   },
   limited: { build: "./server", user: "kv", mem_limit: "1g", volumes: ["all:/app/data"], scale: 2 },
@@ -58,7 +58,7 @@ RUN npm ci && \\
 FROM node AS slim
 WORKDIR /app
 COPY --from=builder /build/dist ./
-ENV MODE fast
+ENV KV_MODE fast
 EXPOSE 80/tcp 53/udp
 CMD ["node", "main.js"]
 FROM slim
@@ -88,7 +88,6 @@ const serviceOf = (name: string) => layout.nodes[Object.keys(services).indexOf(n
 const programOf = (name: string, hasOwnRoot = true) => programOfService(serviceOf(name), layout, hasOwnRoot);
 const sourceIn = (name: string, path: string) => sourceOf(programOf(name)[IN_IMAGE].project.image, path);
 vi.stubEnv("XDG_CACHE_HOME", folderWith({}));
-vi.stubEnv("MODE", undefined);
 afterAll(() => vi.unstubAllEnvs());
 const buildOf = (name: string) => buildStepsOf(imageOf(serviceOf(name), layout)).map(({ line }) => line);
 
@@ -107,7 +106,7 @@ it("gives a process its image in a folder, and moves the paths of its variables 
 it("follows the output of a stage back to the project", () => {
   expect(programOf("staged")).toMatchObject({
     command: ["node", "main.js"],
-    env: { MODE: "fast", LOG: "/data/log" },
+    env: { KV_MODE: "fast", LOG: "/data/log" },
     ports: [80],
     aliases: ["staged", "first"],
   });
@@ -149,7 +148,7 @@ it("unsets a variable, mounts a volume twice or empty, and writes the host name"
       project: { image },
     },
   } = programOf("odd");
-  expect([env.MODE, find(image, "/b/x").path, find(image, "/app/main.js").entry]).toEqual([
+  expect([env.KV_MODE, find(image, "/b/x").path, find(image, "/app/main.js").entry]).toEqual([
     undefined,
     "/a/x",
     undefined,

@@ -57,7 +57,7 @@ export function scopeText(scope: Partial<Scope>, isWhole: boolean, rest: string,
     const [first, ...more] = isWhole ? [text] : text.split("\n");
     return [[span("strong", `${label}:`), ` ${first}`], ...more];
   });
-  return isCut ? texts.with(-1, [texts.at(-1), span("muted", pointer)]) : texts;
+  return isCut && texts.length > 0 ? texts.with(-1, [texts.at(-1), span("muted", pointer)]) : texts;
 }
 
 /** A line of an account, in the colour of its mark. */
