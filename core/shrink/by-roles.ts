@@ -125,7 +125,7 @@ class Thinning {
   async #narrow(): Promise<void> {
     const position = failingStep(this.#shrinking.best) ?? -1;
     const step = this.#steps[position];
-    if (step?.f === undefined || !["all", "rest"].includes(step.on ?? "")) return;
+    if (step?.f === undefined || !["all", "rest", "followers"].includes(step.on ?? "")) return;
     const names = this.#steps.slice(0, position).flatMap(({ as }) => as ?? []);
     for (const on of [...names, "leader", "follower"])
       if (await this.#replace(position, { ...step, on })) return;

@@ -40,6 +40,9 @@ export async function castInRoles(shrinking: Shrinking): Promise<Found | undefin
 function castingsOf(found: Found, leaderAt: LeaderAt): Plan[] {
   const { plan, run } = found;
   const steps = new Casting(found, leaderAt).steps;
+  // Each step has the same node for the role, and the call that fails may need another.
+  const last = steps.at(-1);
+  if (last?.on === "follower" && last.value === undefined) last.on = "followers";
   const hasty = steps.filter(({ wait }, i) => wait === undefined || i === steps.length - 1);
   return [hasty, steps, new Casting(found).steps].map((each) => ({
     ...playing(plan, each),

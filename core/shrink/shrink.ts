@@ -85,8 +85,8 @@ async function search(shrinking: Shrinking): Promise<Plan | undefined> {
   const timed = shrinking.best;
   const cast = await castInRoles(shrinking);
   const byRoles = cast && (await thinned(shrinking, cast));
-  // Cheap runs get contrasts and futures, which need fixed times.
-  if (isCheap) shrinking.best = timed;
+  // Cheap runs get contrasts, which need fixed times. The calls of a register have few details to contrast.
+  if (isCheap && (plan.script !== undefined || plan.workload !== "register")) shrinking.best = timed;
   return byRoles;
 }
 

@@ -1,5 +1,6 @@
 /** What the report of a violation opens with: its name and values, an account or a picture with steps, and how to repeat it. */
 
+import { unlessThrown } from "../../core/attempt.ts";
 import { accountTable } from "../account/table.ts";
 import { disagree } from "../explain/consensus/logs.ts";
 import { isOutage } from "../explain/consensus/repetitions.ts";
@@ -57,7 +58,7 @@ const SAVINGS: readonly Saving[] = [
 export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: string) => string): Html {
   const { run, title, headline } = whole;
   const bold = headline.startsWith(title) ? title : "";
-  const senders = sendersOf(whole).map(describeSender).join(" ");
+  const senders = unlessThrown(() => sendersOf(whole).map(describeSender).join(" "), "");
   const screen = (content: Content): Html =>
     html`<header class="invalid first" id="verdict">
 ${verdictLine("invalid", "invalid", run, origin, content.isTerse.origin)}

@@ -38,6 +38,11 @@ it("needs no fault that one of its trials lacked", () => {
   expect(after(cause, [{ traits: { faults: ["kill"] } }]).needed).toBe("");
 });
 
+it("needs no setting that only its shrunk plan has", () => {
+  const settings = ["kv.lease=5", "disk.syncMs=50"].map((setting) => ({ setting, ...needed }));
+  expect(after({ faults: [], settings })).toMatchObject({ needed: "kv.lease=5", untested: "disk.syncMs=50" });
+});
+
 it("names the fault at the end of a run", () => {
   expect(after({ faults: [], ending: "partition" }).untested).toMatch(/^a partition at the end/);
 });

@@ -14,7 +14,7 @@ export function conditionsOf(
   usual: readonly string[],
 ): Conditions {
   const { faults = [], settings = [], ending } = experiments?.cause ?? {};
-  const { faults: effects = [], services = [], settings: stated = [] } = patterns[0] ?? {};
+  const { faults: effects = [], services = [] } = patterns[0] ?? {};
   // Grouping has tried a kill in place of a power loss.
   const plain = (fault: string): string =>
     fault === "power" && effects.includes("kill") && !effects.includes(fault) ? "kill" : fault;
@@ -32,9 +32,8 @@ export function conditionsOf(
     ...settings.map(({ setting, ...each }) => ({
       ...each,
       words: setting,
-      isNeeded:
-        each.isNeeded &&
-        (!stated.includes(setting) || patterns.every((its) => its.settings.includes(setting))),
+      // The shrinker may have added it, to a trial that failed without.
+      isNeeded: each.isNeeded && patterns.every((its) => its.settings.includes(setting)),
     })),
   ];
   const those = (holds: (each: Comparison) => boolean): string[] =>

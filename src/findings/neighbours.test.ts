@@ -16,6 +16,11 @@ it("has shorter and longer waits, and more calls", () => {
   );
 });
 
+it("has the script after one earlier write, and after many", () => {
+  const scripts = neighboursOf(resolve({ script })).map(({ scriptSteps }) => scriptSteps);
+  for (const times of [1, 100]) expect(scripts).toContainEqual([{ f: "write", times }, ...script]);
+});
+
 it("hits no more than the script does, while a random load may hit any node", () => {
   const hitsNear = (plan) => [
     ...new Set(stepsNear(plan).flatMap(({ fault, target }) => (fault ? `${fault} ${target}` : []))),

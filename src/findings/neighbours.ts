@@ -11,6 +11,8 @@ import { stretched } from "./timings.ts";
 const STRETCHES = [1 / 10, 10];
 /** Seconds before the first fault. A lease runs out in them, and the read that follows takes a whole new one. */
 const RESTS = [2, 3, 1.5, 5, 2.5, 12];
+/** How many writes come before a script, so that its key is no longer new and its log no longer short. */
+const EARLIER_WRITES = [1, 100];
 /** Seconds by which the last fault gets longer. */
 const DELAYS = [1, 10];
 /** The factor for repeated calls, and the most of them that a step may have. */
@@ -34,6 +36,7 @@ export function neighboursOf(plan: Plan, first = 0): PlanInput[] {
   const kinds: PlanInput[][] = [
     small,
     RESTS.flatMap((seconds) => bases.map((base) => rested(base, seconds))),
+    EARLIER_WRITES.flatMap((times) => bases.map((base) => aged(base, times))),
     script === undefined ? [] : STRETCHES.map((factor) => stretched(plan, factor)),
     plan.maxFaultDuration === undefined
       ? bases.flatMap((base) => [...DELAYS.flatMap((seconds) => delayed(base, seconds)), repeated(base)])
@@ -68,6 +71,11 @@ function rested(plan: Plan, wait: number): Plan {
   const position = steps.findIndex(({ fault }) => fault !== undefined);
   const read = steps.some(({ f }) => f === "read") && plan.workload === "register" ? [{ f: "read" }] : [];
   return position < 0 ? plan : { ...plan, scriptSteps: steps.toSpliced(position, 0, { wait }, ...read) };
+}
+
+function aged(plan: Plan, times: number): Plan {
+  if (plan.workload !== "register") return plan;
+  return { ...plan, scriptSteps: [{ f: "write", times }, ...(plan.scriptSteps ?? [])] };
 }
 
 /** A wait right after the last fault, and one before the last step. */

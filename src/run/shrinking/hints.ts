@@ -5,6 +5,7 @@ import { guessesFor } from "../../../core/shrink/guesses.ts";
 import type { ShrinkOptions } from "../../../core/shrink/shrink.ts";
 import type { Leadership } from "../../../reports/explain/leadership.ts";
 import { sceneOf } from "../../../reports/explain/scene.ts";
+import { builtins } from "../../registry.ts";
 import type { Resolved } from "../assemble.ts";
 import { resolve } from "../resolve.ts";
 
@@ -15,15 +16,20 @@ export function shrinkHintsOf(resolved: Resolved, failed?: Run): Omit<ShrinkOpti
     unlessThrown(() => sceneOf({ ...run, plan, torn: false }, system.explain?.leaders).leaderships, []);
   const hasLeader = failed === undefined || leadershipsIn(failed).length > 0;
   const bare = { system: plan.system, workload: plan.workload, place: plan.place, faults: [] };
+  // The calls of a project's own workload may refer to each other, which steps cannot.
+  const isOfStore = plan.nodes > 1 && builtins.workloads.includes(workload);
+  const hasRoles = isOfStore && (hasLeader || plan.workload === "register");
+  const leadersIn: ShrinkOptions["leadersIn"] = (run) => {
+    const leaderships = leadershipsIn(run);
+    // A call may wait for the first election.
+    return (time) => (leaderships.findLast(({ from }) => from <= time) ?? leaderships[0])?.node;
+  };
   return {
     system,
     workload,
     costly,
     guesses: guessesFor(plan, { hasLeader, failsOver: system.quorum !== "all" }, failed),
     defaults: unlessThrown(() => resolve({ ...bare, swarm: false }, registry)),
-    leadersIn(run) {
-      const leaderships = leadershipsIn(run);
-      return (time) => leaderships.findLast(({ from }) => from <= time)?.node;
-    },
+    ...(hasRoles && { leadersIn }),
   };
 }
