@@ -27,7 +27,7 @@ it("log-events", async () => {
 it("torn-file", async () => {
   const project = open();
   const power = `${RUN} --system probed --set snapshotEvery=2 --faults power --target all --fault-interval 2s --duration 4s --rate 5`;
-  const lost = /n\d crashe[ds][^<\n]*after its snapshot lost/;
+  const lost = /n\d (?:crashe[ds]|ended)[^<\n]*after its snapshot lost/;
   await project.check({
     edits: MISTAKES["unsynced-snapshot"],
     args: power,
