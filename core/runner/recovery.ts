@@ -60,6 +60,8 @@ export class Healer {
     const { recovery } = this.#cluster.can;
     if (recovery === undefined) throw new Error("this backend cannot heal a part of a cluster");
     const { core } = await recovery.healCore();
+    // No set of nodes is sure to suffice, so none owes anything.
+    if (core.length === 0) return { core, bound: this.#bound, recovered: 0 };
     return { core, ...(await this.#recovery(core, serves)) };
   }
 

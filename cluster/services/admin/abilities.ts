@@ -2,7 +2,7 @@
 
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Abilities, Ability, Lag } from "../../../core/cluster.ts";
-import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { optionsOf } from "../../../core/system.ts";
@@ -51,6 +51,12 @@ export function administrationOf(
   return { can: events.kinds.length > 0 ? { events } : {}, canIn };
 }
 
+/** A request whose connection breaks has been sent, as when its node crashes amid the work. */
+function unlessCutShort(error: unknown): Json {
+  if (!/ECONNRESET|socket hang up/.test(String(error))) throw error;
+  return { unknown: String(error) };
+}
+
 function adminAbilities(nodes: ManagedService, requests: Requests, store: BackupStore): AdminAbilities {
   const { definition, plan, abilities: can = providedAbilities(definition, plan) } = nodes.service;
   // Only abilities whose operations are there are handed out.
@@ -93,7 +99,7 @@ function adminAbilities(nodes: ManagedService, requests: Requests, store: Backup
       // A node that is down takes no snapshot, but the others still do.
       async take(node) {
         if (!nodes.running().includes(node)) return null;
-        const result = await requests.send(node, (context) => admin.snapshot(context));
+        const result = await requests.send(node, (context) => admin.snapshot(context)).catch(unlessCutShort);
         // A user's function may resolve to anything, such as a driver's response.
         return unlessThrown(() => JSON.parse(JSON.stringify(result))) ?? "taken";
       },

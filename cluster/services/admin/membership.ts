@@ -109,6 +109,7 @@ export class Membership implements Members {
     await this.#nodes.start(node);
     if (known.learner) await this.#promote(node, known.id);
     own.learning = false;
+    own.addedAt = this.#nodes.now();
     return { member: known.id };
   }
 

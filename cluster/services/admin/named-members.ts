@@ -14,6 +14,9 @@ export function namedMembers(
   requests: Requests,
   admin: AdminOperations,
 ): MemberChanges & Transfers {
+  /** For each node, the only one that was asked for its last removal. */
+  const asked = new Map<NodeId, NodeId | undefined>();
+
   async function send(request: "add" | "remove" | "transfer", name: NodeId, on?: NodeId): Promise<Json> {
     const [{ address }, [port]] = [nodes.get(name).spec, portsAt(nodes.service, name)];
     const member: NamedMember = { name, id: replicaNumber(name), address, port };
@@ -23,6 +26,7 @@ export function namedMembers(
   }
 
   async function remove(node: NodeId, on?: NodeId): Promise<Json> {
+    asked.set(node, on);
     nodes.get(node).leaving = true;
     nodes.excuse(node);
     const effect = await send("remove", node, on);
@@ -32,6 +36,9 @@ export function namedMembers(
 
   /** A removal without a response could commit after the addition. A prompt refusal shows that none is under way. */
   async function completeRemoval(node: NodeId): Promise<void> {
+    const [recipient, [leader]] = [asked.get(node), await requests.leaders()];
+    // A successor has decided it. Two further changes would only repair what the former leader has kept of it.
+    if (recipient !== undefined && leader !== undefined && leader !== recipient) return;
     const began = nodes.now();
     await remove(node).catch((error: unknown) => {
       if (nodes.now() - began >= TIMEOUT) throw error;
@@ -58,6 +65,7 @@ export function namedMembers(
     await nodes.sleep(PROBE_PAUSE);
     const effect = await send("add", node, on);
     own.leaving = own.learning = false;
+    own.addedAt = nodes.now();
     return effect;
   }
 

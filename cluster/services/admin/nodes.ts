@@ -27,6 +27,8 @@ export interface ManagedNode {
   leaving: boolean;
   /** Whether it was added as a learner, and is not known to have been promoted. */
   learning: boolean;
+  /** When it was last added. */
+  addedAt?: Nanos;
   /** Whether its next start is as a new member, with an empty disk. */
   vacant: boolean;
   /** Whether it can have met a disk fault: until that is healed ("faulty"), or until it gets another disk. */

@@ -1,6 +1,8 @@
 /** What an operator does during the recovery, and which nodes have to recover by themselves. */
 import type { Members } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { SETTLING_SECONDS } from "../../../core/script/damage.ts";
 import type { Administration } from "./abilities.ts";
 import type { ManagedNodes } from "./nodes.ts";
 
@@ -41,6 +43,9 @@ export class Caretaker {
     for (const { name } of nodes.services) await this.#admin.canIn(name).quotas?.restore();
     // A service may know only the member that is missing.
     if (nodes.plan.services !== undefined && nodes.names.some((node) => nodes.get(node).vacant)) return [];
+    // Only the leader may know of a member that was just added, and that member has yet to learn who the others are.
+    const settled = nodes.now() - SETTLING_SECONDS * SECOND;
+    if (nodes.names.some((node) => (nodes.get(node).addedAt ?? settled) > settled)) return [];
     const chosen = await chooseQuorum(nodes, this.#admin.can.members);
     // A pending removal may commit at any moment, and a damaged node may refuse to start.
     return chosen.some((node) => nodes.get(node).leaving || nodes.get(node).disk === "corrupt") ? [] : chosen;

@@ -66,10 +66,11 @@ export class Exploring {
       propose(_, work) {
         const done = explorer?.finished.length ?? most;
         if (explorer === undefined || done >= most) return undefined;
-        const isOpening = !explorer.isPastOpening && engine.spent().seconds < began + work * budget;
-        if (!isOpening && !(explorer.isPastOpening !== undefined && isBehind())) return undefined;
         // The first run also fills caches, so it does not show what a case costs.
-        if (done > 1 && explorer.quickest * LEAST.runs > work * budget) return undefined;
+        const isAffordable = done <= 1 || explorer.quickest * LEAST.runs <= work * budget;
+        const isOpening = !explorer.isPastOpening && engine.spent().seconds < began + work * budget;
+        const takesTurns = explorer.isPastOpening !== undefined;
+        if (!(isOpening && isAffordable) && !(takesTurns && isBehind())) return undefined;
         const known = ledger.sightings.all.map(({ violation }) => kindOf(violation));
         return { trial: explorer.next(engine, known) };
       },

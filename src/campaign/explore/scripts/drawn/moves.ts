@@ -70,12 +70,16 @@ export const MOVES = {
       const events = ["become-candidate", "vote-granted", "become-leader"].filter((each) =>
         sketch.store.events.includes(each),
       );
+      // Then all nodes stand, with logs of different lengths.
+      const isOpenRace = moment === "early" && sketch.chance(0.3);
+      if (isOpenRace) sketch.bringBack();
       const isUnderWay = moment === "early" && sketch.away?.hasLed;
-      if (sketch.allows("delay") && sketch.chance(0.6)) {
+      if (sketch.allows("delay") && (isOpenRace || sketch.chance(0.5))) {
         const value = { delayMs: sketch.milliseconds(0.02, 0.1), jitterMs: sketch.milliseconds(0.05, 0.3) };
         sketch.add({ fault: "delay", target: "all", value, duration: sketch.seconds(2, 6) });
       }
       if (!isUnderWay) sketch.restart("rest");
+      if (isOpenRace) return;
       if (events.length === 0 || sketch.chance(0.25)) return crashInElection(sketch);
       const [until, as] = [sketch.pick(...events), sketch.name("node")];
       sketch.add({ until, as });

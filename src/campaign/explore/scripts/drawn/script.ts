@@ -115,7 +115,11 @@ function settle(sketch: Sketch): void {
   sketch.bringBack();
   if (sketch.spare === 0 || sketch.chance(0.5)) sketch.rejoin();
   const timed = sketch.steps.flatMap(({ fault, duration }) => (fault && duration ? fault : []));
-  sketch.add(...[...new Set(timed)].map((heal) => ({ heal })), { wait: SETTLING_SECONDS });
+  sketch.add(
+    ...[...new Set(timed)].map((heal) => ({ heal })),
+    { until: "writable" },
+    { wait: SETTLING_SECONDS },
+  );
 }
 
 /**
