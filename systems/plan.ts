@@ -1,6 +1,7 @@
 /** Plans as users write them: the common fields, the options of the built-in systems, and those of the system named. */
 
 import { z } from "zod";
+import { withImplied } from "../core/abilities.ts";
 import type { Fault } from "../core/fault.ts";
 import { PlanFields, type PlanInput, type Plan as PlanValue } from "../core/plan.ts";
 import { parsePlanWith } from "../core/script/play.ts";
@@ -82,6 +83,6 @@ export function resolvePlan(input: PlanInput): Plan {
 }
 
 function injectable(plan: Plan): readonly Fault[] {
-  const able = simulated.abilities(plan);
+  const able = withImplied(simulated.abilities(plan));
   return faults.filter(({ needs }) => needs.every((ability) => able.has(ability)));
 }
