@@ -44,17 +44,28 @@ export function httpOptionsOf(endpoint: Endpoint | undefined, headers: Endpoint[
   return { ...tls, ...auth, headers: { host: authority, ...endpoint.headers, ...headers } };
 }
 
-type TlsTarget = Partial<Pick<ServiceContext, "endpoint" | "service" | "services">>;
-
-/** The options for the first port of the context's node; undefined if that takes plain text. */
-export function tlsOf({ endpoint, service = "", services }: TlsTarget): EndpointTls | undefined {
+/**
+ * Returns the TLS options with which a driver reaches the first port of the context's node, on any backend. The result
+ * is undefined if that port takes plain text.
+ *
+ * @example
+ * declare const context: ServiceContext;
+ * const settings = { host: context.address, port: context.port, tls: tlsOf(context) };
+ */
+export function tlsOf(
+  context: Partial<Pick<ServiceContext, "endpoint" | "service" | "services">>,
+): EndpointTls | undefined {
+  const { endpoint, service = "", services } = context;
   if (endpoint !== undefined) return endpoint.tls;
   const own = services?.[service];
   return own?.tls === undefined || own.url.startsWith("http://") ? undefined : tlsOptionsOf(own.tls);
 }
 
 /** The options for a host of any service; undefined unless that declares `tls`. */
-export function tlsAt({ services = {} }: TlsTarget, host: string): EndpointTls | undefined {
+export function tlsAt(
+  { services = {} }: Partial<Pick<ServiceContext, "services">>,
+  host: string,
+): EndpointTls | undefined {
   const tls = Object.values(services).find(({ nodes }) => nodes.some(({ address }) => address === host))?.tls;
   return tls && tlsOptionsOf(tls);
 }

@@ -49,7 +49,7 @@ export type { Client, Handlers, InvokeContext } from "../core/client.ts";
 export { DefiniteError } from "../core/client.ts";
 export { type Noter, noter } from "../core/client-notes.ts";
 export type * from "../core/cluster.ts";
-export type { Endpoint, EndpointTls } from "../core/endpoint.ts";
+export { type Endpoint, type EndpointTls, tlsOf } from "../core/endpoint.ts";
 export type { Fault, FaultOptions, Injector } from "../core/fault.ts";
 export {
   any,
