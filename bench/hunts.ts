@@ -29,6 +29,7 @@ import { buildGo } from "../src/project/testing/languages.ts";
 import { edit, FIX, MISTAKES as GATEWAY, REPLICAS } from "../src/verdicts/testing/gateway.ts";
 import { plant, MISTAKES as SIMPLE } from "../src/verdicts/testing/styled.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+import { heldOut } from "./store-mistakes/held-out.ts";
 import { mutantsOf } from "./store-mistakes/mutants.ts";
 import { type ReportedMistake, reported } from "./store-mistakes/reported.ts";
 
@@ -86,6 +87,7 @@ const MISTAKES: readonly Mistake[] = [
     styled(`styled/${name}`, { system: "programs", edits: SIMPLE[name] }),
   ),
   ...reported.map((mistake) => styled(`reported/${mistake.name}`, mistake)),
+  ...heldOut.map((mistake) => styled(`held-out/${mistake.name}`, mistake)),
   ...mutantsOf(STYLED, ["src/raft.mjs", "src/storage.mjs"], 60).map(({ name, edit }, i) =>
     styled(`mutant/${i + 1} ${name}`, { system: "operated-raft", edits: [edit] }),
   ),
