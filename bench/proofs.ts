@@ -15,7 +15,9 @@ import { plant } from "../src/verdicts/testing/styled.ts";
 import { heldOut } from "./store-mistakes/held-out.ts";
 import { type ReportedMistake, reported } from "./store-mistakes/reported.ts";
 
-const scripts: { readonly [name: string]: PlanInput["script"] } = parse(readFileSync("bench/store-mistakes/proofs.yaml", "utf8"));
+const scripts: { readonly [name: string]: PlanInput["script"] } = parse(
+  readFileSync("bench/store-mistakes/proofs.yaml", "utf8"),
+);
 const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
 
 async function validityOf({ name, system, options, nodes = 3, edits }: ReportedMistake): Promise<string> {

@@ -8,7 +8,12 @@ snapshot-keeps-conflict:
 compacts-before-snapshot:
   - { f: write, key: x }
   - { wait: 1 }
-  - { fault: restart, target: follower, as: gap, value: { afterSystemCall: { name: write, target: snapshot.tmp } } }
+  - {
+      fault: restart,
+      target: follower,
+      as: gap,
+      value: { afterSystemCall: { name: write, target: snapshot.tmp } },
+    }
   - { fault: snapshot, target: gap }
   - { fault: partition, target: gap }
   - { wait: 2 }
@@ -51,7 +56,11 @@ match-survives-term:
 pre-vote-hides-term:
   - { f: write }
   - { fault: snapshot, target: follower, as: ahead }
-  - { fault: restart, target: ahead, value: { afterSystemCall: { name: fsync, target: journal }, downMs: 200 } }
+  - {
+      fault: restart,
+      target: ahead,
+      value: { afterSystemCall: { name: fsync, target: journal }, downMs: 200 },
+    }
   - { until: leader, as: old }
   - { fault: transfer, target: ahead }
   - { wait: 0.02 }

@@ -5,7 +5,7 @@ import { join, posix } from "node:path";
 import { UsageError } from "../../../core/usage-error.ts";
 
 export type ImageEntry = ImageFile | ImageFolder | { readonly kind: "symlink"; readonly target: string };
-export type ImageEntries = ReadonlyMap<string, ImageEntry>;
+type ImageEntries = ReadonlyMap<string, ImageEntry>;
 
 export interface ImageFile {
   readonly kind: "file";

@@ -36,7 +36,7 @@ export const LIBERTIES = [
   "commits with half of the nodes",
 ] as const;
 
-export type Liberty = (typeof LIBERTIES)[number];
+type Liberty = (typeof LIBERTIES)[number];
 
 export interface Setting {
   readonly seed: number;

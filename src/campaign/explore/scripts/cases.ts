@@ -35,7 +35,7 @@ export const RANKS = { first: 0, telling: 1, crashPoint: 2, varied: 3, costly: 4
 export const REGISTER = "register";
 const OCCASIONS: readonly Occasion[] = ["follower's write", "leader's write", "election"];
 /** The most calls of one kind at which a node crashes on one occasion. A leader sends each message to two followers. */
-export const MOST_NTH = 2;
+const MOST_NTH = 2;
 /** Long enough for a write to be acknowledged while a sync that nothing waits for is still under way. */
 const SLOW_DISKS: PlanInput = { disk: { syncMs: 50 } };
 const LOAD: PlanInput = { rate: 20 };
