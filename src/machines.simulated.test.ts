@@ -24,7 +24,7 @@ beforeAll(() => {
 type Machine = "linux" | "windows" | "arm";
 
 function node(machine: Machine, words: readonly string[]): string {
-  const { status, stdout, stderr } = spawnSync("./node.sh", [machine, ...words], {
+  const { status, stdout, stderr } = spawnSync("bash", ["node.sh", machine, ...words], {
     cwd,
     env: { ...process.env, GIVEN: "1", NO_COLOR: "1" },
     encoding: "utf8",
