@@ -1,6 +1,6 @@
 import http2 from "node:http2";
 import net from "node:net";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { EdgeTestbed, PATIENT } from "../../raftkv/api/testing/testbed.ts";
 import { CONNECTION_LOST, CONNECTION_REFUSED, DEADLINE_EXCEEDED, NOT_SENT } from "../errors.ts";
@@ -60,6 +60,19 @@ describe.each([false, true])(
         message: NOT_SENT,
         definite: true,
       });
+      client.close();
+      await silent.end();
+    });
+
+    it("makes it dial again, if the server has accepted but never greets", async () => {
+      let accepted = 0;
+      const silent = await listening(net.createServer(() => accepted++));
+      const client = new EtcdClient(silent.address, { timeout: 200 * MILLISECOND, isSimulated });
+      await client.request(PUT).catch(() => {});
+      const { now } = Date;
+      vi.spyOn(Date, "now").mockImplementation(() => now() + 6_000);
+      for (let i = 0; i < 20 && accepted < 2; i++) await client.request(PUT).catch(() => {});
+      expect(accepted).toBe(2);
       client.close();
       await silent.end();
     });

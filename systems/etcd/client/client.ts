@@ -18,6 +18,7 @@ import {
 } from "../../../workloads/etcd/client/api.ts";
 import type { Caller, WatchCreateRequest } from "../../../workloads/etcd/client/request.ts";
 import { AUTH_NOT_ENABLED } from "../../../workloads/etcd/conformance/model/errors.ts";
+import { NOT_SENT } from "../errors.ts";
 import type { ServerApi } from "../../../workloads/etcd/watch/lapse-client.ts";
 import { toText } from "../protocol/bytes.ts";
 import {
@@ -78,6 +79,9 @@ const UNIDENTIFIED: ReadonlySet<string> = new Set([
 
 type StreamMethod<Q, A> = Omit<Method<Q, A>, "requestDeserialize"> & { readonly requestStream?: boolean };
 
+/** A server that loses power between accepting and greeting sends no reset, and a channel would wait for it forever. */
+const LONGEST_HANDSHAKE_MS = 5_000;
+
 const bytesOf = (bytes: Buffer): Buffer => bytes;
 
 /** A method whose messages are encoded and decoded by its caller. */
@@ -114,6 +118,7 @@ export class EtcdClient implements ServerApi {
   /** Watch streams that were opened in this turn, by user. */
   readonly #opening = new Map<string, WatchStream>();
   #connection: Channel | undefined;
+  #openedAtMs = 0;
   #closed = false;
 
   /** `address` is "host:port". Nothing is sent yet. */
@@ -290,6 +295,7 @@ export class EtcdClient implements ServerApi {
   /** Throws ApiError once it is closed. */
   #connect(): Channel {
     if (this.#closed) throw new ApiError("CANCELLED", "context canceled", true);
+    if (this.#connection === undefined) this.#openedAtMs = Date.now();
     this.#connection ??= this.#openChannel();
     return this.#connection;
   }
@@ -299,7 +305,10 @@ export class EtcdClient implements ServerApi {
     this.#calls.add(call);
     call.on("status", (ended) => {
       this.#calls.delete(call);
-      if (ended.code === grpc.status.OK || !isDisconnection(failureOf(ended))) return;
+      if (ended.code === grpc.status.OK) return;
+      const failure = failureOf(ended);
+      const isStuck = failure.message === NOT_SENT && Date.now() - this.#openedAtMs >= LONGEST_HANDSHAKE_MS;
+      if (!isStuck && !isDisconnection(failure)) return;
       // grpc-js would wait before it connects again, longer each time.
       connection.close();
       if (this.#connection === connection) this.#connection = undefined;
