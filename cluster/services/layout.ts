@@ -15,6 +15,8 @@ interface NodeLayout {
   readonly aliases: readonly string[];
   readonly published?: { readonly [port: string]: number } | undefined;
   readonly startsAfter: readonly NodeId[];
+  /** The texts among its files and variables that hold a certificate. */
+  readonly certificates: readonly string[];
 }
 
 export type Layout = ReadonlyMap<NodeId, NodeLayout>;
@@ -46,6 +48,9 @@ export function layoutOf(
         aliases: listOf(program?.aliases),
         published: program?.[PUBLISHED],
         startsAfter: listOf(program?.startsAfter),
+        certificates: [program?.files, program?.env]
+          .flatMap((each) => Object.values<unknown>(each ?? {}).map(String))
+          .filter((text) => text.includes("-----BEGIN CERTIFICATE-----")),
       },
     ]),
   );

@@ -14,6 +14,7 @@ import type { Machines } from "./machines.ts";
 import { awaitNodes } from "./models/async-nodes.ts";
 import { ProgramCrash } from "./program-crash.ts";
 import type { World } from "./world/world.ts";
+import { WALL_EPOCH } from "./world/world.ts";
 
 export class SimulatedStage<Api> implements Stage<Api> {
   readonly cluster: SimulatedCluster<Api>;
@@ -132,7 +133,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       omissions: mergeScopes([
         { notTried: search.notTried(machines.plan), notCompared: machines.raft?.notCompared() ?? [] },
         machines.hooks.omissions?.(),
-        { notTried: sparedCaches(machines) },
+        { notTried: [...sparedCaches(machines), ...movedDate(machines)] },
       ]),
       assertions: world.assertions,
       events: world.events,
@@ -163,4 +164,11 @@ function sparedCaches({ trace }: Machines): Omission[] {
 function functionsOf(error: unknown): string[] {
   const stack = (error instanceof Error && error.stack) || "";
   return [...stack.matchAll(/^ +at (.+?) \(/gm)].slice(0, 3).map(([, name = ""]) => name);
+}
+
+/** Says that the run's date was chosen to suit its certificates, which may have expired since. */
+function movedDate({ plan, world }: Machines): Omission[] {
+  if (world.epoch === WALL_EPOCH || plan.simulatedClock?.start) return [];
+  const why = "the simulated clock begins just after the newest was issued";
+  return [{ what: "the certificates on today's date", why, remedy: "--set simulatedClock.start=DATE" }];
 }

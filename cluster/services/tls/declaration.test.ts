@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { tlsOf } from "../../../core/endpoint.ts";
+import { layoutOf } from "../layout.ts";
 import { addressesOf } from "../services.ts";
 import { testCertificate } from "./certificates.ts";
 import { areCertificatesValid, declaredTls, startFor } from "./declaration.ts";
@@ -44,4 +45,10 @@ it("begins a run when its certificates are valid", () => {
   expect(areCertificatesValid(services, new Date(before).toJSON())).toBe(false);
   expect(areCertificatesValid(services, new Date(startFor(services, before)).toJSON())).toBe(true);
   expect(startFor([service(own), service(undefined)], before)).toBe(before);
+});
+
+it("also waits for a certificate that only a program is given", () => {
+  const layout = () => layoutOf([], new Map([["front-1", { command: [], files: { "cert.pem": recent } }]]));
+  const issued = Date.parse(new X509Certificate(recent).validFrom);
+  expect(startFor([service(own), { ...service(undefined), layout }], issued - 1)).toBeGreaterThan(issued);
 });

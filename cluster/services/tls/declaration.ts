@@ -12,7 +12,7 @@ const DAY_MS = 24 * HOUR_MS;
 const Pem = z.preprocess((given) => (Buffer.isBuffer(given) ? String(given) : given), z.string().default(""));
 const Declaration = z.looseObject({ ca: Pem, cert: Pem, key: Pem, servername: z.string().optional() });
 
-type Declaring = Pick<Service, "definition" | "plan" | "label">;
+type Declaring = Pick<Service, "definition" | "plan" | "label" | "layout">;
 
 /** The certificates of each declaration that has passed. Every start of a node asks again, and parsing is slow. */
 const checked = new Map<string, readonly X509Certificate[]>();
@@ -27,7 +27,7 @@ export function declaredTls({ definition, plan, label }: Declaring): ServiceTls 
 }
 
 /**
- * The date at which a simulated run begins by default: `usualMs`, unless a declared certificate was issued later. Programs
+ * The date at which a simulated run begins by default: `usualMs`, unless a certificate was issued later. Programs
  * check certificates against the simulated clock. The day that is added covers those that were issued along with it.
  */
 export function startFor(services: readonly Declaring[], usualMs: number): number {
@@ -36,19 +36,34 @@ export function startFor(services: readonly Declaring[], usualMs: number): numbe
   return Math.max(usualMs, ...later.map(({ from }) => from + margin));
 }
 
-/** Whether all declared certificates are valid from this date until an hour later. */
+/** Whether all certificates are valid from this date until an hour later. */
 export function areCertificatesValid(services: readonly Declaring[], date: string): boolean {
   const timeMs = Date.parse(date);
   return lifetimesOf(services).every(({ from, to }) => from <= timeMs && timeMs + HOUR_MS < to);
 }
 
+/** If any service declares TLS, the certificates that programs are given count too, since one may have been renewed. */
 function lifetimesOf(services: readonly Declaring[]): { readonly from: number; readonly to: number }[] {
-  return services
-    .flatMap((service) => {
-      const tls = declaredTls(service);
-      return tls === undefined ? [] : certificatesOf(tls, service.label);
-    })
-    .map(({ validFrom, validTo }) => ({ from: Date.parse(validFrom), to: Date.parse(validTo) }));
+  const declared = services.flatMap((service) => {
+    const tls = declaredTls(service);
+    return tls === undefined ? [] : [certificatesOf(tls, service.label)];
+  });
+  const nodes =
+    declared.length === 0 ? [] : services.flatMap(({ layout }) => [...(layout?.().values() ?? [])]);
+  const given = nodes.flatMap(({ certificates }) => certificates).flatMap(firstCertificateIn);
+  return [...declared.flat(), ...given].map(({ validFrom, validTo }) => ({
+    from: Date.parse(validFrom),
+    to: Date.parse(validTo),
+  }));
+}
+
+/** What cannot be parsed is for the program to refuse. */
+function firstCertificateIn(text: string): readonly X509Certificate[] {
+  try {
+    return certificatesOf({ ca: text, cert: "", key: "" }, "");
+  } catch {
+    return [];
+  }
 }
 
 function certificatesOf(tls: ServiceTls, label: string): readonly X509Certificate[] {

@@ -18,8 +18,8 @@ import {
 } from "../../../workloads/etcd/client/api.ts";
 import type { Caller, WatchCreateRequest } from "../../../workloads/etcd/client/request.ts";
 import { AUTH_NOT_ENABLED } from "../../../workloads/etcd/conformance/model/errors.ts";
-import { NOT_SENT } from "../errors.ts";
 import type { ServerApi } from "../../../workloads/etcd/watch/lapse-client.ts";
+import { NOT_SENT } from "../errors.ts";
 import { toText } from "../protocol/bytes.ts";
 import {
   type AuthenticateResponse,

@@ -15,6 +15,8 @@ const HEADER = /^f[01]ffffff00000108$/;
 /** The names follow the header. */
 const MAX_HEADER_BYTES = 128;
 const MAX_NAME_BYTES = 200;
+const MAX_FRAMES = 16;
+const MAX_NAMED_FRAMES = 3;
 
 export function bytesAt(task: Task, address: number, length: number): Buffer {
   const bytes = Buffer.alloc(length);
@@ -38,9 +40,19 @@ export function* functionsOf(task: Task): Generator<GoFunction> {
   }
 }
 
-export function functionAt(task: Task, address: number): string | undefined {
-  for (const { name, start, end } of functionsOf(task)) if (start <= address && address < end) return name;
-  return undefined;
+/** The innermost functions of a stack, by its frame pointers. A loop is mostly stopped within something that it calls. */
+export function functionsAt(task: Task, address: number, framePointer: number): string[] {
+  const addresses = [address];
+  try {
+    for (let at = framePointer; at !== 0 && addresses.length < MAX_FRAMES; at = long(bytesAt(task, at, 8), 0))
+      addresses.push(long(bytesAt(task, at, 16), 8));
+  } catch {
+    // Code in assembly may use that register for something else.
+  }
+  const all = [...functionsOf(task)];
+  const names = addresses.flatMap((at) => all.find(({ start, end }) => start <= at && at < end)?.name ?? []);
+  const own = names.filter((name) => !/^(runtime|internal)[./]|^[^.]*$/.test(name));
+  return (own.length > 0 ? own : names).slice(0, MAX_NAMED_FRAMES);
 }
 
 function moduleOf(task: Task): Buffer | undefined {

@@ -1,7 +1,7 @@
 /** A thread under ptrace. It is stopped, except within the methods that move it. */
 import { readFileSync } from "node:fs";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
-import { functionAt } from "../go/functions.ts";
+import { functionsAt } from "../go/functions.ts";
 import { E, ERESTARTNOINTR, ERESTARTSYS, longAt, longs, PAGE, SIG, signalBit, text } from "../kernel/abi.ts";
 import {
   type Argument,
@@ -37,7 +37,7 @@ const AT_CALL = SIG.SIGTRAP | 0x80;
 /** __WALL; and __WCLONE with __WNOTHREAD, which leaves Node's own children alone. */
 const [ANY_KIND, OWN_TRACEES] = [0x4000_0000, 0xa000_0000];
 /** Positions in user_regs_struct. */
-const [RAX, RCX, RDX, ORIG_RAX, RIP, RSP, FS_BASE, REGISTERS] = [10, 11, 12, 15, 16, 19, 21, 27];
+const [RBP, RAX, RCX, RDX, ORIG_RAX, RIP, RSP, FS_BASE, REGISTERS] = [4, 10, 11, 12, 15, 16, 19, 21, 27];
 const ARGUMENTS = [14, 13, RDX, 7, 9, 8];
 /** Positions in the structures of shared.h. */
 const [NOW, WALL_OFFSET, FREE_READS, SOCKET, EPOLL, LENGTH, BYTES] = [0, 1, 4, 5, 6, 7, 8];
@@ -561,7 +561,7 @@ export class Tracee implements Task {
     const at = get(changed, RIP);
     const mapping = mappingAt(this, at);
     const place = mapping?.path ? `, at offset 0x${mapping.offset.toString(16)} of ${mapping.path}` : "";
-    const within = this.#isGo ? functionAt(this, at) : undefined;
+    const within = this.#isGo ? functionsAt(this, at, get(changed, RBP)).join(" from ") : undefined;
     const name = readFileSync(`${this.proc}/comm`, "utf8").trim();
     return new MachineError(
       `its thread ${name} is in a busy loop${within ? `, in ${within}` : ""}${place}: threads take turns only at system calls, and it has made none for 10 seconds; let the loop sleep or yield`,

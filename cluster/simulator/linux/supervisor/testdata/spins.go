@@ -12,11 +12,12 @@ import (
 )
 
 var rounds int
+var steps = map[int]int{1: 1}
 
 //go:noinline
 func count(flag *int32) {
 	for atomic.LoadInt32(flag) == 0 {
-		rounds++
+		rounds += steps[rounds%3] + 1
 	}
 }
 
