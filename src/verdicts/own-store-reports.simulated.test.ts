@@ -26,7 +26,7 @@ it("log-events", async () => {
 
 it("torn-file", async () => {
   const project = open();
-  const power = `${RUN} --system probed --set snapshotEvery=2 --faults power --target all --fault-interval 2s --duration 4s --rate 5`;
+  const power = `${RUN} --system probed --set snapshotEvery=2 --plan restart.yaml`;
   const lost = /n\d (?:crashe[ds]|ended)[^<\n]*after its snapshot lost/;
   await project.check({
     edits: MISTAKES["unsynced-snapshot"],

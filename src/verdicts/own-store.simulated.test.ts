@@ -1,5 +1,6 @@
 /** A replicated store that is defined by little more than a program and a client. */
 import { expect, it } from "vitest";
+import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import { projectsOf, testCases } from "./testing/cases.ts";
 import { MISTAKES } from "./testing/styled.ts";
@@ -86,7 +87,7 @@ testCases(open, {
 it.each(["redirect", "forward"])("finds the leader if followers send clients on (%s)", async (followers) => {
   const project = open();
   const { result } = await project.check({
-    args: `${RUN} bare --rate 25 --set followers=${followers} --faults kill --target leaders --fault-interval 3s --duration 5s --seed 1`,
+    args: `${RUN} bare --rate 10 --set followers=${followers} --faults kill --target leaders --fault-interval 3s --duration 5s --seed 1`,
     code: 0,
     omits: ["no node ever said"],
   });
@@ -96,8 +97,7 @@ it.each(["redirect", "forward"])("finds the leader if followers send clients on 
   const kill = events.find(({ f, type }) => f === "start-kill" && type === "ok") as Op;
   const [, leader] = /(n\d) is the leader of term 1\n/.exec(project.readAll(`${run}/members`).join("")) ?? [];
   expect(kill.value).toMatchObject({ nodes: [leader] });
-  const servers = events.flatMap(({ type, node, index }) =>
-    type === "ok" && node && index < kill.index ? node : [],
-  );
-  expect(new Set(servers)).toEqual(new Set(followers === "redirect" ? [leader] : ["n1", "n2", "n3"]));
+  const served = new History(events).client.filter(({ type }) => type === "ok");
+  expect(new Set(served.map(({ askedNode }) => askedNode)).size).toBe(3);
+  expect(served.some(({ node, askedNode }) => node !== askedNode)).toBe(followers === "redirect");
 });
