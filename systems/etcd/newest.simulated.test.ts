@@ -41,6 +41,20 @@ describe.skipIf(newestEtcd === undefined)("the newest etcd", () => {
     expect(responses[0]).toMatchObject({ ttl: MAX_TTL });
   });
 
+  it("may refuse to join with a full disk", async () => {
+    const script = [
+      { f: "write" },
+      { wait: 6 },
+      { fault: "membership", target: "n1", value: { learner: false } },
+      { fault: "disk-full", target: "n1" },
+      { heal: "membership" },
+      { wait: 1 },
+    ];
+    const faults = ["membership", "disk-full"];
+    const { validity, summary } = await run({ workload: "register", nodes: 3, faults, script });
+    expect(validity, summary).toBe("valid");
+  });
+
   it("may serve the hashes that it took at its compactions", async () => {
     const { validity, summary, responses } = await send(...PUTS, ...[2, 4, 6].map(compact), hash(6), hash(4));
     expect(validity, summary).toBe("valid");

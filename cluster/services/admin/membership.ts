@@ -99,7 +99,8 @@ export class Membership implements Members {
     if (own.vacant) {
       await own.member.kill();
       await this.#nodes.wipe(node);
-      own.disk = "sound";
+      // A disk that is full or failing stays so.
+      if (own.disk === "corrupt") own.disk = "sound";
       const cluster = this.#nodes.peers(members.map((member) => member.node));
       own.spec = { ...own.spec, cluster, founding: false };
       own.vacant = false;

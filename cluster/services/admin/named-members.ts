@@ -53,7 +53,8 @@ export function namedMembers(
       await own.member.kill();
       if (canJoinEmpty(nodes, node)) {
         await nodes.wipe(node);
-        own.disk = "sound";
+        // A disk that is full or failing stays so.
+        if (own.disk === "corrupt") own.disk = "sound";
         own.spec = { ...own.spec, founding: false };
       }
       own.vacant = own.leaving = false;
