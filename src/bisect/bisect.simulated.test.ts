@@ -66,7 +66,7 @@ it("names the second of three commits between two nights, which adds a planted b
   history.commit("Extend the README", { README: "more" });
   const red = await night(top);
   const [{ id }] = red.tracked;
-  expect(red.err).toContain(`which commit: npx faultline bisect ${id}\n`);
+  expect(pageOf(top, red)).toContain(`npx faultline bisect ${id}`);
 
   const found = await call(`bisect ${id}`, top);
   const commit = { hash, subject, files: ["suite.json"] };

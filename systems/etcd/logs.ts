@@ -39,8 +39,8 @@ export const logs: LogPatterns = {
     const [, role, term] = ROLE.exec(line) ?? [];
     return role === undefined ? undefined : { leads: role === "leader", term: Number(term) };
   },
-  // A new member asks the others who belongs to the cluster, just once.
-  expectedExit: /cannot fetch cluster info from peer urls/,
+  // A new member asks the others who belongs to the cluster, just once. The one that responds may not know it yet.
+  expectedExit: /cannot fetch cluster info from peer urls|error validating peerURLs.*member count is unequal/,
   events: {
     "become-leader": /became leader at term/,
     "become-candidate": /became candidate at term/,
