@@ -54,7 +54,8 @@ describe("what can be injected", () => {
     const { can, cannot } = resolveNames(parsePlan({ place: "processes" })).faultTable();
     expect(can).toContain("kill");
     expect([...can, ...[...cannot.values()].flat()].sort()).toEqual(faults.map(({ name }) => name).sort());
-    expect(cannot.get("")).toContain("snapshot");
+    expect(cannot.get("")).toContain("error-reply");
+    expect([...cannot].find(([, names]) => names.includes("snapshot"))?.[0]).toContain("admin.snapshot");
     const helped = [...cannot].find(([, names]) => names.includes("delay"));
     expect(helped?.[0]).toMatch(/(need root|need privileges|is missing): \w/);
   });
