@@ -78,7 +78,8 @@ export class WatchStream {
   #addressees({ created, watchId }: pb.WatchResponse, all: boolean): Entry[] {
     const entries = [...this.#entries];
     if (created) return entries.filter(({ id }) => id === undefined).slice(0, 1);
-    return all ? entries : entries.filter(({ id }) => id === watchId);
+    // A notification for all may overtake a creation. As in etcd's own client, it is not for that watch.
+    return entries.filter(({ id }) => (all ? id !== undefined : id === watchId));
   }
 
   #end(entry: Entry, reason: string): void {
