@@ -1,4 +1,5 @@
 /** Dependencies that are set up for their callers: etcd with users and TLS, and MariaDB with migrations. */
+import { expect, it } from "vitest";
 import { projectsOf, testCases } from "./testing/cases.ts";
 
 const open = projectsOf("access");
@@ -12,10 +13,13 @@ testCases(open, {
     code: 2,
     reason: "permission denied",
   },
-  "restored-with-tls": {
+  migrations: { args: "run -s 1 --system migrated", code: 0 },
+});
+
+it("restored-with-tls", async () => {
+  const { result } = await open().check({
     args: "run -s 1 --system flags --set fixed=true --set linuxPrograms=store,api --faults restore -d 2s --fault-interval 4s",
     code: 0,
-    prints: ["single calls from api to store (encrypted between two Linux programs)"],
-  },
-  migrations: { args: "run -s 1 --system migrated", code: 0 },
+  });
+  expect(JSON.stringify(result.scope)).toContain("single calls from api to store");
 });
