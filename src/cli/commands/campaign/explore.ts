@@ -9,7 +9,7 @@ import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { storeOption } from "../../options/options.ts";
 import { addPlanOptions } from "../../options/plan-options.ts";
 import { addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
 import { context } from "../../project.ts";
@@ -38,7 +38,7 @@ Examples:
 Exit codes: 0 no violation, 1 a finding that is not accepted, 2 too little was checked.`;
 
 export function exploreCommand(): Command {
-  const command = new Command("explore")
+  const command = addVerboseOption(new Command("explore"))
     .description("try every small case: each call of a service, or each script of a store")
     .option("--keep-going", "do not stop at the first finding")
     .addOption(shrinkOption())

@@ -20,7 +20,7 @@ import { seconds } from "../../../settings/spellings.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addOlderRange, addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
 import { warn } from "../../output/terminal.ts";
@@ -53,7 +53,7 @@ Exit codes: 0 valid, 1 a finding that is not known or accepted, 2 a cell is unkn
 not run, 255 internal error in a trial.`;
 
 export function suiteCommand(): Command {
-  const command = new Command("suite")
+  const command = addVerboseOption(new Command("suite"))
     .description("run a matrix of plans and seeds; report what fails, and since when")
     .argument("[suite]", `a YAML file, or one of ${builtinSuites.map(({ name }) => name).join(", ")}`)
     .option("--jobs <count>", "worker threads (default: one per core)");

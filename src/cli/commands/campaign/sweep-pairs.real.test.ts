@@ -26,6 +26,7 @@ it("finds a planted bug, and prints a line that repeats it", async () => {
     "quorum-half",
     "--seeds",
     "40",
+    "--verbose",
   );
   expect(status).toBe(1);
   const repeat = /repeat: npx faultline (.*)/.exec(stdout)?.[1] ?? "";
