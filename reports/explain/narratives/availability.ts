@@ -80,7 +80,9 @@ export const fragileMajority: Narrator = ({ run, scene }, failed) => {
       operationStep(
         failed,
         { call: f, result: failed.type === "fail" ? "failed" : "unknown" },
-        `At ${at(failed.invokeTime)}, a ${f} on ${node} still fails: ${clipped(error, ERROR_LENGTH)}`,
+        turn.away.includes(node ?? "")
+          ? `At ${at(failed.invokeTime)}, ${failed.askedNode} still sends a ${f} on to ${node}`
+          : `At ${at(failed.invokeTime)}, a ${f} on ${node} still fails: ${clipped(error, ERROR_LENGTH)}`,
       ),
     ],
     period: [begin.time, failed.invokeTime],
