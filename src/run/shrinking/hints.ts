@@ -1,4 +1,4 @@
-/** What the shrinker is told of a plan's system. */
+/** What the shrinker knows about a plan's system. */
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { guessesFor } from "../../../core/shrink/guesses.ts";
