@@ -52,7 +52,9 @@ export function recordOf(acceptance: Acceptance, own: FindingRecord | undefined)
 /** An entry has one plan, which is a script if the finding has one. */
 function entryFor(id: string, records: FindingRecords): Acceptance {
   const { headline, system, backend, patterns, plans, reproducers = [] } = requireRecord(id, records);
-  const kept = reproducers.find(({ plan }) => !plan.script === !plans[0]?.script);
+  const kept = reproducers.find(
+    ({ plan, keepsTimings }) => keepsTimings || !plan.script === !plans[0]?.script,
+  );
   return {
     id,
     reason: "",
@@ -61,6 +63,6 @@ function entryFor(id: string, records: FindingRecords): Acceptance {
     backend,
     patterns,
     plan: kept?.plan ?? plans[0],
-    rate: kept && { failed: kept.failed, runs: kept.runs },
+    rate: kept && { failed: kept.failed, runs: kept.runs, keepsTimings: kept.keepsTimings },
   };
 }

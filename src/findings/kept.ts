@@ -42,13 +42,19 @@ export async function keptOf(
   const kept = (all: readonly Reproducer[]) => all.map((each) => ({ ...each, plan: bare(each.plan) }));
   const rate = example && scope.rateOf?.(trialsOf(cases));
   const stored = example && (await storedOf(bug, example, scope, mayRun, simulator));
+  const asWritten = example && scope.keepsTimings?.(trialsOf([example])[0] ?? 0) && { keepsTimings: true };
   if (!isDeterministic(scope))
-    return { stored, plans: [bare(plan)], reproducers: kept([{ plan, ...added(record, rate ?? ONCE) }]) };
+    return {
+      stored,
+      plans: [bare(plan)],
+      reproducers: kept([{ plan, ...added(record, rate ?? ONCE), ...asWritten }]),
+    };
   const isOther = ({ violation }: Sighting): boolean => kindOf(violation) !== kindOf(source.violation);
   const measured = async (...candidates: (Reproducer | undefined)[]): Promise<Kept["reproducers"]> => {
     // Its first run has failed, so the rate still holds.
     if (presence?.state === "there" && presence.runs === 1 && record?.reproducers?.length) return undefined;
-    const all = candidates.flatMap((each) => each ?? []);
+    if (example === undefined && record?.reproducers?.[0]?.keepsTimings) return undefined;
+    const all = asWritten ? [{ plan, ...ONCE, ...asWritten }] : candidates.flatMap((each) => each ?? []);
     // A case names its moment by a call, and each of its runs costs several boots while a person waits.
     if (scope.command === "explore" && plan.exploredCase !== undefined) return kept(all.slice(0, 1));
     const reproducers = await simulator.reproducers(

@@ -172,7 +172,7 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
 export async function rateOf(plan: PlanInput, lab: Lab, enough: number, most: number): Promise<Rate> {
   const rate = { failed: 0, runs: 0 };
   for (let i = 1; i <= most && rate.failed < enough && lab.limit?.() === undefined; i++) {
-    const varied = variationOf(plan, i);
+    const varied = variationOf(plan, i, lab.keepsTimings);
     const outcome = await attempt(varied, lab);
     if (outcome instanceof UsageError) break;
     const isFailed = lab.shows(outcome, varied);

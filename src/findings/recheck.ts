@@ -101,8 +101,14 @@ export function readPlan(
 
 async function decide(shrunk: Plan, reproducers: readonly Reproducer[], lab: FindingLab): Promise<Rechecked> {
   const [best] = reproducers;
-  // The shrunk plan has the cause and the shortest report, so it gets the first chance.
   const isOther = JSON.stringify(best?.plan) !== JSON.stringify(shrunk);
+  if (lab.keepsTimings) {
+    // Any other plan may exceed what the scenario's author meant the system to survive, so none decides.
+    const own = await presenceOf(reproducers, lab);
+    if (own.state === "there" && isOther && isDeterministic(shrunk)) await lab.fails(shrunk);
+    return own;
+  }
+  // The shrunk plan has the cause and the shortest report, so it gets the first chance.
   if (isOther && isDeterministic(shrunk) && (await lab.fails(shrunk)))
     return { ...presenceAfter(reproducers, 0), state: "there", why: undefined };
   const presence = await presenceOf(reproducers, lab);
@@ -126,6 +132,7 @@ function needsLuck({ plan, failed, runs }: Reproducer): boolean {
 class FindingLab implements Lab {
   readonly first: number;
   readonly signatures: readonly string[];
+  readonly keepsTimings: boolean;
   readonly cores: Cores;
   runs = 0;
   shown: Pick<Rechecked, "sighting" | "run" | "failing"> | undefined;
@@ -138,6 +145,7 @@ class FindingLab implements Lab {
   constructor(record: FindingRecord, terms: Terms, session: Session) {
     this.first = VARIATIONS * (((terms.seed ?? record.misses) % SEEDS) + 1);
     this.signatures = record.patterns.map(({ signature }) => signature);
+    this.keepsTimings = reproducersIn(record).some((each) => each.keepsTimings);
     this.cores = new Cores(session, this.signatures);
     this.#record = record;
     this.#terms = terms;

@@ -7,7 +7,13 @@ import { Commit } from "../store/commit.ts";
 const count = z.int().min(0);
 
 /** How many runs failed, of those that failed or reached the situation. Without any runs, it was never measured. */
-export const Rate = z.object({ failed: count, runs: count, commit: Commit.optional() });
+export const Rate = z.object({
+  failed: count,
+  runs: count,
+  commit: Commit.optional(),
+  /** Set if the runs differ only in their seeds, because the author of a scenario chose its timings. */
+  keepsTimings: z.boolean().optional(),
+});
 export type Rate = z.infer<typeof Rate>;
 
 export interface Reproducer extends Rate {

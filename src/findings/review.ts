@@ -51,6 +51,8 @@ export interface Scope {
   covers?(record: FindingRecord): boolean;
   /** How often trials like those with these numbers failed in that way. */
   rateOf?(trials: readonly number[]): Rate;
+  /** Whether the trial with this number is of a scenario whose timings must stay. */
+  keepsTimings?(trial: number): boolean;
   /** Where a suite has the settings of the trial with this number. */
   suiteOf?(trial: number): FindingRecord["suite"];
   /** The history of a finding that the campaign last saw failing, in case the store has lost it. */

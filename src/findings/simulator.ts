@@ -198,9 +198,10 @@ export class Simulator {
     const seconds = Math.min(this.#budget || (isShrunk ? shrinkBudget : 0), LIMITS.rate);
     const measured: Reproducer[] = [];
     for (const candidate of candidates) {
-      const { plan } = candidate;
+      const { plan, keepsTimings } = candidate;
       const budget = new CpuBudget(seconds, signal);
       const lab: Lab = {
+        keepsTimings,
         run: (varied) => budget.spend((its) => runInMemory(varied, project, undefined, { signal: its })),
         shows: (run, varied) => showing(patterns, evidenceIn(run, varied, given)) !== undefined,
       };
@@ -209,7 +210,13 @@ export class Simulator {
       const isNeeded = measured.every((each) => passesNeeded(each) > FEW_PASSES);
       const rate = isNeeded ? await rateOf(plan, lab, enough, most) : { failed: 0, runs: 0 };
       const known = { ...candidate, runs: candidate.runs + rate.runs };
-      if (rate.failed > 0) measured.push({ plan, ...rate, commit: commitOf(project, { files: {} }) });
+      if (rate.failed > 0)
+        measured.push({
+          plan,
+          ...rate,
+          ...(keepsTimings && { keepsTimings }),
+          commit: commitOf(project, { files: {} }),
+        });
       else if (known.failed > 0) measured.push(known);
     }
     const costOf = (each: Reproducer): number => passesNeeded(each) * (each.plan.script ? 1 : TRIAL_COST);

@@ -3,7 +3,6 @@
 import type { PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { playedFaults } from "../../core/script/play.ts";
 import { neighboursOf } from "../findings/neighbours.ts";
 import { type Lab, type Presence, presenceOf, withNeighbours } from "../findings/presence.ts";
 import type { Rate } from "../findings/reproducer.ts";
@@ -11,7 +10,7 @@ import { variationInWords } from "../findings/timings.ts";
 import { isNamed, type Violation, violationsOf } from "../findings/violation.ts";
 import { isDeterministic, type Registry } from "../registry.ts";
 import { resolve } from "../run/resolve.ts";
-import type { FormName, Scenario } from "./scenario.ts";
+import { type FormName, hasOwnTimings, type Scenario } from "./scenario.ts";
 
 type Checked = Pick<Run, "result" | "history">;
 
@@ -79,7 +78,7 @@ async function searchNear<R extends Run>(
   trials: Trials<R>,
 ): Promise<Found<R>> {
   const { registry, first } = trials;
-  const mayVary = varyTimings ?? playedFaults(given) === undefined;
+  const mayVary = !hasOwnTimings({ varyTimings }, given);
   if (!registry || !rate || !mayVary || anomalies.length === 0 || !isDeterministic(given)) return passed;
   let { run } = passed;
   const presence = await withNeighbours(passed.presence, neighboursOf(resolve(given, registry), first), {

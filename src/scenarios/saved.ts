@@ -50,7 +50,7 @@ export function savedScenario(
     anomaly: anomalies.length === 1 ? anomalies[0] : anomalies,
     failed: best.failed > 0 ? `${best.failed} of ${best.runs}` : undefined,
     // Its rate was measured with them.
-    varyTimings: plan.script && true,
+    varyTimings: plan.script && !best.keepsTimings,
     broken: bug ? { settings: { bug } } : undefined,
     ...plan,
   };

@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import { PlanFields, type PlanInput, parse, suggestion } from "../../core/plan.ts";
+import { playedFaults } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Rate } from "../findings/reproducer.ts";
@@ -164,6 +165,11 @@ export function planOf(scenario: Scenario, form: FormName, project: Registry = b
   const plan = planOfLayers(layers, scenario.name, complete);
   parsePlan(plan, scenario.name);
   return withLimits(scenario, plan, complete);
+}
+
+/** Whether its author has chosen the faults and their timings, so that no similar plan may stand in for it. */
+export function hasOwnTimings({ varyTimings }: Pick<Scenario, "varyTimings">, plan: PlanInput): boolean {
+  return !(varyTimings ?? playedFaults(plan) === undefined);
 }
 
 /** The plan with the limits in its system's defaults, which other timings must keep too. */

@@ -83,6 +83,17 @@ describe("a pause of 3 s, under a watchdog of 5 s", () => {
     expect(out).toMatch(/a.yaml fails when varied: seed \d+, script.1.duration/);
   });
 
+  it("is not stretched by the night that tests the fix of a shorter watchdog", async () => {
+    const project = open()
+      .write("a.yaml", { failed, script })
+      .write("suite.json", { name: "s", matrices: [{ name: "m", scenarios: "a.yaml" }] });
+    const right = project.read("server.mjs");
+    const args = "suite suite.json --config dog.config.mjs --jobs 1 --shrink-budget 1";
+    expect((await project.write("server.mjs", right.replace("5000", "2000")).run({ args })).code).toBe(1);
+    const { code, out } = await project.write("server.mjs", right).run({ args });
+    expect([code, out]).toEqual([0, expect.stringContaining("gone")]);
+  });
+
   it.each([{}, { varyTimings: true, maxFaultDuration: 3 }])("passes as a scenario with %j", async (file) => {
     expect(await run("repro", { failed, ...file })).toMatchObject({ code: 0 });
   });

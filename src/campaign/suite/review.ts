@@ -14,6 +14,7 @@ import { Sightings } from "../../findings/sightings.ts";
 import { isNamed, signatureOf } from "../../findings/violation.ts";
 import { systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
+import { hasOwnTimings } from "../../scenarios/scenario.ts";
 import type { Commit } from "../../store/commit.ts";
 import type { FindingRecord } from "../../store/finding-records.ts";
 import type { Session } from "../session.ts";
@@ -101,6 +102,10 @@ export async function reviewSuite(
         .flatMap(([flag, value = ""]) => (flag === "--set" ? value : []));
       const suiteOf: Scope["suiteOf"] = (i) =>
         origin === undefined ? undefined : { file: origin, cell: failing[i]?.cell ?? "", set };
+      const keepsTimings: Scope["keepsTimings"] = (i) => {
+        const { scenario, plan } = cellOf(failing[i] as Trial);
+        return scenario !== undefined && hasOwnTimings(scenario, plan);
+      };
       const tested = { ...scope, ...testedBy(part[0] as Cell), given: {}, started, shrinks: scope.isWhole };
       const review = await reviewFindings(
         sightingsIn(failing, part, path, session).all,
@@ -110,6 +115,7 @@ export async function reviewSuite(
           covers,
           rateOf,
           suiteOf,
+          keepsTimings,
           isBorrowed,
           seenBefore: (finding) => open(finding)?.seen,
         },

@@ -59,7 +59,7 @@ async function reproducersToSave(located: Located): Promise<Reproducer[]> {
   if (best === undefined) return [];
   const plan = readPlan(best.plan, located, context());
   const script =
-    plan.script === undefined && isDeterministic(plan)
+    plan.script === undefined && !best.keepsTimings && isDeterministic(plan)
       ? await smallScriptFor(plan, record.patterns, project(), new CpuBudget(SEARCH_SECONDS))
       : undefined;
   if (script !== undefined) return [{ plan: withoutIdle(script, given), failed: 1, runs: 1 }];
