@@ -17,7 +17,7 @@ import { join, resolve } from "node:path";
 import { digestOf } from "../cluster/digest.ts";
 import { program } from "../cluster/installation.ts";
 import { type Files, History } from "../src/bisect/testing/history.ts";
-import { FindingRecords } from "../src/store/finding-records.ts";
+import { FindingRecords } from "../src/findings/records.ts";
 import { type Mistake, mistakes } from "./store-mistakes/mistakes.ts";
 
 type Edits = Mistake["edits"];

@@ -6,10 +6,11 @@
  * It finds four mistakes of the test store. Ten partial fixes must not make their findings gone, and the full fixes must.
  */
 import { hunt } from "../src/campaign/from-code.ts";
+import { rechecking } from "../src/campaign/recheck/rechecking.ts";
 import { recheck } from "../src/findings/recheck.ts";
+import { FindingRecords } from "../src/findings/records.ts";
 import { systemOf } from "../src/registry.ts";
 import { Gate } from "../src/run/gate/gate.ts";
-import { FindingRecords } from "../src/store/finding-records.ts";
 import { PARTIAL_FIXES } from "../src/verdicts/testing/partial-fixes.ts";
 import { MISTAKES } from "../src/verdicts/testing/styled.ts";
 import { copiedProject, scratchFolder } from "./copied-project.ts";
@@ -27,7 +28,7 @@ for (const [mistake, fixes] of Object.entries(PARTIAL_FIXES)) {
   const record = new FindingRecords(store).read(finding.id);
   for (const [fix, edits] of Object.entries({ ...fixes, [FULL]: [] })) {
     const project = await copiedProject("styled", edits);
-    const session = { project, gate: new Gate(project), store, notify() {} };
+    const session = { project, gate: new Gate(project), store, rechecking, notify() {} };
     const { state, runs, neighbours } = await recheck(record, { given, source: record.id }, session);
     const isRight = (state === "gone") === (fix === FULL);
     wrong += Number(!isRight);

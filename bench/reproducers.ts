@@ -11,12 +11,13 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { PlanInput } from "../core/plan.ts";
 import { explore, sweep } from "../src/campaign/from-code.ts";
+import { rechecking } from "../src/campaign/recheck/rechecking.ts";
 import { recheck } from "../src/findings/recheck.ts";
+import { FindingRecords } from "../src/findings/records.ts";
 import { isTimed } from "../src/findings/reproducer.ts";
 import { type Project, projectOf } from "../src/project/config.ts";
 import { loadProject } from "../src/project/load.ts";
 import { Gate } from "../src/run/gate/gate.ts";
-import { FindingRecords } from "../src/store/finding-records.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 import { RaftKvOptions } from "../systems/raftkv/options.ts";
 import { Roster } from "../systems/raftkv/simulated/roster.ts";
@@ -171,7 +172,7 @@ try {
     console.log(`${name}: ${kinds.join(", ")}`);
     for (const form of [...CHANGES, "fixed" as const]) {
       const { project, given } = await changed(form);
-      const session = { project, gate: new Gate(project), store, notify() {} };
+      const session = { project, gate: new Gate(project), store, rechecking, notify() {} };
       const terms = { given: { ...given, system: record.system }, source: id, cpuSeconds: MAX_CPU_SECONDS };
       const { state, runs, why = "" } = await recheck(record, terms, session);
       console.log(`  ${form}: ${state} after ${runs} runs ${why}`.trimEnd());

@@ -6,7 +6,7 @@ import { sshBackend } from "../cluster/ssh/backend.ts";
 import type { Backend } from "../core/backend.ts";
 import type { SystemDefinition } from "../systems/define.ts";
 import { attachedBackend } from "./attached/backend.ts";
-import { forProjects } from "./project/laid-out.ts";
+import { forProjects } from "./backends/laid-out.ts";
 
 const startingNodes: readonly Backend<SystemDefinition>[] = [
   simulatorWithGuests,

@@ -10,12 +10,30 @@ import { events, type Site, sites } from "../systems/raftkv/coverage-points.ts";
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** The house, from the roof down: a folder may import those of later floors. */
 const floors = [["src"], ["systems"], ["reports", "cluster", "workloads", "nemesis"], ["checkers"], ["core"]];
+/** The same within src/. Types are exempt, since importing one loads nothing. */
+const srcFloors = [
+  ["cli", "index.ts"],
+  ["bisect", "check", "compare", "doctor", "etcd", "init", "serve", "arbitrary.ts", "catalogue.ts"],
+  ["flags", "compatibility"],
+  ["campaign"],
+  ["scenarios"],
+  ["findings", "places.ts"],
+  ["run"],
+  ["project"],
+  ["store"],
+  ["settings"],
+  ["registry.ts"],
+  ["backends.ts"],
+  ["attached", "backends"],
+];
 
 interface Source {
   readonly path: string;
   readonly text: string;
   /** Own files it imports, relative to the root. */
   readonly imports: readonly string[];
+  /** Those of `imports` that are loaded at run time. */
+  readonly loads: readonly string[];
   /** Packages and node modules it imports. */
   readonly packages: readonly string[];
 }
@@ -29,15 +47,19 @@ function list(folder: string): string[] {
 
 function read(path: string): Source {
   const text = readFileSync(join(root, path), "utf8");
-  const imports: string[] = [];
-  const packages: string[] = [];
   // The examples in doc comments import what they like.
-  for (const [, name] of text.replace(/^ *\* .*$/gm, "").matchAll(/(?:from|import)\s*\(?\s*"([^"]+)"/g)) {
-    const target = name as string;
-    if (target.startsWith(".")) imports.push(normalize(join(dirname(path), target)));
-    else packages.push(target);
-  }
-  return { path, text, imports, packages };
+  const code = text.replace(/^ *\* .*$/gm, "");
+  const namesIn = (part: string): string[] =>
+    [...part.matchAll(/(?:from|import)\s*\(?\s*"([^"]+)"/g)].map(([, name]) => name as string);
+  const filesIn = (part: string): string[] =>
+    namesIn(part).flatMap((name) => (name.startsWith(".") ? normalize(join(dirname(path), name)) : []));
+  return {
+    path,
+    text,
+    imports: filesIn(code),
+    loads: filesIn(code.replace(/^(import|export) type \{[^}]*\} from .*$/gm, "")),
+    packages: namesIn(code).filter((name) => !name.startsWith(".")),
+  };
 }
 
 const sources = floors.flat().flatMap(list).map(read);
@@ -94,6 +116,13 @@ function mayImport(path: string, target: string): boolean {
   if (part !== undefined)
     return [part, ...(narrower[part] ?? [])].some((prefix) => target.startsWith(prefix));
   return target.split("/")[0] === path.split("/")[0] || floorOf(target) > floorOf(path);
+}
+
+function mayLoad(path: string, target: string): boolean {
+  const [from, to] = [path, target].map((each) => /^src\/([^/]+)/.exec(each)?.[1]);
+  if (from === undefined || to === undefined || from === to) return true;
+  const floor = (part: string): number => srcFloors.findIndex((parts) => parts.includes(part));
+  return floor(from) >= 0 && floor(to) > floor(from);
 }
 
 /** Code of real clusters. */
@@ -157,16 +186,19 @@ const application = [
   "src/bisect/",
   "src/cli/",
   "src/campaign/executor/",
-  ...["engine", "lifecycle", "hunt/campaign", "suite/campaign", "zoo/trial"].map(
+  ...["engine", "lifecycle", "hunt/campaign", "hunt/corpus-directory", "suite/campaign", "zoo/trial"].map(
     (file) => `src/campaign/${file}.ts`,
   ),
   "src/check/",
   "src/compare/stored.ts",
+  "src/backends/",
   "src/doctor/",
   "src/etcd/",
   "src/flags/",
   "src/findings/accept.ts",
-  "src/findings/located.ts",
+  "src/findings/accepted.ts",
+  "src/findings/records.ts",
+  "src/init/",
   "src/project/",
   "src/run/replay.ts",
   "src/run/stored-run.ts",
@@ -238,6 +270,22 @@ describe("the tree", () => {
     ["simulator/node/guest.ts", "simulator/lockstep/node.ts"],
   ])("would not let %s import %s", (from, to) => {
     expect(mayImport(`cluster/${from}`, `cluster/${to}`)).toBe(false);
+  });
+
+  it("has a direction within src/", () => {
+    const broken = product.flatMap(({ path, loads }) =>
+      loads.filter((target) => !mayLoad(path, target)).map((target) => `${path} must not load ${target}`),
+    );
+    expect(broken).toEqual([]);
+  });
+
+  it.each([
+    ["store", "findings"],
+    ["check", "serve"],
+    ["unlisted", "run"],
+    ["run", "unlisted"],
+  ])("would not let src/%s load src/%s", (from, to) => {
+    expect(mayLoad(`src/${from}/a.ts`, `src/${to}/b.ts`)).toBe(false);
   });
 
   it("has at most 35 source files in a folder", () => {

@@ -12,13 +12,13 @@ import type { KvApi, KvRequest } from "../../workloads/etcd/client/api.ts";
 import { withinNamespace } from "../../workloads/etcd/client/namespace.ts";
 import { inNamespace } from "../../workloads/namespace.ts";
 import { spaceOf } from "../campaign/hunt/space.ts";
+import { intentions } from "../flags/intentions.ts";
 import { projectOf } from "../project/config.ts";
 import { builtins, systemOf, workloadsFor } from "../registry.ts";
 import { assemble, resolveNames } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { LINK_FAULTS } from "./allowed.ts";
-import { intentions } from "./intentions.ts";
 
 const endpoints = ["a.invalid:1", "b.invalid:1", "c.invalid:1"];
 const counter = () => ({ add() {}, read: () => 0 });

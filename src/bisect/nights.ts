@@ -4,10 +4,10 @@ import { PAGE } from "../campaign/output/files.ts";
 import { withCommits } from "../campaign/output/page.ts";
 import { SUITES } from "../campaign/suite/output.ts";
 import type { SuiteSummary } from "../campaign/suite/summary.ts";
-import type { Bisection } from "../findings/bisection.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
+import { type FindingRecord, FindingRecords } from "../findings/records.ts";
+import type { Bisection } from "../store/bisection.ts";
 import { CampaignFiles, namesBelow } from "../store/campaign-files.ts";
-import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
 import { readPart, writeWhole } from "../store/run-files.ts";
 
 export interface Night {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { builtins } from "../registry.ts";
 import { Gate } from "../run/gate/gate.ts";
+import type { CampaignEvent, Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { WHOLE } from "../settings/shard.ts";
 import { conduct, type Engine, type Journal } from "./engine.ts";
@@ -12,12 +13,18 @@ import { OutOfTime } from "./executor/executor.ts";
 import { hunts } from "./hunt/campaign.ts";
 import { observe } from "./hunt/trial.ts";
 import { Interrupted } from "./progress.ts";
-import type { CampaignEvent, Session } from "./session.ts";
+import { rechecking } from "./recheck/rechecking.ts";
 import { suiteTrial } from "./suite/trial-kind.ts";
 
 afterEach(() => vi.useRealTimers());
 
-const session: Session = { project: builtins, gate: new Gate(builtins), store: "store", notify: () => {} };
+const session: Session = {
+  project: builtins,
+  gate: new Gate(builtins),
+  store: "store",
+  rechecking,
+  notify: () => {},
+};
 
 /** Counts to `planned`, a trial for each number. */
 function counting(planned: number, trial: (n: number) => Promise<void> = async () => {}) {

@@ -9,10 +9,10 @@ import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { remarksOn } from "../run/remarks.ts";
 import { frameOf } from "../run/resolve.ts";
+import { isInterrupted, type Session } from "../run/session.ts";
 import { type Executor, OutOfTime } from "./executor/executor.ts";
 import { type Needs, openExecutor } from "./executor/open.ts";
 import { Interrupted, type Progress, type Tally } from "./progress.ts";
-import { isInterrupted, type Session } from "./session.ts";
 import { type Sighted, SightingReporter } from "./sighted.ts";
 
 export interface Spent {

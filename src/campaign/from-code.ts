@@ -6,6 +6,7 @@ import { loadProject } from "../project/load.ts";
 import { parseAllowance } from "../run/gate/allowance.ts";
 import { Gate } from "../run/gate/gate.ts";
 import { type PlanRequest, prepare, type RunOptions } from "../run/run-plan.ts";
+import type { CampaignEvent as CommonEvent, Session } from "../run/session.ts";
 import { parseShard } from "../settings/shard.ts";
 import { parseAddress } from "./executor/queue/address.ts";
 import { type ExploreOutcome, explorations } from "./explore/campaign.ts";
@@ -13,7 +14,7 @@ import { hunts } from "./hunt/campaign.ts";
 import type { HuntOutcome } from "./hunt/conclusion.ts";
 import { runCampaign } from "./lifecycle.ts";
 import { type Merged, mergeShards, type OwnEvent } from "./merge.ts";
-import type { CampaignEvent as CommonEvent, Session } from "./session.ts";
+import { rechecking } from "./recheck/rechecking.ts";
 import { runSuite } from "./suite/campaign.ts";
 import type { SuiteOutcome } from "./suite/conclusion.ts";
 import { type SuiteChoices, suiteOf } from "./suite/named.ts";
@@ -237,6 +238,7 @@ async function open<Options>(
   const warn = (event: CampaignEvent): unknown =>
     event.kind === "warning" && process.emitWarning(event.message);
   const session: Session<OwnEvent> = {
+    rechecking,
     project,
     sources,
     gate: new Gate(

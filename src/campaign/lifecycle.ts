@@ -5,18 +5,18 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { difference, type Fingerprint, fingerprintOf, projectDifference } from "../project/fingerprint.ts";
 import type { Gate } from "../run/gate/gate.ts";
 import { allowFlags, projectFlags, quote } from "../run/repeat-line.ts";
+import type { Session } from "../run/session.ts";
 import { type Shard, WHOLE } from "../settings/shard.ts";
 import { CampaignDirectory, type Campaign as Stored } from "../store/campaign-directory.ts";
+import { difference, type Fingerprint, fingerprintOf, projectDifference } from "../store/fingerprint.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { linkedFolder } from "../store/run-files.ts";
 import type { Shards } from "../store/shards.ts";
 import { type Campaign, conduct, type Journal, type Ledger, type Spent } from "./engine.ts";
 import { adoptRun, type Move, parseMoved, type RunNames } from "./executor/moved-run.ts";
 import { requireQueue } from "./executor/open.ts";
-import type { Session } from "./session.ts";
 
 /** Sweep, hunt, zoo or tune. Its functions throw UsageError, and write nothing. */
 export interface CampaignKind<Settings, Entry, Outcome, Event = never>

@@ -1,12 +1,12 @@
 /** Merges the shards of a campaign of any kind into its verdict. */
 import { UsageError } from "../../core/usage-error.ts";
-import { fingerprintOf } from "../project/fingerprint.ts";
+import type { Session } from "../run/session.ts";
+import { fingerprintOf } from "../store/fingerprint.ts";
 import { findShards } from "../store/shards.ts";
 import { UNSHARDED } from "./explore/campaign.ts";
 import { hunts } from "./hunt/campaign.ts";
 import type { HuntEvent, HuntOutcome } from "./hunt/conclusion.ts";
 import { merge } from "./lifecycle.ts";
-import type { Session } from "./session.ts";
 import { suiteShards } from "./suite/campaign.ts";
 import type { SuiteOutcome } from "./suite/conclusion.ts";
 import { sweeps } from "./sweep/campaign.ts";

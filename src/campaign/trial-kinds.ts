@@ -1,10 +1,10 @@
 /** The kinds of trial that may come from a queue. */
 
-import { passTrial } from "../findings/pass-trial.ts";
 import type { TrialKind } from "./executor/executor.ts";
 import { scriptTrial } from "./explore/scripts/trial.ts";
 import { caseTrial } from "./explore/trial.ts";
 import { huntTrial } from "./hunt/trial.ts";
+import { passTrial } from "./recheck/pass-trial.ts";
 import { realScenarioTrial, scenarioTrial } from "./suite/scenario-trial.ts";
 import { realSuiteTrial, suiteTrial } from "./suite/trial-kind.ts";
 import { sweepTrial } from "./sweep/trial.ts";

@@ -8,7 +8,7 @@ import { parsePlan } from "../../systems/plan.ts";
 import { builtinSuites } from "../campaign/suite/builtin.ts";
 import { parseSuite } from "../campaign/suite/suite.ts";
 import { builtinStudies } from "../campaign/tune/builtin.ts";
-import { starterFiles, starters } from "../project/starter.ts";
+import { starterFiles, starters } from "../init/starter.ts";
 import { readSystemFile } from "../project/yaml-system.ts";
 import { assemble } from "../run/assemble.ts";
 import { scenarios } from "../scenarios/builtin/index.ts";

@@ -19,8 +19,8 @@ import { unlessThrown } from "../../core/attempt.ts";
 import type { SshOptions } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { versionOf } from "../../systems/etcd/versions.ts";
+import { withPrograms } from "../backends/laid-out.ts";
 import type { Project } from "../project/config.ts";
-import { withPrograms } from "../project/laid-out.ts";
 import type { Resolved } from "../run/assemble.ts";
 import { resolveAll } from "../run/resolve.ts";
 

@@ -1,7 +1,7 @@
 /** From the record of a finding to its entry in the file of accepted ones. */
 import { UsageError } from "../../core/usage-error.ts";
-import { type Acceptance, readAccepted, writeAccepted } from "../project/accepted.ts";
-import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
+import { type Acceptance, readAccepted, writeAccepted } from "./accepted.ts";
+import { type FindingRecord, FindingRecords } from "./records.ts";
 
 /** Ids that an error lists. */
 const NAMED = 10;

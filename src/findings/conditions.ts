@@ -1,9 +1,9 @@
 /** The conditions of a finding in words. It "needs" only what runs with and without that thing have shown it to need. */
 import type { Comparison } from "../../core/cause.ts";
 import { listed } from "../../reports/html/format.ts";
-import type { FindingRecord } from "../store/finding-records.ts";
 import type { Conditions } from "./finding.ts";
 import { faultInWords, needsInWords } from "./pattern.ts";
+import type { FindingRecord } from "./records.ts";
 import type { Sighting } from "./sightings.ts";
 import { effectOf, NO_TRAITS } from "./traits.ts";
 

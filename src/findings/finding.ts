@@ -1,13 +1,13 @@
 /** A bug with its history. Its record in the store and the types that campaigns return are views of it. */
 import type { PlanInput } from "../../core/plan.ts";
-import type { Acceptance } from "../project/accepted.ts";
 import type { ShrunkRun } from "../run/shrunk-run.ts";
+import type { Bisection } from "../store/bisection.ts";
 import type { Commit } from "../store/commit.ts";
-import type { FindingRecord } from "../store/finding-records.ts";
-import type { Bisection } from "./bisection.ts";
+import type { Acceptance } from "./accepted.ts";
 import type { Pattern } from "./pattern.ts";
 import type { Evidence } from "./presence.ts";
 import type { Rechecked } from "./recheck.ts";
+import type { FindingRecord } from "./records.ts";
 import { type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
 import type { Violation } from "./violation.ts";
 

@@ -1,10 +1,10 @@
 /** What a campaign keeps of a finding: the runs that a reader needs, its plans, and its reproducers. */
 import type { PlanInput } from "../../core/plan.ts";
-import type { Session } from "../campaign/session.ts";
 import { isDeterministic } from "../registry.ts";
-import type { FindingRecord } from "../store/finding-records.ts";
+import type { Session } from "../run/session.ts";
 import type { Bug } from "./finding.ts";
 import { readPlan } from "./recheck.ts";
+import type { FindingRecord } from "./records.ts";
 import type { Rate, Reproducer, StoredReproducer } from "./reproducer.ts";
 import type { Scope } from "./review.ts";
 import { isAtDefault, settingsOf, withoutSettings } from "./settings.ts";

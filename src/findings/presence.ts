@@ -8,7 +8,7 @@ import type { PlanInput } from "../../core/plan.ts";
 import { RAFT_INVARIANTS, RULES } from "../../core/raft/breaches.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { reasonOf } from "../campaign/executor/executor.ts";
+import { reasonOf } from "../run/best-effort.ts";
 import { otherAims } from "./aims.ts";
 import { passesNeeded, type Rate, type Reproducer, type StoredReproducer } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";

@@ -4,16 +4,15 @@ import { cpuClock } from "../../cluster/cpu-time.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { reasonOf } from "../campaign/executor/executor.ts";
 import type { FinishedCase } from "../campaign/explore/source.ts";
-import { isInterrupted, type Session } from "../campaign/session.ts";
+import type { Cores } from "../campaign/recheck/cores.ts";
 import { isDeterministic } from "../registry.ts";
+import { reasonOf } from "../run/best-effort.ts";
 import { CpuBudget } from "../run/cpu-budget.ts";
 import { resolve } from "../run/resolve.ts";
+import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
-import type { FindingRecord } from "../store/finding-records.ts";
-import { Cores } from "./cores.ts";
-import { exploreNear, trialNear } from "./near.ts";
+import { trialNear } from "./near.ts";
 import { neighboursOf } from "./neighbours.ts";
 import { explains, isSubset, type Pattern } from "./pattern.ts";
 import {
@@ -25,6 +24,7 @@ import {
   type Series,
   withNeighbours,
 } from "./presence.ts";
+import type { FindingRecord } from "./records.ts";
 import { isTimed, type Reproducer, type StoredReproducer } from "./reproducer.ts";
 import { withSettings } from "./settings.ts";
 import { type Seen, type Sighting, seenIn, sightingsOf } from "./sightings.ts";
@@ -146,7 +146,7 @@ class FindingLab implements Lab {
     this.first = VARIATIONS * (((terms.seed ?? record.misses) % SEEDS) + 1);
     this.signatures = record.patterns.map(({ signature }) => signature);
     this.keepsTimings = reproducersIn(record).some((each) => each.keepsTimings);
-    this.cores = new Cores(session, this.signatures);
+    this.cores = new session.rechecking.Cores(session, this.signatures);
     this.#record = record;
     this.#terms = terms;
     this.#session = session;
@@ -225,6 +225,7 @@ class FindingLab implements Lab {
         this.runs = before + cases;
         return this.limit();
       };
+      const { exploreNear } = this.#session.rechecking;
       const { cases, failing, doubt } = await exploreNear(shrunk, this.#terms.given, this.#session, {
         shows,
         limit,

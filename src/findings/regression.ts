@@ -3,8 +3,8 @@
  * findings is the user's and stays as it is, so the store remembers which entry has lapsed.
  */
 import { hashLabel } from "../../core/runtime/random.ts";
-import type { Acceptance } from "../project/accepted.ts";
-import type { FindingRecord } from "../store/finding-records.ts";
+import type { Acceptance } from "./accepted.ts";
+import type { FindingRecord } from "./records.ts";
 
 /** Identifies an entry, and changes when it is accepted again with another reason or date. 0 stands for none. */
 export function markOf(entry: Acceptance | undefined): number {

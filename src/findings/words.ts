@@ -1,10 +1,10 @@
 /** The wording of findings, shared by the terminal, the page and the files for CI. */
 
 import { counted, listed } from "../../reports/html/format.ts";
-import { ACCEPTED } from "../project/accepted.ts";
 import { RESTARTED } from "../run/restarted.ts";
+import type { Bisection } from "../store/bisection.ts";
 import { commitName, shortHash } from "../store/commit.ts";
-import type { Bisection } from "./bisection.ts";
+import { ACCEPTED } from "./accepted.ts";
 import type { TrackedFinding } from "./finding.ts";
 import type { Evidence } from "./presence.ts";
 import { ASSUMED_SHARE, type Rate } from "./reproducer.ts";

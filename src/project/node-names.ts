@@ -4,7 +4,7 @@ import { unlessThrown } from "../../core/attempt.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
-import { withPrograms } from "./laid-out.ts";
+import { withPrograms } from "../backends/laid-out.ts";
 
 /** Undefined unless each node has one of its own. */
 export function nodeNamesOf(system: SystemDefinition, plan: Plan): RunResult["nodeNames"] {

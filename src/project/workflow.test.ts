@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { parse } from "yaml";
+import { starterFiles } from "../init/starter.ts";
 import { packageManager } from "./dependencies.ts";
-import { starterFiles } from "./starter.ts";
 
 vi.mock("./dependencies.ts", () => ({ packageManager: vi.fn() }));
 

@@ -18,3 +18,9 @@ export function bestEffort<T>(what: string, make: () => T): T | undefined;
 export function bestEffort(what: string, make: () => unknown): unknown {
   return attempt(what, make, reportOmission);
 }
+
+/** Describes an error and its cause in one line. */
+export function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return error.cause === undefined ? error.message : `${error.message}: ${reasonOf(error.cause)}`;
+}

@@ -9,7 +9,7 @@ import { hasNode, hasOnlyNodePrograms } from "../../cluster/simulator/programs/l
 import type { Plan } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
-import { remarksOnCompose } from "../project/laid-out.ts";
+import { remarksOnCompose } from "../backends/laid-out.ts";
 
 export function remarksOn(system: SystemDefinition, plan: Plan): string[] {
   // Somebody else has set an attached server up.

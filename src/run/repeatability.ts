@@ -17,7 +17,7 @@ import { CLIENTS } from "../../core/regions.ts";
 import type { RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { withPrograms } from "../project/laid-out.ts";
+import { withPrograms } from "../backends/laid-out.ts";
 import { isDeterministic } from "../registry.ts";
 import { givenSecrets } from "../store/masks.ts";
 import { freshTest, type Resolved } from "./assemble.ts";

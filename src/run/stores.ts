@@ -7,7 +7,7 @@ import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
-import { notTriedOfCompose } from "../project/laid-out.ts";
+import { notTriedOfCompose } from "../backends/laid-out.ts";
 import { builtins } from "../registry.ts";
 
 /** How long the first election may take, unless the system has `bootTimeoutMs`. */

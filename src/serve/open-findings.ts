@@ -8,10 +8,10 @@ import { table } from "../../reports/html/section.ts";
 import { PAGE } from "../campaign/output/files.ts";
 import { type LinkTo, minute } from "../campaign/output/page.ts";
 import { INTERRUPTED_NIGHTS, NIGHTS, SUITES } from "../campaign/suite/output.ts";
+import { readAccepted } from "../findings/accepted.ts";
+import { type FindingRecord, FindingRecords } from "../findings/records.ts";
 import { hasLapsed } from "../findings/regression.ts";
-import { readAccepted } from "../project/accepted.ts";
 import { CampaignFiles, namesBelow } from "../store/campaign-files.ts";
-import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
 
 const Run = z.object({ report: z.string() }).optional();
 const Listed = z.array(z.object({ id: z.string().optional(), shrunk: Run, stored: Run })).default([]);

@@ -11,10 +11,10 @@ import { join } from "node:path";
 import { z } from "zod";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { Fingerprint } from "../project/fingerprint.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Shard } from "../settings/shard.ts";
 import { CampaignFiles } from "./campaign-files.ts";
+import { Fingerprint } from "./fingerprint.ts";
 import { RunDirectory } from "./run-directory.ts";
 import { foldersIn } from "./run-files.ts";
 

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { dirname } from "node:path";
 import { z } from "zod";
 import type { Project } from "../project/config.ts";
-import type { Fingerprint } from "../project/fingerprint.ts";
+import type { Fingerprint } from "./fingerprint.ts";
 
 /** A Git commit that a suite has tested. */
 export interface Commit {

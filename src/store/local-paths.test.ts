@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { expect, it } from "vitest";
-import { quote } from "../run/repeat-line.ts";
+import { quote } from "../../reports/html/shell-word.ts";
 import { portableCommand } from "./local-paths.ts";
 
 it("writes a command without this machine's directories, which a shell reads as before", () => {

@@ -11,7 +11,7 @@ import {
 import { dirname, join } from "node:path";
 import { slashed } from "../../cluster/files.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { quote } from "../run/repeat-line.ts";
+import { quote } from "../../reports/html/shell-word.ts";
 import type { Settings } from "../settings/spellings.ts";
 import { RunDirectory } from "./run-directory.ts";
 import { readSettings, requireKind } from "./settings-file.ts";

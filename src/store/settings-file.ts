@@ -4,7 +4,7 @@ import { packagedExample } from "../../cluster/installation.ts";
 import { isObject } from "../../core/history/json.ts";
 import { PlanFields } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { quote } from "../run/repeat-line.ts";
+import { quote } from "../../reports/html/shell-word.ts";
 import { LIMITS, mebibytes } from "../settings/limits.ts";
 import { parseSettings } from "../settings/text.ts";
 

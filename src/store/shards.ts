@@ -2,10 +2,10 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { UsageError } from "../../core/usage-error.ts";
-import { difference, type Fingerprint, projectDifference } from "../project/fingerprint.ts";
-import { quote } from "../run/repeat-line.ts";
+import { quote } from "../../reports/html/shell-word.ts";
 import { shardName, WHOLE } from "../settings/shard.ts";
 import { CampaignDirectory } from "./campaign-directory.ts";
+import { difference, type Fingerprint, projectDifference } from "./fingerprint.ts";
 
 export type Shards = readonly [CampaignDirectory, ...CampaignDirectory[]];
 

@@ -8,7 +8,7 @@ import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
 import { type RunResult, withSignature } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { Bisection } from "../findings/bisection.ts";
+import { Bisection } from "./bisection.ts";
 import { Commit } from "./commit.ts";
 import { wholeText } from "./file-pieces.ts";
 

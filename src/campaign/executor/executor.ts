@@ -71,9 +71,3 @@ export class OutOfTime extends ExecutorError {
 export function isRefusal(error: unknown): boolean {
   return error instanceof UsageError || (error instanceof Error && isRefusal(error.cause));
 }
-
-/** Describes an error and its cause in one line. */
-export function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return error.cause === undefined ? error.message : `${error.message}: ${reasonOf(error.cause)}`;
-}

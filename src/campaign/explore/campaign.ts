@@ -9,6 +9,7 @@ import { hasAccepted, type Review, reviewFindings, type Scope, scopeOf } from ".
 import { Sightings } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { systemOf } from "../../registry.ts";
+import { isInterrupted, type Session } from "../../run/session.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import type { CampaignKind, Origin } from "../lifecycle.ts";
@@ -16,7 +17,6 @@ import { publish } from "../output/files.ts";
 import { withPictures } from "../output/summary.ts";
 import type { Tally } from "../progress.ts";
 import { INTERRUPTED, unmet } from "../scope.ts";
-import { isInterrupted, type Session } from "../session.ts";
 import { type Sighted, sightedIn } from "../sighted.ts";
 import { CaseEntry } from "./explorer.ts";
 import { summaryOfExploration } from "./output.ts";

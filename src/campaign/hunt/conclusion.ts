@@ -2,9 +2,9 @@
 
 import { type Review, reviewFindings, type Scope } from "../../findings/review.ts";
 import { whyUndecided } from "../../findings/words.ts";
+import { isInterrupted, type Session } from "../../run/session.ts";
 import { publish } from "../output/files.ts";
 import { withPictures } from "../output/summary.ts";
-import { isInterrupted, type Session } from "../session.ts";
 import type { Hunter } from "./hunter.ts";
 import { detailsOfHunt, HUNTS, summaryOfHunt } from "./output.ts";
 import { type Ending, type HuntSummary, summarize, verdictOf } from "./summary.ts";

@@ -1,9 +1,9 @@
 /** The corpus in the store. No verdict depends on it, so trouble with it is only a warning. */
 import { counted } from "../../../reports/html/format.ts";
+import { reasonOf } from "../../run/best-effort.ts";
+import type { Session } from "../../run/session.ts";
 import { WHOLE } from "../../settings/shard.ts";
-import { CorpusDirectory } from "../../store/corpus-directory.ts";
-import { reasonOf } from "../executor/executor.ts";
-import type { Session } from "../session.ts";
+import { CorpusDirectory } from "./corpus-directory.ts";
 import type { Hunter, Memory } from "./hunter.ts";
 import type { Space } from "./space.ts";
 

@@ -5,8 +5,9 @@ import { expect, it, onTestFinished } from "vitest";
 import { textOf } from "../../../reports/html/html.ts";
 import { builtins } from "../../registry.ts";
 import { Gate } from "../../run/gate/gate.ts";
+import type { Session } from "../../run/session.ts";
 import { conduct, type Engine } from "../engine.ts";
-import type { Session } from "../session.ts";
+import { rechecking } from "../recheck/rechecking.ts";
 import { publish } from "./files.ts";
 import { renderJUnit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
@@ -29,7 +30,13 @@ const terminal = (summary: Summary): string =>
 it("gives a new kind of campaign its page, JUnit file and summary", async () => {
   const store = mkdtempSync(join(tmpdir(), "faultline-output-"));
   onTestFinished(() => rmSync(store, { recursive: true }));
-  const session: Session = { project: builtins, gate: new Gate(builtins), store, notify: () => {} };
+  const session: Session = {
+    project: builtins,
+    gate: new Gate(builtins),
+    store,
+    rechecking,
+    notify: () => {},
+  };
   const [due, rolls] = [[3, 7], []] as number[][];
   const dice = {
     plans: [],

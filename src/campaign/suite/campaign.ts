@@ -5,10 +5,11 @@ import { slashed } from "../../../cluster/files.ts";
 import { type PlanInput, parse } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { readAccepted } from "../../project/accepted.ts";
+import { readAccepted } from "../../findings/accepted.ts";
 import type { Gate } from "../../run/gate/gate.ts";
 import { quote } from "../../run/repeat-line.ts";
 import { requireRunnable, withDefaults } from "../../run/resolve.ts";
+import { isInterrupted, type Session } from "../../run/session.ts";
 import { runAndStore } from "../../run/stored-run.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import { TrialOutline } from "../../store/stored-json.ts";
@@ -29,7 +30,6 @@ import {
   resumeLine,
 } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
-import { isInterrupted, type Session } from "../session.ts";
 import type { Sighted } from "../sighted.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";

@@ -1,14 +1,14 @@
 /** Writes the outputs of a finished suite: its summary, its page, and files for CI servers. */
 
 import { mergeScopes, type Omission } from "../../../core/scope.ts";
-import { readAccepted } from "../../project/accepted.ts";
+import { readAccepted } from "../../findings/accepted.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";
+import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import type { Kept } from "../../store/campaign-files.ts";
 import { resumeLine } from "../lifecycle.ts";
 import { writeSummary } from "../output/files.ts";
-import { isInterrupted, type Session } from "../session.ts";
 import type { SuiteDirectory } from "./directory.ts";
 import { writeNight } from "./night.ts";
 import { INTERRUPTED_NIGHTS, SUITES, summaryOfSuite } from "./output.ts";

@@ -2,13 +2,13 @@
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
 import { UsageError } from "../../../core/usage-error.ts";
-import { Fingerprint, fingerprintOf } from "../../project/fingerprint.ts";
+import type { Session } from "../../run/session.ts";
 import { requireBounded } from "../../settings/limits.ts";
 import { CampaignFiles, type Kept, keptIn } from "../../store/campaign-files.ts";
 import { Commit, commitOf, commonCommit, shortHash } from "../../store/commit.ts";
+import { Fingerprint, fingerprintOf } from "../../store/fingerprint.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { TrialOutline } from "../../store/stored-json.ts";
-import type { Session } from "../session.ts";
 import { SUITES } from "./output.ts";
 import { parseSuite, type Suite } from "./suite.ts";
 import type { SuiteSummary } from "./summary.ts";

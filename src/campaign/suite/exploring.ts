@@ -2,6 +2,7 @@
 
 import { mergeAssertions } from "../../../core/assertions/summary.ts";
 import { kindOf } from "../../findings/violation.ts";
+import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Engine } from "../engine.ts";
 import { OutOfTime } from "../executor/executor.ts";
 import type { CaseEntry } from "../explore/explorer.ts";
@@ -10,7 +11,6 @@ import { coverageLine } from "../explore/summary.ts";
 import type { Space } from "../hunt/space.ts";
 import { casesOfHunt, SCRIPTS_PER_WORKLOAD } from "../hunt/strategies/exploring.ts";
 import type { End } from "../scope.ts";
-import { isInterrupted, type Session } from "../session.ts";
 import { sightedIn } from "../sighted.ts";
 import { HUNT_TURNS } from "./scheduler.ts";
 import type { Cell } from "./suite.ts";

@@ -4,9 +4,10 @@
  */
 
 import type { PlanInput } from "../../../core/plan.ts";
+import { reasonOf } from "../../run/best-effort.ts";
 import { planFlags } from "../../run/repeat-line.ts";
 import { notRepeated } from "../../run/repeatability.ts";
-import { type Executor, ExecutorError, isRefusal, OutOfTime, reasonOf } from "../executor/executor.ts";
+import { type Executor, ExecutorError, isRefusal, OutOfTime } from "../executor/executor.ts";
 import type { Hunter } from "../hunt/hunter.ts";
 import { breakdown } from "../trial.ts";
 import type { Decided, ScenarioTask } from "./scenario-trial.ts";

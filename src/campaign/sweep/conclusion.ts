@@ -19,10 +19,10 @@ import { signatureOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { type Frame, frameOf } from "../../run/resolve.ts";
+import { isInterrupted, type Session, shrinkIn } from "../../run/session.ts";
 import { isShrinkable, type ShrunkRun } from "../../run/shrunk-run.ts";
 import { type RunSummary, runAndStore, type StoredRun } from "../../run/stored-run.ts";
 import { amount, cutShort, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
-import { isInterrupted, type Session, shrinkIn } from "../session.ts";
 import { unreachedSites } from "./coverage.ts";
 import type { SeedResult } from "./trial.ts";
 

@@ -6,6 +6,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
 import { lineOfFlags } from "../../run/repeat-line.ts";
 import { requireRunnable, withDefaults, withSystem } from "../../run/resolve.ts";
+import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Shard } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readNamed } from "../../store/settings-file.ts";
@@ -15,7 +16,6 @@ import type { RunNames } from "../executor/moved-run.ts";
 import type { CampaignKind } from "../lifecycle.ts";
 import { type Listed, ListedTrials, listedOutline } from "../listed.ts";
 import { publish } from "../output/files.ts";
-import { isInterrupted, type Session } from "../session.ts";
 import { builtinStudies } from "./builtin.ts";
 import {
   type Conclusion,

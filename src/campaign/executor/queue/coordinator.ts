@@ -9,7 +9,7 @@ import { cpuClock } from "../../../../cluster/cpu-time.ts";
 import { within } from "../../../../cluster/within.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { Project } from "../../../project/config.ts";
-import { fingerprintOf } from "../../../project/fingerprint.ts";
+import { fingerprintOf } from "../../../store/fingerprint.ts";
 import { type Executor, ExecutorError, type TrialKind } from "../executor.ts";
 import { type Move, parseMoved } from "../moved-run.ts";
 import type { Connection } from "./connection.ts";

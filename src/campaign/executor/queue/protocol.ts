@@ -16,7 +16,7 @@
 import type { Redis } from "ioredis";
 import { z } from "zod";
 import { unlessThrown } from "../../../../core/attempt.ts";
-import { Fingerprint } from "../../../project/fingerprint.ts";
+import { Fingerprint } from "../../../store/fingerprint.ts";
 
 export const CAMPAIGNS = "faultline:campaigns";
 export const QUEUES = ["parallel", "serial"] as const;

@@ -3,7 +3,7 @@
 import { stdout } from "node:process";
 import { Command } from "commander";
 import { accept } from "../../../findings/accept.ts";
-import { ACCEPTED } from "../../../project/accepted.ts";
+import { ACCEPTED } from "../../../findings/accepted.ts";
 import { storeOption } from "../../options/options.ts";
 import { printable } from "../../output/terminal.ts";
 

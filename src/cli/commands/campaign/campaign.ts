@@ -8,9 +8,10 @@ import { QUEUE_TIMEOUT } from "../../../campaign/executor/open.ts";
 import { parseAddress, type QueueAddress } from "../../../campaign/executor/queue/address.ts";
 import { storeOfResumed } from "../../../campaign/lifecycle.ts";
 import { Interrupted } from "../../../campaign/progress.ts";
-import type { CampaignEvent, Session } from "../../../campaign/session.ts";
+import { rechecking } from "../../../campaign/recheck/rechecking.ts";
 import { jobsOf } from "../../../flags/limits.ts";
 import { holdReports, renderHeldReports } from "../../../run/held-reports.ts";
+import type { CampaignEvent, Session } from "../../../run/session.ts";
 import { parseShard, shardName } from "../../../settings/shard.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { CampaignDirectory } from "../../../store/campaign-directory.ts";
@@ -107,6 +108,7 @@ export function sessionOf<Own extends { readonly kind: string } = never>(
     shard: shard === undefined ? undefined : parseShard(shard),
     shrinkBudget: shrinkBudget === undefined ? undefined : budgetOf(flags),
     signal: interruption.signal,
+    rechecking,
     notify: listener(flags, interruption, show as (event: unknown) => void),
   };
 }

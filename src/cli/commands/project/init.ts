@@ -7,15 +7,15 @@ import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
 import { installAdvice } from "../../../../cluster/installation.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
-import type { Application } from "../../../project/application/definition.ts";
-import { completeLock, installationOfCopy, packageManager } from "../../../project/dependencies.ts";
+import type { Application } from "../../../init/application/definition.ts";
 import {
   type ClusterSystem,
   clusterSystems,
   type Starter,
   starters,
   writeStarter,
-} from "../../../project/starter.ts";
+} from "../../../init/starter.ts";
+import { completeLock, installationOfCopy, packageManager } from "../../../project/dependencies.ts";
 import { printable } from "../../output/terminal.ts";
 
 const KINDS = ["store", "application"] as const;
@@ -129,7 +129,7 @@ GitHub reads workflows only at the top of a repository. Move .github there, give
 }
 
 async function projectHere(kind: Kind | undefined): Promise<Application | undefined> {
-  const { recognise } = await import("../../../project/recognise.ts");
+  const { recognise } = await import("../../../init/recognise.ts");
   // The terminal edits the lines itself, so Ctrl-C keeps its meaning, and pasted lines wait for their questions.
   const input =
     stdin.isTTY && stdout.isTTY && !process.env.CI

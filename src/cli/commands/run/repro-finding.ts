@@ -5,19 +5,20 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { span, type Text } from "../../../campaign/output/summary.ts";
-import type { Session } from "../../../campaign/session.ts";
-import { type Located, locate } from "../../../findings/located.ts";
+import { rechecking } from "../../../campaign/recheck/rechecking.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { type Rechecked, readPlan, recheck, reproducersIn } from "../../../findings/recheck.ts";
+import type { FindingRecord } from "../../../findings/records.ts";
 import { evidenceInWords, passesInWords, rateInWords } from "../../../findings/words.ts";
 import { jobsOf } from "../../../flags/limits.ts";
+import { type Located, locate } from "../../../flags/located.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { parseAllowance } from "../../../run/gate/allowance.ts";
 import { allowFlags, projectFlags, quote, setFlags } from "../../../run/repeat-line.ts";
+import type { Session } from "../../../run/session.ts";
 import { runAndStore, runAndStoreIf, type StoredRun } from "../../../run/stored-run.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
-import type { FindingRecord } from "../../../store/finding-records.ts";
 import { warnIfGiven } from "../../options/options.ts";
 import { rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { printJson } from "../../output/output.ts";
@@ -60,6 +61,7 @@ export function reproSession(command: Command): Session {
     gate: gate(),
     store: flags.store,
     jobs: jobsOf(flags),
+    rechecking,
     notify() {},
   };
 }

@@ -8,7 +8,7 @@ import type { Run } from "../../../../core/runner/run.ts";
 import { mergeScopes } from "../../../../core/scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { Cores } from "../../../findings/cores.ts";
+import { Cores } from "../../../campaign/recheck/cores.ts";
 import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
 import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";

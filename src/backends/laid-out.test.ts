@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { folderWith } from "../../cluster/services/start/testing/folder.ts";
 import { defineSystem } from "../../systems/define.ts";
+import { projectOf } from "../project/config.ts";
 import { resolve } from "../run/resolve.ts";
 import { build } from "./build.ts";
-import { projectOf } from "./config.ts";
 
 const home = folderWith({
   "built.yaml": { services: { a: { build: "." }, b: { build: "." } } },

@@ -7,11 +7,11 @@ import { type Document, isMap, isSeq, parseDocument, type YAMLSeq } from "yaml";
 import { z } from "zod";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { FindingId, Pattern } from "../findings/pattern.ts";
-import { Rate } from "../findings/reproducer.ts";
 import { parseSettings, withLineFeeds } from "../settings/text.ts";
 import { writeWhole } from "../store/run-files.ts";
 import { readText } from "../store/settings-file.ts";
+import { FindingId, Pattern } from "./pattern.ts";
+import { Rate } from "./reproducer.ts";
 
 /** The file is in the working directory, beside the project's config. */
 export const ACCEPTED = "faultline.accepted.yaml";

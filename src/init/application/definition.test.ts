@@ -2,7 +2,7 @@ import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { UsageError } from "../../../core/usage-error.ts";
-import { loadProject } from "../load.ts";
+import { loadProject } from "../../project/load.ts";
 import { applicationIn } from "./definition.ts";
 import { guess as guessIn, NODE, projectWith } from "./testing/guess.ts";
 

@@ -8,13 +8,13 @@ import { z } from "zod";
 import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { Bisection } from "../findings/bisection.ts";
-import { FindingId, Pattern } from "../findings/pattern.ts";
-import { StoredReproducer } from "../findings/reproducer.ts";
 import { LIMITS, requireBounded } from "../settings/limits.ts";
-import { makeDirectory } from "./run-directory.ts";
-import { readPart, writeWhole } from "./run-files.ts";
-import { CauseOutline, parseJson } from "./stored-json.ts";
+import { Bisection } from "../store/bisection.ts";
+import { makeDirectory } from "../store/run-directory.ts";
+import { readPart, writeWhole } from "../store/run-files.ts";
+import { CauseOutline, parseJson } from "../store/stored-json.ts";
+import { FindingId, Pattern } from "./pattern.ts";
+import { StoredReproducer } from "./reproducer.ts";
 
 const count = z.number().int().min(0);
 

@@ -4,7 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { CommandLine } from "../../cli/testing/command-line.ts";
-import { type Folder, folder } from "../testing/folder.ts";
+import { type Folder, folder } from "../../project/testing/folder.ts";
 
 const STORE = "src/verdicts/testdata/own-store";
 const MAIN = join(import.meta.dirname, "../../../dist/src/cli/main.js");

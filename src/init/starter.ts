@@ -5,11 +5,11 @@ import { built } from "../../cluster/installation.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { versionOf } from "../../systems/etcd/versions.ts";
+import { declareDependencies, installationOfCopy, packageManager } from "../project/dependencies.ts";
+import { findConfig } from "../project/load.ts";
 import type { Application } from "./application/definition.ts";
 import { isSource } from "./application/tree.ts";
-import { declareDependencies, installationOfCopy, packageManager } from "./dependencies.ts";
 import { withKnownBugs } from "./etcd-suite.ts";
-import { findConfig } from "./load.ts";
 
 export const starters = [
   "cluster",

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { Pattern } from "../findings/pattern.ts";
 import { type Acceptance, readAccepted, writeAccepted } from "./accepted.ts";
+import { Pattern } from "./pattern.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-accepted-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -7,8 +7,8 @@ import { dirname, join, relative, resolve } from "node:path";
 import { z } from "zod";
 import { digestOf } from "../../cluster/digest.ts";
 import { statsOf } from "../../cluster/files.ts";
-import { wholeBuild } from "../store/build.ts";
-import type { Project } from "./config.ts";
+import type { Project } from "../project/config.ts";
+import { wholeBuild } from "./build.ts";
 
 export const Fingerprint = z.object({
   build: z.string(),

@@ -5,8 +5,8 @@ import { connect } from "../../../cluster/docker/daemon/engine.ts";
 import { helperImage } from "../../../cluster/docker/images/helper-image.ts";
 import { CommandLine, NODE } from "../../cli/testing/command-line.ts";
 import { commandLines } from "../../docs/testing/pages.ts";
-import { type Folder, folder } from "../testing/folder.ts";
-import { PAGE, patch, shown, tutorialProject } from "../testing/store-tutorial.ts";
+import { type Folder, folder } from "../../project/testing/folder.ts";
+import { PAGE, patch, shown, tutorialProject } from "../../project/testing/store-tutorial.ts";
 
 const CALM = "--faults none --duration 4s --rate 10 --seed 1";
 const INIT_MS = 120_000;

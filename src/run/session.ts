@@ -2,14 +2,15 @@
 
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
+import type { QueueAddress } from "../campaign/executor/queue/address.ts";
+import type { Progress } from "../campaign/progress.ts";
+import type { Rechecking } from "../campaign/recheck/rechecking.ts";
 import type { Project } from "../project/config.ts";
 import type { Sources } from "../project/load.ts";
-import type { Gate } from "../run/gate/gate.ts";
-import type { RunLocation } from "../run/run-report.ts";
-import { type Ignored, type ShrunkRun, shrinkAndStore, usualShrinkBudget } from "../run/shrunk-run.ts";
 import type { Shard } from "../settings/shard.ts";
-import type { QueueAddress } from "./executor/queue/address.ts";
-import type { Progress } from "./progress.ts";
+import type { Gate } from "./gate/gate.ts";
+import type { RunLocation } from "./run-report.ts";
+import { type Ignored, type ShrunkRun, shrinkAndStore, usualShrinkBudget } from "./shrunk-run.ts";
 
 /** `Own` are the events that only one kind of campaign has. */
 export interface Session<Own = never> {
@@ -18,6 +19,7 @@ export interface Session<Own = never> {
   readonly sources?: Sources | undefined;
   /** The gate for the plans in a directory that is resumed or merged. */
   readonly gate: Gate;
+  readonly rechecking: Rechecking;
   readonly store: string;
   /** A file that also gets the page. */
   readonly page?: string | undefined;

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { faultline } from "../../compatibility/testing/command-line.ts";
-import { folder } from "../testing/folder.ts";
-import { buildGo } from "../testing/languages.ts";
+import { folder } from "../../project/testing/folder.ts";
+import { buildGo } from "../../project/testing/languages.ts";
 import { projectWith } from "./testing/guess.ts";
 
 const { home, cli, latest } = folder("examples/orders");

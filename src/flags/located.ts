@@ -5,16 +5,16 @@ import type { PlanInput } from "../../core/plan.ts";
 import { suiteOf } from "../campaign/suite/named.ts";
 import { homeOf } from "../campaign/suite/review.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
-import { overridesOf, suiteWith } from "../flags/overrides.ts";
-import type { FlagContext } from "../flags/plan.ts";
-import { ACCEPTED, readAccepted } from "../project/accepted.ts";
+import { asId, recordOf, requireRecord } from "../findings/accept.ts";
+import { ACCEPTED, readAccepted } from "../findings/accepted.ts";
+import { withQuote } from "../findings/pattern.ts";
+import type { Terms } from "../findings/recheck.ts";
+import { type FindingRecord, FindingRecords } from "../findings/records.ts";
+import { settingsOf } from "../findings/settings.ts";
 import { systemOf } from "../registry.ts";
 import { withOverrides } from "../settings/spellings.ts";
-import { type FindingRecord, FindingRecords } from "../store/finding-records.ts";
-import { asId, recordOf, requireRecord } from "./accept.ts";
-import { withQuote } from "./pattern.ts";
-import type { Terms } from "./recheck.ts";
-import { settingsOf } from "./settings.ts";
+import { overridesOf, suiteWith } from "./overrides.ts";
+import type { FlagContext } from "./plan.ts";
 
 export interface Located extends Pick<Terms, "given" | "source"> {
   readonly record: FindingRecord;

@@ -1,9 +1,9 @@
 /** One run of a reproducer on a worker thread. Its result is whether it counts as a pass. */
 import { z } from "zod";
-import type { PlanInput } from "../../core/plan.ts";
-import type { TrialKind } from "../campaign/executor/executor.ts";
-import { runInMemory } from "../run/stored-run.ts";
-import { whyNoPass } from "./presence.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { whyNoPass } from "../../findings/presence.ts";
+import { runInMemory } from "../../run/stored-run.ts";
+import type { TrialKind } from "../executor/executor.ts";
 
 export const passTrial: TrialKind<
   { readonly plan: PlanInput; readonly signatures: readonly string[] },

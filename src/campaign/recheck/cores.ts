@@ -2,15 +2,15 @@
  * Makes the many passing runs of a reproducer on all cores. Any other run is made again by the caller, in its turn, so
  * the answer is the same with any number of cores.
  */
-import { cpuClock } from "../../cluster/cpu-time.ts";
-import type { PlanInput } from "../../core/plan.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import type { Executor } from "../campaign/executor/executor.ts";
-import { jobsIn, openExecutor } from "../campaign/executor/open.ts";
-import type { Session } from "../campaign/session.ts";
-import { isDeterministic } from "../registry.ts";
+import { cpuClock } from "../../../cluster/cpu-time.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import type { Series } from "../../findings/presence.ts";
+import { isDeterministic } from "../../registry.ts";
+import type { Session } from "../../run/session.ts";
+import type { Executor } from "../executor/executor.ts";
+import { jobsIn, openExecutor } from "../executor/open.ts";
 import { passTrial } from "./pass-trial.ts";
-import type { Series } from "./presence.ts";
 
 /** The CPU-seconds in which a new thread loads the project and compiles its hot code. */
 const WARM_UP_SECONDS = 5;

@@ -11,8 +11,8 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { httpClient } from "../../../workloads/http/client.ts";
 import type { HttpResponse } from "../../../workloads/http/protocol.ts";
+import { projectOf } from "../../project/config.ts";
 import { runInMemory } from "../../run/stored-run.ts";
-import { projectOf } from "../config.ts";
 import type { FoundCluster } from "./commands.ts";
 import { type Candidates, filled, KEY, type Request } from "./requests.ts";
 

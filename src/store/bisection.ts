@@ -1,6 +1,6 @@
 /** What `faultline bisect` has found out about a finding. */
 import { z } from "zod";
-import { Hash } from "../store/commit.ts";
+import { Hash } from "./commit.ts";
 
 /** The result of `faultline bisect`. The commit has brought the bug if there are no `others` and it is not `isOpen`. */
 export interface Bisection {

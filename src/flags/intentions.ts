@@ -5,12 +5,12 @@ import { Redactor } from "../../cluster/attached/secrets.ts";
 import { shown } from "../../cluster/attached/targets.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { LINK_FAULTS } from "../attached/allowed.ts";
+import { ATTACHED } from "../attached/backend.ts";
+import { attachedIn } from "../attached/project.ts";
 import type { Registry } from "../registry.ts";
 import { type Resolved, testOf } from "../run/assemble.ts";
 import { placeIn, resolveAll } from "../run/resolve.ts";
-import { LINK_FAULTS } from "./allowed.ts";
-import { ATTACHED } from "./backend.ts";
-import { attachedIn } from "./project.ts";
 
 /** Lines without secrets; none if no plan injects a fault into an attached cluster. */
 export function intentions(inputs: readonly PlanInput[], registry: Registry): string[] {

@@ -7,12 +7,12 @@ import { randomUUID } from "node:crypto";
 import { existsSync, lstatSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { digestOf } from "../../cluster/digest.ts";
-import { unlessThrown } from "../../core/attempt.ts";
-import { Draft } from "../campaign/hunt/draft.ts";
-import type { Memory } from "../campaign/hunt/hunter.ts";
-import { makeDirectory } from "./run-directory.ts";
-import { readPart } from "./run-files.ts";
+import { digestOf } from "../../../cluster/digest.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
+import { makeDirectory } from "../../store/run-directory.ts";
+import { readPart } from "../../store/run-files.ts";
+import { Draft } from "./draft.ts";
+import type { Memory } from "./hunter.ts";
 
 const VERSION = 1;
 const Entry = z.object({ version: z.literal(VERSION), failing: z.boolean(), draft: Draft });
