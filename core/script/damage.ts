@@ -31,8 +31,6 @@ export class Damage {
   #isUnsettled = false;
   /** The nodes whose removal was requested, and has been seen not to have happened. */
   readonly #staying = new Set<NodeId>();
-  /** Whether a power loss can make a node forget that this change is committed. As in etcd, only the next write syncs that. */
-  #isVolatile = false;
   #healedAt: Nanos = 0;
 
   constructor(scene: Scene, feed: Feed) {
@@ -48,7 +46,6 @@ export class Damage {
     const isCalm =
       this.#active.length === 0 && this.#scene.now() - this.#healedAt >= SETTLING_SECONDS * SECOND;
     if (isCalm) this.#isUnsettled = false;
-    this.#isUnsettled ||= this.#isVolatile && (fault === "power" || fields(value).power === true);
     let number = 0;
     while (this.#spans.some((each) => each.fault === fault && each.number === number)) number++;
     const span: Span = { fault, name, number, did: {} };
@@ -79,7 +76,6 @@ export class Damage {
 
   /** Notes that `rest` has acknowledged a write. A node without which it would be no majority is still a member. */
   noteWrite(): void {
-    if (this.rest.length === this.#members.length) this.#isVolatile = false;
     const { rest } = this;
     if (this.#isUnsettled || this.#doubtful.length !== 1 || 2 * (rest.length - 1) > this.#members.length - 1)
       return;
@@ -90,7 +86,6 @@ export class Damage {
   #noteChange({ fault, did }: Span): void {
     if (fault === MEMBERSHIP) this.#staying.clear();
     this.#isUnsettled ||= fault === MEMBERSHIP;
-    this.#isVolatile ||= fault === MEMBERSHIP;
     if (did.instant !== true) this.#healedAt = this.#scene.now();
   }
 

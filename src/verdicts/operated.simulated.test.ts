@@ -60,3 +60,7 @@ it("explores changes of members", async () => {
   const { result } = await open().check({ args, code: 0 });
   expect(JSON.stringify(result)).toContain('"what":"membership","count"');
 });
+
+it("the Raft KV fails over after a power loss that follows an addition", async () => {
+  await open().check({ args: `run --system raftkv --plan restart-after-join.yaml ${QUICK}`, code: 0 });
+});

@@ -117,6 +117,25 @@ const appendsArbitrary = fc
 const RUNS = { seed: 20260101, numRuns: 60 };
 
 describe("replay", () => {
+  it.each([
+    ["of a change of members", [[0, 7]], 7],
+    ["of a change from before a restart", [[0], [7]], 7],
+    ["of no other entry", [[0, 6]], 0],
+    ["of no entry after the change", [[0, 7, 8]], 7],
+  ])("finds the commitment %s, when no write follows", (_, incarnations, kept) => {
+    const machine = new Machine(1, 5000);
+    const log = Array.from({ length: 8 }, (_, i) => entry(i + 1, 1));
+    for (const commits of [...incarnations, []]) {
+      machine.boot(() => {});
+      for (const commit of commits) {
+        machine.append(machine.wal as Wal, { hard: { term: 1, vote: 1, commit }, entries: log.splice(0) });
+        machine.world.runFor(200 * MILLISECOND);
+      }
+      machine.host.kill();
+    }
+    expect(machine.contents?.hard.commit).toBe(kept);
+  });
+
   it("gives back what was appended, over any number of segments and restarts", () => {
     fc.assert(
       fc.property(

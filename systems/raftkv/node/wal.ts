@@ -210,6 +210,8 @@ export class Wal {
   /** As of the last frame: what a new segment begins with. */
   #written: Position;
   #syncedIndex: Index;
+  /** The indexes of the changes of members whose commitment is not written yet. */
+  #changes: Index[];
   #releasing = false;
 
   constructor(disk: Disk, options: WalOptions, contents: WalContents) {
@@ -223,6 +225,9 @@ export class Wal {
     this.#written = this.#newest;
     this.#syncedIndex = lastIndex;
     this.#length = contents.length;
+    this.#changes = contents.entries
+      .filter(({ kind, index }) => kind === "config" && index > contents.hard.commit)
+      .map(({ index }) => index);
   }
 
   /** Last index that is truly durable here. */
@@ -265,7 +270,8 @@ export class Wal {
 
   /**
    * Makes a hard state, entries and a marker durable, in the order of the calls; then tells the waiter. A hard state
-   * that differs in its commit index only is not written until there is more: losing it loses nothing.
+   * that differs in its commit index only is not written until there is more, unless it commits a change of members.
+   * A restart would otherwise bring the old members back, and a majority of the new ones might elect no leader.
    */
   append(
     hard: HardState | undefined,
@@ -274,7 +280,10 @@ export class Wal {
     waiter: Waiter,
   ): void {
     const { lastIndex } = this.#newest;
-    for (const entry of entries) this.#queue.add({ kind: "entry", entry });
+    for (const entry of entries) {
+      this.#queue.add({ kind: "entry", entry });
+      if (entry.kind === "config") this.#changes.push(entry.index);
+    }
     if (marker !== undefined) this.#queue.add({ kind: "marker", index: marker.index, term: marker.term });
     this.#newest = {
       hard: hard ?? this.#newest.hard,
@@ -318,7 +327,9 @@ export class Wal {
     const old = this.#written.hard;
     const unchanged =
       (hard.term === old.term && hard.vote === old.vote) || this.#options.bug === "term-not-persisted";
-    if (this.#queue.empty && unchanged) {
+    const commitsChange = this.#changes.some((index) => index <= hard.commit);
+    if (commitsChange) this.#changes = this.#changes.filter((index) => index > hard.commit);
+    if (this.#queue.empty && unchanged && !commitsChange) {
       this.#reportWritten(waiting);
       reportDurable(waiting);
       this.#next();
