@@ -11,7 +11,7 @@ export type Validity = "valid" | "invalid" | "unknown";
 
 /**
  * The values that an anomaly is about, for reports and programs: nobody has to read them out of its explanation. Fields
- * that end in `Ns` are durations. docs/debugging/findings.md lists the usual ones.
+ * that end in `Ns` are durations. docs/guides/extending.md lists the usual ones.
  */
 export interface Facts {
   /** An event of the operation whose result is wrong, by its index in the history. */

@@ -7,7 +7,7 @@ import { join, posix } from "node:path";
 
 const MOVED_TO = {
   databases: `preflight redis sql zookeeper`,
-  debugging: `determinism findings reports serve`,
+  debugging: `determinism findings reports`,
   evidence: `bugs etcd-bugs performance`,
   guides: `assertions check clients docker extending guests hunt maelstrom processes queue
     real-clusters regions simulated-systems suites systems tuning upgrades yaml-systems`,
@@ -21,6 +21,7 @@ const moved: ReadonlyMap<string, string> = new Map([
   ...Object.entries(MOVED_TO).flatMap(([folder, names]) =>
     names.split(/\s+/).map((name) => [`${name}.md`, `${folder}/${name}.md`] as const),
   ),
+  ["serve.md", "guides/suites.md"],
   ["guarantees.md", "databases/etcd.md"],
   ["server.md", "databases/raftkv.md"],
   ["compare.md", "guides/tuning.md"],

@@ -99,7 +99,7 @@ it("shards and a resumed suite run the scenarios that the suite began with", asy
 
 it("the guide's Vitest file has a test for each scenario", () => {
   const project = open();
-  const [{ body }] = blocks(read("docs/guides/scenarios.md"), /^ts scenario test$/);
+  const [{ body }] = blocks(read("docs/guides/campaigns.md"), /^ts scenario test$/);
   const file = project.read("scenarios/stale-read.yaml");
   rmSync(project.path("scenarios/incident.yaml"));
   project.write("a.test.ts", body).write("scenarios/unfixed.yaml", `${file}${BUG.replace("=", ": ")}\n`);

@@ -62,7 +62,7 @@ function furnish(page: string, home: string): void {
   }
   mkdirSync(join(home, "node_modules"));
   symlinkSync(root, join(home, "node_modules/faultline"));
-  if (page === "docs/guides/red-night.md") commitRedNight(home);
+  if (page === "docs/guides/suites.md") commitRedNight(home);
 }
 
 /** The history that this guide bisects. It ends with the suite that the page shows. */
