@@ -54,7 +54,7 @@ export function expectations(plan: Plan, functions: Functions | undefined): Chec
           const isOtherForm = !form?.result && isObject(result) && typeof expected !== "object";
           const excuse = isOtherForm
             ? "so it needs a map in expect"
-            : unsureWrite(made, operation, functions);
+            : unsureWrite(history, made, operation, functions);
           if (excuse) doubt ??= `${text}, ${excuse}`;
           else
             findings.add(
@@ -91,29 +91,39 @@ function madeIn(plan: Plan, history: History): Made[] {
   });
 }
 
-/** Names a write that lets a correct system give another result: one that overlaps the read, or fails although it counts. */
+/** Names a write that lets a correct system give another result: one that is no step, has no sure order, or has not succeeded. */
 function unsureWrite(
+  history: History,
   made: readonly Made[],
   read: Operation,
   functions: Functions | undefined,
 ): string | undefined {
-  const hasSucceeded = (step: number): boolean =>
-    made.some((each) => each.step === step && each.operation.type === "ok");
-  for (const { step, isHeld, operation } of made) {
-    const { f, type, key, invokeIndex, completeIndex, error } = operation;
+  const stated = new Map(made.map((each) => [each.operation, each]));
+  const succeeded = new Set(made.flatMap(({ step, operation }) => (operation.type === "ok" ? step : [])));
+  const writes = history.client.filter(
+    (each) =>
+      each !== read &&
+      each.key === read.key &&
+      each.invokeIndex < read.completeIndex &&
+      !formOf(functions, each.f)?.isRead,
+  );
+  /** Of the successful writes so far, the one that completed last. */
+  let last = { step: -1, completeIndex: -1 };
+  for (const write of writes) {
+    const { f, type, invokeIndex, completeIndex, error } = write;
+    const { step, isHeld } = stated.get(write) ?? {};
     if (
-      operation === read ||
-      key !== read.key ||
-      invokeIndex > read.completeIndex ||
-      formOf(functions, f)?.isRead
+      type === "fail" &&
+      (step === undefined || isHeld || succeeded.has(step) || invokeIndex > read.invokeIndex)
     )
       continue;
-    const isEarlier = invokeIndex < read.invokeIndex;
-    if (isHeld && isEarlier && type !== "ok") continue;
+    if (step === undefined) return `after the load, or a wait for a leader or a write, had also called ${f}`;
     if (type !== "fail" && completeIndex > read.invokeIndex)
       return `while script.${step} ran at the same time`;
-    if (isEarlier && type !== "ok" && (type !== "fail" || !hasSucceeded(step)))
-      return `after script.${step} had not succeeded (${error})`;
+    if (type !== "ok") return `after script.${step} had not succeeded (${error})`;
+    if (last.step !== step && last.completeIndex > invokeIndex)
+      return `after script.${last.step} and script.${step} ran at the same time`;
+    if (completeIndex > last.completeIndex) last = { step, completeIndex };
   }
   return undefined;
 }

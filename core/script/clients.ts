@@ -81,6 +81,8 @@ export class Clients {
   async callAnywhere(step: Step): Promise<Probe | undefined> {
     const { now, bound } = this.#scene;
     const isRead = this.calls.isRead(step.f);
+    if (!isRead && this.calls.expectsResults && this.write && this.write.spareKey === undefined)
+      return this.#writeWithoutProbe(step);
     const probe = isRead ? this.read : this.write;
     const deadline = now() + bound;
     for (;;) {
@@ -88,9 +90,7 @@ export class Clients {
       if (this.server !== undefined && (await this.#mayLackLeader())) this.server = undefined;
       if (this.server === undefined && probe && !(await this.awaitService(probe))) return probe;
       const node = this.server ?? this.#damage.rest[0] ?? (this.#scene.nodes[0] as NodeId);
-      const outcomes = await Promise.all(
-        this.calls.of(step).map((call) => this.calls.noted(step, this.#invoke(node, call))),
-      );
+      const outcomes = await this.#outcomesOn(node, step);
       // A given value may be written only once.
       const mayRepeat = isRead || step.value === undefined || outcomes.every(({ type }) => type === "fail");
       const isOver = (outcome: Op): boolean => !("error" in outcome) || namesDefect(outcome.error);
@@ -98,6 +98,26 @@ export class Clients {
       this.server = undefined;
       await this.#sleep(this.patience);
     }
+  }
+
+  /** A probe's write would change the results that the script expects. So the step itself goes to the nodes in turn. */
+  async #writeWithoutProbe(step: Step): Promise<Probe | undefined> {
+    const { now, bound, nodes, cluster } = this.#scene;
+    const deadline = now() + bound;
+    // A store that serves a read mostly has a leader.
+    if (cluster.services === undefined && this.read && !(await this.awaitService(this.read)))
+      return this.read;
+    for (let turn = Math.max(0, this.#damage.rest.indexOf(this.server ?? "")); ; turn++) {
+      const { rest } = this.#damage;
+      const outcomes = await this.#outcomesOn(rest[turn % rest.length] ?? (nodes[0] as NodeId), step);
+      const isRefused = outcomes.every((each) => each.type === "fail" && !namesDefect(each.error));
+      if (!isRefused || now() >= deadline) return undefined;
+      await this.#sleep(this.patience);
+    }
+  }
+
+  #outcomesOn(node: NodeId, step: Step): Promise<Op[]> {
+    return Promise.all(this.calls.of(step).map((call) => this.calls.noted(step, this.#invoke(node, call))));
   }
 
   /** Repeats a probe on the nodes that the faults leave. Resolves to whether one has served it within the bound. */
