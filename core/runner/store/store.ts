@@ -105,14 +105,11 @@ export class Store {
     this.#hasWaited = true;
     if (await this.anyNode.serves(write as Probe, nodes, now() + formsWithin)) return;
     const errors = new Map<NodeId, { readonly error: string }>();
-    for (const { f, node, error, completeIndex } of history().client)
-      if (
-        f === write?.f &&
-        (completeIndex < Infinity || !errors.has(node ?? "")) &&
-        node !== undefined &&
-        error !== undefined
-      )
-        errors.set(node, { error });
+    for (const { f, node, error, completeIndex } of history().client) {
+      if (f !== write?.f || node === undefined || error === undefined) continue;
+      // A pending call says less than a node's last error.
+      if (completeIndex < Infinity || !errors.has(node)) errors.set(node, { error });
+    }
     this.#unformed = `no node acknowledged a write within ${formsWithin / SECOND} s (${byError(errors)})`;
     const logs = nodes.flatMap((node) => logOf(node, cluster));
     const servesReads =
@@ -141,16 +138,8 @@ export class Store {
     const { read } = this.probes;
     const isOwed =
       this.traits.quorum === "majority" && this.exemption === undefined && majority.length < nodes.length;
-    // A read that never works may be a mistake of the client.
-    if (
-      !isOwed ||
-      !read ||
-      !history()
-        .byFunction(read.f)
-        .some(({ type }) => type === "ok")
-    )
-      return true;
-    return this.anyNode.serves(read, majority, now() + within);
+    const probe = isOwed && read ? provenRead(read, history()) : undefined;
+    return probe === undefined || this.anyNode.serves(probe, majority, now() + within);
   };
 
   /** Whether it says that a majority suffices, or says nothing of that and has shown a leader. */
@@ -212,6 +201,20 @@ export class Store {
       : "if they cannot, throw new DefiniteError()";
     return [{ what: "refused writes", why: "they may still take effect", remedy }];
   }
+}
+
+/**
+ * The read on a key that the client is known to handle, since it may throw for one that was never written. Undefined if
+ * no read has succeeded, which may be a mistake of the client.
+ */
+function provenRead(read: Probe, history: History): Probe | undefined {
+  const served = history.client.filter(({ type }) => type === "ok");
+  const last = served.findLast(({ f }) => f === read.f);
+  if (last === undefined) return undefined;
+  const isProven = served.some(
+    ({ f, key, output }) => key === read.spareKey || (f === read.f && output === null),
+  );
+  return isProven || last.key === undefined ? read : { ...read, spareKey: last.key };
 }
 
 function writesOf(probes: readonly Probe[]): string[] {

@@ -1,0 +1,42 @@
+import { expect, it } from "vitest";
+import { History } from "../../history/history.ts";
+import type { Call, Json, Op } from "../../history/op.ts";
+import { Store } from "./store.ts";
+
+type Served = readonly [f: string, key: string, output: Json];
+
+/** The keys that a healed majority is asked for, after these operations. */
+async function keysReadAfter(served: readonly Served[]): Promise<unknown[]> {
+  const events = served
+    .flatMap(([f, key, value]) => ["invoke", "ok"].map((type) => ({ type, f, key, value, process: 0 })))
+    .map((event, index) => ({ ...event, index, time: index }) as Op);
+  const probes = [
+    { f: "read", isRead: true, spareKey: "spare" },
+    { f: "write", isRead: false, spareKey: "spare", draw: () => ({ value: 1 }) },
+  ];
+  const nodes = ["n1", "n2", "n3"];
+  const keys: unknown[] = [];
+  const test = { plan: { availability: {} }, workload: { probes: () => probes } };
+  const setting = {
+    nodes,
+    cluster: { nodes, can: { links: {} } },
+    runtime: { timer() {} },
+    now: () => 0,
+    history: () => new History(events),
+    invokeAside: async (_: string, { key }: Call) => keys.push(key) && { type: "ok" },
+  };
+  const store = new Store(test as never, { quorum: "majority" } as never, setting as never);
+  expect(await store.servesAmong(["n1", "n2"], 1)).toBe(true);
+  return keys;
+}
+
+const READ: Served = ["read", "x", 1];
+
+it.each<[string, Served[], string[]]>([
+  ["nothing, if no read has succeeded", [["write", "x", 1]], []],
+  ["a written key, if the client may throw for a missing one", [READ], ["x"]],
+  ["the spare key, if the client has read a missing one", [["read", "y", null], READ], ["spare"]],
+  ["the spare key, if that was written", [["write", "spare", 1], READ], ["spare"]],
+])("a healed majority has to serve %s", async (_, served, keys) => {
+  expect(await keysReadAfter(served)).toEqual(keys);
+});
