@@ -26,10 +26,14 @@ function adminFault<Needed extends Ability>(
     draw: () => ({}),
     async begin(cluster, value, random) {
       const nodes = (await candidatesOf(value, cluster, random)) ?? cluster.nodes;
+      const isRunning = (node: NodeId): boolean =>
+        (cluster.can.processes?.state(node) ?? "running") === "running";
+      // A snapshot skips the nodes that are down, without an error.
+      const hits = Number(needs !== "snapshots" || nodes.some(isRunning));
       const effect = await act(abilityOf(cluster, needs), nodes, random);
       return {
         evidence: { effect, instant: true, ...report(effect) },
-        heal: async () => ({ evidence: {}, hits: 1 }),
+        heal: async () => ({ evidence: {}, hits }),
       };
     },
   });

@@ -57,3 +57,11 @@ it("refuses what a request cannot mean", async () => {
   await expect(play(3, { fault: "membership", value: "swap" })).rejects.toThrow("one of add, remove");
   await expect(play(3, { fault: "snapshot", on: "leader" })).rejects.toThrow("name its nodes in target");
 });
+
+it.each([
+  ["n1", true],
+  ["n1,n2", false],
+])("a snapshot of %s, while n1 is down, leaves the run vacuous: %s", async (target, isVacuous) => {
+  const script = [{ f: "write" }, { fault: "kill", target: "n1" }, { fault: "snapshot", target }];
+  expect((await runInMemory({ nodes: 3, seed: 1, script }, builtins)).result.vacuous).toBe(isVacuous);
+});
