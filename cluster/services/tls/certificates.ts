@@ -5,6 +5,7 @@
 import { createECDH, createHash, createPrivateKey } from "node:crypto";
 import { isIPv4 } from "node:net";
 import type { ServiceTls } from "../../../core/services.ts";
+import { certificateInPem, der, integer, sequence } from "./der.ts";
 
 const AUTHORITY = "Faultline test CA";
 /** The order of the curve's group. */
@@ -15,30 +16,12 @@ const bytesOf = (value: bigint): Buffer => hex(value.toString(16).padStart(64, "
 const numberOf = (bytes: Buffer): bigint => BigInt(`0x${bytes.toString("hex")}`);
 const hashOf = (content: string | Buffer): bigint => numberOf(createHash("sha256").update(content).digest());
 
-/** A value in DER. */
-function der(tag: number, ...parts: readonly Buffer[]): Buffer {
-  const content = Buffer.concat(parts);
-  const { length } = content;
-  const size =
-    length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
-  return Buffer.concat([Buffer.of(tag, ...size), content]);
-}
-const sequence = (...parts: readonly Buffer[]): Buffer => der(0x30, ...parts);
 const oid = (digits: string): Buffer => der(0x06, hex(digits));
 const bits = (bytes: Buffer): Buffer => der(0x03, Buffer.of(0), bytes);
 const named = (name: string): Buffer =>
   sequence(der(0x31, sequence(oid("550403"), der(0x0c, Buffer.from(name)))));
 const extension = (id: string, value: Buffer, isCritical = false): Buffer =>
   sequence(oid(id), ...(isCritical ? [hex("0101ff")] : []), der(0x04, value));
-
-function integer(value: bigint): Buffer {
-  const digits = value.toString(16);
-  // A first bit that is set would make it negative.
-  return der(
-    0x02,
-    hex(digits.length % 2 === 1 ? `0${digits}` : /^[0-7]/.test(digits) ? digits : `00${digits}`),
-  );
-}
 
 const ECDSA_WITH_SHA256 = sequence(oid("2a8648ce3d040302"));
 const KEY_ON_P256 = sequence(oid("2a8648ce3d0201"), oid("2a8648ce3d030107"));
@@ -84,8 +67,7 @@ function certificateOf(name: string, ...extensions: readonly Buffer[]): string {
     sequence(KEY_ON_P256, bits(pointOf(secretOf(name)))),
     der(0xa3, sequence(...keyIds, ...extensions)),
   );
-  const lines = sequence(content, ECDSA_WITH_SHA256, bits(signatureOf(content))).toString("base64");
-  return `-----BEGIN CERTIFICATE-----\n${lines.replace(/.{1,64}/g, "$&\n")}-----END CERTIFICATE-----\n`;
+  return certificateInPem(sequence(content, ECDSA_WITH_SHA256, bits(signatureOf(content))));
 }
 
 function keyOf(name: string): string {

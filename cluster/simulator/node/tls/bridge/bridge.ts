@@ -5,6 +5,7 @@
  */
 import type { KeyObject } from "node:crypto";
 import type { Side } from "../../../../../core/wire/parser.ts";
+import { certificateInPem } from "../../../../services/tls/der.ts";
 import type { Translator } from "../../../network/stream.ts";
 import { certificateOf } from "../context.ts";
 import { TLS_1_3 } from "../messages.ts";
@@ -95,12 +96,9 @@ export abstract class Bridge implements Translator {
   protected readChain(body: Reader): string[] {
     if (this.isTls13) body.vector(1);
     return body.list(3, (list) => {
-      const lines = list
-        .vector(3)
-        .toString("base64")
-        .replace(/.{1,64}/g, "$&\n");
+      const certificate = list.vector(3);
       if (this.isTls13) list.extensions();
-      return `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`;
+      return certificateInPem(certificate);
     });
   }
 

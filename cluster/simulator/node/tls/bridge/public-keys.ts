@@ -1,5 +1,7 @@
 /** Key exchange and signatures without random numbers: a simulated connection must repeat, and has no secret to keep. */
 import crypto, { type KeyObject } from "node:crypto";
+import { integer, sequence } from "../../../../services/tls/der.ts";
+import { integerOf } from "../../crypto/integers.ts";
 import { signEcdsa, signPss } from "../../crypto/randomized.ts";
 import { uint16, vector } from "./encoding.ts";
 
@@ -76,12 +78,6 @@ export function derivedFrom(seed: Buffer | string, outputLength: number): Buffer
 
 /** The two halves of an ECDSA signature as a sequence of integers. */
 function inDer(halves: Buffer): Buffer {
-  const integers = [halves.subarray(0, halves.length / 2), halves.subarray(halves.length / 2)].flatMap(
-    (half) => {
-      const digits = half.subarray(half.findIndex((byte) => byte !== 0));
-      return [Buffer.of(2), vector(1, Buffer.alloc(digits.readUInt8(0) >> 7), digits)];
-    },
-  );
-  const content = vector(1, ...integers);
-  return Buffer.concat([content.length > 0x80 ? Buffer.of(0x30, 0x81) : Buffer.of(0x30), content]);
+  const middle = halves.length / 2;
+  return sequence(...[halves.subarray(0, middle), halves.subarray(middle)].map(integerOf).map(integer));
 }
