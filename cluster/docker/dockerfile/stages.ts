@@ -98,7 +98,7 @@ class Dockerfile {
   }
 
   #apply(stage: Stage, instruction: Instruction, source: CopySource | undefined): void {
-    const { name, text, list, flags } = instruction;
+    const { name, text, list } = instruction;
     const { variables } = stage;
     const words = (): string[] => (list ?? wordsOf(text)).map((word) => expanded(word, variables));
     switch (name) {
@@ -139,21 +139,9 @@ class Dockerfile {
       case "STOPSIGNAL":
         [stage.stopSignal] = words();
         break;
-      case "RUN": {
-        const mounted = flags.has("mount") ? this.#build.context : undefined;
-        const before = stage.files;
-        run(stage, scriptOf(instruction), { variables, dockerfile: this.#text, mounted });
-        // What it has written to a mount does not stay.
-        for (const [, target = ""] of flags.get("mount")?.matchAll(/\b(?:target|dst|destination)=([^,]+)/g) ??
-          []) {
-          const { entry, path } = find(
-            stage.files,
-            posix.resolve(stage.workdir, expanded(target, variables)),
-          );
-          if (entry !== undefined) stage.files = withEntry(stage.files, path, find(before, path).entry);
-        }
+      case "RUN":
+        this.#run(stage, instruction);
         break;
-      }
       case "COPY":
       case "ADD":
         copy(stage, source, instruction, variables);
@@ -167,6 +155,18 @@ class Dockerfile {
         break;
       default:
         throw new UsageError(`${name} is no instruction; correct it`);
+    }
+  }
+
+  /** What a command writes to one of its mounts does not stay in the image. */
+  #run(stage: Stage, instruction: Instruction): void {
+    const { variables, workdir, files: before } = stage;
+    const mounts = instruction.flags.get("mount");
+    const mounted = mounts === undefined ? undefined : this.#build.context;
+    run(stage, scriptOf(instruction), { variables, dockerfile: this.#text, mounted });
+    for (const [, target = ""] of mounts?.matchAll(/\b(?:target|dst|destination)=([^,]+)/g) ?? []) {
+      const { entry, path } = find(stage.files, posix.resolve(workdir, expanded(target, variables)));
+      if (entry !== undefined) stage.files = withEntry(stage.files, path, find(before, path).entry);
     }
   }
 
