@@ -100,6 +100,8 @@ function fitted(entries: readonly Entry[], columns: number, reserved: number): B
         : (within(1, most === 1 ? texts : texts.slice(0, -2)) ??
           within(most, texts) ??
           (bare === texts.at(-1) ? undefined : within(free, texts)) ??
+          within(1, [bare]) ??
+          within(most, [bare]) ??
           clipped(
             rowsOf(`${bare} `, most)
               .slice(0, most)

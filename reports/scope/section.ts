@@ -2,6 +2,7 @@
 import type { Omissions, Scope } from "../../core/scope.ts";
 import { capital } from "../html/format.ts";
 import { type Html, html, shortened } from "../html/html.ts";
+import { abridged } from "../html/remedy.ts";
 import { section } from "../html/section.ts";
 import { briefLines } from "./brief.ts";
 import { type Group, groupsOf, kindsOf, PARTS } from "./words.ts";
@@ -38,7 +39,7 @@ function row(group: Group): Html {
   const [{ why, remedy }] = group;
   const items = group.map(
     ({ what, detail }, i) =>
-      html`${i > 0 ? ", " : ""}${shortened(what, LONGEST)}${detail && html` <span class="muted">(${shortened(detail, LONGEST)})</span>`}`,
+      html`${i > 0 ? ", " : ""}${shortened(what, LONGEST)}${detail && html` <span class="muted">(${abridged(detail, LONGEST)})</span>`}`,
   );
   return html`<dt>${shortened(capital(why), LONGEST)}</dt><dd>${items}${remedy && html`<br><span class="muted">To cover it: ${remedy}</span>`}</dd>`;
 }

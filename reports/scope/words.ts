@@ -5,6 +5,7 @@ import type { RunResult } from "../../core/result.ts";
 import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import type { Checked, Omission, Omissions, Scope } from "../../core/scope.ts";
 import { listed } from "../html/format.ts";
+import { abridged } from "../html/remedy.ts";
 
 export const PARTS = [
   ["notCompared", "not compared"],
@@ -68,7 +69,7 @@ export function clause(group: Group, extent: Extent): string {
     .filter(({ detail }) => detail)
     .slice(0, extent.details)
     .map(({ what, detail }) => (group.length === 1 ? `${detail}` : `${what}: ${detail}`));
-  const notes = [why, ...details].map((text) => cut(text, extent));
+  const notes = [why, ...details].map((text) => abridged(text, extent.length));
   const names = group.map(({ what }) => what);
   return `${some(names, extent)} (${notes.join("; ")})${remedy === undefined ? "" : ` → ${remedy}`}`;
 }

@@ -137,3 +137,16 @@ it("concludes a study from its whole seeds, if there are two", async () => {
   ]);
   expect(await interrupted("tune", 2, (options) => tune(study, options))).toBeUndefined();
 });
+
+it("a hunt that keeps going does not warn of a violation that is in its verdict", async () => {
+  const events: CampaignEvent[] = [];
+  const { findings } = await interrupted("going", 8, (options) =>
+    hunt(
+      { ...wrong, seed: 1 },
+      { ...options, trials: 50, keepGoing: true, onEvent: (event) => events.push(event) },
+    ),
+  );
+  expect(findings).toHaveLength(1);
+  expect(events).toContainEqual(expect.objectContaining({ state: "unconfirmed" }));
+  expect(events.filter(({ kind }) => kind === "warning")).toEqual([]);
+});

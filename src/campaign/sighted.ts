@@ -9,6 +9,8 @@ export interface Sighted {
   readonly report?: string | undefined;
   /** They were unconfirmed, and have turned out to be no violations. */
   readonly isDismissed?: boolean;
+  /** Their trial has ended with a failure, which the campaign reports by itself, maybe under another name. */
+  readonly isSettled?: boolean;
 }
 
 type SightingState = Extract<CampaignEvent, { kind: "sighted" }>["state"];
@@ -50,7 +52,11 @@ export class SightingReporter {
   }
 
   /** Reports what a running trial has seen. */
-  sight({ signatures: all, report, isDismissed }: Sighted): void {
+  sight({ signatures: all, report, isDismissed, isSettled }: Sighted): void {
+    if (isSettled) {
+      for (const signature of all) this.#recorded.add(signature);
+      return;
+    }
     const state = isDismissed ? "dismissed" : report === undefined ? "unconfirmed" : "confirmed";
     const signatures = [...new Set(all)].filter((each) => FOLLOWS[state].includes(this.#states.get(each)));
     for (const signature of signatures) this.#states.set(signature, state);
@@ -60,7 +66,7 @@ export class SightingReporter {
 
   /** Reports what a finished trial has seen. */
   record(sighted: Sighted): void {
-    for (const signature of sighted.signatures) this.#recorded.add(signature);
+    this.sight({ ...sighted, isSettled: true });
     this.sight(sighted);
   }
 }

@@ -21,11 +21,11 @@ function everyCommand(command: Command, path = ""): (readonly [string, Command])
 }
 
 describe("the first screen", () => {
-  it("has at most twelve commands, and says in a line which one tests what", async () => {
+  it("leads with eight commands, names the others, and says in a line which one tests what", async () => {
     const { out } = await call("--help");
-    expect(commandsIn(out)).toEqual(expect.arrayContaining(["suite", "repro", "tune", "report", "explore"]));
-    expect(commandsIn(out).length).toBeLessThanOrEqual(12);
-    expect(out).toMatch(/\brun\b.*\bexplore\b.*\bhunt\b.*\bsuite\b/);
+    expect(commandsIn(out)).toEqual(["demo", "init", "run", "hunt", "suite", "repro", "tune", "report"]);
+    expect(out.split(/\W+/)).toEqual(expect.arrayContaining(root.commands.map((each) => each.name())));
+    expect(out).toMatch(/\brun\b.*\bhunt\b.*\bsuite\b.*\brepro\b/);
   });
 
   it.each(["--help --all", "--all -h", "help --all"])("has all commands with %s", async (line) => {
@@ -59,6 +59,55 @@ it.each([
   expect(await call(line)).toMatchObject({
     code: 254,
     err: expect.stringContaining(`did you mean ${meant}`),
+  });
+});
+
+describe("commands that share an idea", () => {
+  const TRIALS = "hunt explore sweep suite tune zoo";
+  const all = everyCommand(root).filter(([path]) => !path.startsWith(" kv"));
+
+  // "test" is `maelstrom test`, whose --nodes are names, as in Maelstrom.
+  it.each([
+    ["-s --seed --set", `run repro replay bisect compat test ${TRIALS}`],
+    ["--trials", `repro bisect compat test ${TRIALS}`],
+    ["--budget", `run replay shrink futures check report test ${TRIALS}`],
+    ["--place", `run repro replay compat test ${TRIALS}`],
+    ["--jobs", `repro check report worker test ${TRIALS}`],
+    ["--system --config", `run repro replay shrink futures bisect check report merge worker ${TRIALS}`],
+    [
+      "--allow",
+      "run repro replay shrink futures bisect check report merge worker hunt explore sweep suite tune",
+    ],
+    ["--store", `demo run repro shrink bisect accept serve merge worker test ${TRIALS}`],
+    ["--json", `run repro replay shrink futures bisect check compare merge compat preflight ${TRIALS}`],
+    [
+      "--page --open",
+      `demo run repro shrink futures check report compare merge compat preflight test ${TRIALS}`,
+    ],
+    ["-v --verbose", `run repro shrink merge test ${TRIALS}`],
+    ["-w --workload -f --faults", "run replay hunt explore sweep test"],
+    ["-n --nodes --bug", "run replay hunt explore sweep"],
+    ["-d --duration --rate --concurrency", "run replay hunt sweep test"],
+    ["--keep-going", "hunt explore sweep"],
+    ["--shrink-budget", "run shrink merge test hunt explore sweep suite zoo"],
+    ["--resume --shard", "hunt sweep suite tune zoo"],
+    ["--queue", "hunt explore sweep suite tune worker"],
+    ["--hosts --endpoints --attach", "run repro hunt sweep suite"],
+    ["--inspect --step --at --on --exec --coverage", "repro replay"],
+  ])("accept %s", (flags, names) => {
+    for (const name of names.split(" ")) {
+      const [, command] = all.findLast(([, each]) => each.name() === name) ?? [];
+      const offered = command?.options.flatMap(({ short, long, hidden }) => (hidden ? [] : [short, long]));
+      expect(offered, name).toEqual(expect.arrayContaining(flags.split(" ")));
+    }
+  });
+
+  it("give each short flag one meaning", () => {
+    const options = all.flatMap(([, command]) => command.options.filter(({ short }) => short));
+    const meanings = new Map(options.map(({ short, long }) => [short, long]));
+    expect(
+      options.filter(({ short, long }) => meanings.get(short) !== long).map(({ flags }) => flags),
+    ).toEqual([]);
   });
 });
 

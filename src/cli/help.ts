@@ -5,7 +5,7 @@ import { AliasOption, OLDER } from "./options/options.ts";
 const WIDTH = 100;
 
 /** The commands of the first screen. */
-const MAIN_COMMANDS = "demo init run explore hunt suite serve repro replay tune compare report".split(" ");
+const MAIN_COMMANDS = "demo init run hunt suite repro tune report".split(" ");
 
 const OF_TRIALS = "system place seed trials budget set";
 const OF_RESULTS = "page open json";
@@ -19,7 +19,7 @@ const MAIN_FLAGS: { readonly [command: string]: string } = {
   suite: `jobs resume store ${OF_TRIALS} ${OF_RESULTS}`,
   tune: `margin confirm jobs ${OF_TRIALS} ${OF_RESULTS}`,
   zoo: `blind require jobs ${OF_TRIALS} ${OF_RESULTS}`,
-  repro: `save only system place seed trials set ${OF_RESULTS}`,
+  repro: `save only system place seed trials set inspect ${OF_RESULTS} verbose`,
   replay: "inspect step at coverage system allow json",
   shrink: `shrink-budget system allow store verbose ${OF_RESULTS}`,
   check: `workload model consistency budget system ${OF_RESULTS}`,
@@ -64,5 +64,7 @@ function brief(command: Command, path: string, whole: Help): string {
   };
   const text = format(command, Object.assign(Object.create(whole), short));
   if (options.length === allOptions.length) return text;
-  return `${text}\nAll ${isRoot ? "commands" : "flags"}: npx ${path} --help --all\n`;
+  const others = allCommands.flatMap((each) => (commands.includes(each) ? [] : each.name()));
+  const list = whole.boxWrap(`Other commands: ${others.sort().join(", ")}`, whole.helpWidth ?? WIDTH);
+  return `${text}\n${others.length > 0 ? `${list}\n` : ""}All ${isRoot ? "commands" : "flags"}: npx ${path} --help --all\n`;
 }

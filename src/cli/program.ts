@@ -6,7 +6,7 @@ import { configOption } from "./options/options.ts";
 import { takeQueuePassword } from "./queue-password.ts";
 
 const ADVICE = `
-Use run for one test, explore for a service's calls, hunt for unknown bugs, and suite every night.
+Use run for one test, hunt to search for bugs, suite every night, and repro to repeat a failure.
 Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 usage error, 255 internal error.`;
 
 type Loaders = { readonly [name: string]: () => Promise<Command> };
@@ -19,7 +19,7 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
     doctor: async () => (await import("./commands/project/doctor.ts")).doctorCommand(),
     list: async () => (await import("./commands/project/list.ts")).listCommand(),
   },
-  "Test your own service": {
+  "Test a store or a service": {
     run: async () => (await import("./commands/run/run.ts")).runCommand(),
     explore: async () => (await import("./commands/campaign/explore.ts")).exploreCommand(),
     hunt: async () => (await import("./commands/campaign/hunt.ts")).huntCommand(),

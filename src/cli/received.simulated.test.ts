@@ -112,6 +112,7 @@ it("a run directory and its report start no program, until it is allowed", async
   fs.writeFileSync(home.at("report.html"), `<!doctype html>${forged.text}`);
   for (const line of ["replay", "shrink", "futures", "replay report.html", "run -c report.html"])
     await home.refuses(line);
+  for (const run of ["latest", "report.html"]) await home.refuses(`repro ${run}`);
   for (const command of ["run", "hunt"]) await home.refuses(`${command} -c store/latest/plan.json`);
 
   const { base, run } = await home.serve();
@@ -242,13 +243,13 @@ it("every line of a report repeats its run, for its author and for whoever is se
   const history = fs.readFileSync(join(dirname(report), "history.jsonl"), "utf8");
   fs.copyFileSync(report, receiver.at("report.html"));
   const lines = commandsIn(receiver.read("report.html"));
-  expect(lines).toEqual([expect.stringContaining(" run "), expect.stringContaining(" replay ")]);
+  expect(lines).toEqual([expect.stringContaining(" run "), expect.stringContaining(" repro ")]);
   expect(receiver.read("report.html")).not.toContain(author.path);
   expect(await author.paste(lines[1])).toMatchObject({
     status: 0,
     stdout: expect.stringContaining("IDENTICAL"),
   });
-  for (const line of [lines[0], lines[1].replace("replay", "run -c")]) {
+  for (const line of [lines[0], lines[1].replace("repro", "run -c")]) {
     expect(await receiver.paste(line), line).toMatchObject({ status: 0 });
     expect(receiver.read("store/latest/history.jsonl")).toBe(history);
     expect(JSON.parse(receiver.read("store/latest/plan.json")).ids.file).toBe(receiver.at("second.cjs"));

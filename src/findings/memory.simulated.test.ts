@@ -121,7 +121,7 @@ it.each([`sweep --seeds 4 ${FLAGS}`, "suite plain.json", "suite hunted.json"])(
     expect(first).toMatchObject({
       status: 1,
       labels: ["new"],
-      stderr: expect.stringContaining(`accept ${first.id}`),
+      stderr: expect.stringContaining(`repro ${first.id}`),
     });
     expect(first.stderr.match(/Shrunk/g) ?? []).toHaveLength(line.startsWith("sweep") ? 1 : 0);
     expect(await night("pay")).toMatchObject({ status: 1, labels: ["ongoing"], id: first.id });

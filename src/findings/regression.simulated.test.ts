@@ -42,7 +42,9 @@ function repository() {
     return git("rev-parse --short=7 HEAD");
   };
   const night = async (flags = "") => {
-    const { status, stdout, stderr } = await call(`suite s.json --jobs 1 --shrink-budget 0 --json${flags}`);
+    const { status, stdout, stderr } = await call(
+      `suite s.json --jobs 1 --shrink-budget 0 -v --json${flags}`,
+    );
     const { tracked = [], ...outcome }: SuiteOutcome = JSON.parse(stdout);
     const files = ["index.html", "summary.md"].map((file) =>
       readFileSync(join(home, outcome.directory, file), "utf8"),

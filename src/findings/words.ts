@@ -60,7 +60,7 @@ function historyOf({ state, seen, accepted, why, evidence }: TrackedFinding): st
 /** Why a finding is gone: "0 of 24 runs fail; at commit 4e1d2aa, 19 of 20 did". */
 export function evidenceInWords({ counted: passes, rate, explored, neighbours }: Evidence): string {
   if (explored !== undefined)
-    return `its reproducer no longer applies, and none of the ${counted(explored, "case")} near it fails in that way`;
+    return `its script no longer applies, and none of the ${counted(explored, "case")} near it fails in that way`;
   return `0 of ${passes} runs fail${neighboursInWords(neighbours)}; ${rateInWords(rate)}`;
 }
 
@@ -125,7 +125,7 @@ export function extentOf({
   failed,
 }: TrackedFinding): string {
   if (trials === undefined)
-    return state === "ongoing" ? "no trial showed it, but its reproducer still fails" : "";
+    return state === "ongoing" ? "no trial showed it, but its script still fails" : "";
   const where =
     cells.length > 3 ? `${cells.slice(0, 2).join("; ")} and ${cells.length - 2} more` : cells.join("; ");
   const reruns =

@@ -13,7 +13,7 @@ import { withDefaults } from "../run/resolve.ts";
 import { number } from "../settings/numbers.ts";
 import { faultList, groupOf, nodesOf, planOf, seconds, threads } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
-import { locateReport, readPage, recordIn } from "../store/report-file.ts";
+import { locateReport, type RunRecord, readPage, recordIn } from "../store/report-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { readSettings, requireKind } from "../store/settings-file.ts";
 import { type AttachFlags, placeOf } from "./attached.ts";
@@ -53,11 +53,19 @@ export interface FlagContext {
 /** A plan counts steps, so that its verdict is the same on every machine. */
 const STEPS_PER_SECOND = 1_000_000;
 
-/** What the flags and the file say, nothing added. Throws UsageError. */
-export function planInput(flags: PlanFlags, { project, gate, warn }: FlagContext): PlanInput {
+/** What the flags and the file say, nothing added. `stored` is the plan of the run that `--plan` names. Throws UsageError. */
+export function planInput(
+  flags: PlanFlags,
+  { project, gate, warn }: FlagContext,
+  stored?: RunRecord["plan"],
+): PlanInput {
   const complete = (plan: PlanInput): PlanInput => withDefaults(plan, project);
   const { file, isData }: ReturnType<typeof settingsIn> =
-    flags.plan === undefined ? { file: {}, isData: false } : settingsIn(flags.plan);
+    stored !== undefined
+      ? { file: { ...stored }, isData: true }
+      : flags.plan === undefined
+        ? { file: {}, isData: false }
+        : settingsIn(flags.plan);
   const given: Record<string, unknown> = { ...hostSettings(flags) };
   const put = (field: string, value: unknown): void => {
     if (value !== undefined) given[field] = value;

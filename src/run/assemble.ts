@@ -66,7 +66,7 @@ const NO_PROPERTY: Omissions = {
     {
       what: "results and state",
       why: "the workload has no property",
-      remedy: "add one, or use faultline explore",
+      remedy: "add one, or use faultline hunt",
     },
   ],
 };

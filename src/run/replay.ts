@@ -62,15 +62,32 @@ export interface Replay {
 }
 
 /** `path` is a run directory or a report. Throws UsageError. */
-export function storedRun(given: string, project: Project, gate: Gate): Replayable {
-  const path = locateReport(given);
+function openRun(path: string): RunDirectory | RunRecord {
   const beside = RunDirectory.find(dirname(path));
   // With the journal, the replay can show the first event that differs.
   const isOfRun =
     basename(path) === "report.html" && beside !== undefined && existsSync(beside.file("history"));
   const page = isOfRun ? undefined : readPage(path);
-  if (page !== undefined) {
-    const record = recordIn(page, path);
+  if (page !== undefined) return recordIn(page, path);
+  if (beside === undefined && statSync(path, { throwIfNoEntry: false })?.isFile())
+    throw new UsageError(
+      `${path}: is neither a report nor in a run directory; expected report.html or store/latest`,
+    );
+  return RunDirectory.open(path);
+}
+
+/** The plan of a run directory or a report, which has yet to pass the gate. Throws UsageError. */
+export function planOfStored(path: string): RunRecord["plan"] {
+  const run = openRun(locateReport(path));
+  return run instanceof RunDirectory ? run.plan() : run.plan;
+}
+
+/** `given` is a run directory or a report. Throws UsageError. */
+export function storedRun(given: string, project: Project, gate: Gate): Replayable {
+  const path = locateReport(given);
+  const opened = openRun(path);
+  if (!(opened instanceof RunDirectory)) {
+    const record = opened;
     if (!isDeterministic(record.plan))
       throw new UsageError(
         `${path}: this run was on a real cluster (${record.plan.place}), and only simulated runs repeat byte for byte; run its plan again with: ${["npx faultline run --plan", quote(path), ...projectFlags(project)].join(" ")}`,
@@ -84,11 +101,7 @@ export function storedRun(given: string, project: Project, gate: Gate): Replayab
       journal: async () => ((await replayReport(plan, record, project)).difference ? "differs" : undefined),
     };
   }
-  if (beside === undefined && statSync(path, { throwIfNoEntry: false })?.isFile())
-    throw new UsageError(
-      `${path}: is neither a report nor in a run directory; expected report.html or store/latest`,
-    );
-  const directory = RunDirectory.open(path);
+  const directory = opened;
   const plan = simulatedPlan(directory, gate, "repeat byte for byte");
   const build = directory.build();
   return {

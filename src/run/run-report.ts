@@ -55,10 +55,7 @@ export function runReport(
   const isBrief = !directory.hasRoomToRender();
   const missing = isBrief ? ["history"] : (run.omitted ?? []);
   const plan = directory.plan();
-  const verb = isDeterministic(plan) ? "replay" : "run --plan";
-  const fromFile = portableCommand(
-    storedRunLine(`${verb} ${quote(fromHere(file))}`, plan, directory, project),
-  );
+  const fromFile = portableCommand(storedRunLine(`repro ${quote(fromHere(file))}`, plan, directory, project));
   const line = command ?? repeatLine(plan, directory, project);
   const [build, commit] = [directory.build(), directory.commit()];
   if (!isInterim) count({ kind: "report" });

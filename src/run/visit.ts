@@ -22,7 +22,7 @@ export async function visit(
     throw new UsageError(`--exec cannot run programs here: ${lack.replace(/, or use --place \w+$/, "")}`);
   const diverged = (where: string): UsageError =>
     new UsageError(
-      `the replay differs from the stored run${where}, so the command was not run; restore the code and the build that made the run (faultline replay shows the difference)`,
+      `the replay differs from the stored run${where}, so the command was not run; restore the code and the build that made the run (faultline repro RUN shows the difference)`,
     );
   const stored = await run.journal();
   if (stored === "differs") throw diverged("");

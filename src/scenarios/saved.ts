@@ -10,8 +10,10 @@ import { parseSettings } from "../settings/text.ts";
 import { variablesOf } from "../store/masks.ts";
 import { formsOf, parseScenario, planOf, type Scenario } from "./scenario.ts";
 
-interface SavedFinding {
+export interface SavedFinding {
+  /** A single run has its path instead. */
   readonly id: string;
+  readonly isRun?: boolean;
   readonly headline: string;
   readonly patterns: readonly Pattern[];
   /** The best comes first. Their plans have passed the gate. */
@@ -31,7 +33,7 @@ interface Saving {
  * Throws UsageError.
  */
 export function savedScenario(
-  { id, headline, patterns, reproducers: [best] }: SavedFinding,
+  { id, isRun, headline, patterns, reproducers: [best] }: SavedFinding,
   { project, gate, path, schema }: Saving,
 ): { readonly text: string; readonly scenario: Scenario } {
   if (best === undefined)
@@ -57,7 +59,7 @@ export function savedScenario(
   const text = yamlOf(
     fields,
     `yaml-language-server: $schema=${schema}`,
-    `The reproducer of the finding ${id}.`,
+    isRun ? "The script of a failed run." : `The script of the finding ${id}.`,
   );
   // The file will be trusted, so the gate sees what a reader makes of it.
   const scenario = parseScenario(Object(parseSettings(text, path)), path);

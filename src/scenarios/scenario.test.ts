@@ -108,7 +108,7 @@ describe("a saved finding", () => {
     const plan = { nodes: 3, raftkv: { checkQuorum: false }, seed: 7, script };
     const { text } = save(plan);
     expect(text).toBe(`# yaml-language-server: $schema=scenario.json
-# The reproducer of the finding F-3fa9c1.
+# The script of the finding F-3fa9c1.
 
 version: 1
 summary: "Stale read: x"

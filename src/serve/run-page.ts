@@ -4,6 +4,7 @@ import { z } from "zod";
 import { hitsOf } from "../../core/result.ts";
 import { counted } from "../../reports/html/format.ts";
 import { type Html, html, shortened, shown } from "../../reports/html/html.ts";
+import { abridged } from "../../reports/html/remedy.ts";
 import { toneOf } from "../campaign/output/summary.ts";
 import type { StoredFile } from "../store/run-files.ts";
 import { begun, type ListedRun } from "../store/run-list.ts";
@@ -50,7 +51,7 @@ export function runPage({ run, plan, result, files, repeat, replays, original, o
   const summary =
     run.state === "unfinished"
       ? "This run has no verdict: it is running, or was killed."
-      : shortened(run.headline, 1_000);
+      : abridged(run.headline, 1_000);
   const hasReport = files.some(({ path }) => path === "report.html");
   const journal = files.find(({ path }) => path === "history.jsonl");
   return html`<header class="${toneOf(run.state)}">
@@ -102,7 +103,7 @@ function verdicts(text: string): Html {
 <div class="scroll"><table><thead><tr><th>Verdict</th><th>Checker</th><th>Why</th><th class="num">Checked</th></tr></thead><tbody>
 ${all.slice(0, 100).map(
   ({ checker, validity, reason, checked }) =>
-    html`<tr><td><span class="badge ${toneOf(validity)}">${toneOf(validity)}</span></td><td>${checker}</td><td>${shortened(reason, 1_000)}</td><td class="num">${checked}</td></tr>
+    html`<tr><td><span class="badge ${toneOf(validity)}">${toneOf(validity)}</span></td><td>${checker}</td><td>${abridged(reason, 1_000)}</td><td class="num">${checked}</td></tr>
 `,
 )}</tbody></table></div></section>`;
 }

@@ -2,6 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import { type Html, html, shortened } from "../../reports/html/html.ts";
+import { abridged } from "../../reports/html/remedy.ts";
 import { toneOf } from "../campaign/output/summary.ts";
 import { quote } from "../run/repeat-line.ts";
 import { begun, type ListedRun, type RunList, STATES } from "../store/run-list.ts";
@@ -102,7 +103,7 @@ function row(run: ListedRun, isShrunk: boolean): Html {
   return html`<tr class="${toneOf(run.state)}"><td><span class="badge ${toneOf(run.state)}">${run.state}</span></td>
 <td class="narrow">${isShrunk ? "↳ " : ""}<a class="item" href="${address("runs", run.workload, run.name)}/">${isShrunk ? "shrunk" : run.workload}</a>${isShrunk ? undefined : bug}</td>
 <td class="when">${begun(run.name)}</td><td class="num">${run.seed}</td>
-<td class="narrow">${shortened(run.system, 40)}, ${shortened(run.place, 40)}</td><td class="value">${shortened(run.headline, 220)}</td></tr>
+<td class="narrow">${shortened(run.system, 40)}, ${shortened(run.place, 40)}</td><td class="value">${abridged(run.headline, 220)}</td></tr>
 `;
 }
 

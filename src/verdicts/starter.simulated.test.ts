@@ -49,7 +49,7 @@ it("a finding of a stored plan names only the settings that are no defaults", as
   const stale = { code: 1, anomaly: "linearizable: stale read" };
   const flags = "--bug follower-reads-locally -n 3 -f partition -d 5s --rate 100 -s 1 --shrink-budget 0";
   await project.check({ args: `run ${flags}`, ...stale });
-  const args = "sweep --plan store/latest/plan.json --no-swarm --trials 2 --jobs 1 --shrink-budget 0";
+  const args = "sweep --plan store/latest/plan.json --no-swarm --trials 2 --jobs 1 --shrink-budget 0 -v";
   await project.check({ args, ...stale, prints: [/seen with [^=]*bug=follower-reads-locally$/m] });
 });
 

@@ -37,7 +37,7 @@ export function keyLists(page: Page, model: Model, selection: Selection): Elemen
     const { node } = own;
     const held = keysAt(own, time);
     if (held === undefined)
-      return made(page, "p.muted", `${node}: not recorded; replay --exec 'cat keys.jsonl' lists them`);
+      return made(page, "p.muted", `${node}: not recorded; repro RUN --exec 'cat keys.jsonl' lists them`);
     const selected = held.keys.find(([name]) => name === key);
     const outage = outages.find(({ from }) => from === node);
     const summary = `${node}: ${selected ? line(selected) : counted(held.keys.length, "key")}, at revision ${held.revision}${outage ? ` (${outage.text.replace(/^(is|goes) /, "")})` : ""}`;

@@ -113,7 +113,9 @@ export async function openExecutor(
       const release = lanes.occupy();
       // A trial in this thread cannot be ended from outside, and no other simulation may begin beside it.
       let isHolding = pool === undefined;
+      const suspects: string[] = [];
       const report: Line["report"] = (state) => {
+        if (typeof state === "object") suspects.push(...state.signatures);
         if (state === "holding") isHolding = true;
         else if (state !== "checking") sight(state);
         else if (needs.overlaps) release();
@@ -128,6 +130,7 @@ export async function openExecutor(
         const directory = RunDirectory.find(path);
         if (directory !== undefined) await storeReport(directory, project, { command: repeat });
       }
+      if (kept.length > 0) sight({ signatures: suspects, isSettled: true });
       return JSON.parse(result);
     },
     saturate: (step) => lanes.saturate(step),

@@ -46,6 +46,8 @@ export interface Subject {
   /** What all of its plans have. */
   readonly base: PlanInput;
   readonly compares: boolean;
+  /** It could be compared with serial runs, but its properties alone check it. */
+  readonly skipsComparison?: boolean;
   /** The names of the checkers that the workload and the project add. */
   readonly properties: readonly string[];
   cases?: Cases | undefined;
@@ -102,6 +104,10 @@ export class Explorer implements CaseSource {
 
   get workloads(): readonly string[] {
     return this.subjects.map(({ workload }) => workload);
+  }
+
+  get wholeWorkloads(): readonly string[] {
+    return this.subjects.flatMap(({ workload, skipsComparison }) => (skipsComparison ? [] : workload));
   }
 
   get seesWatches(): boolean {
@@ -266,7 +272,8 @@ function subjectsOf(space: Space, seed: number, trustsProperties: boolean): Subj
       const hasProperties = workload.checkers.length > 0;
       const compares = workload.exploring !== undefined && !(trustsProperties && hasProperties);
       const properties = [...workload.checkers, ...registry.checkers].map((checker) => checker.name);
-      return [{ workload: name, base, compares, properties }];
+      const skipsComparison = workload.exploring !== undefined && !compares;
+      return [{ workload: name, base, compares, skipsComparison, properties }];
     },
   );
 }

@@ -21,6 +21,8 @@ export interface FinishedCase {
 
 export interface CaseSource {
   readonly workloads: readonly string[];
+  /** Those that are checked as `explore` checks them, if not all are. */
+  readonly wholeWorkloads?: readonly string[];
   /** The cases that are known and have no result. */
   readonly open: { readonly size: number };
   readonly finished: readonly FinishedCase[];

@@ -180,7 +180,9 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
 
   /** The violations of trials have the event "found". */
   sightingIn(entry: Entry): Sighted | undefined {
-    return "case" in entry ? sightedIn(entry.outcome) : undefined;
+    if ("case" in entry) return sightedIn(entry.outcome);
+    const sighted = "result" in entry ? sightedIn(entry.result) : undefined;
+    return sighted && { ...sighted, isSettled: true };
   }
 
   absorb(entry: Entry): void {

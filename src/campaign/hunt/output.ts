@@ -5,6 +5,7 @@ import { unmetAssertions } from "../../../core/assertions/summary.ts";
 import { chartLook, drawn } from "../../../reports/charts/charts.ts";
 import { capital, counted } from "../../../reports/html/format.ts";
 import { Html, html, shortened } from "../../../reports/html/html.ts";
+import { abridged } from "../../../reports/html/remedy.ts";
 import { tallyOf } from "../../findings/words.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -77,7 +78,7 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
   }));
   const headline = [verdictWords(outcome), tallyOf(findings)].filter(Boolean).join("; ");
   const errors = broken.map(({ trials, summary, plan }) => [
-    `${counted(trials, "trial")}: ${shortened(summary, 600)}`,
+    `${counted(trials, "trial")}: ${abridged(summary, 600)}`,
     project && `; repeat: ${repeatLine(plan, { path: "" }, project)}`,
   ]);
   const { workloads, faults, functions, points } = coverage;

@@ -48,7 +48,7 @@ export function scopeOfHunt(
         ),
       ],
     },
-    ...ofTrials,
+    ...ofTrials.map(withoutAdviceToHunt),
     ledger.exploredScope,
     {
       notCompared: undecided("trial", ledger.trials.unknown, ledger.trials.broken, lastUndecided),
@@ -67,4 +67,12 @@ export function scopeOfHunt(
       ],
     },
   ]);
+}
+
+/** A single run recommends a hunt for what it cannot compare. */
+function withoutAdviceToHunt(scope: Partial<Scope>): Partial<Scope> {
+  const notCompared = (scope.notCompared ?? []).map((each) =>
+    each.remedy ? { ...each, remedy: each.remedy.replace(", or use faultline hunt", "") } : each,
+  );
+  return { ...scope, notCompared };
 }

@@ -5,7 +5,7 @@ import type { Shown } from "./summary.ts";
 
 /** A store is not committed, so what a CI job prints needs the job's files. */
 export const NEEDS_STORE =
-  'these commands need the store: on another machine, first download the CI artifact "store" into store/';
+  'these commands need the store: elsewhere, first download the CI artifact "store" into store/';
 
 /** It follows the name of a finding, and introduces its script. */
 export const PASTE =

@@ -1,6 +1,7 @@
 /** A summary in GitHub's Markdown, for the page of a CI job. */
 import { capital } from "../../../reports/html/format.ts";
-import { escapeHtml, shortened, visible } from "../../../reports/html/html.ts";
+import { escapeHtml, visible } from "../../../reports/html/html.ts";
+import { abridged } from "../../../reports/html/remedy.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
 import { labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, PASTE } from "./finding.ts";
@@ -24,7 +25,7 @@ export function renderMarkdown(summary: Summary): string {
   const word = label || (summary.exitCode === 0 ? "" : verdict);
   const omissions = fullLines(scope).map(({ label, text }) => [
     span("strong", `${label}:`),
-    ` ${shortened(text, LONGEST)}`,
+    ` ${abridged(text, LONGEST)}`,
   ]);
   const blocks = [
     `## ${inline(`${word && `${word.toUpperCase()} · `}${capital(title)}: ${headline}`)}`,

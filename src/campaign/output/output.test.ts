@@ -9,10 +9,11 @@ import type { Session } from "../../run/session.ts";
 import { conduct, type Engine } from "../engine.ts";
 import { rechecking } from "../recheck/rechecking.ts";
 import { publish } from "./files.ts";
+import { HALF_SCREEN, rowsOf } from "./half-screen.ts";
 import { renderJUnit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
 import { renderPage } from "./page.ts";
-import { type Shown, type Summary, span } from "./summary.ts";
+import { errorSection, type Shown, type Summary, span } from "./summary.ts";
 import { plain, terminalLines } from "./terminal.ts";
 
 const summaryOf = ({ rolls }: { rolls: number[] }): Summary => ({
@@ -147,4 +148,47 @@ it("takes no text for markup", () => {
     expect(output).not.toMatch(/(?<!\\)<script/);
   const rows = renderMarkdown(hostile).match(/^\|.*script.*/gm) ?? [];
   expect(rows.map((row) => row.match(/(?<!\\)\|/g)?.length)).toEqual([5, 5, 5]);
+});
+
+const many = <T>(make: (i: number) => T): T[] => Array.from({ length: 30 }, (_, i) => make(i));
+const briefly = (summary: Summary): string[] =>
+  terminalLines(summary, { isVerbose: false, isRemote: false, rest: "the page" }).map(plain);
+
+it("fits many findings into half a screen, and keeps the end of the first failing one's script", () => {
+  const script = many((i) => `- step ${i}`);
+  const findings = many((i) => ({
+    ...finding,
+    id: `F-${i}`,
+    fails: i > 0,
+    script,
+    repro: `npx faultline repro F-${i}`,
+  }));
+  const summary = { ...found, findings, sections: [] };
+  const lines = briefly(summary);
+  expect(rowsOf(lines)).toBeLessThan(HALF_SCREEN.rows);
+  expect(lines.join("\n")).toMatch(/F-1 new.*left out.*step 29.*report: .*the page has the rest$/s);
+  expect(lines.join("\n").match(/npx .*/g)).toEqual(["npx faultline repro F-1"]);
+  expect(terminal(summary).match(/step 0/g)).toHaveLength(29);
+});
+
+it("says what was not tried and how to go on, however much else there is", () => {
+  const scope = {
+    checked: [],
+    notCompared: [],
+    notTried: [{ what: "kill", why: "no time", remedy: "wait" }],
+  };
+  const facts = [...many((i) => `cell ${i}`), "resume: this"];
+  const lines = briefly({ ...found, findings: [], facts, scope, sections: [errorSection(many(String))] });
+  expect(rowsOf(lines)).toBeLessThan(HALF_SCREEN.rows);
+  expect(lines).toEqual(expect.arrayContaining(["  not tried: kill (no time) → wait", "  resume: this"]));
+});
+
+it("cuts a long message before its remedy", () => {
+  const long = "word ".repeat(1_000);
+  const headline = `${long}; raise --budget`;
+  const scope = { checked: [], notCompared: [], notTried: [{ what: long, why: "no time", remedy: "wait" }] };
+  const summary = { ...found, headline, scope, findings: [{ ...finding, headline }] };
+  for (const text of [briefly(summary).join("\n"), textOf(renderPage(summary, String))])
+    expect(text).toContain("…; raise --budget");
+  expect(renderMarkdown(summary)).toMatch(/….* → wait/);
 });

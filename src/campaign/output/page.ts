@@ -2,6 +2,7 @@
 import { htmlDocument } from "../../../reports/html/document.ts";
 import { capital, lasting } from "../../../reports/html/format.ts";
 import { type Content, type Html, html, shortened } from "../../../reports/html/html.ts";
+import { abridged } from "../../../reports/html/remedy.ts";
 import { section, table } from "../../../reports/html/section.ts";
 import { styleSheet } from "../../../reports/html/style.ts";
 import { PICTURE_STYLE } from "../../../reports/picture/style.ts";
@@ -38,7 +39,7 @@ export function pageBody(summary: Summary, linkTo: LinkTo): Html {
   const sections = sectionsOf(summary, "terminal", "markdown", "page");
   return html`<header class="${toneOf(verdict)}">
 <p class="origin">${label && html`<span class="badge">${label.toUpperCase()}</span>`}${origin.map((each) => (each ? html` <span>${each}</span>` : undefined))}</p>
-<h1>${capital(shortened(headline, 400))}</h1>
+<h1>${capital(abridged(headline, 400))}</h1>
 ${facts.map((fact) => html`<p class="fact">${inline(fact, linkTo)}</p>`)}
 ${figure ?? (verdict === "invalid" ? undefined : scopeBox(scope))}
 </header>

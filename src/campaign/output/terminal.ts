@@ -1,11 +1,12 @@
 /** A summary as the lines of a terminal. The command line escapes and colours them. */
 import type { Scope } from "../../../core/scope.ts";
 import { MARKS } from "../../../reports/account/text.ts";
-import { shortened } from "../../../reports/html/html.ts";
+import { abridged } from "../../../reports/html/remedy.ts";
 import { briefLines } from "../../../reports/scope/brief.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
-import { extentOf, labelOf } from "../../findings/words.ts";
+import { labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
+import { type Block, fitted, HALF_SCREEN, ranked, rowsOf, scriptBlocks } from "./half-screen.ts";
 import {
   type Section,
   type Shown,
@@ -28,23 +29,38 @@ interface Reader {
 
 /** The most characters of a sentence, and of a value in a table. The page and `--json` have all. */
 const LONGEST = { sentence: 400, value: 60 };
-const MAX_SCOPE_COLUMNS = 100;
+/** What gets room after the first finding's script, in this order. */
+const RANKS = { errors: 1, headlines: 2, remarks: 3, facts: 4, otherFindings: 5, notes: 6 };
 
+/** A search for findings takes half a screen, besides its tables. */
 export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: Reader): Text[] {
   const { verdict, label = verdict, headline, facts, findings = [], scope = {} } = summary;
-  const fails = findings.some((finding) => finding.fails);
-  const details = [
-    ...facts,
+  const failing = findings.find(({ fails }) => fails);
+  const first = failing ?? findings.find(({ isUndecided }) => isUndecided) ?? findings[0];
+  const sections = sectionsOf(summary, "terminal");
+  const blocks: Block[] = [
+    {
+      lines: [
+        label === ""
+          ? span("strong", headline)
+          : [span(toneOf(verdict), label.toUpperCase()), "  ", headline],
+      ],
+    },
+    // The first fact says how much has run, and the last one how to go on.
+    ...indented(facts).map((line, i) => ({
+      lines: [line],
+      rank: i === 0 || i === facts.length - 1 ? undefined : RANKS.facts,
+    })),
     // A campaign that fails has mostly ended at its first finding, so its omissions say little.
-    ...(fails && !isVerbose ? [] : scopeText(scope, isVerbose, rest)),
-    ...findings.flatMap((finding) => findingLines(finding, isVerbose)),
-    ...(fails && isRemote ? [NEEDS_STORE] : []),
+    { lines: indented(failing && !isVerbose ? [] : scopeText(scope, isVerbose, rest)) },
+    ...findings.flatMap((finding) => findingBlocks(finding, finding === first, isVerbose)),
+    { lines: indented(failing && isRemote ? [NEEDS_STORE] : []) },
+    ...sections.flatMap(sectionBlocks),
   ];
-  return [
-    label === "" ? span("strong", headline) : [span(toneOf(verdict), label.toUpperCase()), "  ", headline],
-    ...indented(details),
-    ...sectionsOf(summary, "terminal").flatMap(sectionLines),
-  ];
+  const isWhole = isVerbose || summary.findings === undefined;
+  // One row is left for the path of the page.
+  const rows = HALF_SCREEN.rows - 1 + rowsOf(sections.filter(isTable).flatMap(sectionLines));
+  return fitted(blocks, ["  ", span("muted", `${rest} has the rest`)], isWhole ? Infinity : rows);
 }
 
 /** At most three lines, unless it `isWhole`. `rest` names where everything is, and the caller adds the `indent`. */
@@ -52,7 +68,7 @@ export function scopeText(scope: Partial<Scope>, isWhole: boolean, rest: string,
   const pointer = `; ${rest} has the rest`;
   const { lines, isCut } = isWhole
     ? { lines: fullLines(scope), isCut: false }
-    : briefLines(scope, MAX_SCOPE_COLUMNS - indent, pointer.length);
+    : briefLines(scope, HALF_SCREEN.columns - indent, pointer.length);
   const texts = lines.flatMap(({ label, text }): Text[] => {
     const [first, ...more] = isWhole ? [text] : text.split("\n");
     return [[span("strong", `${label}:`), ` ${first}`], ...more];
@@ -68,26 +84,44 @@ export function marked(line: string): Text {
   );
 }
 
-/** What failed, its script, its report and one next command. The page has the other commands and names. */
-function findingLines(finding: Shown, isVerbose: boolean): Text[] {
+/** What failed, its script, its report and one next command. The page has the other commands. */
+function findingBlocks(finding: Shown, isFirst: boolean, isVerbose: boolean): Block[] {
   const { id, headline, fails, stored, shrunk: run = stored } = finding;
   // An explanation says itself what the finding needs. One that fails nothing is left to the page.
   const [explanation, script] = fails ? [finding.explanation, finding.script] : [];
   const { conditions: _, ...unconditional } = { ...finding, needs: "" };
-  const [named, ...remarks] = factsOf(explanation ? unconditional : finding);
-  const origin = script && !isVerbose ? extentOf(finding) : named;
+  const [named, ...remarks] = factsOf({ ...(explanation ? unconditional : finding), notes: [] });
   const commands = commandsOf(finding);
   const next = commands.find(([, line]) => line === finding.repro) ?? commands[0];
-  return [
+  const under = (lines: readonly Text[]): Text[] => indented(indented(lines));
+  const title = indented([
     [span(toneOfFinding(finding), `${id} ${labelOf(finding)}`), ": ", span("strong", brief(headline))],
-    ...indented([
-      ...(origin ? [brief(origin)] : []),
-      ...indented(script ?? []),
-      ...(explanation ?? []).map(marked),
-      ...remarks,
-      ...(run === undefined ? [] : [`report: ${run.report}`]),
-      ...commands.filter((each) => isVerbose || each === next).map((command) => command.join(": ")),
-    ]),
+  ]);
+  const offered = commands.filter((each) => isVerbose || (isFirst && each === next));
+  const body: Block[] = [
+    { lines: under([brief(named)]) },
+    ...scriptBlocks(script ?? [], "      "),
+    { lines: under((explanation ?? []).map(marked)) },
+    ...ranked(RANKS.remarks, under(remarks)),
+    ...ranked(RANKS.notes, under(finding.notes ?? [])),
+    { lines: under([...(run ? [`report: ${run.report}`] : []), ...offered.map((each) => each.join(": "))]) },
+  ];
+  if (isFirst) return [{ lines: title }, ...body];
+  const needs = { lines: title, rank: RANKS.headlines };
+  return [needs, { lines: body.flatMap(({ lines }) => lines), rank: RANKS.otherFindings, needs }];
+}
+
+function isTable({ rows = [] }: Section): boolean {
+  return rows.length > 0;
+}
+
+/** A list always has its title and its first entry. */
+function sectionBlocks(section: Section): Block[] {
+  if (isTable(section)) return [{ lines: sectionLines(section) }];
+  const { notes = [] } = section;
+  return [
+    { lines: sectionLines({ ...section, notes: notes.slice(0, 1) }) },
+    ...ranked(RANKS.errors, indented(notes.slice(1))),
   ];
 }
 
@@ -125,7 +159,7 @@ export function plain(text: Text): string {
 }
 
 function brief(sentence: string): string {
-  return shortened(sentence, LONGEST.sentence);
+  return abridged(sentence, LONGEST.sentence);
 }
 
 function indented(lines: readonly Text[]): Text[] {

@@ -4,6 +4,7 @@ import { type Command, Option } from "commander";
 import { DISTRIBUTIONS } from "../../../systems/maelstrom/options.ts";
 import { TOPOLOGIES } from "../../../systems/maelstrom/topology.ts";
 import { maelstromWorkloads } from "../../../workloads/maelstrom/index.ts";
+import { AliasOption } from "./options.ts";
 import { addTrialOptions } from "./trial-flags.ts";
 
 export function addMaelstromOptions(command: Command): Command {
@@ -30,6 +31,8 @@ export function addMaelstromOptions(command: Command): Command {
       "faults, separated by commas: partition, one-way, kill, pause, loss, delay, …",
     )
     .option("--nemesis-interval <seconds>", "mean length of a fault, and of the pause between two", "10")
+    .addOption(new AliasOption("-d, --duration <time>", "--time-limit"))
+    .addOption(new AliasOption("-f, --faults <names>", "--nemesis"))
     .option("--availability <share>", "the share of the operations that must succeed: 0 to 1, or total")
     .addOption(
       new Option("--topology <name>", "the topology that broadcast sends to nodes (default: grid)").choices(

@@ -15,6 +15,7 @@ import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { named } from "../../../reports/names.ts";
 import { omissionsBeside } from "../../../reports/scope/words.ts";
+import { type Block, ranked } from "../../campaign/output/half-screen.ts";
 import { marked } from "../../campaign/output/terminal.ts";
 import { notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -28,6 +29,7 @@ import { project } from "../project.ts";
 import { isVerbose } from "./output.ts";
 import { scopeLines } from "./scope.ts";
 import { painted, printable, VERDICT_COLOURS, verdictLabel } from "./terminal.ts";
+import { indented, printFitted } from "./verdict.ts";
 
 /** How many anomalies are shown for each checker. The report has all. */
 const SHOWN = 3;
@@ -125,7 +127,6 @@ export function printResult(
   const isBrief = isPreface || (explanation !== undefined && !isVerbose());
   const frames = (crash?.stack ?? []).map((frame) => `    at ${printable(frame)}`);
   const symptoms = [
-    ...frames,
     ...(isVerbose() ? verdictLines(run, headline) : failedLine(result.verdicts)),
     ...result.verdicts.flatMap((verdict) => failedWithoutFault(verdict) ?? []).map((line) => printable(line)),
     ...(common
@@ -141,22 +142,24 @@ export function printResult(
     ),
     `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,
   ];
-  const lines = [
-    ...(isExplainedLater ? [] : (explanation ?? [])),
-    ...(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
-    ...(isPreface ? [...frames, ...failedLine(result.verdicts)] : isBrief ? [] : symptoms),
-    ...(isPreface ? [] : (explain(run)?.senders ?? []).map(printable)),
-    ...omissionLines(result),
-    ...(result.remarks ?? []).slice(0, isBrief ? 1 : undefined).map((note) => pc.dim(printable(note))),
-    ...(result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line))),
-    ...(isBrief ? [] : extent),
-    `report: ${printable(report)}`,
-    ...((result.validity !== "valid" || result.vacuous) && !isPreface
-      ? [`${repeatLabel(plan)}: ${pc.bold(printable(repeat))}`]
-      : []),
-  ];
-  stdout.write(`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}\n`);
-  for (const line of lines) stdout.write(`  ${line}\n`);
+  const always = (lines: readonly string[]): Block<string> => ({ lines: indented(lines) });
+  const remarks = (result.remarks ?? [])
+    .slice(0, isBrief ? 1 : undefined)
+    .map((note) => pc.dim(printable(note)));
+  const isRepeated = (result.validity !== "valid" || result.vacuous) && (!isShrunkNext || isVerbose());
+  printFitted([
+    { lines: [`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}`] },
+    always(isExplainedLater ? [] : (explanation ?? [])),
+    always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
+    ...ranked(3, indented(isPreface ? frames.slice(0, SHOWN) : isBrief ? [] : frames)),
+    ...ranked(2, indented(isPreface ? failedLine(result.verdicts) : isBrief ? [] : symptoms)),
+    always(isPreface ? [] : (explain(run)?.senders ?? []).map(printable)),
+    always([...omissionLines(result), ...remarks.slice(0, 1)]),
+    ...ranked(1, indented(remarks.slice(1))),
+    always((result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line)))),
+    always([...(isBrief ? [] : extent), `report: ${printable(report)}`]),
+    always(isRepeated ? [`${repeatLabel(plan)}: ${pc.bold(printable(repeat))}`] : []),
+  ]);
 }
 
 /** The rest of a run's output says what was checked. */

@@ -16,17 +16,10 @@ interface Written {
   readonly whole?: Summary;
 }
 
-/**
- * Prints it, writes the page of `--page` and the summary of a GitHub job, and sets the exit code. If it
- * `isRemote`, its reader is on another machine.
- */
-export function printSummary(
-  summary: Summary,
-  { page, markdown, whole = summary }: Written = {},
-  isRemote = Boolean(env.CI),
-): void {
+/** Prints it, writes the page of `--page` and the summary of a GitHub job, and sets the exit code. */
+export function printSummary(summary: Summary, { page, markdown, whole = summary }: Written = {}): void {
   const rest = page === undefined ? whereAllIs() : "the page";
-  printLines(terminalLines(summary, { isVerbose: isVerbose(), isRemote, rest }));
+  printLines(terminalLines(summary, { isVerbose: isVerbose(), isRemote: Boolean(env.CI), rest }));
   if (page !== undefined) printLines([`page: ${page}`]);
   printPage((file) => pageAt(file, whole), page);
   if (markdown !== undefined) appendStepSummary(markdown);

@@ -152,7 +152,7 @@ function testPage(page: string, counts?: Counts): void {
     expect(unprinted(shown, printed), printed.slice(-4_000)).toEqual([]);
     // A usage error is one line, not a stack.
     if (exit === 254) expect(stderr).not.toMatch(/\n {4}at /);
-    const isCheck = isProgram || words[2] === "check" || words[2] === "replay";
+    const isCheck = isProgram || words[2] === "check" || stdout.startsWith("IDENTICAL");
     const failure =
       words[2] === "compat" ? /^DIFFERENT/ : isCheck ? /^invalid/im : /npx faultline (run|repro|bisect) /;
     if (exit === 1) expect(stdout).toMatch(failure);

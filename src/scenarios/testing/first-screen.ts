@@ -45,7 +45,7 @@ const SCREENS: { readonly [scenario: string]: RegExp } = {
 /** The heading and the steps that are left once the page has fitted them into its screen. */
 export function firstScreenOf(run: FinishedRun): string {
   const story = storyOf(run, explainerOf(run.plan, builtins));
-  const page = story && firstScreen(story, { repeat: "npx faultline replay report.html" }, () => "red");
+  const page = story && firstScreen(story, { repeat: "npx faultline repro report.html" }, () => "red");
   return (page?.text.match(/<(h1|li)\b.*?<\/\1>/g) ?? []).join(" ").replace(/<.*?>/g, "");
 }
 

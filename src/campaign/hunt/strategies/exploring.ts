@@ -11,6 +11,7 @@ import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
 import { amount, omitted } from "../../scope.ts";
 import type { Hunter } from "../hunter.ts";
 import type { Space } from "../space.ts";
+import { isLater, LaterCases } from "./later-cases.ts";
 import type { Strategy } from "./strategy.ts";
 
 export { CaseEntry };
@@ -24,15 +25,18 @@ export const SCRIPTS_PER_WORKLOAD = 4;
 
 /** Undefined if there are none, or if they would go beyond what the settings allow. */
 export function casesOfHunt(space: Space, seed: number): CaseSource | undefined {
-  const { target, concurrency, maxFaultDuration } = space.fixed;
-  const limitsScripts = maxFaultDuration !== undefined && !space.system.services;
-  const isNarrowed = target !== undefined || concurrency === 1 || space.faults.length === 0 || limitsScripts;
-  return isNarrowed ? undefined : caseSourceOf(space, seed, true);
+  return isNarrowed(space) || space.faults.length === 0 ? undefined : caseSourceOf(space, seed, true);
+}
+
+function isNarrowed({ fixed, system }: Space): boolean {
+  const limitsScripts = fixed.maxFaultDuration !== undefined && !system.services;
+  return fixed.target !== undefined || fixed.concurrency === 1 || limitsScripts;
 }
 
 export class Exploring {
   readonly #hunter: Hunter;
   readonly #explorer: CaseSource | undefined;
+  readonly #later: LaterCases | undefined;
   #cost = 0;
 
   /** Cases cannot be dealt out to shards. */
@@ -40,6 +44,7 @@ export class Exploring {
     const { space, seed } = hunter;
     this.#hunter = hunter;
     this.#explorer = shards === 1 ? casesOfHunt(space, seed) : undefined;
+    this.#later = shards === 1 && !isNarrowed(space) ? new LaterCases(hunter, this.#explorer) : undefined;
   }
 
   /** The cases that do not count as trials. */
@@ -53,6 +58,8 @@ export class Exploring {
   /** A hunt of `most` trials gets as many cases. */
   strategy(engine: Engine<CaseEntry>, budget = Infinity, most = Infinity): Strategy {
     const [explorer, { ledger, scheduler }] = [this.#explorer, this.#hunter];
+    const later = this.#later;
+    const known = (): string[] => ledger.sightings.all.map(({ violation }) => kindOf(violation));
     let began = 0;
     const isBehind = (): boolean =>
       this.#cost * this.#hunter.space.workloads.length <= SCRIPTS_PER_WORKLOAD * this.#hunter.cost;
@@ -64,6 +71,9 @@ export class Exploring {
         return false;
       },
       propose(_, work) {
+        const trial =
+          (later?.source?.finished.length ?? 0) < most ? later?.next(engine, known, work) : undefined;
+        if (trial !== undefined) return { trial };
         const done = explorer?.finished.length ?? most;
         if (explorer === undefined || done >= most) return undefined;
         // The first run also fills caches, so it does not show what a case costs.
@@ -71,16 +81,15 @@ export class Exploring {
         const isOpening = !explorer.isPastOpening && engine.spent().seconds < began + work * budget;
         const takesTurns = explorer.isPastOpening !== undefined;
         if (!(isOpening && isAffordable) && !(takesTurns && isBehind())) return undefined;
-        const known = ledger.sightings.all.map(({ violation }) => kindOf(violation));
-        return { trial: explorer.next(engine, known) };
+        return { trial: explorer.next(engine, known()) };
       },
     };
   }
 
   /** Only a case that fails counts as a trial, since the others are too small to say what a trial says. */
   absorb(entry: CaseEntry): void {
-    const { job, plan, result } = this.#explorer?.absorb(entry) ?? {};
-    if (result && result.validity !== "broken") this.#cost += this.#hunter.costOf(result);
+    const { job, plan, result } = (isLater(entry) ? this.#later : this.#explorer)?.absorb(entry) ?? {};
+    if (result && result.validity !== "broken" && !isLater(entry)) this.#cost += this.#hunter.costOf(result);
     if (!job || !plan || result?.validity !== "invalid") return;
     const { ledger } = this.#hunter;
     ledger.trials.invalid++;
@@ -89,13 +98,18 @@ export class Exploring {
 
   /** Tells the ledger what the cases have covered. */
   conclude(): void {
-    const [explorer, { ledger }] = [this.#explorer, this.#hunter];
-    if (!explorer?.finished.length) return;
-    const left = amount(explorer.open.size - Number(explorer.isPastOpening === true), "case").map(
-      (cases) => `at least ${cases}`,
+    const { ledger } = this.#hunter;
+    const sources = [this.#explorer, this.#later?.source].flatMap((each) =>
+      each?.finished.length ? each : [],
     );
-    const notTried = omitted(left, "beyond the hunt's share for exploring", "faultline explore");
-    ledger.explored = explorer.coverage();
-    ledger.exploredScope = mergeScopes([explorer.scopeOfCases(), { notTried }]);
+    if (sources.length === 0) return;
+    const open = sources.reduce(
+      (sum, each) => sum + Math.max(0, each.open.size - Number(each.isPastOpening === true)),
+      0,
+    );
+    const left = amount(open, "case").map((cases) => `at least ${cases}`);
+    const notTried = omitted(left, "beyond the hunt's share for exploring", "raise --budget");
+    ledger.explored = sources[0]?.coverage();
+    ledger.exploredScope = mergeScopes([...sources.map((each) => each.scopeOfCases()), { notTried }]);
   }
 }

@@ -20,7 +20,7 @@ interface ExploreFlags extends PlanFlags, CampaignFlags {
   readonly keepGoing?: boolean;
 }
 
-const OF_PLANS = "--system --workload --faults --bug --allow".split(" ");
+const OF_PLANS = "--system --workload --faults --nodes --bug --allow".split(" ");
 
 const EXAMPLES = `
 Of a service, it learns the calls of each operation, and tries at each: a lost request, a lost or

@@ -71,7 +71,7 @@ Exit codes: 0 nothing found, 1 a finding that is not accepted, 2 too little was 
 
 export function huntCommand(): Command {
   const command = new Command("hunt")
-    .description("search for any violation: random workloads, settings and faults, guided by coverage")
+    .description("search for bugs: small cases first, then random workloads, settings and faults")
     .argument("[bug]", "planted bug to aim at (faultline list bugs)")
     .option("--keep-going", "do not stop at the first finding")
     .option("--jobs <count>", "parallel trials (default: one per core; more on real clusters)")
@@ -210,7 +210,10 @@ export function showHunt(event: HuntEvent): void {
       `found after ${Math.round(seconds)} s: ${pc.red(printable([...new Set(signatures)].join("; ")))}  ${report}\n`,
     );
   } else {
-    printLines(factsOfHunt(event.summary, isVerbose(), event.cpuSeconds));
+    const { trials, explored } = event.summary;
+    const facts = factsOfHunt(event.summary, isVerbose(), event.cpuSeconds);
+    // Before a finding, only the numbers of cases and trials matter.
+    printLines(trials.invalid > 0 && !isVerbose() ? facts.slice(0, explored ? 2 : 1) : facts);
     // Shrinking takes long, and may be interrupted.
     draftJson(event.summary);
   }

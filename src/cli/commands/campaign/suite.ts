@@ -132,5 +132,5 @@ function overridesIn(flags: SuiteFlags): readonly string[] {
 export function finishSuite(outcome: SuiteOutcome): void {
   printJson(outcome);
   if (outcome.cells.length === 0) stdout.write("this shard has no trials\n");
-  else printSummary(summaryOfSuite(outcome, outcome.resume), outcome, true);
+  else printSummary(summaryOfSuite(outcome, outcome.resume), outcome);
 }

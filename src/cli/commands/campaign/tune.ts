@@ -21,7 +21,7 @@ import { builtins } from "../../../registry.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { allowOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
 import { addOlderRange, addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printLines, printSummary } from "../../output/summary.ts";
 import { context, project } from "../../project.ts";
@@ -71,7 +71,7 @@ export function tuneCommand(): Command {
     place: "",
   });
   addOlderRange(command);
-  return addShardOptions(addQueueOptions(addPageOptions(addJsonOption(command))))
+  return addShardOptions(addQueueOptions(addPageOptions(addJsonOption(addVerboseOption(command)))))
     .addOption(systemOption())
     .addOption(allowOption())
     .addOption(storeOption())

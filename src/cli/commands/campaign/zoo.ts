@@ -15,7 +15,7 @@ import { natural } from "../../../settings/numbers.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { olderSpelling, storeOption, systemOption } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printLines, printSummary } from "../../output/summary.ts";
 import { context, project } from "../../project.ts";
@@ -57,7 +57,10 @@ export function zooCommand(): Command {
     set: "",
     place: "",
   });
-  return addShardOptions(addPageOptions(addJsonOption(command, { isGreedy: true })), "resume a shard")
+  return addShardOptions(
+    addPageOptions(addJsonOption(addVerboseOption(command), { isGreedy: true })),
+    "resume a shard",
+  )
     .addOption(olderSpelling("--starts <count>", "--trials"))
     .addOption(olderSpelling("--limit <seconds>", "--budget"))
     .addOption(systemOption())

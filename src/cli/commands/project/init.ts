@@ -50,7 +50,7 @@ ${
 const NEXT_WITH_SERVICE = `
   npx faultline doctor                   looks for the servers of PostgreSQL and Redis
   npx faultline run                      valid: no deposit is lost or booked twice under faults
-  npx faultline explore --set bug=true   invalid: finds the planted mistake, and shows its line
+  npx faultline hunt --set bug=true      invalid: finds the planted mistake, and shows its line
   npx faultline suite suite.yaml         many runs; the workflow does this every night
 
 Then put your own services into system.ts.
@@ -59,8 +59,8 @@ Then put your own services into system.ts.
 const NEXT_WITH_GO = `
   go mod tidy && go build
   npx faultline doctor                   looks for etcd, and checks that Linux programs can be simulated
-  npx faultline explore --set bug=true   invalid: finds the planted mistake
-  npx faultline explore                  valid: every fault at every call to etcd
+  npx faultline hunt --set bug=true      invalid: finds the planted mistake
+  npx faultline hunt --budget 10m        valid: faults at its calls to etcd, then random ones
   npx faultline suite suite.yaml         many runs; the workflow does this every night
 
 Then put your own service into system.ts.
@@ -73,7 +73,7 @@ const NEXT_WITH_MAELSTROM = `
       valid: every message reaches every node
   ${TEST} --trials 20 -- --bug
       invalid: finds the planted bug, and shrinks the run
-  npx faultline sweep
+  npx faultline hunt
       many seeds, each with its own sizes and faults
 
 Then put your own node, in any language, into faultline.config.ts and after --bin.
@@ -81,8 +81,7 @@ Then put your own node, in any language, into faultline.config.ts and after --bi
 
 const NEXT_WITH_APPLICATION = `
   npx faultline run --faults none   shows whether it starts, and which operations succeed
-  npx faultline explore             tries each fault at each call
-  npx faultline hunt                looks for bugs at random
+  npx faultline hunt --budget 10m   tries faults at each call, then random ones
 
 `;
 

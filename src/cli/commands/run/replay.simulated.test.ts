@@ -63,7 +63,7 @@ it("replays a report in an empty folder, and says why it cannot", async () => {
   const page = readFileSync(join(sender, "runs/latest/report.html"), "utf8");
   const record = extracted(page, RUN_RECORD, 1e6);
   expect(page + JSON.stringify(record)).not.toContain(basename(sender));
-  expect(page).toMatch(/npx faultline replay runs\/register\/[\w-]+\/report\.html/);
+  expect(page).toMatch(/npx faultline repro runs\/register\/[\w-]+\/report\.html/);
 
   const receive = (text: string, ...command: string[]) => {
     writeFileSync(join(receiver, "report.html"), text);

@@ -15,7 +15,14 @@ import type { InspectFlags } from "../../../flags/inspect.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { bestEffort } from "../../../run/best-effort.ts";
-import { differenceOfTwoRuns, newRun, storedRun, storyOfReplay } from "../../../run/replay.ts";
+import {
+  differenceOfTwoRuns,
+  newRun,
+  type Replay,
+  type Replayable,
+  storedRun,
+  storyOfReplay,
+} from "../../../run/replay.ts";
 import { withDefaults } from "../../../run/resolve.ts";
 import { givenOptions } from "../../options/options.ts";
 import { addPlanOptions, OF_ONE_RUN } from "../../options/plan-options.ts";
@@ -51,8 +58,7 @@ export function replayCommand(): Command {
       "run directory or report; store/latest unless flags describe a run, which is then run twice",
     )
     .addHelpText("after", EXAMPLES);
-  addExecOptions(addInspectOptions(command));
-  command.addOption(coverageOption().conflicts(["inspect", "step", "at", "on", "inspectPort"]));
+  addDebuggingOptions(command);
   const ofPlans = addPlanOptions(addTrialOptions(new Command(), OF_ONE_RUN)).options;
   // `--system` and `--allow` are also for a stored run.
   const describing = ofPlans
@@ -60,8 +66,6 @@ export function replayCommand(): Command {
     .filter((name) => !/^(system|allow)$/.test(name));
   for (const option of ofPlans) command.addOption(option);
   return addJsonOption(command).action(async (path: string | undefined, flags: Flags) => {
-    if (flags.execTimeout !== undefined && flags.exec === undefined)
-      throw new UsageError("--exec-timeout needs a command; add --exec");
     // A stored run needs nothing of the project's own system, which may not be built yet.
     const described = givenOptions(command).some((option) => describing.includes(option.attributeName()));
     const input = described ? planInput(flags, context()) : {};
@@ -73,50 +77,77 @@ export function replayCommand(): Command {
         `--place ${place}: only simulated runs repeat byte for byte; use faultline run for a real cluster`,
       );
     const run = described ? newRun(input, project()) : storedRun(path ?? "store/latest", project(), gate());
-    if (flags.exec !== undefined) return execute(run, flags);
-    const { otherBuild, otherNode } = run;
-    const isInspected = wantsDebugger(flags);
-    const { plan, difference, events, result, coverage, otherPlatform } = await (isInspected
-      ? inspected(run, flags)
-      : run.replay());
-    if (flags.coverage) printCoverage(coverage, result);
-    const scope = result && scopeOfResult(result);
-    printJson({
-      identical: difference === undefined,
-      events,
-      difference,
-      result,
-      scope,
-      otherBuild,
-      otherNode,
-      otherPlatform,
-    });
-    if (difference !== undefined) {
-      const reasons = [
-        ...(otherBuild === undefined ? [] : [`${otherBuild} ${ONE_BUILD}`]),
-        ...(otherNode === undefined ? [] : [`${otherNode} ${ONE_NODE}`]),
-        ...(otherPlatform === undefined ? [] : [`${printable(otherPlatform)} ${ONE_PLATFORM}`]),
-      ];
-      const reason = reasons.join("\n") || (await differenceOfTwoRuns(plan, project(), !described));
-      const lines = difference.split("\n").map(printable).join("\n");
-      stdout.write(`${pc.red(pc.bold("DIFFERENT"))}  ${lines}\n${reason}\n`);
-      process.exitCode = 1;
-      return;
-    }
-    const identical = `${pc.green(pc.bold("IDENTICAL"))}  event for event: ${events} events`;
-    stdout.write(`${identical}, ${result ? `trace ${result.traceHash}` : "as far as the stored run went"}\n`);
-    if (result !== undefined) {
-      // Without a directory, explaining takes another run, in which a debugger would stop again.
-      const isExplained = result.validity === "invalid" && (run.directory !== undefined || !isInspected);
-      const story = isExplained
-        ? await bestEffort("the explanation", () => storyOfReplay(run, project()))
-        : undefined;
-      stdout.write(`${result.validity}: ${printable(story?.headline ?? result.summary)}\n`);
-      const table = story && !isInspected ? highlighted(accountLines(story) ?? []) : [];
-      for (const line of [...omissionLines(result, "--json"), ...table]) stdout.write(`  ${line}\n`);
-    }
-    for (const note of [otherBuild, otherNode, otherPlatform])
-      if (note !== undefined) stdout.write(`${printable(note)}\n`);
-    process.exitCode = exitCode(result ?? { validity: "unknown", vacuous: false });
+    await printReplay(run, flags, !described);
   });
+}
+
+/** Adds the flags that look into a replay. */
+export function addDebuggingOptions(command: Command): Command {
+  return addExecOptions(addInspectOptions(command))
+    .addOption(coverageOption().conflicts(["inspect", "step", "at", "on", "inspectPort"]))
+    .hook("preAction", () => {
+      const flags = command.opts<Flags>();
+      if (flags.execTimeout !== undefined && flags.exec === undefined)
+        throw new UsageError("--exec-timeout needs a command; add --exec");
+    });
+}
+
+/** The first of those flags that was given. */
+export function debuggingFlagOf(command: Command): string | undefined {
+  const flags = addDebuggingOptions(new Command()).options.map(({ long }) => long);
+  return givenOptions(command).find(({ long }) => flags.includes(long))?.long;
+}
+
+/** Replays, prints the comparison and sets the exit code. With `--exec` there is no comparison. */
+export async function printReplay(
+  run: Replayable,
+  flags: Flags,
+  isStored = true,
+): Promise<Pick<Replay, "difference" | "result"> | undefined> {
+  if (flags.exec !== undefined) return void (await execute(run, flags));
+  const { otherBuild, otherNode } = run;
+  const isInspected = wantsDebugger(flags);
+  const { plan, difference, events, result, coverage, otherPlatform } = await (isInspected
+    ? inspected(run, flags)
+    : run.replay());
+  if (flags.coverage) printCoverage(coverage, result);
+  const scope = result && scopeOfResult(result);
+  printJson({
+    identical: difference === undefined,
+    events,
+    difference,
+    result,
+    scope,
+    otherBuild,
+    otherNode,
+    otherPlatform,
+  });
+  if (difference !== undefined) {
+    const reasons = [
+      ...(otherBuild === undefined ? [] : [`${otherBuild} ${ONE_BUILD}`]),
+      ...(otherNode === undefined ? [] : [`${otherNode} ${ONE_NODE}`]),
+      ...(otherPlatform === undefined ? [] : [`${printable(otherPlatform)} ${ONE_PLATFORM}`]),
+    ];
+    const reason = reasons.join("\n") || (await differenceOfTwoRuns(plan, project(), isStored));
+    const lines = difference.split("\n").map(printable).join("\n");
+    stdout.write(`${pc.red(pc.bold("DIFFERENT"))}  ${lines}\n${reason}\n`);
+    process.exitCode = 1;
+    return { difference, result };
+  }
+  const identical = `${pc.green(pc.bold("IDENTICAL"))}  event for event: ${events} events`;
+  stdout.write(`${identical}, ${result ? `trace ${result.traceHash}` : "as far as the stored run went"}\n`);
+  if (result !== undefined) {
+    // Without a directory, explaining takes another run, in which a debugger would stop again.
+    const isExplained = result.validity === "invalid" && (run.directory !== undefined || !isInspected);
+    const story = isExplained
+      ? await bestEffort("the explanation", () => storyOfReplay(run, project()))
+      : undefined;
+    stdout.write(`${result.validity}: ${printable(story?.headline ?? result.summary)}\n`);
+    const table = story && !isInspected ? highlighted(accountLines(story) ?? []) : [];
+    for (const line of [...omissionLines(result, "--json"), ...table]) stdout.write(`  ${line}\n`);
+  }
+  for (const note of [otherBuild, otherNode, otherPlatform])
+    if (note !== undefined) stdout.write(`${printable(note)}\n`);
+  process.exitCode = exitCode(result ?? { validity: "unknown", vacuous: false });
+  return { difference, result };
 }

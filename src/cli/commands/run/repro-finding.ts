@@ -4,7 +4,8 @@ import type { Command } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { span, type Text } from "../../../campaign/output/summary.ts";
+import { type Block, scriptBlocks } from "../../../campaign/output/half-screen.ts";
+import { span } from "../../../campaign/output/summary.ts";
 import { rechecking } from "../../../campaign/recheck/rechecking.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { type Rechecked, readPlan, recheck, reproducersIn } from "../../../findings/recheck.ts";
@@ -25,7 +26,8 @@ import { printJson } from "../../output/output.ts";
 import { printReport } from "../../output/page.ts";
 import { headlineOf, scriptOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
-import { printLines } from "../../output/summary.ts";
+import { painted } from "../../output/terminal.ts";
+import { printFitted } from "../../output/verdict.ts";
 import { context, gate, openProject, project, sources } from "../../project.ts";
 import { confirmFaults } from "./attach.ts";
 
@@ -105,7 +107,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   const why = `passes on ${place} do not count, since it was found on ${record.backend}`;
   const presence: Rechecked = isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
   const shown = presence.failing && (stored ?? (await runAndStore(presence.failing, project(), store)));
-  printLines(linesOf(located, presence, shown, command));
+  printFitted(blocksOf(located, presence, shown, command));
   if (shown) await printReport(shown);
   const { id, headline } = record;
   printJson({
@@ -133,12 +135,12 @@ function withoutPasses({ reproducers }: FindingRecord): FindingRecord["reproduce
   return reproducers?.map(({ passes: _, ...each }) => each);
 }
 
-function linesOf(
+function blocksOf(
   { record, suite }: Located,
   presence: Rechecked,
   shown: StoredRun | undefined,
   command: Command,
-): Text[] {
+): Block<string>[] {
   const { store, set = [], allow = [] } = command.opts<Flags>();
   const allowed = allow.map((text) => parseAllowance(text, project()));
   const { id, headline, patterns } = record;
@@ -153,9 +155,8 @@ function linesOf(
   const details = {
     there: [
       presence.neighbours
-        ? `its reproducer passed ${counted(presence.counted, "run")}, but a similar plan fails`
+        ? `its script passed ${counted(presence.counted, "run")}, but a similar one fails`
         : `run ${presence.runs} fails; ${rateInWords(presence.rate)}`,
-      ...(shown?.plan.scriptSteps ? scriptOf(shown) : []),
       `report: ${shown?.report}`,
       presence.rate.commit && !record.bisection && !presence.neighbours
         ? `which commit: ${line(`bisect ${id}`)}`
@@ -173,10 +174,12 @@ function linesOf(
       : settings.length > 0
         ? [`it was seen with ${settings.join(", ")}; --set changes that`]
         : [];
+  const [evidence, ...next] = details[presence.state];
+  const title = [LABELS[presence.state], `  ${id} ${shown?.plan.scriptSteps ? headlineOf(shown) : headline}`];
   return [
-    [LABELS[presence.state], `  ${id} ${shown?.plan.scriptSteps ? headlineOf(shown) : headline}`],
-    ...[...details[presence.state].slice(0, 1), ...origin, ...details[presence.state].slice(1)].map(
-      (text) => `  ${text}`,
-    ),
+    { lines: [title, ["  ", evidence]].map(painted) },
+    { lines: origin.map((text) => painted(["  ", text])), rank: 1 },
+    ...scriptBlocks(shown?.plan.scriptSteps ? scriptOf(shown) : [], "  "),
+    { lines: next.map((text) => painted(["  ", text])) },
   ];
 }

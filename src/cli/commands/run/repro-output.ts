@@ -1,5 +1,5 @@
 /** What `faultline repro` prints of a scenario. A file is the user's text, so its words are made printable. */
-import { stdout } from "node:process";
+
 import pc from "picocolors";
 import { suggestion } from "../../../../core/plan.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
@@ -9,8 +9,10 @@ import type { StoredRun } from "../../../run/stored-run.ts";
 import { type Outcome, shownBy } from "../../../scenarios/runner.ts";
 import { type FormName, formOf, type Scenario } from "../../../scenarios/scenario.ts";
 import { outcomeInWords } from "../../../scenarios/words.ts";
+import { isVerbose } from "../../output/output.ts";
 import { headlineOf, omissionLines, runJson, scriptOf } from "../../output/print.ts";
 import { printable, verdictLabel } from "../../output/terminal.ts";
+import { indented } from "../../output/verdict.ts";
 
 export interface Shown extends Outcome<StoredRun> {
   readonly form: FormName;
@@ -19,22 +21,26 @@ export interface Shown extends Outcome<StoredRun> {
 const VERDICTS = ["valid", "invalid", "unknown"] as const;
 
 /** `changes` are the flags of `--set`. With them, the scenario's own words may be untrue of its runs. */
-export function printHeading({ name, summary, story, broken }: Scenario, changes: string): void {
-  const text = changes === "" ? story : `These runs differ from the scenario by ${changes}.`;
-  stdout.write(`${pc.bold(printable(name))}${summary === undefined ? "" : `: ${printable(summary)}`}\n`);
-  if (text !== undefined) stdout.write(`\n${printable(text)}\n`);
-  if (text !== undefined || broken !== undefined) stdout.write("\n");
+export function headingLines({ name, summary, story, broken }: Scenario, changes: string): string[] {
+  const told = isVerbose() ? story : undefined;
+  const text = changes === "" ? told : `These runs differ from the scenario by ${changes}.`;
+  return [
+    `${pc.bold(printable(name))}${summary === undefined ? "" : `: ${printable(summary)}`}`,
+    ...(text === undefined ? [] : ["", printable(text)]),
+    ...(text !== undefined || broken !== undefined ? [""] : []),
+  ];
 }
 
-export function printForms(scenario: Scenario, shown: readonly Shown[], changes: string): void {
-  if (scenario.broken === undefined) for (const each of shown) printRegression(scenario, each);
-  else printComparison(scenario, shown, changes);
+export function formLines(scenario: Scenario, shown: readonly Shown[], changes: string): string[] {
+  return scenario.broken === undefined
+    ? shown.flatMap((each) => regressionLines(scenario, each))
+    : comparisonLines(scenario, shown, changes);
 }
 
-function printRegression(scenario: Scenario, shown: Shown): void {
+function regressionLines(scenario: Scenario, shown: Shown): string[] {
   const { code, run } = shown;
   const words = printable(outcomeInWords(scenario, "right", shown));
-  stdout.write(`${verdictLabel(VERDICTS[code])}  ${code === 1 ? printable(headlineOf(run)) : words}\n`);
+  const verdict = `${verdictLabel(VERDICTS[code])}  ${code === 1 ? printable(headlineOf(run)) : words}`;
   const lines = [
     ...(code === 1 ? [words] : []),
     ...(code === 1 && shown.presence?.neighbours ? scriptOf(run) : []),
@@ -44,10 +50,11 @@ function printRegression(scenario: Scenario, shown: Shown): void {
     `report: ${run.report}`,
     ...(code === 0 ? [] : [`repeat: ${run.repeat}`]),
   ];
-  for (const line of lines) stdout.write(`  ${line}\n`);
+  return [verdict, ...indented(lines)];
 }
 
-function printComparison(scenario: Scenario, shown: readonly Shown[], changes: string): void {
+function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: string): string[] {
+  const all: string[] = [];
   const wayOf = (form: FormName): string => {
     const { way, settings } = formOf(scenario, form);
     return changes === ""
@@ -60,18 +67,20 @@ function printComparison(scenario: Scenario, shown: readonly Shown[], changes: s
     const isCounted = form === "right" && presence !== undefined && code !== 1;
     const label = verdictLabel(isCounted ? VERDICTS[code] : run.result.validity, 7);
     const found = isCounted ? outcomeInWords(scenario, form, each) : headlineOf(run);
-    stdout.write(`${form.padEnd(6)}  ${wayOf(form).padEnd(width)}  ${label}  ${printable(found)}\n`);
+    all.push(`${form.padEnd(6)}  ${wayOf(form).padEnd(width)}  ${label}  ${printable(found)}`);
   }
-  if (scenario.right.none) stdout.write(`right   there is none: ${printable(scenario.right.none)}\n`);
-  for (const line of [...observedIn(scenario, shown), ...adviceOf(scenario)]) stdout.write(`\n${line}\n`);
-  stdout.write("\n");
+  if (scenario.right.none) all.push(`right   there is none: ${printable(scenario.right.none)}`);
+  for (const line of [...(isVerbose() ? observedIn(scenario, shown) : []), ...adviceOf(scenario)])
+    all.push("", line);
+  all.push("");
+  const repeated = shown.find(({ code }) => code !== 0) ?? shown[0];
   const advice =
     changes === ""
       ? "the bug does not show in every run; raise --trials to try more often"
       : `${changes} may have removed the bug; if not, raise --trials to try more often`;
   for (const each of shown) {
     const { form, code, run, presence } = each;
-    stdout.write(`${form.padEnd(6)}  ${code === 0 ? pc.green("as expected") : pc.red("not as expected")}\n`);
+    all.push(`${form.padEnd(6)}  ${code === 0 ? pc.green("as expected") : pc.red("not as expected")}`);
     const isMissed = form === "broken" ? code !== 0 : code === 1 && presence !== undefined;
     const lines = [
       ...(isMissed
@@ -80,10 +89,11 @@ function printComparison(scenario: Scenario, shown: readonly Shown[], changes: s
       ...omissionLines(run.result, "the report", 8),
       ...(scenario.isDemonstration ? [] : remarksOn(scenario, run)),
       `report: ${run.report}`,
-      `repeat: ${run.repeat}`,
+      ...(isVerbose() || each === repeated ? [`repeat: ${run.repeat}`] : []),
     ];
-    for (const line of lines) stdout.write(`        ${line}\n`);
+    for (const line of lines) all.push(`        ${line}`);
   }
+  return all;
 }
 
 /** The checker's explanation of the broken form's anomaly. */
@@ -109,7 +119,7 @@ function remarksOn({ anomalies }: Scenario, { result }: StoredRun): string[] {
 }
 
 function adviceOf({ symptom, remedy }: Scenario): string[] {
-  return [...paragraph("Symptom.", symptom), ...paragraph("Fix.", remedy)];
+  return [...paragraph("Symptom.", isVerbose() ? symptom : undefined), ...paragraph("Fix.", remedy)];
 }
 
 function paragraph(title: string, text: string | undefined): string[] {

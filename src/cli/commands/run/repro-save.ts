@@ -1,26 +1,33 @@
-/** `faultline repro F-3fa9c1 --save FILE`: keeps a finding as a scenario file. */
+/** `faultline repro F-3fa9c1 --save FILE`: keeps a finding or a failed run as a scenario file. */
 
 import { dirname, relative } from "node:path";
 import { stdout } from "node:process";
 import type { Command } from "commander";
 import { slashed } from "../../../../cluster/files.ts";
+import type { PlanInput } from "../../../../core/plan.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
 import { listed } from "../../../../reports/html/format.ts";
+import { patternOf } from "../../../findings/pattern.ts";
 import { readPlan, reproducersIn } from "../../../findings/recheck.ts";
 import { isTimed, type Reproducer } from "../../../findings/reproducer.ts";
 import { smallScriptFor, withoutIdle } from "../../../findings/script.ts";
 import { settingsOf, withoutThese } from "../../../findings/settings.ts";
+import { seenIn, sightingsOf } from "../../../findings/sightings.ts";
+import { Simulator } from "../../../findings/simulator.ts";
 import type { Located } from "../../../flags/located.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { CpuBudget } from "../../../run/cpu-budget.ts";
 import { projectFlags, quote } from "../../../run/repeat-line.ts";
-import { savedScenario } from "../../../scenarios/saved.ts";
+import { planOfStored } from "../../../run/replay.ts";
+import { runInMemory } from "../../../run/stored-run.ts";
+import { type SavedFinding, savedScenario } from "../../../scenarios/saved.ts";
 import { planOf } from "../../../scenarios/scenario.ts";
 import { writeScenarioFile } from "../../../store/scenario-files.ts";
 import { warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
 import { printable } from "../../output/terminal.ts";
-import { context, gate, project } from "../../project.ts";
-import { locatedBy } from "./repro-finding.ts";
+import { context, gate, openProject, project } from "../../project.ts";
+import { locatedBy, reproSession } from "./repro-finding.ts";
 
 const SCHEMA = "node_modules/faultline/schemas/scenario.json";
 /** CPU-seconds of the search for a script, if the finding was never shrunk. */
@@ -31,7 +38,41 @@ export async function saveFinding(name: string, path: string, command: Command):
   const { seed, trials, only } = command.opts();
   warnIfGiven({ "--seed": seed, "--trials": trials, "--only": only }, "--save keeps the finding's own plan");
   const located = await locatedBy(name, command);
-  const finding = { ...located.record, reproducers: await reproducersToSave(located) };
+  save({ ...located.record, reproducers: await reproducersToSave(located) }, path, located.given);
+}
+
+/** Measures how often the run's plan fails, which says how many passes the scenario needs. Rejects with UsageError. */
+export async function saveRun(name: string, path: string, command: Command): Promise<void> {
+  const { seed, trials, only, set, place } = command.opts();
+  const idle = { "--seed": seed, "--trials": trials, "--only": only, "--set": set, "--place": place };
+  warnIfGiven(idle, "--save keeps the run's own plan");
+  await openProject(command);
+  const stored = planOfStored(name);
+  if (!isDeterministic(stored))
+    throw new UsageError(
+      `--save: ${name} ran on a real cluster, so it may not repeat; save the finding of a hunt or a suite instead`,
+    );
+  const plan = gate().admit(stored, name);
+  const run = await runInMemory(plan, project());
+  const simulator = new Simulator(reproSession(command), SEARCH_SECONDS);
+  const patterns = sightingsOf(seenIn(run), plan).map((each) =>
+    patternOf([each], simulator.hasOwnFunctions(plan)),
+  );
+  if (patterns.length === 0)
+    throw new UsageError(
+      `--save: ${name} does not fail with this code; save a failed run before you fix its bug`,
+    );
+  const unmeasured = { plan, failed: 0, runs: 0 };
+  const [best = unmeasured] = await simulator.reproducers([unmeasured], patterns, {}, true);
+  const reproducers = [{ ...best, plan: withoutIdle(plan, {}) }];
+  save({ id: name, isRun: true, headline: "", patterns, reproducers }, path, {});
+}
+
+function save(
+  finding: SavedFinding & Pick<Located["record"], "needless">,
+  path: string,
+  given: PlanInput,
+): void {
   const schema = slashed(relative(dirname(path), SCHEMA));
   const { text, scenario } = savedScenario(finding, { project: project(), gate: gate(), path, schema });
   writeScenarioFile(path, text);
@@ -42,12 +83,12 @@ export async function saveFinding(name: string, path: string, command: Command):
       `the planted bug ${scenario.broken.settings.bug} is its broken form; without the bug, it must pass`,
     needed.length > 0 &&
       `it sets ${listed(needed)}; if your fix changes a setting, change it in the file too`,
-    finding.needless?.some((each) => settingsOf(located.given).includes(each)) &&
+    finding.needless?.some((each) => settingsOf(given).includes(each)) &&
       `it does not set ${listed(finding.needless)}, since the finding showed without that`,
     isTimed(plan) && "its calls have fixed times, so a change of a timeout can make it miss the bug",
     `run it: ${["npx faultline repro", quote(path), ...projectFlags(project())].join(" ")}`,
   ];
-  stdout.write(`saved ${finding.id} as ${printable(path)}\n`);
+  stdout.write(`saved ${printable(finding.id)} as ${printable(path)}\n`);
   for (const note of notes) if (note) stdout.write(`  ${printable(note)}\n`);
   printJson({ id: finding.id, file: path });
 }

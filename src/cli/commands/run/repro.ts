@@ -1,7 +1,6 @@
-/** `faultline repro`: runs a built-in scenario, a scenario file or a folder of them, or a finding. */
+/** `faultline repro`: repeats a finding, a scenario or a folder of them, a stored run or a report. */
 
 import { existsSync } from "node:fs";
-import { stdout } from "node:process";
 import { Argument, Command, Option } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
@@ -35,16 +34,19 @@ import { execute } from "../../execute.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
 import { allowOption, configOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
 import { Status } from "../../output/status.ts";
 import { printable, verdictLabel } from "../../output/terminal.ts";
+import { printFitted } from "../../output/verdict.ts";
 import { context, openProject, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
+import { addDebuggingOptions } from "./replay.ts";
 import { isFindingId, reproduceFinding, reproSession } from "./repro-finding.ts";
-import { printForms, printHeading, type Shown, scenarioJson } from "./repro-output.ts";
-import { saveFinding } from "./repro-save.ts";
+import { formLines, headingLines, type Shown, scenarioJson } from "./repro-output.ts";
+import { refuseDebugging, reproduceRun, runNamed } from "./repro-run.ts";
+import { saveFinding, saveRun } from "./repro-save.ts";
 
 interface ReproFlags extends TrialFlags, HostFlags, AttachFlags {
   readonly only?: FormName;
@@ -54,17 +56,25 @@ interface ReproFlags extends TrialFlags, HostFlags, AttachFlags {
   readonly store: string;
 }
 
+interface Result {
+  readonly name: string;
+  readonly code: number;
+  readonly lines: readonly string[];
+  readonly json: ReturnType<typeof scenarioJson>;
+}
+
 const EXAMPLES = `
 Examples:
   npx faultline repro                                list the built-in scenarios
   npx faultline repro split-brain                    the broken form, then the right one
-  npx faultline repro watch-loss --only broken -s 7  one form, with another seed
+  npx faultline repro latest                         the newest run, event for event
+  npx faultline repro report.html                    the run of a report that somebody sent
   npx faultline repro F-3fa9c1                       is this finding fixed?
   npx faultline repro F-3fa9c1 --save scenarios/stale-read.yaml
   npx faultline repro scenarios --place docker       every scenario file in that folder
 
 Exit codes: 0 all behaved as expected, or the finding is gone; 1 an unexpected violation, or the
-finding is there; 2 it cannot tell, or a broken form did not fail.`;
+finding is there; 2 it cannot tell, or a broken form did not fail. A run has that of its verdict.`;
 
 export function reproCommand(): Command {
   const command = addTrialOptions(new Command("repro"), {
@@ -73,22 +83,28 @@ export function reproCommand(): Command {
     set: "",
     place: "",
   });
+  addDebuggingOptions(addVerboseOption(command));
   return addAttachOptions(addPageOptions(addJsonOption(addHostOptions(command))))
-    .description("reproduce a finding, a scenario of your own, or a well-known bug")
-    .addArgument(
-      new Argument("[scenario]", "a file, a folder, a finding, or one of faultline list scenarios"),
-    )
+    .description("repeat a finding, a scenario, a stored run or a report")
+    .addArgument(new Argument("[what]", "a finding, a scenario's name, file or folder, a run, or a report"))
     .addOption(new Option("--only <form>", "run only this form").choices([...FORMS]))
-    .option("--save <file>", "write the finding to this new scenario file")
+    .option("--save <file>", "write the script of the finding or run to this new scenario file")
     .option("--jobs <count>", "worker threads for many simulated runs (default: one per core)")
     .addOption(systemOption())
     .addOption(allowOption())
     .addOption(storeOption())
     .addOption(configOption())
     .addHelpText("after", EXAMPLES)
-    .action(async (name: string | undefined, { save }: ReproFlags) => {
+    .action(async (name: string | undefined, { save, store }: ReproFlags) => {
+      const run =
+        name === undefined || isBuiltin(name) || isFindingId(name) ? undefined : runNamed(name, store);
+      if (run !== undefined && save === undefined) return reproduceRun(run, command);
+      refuseDebugging(command);
+      if (run !== undefined && save !== undefined) return saveRun(run, save, command);
       if (save !== undefined && !isFindingId(name ?? ""))
-        throw new UsageError("--save: name a finding, as in npx faultline repro F-3fa9c1 --save FILE");
+        throw new UsageError(
+          "--save: name a finding or a run, as in npx faultline repro F-3fa9c1 --save FILE",
+        );
       if (name === undefined) {
         warnOfAll(command, "no scenario is named");
         return printItems(namedScenarios);
@@ -98,9 +114,13 @@ export function reproCommand(): Command {
     });
 }
 
+function isBuiltin(name: string): boolean {
+  return namedScenarios.some((each) => each.name === name);
+}
+
 /** A built-in name comes before a file of that name. */
 function isPath(name: string): boolean {
-  return namedScenarios.every((each) => each.name !== name) && (/[./\\]/.test(name) || existsSync(name));
+  return !isBuiltin(name) && (/[./\\]/.test(name) || existsSync(name));
 }
 
 function scenariosNamed(name: string): readonly Scenario[] {
@@ -123,21 +143,27 @@ async function reproduce(name: string, command: Command): Promise<number> {
     all.flatMap(({ plans }) => plans.map(({ plan }) => plan)),
     project(),
   );
-  const results: { readonly code: number; readonly json: ReturnType<typeof scenarioJson> }[] = [];
+  const results: Result[] = [];
   let example: Shown | undefined;
   for (const { scenario, plans, changes } of all) {
-    printHeading(scenario, changes);
+    const heading = headingLines(scenario, changes);
+    if (!isFolder) printFitted([{ lines: heading }]);
     const shown: Shown[] = [];
     for (const { form, plan } of plans) shown.push(await runAndKeep(scenario, form, plan, command));
-    printForms(scenario, shown, changes);
-    if (isFolder) stdout.write("\n");
-    results.push({ code: worstOf(shown), json: scenarioJson(scenario, shown) });
+    const forms = formLines(scenario, shown, changes);
+    if (!isFolder) printFitted([{ lines: forms }]);
+    results.push({
+      name: scenario.name,
+      lines: [...heading, ...forms, ""],
+      code: worstOf(shown),
+      json: scenarioJson(scenario, shown),
+    });
     for (const each of shown)
       if (example === undefined || interestOf(each) > interestOf(example)) example = each;
   }
   const { run } = example as Shown;
   run.directory.pointLatest(store);
-  if (isFolder) printTally(results);
+  if (isFolder) printFolder(results);
   await printReport(run);
   const scenarios = results.map(({ json }) => json);
   printJson(isFolder ? { scenarios, scope: mergeScopes(scenarios.map(({ scope }) => scope)) } : scenarios[0]);
@@ -215,11 +241,22 @@ function worstOf(all: readonly { readonly code: number }[]): number {
   return all.some(({ code }) => code === 1) ? 1 : Math.max(...all.map(({ code }) => code));
 }
 
-function printTally(results: readonly { readonly code: number }[]): void {
+/** The worst scenario is printed whole, and the others take a line each, as far as there is room. */
+function printFolder(results: readonly Result[]): void {
   const parts = ["passed", "failed", "could not tell"].flatMap((verb, code) => {
     const { length } = results.filter((each) => each.code === code);
     return length > 0 ? `${length} ${verb}` : [];
   });
-  const label = verdictLabel((["valid", "invalid"] as const)[worstOf(results)] ?? "unknown");
-  stdout.write(`${label}  ${counted(results.length, "scenario")}: ${parts.join(", ")}\n`);
+  const label = (code: number): string => verdictLabel((["valid", "invalid"] as const)[code] ?? "unknown");
+  const code = worstOf(results);
+  const whole = isVerbose() ? results : results.filter((each) => each.code === code).slice(0, 1);
+  const others = results.filter((each) => !whole.includes(each));
+  printFitted([
+    ...whole,
+    ...others.map((each) => ({
+      rank: each.code || 3,
+      lines: [`${printable(each.name)}  ${label(each.code)}`],
+    })),
+    { lines: [`${label(code)}  ${counted(results.length, "scenario")}: ${parts.join(", ")}`] },
+  ]);
 }

@@ -10,6 +10,7 @@ import { exitCode } from "../../../../core/result.ts";
 import { callsOf } from "../../../../core/shrink/shrinking.ts";
 import { describeCause } from "../../../../reports/explain/cause.ts";
 import { counted } from "../../../../reports/html/format.ts";
+import { ranked, scriptBlocks } from "../../../campaign/output/half-screen.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { admittedPlan } from "../../../run/gate/stored-plan.ts";
 import { holdReports } from "../../../run/held-reports.ts";
@@ -37,6 +38,7 @@ import { addPageOptions, printReport } from "../../output/page.ts";
 import { explanationOf, headlineOf, repeatLabel, runJson, scriptOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
 import { printable } from "../../output/terminal.ts";
+import { indented, printFitted } from "../../output/verdict.ts";
 import { gate, project } from "../../project.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 
@@ -48,6 +50,9 @@ Examples:
 
 A run of a real cluster is shrunk by running it again, and the budget is real time
 (default: ${RERUN_BUDGET} seconds).`;
+
+/** The rows of the run's own verdict, and of the line that says how far it has shrunk. */
+const ROWS_BEFORE_SCRIPT = 4;
 
 export interface ShrinkFlags {
   readonly store: string;
@@ -121,7 +126,7 @@ async function shrinkAndKeep(
     { store: flags.store, budget, isUsual: flags.shrinkBudget === undefined, original, failed, signal },
     (best, spent, limit) => status.update(() => shrinkingLine(best, spent, limit)),
   ).finally(() => status.clear());
-  printShrunk(shrunk);
+  printShrunk(shrunk, {}, failed === undefined);
   return shrunk;
 }
 
@@ -151,10 +156,11 @@ async function rerun(
   return found.shrunk;
 }
 
-/** A campaign explains the findings of a service at its end. */
-export function printShrunk(shrunk: ShrunkRun, later: Later = {}): void {
+/** A campaign explains the findings of a service at its end. Only `shrink` itself `offersMore` shrinking. */
+export function printShrunk(shrunk: ShrunkRun, later: Later = {}, offersMore = false): void {
   const { plan, directory, runs, isCutShort, cpuSeconds } = shrunk;
   printRun(shrunk, `${runs} runs, ${cpuSeconds.toFixed(1)} CPU-seconds`, later);
+  if (!offersMore && !isVerbose()) return;
   if (callsOf(plan) <= SHOWN_CALLS && !(isCutShort && plan.services)) return;
   const store = dirname(dirname(directory.path));
   const where = store === "store" ? "" : ` --store ${quote(store)}`;
@@ -186,13 +192,13 @@ function printRun(
   const headlines = new Set([headlineOf(shrunk), ...(isVerbose() ? [result.summary] : [])]);
   const explanation = explanationOf(shrunk);
   if (explanation !== undefined && isExplainedLater) return;
-  const steps = explanation ?? [
-    ...scriptOf(shrunk),
-    ...(result.cause ? describeCause(result.cause, isVerbose()) : []).map(printable),
-  ];
-  for (const line of [...[...(isReviewed ? [] : headlines)].map(printable), ...steps])
-    stdout.write(`  ${line}\n`);
-  if (!isReviewed) stdout.write(`  report: ${report}\n  ${repeatLabel(plan)}: ${pc.bold(repeat)}\n`);
+  const causes = result.cause ? describeCause(result.cause, isVerbose()).map(printable) : [];
+  const steps = explanation
+    ? [{ lines: indented(explanation) }]
+    : [...scriptBlocks(scriptOf(shrunk), "  "), ...ranked(1, indented(causes))];
+  const heading = { lines: indented([...headlines].map(printable)) };
+  const ending = { lines: indented([`report: ${report}`, `${repeatLabel(plan)}: ${pc.bold(repeat)}`]) };
+  printFitted(isReviewed ? steps : [heading, ...steps, ending], ROWS_BEFORE_SCRIPT);
 }
 
 /** Throws UsageError. */

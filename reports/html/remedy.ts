@@ -1,0 +1,9 @@
+/** The last clause of a message, after a semicolon or an arrow. A longer one is quoted data rather than advice. */
+const REMEDY = /(?: → .{1,300}|; [^;]{1,300})$/s;
+
+/** Cuts a message to `limit` characters, besides the remedy at its end, which stays whole. */
+export function abridged(message: string, limit: number): string {
+  if (message.length <= limit) return message;
+  const [remedy = ""] = REMEDY.exec(message) ?? [];
+  return message.length - remedy.length <= limit ? message : `${message.slice(0, limit)}…${remedy}`;
+}

@@ -1,0 +1,87 @@
+/** A long hunt runs every case of `explore`. The results are invented, and no plan is run. */
+import { fileURLToPath } from "node:url";
+import { expect, it } from "vitest";
+import type { PlanInput } from "../../../../core/plan.ts";
+import { defineSystem } from "../../../../systems/define.ts";
+import accounts from "../../../../workloads/defined/testdata/system.ts";
+import { projectOf } from "../../../project/config.ts";
+import { builtins } from "../../../registry.ts";
+import type { Engine } from "../../engine.ts";
+import type { Explorer } from "../../explore/explorer.ts";
+import { caseSourceOf } from "../../explore/source.ts";
+import { Hunter } from "../hunter.ts";
+import { type Space, spaceOf } from "../space.ts";
+import { type CaseEntry, casesOfHunt, Exploring } from "./exploring.ts";
+import { LaterCases, TRIALS_BEFORE_LATER_CASES } from "./later-cases.ts";
+import type { Turn } from "./strategy.ts";
+
+const SERVICE = fileURLToPath(new URL("../../explore/testdata/services.mjs", import.meta.url));
+const PASS = {
+  validity: "valid",
+  isHit: true,
+  points: [],
+  faults: [],
+  counts: { operations: 1, events: 1 },
+  scope: { checked: [], notCompared: [], notTried: [] },
+};
+
+/** Collects the plans of the cases, apart from drawn scripts. */
+function engineFor(absorb: (entry: CaseEntry) => unknown) {
+  const [plans, journal] = [new Set<string>(), [] as CaseEntry[]];
+  const run = async (_: unknown, { plan, reached }: { plan: PlanInput; reached?: unknown }) => {
+    if (reached === undefined) plans.add(JSON.stringify(plan));
+    return PASS;
+  };
+  const record = (entry: CaseEntry) => [journal.push(entry), absorb(entry)];
+  const engine = { executor: { run }, spent: () => ({ seconds: 0, cpuSeconds: 0 }), record };
+  return { engine: engine as unknown as Engine<CaseEntry>, plans, journal };
+}
+
+async function hunted(space: Space, trials: number) {
+  const hunter = Object.assign(new Hunter(space, 1), { cost: Infinity });
+  hunter.ledger.trials.valid = trials;
+  const exploring = new Exploring(hunter, 1);
+  const { engine, ...seen } = engineFor((entry) => exploring.absorb(entry));
+  const strategy = exploring.strategy(engine);
+  for (let turn = 0; turn < 400; turn++) await strategy.propose({} as Turn, 1 / 3)?.trial;
+  exploring.conclude();
+  return { ...seen, hunter };
+}
+
+it.each([{}, { workload: "bank" }, { faults: [] }])(
+  "a long hunt of a store with %j has all scripts",
+  async (input) => {
+    const space = spaceOf({ system: "raftkv", ...input }, builtins);
+    const explorer = caseSourceOf(space, 1);
+    const { engine, plans } = engineFor((entry) => explorer.absorb(entry));
+    while (explorer.open.size > 0) await explorer.next(engine, []);
+    const [short, long] = [await hunted(space, 1), await hunted(space, TRIALS_BEFORE_LATER_CASES)];
+    expect([...plans].filter((plan) => !short.plans.has(plan))).not.toEqual([]);
+    expect([...plans].filter((plan) => !long.plans.has(plan))).toEqual([]);
+
+    const hunter = new Hunter(space, 1);
+    const resumed = new Exploring(hunter, 1);
+    for (const entry of long.journal) resumed.absorb(entry);
+    resumed.conclude();
+    expect(hunter.ledger.exploredScope).toEqual(long.hunter.ledger.exploredScope);
+  },
+);
+
+it("a long hunt also compares a service that has properties with serial runs", () => {
+  const api = { ports: [8080], program: () => ({ command: ["node", SERVICE] }) };
+  const system = defineSystem({
+    name: "bank",
+    entry: "api",
+    services: { store: api, api },
+    workloads: accounts.workloads.slice(0, 1),
+  });
+  const space = spaceOf({}, projectOf({ systems: [system] }, "config"));
+  const hunter = new Hunter(space, 1);
+  hunter.ledger.trials.valid = TRIALS_BEFORE_LATER_CASES;
+  const opening = casesOfHunt(space, 1);
+  const later = new LaterCases(hunter, opening);
+  void later.next(engineFor(() => {}).engine, () => [], 1);
+  expect(opening).toMatchObject({ subjects: [{ compares: false }] });
+  expect(later.source).toMatchObject({ subjects: (caseSourceOf(space, 1) as Explorer).subjects });
+  expect(later.source).toMatchObject({ subjects: [{ compares: true }] });
+});

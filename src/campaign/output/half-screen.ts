@@ -1,0 +1,63 @@
+/** Chooses the lines of a verdict that fit half a screen. */
+import { stripVTControlCharacters } from "node:util";
+import { spansOf, type Text } from "./summary.ts";
+
+export const HALF_SCREEN = { rows: 20, columns: 100 };
+/** The rows at the end of a script that are always shown. Its wrong result is there. */
+const MIN_SCRIPT_ROWS = 10;
+
+/** Lines that are shown whole or not at all. */
+export interface Block<Line extends Text = Text> {
+  readonly lines: readonly Line[];
+  /** Lower ranks get room first. A block without a rank is always shown. */
+  readonly rank?: number | undefined;
+  /** What is shown if it has no room. */
+  readonly instead?: readonly Line[];
+  /** The block without which it makes no sense. */
+  readonly needs?: Block<Line>;
+}
+
+/** The lines that fit into `rows`, in their order. If any are left out, the last one is the `pointer` to them. */
+export function fitted<Line extends Text>(
+  blocks: readonly Block<Line>[],
+  pointer: Line,
+  rows = HALF_SCREEN.rows,
+): Line[] {
+  const all = blocks.flatMap(({ lines }) => lines);
+  if (rowsOf(all) <= rows) return all;
+  const shown = new Set(blocks.filter(({ rank }) => rank === undefined));
+  const chosen = (): Line[] =>
+    blocks.flatMap((each) => (shown.has(each) ? each.lines : (each.instead ?? [])));
+  let free = rows - rowsOf([...chosen(), pointer]);
+  for (const block of blocks.toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0))) {
+    const cost = rowsOf(block.lines) - rowsOf(block.instead ?? []);
+    if (shown.has(block) || cost > Math.max(0, free) || (block.needs && !shown.has(block.needs))) continue;
+    shown.add(block);
+    free -= cost;
+  }
+  return shown.size === blocks.length ? all : [...chosen(), pointer];
+}
+
+/** A block for each line. */
+export function ranked<Line extends Text>(rank: number, lines: readonly Line[]): Block<Line>[] {
+  return lines.map((line) => ({ rank, lines: [line] }));
+}
+
+/** A long script gives up its beginning, but only after every block of a rank above 0. */
+export function scriptBlocks(script: readonly string[], indent: string): Block<string>[] {
+  const lines = script.map((line) => indent + line);
+  const start = lines.findIndex(
+    (_, i) => i === lines.length - 1 || rowsOf(lines.slice(i)) <= MIN_SCRIPT_ROWS,
+  );
+  const instead = [`${indent}(the script's beginning is left out)`];
+  return start > 0
+    ? [{ rank: 0, lines: lines.slice(0, start), instead }, { lines: lines.slice(start) }]
+    : [{ lines }];
+}
+
+/** How many rows the lines take once a terminal has wrapped them. */
+export function rowsOf(lines: readonly Text[]): number {
+  const widthOf = (line: Text): number =>
+    spansOf(line).reduce((sum, { text }) => sum + stripVTControlCharacters(`${text}`).length, 0);
+  return lines.reduce<number>((sum, line) => sum + (Math.ceil(widthOf(line) / HALF_SCREEN.columns) || 1), 0);
+}
