@@ -17,7 +17,7 @@ import type { SuiteOutcome } from "../campaign/suite/conclusion.ts";
 import { faultline } from "../compatibility/testing/command-line.ts";
 
 const text = (...path: string[]): string => readFileSync(join(...path), "utf8");
-const paste = (line = "", cwd: string) => faultline(line.split(" ").slice(2), cwd, { CI: "true" });
+const paste = (line = "", cwd: string) => faultline(line.split(" ").slice(2), cwd, undefined, { CI: "true" });
 
 it("is clean, finds a bug, finds it again, has it accepted, and sees it fixed", async () => {
   const home = mkdtempSync(join(tmpdir(), "faultline-nights-"));
