@@ -15,6 +15,7 @@ const PATCHING = [
   "cluster/simulator/node/**/*.test.ts",
   "core/runner/memory.test.ts",
   "systems/etcd/downgrade.test.ts",
+  "src/init/recognise.test.ts",
   "src/project/reload.test.ts",
   "src/project/workflow.test.ts",
   "src/docs/generated.test.ts",

@@ -3,7 +3,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { type Application, applicationIn } from "./application/definition.ts";
 import { type Tree, treeAt } from "./application/tree.ts";
 import { UnreadableProject } from "./application/unreadable.ts";
-import { clusterOf, type FoundCluster } from "./replicated/commands.ts";
+import { clusterOf, FEWEST_NODES, type FoundCluster, typedCommands } from "./replicated/commands.ts";
 import { replicatedStore } from "./replicated/definition.ts";
 import { clusterIn } from "./replicated/nodes.ts";
 
@@ -72,11 +72,19 @@ async function askedKind(ask: NonNullable<Terminal["ask"]>): Promise<"store" | "
 
 /** Rejects with UsageError if no command is given. */
 async function askedCluster(tree: Tree, { say, ask }: Terminal): Promise<FoundCluster> {
-  const lines: string[] = [];
-  if (ask) say("Type the command that starts each node on this machine, and then an empty line.");
-  const next = async (): Promise<string | undefined> => ask?.(`n${lines.length + 1}: `);
-  for (let line = await next(); line; line = await next()) lines.push(line);
+  const answers: string[] = [];
+  if (ask)
+    say(
+      "Type the command that starts each node on this machine, and then an empty line (two for fewer than three nodes).",
+    );
+  const next = async (): Promise<string | undefined> =>
+    ask?.(answers.at(-1)?.endsWith("\\") ? "> " : `n${typedCommands(answers).length + 1}: `);
+  // A pasted text may have empty lines between its commands.
+  const isComplete = (): boolean =>
+    answers.at(-1) === "" && (!answers.at(-2) || typedCommands(answers).length >= FEWEST_NODES);
+  while (!isComplete()) answers.push((await next()) ?? "");
+  const lines = typedCommands(answers);
   if (lines.length === 0)
     throw new UsageError(`init has found no commands that start the nodes; ${AS_STORE}`);
-  return clusterOf(tree, "your commands", lines, tree.text("README.md"));
+  return { ...clusterOf(tree, "your commands", lines, tree.text("README.md")), isTyped: true };
 }

@@ -182,7 +182,8 @@ function applicationFiles(
   { files, databases, toolchain, isCluster }: Application,
   installation?: string,
 ): ReadonlyMap<string, string> {
-  const { action, build = installation, node } = toolchain;
+  const { action, node } = toolchain;
+  const build = [installation, toolchain.build].filter(Boolean).join(" && ");
   const preparation = [
     databases.length > 0 ? servers(databases.map((name) => SERVER_PACKAGES[name])) : NAMESPACES,
     action ? `      - uses: ${action[0]}\n        with: ${action[1]}\n` : "",

@@ -4,6 +4,7 @@ import type { Program } from "../../../cluster/services/program.ts";
 import { packageAt, scriptsOf } from "../../../cluster/services/start/packages.ts";
 import { ASSIGNMENT } from "../../../cluster/services/start/shell.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import type { Tree } from "../application/tree.ts";
 
 interface FoundNode {
@@ -27,18 +28,23 @@ export interface FoundCluster {
     readonly nodes?: readonly string[];
   };
   readonly build: readonly string[] | undefined;
+  /** The names in the Procfile that were not taken for nodes. */
+  readonly omitted?: readonly string[];
+  /** Whether the commands were typed, so that no file has them. */
+  readonly isTyped?: boolean;
 }
 
 /** What tells a command from the other lines of a document. */
 const STARTER =
   /^(node|npm|npx|pnpm|yarn|tsx|ts-node|python[\d.]*|go|java|ruby|(\.|bin|build|target)\/[\w./-]+)$/;
 /** Such as `$ `, `> ` and `(venv) me@laptop:~/kv$ `. */
-const PROMPT = /^\s*(?:\(\S+\) )?(?:\[[^\]]*\]|\S+@\S+ ?\S*? ?|\S*?)[$%>❯➜] +/;
+const PROMPT = /^\s*(?:\(\S+\) )?(?:\[[^\]]*\]|[\w.-]+@\S+ ?\S*? ?|\S*?)[$%>❯➜] +/;
+const PROCFILE_ENTRY = /^([\p{L}\p{M}\d_.-]+)\s*:\s*(.*\S)/u;
 const NOT_A_NODE = /test|lint|build|example|demo|bench|client|curl|kill|stop|clean|logs?\b/i;
 /** Scripts of these names start one server in several ways. */
 const OF_STAGE = /prod|stag|debug|preview/i;
 const BUILT = /\b(dist|build|lib|out)\b/;
-const FEWEST_NODES = 3;
+export const FEWEST_NODES = 3;
 /** Foreman gives the lines of a Procfile these values of PORT. */
 const [FIRST_PORT, PORT_STEP] = [5_000, 100];
 
@@ -70,13 +76,13 @@ export function clusterOf(tree: Tree, source: string, lines: readonly string[], 
   };
 }
 
-/** The lines of a Procfile that are alike, or all of them if the project `isStore`. */
+/** The lines of a Procfile that are alike, or all of them if the project `isStore`. Throws UsageError. */
 export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefined {
-  const text = tree.text("Procfile");
-  const entries = Array.from(
-    text.matchAll(/^[ \t]*([\w.-]+)[ \t]*:[ \t]*(.*\S)/gm),
-    ([, name = "", line = ""]) => ({ name, line }),
-  );
+  const rows = joinContinued(tree.text("Procfile").replace(/^\s*#.*/gm, "")).match(/\S.*/g) ?? [];
+  const entries = rows.flatMap((row) => {
+    const [, name, line] = PROCFILE_ENTRY.exec(row) ?? [];
+    return name && line ? { name, line } : [];
+  });
   const alike = [
     ...groups(entries, ({ name }) => withoutNumbers(name)),
     ...groups(entries, ({ line }) => stemOf(line)),
@@ -89,7 +95,12 @@ export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefin
       (group) =>
         group.length >= FEWEST_NODES && (!isService || group.every(({ line }) => portsIn(line).length > 0)),
     );
-  const nodes = found ?? (isStore ? entries : []);
+  const nodes = isStore && !isService && entries.length > 1 ? entries : (found ?? []);
+  const unread = rows.find((row) => !PROCFILE_ENTRY.test(row));
+  if (unread !== undefined && (isStore || nodes.length > 0))
+    throw new UsageError(
+      `the Procfile's line ${JSON.stringify(unread)} cannot be read; give it a name, a colon and a command, as in "n1: ./server --id 1"`,
+    );
   if (nodes.length === 0) return undefined;
   const lines = nodes.map((entry) => {
     const port = FIRST_PORT + PORT_STEP * entries.indexOf(entry);
@@ -97,12 +108,11 @@ export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefin
     const line = entry.line.replace(/\$(PORT\b|\{PORT\})/g, String(port));
     return (isSame || line !== entry.line) && !/\bPORT=/.test(line) ? `PORT=${port} ${line}` : line;
   });
-  return clusterOf(
-    tree,
-    `${nodes.map(({ name }) => name).join(", ")} of the Procfile`,
-    lines,
-    tree.text("README.md"),
-  );
+  const source = `${nodes.map(({ name }) => name).join(", ")} of the Procfile`;
+  return {
+    ...clusterOf(tree, source, lines, tree.text("README.md")),
+    omitted: entries.filter((entry) => !nodes.includes(entry)).map(({ name }) => name),
+  };
 }
 
 /** Scripts of package.json that start one program, each with other ports. If the project `isStore`, other arguments do. */
@@ -116,7 +126,7 @@ export function inScripts(tree: Tree, isStore: boolean): FoundCluster | undefine
     const ports = lines.flatMap(portsIn);
     const hasPorts = new Set(ports).size >= names.length;
     if (hasPorts && new Set(ports).size < ports.length) return true;
-    if (names.some((name) => NOT_A_NODE.test(name))) return false;
+    if (!(hasPorts && isStore) && names.some((name) => NOT_A_NODE.test(name))) return false;
     if (new Set(names.map(withoutNumbers)).size > 1)
       return (hasPorts || isStore) && !names.some((name) => OF_STAGE.test(name));
     return hasPorts || isStore || /node|peer|replica|server|start|dev/.test(names[0] ?? "");
@@ -152,10 +162,22 @@ export function inLines(tree: Tree, isStore: boolean): FoundCluster | undefined 
   return undefined;
 }
 
+/** Joins each line that ends in a backslash with the next. */
+function joinContinued(text: string): string {
+  return text.replace(/\\[ \t]*\n/g, " ");
+}
+
+/** The commands among lines that were typed, or pasted from a document with its prompts and comments. */
+export function typedCommands(lines: readonly string[]): string[] {
+  return joinContinued(lines.join("\n"))
+    .split("\n")
+    .map((line) => line.replace(PROMPT, "").trim())
+    .filter((line) => /^[^#]/.test(line));
+}
+
 /** Without prompts, comments and redirections. */
 function linesOf(document: string): string[] {
-  return document
-    .replaceAll("\\\n", " ")
+  return joinContinued(document)
     .split("\n")
     .map((line) =>
       line
@@ -194,16 +216,12 @@ function programIn(given: string): PlainProgram {
   return { command: words.slice(start), ...(start > 0 && { env }) };
 }
 
-/** The package or the files of `go run`, which would compile at each start. */
+/** The flags and the package or files of `go run`, which would compile at each start. */
 function goPackageOf({ command: [program, verb, ...words] }: PlainProgram): string[] {
   if (program !== "go" || verb !== "run") return [];
-  return words.slice(
-    0,
-    Math.max(
-      1,
-      [...words, ""].findIndex((word) => !word.endsWith(".go")),
-    ),
-  );
+  const start = words.findIndex((word) => !word.startsWith("-"));
+  const end = [...words, ""].findIndex((word, i) => i >= start && !word.endsWith(".go"));
+  return words.slice(0, Math.max(start + 1, end));
 }
 
 /** What the lines of equal nodes have in common: the program and its script, without numbers. */

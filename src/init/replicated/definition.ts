@@ -1,5 +1,5 @@
 /** The definition that `init` writes for a replicated store. */
-import { rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import { packageAt } from "../../../cluster/services/start/packages.ts";
@@ -8,7 +8,8 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { loadProject } from "../../project/load.ts";
 import { runInMemory } from "../../run/stored-run.ts";
 import { type Application, nameOf } from "../application/definition.ts";
-import type { Note } from "../application/server.ts";
+import { pythonToolchain } from "../application/readers/python.ts";
+import type { Note, Toolchain } from "../application/server.ts";
 import { type Field, fieldOf, literal, objectOf } from "../application/source.ts";
 import { codeIn, isSource, type Tree } from "../application/tree.ts";
 import { type FoundCluster, portsIn } from "./commands.ts";
@@ -40,7 +41,7 @@ export async function replicatedStore(
       tree.files.filter((file) => pattern.test(file) && !/lock/.test(file)),
     );
   const [documents, code] = [textOf(/\.(md|sh)$/i), codeIn(tree, tree.files.filter(isSource))];
-  const { build, source, nodes } = cluster;
+  const { build, source, nodes, omitted = [] } = cluster;
   const settings = textOf(/\.(json|ya?ml|toml|conf|cfg|ini)$/);
   const proto = tree.files.filter(
     (file) => file.endsWith(".proto") && /\bmessage\s+\w+\s*\{[^}]*term\b/i.test(tree.text(file)),
@@ -69,28 +70,43 @@ export async function replicatedStore(
     ? { client: httpClientOf(trial.routes), ports: trial.routes.ports }
     : await withoutRoutes(tree, cluster, trial, configOf);
   const notes: Note[] = [
-    ["nodes", isStartable ? `${source}, at port ${[...new Set(ports)].join(", ")}` : source],
+    ["nodes", ports.some(Boolean) ? `${source}, at port ${[...new Set(ports)].join(", ")}` : source],
     ...(build ? [["build", build.join(" ")] as const] : []),
+    ...omitted.map(
+      (entry): Note => [
+        "unsure",
+        `${entry} of the Procfile is not started; if it is a node, add it to nodes`,
+      ],
+    ),
     ...failureOf(trial),
     ...(ports.includes(0) ? [["to do", "give the nodes their ports: none was found"] as const] : []),
     ...(isStartable ? [] : [["to do", "say what a node runs: the first line marked FILL IN"] as const]),
     ...client.notes,
     ...(protocol ? [["protocol", "the nodes' messages were read as Raft's"] as const] : []),
   ];
-  const outputs = build?.join(" ").match(/\bfaultline-[\w.-]+/g) ?? [];
+  const files = new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial, protocol)]]);
+  // The next init then needs no answers.
+  if (cluster.isTyped && trial.failure !== undefined && !existsSync(join(tree.root, "Procfile")))
+    files.set("Procfile", nodes.map(({ text }, i) => `n${i + 1}: ${text}\n`).join(""));
   return {
-    files: new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial, protocol)]]),
+    files,
     notes,
     databases: [],
     isCluster: true,
     isUndeclared: INSTALLING.test(textOf(/Dockerfile[^/]*$/i)),
-    toolchain: {
-      outputs: outputs.map((file) => `/${file}`),
-      ...(tree.files.includes("go.mod") && {
-        action: ["actions/setup-go@v6", "{ go-version-file: go.mod }"],
-      }),
-    },
+    toolchain: toolchainOf(tree, cluster),
   };
+}
+
+/** What the workflow installs before it can start the nodes. */
+function toolchainOf(tree: Tree, { build }: FoundCluster): Toolchain {
+  const outputs = (build?.join(" ").match(/\bfaultline-[\w.-]+/g) ?? []).map((file) => `/${file}`);
+  if (tree.files.includes("go.mod"))
+    return { outputs, action: ["actions/setup-go@v6", "{ go-version-file: go.mod }"] };
+  const python = pythonToolchain(tree);
+  if (python.build === undefined) return { outputs };
+  // The nodes' commands look for their programs on the PATH.
+  return { ...python, outputs, build: `${python.build} && echo "$PWD/.venv/bin" >> "$GITHUB_PATH"` };
 }
 
 /** A program may compute its port from one that is written somewhere, and from its number. */

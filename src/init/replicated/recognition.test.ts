@@ -93,6 +93,26 @@ describe("a cluster", () => {
         { command: ["./faultline-app", "c"] },
       ],
       [
+        "a Procfile that compiles with a flag",
+        procfile((name) => `${name}: go run -trimpath . ${name}`),
+        { command: ["./faultline-app", "c"] },
+      ],
+      [
+        "a Procfile with continued lines",
+        procfile((name) => `nœud-${name}: kv \\\r\n  --peer \\\r\n  ${name}:7000`),
+        { command: ["kv", "--peer", "c:7000"] },
+      ],
+      [
+        "scripts named like a demonstration, beside Raft",
+        {
+          "package.json": {
+            scripts: Object.fromEntries(three((_, i) => [`demo${i}`, `node kv.js 700${i}`])),
+          },
+          "raft.py": raft,
+        },
+        { command: ["npm", "run", "demo3"] },
+      ],
+      [
         "lines after a prompt",
         { "README.md": three((_, i) => `me@laptop:~/kv$ python3 kv.py 700${i}`).join("\n") },
         { command: ["python3", "kv.py", "7003"] },
@@ -111,6 +131,10 @@ describe("a cluster", () => {
   )("is %s", (_, cluster, last) =>
     expect(cluster?.nodes.slice(2).map(({ program }) => program)).toEqual([last]),
   );
+
+  const slipped = treeAt(folderWith(procfile((name) => `${name}: kv`, "d kv")));
+  it("loses no node to a slip in its Procfile", () =>
+    expect(() => clusterIn(slipped)).toThrow(/line "d kv" cannot be read/));
 
   const replica = built({ DATABASE_URL: "postgres://db/app" });
   const worker = (command: string) => built({ API: "http://api" }, { command });

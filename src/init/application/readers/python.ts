@@ -93,9 +93,8 @@ export function readPython(tree: Tree): Server | string | undefined {
       ["rate", "10"],
     ],
     preamble: PREAMBLE,
-    toolchain: toolchainOf(
+    toolchain: pythonToolchain(
       tree,
-      manifests,
       /corn$/.test(server.program) && !listed.includes(server.program) ? server.program : undefined,
     ),
     notes,
@@ -174,7 +173,8 @@ function migrationOf(
 }
 
 /** Every tool is told to install into .venv. `lacking` is a package that the manifests do not name. */
-function toolchainOf({ files }: Tree, manifests: readonly string[], lacking: string | undefined): Toolchain {
+export function pythonToolchain({ files }: Tree, lacking?: string): Toolchain {
+  const manifests = files.filter((file) => MANIFEST.test(file));
   const requirements =
     manifests.find((file) => /^requirements(\.txt|[/-]prod)/.test(file)) ??
     manifests.find((file) => file.endsWith(".txt"));
