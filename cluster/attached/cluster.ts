@@ -71,7 +71,7 @@ export class AttachedCluster<Api> implements Cluster<Api> {
 
   leaders(): Promise<readonly NodeId[]> {
     return this.search.among(this.entry, async (node) => {
-      const term = termOf(await this.#send(node, this.#hooks.leads, LEADER_TIMEOUT));
+      const term = termOf(await this.send(node, this.#hooks.leads, LEADER_TIMEOUT));
       if (term !== undefined) this.#parts.runtime.traceAt(node, "seen-leading", { term });
       return term;
     });
@@ -84,7 +84,7 @@ export class AttachedCluster<Api> implements Cluster<Api> {
   /** Rejects with the reason why the node does not serve. */
   async serves(node: NodeId): Promise<void> {
     if (this.entry.includes(node) && this.#hooks.ready !== undefined)
-      await this.#send(node, this.#hooks.ready);
+      await this.send(node, this.#hooks.ready);
     else await this.accepts(node);
   }
 
@@ -102,14 +102,15 @@ export class AttachedCluster<Api> implements Cluster<Api> {
   }
 
   async setUp(): Promise<void> {
-    await this.#send(this.entry[0] as NodeId, this.#hooks.setup, SETUP_TIMEOUT);
+    await this.send(this.entry[0] as NodeId, this.#hooks.setup, SETUP_TIMEOUT);
   }
 
   async stop(): Promise<void> {
     this.#parts.runtime.stop();
   }
 
-  #send<T>(
+  /** Makes a request of the tester's own. */
+  send<T>(
     node: NodeId,
     request: ((context: ServiceContext) => Promise<T>) | undefined,
     timeout = Math.max(LEADER_TIMEOUT, Math.round(this.#parts.plan.timeout * SECOND)),

@@ -55,8 +55,11 @@ export class CommandFaults implements Commands {
       while (this.#inForce.has(label)) await this.#heal(label);
   }
 
-  /** `ready` resolves when a node serves. Until then a node that was started counts as dead, so no fault hits it. */
-  abilities(proxies: LinkControl | undefined, ready: (node: NodeId) => Promise<void>): Abilities {
+  /**
+   * `ready` resolves when a node serves. Until then a node that was started counts as dead, so no fault hits it. The nodes
+   * that are `absent` may be no members, and owe no recovery until they are added again.
+   */
+  abilities(proxies: LinkControl | undefined, ready: (node: NodeId) => Promise<void>, absent: ReadonlySet<NodeId>): Abilities {
     const starting = new Set<NodeId>();
     const isOn = (name: string, node: NodeId): boolean => this.#inForce.has(labelOf(name, node));
     const processes: Processes = {
@@ -89,7 +92,7 @@ export class CommandFaults implements Commands {
     const bound = this.#attached.patienceMs * MILLISECOND;
     const healCore = async () => {
       await this.healAll();
-      return { core: [...this.#nodes.keys()] };
+      return { core: [...this.#nodes.keys()].filter((node) => !absent.has(node)) };
     };
     const recovery = { bound, patience: bound / 10, healCore, releaseCore: async () => {} };
     return { processes, links: withAlias(links), connections: true, commands: this, recovery };

@@ -34,6 +34,8 @@ export type Order =
   | { readonly kind: "use" }
   | { readonly kind: "inject"; readonly fault: Labelled; readonly heal: Labelled | undefined }
   | { readonly kind: "heal"; readonly label: string }
+  /** These nodes may be no members now. */
+  | { readonly kind: "absent"; readonly nodes: readonly string[] }
   | { readonly kind: "end" };
 
 /** What has failed, in sentences that may be stored. */
@@ -80,6 +82,7 @@ class Reaper {
   /** The heal of each active fault, by label. */
   readonly #heals = new Map<string, Labelled>();
   readonly #said = new Set<string>();
+  #absent: readonly string[] = [];
   #isUsed = false;
   #isAbandoned = false;
   #hasEnded = false;
@@ -99,6 +102,7 @@ class Reaper {
     if (order.kind === "heal") return this.#heal(order.label);
     if (order.kind === "end") return this.end();
     if (order.kind === "begin") await this.#awaitTurn();
+    else if (order.kind === "absent") this.#absent = order.nodes;
     else this.#isUsed = true;
     return [];
   }
@@ -120,6 +124,7 @@ class Reaper {
     if (this.#hasEnded) return [];
     this.#hasEnded = true;
     const failures = await this.#healAll();
+    failures.push(...this.#absent.map((node) => `${node} may still be removed; add it to the cluster again`));
     if (!this.#isUsed) removeClaim(this.#claim);
     const abandoned = this.#others().filter(({ mark }) => !isKept(mark));
     for (const claim of this.#isUsed ? [this.#claim, ...abandoned] : []) {

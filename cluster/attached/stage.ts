@@ -1,12 +1,12 @@
 /** A run on an attached cluster, from its first connection to the removal of its namespace. */
 import { randomBytes } from "node:crypto";
 import { SetupAssertion, usersAssertion } from "../../core/assertions/stray.ts";
-import type { Abilities } from "../../core/cluster.ts";
+import type { Abilities, Ability } from "../../core/cluster.ts";
 import type { Endpoint } from "../../core/endpoint.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Stage } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -18,6 +18,7 @@ import { CLEANUP } from "./commands.ts";
 import type { AttachedSystem } from "./definition.ts";
 import { CommandFaults } from "./faults.ts";
 import { layoutOf } from "./layout.ts";
+import { adminOf, Operator } from "./operator.ts";
 import { openProxies } from "./proxies.ts";
 import { ReaperHandle } from "./reaper-handle.ts";
 import { Redactor } from "./secrets.ts";
@@ -34,6 +35,8 @@ export interface StageOptions<Api> {
   /** The cluster, with only the commands that the plan's faults may run. */
   readonly attached: Attached;
   readonly isProxied: boolean;
+  /** What the plan's faults need. */
+  readonly needs: ReadonlySet<Ability>;
   connect(context: ClientContext): Api;
 }
 
@@ -51,11 +54,26 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
   const endpoints = (fronts: readonly Pick<Target, "host" | "port">[] = []): ReadonlyMap<NodeId, Endpoint> =>
     new Map([...layout.targets].map(([node, target], i) => [node, endpointOf(target, namespace, fronts[i])]));
   const [direct, ofClients] = [endpoints(), endpoints(proxies?.fronts)];
-  const can: Abilities = commands.abilities(proxies?.links, (node) => cluster.ready([node]));
+  const operator: Operator = new Operator(adminOf(system) ?? {}, {
+    running: () => cluster.nodes.filter((node) => can.processes?.state(node) === "running"),
+    leaders: () => cluster.leaders(),
+    endpoint: (node) => direct.get(node) as Endpoint,
+    send: (node, request) => cluster.send(node, request),
+    accepts: (node) => cluster.accepts(node),
+    noteAbsent: (nodes) => reaper.send({ kind: "absent", nodes }),
+    insist: (attempt) =>
+      retried(runtime, () => commands.healAll().then(attempt, attempt), attached.patienceMs * MILLISECOND),
+  });
+  const requests = operator.abilities(options.needs);
+  const can: Abilities = {
+    ...commands.abilities(proxies?.links, (node) => cluster.ready([node]), operator.absent),
+    ...requests,
+  };
   const cluster = new AttachedCluster({ plan, system, layout, direct, ofClients, can, runtime, connect });
 
   let left: readonly string[] = [];
   const close = async (): Promise<void> => {
+    await operator.restore();
     await cluster.stop();
     await proxies?.links.close();
     left = await reaper.end();
@@ -72,7 +90,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       [...layout.targets].map(([node, target]) => step(`${shown(target)} ${what}`, () => attempt(node))),
     );
   try {
-    const isExclusive = Object.keys(attached.commands).some((name) => name !== CLEANUP);
+    const isExclusive = Object.keys({ ...attached.commands, ...requests }).some((name) => name !== CLEANUP);
     const { tenancy } = system;
     const charge = { attached, tenancy: tenancy?.name, mark, isExclusive };
     const [failure] = await reaper.send({ kind: "begin", charge });

@@ -1,5 +1,6 @@
 /** The built-in workloads and faults that may run on a cluster with other users. Whatever is not listed is refused. */
 import { type CommandsByName, faultsOf, healOf, scopeOf } from "../../cluster/attached/commands.ts";
+import { type Admin, REQUESTS } from "../../cluster/attached/operator.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { commandFault } from "../../nemesis/command.ts";
@@ -50,6 +51,9 @@ export const LINK_FAULTS: readonly string[] = [
   ],
 ];
 
+/** The faults that send the requests of a system's `admin`. A run has them only if the user names them. */
+export const REQUEST_FAULTS: readonly string[] = ["snapshot", "transfer", "transfer-cut", "membership"];
+
 /** The commands that each fault runs on the nodes that it chooses. */
 const COMMANDS = new Map<string, readonly string[]>([
   ["kill", ["kill"]],
@@ -61,21 +65,30 @@ const COMMANDS = new Map<string, readonly string[]>([
   ["call-hunt", ["kill", "pause"]],
   ["one-way", ["partition"]],
   ["flapping", ["partition"]],
+  ["transfer-cut", ["partition"]],
 ]);
 
 /** Names that a command may have although a built-in fault has them. */
 export const COMMANDED: readonly string[] = ["kill", "stop", "pause", "partition"];
+
+const ONLY_COMMANDS = "Faultline changes such a cluster only through your commands";
 
 export function isAllowed({ name, client = "etcd" }: WorkloadFactory<unknown>): boolean {
   return Object.hasOwn(WORKLOADS, client) && WORKLOADS[client]?.includes(name) === true;
 }
 
 /** The variant of a built-in fault, or of a command's fault, for an attached cluster; or the reason why it is refused. */
-export function adapted(fault: Fault, commands: CommandsByName, nodes: number): Fault | string {
+export function adapted(fault: Fault, commands: CommandsByName, nodes: number, admin: Admin | undefined): Fault | string {
   const { name, colour } = fault;
   if (LINK_FAULTS.includes(name)) return { ...fault, needs: ["links", "connections"], leastNodes: 1 };
+  if (REQUEST_FAULTS.includes(name)) {
+    if (admin === undefined) return ONLY_COMMANDS;
+    const missing = fault.needs.flatMap((each) => REQUESTS.get(each) ?? []).filter((each) => !admin[each]);
+    if (missing.length > 0) return `the system has to declare admin.${missing.join(" and admin.")}`;
+    if (!COMMANDS.has(name)) return fault;
+  }
   const needed = COMMANDS.get(name) ?? (fault.needs.includes("commands") ? [name] : undefined);
-  if (needed === undefined) return "Faultline changes such a cluster only through your commands";
+  if (needed === undefined) return ONLY_COMMANDS;
   for (const each of needed) {
     const command = commands[each];
     if (command === undefined)

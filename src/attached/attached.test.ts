@@ -148,6 +148,32 @@ describe("what may run", () => {
   });
 });
 
+describe("an operator's requests", () => {
+  const send = async () => {};
+  const all = { snapshot: send, transfer: send, remove: send, add: send };
+  const withAdmin = (admin: object) =>
+    projectOf({ systems: [defineSystem({ name: "kv", admin, attached: { endpoints }, clients: { counter } })] }, "");
+
+  it("are in no run and no hunt unless they are named", () => {
+    expect([resolve({}, withAdmin(all)).faults, spaceOf({}, withAdmin(all)).faults]).toEqual([[], []]);
+  });
+
+  it("are announced, and need consent", async () => {
+    const [plan, project] = [{ faults: ["membership"] }, withAdmin(all)];
+    expect(intentions([plan], project).join()).toContain("It removes members");
+    await expect(runInMemory(plan, project)).rejects.toThrow(/--yes/);
+  });
+
+  it.each([
+    ["membership", { remove: send }, /declare admin\.add/],
+    ["snapshot", {}, /declare admin\.snapshot/],
+    ["transfer-cut", all, /--command partition/],
+  ])("refuse %s if something is missing", (fault, admin, message) => {
+    const project = withAdmin(admin);
+    expect(() => assemble(resolve({ faults: [fault] }, project), project)).toThrow(message);
+  });
+});
+
 describe("a namespace", () => {
   it("confines etcd's API", async () => {
     const sent: KvRequest[] = [];

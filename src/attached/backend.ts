@@ -3,6 +3,7 @@ import { type Attached, applying, attach } from "../../cluster/attached/attachme
 import { CLEANUP, faultsOf, healOf } from "../../cluster/attached/commands.ts";
 import type { Attachment } from "../../cluster/attached/definition.ts";
 import { layoutOf, sized } from "../../cluster/attached/layout.ts";
+import { abilitiesOf, adminOf } from "../../cluster/attached/operator.ts";
 import { Redactor } from "../../cluster/attached/secrets.ts";
 import { attachStage } from "../../cluster/attached/stage.ts";
 import { requireReal } from "../../cluster/real/stage.ts";
@@ -120,11 +121,11 @@ export function attachedBackend(
         requireUnchanged(plan, system);
         layoutOf(plan, system, attachedOf(system));
         requireNoSecret(plan, system, attachedOf(system));
-        return new Set(["processes", "links", "connections", "commands", "recovery"] as const);
+        return new Set(["processes", "links", "connections", "commands", "recovery", ...abilitiesOf(adminOf(system))] as const);
       },
       adapt(fault) {
         const { commands, targets } = attachedOf(system);
-        return isOwn(fault.name) ? fault : adapted(fault, commands, targets.length);
+        return isOwn(fault.name) ? fault : adapted(fault, commands, targets.length, adminOf(system));
       },
       services: (plan) => layoutOf(plan, system, attachedOf(system)).services,
       async boot(plan, _, needs = new Set()) {
@@ -138,6 +139,7 @@ export function attachedBackend(
           system,
           connect,
           isProxied,
+          needs,
           attached: backend.clusterOf(system, plan.faults),
         });
       },

@@ -51,8 +51,21 @@ export function deferredSignal(): number | undefined {
   return ended?.signal.reason;
 }
 
+let repair: () => Promise<unknown> | undefined = () => undefined;
+
+/** From now on a signal first waits for the work that `begin` returns, if any. A second signal ends the wait. */
+export function repairOnSignal(begin: typeof repair): void {
+  repair = begin;
+}
+
 function listen(heard: (code: number) => void): () => void {
-  const handler = (signal: keyof typeof CODES): void => heard(CODES[signal]);
+  let firstAt: number | undefined;
+  const handler = (signal: keyof typeof CODES): void => {
+    firstAt ??= performance.now();
+    const repairing = performance.now() - firstAt < ECHO_MS ? repair() : undefined;
+    if (repairing === undefined) heard(CODES[signal]);
+    else void repairing.finally(() => heard(CODES[signal]));
+  };
   for (const signal of Object.keys(CODES)) process.on(signal, handler);
   return () => {
     for (const signal of Object.keys(CODES)) process.off(signal, handler);

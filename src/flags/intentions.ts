@@ -5,7 +5,7 @@ import { Redactor } from "../../cluster/attached/secrets.ts";
 import { shown } from "../../cluster/attached/targets.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { LINK_FAULTS } from "../attached/allowed.ts";
+import { LINK_FAULTS, REQUEST_FAULTS } from "../attached/allowed.ts";
 import { ATTACHED } from "../attached/backend.ts";
 import { attachedIn } from "../attached/project.ts";
 import type { Registry } from "../registry.ts";
@@ -58,6 +58,12 @@ function linesOf(all: readonly Resolved[]): string[] {
     ...[...targets].map(([node, target]) => `  ${node}  ${shown(target)}`),
     ...(commands.length > 0
       ? ["It may run these commands, also for several nodes at once:", ...commands]
+      : []),
+    ...(faults.some((name) => REQUEST_FAULTS.includes(name))
+      ? ["It sends the requests of the system's admin, and numbers the members in the order above."]
+      : []),
+    ...(faults.includes("membership")
+      ? ["It removes members and adds them again. A removed node has to keep running, with its data."]
       : []),
     ...(links.length > 0 ? [`Only its own connections are affected by ${links.join(", ")}.`] : []),
     ...(system.tenancy

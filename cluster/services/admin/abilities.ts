@@ -1,8 +1,7 @@
 /** The abilities that a system's admin operations provide. */
 
-import { unlessThrown } from "../../../core/attempt.ts";
 import type { Abilities, Ability, Lag } from "../../../core/cluster.ts";
-import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { optionsOf } from "../../../core/system.ts";
@@ -13,7 +12,7 @@ import { namedMembers } from "./named-members.ts";
 import { type ManagedNodes, type ManagedService, nodesOfService } from "./nodes.ts";
 import { eventsOf, providedAbilities } from "./provided.ts";
 import { NodeQuotas } from "./quotas.ts";
-import type { Requests } from "./requests.ts";
+import { type Requests, snapshotEvidence } from "./requests.ts";
 import { type BackupStore, restore, rollBack } from "./restore.ts";
 import { upgradesOf } from "./upgrades.ts";
 
@@ -49,12 +48,6 @@ export function administrationOf(
   const canIn = (service: string): AdminAbilities => byName.get(service) ?? {};
   if (system.services === undefined) return { can: canIn(system.name), canIn };
   return { can: events.kinds.length > 0 ? { events } : {}, canIn };
-}
-
-/** A request whose connection breaks has been sent, as when its node crashes amid the work. */
-function unlessCutShort(error: unknown): Json {
-  if (!/ECONNRESET|socket hang up/.test(String(error))) throw error;
-  return { unknown: String(error) };
 }
 
 function adminAbilities(nodes: ManagedService, requests: Requests, store: BackupStore): AdminAbilities {
@@ -99,9 +92,7 @@ function adminAbilities(nodes: ManagedService, requests: Requests, store: Backup
       // A node that is down takes no snapshot, but the others still do.
       async take(node) {
         if (!nodes.running().includes(node)) return null;
-        const result = await requests.send(node, (context) => admin.snapshot(context)).catch(unlessCutShort);
-        // A user's function may resolve to anything, such as a driver's response.
-        return unlessThrown(() => JSON.parse(JSON.stringify(result))) ?? "taken";
+        return snapshotEvidence(requests.send(node, (context) => admin.snapshot(context)));
       },
     },
   };

@@ -1,5 +1,6 @@
 /** The tester's own requests to nodes: who leads, and whatever an admin operation sends. */
-import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
+import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { LeaderSearch, termOf } from "./leaders.ts";
@@ -45,19 +46,10 @@ export abstract class Requests {
     return bounded(this.#nodes.runtime, timeout, () => request(this.context(node, timeout)));
   }
 
-  /** Tries nodes in turn, leaders first, until one responds. Rejects with the first refusal. */
+  /** Tries the running nodes, leaders first. */
   async sendToAny<T>(request: Request<T>, except?: NodeId): Promise<T> {
-    const leading = await this.#leading();
-    let refusal: unknown;
-    for (const node of new Set([...leading, ...this.#nodes.running()])) {
-      if (node === except) continue;
-      try {
-        return await this.send(node, request);
-      } catch (error) {
-        refusal ??= error;
-      }
-    }
-    throw refusal ?? new Error("no node is running");
+    const nodes = [...(await this.#leading()), ...this.#nodes.running()].filter((node) => node !== except);
+    return firstResponse(nodes, (node) => this.send(node, request));
   }
 
   /** Retries for a while, since busy nodes respond late and an election takes time. */
@@ -96,6 +88,31 @@ export abstract class Requests {
   protected acrossRegions(timeout: Nanos): Nanos {
     return timeout + ROUND_TRIPS * (this.#nodes.regions?.longestRoundTrip ?? 0);
   }
+}
+
+/** Asks each node once, until one responds. Rejects with the first refusal. */
+export async function firstResponse<T>(nodes: readonly NodeId[], ask: (node: NodeId) => Promise<T>): Promise<T> {
+  let refusal: unknown;
+  for (const node of new Set(nodes)) {
+    try {
+      return await ask(node);
+    } catch (error) {
+      refusal ??= error;
+    }
+  }
+  throw refusal ?? new Error("no node is running");
+}
+
+/** The outcome of a request for a snapshot, as JSON. A user's function may resolve to anything, such as a driver's response. */
+export async function snapshotEvidence(request: Promise<unknown>): Promise<Json> {
+  const result = await request.catch(unlessCutShort);
+  return unlessThrown(() => JSON.parse(JSON.stringify(result))) ?? "taken";
+}
+
+/** A request whose connection breaks has been sent, as when its node crashes amid the work. */
+function unlessCutShort(error: unknown): Json {
+  if (!/ECONNRESET|socket hang up/.test(String(error))) throw error;
+  return { unknown: String(error) };
 }
 
 /** Always settles, even if the system's code ignores its `timeout`. */

@@ -3,6 +3,8 @@
 import { stderr, stdin } from "node:process";
 import { createInterface } from "node:readline/promises";
 import { type Command, Option } from "commander";
+import { repairOnSignal } from "../../interrupt.ts";
+import { restoreMembers } from "../../../../cluster/attached/operator.ts";
 import { awaitReapers } from "../../../../cluster/attached/claims.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
@@ -65,6 +67,7 @@ export async function confirmFaults(
       "--queue: an attached cluster takes one trial at a time, from this machine; leave it out",
     );
   process.once("exit", awaitReapers);
+  repairOnSignal(restoreMembers);
   const lines = intentions(plans, registry);
   if (lines.length === 0) return;
   stderr.write(lines.map((line) => `${printable(line)}\n`).join(""));
