@@ -14,6 +14,7 @@ const PATCHING = [
   "cluster/privileges.test.ts",
   "cluster/simulator/node/**/*.test.ts",
   "core/runner/memory.test.ts",
+  "core/runtime/heap.test.ts",
   "systems/etcd/downgrade.test.ts",
   "src/init/recognise.test.ts",
   "src/project/reload.test.ts",

@@ -21,6 +21,11 @@ matrices:
   - name: locks
     base: { workload: lock }
     untilBudget: true
+  - name: hunt # with a budget, also drawn scripts with changes of members and transfers
+    hunt: true
+    base: { place: simulated, workload: register, faults: [partition, kill, pause, membership, transfer] }
+    untilBudget: true
+    required: false # a machine that cannot simulate Linux programs leaves it out, and says so
   - name: containers
     base: { place: docker, workload: register }
     required: false # a machine without Docker leaves it out, and says so

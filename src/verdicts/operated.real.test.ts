@@ -49,8 +49,8 @@ describe("on an attached cluster", () => {
     project.write("long.json", {
       script: [{ f: "write" }, { fault: "membership", target: "n3", value: "remove" }, { wait: 600 }],
     });
-    const { child, ended } = background(`${ATTACHED} --plan long.json`.split(" "), project.path());
-    await until("n3 is removed", async () => (await members()) === "1,2").finally(() => child.kill(signal));
+    const { kill, ended } = background(`${ATTACHED} --plan long.json`.split(" "), project.path());
+    await until("n3 is removed", async () => (await members()) === "1,2").finally(() => kill(signal));
     return ended;
   }
 

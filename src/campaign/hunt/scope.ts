@@ -3,6 +3,7 @@ import { mergeScopes, type Omission, type Scope } from "../../../core/scope.ts";
 import { cutShort, omitted, undecided, unmet, within } from "../scope.ts";
 import type { Hunter } from "./hunter.ts";
 import { UNDECLARED } from "./space.ts";
+import { withoutScripts } from "./strategies/exploring.ts";
 import type { HuntCoverage } from "./summary.ts";
 import { unreachedWords } from "./unreached.ts";
 
@@ -60,6 +61,7 @@ export function scopeOfHunt(
           `swarm.faults, or --faults ${wider}`,
         ),
         ...omitted(unreachedWords(unreachedLines), "code that no trial reached"),
+        ...(ledger.explored?.events.drawn ? [] : withoutScripts(space)),
         ...omitted(points.missed, "coverage points never reached"),
         ...leftOut.flatMap(({ kind, name, reason }) =>
           reason === UNDECLARED ? [] : { what: kind === "fault" ? name : `workload ${name}`, why: reason },

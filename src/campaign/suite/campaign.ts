@@ -33,7 +33,7 @@ import type { Tally } from "../progress.ts";
 import type { Sighted } from "../sighted.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
-import { type ExploredCell, exploreCell, scriptsOfHunt } from "./exploring.ts";
+import { type ExploredCell, exploreCell, HuntScripts } from "./exploring.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import {
@@ -126,6 +126,12 @@ function conductSuite(
   });
 }
 
+interface Hunt {
+  readonly hunter: Hunter;
+  readonly corpus: StoredCorpus;
+  readonly scripts: HuntScripts;
+}
+
 class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   readonly plans: readonly PlanInput[];
   readonly budget: number | undefined;
@@ -136,7 +142,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   readonly #session: Session;
   readonly #trials = new Map<string, Trial>();
   readonly #counts = { valid: 0, invalid: 0, unknown: 0, broken: 0 };
-  readonly #hunts = new Map<string, { readonly hunter: Hunter; readonly corpus: StoredCorpus }>();
+  readonly #hunts = new Map<string, Hunt>();
   /** The trials that explore. One that is under way may have findings already. */
   readonly #explored: ExploredCell[] = [];
   next: () => Promise<void> | undefined = () => undefined;
@@ -201,15 +207,15 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
             ? tryScenario(task, (plan) => runAndStore(plan, project, store, { signal: deadline }), keptOf)
             : this.#admitted(task, await executor.run(realScenarioTrial, task)),
       },
-      hunter: (cell) => this.#hunter(cell, done.length),
+      hunter: (cell) => this.#hunt(cell, done.length).hunter,
       explore: (cell, seed) => {
         const explored = cell.hunt
-          ? scriptsOfHunt(this.#hunter(cell, done.length).space, cell, seed, this.#session, engine)
+          ? this.#hunt(cell, done.length).scripts.round(seed, this.#session, engine)
           : exploreCell(cell, seed, this.#session, engine);
         if (explored) this.#explored.push(explored);
         return explored?.done;
       },
-      record,
+      record: (trial) => record(this.#hunts.get(trial.cell)?.scripts.noted(trial) ?? trial),
       elapsed: () => Math.round(1_000 * spent().seconds),
     };
     this.next = schedule(this.#due, done, hands, executor);
@@ -222,14 +228,16 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   }
 
   /** `done` counts the trials before an interruption: a resumed hunt must not begin with the same ones. */
-  #hunter({ id, plan, seeds }: Cell, done: number): Hunter {
+  #hunt(cell: Cell, done: number): Hunt {
+    const { id, plan, seeds } = cell;
     const begun = this.#hunts.get(id);
-    if (begun !== undefined) return begun.hunter;
+    if (begun !== undefined) return begun;
     const space = spaceOf(plan, this.#session.project);
     const corpus = new StoredCorpus(space, this.#session);
     const hunter = new Hunter(space, hashLabel(done, `${id} ${seeds.first}`), corpus.recall(), new Sizer());
-    this.#hunts.set(id, { hunter, corpus });
-    return hunter;
+    const hunt = { hunter, corpus, scripts: new HuntScripts(space, cell) };
+    this.#hunts.set(id, hunt);
+    return hunt;
   }
 
   save(): void {

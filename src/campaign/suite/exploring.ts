@@ -1,15 +1,16 @@
 /** A cell that explores. One trial runs all of its cases, one at a time, beside the trials of other cells. */
 
 import { mergeAssertions } from "../../../core/assertions/summary.ts";
+import { mergeScopes } from "../../../core/scope.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Engine } from "../engine.ts";
 import { OutOfTime } from "../executor/executor.ts";
 import type { CaseEntry } from "../explore/explorer.ts";
-import { type CaseSource, explorerOf } from "../explore/source.ts";
+import { type CaseSource, explorerOf, type FinishedCase } from "../explore/source.ts";
 import { coverageLine } from "../explore/summary.ts";
 import type { Space } from "../hunt/space.ts";
-import { casesOfHunt, SCRIPTS_PER_WORKLOAD } from "../hunt/strategies/exploring.ts";
+import { casesOfHunt, SCRIPTS_PER_WORKLOAD, withoutScripts } from "../hunt/strategies/exploring.ts";
 import type { End } from "../scope.ts";
 import { sightedIn } from "../sighted.ts";
 import { HUNT_TURNS } from "./scheduler.ts";
@@ -27,48 +28,69 @@ export interface ExploredCell {
   soFar(): Trial;
 }
 
-export function exploreCell(cell: Cell, seed: number, session: Session, engine: Engine<Trial>): ExploredCell {
-  return trialOfCases(
-    explorerOf({ ...cell.plan, seed }, session.project),
-    Infinity,
-    cell,
-    seed,
-    session,
-    engine,
-  );
+/** The cases of one trial: at most so many of the source's. */
+interface Share extends Pick<Trial, "search"> {
+  readonly explorer: CaseSource;
+  readonly most: number;
 }
 
-/** The trial that gives the hunt of a replicated store its share of scripts for one round. Undefined for any other system. */
-export function scriptsOfHunt(
-  space: Space,
-  cell: Cell,
-  seed: number,
-  session: Session,
-  engine: Engine<Trial>,
-): ExploredCell | undefined {
-  const isStore = !space.system.services && space.system.quorum === "majority";
-  const explorer = isStore ? casesOfHunt(space, seed) : undefined;
-  const most = HUNT_TURNS * Math.max(1, SCRIPTS_PER_WORKLOAD / space.workloads.length);
-  return explorer && trialOfCases(explorer, most, cell, seed, session, engine);
+export function exploreCell(cell: Cell, seed: number, session: Session, engine: Engine<Trial>): ExploredCell {
+  const explorer = explorerOf({ ...cell.plan, seed }, session.project);
+  return trialOfCases({ explorer, most: Infinity }, cell, seed, session, engine);
+}
+
+/** The scripts of a store's hunt. One search goes on from round to round, with all that it has learnt. */
+export class HuntScripts {
+  readonly #space: Space;
+  readonly #cell: Cell;
+  #share: Share | undefined;
+
+  constructor(space: Space, cell: Cell) {
+    this.#space = space;
+    this.#cell = cell;
+  }
+
+  /** The trial of one round; undefined if there is no script to run. */
+  round(seed: number, session: Session, engine: Engine<Trial>): ExploredCell | undefined {
+    this.#share ??= this.#begin(seed);
+    if (!this.#share?.explorer.open.size) return undefined;
+    return trialOfCases(this.#share, this.#cell, seed, session, engine);
+  }
+
+  /** The hunt's first trial says that no script was drawn. The suite's scope drops that once one is. */
+  noted(trial: Trial): Trial {
+    if (trial.seed !== this.#cell.seeds.first || trial.scope === undefined) return trial;
+    const notTried = withoutScripts(this.#space);
+    return { ...trial, scope: mergeScopes([trial.scope, { notTried }]) };
+  }
+
+  #begin(search: number): Share | undefined {
+    const { system, workloads } = this.#space;
+    const explorer = system.services ? undefined : casesOfHunt(this.#space, search);
+    return explorer && { explorer, search, most: HUNT_TURNS * Math.max(1, SCRIPTS_PER_WORKLOAD / workloads.length) };
+  }
 }
 
 function trialOfCases(
-  explorer: CaseSource,
-  most: number,
+  { explorer, most, search }: Share,
   cell: Cell,
   seed: number,
   session: Session,
   engine: Engine<Trial>,
 ): ExploredCell {
+  const own: FinishedCase[] = [];
   const soFar = (): Trial => ({
     cell: cell.id,
     seed,
-    ...resultOf(explorer, cell, isInterrupted(session) ? "interruption" : "budget"),
+    ...(search !== undefined && { search }),
+    ...resultOf(explorer, own, cell, isInterrupted(session) ? "interruption" : "budget"),
     elapsed: Math.round(1_000 * engine.spent().seconds),
   });
   // The cases that an interruption abandons end in errors, which say nothing.
   const record = (entry: CaseEntry): void => {
+    const before = explorer.finished.length;
     const finished = isInterrupted(session) ? undefined : explorer.absorb(entry);
+    own.push(...explorer.finished.slice(before));
     const sighted = finished && sightedIn(finished.result);
     if (sighted !== undefined) engine.sight?.(sighted);
   };
@@ -76,41 +98,41 @@ function trialOfCases(
     try {
       while (
         explorer.open.size > 0 &&
-        explorer.finished.length < most &&
+        own.length < most &&
         engine.remaining() > 0 &&
         !isInterrupted(session)
       )
         await explorer.next(
           { ...engine, record },
-          runsOf(explorer).flatMap(({ violations }) => violations.map(kindOf)),
+          runsOf(own).flatMap(({ violations }) => violations.map(kindOf)),
         );
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
     }
-    if (!isInterrupted(session) && (cell.explore || explorer.finished.length > 0)) engine.record(soFar());
+    if (!isInterrupted(session) && (cell.explore || own.length > 0)) engine.record(soFar());
   };
   return {
     key: keyOf({ cell: cell.id, seed }),
-    cases: () => explorer.finished.filter(({ job }) => job.event !== undefined).length,
+    cases: () => own.filter(({ job }) => job.event !== undefined).length,
     done: explore(),
     soFar,
   };
 }
 
-function runsOf({ finished }: CaseSource) {
+function runsOf(finished: readonly FinishedCase[]) {
   return finished.flatMap(({ plan, result }) => (result.validity === "broken" ? [] : { ...result, plan }));
 }
 
-function resultOf(explorer: CaseSource, { hunt }: Cell, end: End): Omit<Trial, "cell" | "seed" | "elapsed"> {
-  const runs = runsOf(explorer);
+function resultOf(explorer: CaseSource, own: readonly FinishedCase[], { hunt }: Cell, end: End): Omit<Trial, "cell" | "seed" | "elapsed"> {
+  const runs = runsOf(own);
   const failing = runs.filter(({ validity }) => validity === "invalid");
   const failures = distinct(
     failing.flatMap(({ violations }) => violations.map(({ failure, summary }) => ({ ...failure, summary }))),
   );
   const [first] = failing;
   // A hunt does not promise to run every case.
-  const doubt = hunt && runs.some(({ validity }) => validity === "valid") ? undefined : explorer.doubt();
-  const broken = explorer.finished.flatMap(({ result }) => (result.validity === "broken" ? result : []));
+  const doubt = hunt && runs.some(({ validity }) => validity === "valid") ? undefined : ((hunt && runs[0]?.summary) ?? explorer.doubt());
+  const broken = own.flatMap(({ result }) => (result.validity === "broken" ? result : []));
   const isBroken = broken.length > 0;
   return {
     status: first ? "invalid" : isBroken ? "broken" : doubt === undefined ? "valid" : "unknown",

@@ -256,3 +256,10 @@ it("gives a hunt most trials of each round but the first, with the plans that it
   expect(plans.flatMap(({ workload }, i) => (workload === "drawn" ? [] : [i]))).toEqual([1, 102]);
   expect(absorbed).toEqual(Array(150).fill(observation));
 });
+
+it("keeps real clusters that fill the budget running beside a hunt", async () => {
+  const bench = new Bench();
+  const cells = [{ ...cell("hunt", Infinity), hunt: true }, cell("real", Infinity, { place: "processes" })];
+  await conduct(cells, [], bench, { executor: jobs(2), budget: 600 });
+  expect(Math.min(bench.performed.length, bench.simulated.length)).toBeGreaterThan(10);
+});

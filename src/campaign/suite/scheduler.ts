@@ -75,9 +75,11 @@ export function schedule(
     const rest = dueIn(cells, (cell) => isSimulated(cell) === simulated, over);
     return { simulated, rest, head: rest.next().value };
   });
-  let clusters = 0;
+  let [clusters, hunting] = [0, 0];
   const take = (): Due | undefined => {
-    const turn = ({ head }: { readonly head: Due | undefined }): number => head?.turn ?? Number.MAX_VALUE;
+    // A round of a hunt may take most of a night, so real clusters that are to fill the budget do not wait for it.
+    const turn = ({ head, simulated }: (typeof queues)[number]): number =>
+      !simulated && hunting > 0 && head?.cell.seeds.length === Infinity ? -1 : (head?.turn ?? Number.MAX_VALUE);
     const [queue] = queues
       .filter(({ simulated }) => simulated || clusters < executor.machines)
       .sort((a, b) => turn(a) - turn(b));
@@ -89,8 +91,12 @@ export function schedule(
     const trial = take();
     if (trial === undefined) return undefined;
     if (trial.cell.explore) return hands.explore?.(trial.cell, trial.seed);
-    if (isSimulated(trial.cell))
-      return (isForScripts(trial) && hands.explore?.(trial.cell, trial.seed)) || runner.simulated(trial);
+    if (isSimulated(trial.cell)) {
+      if (!trial.cell.hunt) return runner.simulated(trial);
+      hunting++;
+      const running = (isForScripts(trial) && hands.explore?.(trial.cell, trial.seed)) || runner.simulated(trial);
+      return running.finally(() => hunting--);
+    }
     clusters++;
     return runner.real(trial).finally(() => clusters--);
   };

@@ -1,5 +1,6 @@
 /** The scope of a suite: that of its trials, cell by cell, and the cells and trials that did not run. */
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
+import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
 import { amount, cutShort, omitted, scopeOfTrial, undecided, unmet, within } from "../scope.ts";
 import type { CellSummary } from "./summary.ts";
 import type { Trial } from "./trial.ts";
@@ -14,7 +15,7 @@ export function scopeOfSuite(
   const unrun = cells.filter(({ state }) => state === "not run").map(({ id }) => id);
   const left = sum(({ id, planned }) => planned - (byCell.get(id)?.length ?? planned));
   const ofTrials = [...byCell].map(([id, trials]) => {
-    const scope = mergeScopes(trials.map((trial) => scopeOfTrial({ ...trial, validity: trial.status })));
+    const scope = scopeOfCell(trials);
     return cells.length > 1 ? within(id, scope, ["checker", "operation", "fault"]) : scope;
   });
   return mergeScopes([
@@ -29,4 +30,17 @@ export function scopeOfSuite(
     ...ofTrials,
     { notCompared: undecided("trial", unknown, broken), notTried: unmet([...byCell.values()].flat()) },
   ]);
+}
+
+/** Only the last round of a search counts, since it may have reached what earlier ones missed. */
+function scopeOfCell(trials: readonly Trial[]): Scope {
+  const rounds = trials.filter(({ search }) => search !== undefined).sort((a, b) => a.elapsed - b.elapsed);
+  const ofSearches = new Map(rounds.map(({ search, scope }) => [search, scope]));
+  const others = trials.filter(({ search }) => search === undefined);
+  const scope = mergeScopes([
+    ...ofSearches.values(),
+    ...others.map((trial) => scopeOfTrial({ ...trial, validity: trial.status })),
+  ]);
+  const hasDrawn = scope.checked.some(({ kind, what }) => kind === "case" && what === "drawn");
+  return { ...scope, notTried: scope.notTried.filter(({ what }) => !hasDrawn || what !== DRAWN_SCRIPTS) };
 }

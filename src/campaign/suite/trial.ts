@@ -44,6 +44,8 @@ export interface Trial extends Pick<RunResult, "assertions"> {
   readonly summary: string;
   /** Missing on an internal error, and in the trials of earlier releases. */
   readonly scope?: Scope;
+  /** For a round of a hunt's scripts: the seed of their search. Its `scope` is that of all rounds so far. */
+  readonly search?: number;
   /** The first of `failures`, and all that release 0.1.0 kept. */
   readonly failure?: Failure;
   readonly failures?: readonly Found[];

@@ -126,3 +126,19 @@ it("has only the faults that were named", async () => {
   expect(new Set(stepsOf(explorer).flatMap(({ fault }) => fault ?? []))).toEqual(new Set(["kill"]));
   expect(omissions(explorer)).toContainEqual(expect.stringMatching(/^partition: /));
 });
+
+it("draws faults and requests beside the load of another workload", async () => {
+  const own = spaceOf({ system: "raftkv", workload: "append" }, builtins);
+  const { all } = await explored(undefined, 60, own);
+  const plans = all.flatMap(({ job, plan }) => (job.event === "drawn" ? plan : []));
+  expect(new Set(plans.map((plan) => whyRefused(own, plan) ?? plan.workload))).toEqual(new Set(["append"]));
+  const steps = plans.flatMap(({ script }) => script as Step[]);
+  expect(steps.filter(({ f, load }) => (f ?? load) !== undefined)).toEqual(plans.map(() => ({ load: true })));
+  expect(steps.map(({ fault }) => fault)).toEqual(expect.arrayContaining(["membership", "snapshot", "transfer"]));
+});
+
+it("says why another workload gets no drawn scripts", async () => {
+  const own = spaceOf({ system: "raftkv", workload: "append" }, builtins);
+  const explorer = await explored(undefined, 60, { ...own, system: { ...own.system, quorum: undefined } });
+  expect(omissions(explorer)).toContainEqual(expect.stringMatching(/^drawn scripts: .*quorum/));
+});

@@ -5,9 +5,10 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { hitsOf } from "../../../../core/result.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
+import { workloadsFor } from "../../../registry.ts";
 import type { Engine } from "../../engine.ts";
 import { ExecutorError } from "../../executor/executor.ts";
-import { type Space, whyRefused } from "../../hunt/space.ts";
+import { applies, type Space, whyRefused } from "../../hunt/space.ts";
 import type { End } from "../../scope.ts";
 import { breakdown } from "../../trial.ts";
 import type { CaseEntry } from "../explorer.ts";
@@ -15,6 +16,7 @@ import type { CaseSource } from "../source.ts";
 import type { ExploreCoverage } from "../summary.ts";
 import { type Pending, RANKS, REGISTER, StoreCases } from "./cases.ts";
 import { DrawnSearch, SEEDS } from "./drawn/search.ts";
+import { LOAD_RATE, underLoad } from "./drawn/under-load.ts";
 import { contains, type Round } from "./rounds.ts";
 import { coverageOfScripts, doubtOfScripts, scopeOfRun, scopeOfRuns, scopeOfScripts } from "./scope.ts";
 import { type ScriptResult, scriptTrial } from "./trial.ts";
@@ -56,6 +58,8 @@ export class ScriptExplorer implements CaseSource {
   /** What the drawn scripts that passed have checked. A long hunt could not keep each of them whole. */
   scopeOfPasses: Scope = mergeScopes([]);
   readonly #isHunt: boolean;
+  /** The workload of the drawn scripts, if there are any. */
+  readonly #drawnFor: string | undefined;
   readonly #failing: Round[] = [];
   #begun = 0;
   readonly #space: Space;
@@ -69,11 +73,20 @@ export class ScriptExplorer implements CaseSource {
     const nodes = fixed.nodes ?? (space.nodes.includes(3) ? 3 : Math.min(...space.nodes));
     const names = space.workloads.map(({ name }) => name);
     const usual = WORKLOADS.slice(0, isHunt ? 1 : undefined).filter((name) => names.includes(name));
-    this.workloads = nodes < 2 ? [] : usual.length > 0 || isHunt ? usual : names.slice(0, 1);
+    // Only the cases of a register find out whether a store fails over.
+    const drawsForAny = system.quorum === "majority";
+    const hasRegister = workloadsFor(system, space.registry).some(({ name }) => name === REGISTER);
+    const takesAny = !isHunt || (drawsForAny && !hasRegister);
+    this.workloads = nodes < 2 ? [] : usual.length > 0 || !takesAny ? usual : names.slice(0, 1);
+    const [first = REGISTER] = this.workloads;
+    this.#drawnFor = first === REGISTER || drawsForAny ? first : undefined;
+    if (this.#drawnFor === undefined)
+      this.spared.set("drawn scripts", `for the workload ${first}, they need quorum: "majority"`);
     this.#space = space;
     this.#seed = seed;
     this.#isHunt = isHunt;
-    this.drawn = new DrawnSearch(space, seed, isHunt);
+    const faults = space.faults.filter((fault) => first === REGISTER || applies(space, fault, first));
+    this.drawn = new DrawnSearch({ ...space, faults }, seed, isHunt);
     const failsOver = nodes > 2 && system.quorum !== "all";
     const style: Style = {
       nodes,
@@ -172,13 +185,21 @@ export class ScriptExplorer implements CaseSource {
   }
 
   get #canDraw(): boolean {
-    return this.#cases.isStyled && this.workloads.includes(REGISTER) && this.#space.faults.length > 0;
+    return this.#cases.isStyled && this.#drawnFor !== undefined && this.#space.faults.length > 0;
   }
 
   /** Keeps one drawn script ready, so that each is drawn with all that is known by then. */
   #draw(): void {
     const isReady = [...this.open.values()].some(({ rank, isBegun }) => rank === RANKS.drawn && !isBegun);
-    if (!isReady && (this.#isHunt ? this.#canDraw : this.undrawn > 0)) this.#add(this.drawn.next(this.style));
+    if (!isReady && (this.#isHunt ? this.#canDraw : this.undrawn > 0)) this.#add(this.#nextDrawn());
+  }
+
+  /** Another workload gets no long script, since the writes of a random load cannot be counted. */
+  #nextDrawn(): Pending {
+    const [script, workload = REGISTER] = [this.drawn.next(this.style), this.#drawnFor];
+    if (workload === REGISTER) return script;
+    if (script.event === "long") return this.#nextDrawn();
+    return { ...script, workload, settings: { ...script.settings, rate: LOAD_RATE } };
   }
 
   #kept(finished: FinishedScript): FinishedScript {
@@ -225,7 +246,7 @@ export class ScriptExplorer implements CaseSource {
       availability: { ...fixed.availability, minority: false },
       seed: settings?.seed ?? hashLabel(this.#seed, JSON.stringify([workload, steps])) % SEEDS,
       faults,
-      script: [...steps],
+      script: pending.rank === RANKS.drawn && workload !== REGISTER ? underLoad(steps) : [...steps],
     };
     // Only these wait for an event, which the system may not report.
     const hasReported = ({ result }: FinishedScript): boolean =>

@@ -3,7 +3,7 @@
  * run on the engine, and have entries of their own.
  */
 
-import { mergeScopes } from "../../../../core/scope.ts";
+import { mergeScopes, type Omission } from "../../../../core/scope.ts";
 import { kindOf } from "../../../findings/violation.ts";
 import type { Engine } from "../../engine.ts";
 import { CaseEntry } from "../../explore/explorer.ts";
@@ -31,6 +31,17 @@ export function casesOfHunt(space: Space, seed: number): CaseSource | undefined 
 function isNarrowed({ fixed, system }: Space): boolean {
   const limitsScripts = fixed.maxFaultDuration !== undefined && !system.services;
   return fixed.target !== undefined || fixed.concurrency === 1 || limitsScripts;
+}
+
+export const DRAWN_SCRIPTS = "drawn scripts";
+
+/** What the hunt of a simulated store says if it has drawn no script. */
+export function withoutScripts(space: Space): Omission[] {
+  const { system, deterministic } = space;
+  if (!deterministic || system.services) return [];
+  const because = (why: string): Omission[] => omitted([DRAWN_SCRIPTS], why, "faultline explore");
+  if (casesOfHunt(space, 0) !== undefined) return because("the hunt was too short, or in shards");
+  return system.quorum === "majority" ? because("a hunt of this workload or with these settings has none") : [];
 }
 
 export class Exploring {
