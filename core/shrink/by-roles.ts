@@ -12,7 +12,7 @@ import { failuresOf, hasSymptom, isSeen, LIVENESS, proofOf } from "./failure.ts"
 import { changedSettings, withValue } from "./settings.ts";
 import { type Found, SEEDS, type Shrinking } from "./shrinking.ts";
 import { playing } from "./small-scripts.ts";
-import { withoutSteps } from "./steps.ts";
+import { sizeOfSteps, withoutSteps } from "./steps.ts";
 
 type Edit = (plan: Plan) => Plan;
 
@@ -30,6 +30,9 @@ const INCIDENTAL = [
   ] as const),
   ...(["bootSeed", "concurrency", "timeout"] as const),
 ];
+
+/** A script that needs more calls is not thinned further, since each further step would cost seconds to remove. */
+const MOST_THINNED_CALLS = 500;
 
 /** Leaves the steps and settings that the failure needs. The last step is then the one that fails, if any can be. */
 export async function thinSteps(shrinking: Shrinking): Promise<void> {
@@ -56,6 +59,8 @@ class Thinning {
     await this.#keepProof();
     await this.#apply(INCIDENTAL.map((field) => (plan) => withValue(plan, field, defaults[field])));
     await this.#remove(({ fault }) => fault !== undefined);
+    if (this.#isLong) await this.#repeatLess();
+    if (this.#isLong) return;
     await this.#remove(({ f, load }) => (f ?? load) !== undefined);
     await this.#remove(({ f, load, fault }) => (f ?? load ?? fault) === undefined, true);
     for (const edit of [withKills, (plan: Plan) => withFewerNodes(plan, 3)]) await this.#apply([edit]);
@@ -71,6 +76,10 @@ class Thinning {
 
   get #steps(): readonly Step[] {
     return this.#shrinking.plan.scriptSteps ?? [];
+  }
+
+  get #isLong(): boolean {
+    return sizeOfSteps(this.#steps).operations > MOST_THINNED_CALLS;
   }
 
   /** If a probe or the end of the run has shown the failure, steps that do the same take its place. */
