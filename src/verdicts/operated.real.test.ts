@@ -26,7 +26,10 @@ describe("on an attached cluster", () => {
   async function members(): Promise<string | undefined> {
     const ask = async (host: string) => (await fetch(`http://${host}:4100/status`)).json();
     const all = await Promise.all(hosts.map(ask)).catch(() => []);
-    return all.find(({ role }) => role === "leader")?.members.toSorted().join();
+    return all
+      .find(({ role }) => role === "leader")
+      ?.members.toSorted()
+      .join();
   }
 
   beforeAll(async () => {

@@ -16,6 +16,8 @@ const LOYAL: Edit = [
   '    if (this.role === "leader") return;',
   "    if (this.leader !== null) return;",
 ];
+/** A restart keeps the term and the vote, but not the log. */
+const FORGETS_LOG: Edit = [STORAGE, "records()) this.#take(record)", "records()) this.#take({ ...record, entries: [] })"];
 
 export const MISTAKES = {
   none: [],
@@ -41,9 +43,12 @@ export const MISTAKES = {
   "local-reads": [
     [SERVER, LEADS, `  if (request.method === "GET") return { value: raft.data[name] ?? null };\n${LEADS}`],
   ],
-  /** A restart keeps the term and the vote, but not the log. */
-  "forgets-log": [
-    [STORAGE, "records()) this.#take(record)", "records()) this.#take({ ...record, entries: [] })"],
+  "forgets-log": [FORGETS_LOG],
+  /** The same, and the first reads of x after the restart meet dead connections. */
+  "forgets-log-and-resets": [
+    FORGETS_LOG,
+    [SERVER, "serve(PORT,", "let resets = raft.storage.isRestarted ? 7 : 0;\nserve(PORT,"],
+    [SERVER, LEADS, `  if (!body && name === "x" && resets-- > 0) return void request.socket.destroy();\n${LEADS}`],
   ],
   "unsynced-snapshot": [[STORAGE, 'replace("snapshot",', 'fs.writeFileSync("snapshot",']],
   /** A node that has restarted takes no more entries. */
