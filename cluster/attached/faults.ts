@@ -59,7 +59,11 @@ export class CommandFaults implements Commands {
    * `ready` resolves when a node serves. Until then a node that was started counts as dead, so no fault hits it. The nodes
    * that are `absent` may be no members, and owe no recovery until they are added again.
    */
-  abilities(proxies: LinkControl | undefined, ready: (node: NodeId) => Promise<void>, absent: ReadonlySet<NodeId>): Abilities {
+  abilities(
+    proxies: LinkControl | undefined,
+    ready: (node: NodeId) => Promise<void>,
+    absent: ReadonlySet<NodeId>,
+  ): Abilities {
     const starting = new Set<NodeId>();
     const isOn = (name: string, node: NodeId): boolean => this.#inForce.has(labelOf(name, node));
     const processes: Processes = {

@@ -78,7 +78,12 @@ export function isAllowed({ name, client = "etcd" }: WorkloadFactory<unknown>): 
 }
 
 /** The variant of a built-in fault, or of a command's fault, for an attached cluster; or the reason why it is refused. */
-export function adapted(fault: Fault, commands: CommandsByName, nodes: number, admin: Admin | undefined): Fault | string {
+export function adapted(
+  fault: Fault,
+  commands: CommandsByName,
+  nodes: number,
+  admin: Admin | undefined,
+): Fault | string {
   const { name, colour } = fault;
   if (LINK_FAULTS.includes(name)) return { ...fault, needs: ["links", "connections"], leastNodes: 1 };
   if (REQUEST_FAULTS.includes(name)) {

@@ -152,7 +152,10 @@ describe("an operator's requests", () => {
   const send = async () => {};
   const all = { snapshot: send, transfer: send, remove: send, add: send };
   const withAdmin = (admin: object) =>
-    projectOf({ systems: [defineSystem({ name: "kv", admin, attached: { endpoints }, clients: { counter } })] }, "");
+    projectOf(
+      { systems: [defineSystem({ name: "kv", admin, attached: { endpoints }, clients: { counter } })] },
+      "",
+    );
 
   it("are in no run and no hunt unless they are named", () => {
     expect([resolve({}, withAdmin(all)).faults, spaceOf({}, withAdmin(all)).faults]).toEqual([[], []]);

@@ -121,7 +121,14 @@ export function attachedBackend(
         requireUnchanged(plan, system);
         layoutOf(plan, system, attachedOf(system));
         requireNoSecret(plan, system, attachedOf(system));
-        return new Set(["processes", "links", "connections", "commands", "recovery", ...abilitiesOf(adminOf(system))] as const);
+        return new Set([
+          "processes",
+          "links",
+          "connections",
+          "commands",
+          "recovery",
+          ...abilitiesOf(adminOf(system)),
+        ] as const);
       },
       adapt(fault) {
         const { commands, targets } = attachedOf(system);

@@ -49,17 +49,34 @@ it("sends requests to nodes that run as Linux programs too", async () => {
 
 it("finds in a plain run that an early snapshot loses the data", async () => {
   const flags = "--set snapshotEvery=2 --faults kill --target all --duration 4s --rate 10";
-  await planted(FORGETS_SNAPSHOT).check({ args: `run --system programs ${flags} ${QUICK}`, code: 1, anomaly: "linearizable: stale read" });
+  await planted(FORGETS_SNAPSHOT).check({
+    args: `run --system programs ${flags} ${QUICK}`,
+    code: 1,
+    anomaly: "linearizable: stale read",
+  });
 });
 
 it("a night draws scripts, and its pass says what they never reached", async () => {
-  const base = { system: "raftkv", nodes: 3, duration: 1, rate: 10, faults: ["kill", "transfer"], raftkv: { snapshotEvery: 1e6 } };
-  const project = open().write("night.json", { name: "night", base, matrices: [{ name: "hunt", hunt: true, seeds: 101 }] });
+  const base = {
+    system: "raftkv",
+    nodes: 3,
+    duration: 1,
+    rate: 10,
+    faults: ["kill", "transfer"],
+    raftkv: { snapshotEvery: 1e6 },
+  };
+  const project = open().write("night.json", {
+    name: "night",
+    base,
+    matrices: [{ name: "hunt", hunt: true, seeds: 101 }],
+  });
   const { code, out } = await project.run({ args: "suite night.json --jobs 1 --json" });
   const { checked, notTried } = JSON.parse(out).scope;
   expect(code).toBe(0);
   expect(checked.map(({ what }) => what)).toEqual(expect.arrayContaining(["drawn", "transfer"]));
-  expect(notTried).toContainEqual(expect.objectContaining({ what: "a snapshot", why: expect.stringMatching(/^none seen in/) }));
+  expect(notTried).toContainEqual(
+    expect.objectContaining({ what: "a snapshot", why: expect.stringMatching(/^none seen in/) }),
+  );
 });
 
 it("names the line that a fault needs", async () => {

@@ -70,7 +70,9 @@ describe.each(STYLES.map((style, i) => [Object.values(style).join(" "), style, i
 it("dead connections hide no lost write from the final reads", async () => {
   const { result, history } = await play("forgets-log-and-resets", "restart", STYLES[0]);
   expect(failures(result)).toMatch(STALE);
-  expect(history.forKey("x").client.filter(({ error }) => /ECONNRESET|hang up/.test(error)).length).toBeGreaterThan(6);
+  expect(
+    history.forKey("x").client.filter(({ error }) => /ECONNRESET|hang up/.test(error)).length,
+  ).toBeGreaterThan(6);
 });
 
 it("a client that follows redirects without a word hides no failure to fail over", async () => {

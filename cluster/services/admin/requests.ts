@@ -91,7 +91,10 @@ export abstract class Requests {
 }
 
 /** Asks each node once, until one responds. Rejects with the first refusal. */
-export async function firstResponse<T>(nodes: readonly NodeId[], ask: (node: NodeId) => Promise<T>): Promise<T> {
+export async function firstResponse<T>(
+  nodes: readonly NodeId[],
+  ask: (node: NodeId) => Promise<T>,
+): Promise<T> {
   let refusal: unknown;
   for (const node of new Set(nodes)) {
     try {

@@ -67,7 +67,13 @@ export class HuntScripts {
   #begin(search: number): Share | undefined {
     const { system, workloads } = this.#space;
     const explorer = system.services ? undefined : casesOfHunt(this.#space, search);
-    return explorer && { explorer, search, most: HUNT_TURNS * Math.max(1, SCRIPTS_PER_WORKLOAD / workloads.length) };
+    return (
+      explorer && {
+        explorer,
+        search,
+        most: HUNT_TURNS * Math.max(1, SCRIPTS_PER_WORKLOAD / workloads.length),
+      }
+    );
   }
 }
 
@@ -96,12 +102,7 @@ function trialOfCases(
   };
   const explore = async (): Promise<void> => {
     try {
-      while (
-        explorer.open.size > 0 &&
-        own.length < most &&
-        engine.remaining() > 0 &&
-        !isInterrupted(session)
-      )
+      while (explorer.open.size > 0 && own.length < most && engine.remaining() > 0 && !isInterrupted(session))
         await explorer.next(
           { ...engine, record },
           runsOf(own).flatMap(({ violations }) => violations.map(kindOf)),
@@ -123,7 +124,12 @@ function runsOf(finished: readonly FinishedCase[]) {
   return finished.flatMap(({ plan, result }) => (result.validity === "broken" ? [] : { ...result, plan }));
 }
 
-function resultOf(explorer: CaseSource, own: readonly FinishedCase[], { hunt }: Cell, end: End): Omit<Trial, "cell" | "seed" | "elapsed"> {
+function resultOf(
+  explorer: CaseSource,
+  own: readonly FinishedCase[],
+  { hunt }: Cell,
+  end: End,
+): Omit<Trial, "cell" | "seed" | "elapsed"> {
   const runs = runsOf(own);
   const failing = runs.filter(({ validity }) => validity === "invalid");
   const failures = distinct(
@@ -131,7 +137,10 @@ function resultOf(explorer: CaseSource, own: readonly FinishedCase[], { hunt }: 
   );
   const [first] = failing;
   // A hunt does not promise to run every case.
-  const doubt = hunt && runs.some(({ validity }) => validity === "valid") ? undefined : ((hunt && runs[0]?.summary) ?? explorer.doubt());
+  const doubt =
+    hunt && runs.some(({ validity }) => validity === "valid")
+      ? undefined
+      : ((hunt && runs[0]?.summary) ?? explorer.doubt());
   const broken = own.flatMap(({ result }) => (result.validity === "broken" ? result : []));
   const isBroken = broken.length > 0;
   return {

@@ -79,7 +79,9 @@ export function schedule(
   const take = (): Due | undefined => {
     // A round of a hunt may take most of a night, so real clusters that are to fill the budget do not wait for it.
     const turn = ({ head, simulated }: (typeof queues)[number]): number =>
-      !simulated && hunting > 0 && head?.cell.seeds.length === Infinity ? -1 : (head?.turn ?? Number.MAX_VALUE);
+      !simulated && hunting > 0 && head?.cell.seeds.length === Infinity
+        ? -1
+        : (head?.turn ?? Number.MAX_VALUE);
     const [queue] = queues
       .filter(({ simulated }) => simulated || clusters < executor.machines)
       .sort((a, b) => turn(a) - turn(b));
@@ -94,7 +96,8 @@ export function schedule(
     if (isSimulated(trial.cell)) {
       if (!trial.cell.hunt) return runner.simulated(trial);
       hunting++;
-      const running = (isForScripts(trial) && hands.explore?.(trial.cell, trial.seed)) || runner.simulated(trial);
+      const running =
+        (isForScripts(trial) && hands.explore?.(trial.cell, trial.seed)) || runner.simulated(trial);
       return running.finally(() => hunting--);
     }
     clusters++;

@@ -17,7 +17,11 @@ const LOYAL: Edit = [
   "    if (this.leader !== null) return;",
 ];
 /** A restart keeps the term and the vote, but not the log. */
-const FORGETS_LOG: Edit = [STORAGE, "records()) this.#take(record)", "records()) this.#take({ ...record, entries: [] })"];
+const FORGETS_LOG: Edit = [
+  STORAGE,
+  "records()) this.#take(record)",
+  "records()) this.#take({ ...record, entries: [] })",
+];
 
 export const MISTAKES = {
   none: [],
@@ -48,7 +52,11 @@ export const MISTAKES = {
   "forgets-log-and-resets": [
     FORGETS_LOG,
     [SERVER, "serve(PORT,", "let resets = raft.storage.isRestarted ? 7 : 0;\nserve(PORT,"],
-    [SERVER, LEADS, `  if (!body && name === "x" && resets-- > 0) return void request.socket.destroy();\n${LEADS}`],
+    [
+      SERVER,
+      LEADS,
+      `  if (!body && name === "x" && resets-- > 0) return void request.socket.destroy();\n${LEADS}`,
+    ],
   ],
   "unsynced-snapshot": [[STORAGE, 'replace("snapshot",', 'fs.writeFileSync("snapshot",']],
   /** A node that has restarted takes no more entries. */

@@ -20,10 +20,12 @@ it("the likeliest cases stay within their counts of client requests and events",
   const entryPoints = [join(root, "examples/own-store/src/server.ts")];
   buildSync({ entryPoints, outfile, bundle: true, format: "esm", platform: "node" });
   let requests = 0;
-  const counted = (request) => (...args) => {
-    requests++;
-    return request(...args);
-  };
+  const counted =
+    (request) =>
+    (...args) => {
+      requests++;
+      return request(...args);
+    };
   const system = defineSystem({
     name: "kv",
     defaults: { place: "simulated", nodes: 3 },
@@ -31,7 +33,10 @@ it("the likeliest cases stay within their counts of client requests and events",
     ports: [8080],
     program: ({ name, nodes }) => ({
       command: ["node", outfile],
-      env: { NODE_ID: name, PEERS: nodes.flatMap((node) => (node.name === name ? [] : `${node.address}:8080`)).join() },
+      env: {
+        NODE_ID: name,
+        PEERS: nodes.flatMap((node) => (node.name === name ? [] : `${node.address}:8080`)).join(),
+      },
     }),
     clients: {
       register: ({ http }) => {
@@ -54,5 +59,7 @@ it("the likeliest cases stay within their counts of client requests and events",
   const results = explorer.finished.map(({ result }) => result);
   expect(results.map(({ validity }) => validity)).toEqual(Array(CASES).fill("valid"));
   expect(requests / CASES).toBeLessThanOrEqual(MOST_PER_CASE.requests);
-  expect(results.reduce((sum, { counts }) => sum + counts.events, 0) / CASES).toBeLessThanOrEqual(MOST_PER_CASE.events);
+  expect(results.reduce((sum, { counts }) => sum + counts.events, 0) / CASES).toBeLessThanOrEqual(
+    MOST_PER_CASE.events,
+  );
 });

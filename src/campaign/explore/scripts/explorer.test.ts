@@ -134,7 +134,9 @@ it("draws faults and requests beside the load of another workload", async () => 
   expect(new Set(plans.map((plan) => whyRefused(own, plan) ?? plan.workload))).toEqual(new Set(["append"]));
   const steps = plans.flatMap(({ script }) => script as Step[]);
   expect(steps.filter(({ f, load }) => (f ?? load) !== undefined)).toEqual(plans.map(() => ({ load: true })));
-  expect(steps.map(({ fault }) => fault)).toEqual(expect.arrayContaining(["membership", "snapshot", "transfer"]));
+  expect(steps.map(({ fault }) => fault)).toEqual(
+    expect.arrayContaining(["membership", "snapshot", "transfer"]),
+  );
 });
 
 it("says why another workload gets no drawn scripts", async () => {

@@ -41,7 +41,9 @@ export function withoutScripts(space: Space): Omission[] {
   if (!deterministic || system.services) return [];
   const because = (why: string): Omission[] => omitted([DRAWN_SCRIPTS], why, "faultline explore");
   if (casesOfHunt(space, 0) !== undefined) return because("the hunt was too short, or in shards");
-  return system.quorum === "majority" ? because("a hunt of this workload or with these settings has none") : [];
+  return system.quorum === "majority"
+    ? because("a hunt of this workload or with these settings has none")
+    : [];
 }
 
 export class Exploring {

@@ -3,9 +3,8 @@
 import { stderr, stdin } from "node:process";
 import { createInterface } from "node:readline/promises";
 import { type Command, Option } from "commander";
-import { repairOnSignal } from "../../interrupt.ts";
-import { restoreMembers } from "../../../../cluster/attached/operator.ts";
 import { awaitReapers } from "../../../../cluster/attached/claims.ts";
+import { restoreMembers } from "../../../../cluster/attached/operator.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { ATTACHED } from "../../../attached/backend.ts";
@@ -14,6 +13,7 @@ import { PASSWORD } from "../../../flags/attached.ts";
 import { intentions } from "../../../flags/intentions.ts";
 import type { Project } from "../../../project/config.ts";
 import { placeIn } from "../../../run/resolve.ts";
+import { repairOnSignal } from "../../interrupt.ts";
 import { collect } from "../../options/options.ts";
 import { printable } from "../../output/terminal.ts";
 
