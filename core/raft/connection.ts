@@ -6,6 +6,7 @@ import type { Content, Side } from "../wire/parser.ts";
 import type { ProtoFiles } from "../wire/proto-files.ts";
 import { Schemas } from "../wire/protobuf.ts";
 import { Message } from "./fields.ts";
+import { Handshake } from "./handshake.ts";
 import { isPreVote, OUTCOMES } from "./kinds.ts";
 import type { Messages, Reply, Request } from "./messages.ts";
 
@@ -54,6 +55,8 @@ export class Connection<Call extends { readonly request: Request }> {
   readonly #listener: Listener<Call>;
   readonly #conversation: Conversation<undefined>;
   readonly #streams = new Map<number, Record<Side, Half<Call>>>();
+  /** Each stream of gRPC has its own, which is kept only if it has a message. */
+  readonly #handshakes = new Map<number, Handshake>();
   /** That of the last request of Raft. */
   #last: Content | undefined;
 
@@ -84,19 +87,25 @@ export class Connection<Call extends { readonly request: Request }> {
       server: new Half<Call>(),
     };
     const [own, other] = [stream[side], stream[OTHER[side]]];
-    for (const body of protocol === "grpc" ? [schema.read(route, side, bytes)] : own.json.push(bytes)) {
+    const bodies = protocol === "grpc" ? [schema.read(route, side, bytes)] : own.json.push(bytes);
+    const key = protocol === "grpc" ? content.stream : 0;
+    const handshake = this.#handshakes.get(key) ?? new Handshake();
+    if (protocol === "tcp" && side === "client") handshake.push(bytes, own.json.firstLength);
+    for (const body of bodies) {
       const isResponse = protocol !== "tcp" && side === "server";
-      const message = body && new Message(messages.fields, body, content, this.#port);
+      const message = body && new Message(messages.fields, body, content, { port: this.#port, handshake });
       if (message === undefined) this.#listener.unreadable(content);
       else if (isResponse) this.#response(message, other);
-      else this.#message(message, own, other);
+      else if (this.#message(message, own, other)) handshake.end();
+      else if (side === "client") handshake.add(message.body);
     }
+    if (protocol !== "grpc" || handshake.messages.length > 0) this.#handshakes.set(key, handshake);
     if (own.isIdle && other.isIdle) this.#streams.delete(content.stream);
     else this.#streams.set(content.stream, stream);
   }
 
-  /** A request, or anything on plain TCP: only its fields say what it is. */
-  #message(message: Message, own: Half<Call>, other: Half<Call>): void {
+  /** A request, or anything on plain TCP: only its fields say what it is. Returns whether it is one of Raft's. */
+  #message(message: Message, own: Half<Call>, other: Half<Call>): boolean {
     const { content } = message;
     const [from, to] = [this.#nodes[content.side], this.#nodes[OTHER[content.side]]];
     const asked = other.open[0]?.request.kind;
@@ -113,6 +122,7 @@ export class Connection<Call extends { readonly request: Request }> {
       if (call !== undefined) own.ask(call);
       this.#last = content;
     }
+    return read !== undefined;
   }
 
   /** A message that only the open request can explain. */
@@ -132,7 +142,7 @@ export class Connection<Call extends { readonly request: Request }> {
     const call = other.answer();
     const read = call
       ? undefined
-      : messages.read(new Message(messages.fields, body, { ...content, route: "" }, this.#port));
+      : messages.read(new Message(messages.fields, body, { ...content, route: "" }, message.opening));
     if (read?.kind === "append" && read.isCertain) this.#listener.unreadable(content);
     const isOwn = read?.kind === "reply" && (content.protocol === "grpc" || asked !== undefined);
     const reply = isOwn ? read : asked && messages.reply(message, asked);

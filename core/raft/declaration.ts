@@ -46,7 +46,7 @@ export interface RaftProtocol {
   readonly fields?: { readonly [field in RaftField]?: string | readonly string[] | RaftReader };
   /**
    * Returns true for a request or a one-way message that does not count, such as a pre-vote or one of another group. Its
-   * third argument has the message's `port`, `query` and `headers`.
+   * third argument has the message's `port`, `query` and `headers`, and the `handshake` of its connection.
    */
   // biome-ignore lint/suspicious/noExplicitAny: as for RaftReader
   readonly ignore?: (message: any, route: string, via?: any) => unknown;

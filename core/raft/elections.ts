@@ -86,6 +86,7 @@ export class Elections {
   /** A node stands for a term above its own, and so above all that its earlier processes were bound to. */
   stands(sent: Sent, term: number): void {
     const { node: candidate } = sent;
+    this.#voters.stands(candidate);
     this.shows(sent, term);
     const floor = this.#inherited.get(candidate);
     if (term === floor?.term)
@@ -152,6 +153,9 @@ export class Elections {
     const { majority, size } = this.#voters;
     const unread = [...(election.grants.get(node)?.values() ?? [])].filter(Boolean);
     const most = votes.length + unread.length;
+    this.#voters.wins(node, most);
+    if (most < majority && !this.#breaches.isOver)
+      this.#voters.sufficed([node, ...(election.grants.get(node)?.keys() ?? [])]);
     if (votes.length < majority)
       this.#breaches.add(
         "leader without a majority",

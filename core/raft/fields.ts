@@ -3,6 +3,7 @@ import { isObject } from "../history/json.ts";
 import { parsedJson } from "../wire/json-stream.ts";
 import type { Content } from "../wire/parser.ts";
 import { FIELDS, type RaftField, type RaftProtocol } from "./declaration.ts";
+import type { Handshake } from "./handshake.ts";
 
 /** The values of a message by their plain names. */
 type Values = ReadonlyMap<string, unknown>;
@@ -89,9 +90,14 @@ export class Fields {
   }
 }
 
-/** How a message travelled: the port that its connection was made to, and the query and the headers of its request. */
-interface Via {
+/** The port that a connection was made to, and how it began. */
+interface Opening {
   readonly port: number;
+  readonly handshake: Pick<Handshake, "words" | "messages">;
+}
+
+/** How a message travelled: its connection, and the query and the headers of its request. */
+interface Via extends Opening {
   readonly query: { readonly [name: string]: string };
   readonly headers: { readonly [name: string]: string };
 }
@@ -106,15 +112,15 @@ export class Message {
   readonly values: Values;
   /** Empty unless it is a text. */
   readonly type: string;
-  readonly #port: number;
+  readonly opening: Opening;
 
-  constructor(fields: Fields, body: object, content: Content, port: number) {
+  constructor(fields: Fields, body: object, content: Content, opening: Opening) {
     this.fields = fields;
     this.body = body;
     this.content = content;
     this.route = content.route.replace(/\?.*/, "");
     this.values = fields.valuesOf(body);
-    this.#port = port;
+    this.opening = opening;
     const type = this.get("type");
     this.type = typeof type === "string" ? type : "";
   }
@@ -122,13 +128,13 @@ export class Message {
   get via(): Via {
     const { route, headers = [] } = this.content;
     const query = Object.fromEntries(new URLSearchParams(route.slice(this.route.length)));
-    return { port: this.#port, query, headers: Object.fromEntries(headers) };
+    return { ...this.opening, query, headers: Object.fromEntries(headers) };
   }
 
   /** Whether it has a list of messages. */
   get isBatch(): boolean {
     const hasTerm = (each: unknown): boolean =>
-      isObject(each) && new Message(this.fields, each, this.content, this.#port).has("term");
+      isObject(each) && new Message(this.fields, each, this.content, this.opening).has("term");
     return [...this.values].some(
       ([name, value]) =>
         Array.isArray(value) && !this.fields.isOfRaft(name) && !ARGUMENTS.test(name) && hasTerm(value[0]),

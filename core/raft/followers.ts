@@ -2,8 +2,9 @@
 import type { NodeId } from "../history/op.ts";
 import { finished } from "../wire/text.ts";
 import type { Breaches, Doubt, Earlier, Sent } from "./breaches.ts";
-import { described, isBehind, type Logs, logUpTo } from "./logs.ts";
-import { type Append, endOf, type Position, type Reply } from "./messages.ts";
+import type { Logs } from "./logs.ts";
+import { type Append, endOf, type Reply } from "./messages.ts";
+import { described, isBehind, logUpTo, type Position } from "./position.ts";
 
 /** The last entry that a node has acknowledged, to the leader of the term `leader`. */
 export interface Held {

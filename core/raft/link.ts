@@ -2,16 +2,8 @@
 import type { Nanos } from "../history/op.ts";
 import type { Floor } from "./elections.ts";
 import type { Held } from "./followers.ts";
-import { isBehind } from "./logs.ts";
-import {
-  type Append,
-  endOf,
-  type Position,
-  type Reply,
-  type Request,
-  type Snapshot,
-  type Vote,
-} from "./messages.ts";
+import { type Append, endOf, type Reply, type Request, type Snapshot, type Vote } from "./messages.ts";
+import { laterOf, type Position, START } from "./position.ts";
 
 /** A request, with what bound its receiver when it was sent. */
 export interface Call {
@@ -25,7 +17,7 @@ export class Link {
   /** The last requests of the highest term that the sender's last process has used. */
   readonly latest: { vote?: Vote; append?: Append } = {};
   /** The most recent entry that was sent. */
-  last: Position = { index: 0, term: 0 };
+  last: Position = START;
   readonly #processes = { vote: 0, append: 0 };
   /** The requests with entries in the latest term, by their last index. */
   readonly #byEnd = new Map<number, Call>();
@@ -65,7 +57,7 @@ export class Link {
       return;
     }
     this.#byEnd.set(last.index, call);
-    if (isBehind(this.last, last)) this.last = last;
+    this.last = laterOf(this.last, last);
   }
 
   /** The call that a connection has paired with a reply. On a stream, the reply may be that of an earlier connection. */

@@ -5,7 +5,8 @@
 import type { NodeId } from "../history/op.ts";
 import { finished } from "../wire/text.ts";
 import type { Breach, Breaches, Doubt, Earlier, Sent } from "./breaches.ts";
-import { type Append, type Entry, gainedFields, type Position } from "./messages.ts";
+import { type Append, type Entry, gainedFields } from "./messages.ts";
+import { described, isBehind, type Position } from "./position.ts";
 import type { Voters } from "./voters.ts";
 
 /** What the leader of one term has shown. */
@@ -19,17 +20,22 @@ class Leader {
   readonly matched = new Map<NodeId, number>();
   /** For each follower, what it was offered before its last message that was not understood. */
   readonly unread = new Map<NodeId, { readonly index: number; readonly doubt: Doubt }>();
+  node: NodeId = "";
   firstOwn = Infinity;
   commit = 0;
 
-  /** How many nodes have the entry at an index, the leader among them. */
-  copiesOf(index: number, withUnread: boolean): number {
-    let copies = 1;
+  /** The nodes that have the entry at an index, the leader among them. */
+  holdersOf(index: number, withUnread: boolean): NodeId[] {
+    const holders = [this.node];
     for (const node of this.offered.keys()) {
       const unread = withUnread ? (this.unread.get(node)?.index ?? 0) : 0;
-      if (Math.max(this.matched.get(node) ?? 0, unread) >= index) copies++;
+      if (Math.max(this.matched.get(node) ?? 0, unread) >= index) holders.push(node);
     }
-    return copies;
+    return holders;
+  }
+
+  copiesOf(index: number, withUnread: boolean): number {
+    return this.holdersOf(index, withUnread).length;
   }
 }
 
@@ -37,19 +43,6 @@ class Leader {
 interface Shown extends Position {
   readonly sent: Sent;
   readonly leader: number;
-}
-
-export function described({ index, term }: Position): string {
-  return `entry ${index} of term ${term}`;
-}
-
-/** Whether a log that ends at `last` is less up to date than one that has `entry`. */
-export function isBehind(last: Position, entry: Position): boolean {
-  return (last.term - entry.term || last.index - entry.index) < 0;
-}
-
-export function logUpTo(last: Position): string {
-  return last.term === 0 ? "an empty log" : `a log up to ${described(last)}`;
 }
 
 /** A node may note something on a command as it applies it, such as its result. */
@@ -105,6 +98,7 @@ export class Logs {
 
   append(sent: Sent, to: NodeId, { term, previous, entries, commit }: Append): void {
     const leader = this.#leader(term);
+    leader.node = sent.node;
     const end = entries.at(-1) ?? previous;
     if (end.index > 0 || entries.length > 0) this.#announced ??= Math.max(0, previous.index);
     leader.offered.set(to, Math.max(leader.offered.get(to) ?? 0, end.index));
@@ -154,6 +148,10 @@ export class Logs {
     const unread = [...this.#leaders.values()]
       .flatMap((leader) => [...leader.unread.values()])
       .findLast(({ index }) => index >= commit);
+    const holders = [...this.#leaders.values()]
+      .map((leader) => leader.holdersOf(commit, true))
+      .filter(({ length }) => length > 1);
+    if (most < majority && !this.#breaches.isOver) this.#voters.sufficed([sent.node, ...holders.flat()]);
     const copies = this.#leader(term).copiesOf(commit, false);
     const [name, when]: [Breach, string] =
       copies < majority

@@ -1,13 +1,13 @@
 /**
  * Notices requests that differ by more than Raft's fields, so that they may belong to several groups or be pre-votes. A
- * mark is anything else that a request has: a part of its route, a header, its port or a field.
+ * mark is anything else that a request has: a part of its route, a header, its port, a field or a handshake.
  */
 import { isObject } from "../history/json.ts";
 import type { NodeId } from "../history/op.ts";
 import { parsedJson } from "../wire/json-stream.ts";
 import { finished } from "../wire/text.ts";
 import type { Doubt } from "./breaches.ts";
-import { ARGUMENTS, type Message, plain, property } from "./fields.ts";
+import { ARGUMENTS, type Fields, type Message, plain, property } from "./fields.ts";
 
 /** A mark with more values counts requests or tells the time. */
 const MOST_VALUES = 256;
@@ -55,10 +55,16 @@ export class Marks {
   #winning: Map<string, unknown> | undefined;
   /** The marks that have differed between two requests for votes, with their values. */
   readonly #varying = new Map<string, Set<unknown>>();
+  /** For each different handshake, the marks of its words and then those of each message. */
+  readonly #handshakes = new Map<string, readonly Map<string, unknown>[]>();
 
   add(kind: "vote" | "append", from: NodeId, to: NodeId, message: Message): void {
     const own = marksOf(message);
     const sender = message.get(kind === "vote" ? "candidateId" : "leaderId");
+    if (this.#handshakes.size < MOST_VALUES) {
+      const parts = marksOfHandshake(message, [from, to, sender]);
+      this.#handshakes.set(JSON.stringify(parts.map((part) => [...part])), parts);
+    }
     for (const [name, value] of own) {
       if (typeof value === "string" && /\D/.test(value) && (value === from || value === sender))
         own.delete(name);
@@ -87,13 +93,24 @@ export class Marks {
         (!mark.namesReceiver && inVotes.size > 1 && shared.length > 0 && !mark.isCounter) ||
         (shared.length > 0 && this.#varying.get(name)?.has(undefined) && !mark.isCounter) ||
         (!mark.namesReceiver && inAppends.size > 1 && (GROUP.test(name) || isNumbered(name, inAppends)));
-      if (isSeveral)
-        return doubt(`${name} may name several groups`, [
-          `${name} !== ${JSON.stringify([...inAppends].sort()[0])}`,
-          ...this.#preVoteTests(name),
-        ]);
+      if (isSeveral) return this.#groupsBy(name, inAppends);
     }
-    return undefined;
+    // A message that only some connections begin with is other traffic, such as a forwarded write.
+    const handshakes = [...this.#handshakes.values()];
+    const length = Math.min(...handshakes.map((parts) => parts.length));
+    const all = handshakes.map((parts) => new Map(parts.slice(0, length).flatMap((part) => [...part])));
+    const [fewest] = [...new Set(all.flatMap((marks) => [...marks.keys()]))]
+      .map((name) => ({ name, values: new Set(all.map((marks) => marks.get(name))) }))
+      .filter(({ values }) => values.size > 1)
+      .sort((a, b) => a.values.size - b.values.size);
+    return fewest && this.#groupsBy(fewest.name, fewest.values);
+  }
+
+  #groupsBy(name: string, values: ReadonlySet<unknown>): Doubt {
+    return doubt(`${name} may name several groups`, [
+      `${name} !== ${JSON.stringify([...values].sort()[0])}`,
+      ...this.#preVoteTests(name),
+    ]);
   }
 
   /** Set if some requests for votes may be pre-votes. */
@@ -146,24 +163,41 @@ function doubt(why: string, tests: readonly string[]): Doubt {
   };
 }
 
+type Named = readonly [name: string, value: unknown];
+
 function marksOf({ body, route, via, fields }: Message): Map<string, unknown> {
-  const marks = new Map<string, unknown>();
-  const walk = (path: string, object: object, depth: number): void => {
-    for (const [key, value] of Object.entries(object)) {
-      const name = plain(key);
-      if (fields.isOfRaft(name) || HARMLESS.test(name) || (object === via.headers && USUAL_HEADER.test(key)))
-        continue;
-      const own = `${path}${property(key, depth > 0)}`;
-      const inner = typeof value === "string" && value.startsWith('{"') ? parsedJson(value) : undefined;
-      if (inner !== undefined && depth < DEEPEST_MARK) walk(`JSON.parse(${own})`, inner, depth + 1);
-      else if (typeof value !== "object") marks.set(own, value);
-      else if (depth < DEEPEST_MARK && (isObject(value) || (value && ARGUMENTS.test(name))))
-        walk(own, value, depth + 1);
-    }
-  };
-  for (const [i, part] of route.split("/").entries()) if (i > 0) marks.set(`route.split("/")[${i}]`, part);
-  walk("message", body, 0);
-  walk("via.query", via.query, 0);
-  walk("via.headers", via.headers, 0);
-  return marks.set("via.port", via.port);
+  const headers = Object.entries(via.headers).filter(([name]) => !USUAL_HEADER.test(name));
+  return new Map([
+    ...route
+      .split("/")
+      .map((part, i): Named => [`route.split("/")[${i}]`, part])
+      .slice(1),
+    ...marksIn("message", body, fields),
+    ...marksIn("via.query", via.query, fields),
+    ...marksIn("via.headers", Object.fromEntries(headers), fields),
+    ["via.port", via.port],
+  ]);
+}
+
+/** It leaves out the names of the `nodes`, unless they are numbers, as those of groups are. */
+function marksOfHandshake({ opening, fields }: Message, nodes: readonly unknown[]): Map<string, unknown>[] {
+  const { words, messages } = opening.handshake;
+  return [
+    words.map((word, i): Named => [`via.handshake.words[${i}]`, word]),
+    ...messages.map((each, i) => marksIn(`via.handshake.messages[${i}]`, each, fields, 1)),
+  ].map((part) => new Map(part.filter(([, value]) => !nodes.includes(value) || !/\D/.test(String(value)))));
+}
+
+function marksIn(path: string, object: object, fields: Fields, depth = 0): Named[] {
+  return Object.entries(object).flatMap(([key, value]): Named[] => {
+    const name = plain(key);
+    if (fields.isOfRaft(name) || HARMLESS.test(name)) return [];
+    const own = `${path}${property(key, depth > 0)}`;
+    const inner = typeof value === "string" && value.startsWith('{"') ? parsedJson(value) : undefined;
+    if (inner !== undefined && depth < DEEPEST_MARK)
+      return marksIn(`JSON.parse(${own})`, inner, fields, depth + 1);
+    if (typeof value !== "object") return [[own, value]];
+    const isEnvelope = depth < DEEPEST_MARK && (isObject(value) || (value && ARGUMENTS.test(name)));
+    return isEnvelope ? marksIn(own, value, fields, depth + 1) : [];
+  });
 }

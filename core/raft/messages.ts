@@ -6,12 +6,7 @@ import type { Doubt } from "./breaches.ts";
 import type { RaftField, RaftProtocol } from "./declaration.ts";
 import { Fields, isTrue, type Message, numberIn, ownValuesOf, property } from "./fields.ts";
 import { isCertain, isPreVote, kindOf, OUTCOMES, REFUSAL, type Rpc, rpcOf } from "./kinds.ts";
-
-/** A place in a log. Its term is 0 if it is unknown, or before the first entry. */
-export interface Position {
-  readonly index: number;
-  readonly term: number;
-}
+import type { Position } from "./position.ts";
 
 export interface Entry extends Position {
   /** A hash; undefined if the entry has none. */

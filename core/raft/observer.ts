@@ -17,18 +17,18 @@ import { type Message, numberIn } from "./fields.ts";
 import { Followers } from "./followers.ts";
 import { isPreVote, rpcOf } from "./kinds.ts";
 import { type Call, Link } from "./link.ts";
-import { isBehind, Logs } from "./logs.ts";
+import { Logs } from "./logs.ts";
 import { Marks } from "./marks.ts";
 import {
   type Append,
   endOf,
   Messages,
-  type Position,
   type Reply,
   type Request,
   type Snapshot,
   type Vote,
 } from "./messages.ts";
+import { isBehind, laterOf, type Position, START } from "./position.ts";
 import { Roles } from "./roles.ts";
 import { namesIn, Sightings, verdictOf } from "./verdict.ts";
 import { Voters } from "./voters.ts";
@@ -120,11 +120,11 @@ export class RaftObserver implements Listener<Call> {
   /** A disk is also wiped before its node first starts, and before it joins again. */
   wiped(node: NodeId): void {
     if (!this.#processes.has(node)) return;
-    this.roles.endsAt(this.#sent(node), { index: 0, term: 0 });
+    this.roles.endsAt(this.#sent(node), START);
     if (!this.#voters.isAbsent(node)) return void this.forgets("disk fault (loss)");
     const term = Math.max(this.#elections.floorOf(node)?.term ?? 0, this.#forgotten.get(node)?.term ?? 0);
     const ends = [...this.#links.values()].map(({ last }) => last);
-    const last = ends.reduce((a, b) => (isBehind(a, b) ? b : a), { index: 0, term: 0 });
+    const last = ends.reduce(laterOf, START);
     this.#forgotten.set(node, { term, last });
     this.#release(node);
   }

@@ -2,7 +2,8 @@
 import type { ClusterEvent } from "../cluster.ts";
 import type { NodeId } from "../history/op.ts";
 import type { Sent } from "./breaches.ts";
-import { type Append, endOf, type Position } from "./messages.ts";
+import { type Append, endOf } from "./messages.ts";
+import type { Position } from "./position.ts";
 import { LOG_SHOWN, type LogChange, ShownLog } from "./shown-log.ts";
 
 export const RAFT_EVENTS = [

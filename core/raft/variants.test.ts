@@ -4,6 +4,7 @@ import { BEAT, VOTE, Wire } from "./testing/wire.ts";
 
 const YES = { term: 1, voteGranted: true };
 const OK = { term: 1, success: true };
+const LOGGED = { lastLogIndex: 1, lastLogTerm: 1 };
 const SECOND = { term: 1, ...BEAT, prevLogIndex: 1, prevLogTerm: 1, entries: [{ term: 1, command: "y" }] };
 
 /** Plays without a conviction, and then again with the line that the scope gives for `rule`. */
@@ -69,6 +70,42 @@ describe("two groups that differ by", () => {
     const wire = new Wire();
     play(mark)(wire);
     expect(wire.anomalies).toEqual(["double vote"]);
+  });
+});
+
+describe("connections that begin with", () => {
+  type Frame = (message: object) => string;
+  type Hello = (group: number, node: string) => string;
+  const line: Frame = (message) => `${JSON.stringify(message)}\n`;
+  const sized: Frame = (message) => `\0\0\0${String.fromCharCode(line(message).length)}${line(message)}`;
+  const counted: Frame = (message) => `${line(message).length}:${line(message)}`;
+  const play = (hello: Hello, frame: Frame) => (wire: Wire) => {
+    for (const [group, node] of ["a", "b"].entries())
+      wire
+        .send(`${node}c`, hello(group, node) + frame({ term: 1, ...VOTE }), frame(YES))
+        .send(`${node}c`, hello(group, node) + frame({ term: 1, ...BEAT }), frame(OK));
+    return wire;
+  };
+
+  it.each<[string, Hello, Frame]>([
+    ["a message", (ring, me) => line({ me, ring }), line],
+    ["a second message that omits 0", (ring) => sized({ v: 1 }) + sized({ v: 1, r: ring || undefined }), sized],
+    ["a line", (group, node) => `HELLO ${node} ${group ? "data" : "meta"}\n`, counted],
+    ["a byte", (group) => String.fromCharCode(group + 1), sized],
+  ])("the group in %s need a line", (_, hello, frame) => {
+    const wire = settled("Raft's rules", play(hello, frame));
+    expect(wire.anomalies).toEqual([]);
+    for (const group of [0, 1]) play((_, node) => hello(group, node), frame)(wire);
+    expect(wire.anomalies).toEqual(["double vote"]);
+  });
+
+  it.each<[string, Hello, Frame]>([
+    ["a length", () => "", sized],
+    ["the sender in a message", (_, me) => line({ me, version: 2 }), line],
+    ["the sender in a line", (_, node) => `HELLO ${node}\n`, counted],
+    ["a forwarded write at times", (group) => (group ? line({ put: "x" }) : ""), line],
+  ])("%s are of one group", (_, hello, frame) => {
+    expect(play(hello, frame)(new Wire()).anomalies).toEqual(["double vote"]);
   });
 });
 
@@ -208,16 +245,46 @@ it("a first heartbeat does not hide the entries that all nodes began with", () =
 
 describe("a majority", () => {
   const commit = (wire: Wire): Wire => wire.append("ab", 0, OK).append("ab", 1);
+  const stand = (wire: Wire, nodes: string): Wire =>
+    [...nodes].reduce((each, node) => each.post(`${node}a`, "/vote", { term: 2, ...VOTE, ...LOGGED }), wire);
+  const five = (): Wire => campaign(new Wire({}, "", "abcde"), "bcde");
+
+  it("is missed once too many nodes have stood for the others to be learners", () => {
+    const wire = stand(commit(five()), "bc");
+    expect(wire.anomalies).toEqual([]);
+    expect(stand(wire, "d").anomalies).toEqual(["commit without a majority"]);
+  });
+
+  it("is missed once no choice of learners explains all commits", () => {
+    const wire = commit(five());
+    const commitWith = (node: string, prevLogIndex: number): string[] =>
+      wire
+        .post(`a${node}`, "/append", { ...SECOND, prevLogIndex }, OK)
+        .post(`a${node}`, "/append", { ...SECOND, prevLogIndex, leaderCommit: prevLogIndex + 1 }).anomalies;
+    expect([commitWith("c", 1), commitWith("d", 2)]).toEqual([[], ["commit without a majority"]]);
+  });
+
+  it("may be a single voter, whose learners grant their votes later", () => {
+    const play = (wire: Wire): Wire =>
+      campaign(wire, "bc", "").append("ab", 1).post("ba", "/raft", YES).post("ca", "/raft", YES);
+    expect(settled("election by a majority", play).anomalies).toEqual(["leader without a majority"]);
+  });
+
+  it("of fewer voters excuses a learner that grants every vote", () => {
+    const twice = (wire: Wire): string[] => wire.post("ce", "/vote", { term: 1, ...VOTE }, YES).anomalies;
+    expect([twice(commit(five())), twice(five())]).toEqual([[], ["double vote"]]);
+  });
 
   it.each<[string, string, (wire: Wire) => unknown]>([
     ["learners", "abcde", (wire) => commit(campaign(wire, "bcde", "bc"))],
-    ["an even number of nodes", "abcd", (wire) => commit(campaign(wire, "bcd"))],
+    ["learners that grant votes", "abcde", (wire) => commit(campaign(wire, "bcde")).append("ad", 1, OK)],
+    ["an even number of nodes", "abcd", (wire) => commit(stand(campaign(wire, "bcd"), "bcd"))],
     [
       "changes that nobody requested",
       "abcde",
       (wire) =>
         commit(
-          campaign(wire, "bcde")
+          stand(campaign(wire, "bcde"), "bcde")
             .append("ab", 0)
             .post("ab", "/append", { ...SECOND, entries: [{ term: 1, voters: ["a", "b"] }] }),
         ),
@@ -230,7 +297,7 @@ describe("a majority", () => {
     ["e", ["commit without a majority"]],
     ["de", []],
   ])("follows the removal of %s", (removed, anomalies) => {
-    const wire = campaign(new Wire({}, "", "abcde"), "bcde");
+    const wire = stand(five(), "bcde");
     for (const node of removed) wire.observer.membership(node, false);
     expect(commit(wire).anomalies).toEqual(anomalies);
   });

@@ -86,15 +86,19 @@ export function verdictOf(observed: Observed): Verdict | Omission {
   const { breaches, messages, sightings, marks, voters, nodes } = observed;
   const { checked, end } = sightings;
   const checker = RAFT_INVARIANTS;
-  const suspicions = [...breaches.suspicions.values()];
+  const suspicions = [...breaches.suspicions.values()].map(({ name, anomaly, doubt }) => ({
+    name,
+    anomaly,
+    doubt: doubt() ?? (anomaly && voters.doubtOfNode(String(anomaly.facts?.node))),
+  }));
   const lackOf = (name: Breach): Doubt | undefined =>
     RULES[name].needs.map((need) => lacking(need, observed)).find(Boolean);
-  const { anomaly } = suspicions.find(({ name, doubt }) => !lackOf(name) && !doubt()) ?? {};
+  const { anomaly } = suspicions.find(({ name, doubt }) => !lackOf(name) && !doubt) ?? {};
   const mixture = suspicions.length > 0 ? (messages.doubts.terms ?? marks.groups) : undefined;
   if (mixture !== undefined) return { what: ALL_RULES, ...mixture };
   if (anomaly === undefined && !observed.hasShownLeader) return whyUnread(observed);
   const notCompared: Omission[] = (Object.keys(RULES) as Breach[]).flatMap((name) => {
-    const doubt = lackOf(name) ?? suspicions.find((each) => each.name === name && each.doubt())?.doubt();
+    const doubt = lackOf(name) ?? suspicions.find((each) => each.name === name && each.doubt)?.doubt;
     return doubt ? { what: RULES[name].rule, ...doubt } : [];
   });
   if (end !== undefined)

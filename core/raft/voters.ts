@@ -6,6 +6,9 @@ import type { NodeId } from "../history/op.ts";
 import type { Doubt } from "./breaches.ts";
 
 const FIXED = 'membership: "fixed" in protocol';
+const LEARNERS: Doubt = { why: "nodes that were never candidates may be learners", remedy: FIXED };
+/** The most nodes of which every subset is tried as the learners. */
+const MOST_UNDECIDED = 8;
 
 export class Voters {
   readonly #isDeclared: boolean;
@@ -14,13 +17,18 @@ export class Voters {
   readonly #asked = new Set<NodeId>();
   /** Those that have asked for a vote or granted one. The others may be learners. */
   readonly #active = new Set<NodeId>();
+  /** Those that have stood for election. A learner may grant votes, which then do not count, but it never stands. */
+  readonly #candidates = new Set<NodeId>();
+  /** The minorities that have elected a leader or committed an entry, by their names. */
+  readonly #minorities = new Map<string, readonly NodeId[]>();
   /** The nodes whose removal was requested, until they are members again. */
   readonly #absent = new Set<NodeId>();
-  /** The same until they are active again, since a store may add a node as a learner. */
+  /** The same until they stand again, since a store may add a node as a learner. */
   readonly #unproven = new Set<NodeId>();
   #fewest = Infinity;
   #fewestProven = Infinity;
   #changesItself = false;
+  #hasWonAlone = false;
 
   /** `isDeclared`: the system says that all `nodes` vote, apart from those that the test removes. */
   constructor(nodes: number, isDeclared: boolean) {
@@ -51,7 +59,22 @@ export class Voters {
 
   votes(node: NodeId): void {
     this.#active.add(node);
+  }
+
+  stands(node: NodeId): void {
+    this.#candidates.add(node);
     if (!this.#absent.has(node)) this.#unproven.delete(node);
+  }
+
+  wins(node: NodeId, votes: number): void {
+    this.stands(node);
+    this.#hasWonAlone ||= votes === 1;
+  }
+
+  /** A leader has taken these nodes, or some of them, for a quorum. */
+  sufficed(nodes: readonly NodeId[]): void {
+    const distinct = [...new Set(nodes)].sort();
+    this.#minorities.set(distinct.join(), distinct);
   }
 
   leaves(node: NodeId): void {
@@ -76,10 +99,34 @@ export class Voters {
     const learners = this.#asked.size - this.#active.size;
     if (count >= majorityOf(Math.min(this.size, this.#fewestProven) - learners))
       return { why: "nodes that have not voted may be learners", remedy: FIXED };
+    if (count >= majorityOf(this.#fewestVoters())) return LEARNERS;
     // Half of the nodes share one with every majority that elects.
     return purpose === "commit" && 2 * count === this.#nodes
       ? { why: "half of the nodes may be meant as a quorum for commits", remedy: FIXED }
       : undefined;
+  }
+
+  /** Why a node need not keep its promises: the quorums were those of a cluster with learners, and it may be one. */
+  doubtOfNode(node: NodeId): Doubt | undefined {
+    if (this.#isDeclared || this.#minorities.size === 0 || this.#candidates.has(node)) return undefined;
+    return this.#fewestVoters() < this.size ? LEARNERS : undefined;
+  }
+
+  /** The size of the smallest set that has all candidates, and of which each quorum has a majority. */
+  #fewestVoters(): number {
+    // The only voter of a cluster would not wait for a vote.
+    const least = this.#hasWonAlone ? 1 : 2;
+    const undecided = [...this.#asked].filter((node) => !this.#candidates.has(node));
+    if (this.hasChanged || undecided.length > MOST_UNDECIDED)
+      return Math.max(least, Math.min(this.size, this.#fewestProven) - undecided.length);
+    const explainsAll = (voters: readonly NodeId[]): boolean =>
+      [...this.#minorities.values()].every(
+        (quorum) => quorum.filter((node) => voters.includes(node)).length >= majorityOf(voters.length),
+      );
+    const sets = undecided
+      .reduce((all, node) => all.flatMap((set) => [set, [...set, node]]), [[...this.#candidates]])
+      .filter((set) => set.length >= least && explainsAll(set));
+    return Math.min(this.size, ...sets.map(({ length }) => length));
   }
 }
 

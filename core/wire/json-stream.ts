@@ -7,6 +7,8 @@ const [OPEN, CLOSE, QUOTE, BACKSLASH, SPACE] = [0x7b, 0x7d, 0x22, 0x5c, 0x20];
 const BLANKS: readonly number[] = [SPACE, 0x09, 0x0a, 0x0d];
 
 export class JsonStream {
+  /** How many bytes the first object had. */
+  firstLength: number | undefined;
   /** The earlier pieces of the object that is being read. */
   #pieces: Buffer[] = [];
   #depth = 0;
@@ -39,9 +41,9 @@ export class JsonStream {
       else if (byte === OPEN) this.#depth++;
       else if (byte === CLOSE && --this.#depth === 0) {
         this.#place = "between";
-        found.push(
-          parsedJson(Buffer.concat([...this.#pieces.splice(0), bytes.subarray(start, at + 1)]).toString()),
-        );
+        const whole = Buffer.concat([...this.#pieces.splice(0), bytes.subarray(start, at + 1)]);
+        this.firstLength ??= whole.length;
+        found.push(parsedJson(whole.toString()));
       }
     }
     if (this.#place !== "between") this.#pieces.push(Buffer.from(bytes.subarray(start)));
