@@ -2,18 +2,9 @@
 import { type ClientFinished, type ClientHello, type ServerHello, TLS_1_2, TLS_1_3 } from "../messages.ts";
 import { Bridge, Unsupported } from "./bridge.ts";
 import { keys12, keys13, type Protection, SUITES } from "./ciphers.ts";
-import {
-  Extension,
-  extensions,
-  MessageType,
-  protocolList,
-  protocolsIn,
-  RANDOM_BYTES,
-  type Reader,
-  uint16,
-  vector,
-} from "./encoding.ts";
-import { derivedFrom, GROUPS, SCHEMES, shareOf } from "./public-keys.ts";
+import { MessageType, RANDOM_BYTES, type Reader, uint16, vector } from "./encoding.ts";
+import { Extension, extensions, protocolList, protocolsIn, SCHEME_LIST, shareEntry } from "./extensions.ts";
+import { derivedFrom, GROUPS, shareOf } from "./public-keys.ts";
 
 /** How the random of a ServerHello begins if that is a HelloRetryRequest. */
 const RETRY = "cf21ad74e59a6111";
@@ -61,7 +52,7 @@ export class ClientBridge extends Bridge {
     );
     if (offered.length === 0) throw new Unsupported("a version below 1.2");
     // With a share for each group, no server has to ask for another.
-    const shares = GROUPS.flatMap((group) => [uint16(group), vector(2, shareOf(group).publicKey)]);
+    const shares = GROUPS.map(shareEntry);
     this.#clientRandom = derivedFrom(String(random), RANDOM_BYTES);
     this.send(
       MessageType.clientHello,
@@ -74,7 +65,7 @@ export class ClientBridge extends Bridge {
         serverName: servername !== false && vector(2, Buffer.of(0), vector(2, Buffer.from(servername))),
         groups: vector(2, ...GROUPS.map(uint16)),
         pointFormats: vector(1, Buffer.of(0)),
-        signatureSchemes: vector(2, ...SCHEMES.map(({ code }) => uint16(code))),
+        signatureSchemes: SCHEME_LIST,
         protocols: protocolList(protocols),
         renegotiationInfo: vector(1),
         versions: vector(1, ...versions.map(uint16)),

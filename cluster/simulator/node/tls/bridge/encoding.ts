@@ -15,17 +15,6 @@ export const MessageType = {
   keyUpdate: 24,
 } as const;
 
-export const Extension = {
-  serverName: 0,
-  groups: 10,
-  pointFormats: 11,
-  signatureSchemes: 13,
-  protocols: 16,
-  versions: 43,
-  keyShare: 51,
-  renegotiationInfo: 0xff01,
-} as const;
-
 /** In the key exchange of TLS 1.2, this says that the number of a group follows. */
 export const NAMED_CURVE = 3;
 export const RANDOM_BYTES = 32;
@@ -62,24 +51,6 @@ export function vector(width: number, ...parts: readonly Buffer[]): Buffer {
   const bytes = Buffer.concat([Buffer.alloc(width), ...parts]);
   bytes.writeUIntBE(bytes.length - width, 0, width);
   return bytes;
-}
-
-/** Those that are false are left out. */
-export function extensions(given: { readonly [name in keyof typeof Extension]?: Buffer | false }): Buffer {
-  const parts = Object.entries(given).flatMap(([name, body]) =>
-    body ? [uint16(Extension[name as keyof typeof Extension]), vector(2, body)] : [],
-  );
-  return vector(2, ...parts);
-}
-
-/** The names of application protocols; false if there are none. */
-export function protocolList(names: readonly string[]): Buffer | false {
-  return names.length > 0 && vector(2, ...names.map((name) => vector(1, Buffer.from(name, "latin1"))));
-}
-
-export function protocolsIn(given: ReadonlyMap<number, Reader>): string[] {
-  const names = given.get(Extension.protocols)?.list(2, (list) => list.vector(1)) ?? [];
-  return names.map((name) => name.toString("latin1"));
 }
 
 /** Its methods throw RangeError beyond the end. */

@@ -2,19 +2,9 @@
 import { type ClientFinished, type ClientHello, type ServerHello, TLS_1_2, TLS_1_3 } from "../messages.ts";
 import { Bridge, Unsupported } from "./bridge.ts";
 import { type Keys, keys12, keys13, SUITES, type Suite } from "./ciphers.ts";
-import {
-  Extension,
-  extensions,
-  MessageType,
-  NAMED_CURVE,
-  protocolList,
-  protocolsIn,
-  RANDOM_BYTES,
-  type Reader,
-  uint16,
-  vector,
-} from "./encoding.ts";
-import { derivedFrom, GROUPS, SCHEMES, shareOf } from "./public-keys.ts";
+import { MessageType, NAMED_CURVE, RANDOM_BYTES, type Reader, uint16, vector } from "./encoding.ts";
+import { Extension, extensions, protocolList, protocolsIn, SCHEME_LIST, shareEntry } from "./extensions.ts";
+import { derivedFrom, GROUPS, shareOf } from "./public-keys.ts";
 
 /** The kinds of client certificates in TLS 1.2: RSA and ECDSA. */
 const CERTIFICATE_TYPES = Buffer.of(1, 64);
@@ -56,9 +46,8 @@ export class ServerBridge extends Bridge {
     if (group === undefined) throw new Unsupported("a key exchange other than X25519 or a NIST curve");
     this.#group = group;
     const protocols = protocolList(hello.protocol === false ? [] : [hello.protocol]);
-    const schemes = vector(2, ...SCHEMES.map(({ code }) => uint16(code)));
-    if (this.isTls13) this.#flight13(hello, protocols, schemes);
-    else this.#flight12(hello, protocols, schemes);
+    if (this.isTls13) this.#flight13(hello, protocols);
+    else this.#flight12(hello, protocols);
   }
 
   #clientHello(body: Reader): void {
@@ -90,18 +79,16 @@ export class ServerBridge extends Bridge {
   #flight13(
     { chain, wantsCertificate }: ServerHello,
     protocols: Buffer | false,
-    signatureSchemes: Buffer,
   ): void {
-    const own = shareOf(this.#group);
-    const shared = own.agree(this.#shares.get(this.#group) as Buffer);
-    const keyShare = Buffer.concat([uint16(this.#group), vector(2, own.publicKey)]);
+    const shared = shareOf(this.#group).agree(this.#shares.get(this.#group) as Buffer);
+    const keyShare = shareEntry(this.#group);
     this.#hello(vector(1, this.#session as Buffer), extensions({ versions: uint16(TLS_1_3), keyShare }));
     const keys = keys13(this.suite, shared, "handshake", this.transcript);
     this.opening = keys.client;
     this.changeCipher(keys.server);
     this.send(MessageType.encryptedExtensions, extensions({ protocols }));
     if (wantsCertificate)
-      this.send(MessageType.certificateRequest, vector(1), extensions({ signatureSchemes }));
+      this.send(MessageType.certificateRequest, vector(1), extensions({ signatureSchemes: SCHEME_LIST }));
     this.sendChain(chain);
     this.sendVerify("server");
     this.sendFinished();
@@ -109,7 +96,7 @@ export class ServerBridge extends Bridge {
     this.sealing = this.#dataKeys.server;
   }
 
-  #flight12({ chain, wantsCertificate }: ServerHello, protocols: Buffer | false, schemes: Buffer): void {
+  #flight12({ chain, wantsCertificate }: ServerHello, protocols: Buffer | false): void {
     const share = [Buffer.of(NAMED_CURVE), uint16(this.#group), vector(1, shareOf(this.#group).publicKey)];
     this.#hello(vector(1), extensions({ protocols, renegotiationInfo: vector(1) }));
     this.sendChain(chain);
@@ -119,7 +106,7 @@ export class ServerBridge extends Bridge {
       this.sign(this.#clientRandom, this.#serverRandom, ...share),
     );
     if (wantsCertificate)
-      this.send(MessageType.certificateRequest, vector(1, CERTIFICATE_TYPES), schemes, vector(2));
+      this.send(MessageType.certificateRequest, vector(1, CERTIFICATE_TYPES), SCHEME_LIST, vector(2));
     this.send(MessageType.serverHelloDone);
   }
 
