@@ -89,7 +89,11 @@ describe("connections that begin with", () => {
 
   it.each<[string, Hello, Frame]>([
     ["a message", (ring, me) => line({ me, ring }), line],
-    ["a second message that omits 0", (ring) => sized({ v: 1 }) + sized({ v: 1, r: ring || undefined }), sized],
+    [
+      "a second message that omits 0",
+      (ring) => sized({ v: 1 }) + sized({ v: 1, r: ring || undefined }),
+      sized,
+    ],
     ["a line", (group, node) => `HELLO ${node} ${group ? "data" : "meta"}\n`, counted],
     ["a byte", (group) => String.fromCharCode(group + 1), sized],
   ])("the group in %s need a line", (_, hello, frame) => {
@@ -130,6 +134,14 @@ describe("pre-votes", () => {
     ["/vote", { mode: "trial" }],
   ])("at %s with %j need a line", (route, more) => {
     expect(settled("one vote per term", play(route, more)).anomalies).toEqual([]);
+  });
+
+  it("are not suspected while the end of a log has an unknown name", () => {
+    const wire = new Wire();
+    for (const end of [1, 2]) wire.post("ab", "/vote", { term: 1, candidateId: "a", end }, YES);
+    expect(wire.append("ab", 0).verdict.notCompared).toContainEqual(
+      expect.objectContaining({ what: "one vote per term", remedy: "protocol.fields.lastLogIndex" }),
+    );
   });
 
   it("end a leadership", () => {

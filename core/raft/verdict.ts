@@ -166,7 +166,10 @@ function lacking(
         ? { why: "the first leader asked for no votes, so the membership may change" }
         : undefined;
     case "real votes":
-      return marks.preVotes;
+      // Requests also differ in the end of their logs, if that has a name which is not known.
+      return marks.preVotes && !messages.seen.has("lastLogIndex")
+        ? { why: "no message had lastLogIndex", remedy: "protocol.fields.lastLogIndex" }
+        : marks.preVotes;
     case "indexes":
       return messages.doubts.indexes;
     case "all messages":

@@ -107,6 +107,14 @@ it("a protocol that cannot be read stops no search", async () => {
   expect(JSON.stringify(result)).toContain("neither JSON nor gRPC");
 });
 
+it("a protocol that cannot be read stops no suite", async () => {
+  const base = { safe: { ways: "opaque" }, script: [{ f: "write" }, { f: "read" }] };
+  const { code, out, err } = await open()
+    .write("suite.json", { name: "s", base, matrices: [{ name: "m", seeds: 2 }] })
+    .run({ args: "suite suite.json --system ./safe.mjs --jobs 1" });
+  expect([code, out], err).toEqual([0, expect.stringContaining("neither JSON nor gRPC")]);
+});
+
 it("a stale read names the terms", async () => {
   const project = store([["await raft.propose(null);", ""]]);
   await project.check({
