@@ -29,6 +29,12 @@ export interface FaultSummary {
   readonly failed?: number;
   /** Why a start failed, or a heal if the fault never took effect: the first line of the first such error. */
   readonly error?: string;
+  /**
+   * Why a fault without effects would have none in a longer run either, with the remedy.
+   *
+   * @hidden
+   */
+  readonly obstacle?: string;
 }
 
 /** The part of a summary that campaigns store and send, under the keys that every version reads. */

@@ -1,6 +1,7 @@
 /** A run on an attached cluster, from its first connection to the removal of its namespace. */
 import { randomBytes } from "node:crypto";
 import { SetupAssertion, usersAssertion } from "../../core/assertions/stray.ts";
+import { unlessThrown } from "../../core/attempt.ts";
 import type { Abilities, Ability } from "../../core/cluster.ts";
 import type { Endpoint } from "../../core/endpoint.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
@@ -13,12 +14,13 @@ import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { RealRuntime } from "../real/runtime.ts";
 import { Setups } from "../services/boot.ts";
+import { declaredTls } from "../services/tls/declaration.ts";
 import type { Attached } from "./attachment.ts";
 import { AttachedCluster, retried } from "./cluster.ts";
 import { CLEANUP } from "./commands.ts";
 import type { AttachedSystem } from "./definition.ts";
 import { CommandFaults } from "./faults.ts";
-import { layoutOf } from "./layout.ts";
+import { type Layout, layoutOf } from "./layout.ts";
 import { adminOf, Operator } from "./operator.ts";
 import { openProxies } from "./proxies.ts";
 import { ReaperHandle } from "./reaper-handle.ts";
@@ -108,7 +110,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       setups.attempt(system.name, () => cluster.setUp()),
     );
     // A node that refuses counts as a follower only after the warm-up.
-    await onEach("does not serve", (node) => cluster.serves(node), START + WARM_UP);
+    await onEach(`does not serve${adviceOnTls(layout)}`, (node) => cluster.serves(node), START + WARM_UP);
   } catch (error) {
     await close();
     throw error;
@@ -151,6 +153,16 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       ];
     },
   };
+}
+
+/** A system's `tls` is for the nodes that Faultline starts. Another cluster has other certificates, or none. */
+function adviceOnTls({ services, targets }: Layout): string {
+  const lacksTls = services.some((service) => {
+    const declared = unlessThrown(() => declaredTls(service));
+    const given = service.nodes.map((node) => targets.get(node)?.tls);
+    return declared && given.some((tls) => !tls || (declared.cert && !tls.cert));
+  });
+  return lacksTls ? " (the system's tls does not apply here; give --cacert, --cert and --key)" : "";
 }
 
 /** Node reports a name with several addresses as an error without a message. */

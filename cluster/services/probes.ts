@@ -2,7 +2,8 @@
 
 import { get } from "node:http";
 import { get as getSecurely } from "node:https";
-import { connect } from "node:net";
+import { connect, type Socket } from "node:net";
+import { connect as connectSecurely } from "node:tls";
 import { httpOptionsOf, tlsOf } from "../../core/endpoint.ts";
 import type { ServiceContext } from "../../core/system.ts";
 
@@ -46,8 +47,8 @@ export function respondsAt(path: string): Probe {
  * const cache = defineService({ ports: [6379], ready: replies("PING\r\n", /^\+PONG/) });
  */
 export function replies(request: Uint8Array | string, expected: RegExp): Probe {
-  return ({ address: host, port, timeoutMs: timeout }) => {
-    const socket = connect({ host, port, timeout }, () => socket.write(request));
+  const ask = (socket: Socket): Promise<void> => {
+    socket.once("connect", () => socket.write(request));
     return new Promise<void>((resolve, reject) => {
       socket.on("error", reject).once("timeout", () => reject(new Error("it did not reply")));
       socket.once("close", () => reject(new Error("it closed the connection")));
@@ -56,6 +57,15 @@ export function replies(request: Uint8Array | string, expected: RegExp): Probe {
         else reject(new Error(`it replied ${excerpt(bytes)}`));
       });
     }).finally(() => socket.destroy());
+  };
+  return (context) => {
+    const { address: host, port, timeoutMs: timeout } = context;
+    const [tls, plainly] = [tlsOf(context), () => ask(connect({ host, port, timeout }))];
+    if (tls === undefined) return plainly();
+    // Some protocols, such as those of SQL, begin in plain text and then switch to TLS.
+    return ask(connectSecurely({ host, port, timeout, ...tls })).catch((error: unknown) =>
+      plainly().catch(() => Promise.reject(error)),
+    );
   };
 }
 

@@ -103,6 +103,14 @@ describe("a run", () => {
     await leftNothing();
   });
 
+  it.each([
+    "--system ./secure.mjs --hosts h1",
+    "--system etcd --set tls=mutual --hosts h1,h2 -w register -f none -d 1 --rate 20",
+  ])("with client certificates is valid: %s", async (flags) => {
+    const ended = await cli(`run ${flags} -s 1`);
+    expect(ended, ended.output).toMatchObject({ status: 0 });
+  });
+
   it("finds and draws a split brain, and fetches the nodes' data", async () => {
     const faults = "-f partition --fault-interval 6 -d 12 --seed 1 --fail-fast";
     const ended = await cli(`run ${REGISTERS} --set takeOver=true ${faults}`);

@@ -37,6 +37,10 @@ describe("a valid run", () => {
     [unstarted, "pause never started (raise --duration"],
     [{ ...unstarted, idle: 2 }, "pause waited for an event that never came (add a fault"],
     [{ ...unstarted, starts: 2 }, "pause never took effect (raise --duration"],
+    [
+      { ...unstarted, starts: 2, obstacle: "it is encrypted" },
+      "but pause never took effect (it is encrypted).",
+    ],
   ])("is vacuous if one of its faults is missing, and says what helps: %j", (fault, said) => {
     expect(overallVerdict([valid], [kill, fault], [])).toMatchObject({
       vacuous: true,

@@ -42,8 +42,9 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
       vain.filter(({ starts, failed }) => starts === 0 && failed !== undefined),
       "could not be injected (its command failed)",
     ),
+    ...vain.flatMap(({ fault, obstacle }) => (obstacle ? `${fault} never took effect (${obstacle})` : [])),
     ...say(
-      vain.filter(({ starts }) => starts > 0),
+      vain.filter(({ starts, obstacle }) => starts > 0 && !obstacle),
       `never took effect${scripted ? "" : " (raise --duration, or lower --fault-interval)"}`,
     ),
   ];

@@ -2,7 +2,7 @@
 
 import type { Verdict } from "../checker.ts";
 import { TYPES } from "../history/columns.ts";
-import { countEffective, faultSpans } from "../history/fault-spans.ts";
+import { countEffective, faultSpans, fields, strings } from "../history/fault-spans.ts";
 import { groupBy } from "../history/group.ts";
 import type { History } from "../history/history.ts";
 import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
@@ -28,8 +28,11 @@ export function withInjections(scope: Scope, faults: readonly FaultCount[]): Sco
 export function withEffective(faults: readonly FaultSummary[], history: History): FaultSummary[] {
   const spans = groupBy(faultSpans(history), ({ fault }) => fault);
   return faults.map((summary) => {
-    const effective = countEffective(spans.get(summary.fault) ?? [], hitsOf(summary));
-    return { ...summary, effective: Math.min(effective, summary.starts) };
+    const own = spans.get(summary.fault) ?? [];
+    const effective = countEffective(own, hitsOf(summary));
+    const [obstacle] =
+      hitsOf(summary) > 0 ? [] : strings(own.map(({ healed }) => fields(healed).obstacle ?? null));
+    return { ...summary, effective: Math.min(effective, summary.starts), ...(obstacle && { obstacle }) };
   });
 }
 
@@ -72,7 +75,8 @@ export function scopeOfFaults(
       if (hitsOf(summary) > 0 || (isUncounted && hasFailed))
         return { checked: [{ ...fault, count: Math.max(1, injectionsOf(summary)), unit: "injections" }] };
       const why = isUncounted ? "never healed, so its effects were not counted" : "never took effect";
-      return { notTried: [{ ...fault, why, ...(summary.error && { detail: summary.error }) }] };
+      const detail = summary.error ?? summary.obstacle;
+      return { notTried: [{ ...fault, why, ...(detail && { detail }) }] };
     }),
   );
 }

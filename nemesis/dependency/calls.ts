@@ -20,11 +20,13 @@ const LISTED = 10;
 interface CallFault extends Pick<SpanFault, "name" | "summary" | "colour" | "draw"> {
   /** Whether a call counts towards `nth`; all do by default. */
   counts?(call: WireCall): boolean;
+  /** Why the fault has no effect if there are calls, and none counts. */
+  readonly obstacle?: string;
   act(call: WireCall, value: Fields, random: Random, record: (hit: Fields) => void): void;
 }
 
 /** Without `nth`, every call is hit. */
-function callFault({ counts, act, ...described }: CallFault): Fault {
+function callFault({ counts, obstacle, act, ...described }: CallFault): Fault {
   return spanFault({
     ...described,
     needs: ["traffic"],
@@ -34,8 +36,11 @@ function callFault({ counts, act, ...described }: CallFault): Fault {
       const nths = value.nth === undefined ? undefined : nthOf(value);
       const hits: Fields[] = [];
       let count = 0;
+      let hasCalls = false;
       const end = abilityOf(cluster, "traffic").subscribe((call) => {
-        if (!includes(call) || counts?.(call) === false) return;
+        if (!includes(call)) return;
+        hasCalls ||= !call.isRoutine;
+        if (counts?.(call) === false) return;
         const nth = ++count;
         if (nths?.includes(nth) === false) return;
         act(call, value, random.fork(nth), (did) => {
@@ -49,7 +54,8 @@ function callFault({ counts, act, ...described }: CallFault): Fault {
         hits: () => hits.length,
         async heal() {
           end();
-          return { evidence: { calls: hits.slice(0, LISTED) }, hits: hits.length };
+          const why = hasCalls && count === 0 && obstacle !== undefined && { obstacle };
+          return { evidence: { calls: hits.slice(0, LISTED), ...why }, hits: hits.length };
         },
       };
     },
@@ -66,6 +72,7 @@ const errorReply = callFault({
     ...(random.chance(0.8) && { nth: drawNth(random) }),
   }),
   counts: ({ errors }) => errors.length > 0,
+  obstacle: "its calls are encrypted, or have no known error; switch TLS off, or use lost-reply",
   act(call, value, random, record) {
     const error = String(value.error ?? random.pick(call.errors));
     call.fail(error, (applied) => record({ action: "error", error, applied }));

@@ -223,7 +223,7 @@ it("checks an HTTPS API that has only clients, and keeps the token that it echoe
   const pem = (file: string): Buffer => fs.readFileSync(join(servers.home, file));
   let requests = 0;
   const api = https.createServer(
-    { cert: pem("server.crt"), key: pem("server.key") },
+    { cert: pem("server.crt"), key: pem("server.key"), ca: pem("ca.crt"), requestCert: true },
     async (request, response) => {
       const { method, url = "", headers } = request;
       const body = (await request.toArray().catch(() => [])).join("");
@@ -245,7 +245,8 @@ it("checks an HTTPS API that has only clients, and keeps the token that it echoe
     status: 254,
     output: expect.stringContaining("certificate"),
   });
-  expect((await run(`${line} --cacert ca.crt -f lost-reply --fault-interval 1 -y`, [], env)).status).toBe(0);
+  const tls = "--cacert ca.crt --cert client.crt --key client.key";
+  expect((await run(`${line} ${tls} -f lost-reply --fault-interval 1 -y`, [], env)).status).toBe(0);
   expect(servers.sh("cat store/latest/history.jsonl")).toContain("slow down, ***");
   const own = `/v1/items/${servers.sh("cat deleted")}_`;
   expect([...items].filter(([key]) => !key.startsWith(own))).toEqual([["/v1/items/r0", "-1"]]);

@@ -11,12 +11,19 @@ testCases(open, {
   gateway: { args: "run -s 1", code: 0 },
   paths: { args: "run -s 1 --set client=paths", code: 254, reason: "tls.ca is no certificate in PEM" },
   cache: { args: "run -s 1 --system cache", code: 0 },
+  PostgreSQL: { args: "run -s 1 --system own-postgres", code: 0 },
   retried: {
     args: `${RELAY} --set retries=1`,
     code: 1,
     anomaly: "counter: value above the bounds",
     prints: [/POST \/\d .*200 OK \d+; the reply is lost/],
     omits: ["TLS handshake", "encrypted"],
+  },
+  encrypted: {
+    args: "run -s 1 --system relays --faults error-reply --target api",
+    code: 2,
+    prints: ["its calls are encrypted"],
+    omits: ["raise --duration"],
   },
   "retried-fixed": { args: RELAY, code: 0 },
 });

@@ -156,6 +156,14 @@ describe("TLS", () => {
     expect(lines).toEqual(["n1 trusted", `n1 ${outcome}`]);
   });
 
+  it("calls a certificate expired that was valid only between the run's date and today", async () => {
+    // The signature breaks too, but the dates are reported.
+    const der = atob(pems.recent.split("-----")[2]).replace("21200101", "20250601");
+    pems.lapsed = `-----BEGIN CERTIFICATE-----\n${btoa(der)}\n-----END CERTIFICATE-----\n`;
+    const { lines } = await play(fetching("lapsed"), { files: { "root.pem": pems.root } });
+    expect(lines[0]).toBe("n1 CERT_HAS_EXPIRED");
+  });
+
   it("is refused with a guest that passes the real protocol on", async () => {
     const source = `require("net").createServer((socket) => socket.write(Buffer.of(21, 3, 3, 0, 2, 2, 50))).listen(443);
       require("tls").connect(443);`;

@@ -112,7 +112,9 @@ function validity({ validFrom, validTo }: X509Certificate, nowMs: number): Code 
   const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
   const isRecent = from > EPOCH_MS + DAY_MS && from <= TODAY_MS + DAY_MS && TODAY_MS < to;
   const now = isRecent ? nowMs - EPOCH_MS + from + Math.min(DAY_MS, (to - from) / 2) : nowMs;
-  if (now < from) return "CERT_NOT_YET_VALID";
+  // One whose whole life lies between that date and today has expired, as on a real backend.
+  if (now < from)
+    return from > EPOCH_MS + DAY_MS && to <= TODAY_MS ? "CERT_HAS_EXPIRED" : "CERT_NOT_YET_VALID";
   return now >= to ? "CERT_HAS_EXPIRED" : undefined;
 }
 

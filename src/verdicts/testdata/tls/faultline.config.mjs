@@ -1,6 +1,6 @@
 // Servers that speak only TLS, and ask for a client certificate.
-import { readFileSync } from "node:fs";
-import { defineConfig, defineSystem, redisClients, testCertificate, z } from "faultline";
+import { readdirSync, readFileSync } from "node:fs";
+import { defineConfig, defineSystem, mariadbClients, postgresClients, redisClients, replies, testCertificate, z } from "faultline";
 
 const defaults = { place: "simulated", faults: [], duration: 1, rate: 20 };
 const read = (name) => readFileSync(new URL(name, import.meta.url), "utf8");
@@ -41,6 +41,7 @@ const cache = defineSystem({
   defaults: { ...defaults, nodes: 1 },
   ports: [6379],
   tls: own,
+  ready: replies("PING\r\n", /^\+PONG/),
   program: ({ listen }) => ({
     files: filesOf(own()),
     command: `redis-server --bind ${listen} --protected-mode no --port 0 --tls-port 6379
@@ -49,6 +50,15 @@ const cache = defineSystem({
 });
 
 /** A Linux program between the clients and a Node program. With `retries`, it sends a failed call again. */
+const relaying = (next) => ({
+  ports: [8443],
+  tls: () => testCertificate("client"),
+  program: ({ services, options, name, address }) => ({
+    files: { ...filesOf(testCertificate(name, [address])), "relay.py": read("relay.py") },
+    command: ["/usr/bin/python3", "relay.py", services[next].url, options.retries],
+  }),
+});
+
 const relay = defineSystem({
   name: "relay",
   options: z.object({ retries: z.number().default(0) }),
@@ -62,18 +72,47 @@ const relay = defineSystem({
         env: { TLS: JSON.stringify(testCertificate(name, [address])) },
       }),
     },
-    api: {
-      ports: [8443],
-      tls: () => testCertificate("client"),
-      program: ({ services: { counter }, options }) => ({
-        files: { ...filesOf(counter.tls), "relay.py": read("relay.py") },
-        command: ["/usr/bin/python3", "relay.py", counter.url, options.retries],
-      }),
-    },
+    api: relaying("counter"),
   },
   clients: {
     counter: ({ http }) => ({ add: (amount) => http.post(`/${amount}`), read: async () => Number(await http.get("/0")) }),
   },
 });
 
-export default defineConfig({ systems: [gateway, cache, relay] });
+/** The simulator cannot read what two Linux programs send each other. */
+const relays = defineSystem({ ...relay, name: "relays", services: { ...relay.services, front: relaying("api") } });
+
+/** The protocols of SQL begin in plain text, and then switch to TLS. */
+const sql = { defaults: { ...defaults, nodes: 1, workload: "append", concurrency: 2 }, tls: own };
+const postgresProgram = (name) => `/usr/lib/postgresql/${readdirSync("/usr/lib/postgresql").at(-1)}/bin/${name}`;
+
+const postgres = defineSystem({
+  name: "own-postgres",
+  ...sql,
+  ...postgresClients(),
+  ports: [5432],
+  program: ({ listen }) => ({
+    user: "nobody",
+    files: { ...filesOf(own()), "hba.conf": "hostssl all all all trust clientcert=verify-ca\n" },
+    init: [["chmod", "600", "key.pem"], [postgresProgram("initdb"), "--no-sync", "-U", "postgres", "data"]],
+    command: `${postgresProgram("postgres")} -D data -h ${listen} --unix-socket-directories= --hba-file=hba.conf
+      --ssl=on --ssl-cert-file=../cert.pem --ssl-key-file=../key.pem --ssl-ca-file=../ca.pem`.split(/\s+/),
+  }),
+});
+
+const mariadb = defineSystem({
+  name: "own-mariadb",
+  ...sql,
+  ...mariadbClients({ database: "shop" }),
+  ports: [3306],
+  tls: () => testCertificate("client"),
+  program: ({ listen, directory }) => ({
+    user: "nobody",
+    files: { ...filesOf(testCertificate("server")), "shop/db.opt": "" },
+    command: `/usr/sbin/mariadbd --no-defaults --datadir=${directory} --bind-address=${listen} --socket=socket
+      --skip-grant-tables --skip-name-resolve --innodb-log-file-size=8M --innodb-use-native-aio=0
+      --require-secure-transport --ssl-cert=cert.pem --ssl-key=key.pem --ssl-ca=ca.pem`.split(/\s+/),
+  }),
+});
+
+export default defineConfig({ systems: [gateway, cache, relay, relays, postgres, mariadb] });

@@ -76,10 +76,7 @@ export class ServerBridge extends Bridge {
     } satisfies ClientHello);
   }
 
-  #flight13(
-    { chain, wantsCertificate }: ServerHello,
-    protocols: Buffer | false,
-  ): void {
+  #flight13({ chain, wantsCertificate }: ServerHello, protocols: Buffer | false): void {
     const shared = shareOf(this.#group).agree(this.#shares.get(this.#group) as Buffer);
     const keyShare = shareEntry(this.#group);
     this.#hello(vector(1, this.#session as Buffer), extensions({ versions: uint16(TLS_1_3), keyShare }));
