@@ -3,7 +3,7 @@ import type { Checker } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { isObject } from "../../core/history/json.ts";
 import type { Json } from "../../core/history/op.ts";
-import { EXPECTATIONS, stepCallsIn } from "../../core/history/step-calls.ts";
+import { EXPECTATIONS, type StepCall, stepCallsIn } from "../../core/history/step-calls.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { Omission } from "../../core/scope.ts";
 import { expectedOf, type Functions, formOf } from "../../core/script/functions.ts";
@@ -12,10 +12,8 @@ import { inline } from "../../core/script/steps.ts";
 import { operationsOf } from "../../core/shrink/script.ts";
 import { Findings } from "../findings.ts";
 
-interface Made {
-  readonly step: number;
+interface Made extends Omit<StepCall, "completion"> {
   readonly operation: Operation;
-  readonly isHeld: boolean;
 }
 
 /** Undefined if the plan expects nothing. */
@@ -41,6 +39,9 @@ export function expectations(plan: Plan, functions: Functions | undefined): Chec
         if (own.length === 0) doubt ??= `${claim}, but the script ended before it`;
         else if (served.length === 0 && !own.every(({ isHeld }) => isHeld))
           doubt ??= `${claim}, but its ${f} got no result (${failed?.error})`;
+        // A node that is cut off passes by refusing, but one that does not run has shown nothing.
+        else if (served.length === 0 && own.every(({ isUnheard }) => isUnheard))
+          doubt ??= `${claim}, but ${failed?.node} was down or paused; heal that node first, or ask another`;
         else if (failed && (call.on !== undefined || served.length === 0))
           notCompared.push({
             what: `the ${f} of script.${position} on ${failed.node}`,

@@ -13,6 +13,8 @@ export type StepCall = {
   readonly completion: number;
   /** Whether it went to a node that a fault held, so that its author cannot count on a response. */
   readonly isHeld: boolean;
+  /** Set if that node was down, or stayed paused, so that a failure says nothing about its code. */
+  readonly isUnheard?: true;
 };
 
 export function stepCallsIn({ nemesis }: Pick<History, "nemesis">): readonly StepCall[] {

@@ -61,6 +61,12 @@ export interface Test<Api> {
    */
   readonly ending?: Ending;
   /**
+   * Validates the script's calls again, once the workload may have read the document of its API. Throws UsageError.
+   *
+   * @hidden
+   */
+  requireGeneratedCalls?(): void;
+  /**
    * Whether a load that awaits the end of an outage may end.
    *
    * @hidden

@@ -184,6 +184,7 @@ export class Phases<Api> {
   }
 
   async #playScript(calls: readonly ScriptedCall[]): Promise<void> {
+    this.#test.requireGeneratedCalls?.();
     await this.recording.driver.phase(this.#load().scripted(this.recording.now()));
     this.#script?.stop();
     if (concludes(calls) && !this.#hasFailed && (await this.#settle(true))) await this.#end();

@@ -70,6 +70,7 @@ async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record
   const watching = { messages, callSites, ...(remains === undefined ? {} : { remains }) };
   if (test.prepare) await test.prepare(sink.signal);
   await test.workload.prepare?.();
+  test.requireGeneratedCalls?.();
   count({ kind: "boot" });
   let stage: Stage<Api>;
   try {

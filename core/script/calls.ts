@@ -1,6 +1,6 @@
 /** Turns the steps of a script into calls, and keeps what became of them if the script expects results. */
 
-import type { Call, Json, Op } from "../history/op.ts";
+import type { Call, Json, NodeId, Op } from "../history/op.ts";
 import type { StepCall } from "../history/step-calls.ts";
 import { UsageError } from "../usage-error.ts";
 import type { Probe } from "../workload.ts";
@@ -69,11 +69,18 @@ export class Calls {
     return { f, value: null, ...drawn, ...(value !== undefined && { value }) };
   }
 
-  /** Returns the `completion`. */
-  noted(step: Step, completion: Promise<Op>, isHeld = false): Promise<Op> {
+  /** Returns the `completion`. `held` is the node of the call, if a fault holds that. */
+  noted(step: Step, completion: Promise<Op>, held?: NodeId): Promise<Op> {
+    const stateOf = () => (held && this.#scene.cluster.can.processes?.state(held)) || "running";
+    const wasDown = stateOf() === "dead";
     if (this.expectsResults)
       this.#made.push(
-        completion.then(({ index }) => ({ step: this.#steps.indexOf(step), completion: index, isHeld })),
+        completion.then(({ index }) => ({
+          step: this.#steps.indexOf(step),
+          completion: index,
+          isHeld: held !== undefined,
+          ...((wasDown || stateOf() !== "running") && { isUnheard: true }),
+        })),
       );
     return completion;
   }

@@ -61,7 +61,7 @@ export class Clients {
     const calls = nodes.flatMap((node) =>
       this.calls.of(step).map((call) => {
         const isHeld = !rest.includes(node) || this.#damage.isAlone(node);
-        const completion = this.calls.noted(step, this.#invoke(node, call), isHeld);
+        const completion = this.calls.noted(step, this.#invoke(node, call), isHeld ? node : undefined);
         if (!isHeld) return completion;
         this.#stranded.push({ node, completion });
         return isLast ? Promise.race([completion, this.#sleep(this.patience)]) : undefined;

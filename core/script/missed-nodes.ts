@@ -1,4 +1,4 @@
-/** A node that is down or paused takes no second such fault, and comes back when the first is healed. */
+/** A node that is down or paused is not taken down again. Only a pause can be extended by another. */
 import { faultCall } from "../history/fault-call.ts";
 import { fields, strings } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";

@@ -21,8 +21,8 @@ async function outage(
   cluster: Cluster<unknown>,
   victims: readonly NodeId[],
   down: (node: NodeId) => Promise<Json>,
-  up: "start" | "resume",
   done: { readonly [node: string]: Json } = {},
+  up = (node: NodeId): Promise<Json> => abilityOf(cluster, "processes").start(node),
 ): Promise<Damage> {
   const ability = abilityOf(cluster, "processes");
   const hit = victims.filter((node) => node in done || ability.state(node) === "running");
@@ -31,7 +31,7 @@ async function outage(
     for (const node of hit) if (!(node in done)) effects[node] = await down(node);
   } catch (error) {
     // A start that fails has no heal.
-    if (error instanceof NotInjectedError) for (const node of Object.keys(effects)) await ability[up](node);
+    if (error instanceof NotInjectedError) for (const node of Object.keys(effects)) await up(node);
     throw error;
   }
   return {
@@ -39,7 +39,7 @@ async function outage(
     hits: () => hit.length,
     async heal() {
       const back: { [node: string]: Json } = {};
-      for (const node of hit) back[node] = await ability[up](node);
+      for (const node of hit) back[node] = await up(node);
       return { evidence: { back }, hits: hit.length };
     },
   };
@@ -47,14 +47,38 @@ async function outage(
 
 /** Kills the victims; the heal starts them again. */
 export function killAll(cluster: Cluster<unknown>, victims: readonly NodeId[]): Promise<Damage> {
-  return outage(cluster, victims, (node) => abilityOf(cluster, "processes").kill(node), "start");
+  return outage(cluster, victims, (node) => abilityOf(cluster, "processes").kill(node));
 }
 
-function takingDown(down: "stop" | "pause", up: "start" | "resume"): SpanFault["begin"] {
-  return async (cluster, value, random) => {
-    const victims = await resolveTarget(String(value.target), cluster, random);
-    return outage(cluster, victims, (node) => abilityOf(cluster, "processes")[down](node), up);
+/** For each paused node of a cluster, the pauses that hold it. */
+const pauses = new WeakMap<object, Map<NodeId, Set<symbol>>>();
+
+/** The pauses of a script may overlap, and a node then resumes at the end of the last. */
+async function pauseAll(cluster: Cluster<unknown>, victims: readonly NodeId[]): Promise<Damage> {
+  const ability = abilityOf(cluster, "processes");
+  const holders = pauses.get(ability) ?? new Map<NodeId, Set<symbol>>();
+  pauses.set(ability, holders);
+  const own = Symbol();
+  const held = victims.filter((node) => ability.state(node) === "paused" && holders.get(node)?.size);
+  for (const node of held) holders.get(node)?.add(own);
+  const down = (node: NodeId): Promise<Json> => {
+    holders.set(node, new Set([own]));
+    return ability.pause(node);
   };
+  const up = (node: NodeId): Promise<Json> => {
+    holders.get(node)?.delete(own);
+    return holders.get(node)?.size ? Promise.resolve(null) : ability.resume(node);
+  };
+  return outage(cluster, victims, down, Object.fromEntries(held.map((node) => [node, null])), up);
+}
+
+function stopAll(cluster: Cluster<unknown>, victims: readonly NodeId[]): Promise<Damage> {
+  return outage(cluster, victims, (node) => abilityOf(cluster, "processes").stop(node));
+}
+
+function takingDown(down: typeof stopAll): SpanFault["begin"] {
+  return async (cluster, value, random) =>
+    down(cluster, await resolveTarget(String(value.target), cluster, random));
 }
 
 const anyone: readonly Target[] = ["one", "one", "minority", "majority", "leaders", "leaders", "all"];
@@ -78,7 +102,7 @@ function abrupt(
     async begin(cluster, value, random, runtime) {
       const victims = await resolveTarget(String(value.target), cluster, random);
       const fire = (done = {}): Promise<Damage> =>
-        outage(cluster, victims, (node) => down(cluster, node), "start", done);
+        outage(cluster, victims, (node) => down(cluster, node), done);
       const { systemCalls } = cluster.can;
       if (systemCalls === undefined || value.aimMs === undefined) return fire();
       const since = runtime.clock.monotonic();
@@ -134,7 +158,7 @@ export const stop: Fault = spanFault({
   colour: "#d98880",
   stretch: 0.5,
   draw: (random, options) => ({ target: drawTarget(random, options, ["one", "minority", "leaders"]) }),
-  begin: takingDown("stop", "start"),
+  begin: takingDown(stopAll),
 });
 
 export const pause: Fault = spanFault({
@@ -143,7 +167,7 @@ export const pause: Fault = spanFault({
   needs: ["processes"],
   colour: "#7d6fb3",
   draw: (random, options) => ({ target: drawTarget(random, options, anyone) }),
-  begin: takingDown("pause", "resume"),
+  begin: takingDown(pauseAll),
 });
 
 export const power: Fault = spanFault({

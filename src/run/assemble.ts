@@ -133,6 +133,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     plan.exploredCase === undefined &&
     workload.exploring !== undefined &&
     workload.checkers.length + registry.checkers.length === 0;
+  const remarks = [...remarksOn(system, plan), ...ignored];
   const test = {
     plan,
     place,
@@ -141,7 +142,11 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     checkers: checkersFor(plan, registry, workload),
     isServingAgain,
     nodeNames: nodeNamesOf(system, plan),
-    remarks: [...remarksOn(system, plan), ...ignored],
+    remarks,
+    requireGeneratedCalls(): void {
+      if (workload.isGenerated)
+        remarks.push(...requireCalls(plan, workload).filter((each) => !remarks.includes(each)));
+    },
     servesByMajority: system.services === undefined && system.quorum === "majority",
     store,
     omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfStore(system, plan) },

@@ -5,6 +5,7 @@ import { faultSpans } from "../../core/history/fault-spans.ts";
 import { exitCode } from "../../core/result.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { shrink } from "../../core/shrink/shrink.ts";
+import { start, taking } from "../../workloads/openapi/testing/documents.ts";
 import { defineWorkload, uniqueId } from "../index.ts";
 import { builtins } from "../registry.ts";
 import { assemble } from "./assemble.ts";
@@ -36,6 +37,7 @@ it.each([
   ["{ f: compact }", "kv", "compact needs a value"],
   ["{ f: range, value: { key: a, limt: 1 } }", "kv", "did you mean limit?"],
   ['{ fault: partition, target: "n1|n1" }', "register", "on two sides"],
+  ['{ fault: kill, target: "follower,follower,follower" }', "register", "set nodes to 4"],
   ["{ f: wrote }", "register", "did you mean write?"],
   ["{ f: constructor }", "register", "has no function constructor"],
   ["{ f: read, target: follower }", "register", "write on for the nodes"],
@@ -95,6 +97,36 @@ describe("a defined workload", () => {
   });
 });
 
+describe("an operation of an OpenAPI document", () => {
+  const post = taking({ required: ["count"], properties: { count: { type: "integer" } } });
+  const get = { parameters: [{ name: "full", in: "query", schema: { type: "boolean" } }] };
+  const paths = { "/orders": { post, get }, "/orders/{id}": { get } };
+
+  it.each([
+    ["POST /orders", { count: 1 }, /count.*Write it as .*value: { body: { count: \d/],
+    ["POST /orders", { body: { count: "1" } }, "value.body.count: expected a number without quotes"],
+    ["GET /orders/{id}", { path: {} }, /value.path.id.*Write it as .*value: { path: { id: /],
+    ["GET /orders/{id}", null, "Write it as"],
+    ["GET /orders", { query: { ful: true } }, 'there is no "ful"'],
+    ["GET /orders", { body: {} }, "body"],
+    ["GET /order", null, "did you mean GET /orders?"],
+  ])("%s refuses %j", async (f, value, error) => {
+    const { workload } = await start({ paths });
+    expect(() => requireCalls(resolve({ script: [{ f, value }] }), workload)).toThrow(error);
+  });
+
+  it.each([{}, { users: 2, login() {} }])("takes what it draws with %j, and other values", async (more) => {
+    const { workload, operations } = await start({ paths }, {}, undefined, more);
+    const script = [
+      ...[...operations].map(([f, { draw }]) => ({ f, value: draw(1, seededRandom(1)) })),
+      { f: "POST /orders", value: { body: { count: -1 } } },
+      { f: "GET /orders/{id}", value: { path: { id: 7 }, query: { full: true } } },
+      { f: "GET /orders/{id}" },
+    ];
+    expect(requireCalls(resolve({ script }), workload)).toEqual([]);
+  });
+});
+
 describe("an expected result", () => {
   const CUT = "{ fault: partition, target: leader, as: old }, { until: new-leader }";
   const TIMED = "{ at: 3, thread: 0, f: write, value: 1 }";
@@ -111,6 +143,9 @@ describe("an expected result", () => {
       `${WRITE}, { fault: pause, target: follower, as: a }, { f: read, on: a, expect: 1 }, { f: write, key: x }`,
       "unknown",
     ],
+    [`${WRITE}, { fault: kill, target: n1 }, { f: read, key: x, on: n1, expect: 7 }`, "unknown"],
+    [`${WRITE}, { fault: pause, target: n1 }, { f: read, on: n1, expect: 7 }, { wait: 20 }`, "unknown"],
+    [`${WRITE}, { fault: kill, target: follower }, { f: read, key: x, on: all, expect: 1 }`, "valid"],
     ["{ f: write, expect: true }", "unknown"],
     [`${WRITE}, { until: snapshot-restored }, { f: read, expect: 1 }`, "unknown"],
     [`{ at: 4, thread: 0, f: read, value: 7 }, ${TIMED}`, "invalid"],
@@ -181,7 +216,17 @@ it("names the fields of a plan that its script overrides", () => {
 
 it("names a fault whose node was paused already", async () => {
   const { result } = await play(
-    `${WRITE}, { fault: pause, target: n1, duration: 1 }, { fault: pause, target: "n1,n2" }`,
+    `${WRITE}, { fault: pause, target: n1, duration: 1 }, { fault: kill, target: "n1,n2" }`,
   );
-  expect(result.remarks).toEqual([expect.stringContaining("pause of n1 had no effect")]);
+  expect(result.remarks).toEqual([expect.stringContaining("kill of n1 had no effect")]);
+});
+
+it.each([
+  [1, 3],
+  [3, 1],
+])("pauses of one node for %i s and %i s last until the later end", async (first, second) => {
+  const pauses = [first, second].map((seconds) => `{ fault: pause, target: n1, duration: ${seconds} }`);
+  const { history, result } = await play(`${WRITE}, ${pauses}, { f: stale-read, on: n1 }`, { timeout: 5 });
+  const [{ invokeTime, completeTime }] = history.byFunction("stale-read");
+  expect([Math.round((completeTime - invokeTime) / 1e9), result.remarks]).toEqual([3, undefined]);
 });

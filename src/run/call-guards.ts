@@ -25,6 +25,8 @@ export function requireCalls(
   const calls = statedCalls(plan);
   const functions = calls.length > 0 ? workload.functions?.() : undefined;
   if (functions === undefined) return [];
+  const isDocumentRead =
+    workload.isGenerated && workload.operations?.().some(({ f }) => workload.isGenerated?.(f));
   const remarks = new Set<string>();
   const schemas = new Map<FunctionForm, z.ZodType>();
   for (const call of calls) {
@@ -37,7 +39,7 @@ export function requireCalls(
     if (wide !== undefined)
       throw new UsageError(`${path}: ${JSON.stringify(wide)} is no byte; write keys and values in Latin-1`);
     const form = formOf(functions, f);
-    if (form === undefined && workload.isGenerated?.(f)) continue;
+    if (form === undefined && !isDocumentRead && workload.isGenerated?.(f)) continue;
     if (form === undefined) {
       const names = Object.keys(functions);
       const advice = names.length > 0 ? suggestion(f, names) : "choose another workload";

@@ -104,7 +104,7 @@ describe("a condition that never holds", () => {
   it.each<[string, Script]>([
     ["no node served a write", [{ fault: "kill", target: "followers" }, { until: "writable" }]],
     ["no node took over", [{ fault: "partition", target: "follower" }, { until: "new-leader" }]],
-    ["no node was left for the role", [{ fault: "kill", target: "follower,follower,follower" }]],
+    ["no node was left for the role", Array(3).fill({ fault: "kill", target: "follower" })],
     ["no node reported snapshot-restored", [{ until: "snapshot-restored" }]],
   ])("is otherwise unknown: %s", async (lack, steps) => {
     const { result } = await play([{ f: "write" }, ...steps, { f: "write", key: "later" }]);

@@ -21,6 +21,11 @@ export function requireSteps(plan: Plan, table: FaultTable, requireTarget: (targ
     const unknown = wordsOf(text).find((word) => !known.includes(word));
     if (unknown !== undefined)
       throw new UsageError(`no role, name or node is called "${unknown}"; ${suggestion(unknown, known)}`);
+    const needed = 1 + wordsOf(text).filter((word) => word === "follower").length;
+    if (needed > nodes.length)
+      throw new UsageError(
+        `${text} names more followers than the cluster has; name fewer, or set nodes to ${needed}`,
+      );
   };
   const requireFault = (fault: string, target: string | undefined): void => {
     lookUp("fault", fault, table.rows);

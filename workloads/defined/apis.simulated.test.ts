@@ -60,6 +60,14 @@ it.each(["run --seed 1", "sweep --seeds 2 --jobs 1", "hunt --seed 1 --trials 4 -
   },
 );
 
+it("refuses a step whose value the document does not describe", async () => {
+  writeFileSync(join(home, "wrong.yaml"), "script: [{ f: POST /orders, value: { item: tea } }]");
+  expect(await cli("run -w documented --plan wrong.yaml")).toMatchObject({
+    status: 254,
+    stderr: expect.stringContaining('Write it as { f: "POST /orders"'),
+  });
+});
+
 it("reads the document from a route, and shrinks a server error without a property", async () => {
   const document = readFileSync(join(home, "openapi.json"), "utf8");
   const api = readFileSync(join(home, "api.mjs"), "utf8")

@@ -15,7 +15,9 @@ export function functionsOf(state: RunState): Functions {
     const user = z.int().min(0).lt(users).optional();
     // An operation without `args` may take an argument that only scripts give.
     let argument = isBare ? (run.length > 1 ? z.unknown() : undefined) : described;
-    if (users > 1 && argument instanceof z.ZodObject) argument = argument.extend({ user });
+    const map = argument instanceof z.ZodNullable ? argument.unwrap() : argument;
+    if (users > 1 && map instanceof z.ZodObject)
+      argument = map === argument ? map.extend({ user }) : map.extend({ user }).nullable();
     else if (users > 1) argument ??= z.strictObject({ user }).nullable();
     const listed = (): FunctionForm["draw"] => state.listed().find((each) => each.f === f)?.draw;
     return {

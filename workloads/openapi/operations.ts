@@ -10,6 +10,7 @@ import type { OperationContext } from "../defined/definition.ts";
 import { linkedArguments } from "../defined/links.ts";
 import { type Link, placeholder } from "../defined/made.ts";
 import type { ParsedOpenApi, ParsedOperation, ParsedWorkload } from "../defined/parse.ts";
+import { argumentSchema } from "./arguments.ts";
 import { type Document, documentOf, readDocument } from "./document.ts";
 import type { Endpoint } from "./endpoints.ts";
 import { Flows } from "./flows.ts";
@@ -216,7 +217,8 @@ function* operationOf(
   const survey = (): Json =>
     draw(seededRandom(0), 1, false, { skipped: (name, why) => unsent.set(name, why) });
   const taken = new Set<string>();
-  mapOrigins(survey(), ({ argument, value }) => void (value === undefined && taken.add(argument)));
+  let surveyed = survey();
+  mapOrigins(surveyed, ({ argument, value }) => void (value === undefined && taken.add(argument)));
   const required: string[] = [];
   for (const argument of taken) {
     const link = linkOf(argument);
@@ -231,13 +233,17 @@ function* operationOf(
   }
   // A value that is cut off is not valid at any size, so a small one does as well.
   if ([...unsent.values()].includes(TOO_LARGE)) most = CUT_OFF;
-  else if (required.length < taken.size) survey();
+  else if (required.length < taken.size) surveyed = survey();
   for (const [name, why] of unsent) skip(`${name} of ${f}`, why);
   isBuilt = true;
   return {
     f,
     writes: method !== "GET",
-    args: { draw: (random, serial) => draw(random, serial, random.chance(VARIED)), simpler: () => [] },
+    args: {
+      draw: (random, serial) => draw(random, serial, random.chance(VARIED)),
+      simpler: () => [],
+      schema: () => argumentSchema(endpoint, surveyed),
+    },
     typical: (random, serial, choose) => draw(random, serial, false, { choose }),
     links: { required, of: (argument) => linkOf(argument) },
     weight: method === "DELETE" ? WEIGHT_OF_DELETE : 1,
