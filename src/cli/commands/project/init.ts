@@ -48,20 +48,20 @@ ${
 `;
 
 const NEXT_WITH_SERVICE = `
-  npx faultline doctor                   looks for the servers of PostgreSQL and Redis
-  npx faultline run                      valid: no deposit is lost or booked twice under faults
-  npx faultline hunt --set bug=true      invalid: finds the planted mistake, and shows its line
-  npx faultline suite suite.yaml         many runs; the workflow does this every night
+  npx faultline doctor                            looks for the servers of PostgreSQL and Redis
+  npx faultline run                               valid: no deposit is lost or booked twice
+  npx faultline hunt --set bug=true --budget 10m  invalid: finds the planted mistake
+  npx faultline suite suite.yaml                  many runs; the workflow does this every night
 
 Then put your own services into system.ts.
 `;
 
 const NEXT_WITH_GO = `
   go mod tidy && go build
-  npx faultline doctor                   looks for etcd, and checks that Linux programs can be simulated
-  npx faultline hunt --set bug=true      invalid: finds the planted mistake
-  npx faultline hunt --budget 10m        valid: faults at its calls to etcd, then random ones
-  npx faultline suite suite.yaml         many runs; the workflow does this every night
+  npx faultline doctor                            looks for etcd, and for what the simulator needs
+  npx faultline hunt --set bug=true --budget 10m  invalid: finds the planted mistake
+  npx faultline hunt --budget 10m                 valid: faults at each call, then random ones
+  npx faultline suite suite.yaml                  many runs; the workflow does this every night
 
 Then put your own service into system.ts.
 `;
