@@ -1,5 +1,5 @@
 /**
- * What exploring a store finds, and else a hunt, in 60 CPU-seconds each:
+ * What a hunt finds in a store within three CPU-minutes:
  *
  *   npm run bench -- scripts tutorial [SEEDS] [NAME...]   the mistakes of store-mistakes/, in the tutorial's store
  *   npm run bench -- scripts raftkv [SEEDS] [NAME...]     twelve bugs of the Raft KV, without its internal checks
@@ -18,7 +18,7 @@ import { simulation } from "../systems/raftkv/simulated/simulation.ts";
 import { mistakes } from "./store-mistakes/mistakes.ts";
 import { tutorialStore } from "./tutorial-store.ts";
 
-const MAX_CPU_SECONDS = 60;
+const MAX_CPU_SECONDS = 180;
 const BUGS = [
   ...["quorum-half", "optimistic-match", "read-without-quorum", "read-before-own-commit"],
   ...["old-leader-obeyed", "stale-log-vote", "heartbeat-commit-unchecked", "vote-twice"],
@@ -29,10 +29,7 @@ const [subject = "", seeds = "1,2,3", ...names] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), "faultline-bench-"));
 
 /** Resolves to a line about the first finding, which includes the time to store its report. */
-async function search(
-  command: typeof explore | typeof hunt,
-  request: PlanRequest,
-): Promise<string | undefined> {
+async function search(request: PlanRequest): Promise<string | undefined> {
   const [stop, before] = [new AbortController(), process.cpuUsage()];
   let [cpuSeconds, cases] = [0, 0];
   const onEvent = (event: CampaignEvent): void => {
@@ -42,16 +39,16 @@ async function search(
     if (event.kind === "progress") cases = event.done;
     if (event.kind === "stopped" || cpuSeconds > MAX_CPU_SECONDS) stop.abort();
   };
-  // A hunt divides its budget among its strategies, so it has to be about the right one.
-  const budget = command === hunt ? 2 * MAX_CPU_SECONDS : 86_400;
+  // A hunt's budget is real time, which passes faster than CPU time on a busy machine.
+  const budget = 10 * MAX_CPU_SECONDS;
   const options = { store: mkdtempSync(join(folder, "store-")), budget, signal: stop.signal, onEvent };
-  const outcome = await command(request, options).catch((error: unknown) => {
+  const outcome = await hunt(request, options).catch((error: unknown) => {
     if (!(error instanceof Interrupted)) throw error;
-    return error.outcome as Awaited<ReturnType<typeof explore>> | undefined;
+    return error.outcome as Awaited<ReturnType<typeof hunt>> | undefined;
   });
   const [first] = outcome?.findings ?? [];
   if (first === undefined || cpuSeconds > MAX_CPU_SECONDS) return undefined;
-  return `${command.name}, ${cpuSeconds.toFixed(0)} CPU-s, ${cases} runs: ${first.signature}: ${first.headline}`;
+  return `${cpuSeconds.toFixed(0)} CPU-s, ${cases} trials: ${first.signature}: ${first.headline}`;
 }
 
 async function count(
@@ -64,7 +61,7 @@ async function count(
     for (const seed of seeds.split(",").map(Number)) {
       if (line === undefined) break;
       request = { ...request, seed };
-      line = (await search(explore, request)) ?? (await search(hunt, request));
+      line = await search(request);
       console.log(`${name}, seed ${seed}: ${line ?? "missed"}`);
     }
     if (line !== undefined) found++;
