@@ -39,10 +39,10 @@ const STRANDED_KEY = "r1";
 /** More than the entries that its successors add, so that its log is the longer one. */
 const STRANDED_WRITES = 16;
 /** Seconds that outlast the usual election timeouts and leases. */
-const WHILE = 5;
+const OUTAGE_SECONDS = 5;
 /** Shorter than the bound of a condition, so that a timer on the wall clock still fires within that. */
 const JUMP_MS = 20_000;
-const NAME = "first";
+const FIRST_FAULT = "first";
 const TURNS = ["next", "last"] as const;
 
 export class ScriptWriter {
@@ -59,10 +59,10 @@ export class ScriptWriter {
 
   /** The fault comes right after an acknowledged write, of whose commit the followers have yet to hear. */
   ofRound(round: Round): Step[] {
-    const injection = injectionOf(round, NAME);
+    const injection = injectionOf(round, FIRST_FAULT);
     const active = injection.flatMap(({ as }) => as ?? []);
     const hasWrite = round.variation !== "no write";
-    const stranded = strandsLeader(round) && hasWrite ? [strandedWrites(NAME)] : [];
+    const stranded = strandsLeader(round) && hasWrite ? [strandedWrites(FIRST_FAULT)] : [];
     const steps = [...injection, ...stranded, ...this.#activity(round, active.length > 0)];
     return this.#script(steps, { active, keepsLeader: round.keepsLeader, hasWrite });
   }
@@ -73,7 +73,7 @@ export class ScriptWriter {
       { fault: "partition", target: "leader", as: "old" },
       { fault: "partition", target: this.#minority("follower"), as: "others" },
       strandedWrites("old"),
-      { wait: WHILE },
+      { wait: OUTAGE_SECONDS },
       { heal: "old" },
       ...this.#activity({}, true),
     ];
@@ -83,8 +83,8 @@ export class ScriptWriter {
   /** The same faults under a workload's random load, for one that has no single writes and reads. */
   underLoad(round?: Round): Step[] {
     const { failsOver, hasLeader } = this.#style;
-    const outage: Step = round?.lasts && !(failsOver && hasLeader) ? { wait: WHILE } : this.#settled;
-    const fault = round ? [...injectionOf(round, NAME), outage, { wait: 1 }, { heal: "all" }] : [];
+    const outage: Step = round?.lasts && !(failsOver && hasLeader) ? { wait: OUTAGE_SECONDS } : this.#settled;
+    const fault = round ? [...injectionOf(round, FIRST_FAULT), outage, { wait: 1 }, { heal: "all" }] : [];
     return this.#cast([this.#settled, { load: true }, { wait: 1 }, ...fault, { wait: 1 }]);
   }
 
@@ -180,10 +180,10 @@ export class ScriptWriter {
   #activity({ variation }: Pick<Round, "variation">, isBroken: boolean): Step[] {
     const write = this.#write(isBroken);
     return [
-      isBroken && !this.#style.failsOver ? { wait: WHILE } : { until: "readable" },
+      isBroken && !this.#style.failsOver ? { wait: OUTAGE_SECONDS } : { until: "readable" },
       this.#read("all"),
       ...(variation === "no write" ? [] : [write, this.#read("all")]),
-      ...(variation === "long" ? [{ wait: WHILE }, write, this.#read("all")] : []),
+      ...(variation === "long" ? [{ wait: OUTAGE_SECONDS }, write, this.#read("all")] : []),
     ];
   }
 

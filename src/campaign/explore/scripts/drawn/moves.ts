@@ -45,53 +45,77 @@ function hitMessages(sketch: Sketch, target: string, among: number): void {
   sketch.add({ fault: "loss", target, value, duration: sketch.seconds(2, 3) });
 }
 
-/** Without events, the syncs of a term, a vote and a first entry mark the steps of an election. */
-function crashInElection(sketch: Sketch): void {
-  const { usualSync, calls } = sketch.store;
-  if (calls.length === 0) return;
-  const [call, nth] = [sketch.pick(usualSync, usualSync, sketch.pick(...calls)), sketch.pick(1, 2, 3, 4)];
-  if (sketch.spare === 0 || sketch.chance(0.25)) {
-    sketch.add(sketch.crashAt(call, "rest", { nth }));
-    return;
+/** Stretches the steps of a protocol, so that those of different nodes interleave. Returns the delay in milliseconds. */
+function slowLinks(sketch: Sketch, duration: number): number {
+  const delayMs = sketch.milliseconds(0.005, 0.04);
+  const value = { delayMs, jitterMs: delayMs * sketch.pick(1, 1, 4) };
+  if (sketch.allows("delay")) sketch.add({ fault: "delay", target: "all", value, duration });
+  return delayMs;
+}
+
+/**
+ * Takes the next winner of an election away before it has replicated anything, as in figure 8 of the Raft paper. Without
+ * events, its first entry is the third or fourth sync: a term and a vote come before.
+ */
+function loseWinner(sketch: Sketch): void {
+  const [{ events, usualSync }, name] = [sketch.store, sketch.name("winner")];
+  if (events.includes("become-leader") && sketch.allows("partition")) {
+    sketch.add({ until: "become-leader", as: name });
+    sketch.takeAway({ fault: "partition", target: name }, true);
+    if (sketch.chance(0.5)) sketch.write(sketch.pick(1, 4), KEYS.stranded, name);
+  } else if (usualSync !== undefined) {
+    const more = { nth: sketch.pick(3, 4, 4), downMs: UNTIL_HEALED_MS };
+    sketch.add({ ...sketch.crashAt(usualSync, "rest", more), as: name }, { wait: sketch.seconds(1.5, 2) });
+    sketch.bringBack();
+    sketch.away = { name, first: name, hasLed: true, isRunning: false };
   }
-  const name = sketch.name("down");
-  sketch.add({ ...sketch.crashAt(call, "rest", { nth, downMs: UNTIL_HEALED_MS }), as: name });
-  sketch.add({ wait: sketch.seconds(1.5, 2) });
+}
+
+/**
+ * An election that begins as a lagging node returns, since timers that have run out during a pause fire at its end. If that
+ * node has had time to raise its term, it meets one candidate. Otherwise all others compete for its vote.
+ */
+function race(sketch: Sketch): void {
+  const [as, length] = [sketch.name("rivals"), sketch.seconds(0.6, 0.6)];
+  const isAhead = sketch.away?.isRunning && !sketch.away.hasLed;
+  if (!isAhead) sketch.restart("leader");
+  sketch.add(
+    { wait: sketch.seconds(0.1, 0.3) },
+    { fault: "pause", target: isAhead ? "follower" : "rest", as },
+    { wait: isAhead ? sketch.seconds(2.5, 3) : sketch.seconds(1.6, 2) },
+  );
   sketch.bringBack();
-  sketch.away = { name, first: name, hasLed: false, isRunning: false };
+  if (!isAhead) sketch.add({ wait: sketch.seconds(0.05, 0.2) });
+  const value = { nth: sketch.random.between(1, 4), delayMs: slowLinks(sketch, length) * sketch.random.between(3, 9) };
+  if (sketch.allows("loss")) sketch.add({ fault: "loss", target: "all", value, duration: length });
+  sketch.add({ heal: as }, { wait: length }, { until: "writable" });
 }
 
 /** At one moment, moves are made in this order: a snapshot covers a change of members, and a restart reads it. */
 export const MOVES = {
   election: {
-    weight: (store) => (store.failsOver ? withAny(4, "kill", "power")(store) : 0),
+    weight: (store) => (store.failsOver ? withAny(2, "kill", "power")(store) : 0),
     chances: { early: 0.8, back: 0.3 },
     make(sketch, moment) {
       const events = ["become-candidate", "vote-granted", "become-leader"].filter((each) =>
         sketch.store.events.includes(each),
       );
-      // Then all nodes stand, with logs of different lengths.
-      const isOpenRace = moment === "early" && sketch.chance(0.3);
-      if (isOpenRace) sketch.bringBack();
       const isUnderWay = moment === "early" && sketch.away?.hasLed;
-      if (sketch.allows("delay") && (isOpenRace || sketch.chance(0.5))) {
-        const value = { delayMs: sketch.milliseconds(0.02, 0.1), jitterMs: sketch.milliseconds(0.05, 0.3) };
-        sketch.add({ fault: "delay", target: "all", value, duration: sketch.seconds(2, 6) });
-      }
+      if (sketch.chance(0.4)) slowLinks(sketch, sketch.seconds(2, 6));
       if (!isUnderWay) sketch.restart("rest");
-      if (isOpenRace) return;
-      if (events.length === 0 || sketch.chance(0.25)) return crashInElection(sketch);
-      const [until, as] = [sketch.pick(...events), sketch.name("node")];
-      sketch.add({ until, as });
-      const fault = sketch.fault("partition", "hold", "pause");
-      if (fault === undefined || sketch.chance(0.3)) sketch.restart(as);
-      else if (fault === "partition" && sketch.spare > 0)
-        sketch.takeAway({ fault, target: as }, until === "become-leader");
-      else sketch.add({ fault, target: as, duration: sketch.seconds(0.2, 2) });
+      if (sketch.store.calls.length > 0 && (events.length === 0 || sketch.chance(0.25))) {
+        const call = sketch.pick(sketch.store.usualSync, sketch.pick(...sketch.store.calls));
+        sketch.add(sketch.crashAt(call, "rest", { nth: sketch.random.between(1, 4) }));
+      } else if (events.length > 0) {
+        const [as, fault] = [sketch.name("node"), sketch.fault("partition", "hold", "pause")];
+        sketch.add({ until: sketch.pick(...events), as });
+        if (fault === undefined || sketch.chance(0.4)) sketch.restart(as);
+        else sketch.add({ fault, target: as, duration: sketch.seconds(0.2, 2) });
+      }
     },
   },
   members: {
-    weight: (store) => (store.nodes > 2 && store.hasLeader ? withAny(5, "membership")(store) : 0),
+    weight: (store) => (store.nodes > 2 && store.hasLeader ? withAny(6, "membership")(store) : 0),
     chances: { before: 0.35, early: 0.7, late: 0.7, back: 0.4 },
     make(sketch, moment) {
       const { away, stranded, removed } = sketch;
@@ -115,8 +139,18 @@ export const MOVES = {
       }
     },
   },
+  succession: {
+    weight: (store) => (store.failsOver && store.hasLeader ? withAny(2, "kill", "power")(store) : 0),
+    chances: { early: 0.9 },
+    make(sketch) {
+      for (let left = sketch.pick(1, 1, 2, 3); left > 0 && sketch.away?.hasLed; left--) {
+        if (sketch.stranded && sketch.chance(0.6)) sketch.restart(sketch.stranded);
+        loseWinner(sketch);
+      }
+    },
+  },
   messages: {
-    weight: withAny(2, "loss", "hold"),
+    weight: withAny(1.5, "loss", "hold"),
     chances: { before: 0.4, early: 0.4, late: 0.5, back: 0.4 },
     make(sketch, moment) {
       const target = sketch.pick("all", someone(sketch, moment));
@@ -158,7 +192,7 @@ export const MOVES = {
   },
   snapshot: {
     weight: (store) =>
-      withAny(5, "snapshot")(store) || 5 * Math.min(1, CHEAP_WRITES / (store.writesPerSnapshot ?? Infinity)),
+      withAny(6, "snapshot")(store) || 6 * Math.min(1, CHEAP_WRITES / (store.writesPerSnapshot ?? Infinity)),
     chances: { before: 0.3, early: 0.25, late: 0.9, back: 0.25 },
     make(sketch, moment) {
       const { writesPerSnapshot: writes = Infinity, callsOfSnapshots: calls } = sketch.store;
@@ -179,7 +213,7 @@ export const MOVES = {
     },
   },
   transfer: {
-    weight: (store) => (store.hasLeader ? withAny(2.5, "transfer")(store) : 0),
+    weight: (store) => (store.hasLeader ? withAny(3, "transfer")(store) : 0),
     chances: { before: 0.4, early: 0.3, late: 0.7, back: 0.4 },
     make(sketch, moment) {
       const on = ((moment === "early" || sketch.chance(0.6)) && sketch.stranded) || "leader";
@@ -214,6 +248,36 @@ export const MOVES = {
     make(sketch, moment) {
       if (moment === "back") sketch.add({ wait: sketch.seconds(0.05, 1) });
       sketch.restart(sketch.pick("rest", someone(sketch, moment), someone(sketch, moment)));
+    },
+  },
+  // Few orders of messages go wrong, and a race costs little, so several come in a row.
+  race: {
+    weight: (store) => (store.failsOver && store.hasLeader ? withAny(2, "pause")(store) : 0),
+    chances: { late: 0.8 },
+    make(sketch) {
+      for (let races = sketch.change ? 1 : sketch.pick(2, 4, 5); races > 0; races--) {
+        const fault = sketch.fault("kill", "kill", "partition");
+        if (fault !== undefined && (sketch.away ?? sketch.change) === undefined) {
+          sketch.takeAway({ fault, target: "follower" }, false);
+          sketch.write();
+        }
+        race(sketch);
+      }
+    },
+  },
+  // A message that later ones overtake, and that arrives when its damage can no longer be repaired, or in a later term.
+  straggler: {
+    weight: withAny(1.5, "loss"),
+    chances: { before: 0.3, late: 0.9 },
+    make(sketch) {
+      sketch.release();
+      const [name, duration] = [sketch.name("late"), sketch.seconds(3, 4)];
+      const value = { at: sketch.pick("request", "request", "reply"), nth: 1, delayMs: Math.ceil(1_000 * duration) };
+      sketch.add({ fault: "loss", target: "follower", value, duration, as: name });
+      // Then it is a heartbeat.
+      if (sketch.chance(0.6)) sketch.add({ wait: sketch.seconds(0.3, 0.3) });
+      sketch.write(sketch.pick(1, 2));
+      if (sketch.chance(0.75)) sketch.straggler = name;
     },
   },
   clients: {

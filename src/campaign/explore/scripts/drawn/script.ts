@@ -54,7 +54,7 @@ function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
   if (sketch.stranded && sketch.chance(0.8))
     sketch.write(sketch.pick(1, 4, 16, 16), KEYS.stranded, sketch.stranded);
   // It then has those entries, but no longer takes itself for the leader.
-  if (sketch.stranded && sketch.chance(kinds.includes("election") ? 0.4 : 0.1))
+  if (sketch.stranded && sketch.chance(0.1))
     sketch.restart(sketch.stranded);
   makeMoves(sketch, kinds, "early");
   if (sketch.chance(0.85)) {
@@ -65,7 +65,7 @@ function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
     makeMoves(sketch, kinds, "late");
   }
   // Otherwise the next fault comes at the instant of the heal, and the stalest node is needed at once.
-  if (sketch.change === undefined && !sketch.isLoading && sketch.chance(0.45)) return;
+  if (sketch.change === undefined && !sketch.isLoading && (sketch.straggler || sketch.chance(0.45))) return;
   const former = sketch.away?.hasLed ? sketch.away.first : undefined;
   sketch.bringBack();
   sketch.endLoad();
@@ -93,7 +93,7 @@ function addFault(sketch: Sketch, kinds: readonly MoveKind[]): void {
     "leader",
     "leader",
     "follower",
-    kinds.includes("election") ? "leader" : "follower",
+    kinds.includes("election") || kinds.includes("succession") ? "leader" : "follower",
   );
   if (isWhole && kinds.includes("transfer") && sketch.allows("transfer-cut") && sketch.chance(0.3)) {
     sketch.add({ until: "leader" });

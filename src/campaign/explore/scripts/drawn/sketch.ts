@@ -46,6 +46,8 @@ export class Sketch {
   removed: string | undefined;
   /** Whether the members have been changed, or a leader that was cut off has been asked to. */
   change: "made" | "stranded" | undefined;
+  /** The name of a delay that ends just before the next nodes are taken away. */
+  straggler: string | undefined;
   key: string = KEYS.first;
   isLoading = false;
   #names = 0;
@@ -131,6 +133,7 @@ export class Sketch {
     const name = this.name(hasLed ? "old" : "behind");
     const first = step.target?.startsWith("leader,") && this.store.hasLeader ? this.name("head") : name;
     if (first !== name) this.add({ until: "leader", as: first });
+    this.release();
     this.add({ ...step, as: name });
     this.bringBack();
     this.away = {
@@ -145,6 +148,11 @@ export class Sketch {
   crashAt(call: Omit<SystemCall, "node">, target: string, more: Fields = {}): Step {
     const power = this.fault("power", "power", "kill") === "power";
     return { fault: "restart", target, value: { afterSystemCall: { ...call }, power, ...more } };
+  }
+
+  release(): void {
+    if (this.straggler !== undefined) this.add({ heal: this.straggler }, { wait: this.seconds(0.005, 0.02) });
+    this.straggler = undefined;
   }
 
   endLoad(): void {
