@@ -47,6 +47,8 @@ interface Took {
   events: number;
   cpuSeconds: number;
   isFound: boolean;
+  /** Whether any operation has succeeded. */
+  hasServed: boolean;
 }
 
 const root = resolve();
@@ -57,6 +59,9 @@ const inFolder = (folder: string, name: string, system: string, options: object 
   folder,
   input: { system, [system]: options },
 });
+
+/** A store that serves nothing in so many runs never passes, and is hunted no further. */
+const MOST_DEAD_RUNS = 2;
 
 const STYLED = `${VERDICTS}/styled`;
 
@@ -160,13 +165,14 @@ async function hunterOf(
       events: counts?.events ?? 0,
       cpuSeconds: cpu(),
       isFound: ending.signal.aborted,
+      hasServed: (counts?.succeeded ?? 0) > 0,
       result,
     };
   }
 
   return async (seed, memory, leftOut) => {
     const failing: HuntTask["draft"][] = [];
-    const took: Took = { runs: 0, events: 0, cpuSeconds: 0, isFound: false };
+    const took: Took = { runs: 0, events: 0, cpuSeconds: 0, isFound: false, hasServed: false };
     const settings = { input: { system: project.systems[0]?.name, ...input }, seed, budget };
     const session = { project, store: join(home, "store"), notify() {} };
     const hunt: Hunt = hunts.open(settings, session, { started: "", shard: { index: 1, count: 1 } });
@@ -176,6 +182,7 @@ async function hunterOf(
       results.set(key, played);
       for (const count of ["runs", "events", "cpuSeconds"] as const) took[count] += played[count];
       took.isFound = played.isFound;
+      took.hasServed ||= played.hasServed;
       if (played.isFound && task.draft) failing.push(task.draft);
       if (played.isFound) throw new Error("found");
       return JSON.parse(JSON.stringify(played.result));
@@ -194,7 +201,7 @@ async function hunterOf(
       );
     hunt.start(engine);
     if (leftOut !== undefined) hunt.hunter.scheduler.strategies.delete(leftOut);
-    while (!took.isFound && took.cpuSeconds < budget)
+    while (!took.isFound && took.cpuSeconds < budget && (took.hasServed || took.runs < MOST_DEAD_RUNS))
       await (hunt.next(engine) ??
         Promise.reject(new Error(JSON.stringify([...results.values()].at(-1)?.result))));
     const useful = [...hunt.hunter.memory.useful, ...memory.useful];
@@ -224,8 +231,8 @@ function compare(pairs: readonly (readonly [own: Took, other: Took])[]): string 
   ].join("; ");
 }
 
-function describe({ runs, events, cpuSeconds, isFound }: Took): string {
-  return `${isFound ? "found" : "MISSED"} in ${runs} runs, ${events} events, ${cpuSeconds.toFixed(1)} CPU-s`;
+function describe({ runs, events, cpuSeconds, isFound, hasServed }: Took): string {
+  return `${isFound ? "found" : hasServed ? "MISSED" : "never served"} in ${runs} runs, ${events} events, ${cpuSeconds.toFixed(1)} CPU-s`;
 }
 
 try {
