@@ -143,6 +143,8 @@ export const MOVES = {
     weight: (store) => (store.failsOver && store.hasLeader ? withAny(2, "kill", "power")(store) : 0),
     chances: { early: 0.9 },
     make(sketch) {
+      // A removal that the former leader commits leaves no majority of three without the winner.
+      if (sketch.change === "stranded" && sketch.store.nodes <= 3) return;
       for (let left = sketch.pick(1, 1, 2, 3); left > 0 && sketch.away?.hasLed; left--) {
         if (sketch.stranded && sketch.chance(0.6)) sketch.restart(sketch.stranded);
         loseWinner(sketch);

@@ -54,10 +54,11 @@ function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
   if (sketch.stranded && sketch.chance(0.8))
     sketch.write(sketch.pick(1, 4, 16, 16), KEYS.stranded, sketch.stranded);
   // It then has those entries, but no longer takes itself for the leader.
-  if (sketch.stranded && sketch.chance(0.1))
+  if (sketch.stranded && !kinds.includes("members") && sketch.chance(0.1))
     sketch.restart(sketch.stranded);
   makeMoves(sketch, kinds, "early");
-  if (sketch.chance(0.85)) {
+  // Unless a successor overrules a stranded removal, it takes effect, and the next fault leaves no majority.
+  if (sketch.change === "stranded" || sketch.chance(0.85)) {
     if (sketch.away?.hasLed) sketch.add({ until: "readable" });
     sketch.write();
     if (sketch.away?.isRunning && sketch.store.readsFollowers)
