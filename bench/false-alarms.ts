@@ -46,8 +46,10 @@ for (const [i, input] of inputs.entries()) {
       const faults = "faults" in result ? result.faults : [];
       counts.scripts++;
       counts[result.validity]++;
-      if (faults.some((each) => each.fault === "membership" && hitsOf(each) > 0)) counts.withChangeOfMembers++;
-      if (result.validity !== "valid") console.log(`${result.validity}: ${result.summary}\n${JSON.stringify(plan)}`);
+      if (faults.some((each) => each.fault === "membership" && hitsOf(each) > 0))
+        counts.withChangeOfMembers++;
+      if (result.validity !== "valid")
+        console.log(`${result.validity}: ${result.summary}\n${JSON.stringify(plan)}`);
       if (counts.scripts % 50 === 0) console.log(JSON.stringify(counts));
     },
   } as Engine<CaseEntry>;

@@ -23,6 +23,6 @@ export function aimedAt(
     sketch.add({ until: target, as });
     if (fault === undefined || sketch.chance(0.4)) sketch.restart(sketch.pick(as, as, "rest"));
     else sketch.add({ fault, target: as, duration: sketch.seconds(0.3, 3) });
-  } else sketch.add(sketch.crashAt({ name, target }, nodes, { nth: nth + sketch.pick(0, 0, 0, 1) }));
+  } else sketch.add(sketch.crashAt({ name, target }, nodes, { nth }));
   return steps.toSpliced(step, 0, ...sketch.steps);
 }

@@ -13,7 +13,7 @@ interface Move {
 }
 
 /** So many writes cost about as much as the rest of a script. */
-const CHEAP_WRITES = 150;
+export const CHEAP_WRITES = 150;
 const UNTIL_HEALED_MS = 3_600_000;
 
 const withAny =
@@ -86,7 +86,10 @@ function race(sketch: Sketch): void {
   );
   sketch.bringBack();
   if (!isAhead) sketch.add({ wait: sketch.seconds(0.05, 0.2) });
-  const value = { nth: sketch.random.between(1, 4), delayMs: slowLinks(sketch, length) * sketch.random.between(3, 9) };
+  const value = {
+    nth: sketch.random.between(1, 4),
+    delayMs: slowLinks(sketch, length) * sketch.random.between(3, 9),
+  };
   if (sketch.allows("loss")) sketch.add({ fault: "loss", target: "all", value, duration: length });
   sketch.add({ heal: as }, { wait: length }, { until: "writable" });
 }
@@ -274,7 +277,11 @@ export const MOVES = {
     make(sketch) {
       sketch.release();
       const [name, duration] = [sketch.name("late"), sketch.seconds(3, 4)];
-      const value = { at: sketch.pick("request", "request", "reply"), nth: 1, delayMs: Math.ceil(1_000 * duration) };
+      const value = {
+        at: sketch.pick("request", "request", "reply"),
+        nth: 1,
+        delayMs: Math.ceil(1_000 * duration),
+      };
       sketch.add({ fault: "loss", target: "follower", value, duration, as: name });
       // Then it is a heartbeat.
       if (sketch.chance(0.6)) sketch.add({ wait: sketch.seconds(0.3, 0.3) });

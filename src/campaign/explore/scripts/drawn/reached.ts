@@ -9,7 +9,7 @@ import { counted } from "../../../../../reports/html/format.ts";
 import type { ScriptObservation } from "../trial.ts";
 import type { MoveKind } from "./moves.ts";
 import { EVENT, keyOf, type Situation, type State } from "./situations.ts";
-import { KEYS, type Knowledge } from "./sketch.ts";
+import { KEYS, type Knowledge, PARTIAL_WRITE } from "./sketch.ts";
 
 /** An important situation that no script has reached, with the moves that lead there. */
 interface Missing extends Omission {
@@ -17,8 +17,6 @@ interface Missing extends Omission {
 }
 
 const MESSAGES = ["request", "reply", "send", "receive"];
-/** Any write is reported as this too, if it happens to cross the end of a page. */
-const PARTIAL_WRITE = "partial write";
 /** The position of the write with which each drawn script opens. */
 const FIRST_WRITE = 1;
 const RECIPIENTS: readonly (readonly [State, string])[] = [
@@ -74,6 +72,11 @@ export class Reached {
     for (const each of signs) this.#ofSnapshots.add(kindOf(each));
     if (signs.length > 0) this.writesPerSnapshot = signs.find((each) => each.writes)?.writes ?? writes;
     else if (situations.some(isSnapshotEvent)) this.writesPerSnapshot = writes;
+  }
+
+  /** Whether it is a call on a file that the listed crash points, those of an election and a write, do not cover. */
+  isRareOnFile(situation: Situation): boolean {
+    return isOnFile(situation) && (situation.name === PARTIAL_WRITE || !this.#usual.has(kindOf(situation)));
   }
 
   /** The share of the scripts that have had an act of this kind. */

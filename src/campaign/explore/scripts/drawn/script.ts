@@ -54,8 +54,7 @@ function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
   if (sketch.stranded && sketch.chance(0.8))
     sketch.write(sketch.pick(1, 4, 16, 16), KEYS.stranded, sketch.stranded);
   // It then has those entries, but no longer takes itself for the leader.
-  if (sketch.stranded && !kinds.includes("members") && sketch.chance(0.1))
-    sketch.restart(sketch.stranded);
+  if (sketch.stranded && !kinds.includes("members") && sketch.chance(0.1)) sketch.restart(sketch.stranded);
   makeMoves(sketch, kinds, "early");
   // Unless a successor overrules a stranded removal, it takes effect, and the next fault leaves no majority.
   if (sketch.change === "stranded" || sketch.chance(0.85)) {

@@ -11,7 +11,7 @@ import { type Pending, RANKS, REGISTER } from "../cases.ts";
 import type { ScriptObservation } from "../trial.ts";
 import type { Style } from "../writer.ts";
 import { aimedAt, canAim } from "./aim.ts";
-import { MOVE_KINDS, MOVES, type MoveKind } from "./moves.ts";
+import { CHEAP_WRITES, MOVE_KINDS, MOVES, type MoveKind } from "./moves.ts";
 import { isOnFile, Reached } from "./reached.ts";
 import { drawScript, longScript } from "./script.ts";
 import { keyOf, type Situation } from "./situations.ts";
@@ -21,7 +21,8 @@ import type { Knowledge } from "./sketch.ts";
 const LONG_WRITES = [70, 270, 1_100, 4_200];
 /** A search without an end makes a long script once its other scripts have had so many times as many operations. */
 const OPERATIONS_PER_LONG_WRITE = 6;
-const AIMED_SHARE = 0.2;
+/** The share of the aimed scripts: usually, and while a rare kind of call on a file has never been a crash point. */
+const AIMED_SHARE = { usual: 0.12, untried: 0.4 };
 /** The share of the new scripts whose moves lead to a missing situation. */
 const STEERED_SHARE = 0.2;
 /** The limit on remembered situations, since a store may name its files or routes anew forever. */
@@ -72,10 +73,12 @@ export class DrawnSearch {
     if (script.round) this.#failovers.push(...(result.failovers ?? []));
     if (result.acts === undefined) return;
     this.reached.absorb(script.steps, { ...result, situations });
+    const isShort = script.steps.every(({ times = 1 }) => times <= CHEAP_WRITES);
+    const isRepeatable = script.event === "drawn" || (script.event === "long" && isShort);
     for (const situation of situations.filter(({ name }) => name !== LOG_LINE)) {
       const key = keyOf(situation);
       this.#tries.set(key, this.#tries.get(key) ?? 0);
-      if (result.validity === "valid" && script.event === "drawn" && canAim(script.steps, situation))
+      if (result.validity === "valid" && isRepeatable && canAim(script.steps, situation))
         this.#aims.set(key, { situation, script });
     }
   }
@@ -128,14 +131,22 @@ export class DrawnSearch {
       rank: RANKS.drawn,
       steps,
       learn,
-      settings: this.#options({ faults: [] }, (_, [first]) => first as never),
+      settings: {
+        seed: random.below(SEEDS),
+        ...this.#options({ faults: [] }, (_, [first]) => first as never),
+      },
     };
   }
 
   #aimed(store: Knowledge, random: Random): Pending | undefined {
-    if (MOVES.restart.weight(store) === 0 || !random.chance(AIMED_SHARE)) return undefined;
+    const aims = [...this.#aims.values()];
+    const untried = aims.filter(
+      ({ situation }) => this.reached.isRareOnFile(situation) && !this.#tries.has(kindOf(situation)),
+    );
+    const share = untried.length > 0 ? AIMED_SHARE.untried : AIMED_SHARE.usual;
+    if (MOVES.restart.weight(store) === 0 || !random.chance(share)) return undefined;
     const keysOf = ({ situation }: Aim): string[] => [keyOf(situation), kindOf(situation)];
-    const aim = weighted(random, [...this.#aims.values()], (each) =>
+    const aim = weighted(random, untried.length > 0 ? untried : aims, (each) =>
       keysOf(each).reduce(
         (weight, key) => weight / (1 + (this.#tries.get(key) ?? 0)),
         (isOnFile(each.situation) ? 3 : 1) / Math.max(0.1, this.reached.frequency(each.situation)),

@@ -35,6 +35,9 @@ interface Away {
 /** Keys that no random load reaches. A lost write shows only as long as no later one has its key. */
 export const KEYS = { first: "r1000", stranded: "r1001", bulk: "r1002", rounds: ["r1003", "r1004"] } as const;
 
+/** Any write is reported as this too, if it happens to cross the end of a page. */
+export const PARTIAL_WRITE = "partial write";
+
 export class Sketch {
   readonly store: Knowledge;
   readonly random: Random;
@@ -146,7 +149,9 @@ export class Sketch {
 
   /** The step that crashes the first of these nodes to make a call. */
   crashAt(call: Omit<SystemCall, "node">, target: string, more: Fields = {}): Step {
-    const power = this.fault("power", "power", "kill") === "power";
+    // A power loss would mostly undo the part that was written.
+    const keepsPart = call.name === PARTIAL_WRITE && this.allows("kill");
+    const power = !keepsPart && this.fault("power", "power", "kill") === "power";
     return { fault: "restart", target, value: { afterSystemCall: { ...call }, power, ...more } };
   }
 
