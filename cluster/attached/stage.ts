@@ -7,7 +7,6 @@ import type { Endpoint } from "../../core/endpoint.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Stage } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";
-import { WARM_UP } from "../../core/runner/store/readiness.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import type { ClientContext } from "../../core/system.ts";
@@ -82,17 +81,15 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     left = await reaper.end();
   };
   const setups = new Setups();
-  const step = (what: string, attempt: () => Promise<void>, limit = START): Promise<void> =>
-    retried(runtime, attempt, limit).catch((error: Error) => {
+  const step = (what: string, attempt: () => Promise<void>): Promise<void> =>
+    retried(runtime, attempt, START).catch((error: Error) => {
       const violation = setups.violation();
       if (violation !== undefined) throw new SetupAssertion(redactor.text(violation.message));
       throw new UsageError(`${what}: ${redactor.text(reasonOf(error))}`);
     });
-  const onEach = (what: string, attempt: (node: NodeId) => Promise<void>, limit?: Nanos): Promise<unknown> =>
+  const onEach = (what: string, attempt: (node: NodeId) => Promise<void>): Promise<unknown> =>
     Promise.all(
-      [...layout.targets].map(([node, target]) =>
-        step(`${shown(target)} ${what}`, () => attempt(node), limit),
-      ),
+      [...layout.targets].map(([node, target]) => step(`${shown(target)} ${what}`, () => attempt(node))),
     );
   try {
     const isExclusive = Object.keys({ ...attached.commands, ...requests }).some((name) => name !== CLEANUP);
@@ -109,8 +106,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     await step(`system ${system.name} fails its setup`, () =>
       setups.attempt(system.name, () => cluster.setUp()),
     );
-    // A node that refuses counts as a follower only after the warm-up.
-    await onEach(`does not serve${adviceOnTls(layout)}`, (node) => cluster.serves(node), START + WARM_UP);
+    await onEach(`does not serve${adviceOnTls(layout)}`, (node) => cluster.serves(node));
   } catch (error) {
     await close();
     throw error;

@@ -47,13 +47,11 @@ it("sends requests to nodes that run as Linux programs too", async () => {
   await open().check({ args: `run --system operated ${flags} ${QUICK}`, code: 0, prints: ["snapshot x"] });
 });
 
-it("finds in a plain run that an early snapshot loses the data", async () => {
-  const flags = "--set snapshotEvery=2 --faults kill --target all --duration 4s --rate 10";
-  await planted(FORGETS_SNAPSHOT).check({
-    args: `run --system programs ${flags} ${QUICK}`,
-    code: 1,
-    anomaly: "linearizable: stale read",
-  });
+it("finds in a single run that an early snapshot loses the data", async () => {
+  const script = [{ f: "write" }, { wait: 2 }, { fault: "kill", target: "all", duration: 0 }];
+  const args = `run --system programs --set snapshotEvery=1 --plan early.json ${QUICK}`;
+  const project = planted(FORGETS_SNAPSHOT).write("early.json", { script });
+  await project.check({ args, code: 1, anomaly: "linearizable: stale read" });
 });
 
 it("a night draws scripts, and its pass says what they never reached", async () => {

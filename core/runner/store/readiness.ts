@@ -7,7 +7,7 @@ import type { StoreTraits } from "../interfaces.ts";
 import { describeError } from "../worker.ts";
 
 /** A node that refuses for so long while another serves is a follower. Until then it may only be warming up. */
-export const WARM_UP: Nanos = 5 * SECOND;
+const WARM_UP: Nanos = 5 * SECOND;
 /** A script by roles waits for what it needs, and is too short to pay for that much. */
 export const SCRIPTS_WARM_UP: Nanos = SECOND;
 /** Silence cannot count as a refusal, since a node that hangs would then pass. */
