@@ -10,7 +10,7 @@ import { patch, shown, tutorialProject } from "./testing/store-tutorial.ts";
 const project = tutorialProject();
 const counts = new Counts();
 
-it("goes from init to a stale read, its report, the fix and a pass", async () => {
+it("goes from init to a stale read, its report, a scenario, the fix and a pass", async () => {
   const lines = shown(/^sh store$/).map((line) => line.trim().replace("npx faultline ", ""));
   const outputs = shown(/^text store$/);
   const [declarations, mistake, fix] = shown(/^diff store$/);
@@ -32,9 +32,12 @@ it("goes from init to a stale read, its report, the fix and a pass", async () =>
     .join("\n");
   expect(unprinted(shown(/^text output$/)[0], steps), steps).toEqual([]);
 
-  patch(project, "src/server.ts", fix);
-  expect(lines[2]).toBe(lines[1]);
   step(2, 0);
+  expect(readFileSync(join(project.home, "scenarios/stale-read.yaml"), "utf8")).toContain("fault: partition");
+
+  patch(project, "src/server.ts", fix);
+  expect(lines[3]).toBe(lines[1]);
+  step(3, 0);
   // After a change that is meant, `npm run counts` rewrites the table.
   await expect(counts.table).toMatchFileSnapshot("../docs/testdata/store-tutorial-counts.tsv");
 });
