@@ -10,6 +10,8 @@ export interface CallSite {
   readonly text: string;
   /** The user's lines that called or await this one, innermost first. */
   readonly callers?: readonly CallSite[];
+  /** Of a store's message: a branch that ran just before it, and before the fewest other messages of this line. */
+  readonly after?: CallSite;
 }
 
 /** A system call of a guest that changed a file or made it durable. */

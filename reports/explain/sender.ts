@@ -19,8 +19,10 @@ export function sendersOf(incident: Incident<Recording>): Sender[] {
     const [site, ...others] = (run.messages ?? []).flatMap((each) => (isIt(each) && each.site) || []);
     // Several messages may have the same instant, and only what they have in common is certain.
     if (site === undefined || others.some((other) => placeOf(other) !== placeOf(site))) return [];
-    const isOneChain = others.every((other) => chainOf(other) === chainOf(site));
-    return [{ what, site: isOneChain ? site : { ...site, callers: [] } }];
+    const { callers = [], after, ...line } = site;
+    const isShared = (part: "callers" | "after"): boolean =>
+      others.every((other) => JSON.stringify(other[part]) === JSON.stringify(site[part]));
+    return [{ what, site: { ...line, ...(isShared("callers") && { callers }), ...(after && isShared("after") && { after }) } }];
   };
   const breach = run.result?.verdicts.find(isOfWire)?.anomalies.find(({ time = 0 }) => time <= until);
   const wrong = wrongOperationOf(incident);
@@ -43,9 +45,11 @@ export function describeSender({ what, site }: Sender): string {
   return `The wrong ${what} was sent by ${chainOf(site)}.`;
 }
 
-/** A line with those that called it. */
+/** A line with those that called it, and the branch that led to it. */
 export function chainOf(site: CallSite): string {
-  return [site, ...(site.callers ?? []).slice(0, 2)].map(placeOf).join(", from ");
+  const { callers = [], after } = site;
+  const chain = [site, ...callers.slice(0, after ? 1 : 2)].map(placeOf);
+  return `${chain.join(", from ")}${after && !chain.includes(placeOf(after)) ? `, after ${placeOf(after)}` : ""}`;
 }
 
 function placeOf({ file, line }: CallSite): string {

@@ -3,6 +3,8 @@ import { basename } from "node:path";
 import type { Block, Coverage } from "../../../../core/coverage.ts";
 
 type Counts = Map<readonly Block[], Uint32Array>;
+/** The values of `COUNTS` and `FIRST` in one module. */
+export type ModuleCounters = readonly [counts: Uint32Array, first: (block: number) => void];
 
 export class Counters {
   readonly #byGuest = new Map<object, Counts>();
@@ -14,8 +16,8 @@ export class Counters {
     this.#reach = reach;
   }
 
-  /** The values of `COUNTS` and `FIRST` for a module that `guest` is about to run. */
-  of(guest: object, blocks: readonly Block[]): readonly [Uint32Array, (block: number) => void] {
+  /** For a module that `guest` is about to run. */
+  of(guest: object, blocks: readonly Block[]): ModuleCounters {
     const own: Counts = this.#byGuest.get(guest) ?? new Map();
     const counts = own.get(blocks) ?? new Uint32Array(blocks.length);
     this.#byGuest.set(guest, own.set(blocks, counts));

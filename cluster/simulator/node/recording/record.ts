@@ -25,6 +25,7 @@ export function record(
       ({ simulation }) => simulation?.protobuf ?? [],
     ),
     wantsFields: plan.services !== undefined,
+    wantsBranches: plan.services === undefined,
     followed: services.flatMap(({ nodes, standIn }) => (standIn === undefined ? nodes : [])),
     applications,
     now: () => world.now,
