@@ -1,4 +1,4 @@
-/** Edited copies of the projects in src/verdicts/testdata. They are removed when the process ends. */
+/** Edited copies of the projects in src/verdicts/testdata. They are removed when the process ends, unless `KEEP` is set. */
 import { chmodSync, cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -7,7 +7,9 @@ import { loadProject } from "../src/project/load.ts";
 import { type Edit, plant } from "../src/verdicts/testing/styled.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
-process.once("exit", () => rmSync(home, { recursive: true }));
+process.once("exit", () =>
+  process.env.KEEP ? console.log(`kept ${home}`) : rmSync(home, { recursive: true }),
+);
 // PostgreSQL runs as another user.
 chmodSync(home, 0o755);
 symlinkSync(resolve("node_modules"), join(home, "node_modules"));

@@ -124,3 +124,8 @@ export function withReplicas<Given extends Sized>(plan: Given, service: string, 
   const services = { ...plan.services, [service]: { ...plan.services?.[service], replicas } };
   return { ...plan, services, nodes: nodesOf({ nodes: 0, services }).length };
 }
+
+/** A text with the names that the user gave the nodes. What is quoted or in a path is no node, and stays. */
+export function withNodeNames(text: string, names: { readonly [node: NodeId]: string } = {}): string {
+  return text.replace(/(?<![\w"/.-])n\d+(?![\w"/-])/g, (node) => names[node] ?? node);
+}

@@ -2,22 +2,24 @@
 import type { FinishedRun } from "../core/finished-run.ts";
 import { History } from "../core/history/history.ts";
 import type { RunResult } from "../core/result.ts";
+import { withNodeNames } from "../core/services.ts";
 import { SPARE_KEY } from "../core/workload.ts";
 
 export const PROBE_KEY = "faultline-probe";
+const SPARE_WORD = new RegExp(`\\b${SPARE_KEY}\\b`, "g");
 
 /** A text of Faultline's about a run. What is quoted is a client's value, and stays. */
 export function named(text: string, { nodeNames = {} }: Pick<RunResult, "nodeNames"> = {}): string {
-  return text
-    .replace(/(?<![\w"/.-])n\d+(?![\w"/-])/g, (node) => nodeNames[node] ?? node)
-    .replaceAll(SPARE_KEY, PROBE_KEY);
+  return withNodeNames(text, nodeNames).replace(SPARE_WORD, PROBE_KEY);
 }
 
-/** The plan stays as it is, and so do the clients' values and what the nodes wrote. */
+/** The plan, the logs and the clients' values stay as they are. So do all nodes if a key or a value looks like one. */
 export function withNames(run: FinishedRun, { keepsNodes = false } = {}): FinishedRun {
   const { history, result, trace, messages, files, logs } = run;
   const { columns, nemesis, rows } = history;
-  const isAmbiguous = columns.keys.some((key) => key !== SPARE_KEY && named(key, result) !== key);
+  const isAmbiguous =
+    result?.nodeNames !== undefined &&
+    history.client.some(({ key, input, output }) => hasNode([key, input, output], result.nodeNames));
   const nodeNames = keepsNodes || isAmbiguous ? undefined : result?.nodeNames;
   if (result?.nodeNames === undefined && !columns.keys.includes(SPARE_KEY)) return run;
   const name = (text: string): string => named(text, { nodeNames });
@@ -49,4 +51,9 @@ export function withNames(run: FinishedRun, { keepsNodes = false } = {}): Finish
     ...(files && { files: files.map((each) => ({ ...each, node: name(each.node) })) }),
     ...(logs && { logs: logs.map((each) => ({ ...each, node: name(each.node) })) }),
   };
+}
+
+function hasNode(value: unknown, names: RunResult["nodeNames"]): boolean {
+  if (typeof value === "string") return withNodeNames(value, names) !== value;
+  return typeof value === "object" && Object.values(value ?? {}).some((part) => hasNode(part, names));
 }

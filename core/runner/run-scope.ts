@@ -7,12 +7,24 @@ import { groupBy } from "../history/group.ts";
 import type { History } from "../history/history.ts";
 import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../scope.ts";
+import { withNodeNames } from "../services.ts";
 import { mostTelling, type Unsuccessful } from "../unsuccessful.ts";
 
 /** The scope of a result of any release. An earlier one has stored only a part of it. */
 export function scopeOfResult(result: RunResult): Scope {
   const { scope, faults, unsuccessful } = result;
   return scope ? withInjections(scope, faults) : scopeOfRun(result, [scopeOfUnsuccessful(unsuccessful)]);
+}
+
+/** A remedy keeps the names that flags and plans take, and an omission of a `kind` the name by which it is matched. */
+export function withNamedNodes(scope: Scope, names: RunResult["nodeNames"]): Scope {
+  const named = ({ what, why, detail, ...rest }: Omission): Omission => ({
+    what: rest.kind ? what : withNodeNames(what, names),
+    why: withNodeNames(why, names),
+    ...(detail !== undefined && { detail: withNodeNames(detail, names) }),
+    ...rest,
+  });
+  return { ...scope, notCompared: scope.notCompared.map(named), notTried: scope.notTried.map(named) };
 }
 
 /** Earlier releases counted the effects of a fault in a scope, such as held messages, instead of its injections. */

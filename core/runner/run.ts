@@ -23,6 +23,7 @@ import { checkedRun, concludedCase, failedAtBoot } from "./checking.ts";
 import { count } from "./counts.ts";
 import type { Run, Sink, Test } from "./interfaces.ts";
 import { Phases } from "./phases.ts";
+import { scopeOfResult, withNamedNodes } from "./run-scope.ts";
 
 export type { Run, Sink, Test };
 
@@ -101,9 +102,10 @@ async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record
     (each) => each ?? [],
   );
   const { nodeNames } = test;
+  const named = nodeNames && { nodeNames, scope: withNamedNodes(scopeOfResult(finished.result), nodeNames) };
   return {
     ...finished,
-    result: { ...finished.result, ...(remarks.length > 0 && { remarks }), ...(nodeNames && { nodeNames }) },
+    result: { ...finished.result, ...(remarks.length > 0 && { remarks }), ...named },
   };
 }
 

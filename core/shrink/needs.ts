@@ -2,6 +2,7 @@
 import type { Cause, Comparison, Tally } from "../cause.ts";
 import type { Plan } from "../plan.ts";
 import type { Experiment } from "./cause.ts";
+import { isPassed } from "./contrast.ts";
 import { sameFailure } from "./failure.ts";
 import { counting, injectedIn, isSignificant, NO_RUNS, withoutFault } from "./needed-faults.ts";
 import { changedSettings } from "./settings.ts";
@@ -27,8 +28,8 @@ export async function testNeeds(
       const tried = await experiment({ ...varied, seed: (plan.seed + FRESH + i) % Number.MAX_SAFE_INTEGER });
       if (tried === undefined) break;
       const fails = sameFailure([failure], tried.result) !== undefined;
-      // Another violation may have come before this one.
-      if (fails || tried.result.validity !== "invalid") sum = counting(sum, fails);
+      // Another violation may have come before this one, or its checker may have had nothing to check.
+      if (fails || tried.result.validity === "valid" || isPassed(tried, failure)) sum = counting(sum, fails);
     }
     return sum;
   };

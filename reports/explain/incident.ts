@@ -1,4 +1,5 @@
 /** The one violation that a report is about, located in its run. The package exports its type as `Violation`. */
+
 import { type Anomaly, type Facts, familyOf, precedence, type Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { fields } from "../../core/history/fault-spans.ts";
@@ -6,6 +7,7 @@ import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { CRASH, type RunResult } from "../../core/result.ts";
 import { type Certificate, certify } from "../certificate/certificate.ts";
+import { named, PROBE_KEY } from "../names.ts";
 import { severity } from "./glossary.ts";
 import type { Scene } from "./scene.ts";
 import { heardAt } from "./watches.ts";
@@ -117,7 +119,9 @@ function strongest(
     | undefined;
   for (const verdict of verdicts) {
     if (verdict.validity !== "invalid") continue;
-    const direct = verdict.anomalies.filter((anomaly) => !isBackwards(anomaly));
+    const direct = verdict.anomalies.filter(
+      (anomaly) => !isBackwards(anomaly) && !isNeedlessProbe(anomaly, verdict),
+    );
     const anomalies = direct.length > 0 ? direct : verdict.anomalies;
     for (const anomaly of anomalies) {
       if (anomalies.some((other) => comesFirst(other, anomaly))) continue;
@@ -131,6 +135,12 @@ function strongest(
     }
   }
   return best;
+}
+
+/** The reader's own key shows an anomaly better than Faultline's. */
+function isNeedlessProbe(anomaly: Anomaly, { anomalies }: Verdict): boolean {
+  const isOfProbe = ({ explanation }: Anomaly): boolean => named(explanation).includes(PROBE_KEY);
+  return isOfProbe(anomaly) && anomalies.some((other) => other.name === anomaly.name && !isOfProbe(other));
 }
 
 /** Once the nodes' revisions have diverged, a list seems to miss a registration that came only after it. */

@@ -1,10 +1,10 @@
 /** The line of a store's code that sent the wrong reply, or the message that broke a rule of its protocol. */
 import type { CallSite } from "../../core/call-site.ts";
 import type { Operation } from "../../core/history/history.ts";
-import { isOfWire } from "../../core/raft/verdict.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import type { Incident, Recording } from "./incident.ts";
+import { breachIn } from "./raft.ts";
 
 export interface Sender {
   readonly what: "reply" | "message";
@@ -13,7 +13,7 @@ export interface Sender {
 
 /** The message comes before the reply. A service has none, since its account has the line of each call. */
 export function sendersOf(incident: Incident<Recording>): Sender[] {
-  const { run, until } = incident;
+  const { run } = incident;
   if (run.plan?.services !== undefined) return [];
   const sender = (what: Sender["what"], isIt: (message: MessageRecord) => boolean): Sender[] => {
     const [site, ...others] = (run.messages ?? []).flatMap((each) => (isIt(each) && each.site) || []);
@@ -22,9 +22,18 @@ export function sendersOf(incident: Incident<Recording>): Sender[] {
     const { callers = [], after, ...line } = site;
     const isShared = (part: "callers" | "after"): boolean =>
       others.every((other) => JSON.stringify(other[part]) === JSON.stringify(site[part]));
-    return [{ what, site: { ...line, ...(isShared("callers") && { callers }), ...(after && isShared("after") && { after }) } }];
+    return [
+      {
+        what,
+        site: {
+          ...line,
+          ...(isShared("callers") && { callers }),
+          ...(after && isShared("after") && { after }),
+        },
+      },
+    ];
   };
-  const breach = run.result?.verdicts.find(isOfWire)?.anomalies.find(({ time = 0 }) => time <= until);
+  const breach = breachIn(incident);
   const wrong = wrongOperationOf(incident);
   return [
     ...sender(

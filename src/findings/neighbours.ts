@@ -3,6 +3,7 @@
  * reproducer pass while a script like it still fails.
  */
 import type { Plan, PlanInput } from "../../core/plan.ts";
+import { statedCalls } from "../../core/script/play.ts";
 import type { Step } from "../../core/script/steps.ts";
 import { smallScripts } from "../../core/shrink/small-scripts.ts";
 import { stretched } from "./timings.ts";
@@ -25,8 +26,9 @@ export function neighboursOf(plan: Plan, first = 0): PlanInput[] {
   if ((exploredCase ?? availability.outage ?? availability.recovery) !== undefined) return [];
   // Another script may rightly have other results than those that this one expects.
   if (
-    scriptSteps?.some(
-      ({ f, value = null, expect }) => expect !== undefined || (f === "read" && value !== null),
+    statedCalls(plan).some(
+      ({ f, value = null, expect }) =>
+        expect !== undefined || (scriptSteps && f === "read" && value !== null),
     )
   )
     return [];

@@ -79,10 +79,10 @@ it("is there if a neighbour shows it, whatever else the others show", async () =
       outcomes.map((workload) => ({ workload })),
       lab,
     );
-  expect(await near("pass", "other")).toMatchObject({
+  expect(await near("pass", "other", "vacuous")).toMatchObject({
     state: "gone",
-    runs: 12,
-    neighbours: { tried: 2, all: 2 },
+    runs: 13,
+    neighbours: { tried: 1, all: 1 },
   });
   expect(await near("other", "bug", "pass")).toMatchObject({
     state: "there",

@@ -82,22 +82,23 @@ export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): 
   return { ...(first ?? NO_PLAN), runs };
 }
 
-/** Tries the neighbours of a reproducer that has passed often enough. One that fails in another way says nothing. */
+/** Tries the neighbours of a reproducer that has passed often enough. One that is no pass says nothing. */
 export async function withNeighbours(
   gone: Presence,
   plans: readonly PlanInput[],
   lab: Lab,
 ): Promise<Presence> {
-  let [next, tried] = [0, 0];
-  const counts = () => ({ runs: gone.runs + tried, neighbours: { tried, all: plans.length - next + tried } });
+  let [next, tried, runs] = [0, 0, gone.runs];
+  const counts = () => ({ runs, neighbours: { tried, all: plans.length - next + tried } });
   while (next < plans.length && lab.limit?.() === undefined) {
     const at = (i: number): PlanInput => plans[next + i] as PlanInput;
     const passed = (await lab.passing?.({ length: plans.length - next, at })) ?? 0;
     const outcome = passed > 0 ? undefined : await attempt(at(0), lab);
     if (!(outcome instanceof UsageError)) {
+      runs += passed || 1;
       if (outcome !== undefined && lab.shows(outcome, at(0)))
-        return { ...gone, ...counts(), state: "there", runs: gone.runs + tried + 1, failing: at(0) };
-      tried += passed || 1;
+        return { ...gone, ...counts(), state: "there", failing: at(0) };
+      if (outcome === undefined || whyNoPass(outcome, lab.signatures) === undefined) tried += passed || 1;
     }
     next += passed || 1;
   }

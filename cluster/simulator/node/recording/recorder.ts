@@ -155,7 +155,13 @@ export class GuestRecorder implements Recorder {
     for (let at = 0; at < data.length; ) {
       const write = writes[0] ?? { left: Infinity };
       const bytes = data.subarray(at, at + write.left);
-      const piece = { passage, connection, evidence: write.evidence, path: write.path, located: write.located };
+      const piece = {
+        passage,
+        connection,
+        evidence: write.evidence,
+        path: write.path,
+        located: write.located,
+      };
       at += bytes.length;
       write.left -= bytes.length;
       if (write.left === 0) writes.shift();
