@@ -39,10 +39,8 @@ it("the history names who does not serve once everything is healed", async () =>
 it("the scope calls nodes as the user does, except in a remedy", async () => {
   const test = assemble(parsePlan({ workload: "register", nodes: 3, faults: [], duration: 0.2 }));
   const notTried = [{ what: "calls from n1", why: "n2 was down", detail: 'n1: "n1"', remedy: "--target n1" }];
-  const boot: typeof test.place.boot = async (...asked) =>
-    Object.assign(await test.place.boot(...asked), { omissions: () => ({ notTried }) });
   const { result } = await run(
-    { ...test, place: { ...test.place, boot }, nodeNames: { n1: "east", n2: "west" } },
+    { ...test, omissions: { notTried }, nodeNames: { n1: "east", n2: "west" } },
     { record: () => {}, messages: false },
   );
   expect(result.scope.notTried).toContainEqual({
