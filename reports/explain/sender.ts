@@ -12,7 +12,7 @@ export interface Sender {
 }
 
 /** The message comes before the reply. A service has none, since its account has the line of each call. */
-export function sendersOf(incident: Incident<Recording>): Sender[] {
+export function sendersOf(incident: Incident<Recording>, wrong = wrongOperationOf(incident)): Sender[] {
   const { run } = incident;
   if (run.plan?.services !== undefined) return [];
   const sender = (what: Sender["what"], isIt: (message: MessageRecord) => boolean): Sender[] => {
@@ -34,7 +34,6 @@ export function sendersOf(incident: Incident<Recording>): Sender[] {
     ];
   };
   const breach = breachIn(incident);
-  const wrong = wrongOperationOf(incident);
   return [
     ...sender(
       "message",

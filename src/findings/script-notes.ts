@@ -1,6 +1,7 @@
 /** What a script's run adds to its lines: the wrong result beside its step, and the code that sent it. */
 
 import { fields } from "../../core/history/fault-spans.ts";
+import type { Operation } from "../../core/history/history.ts";
 import { stepAt } from "../../core/script/position.ts";
 import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
 import type { Story } from "../../reports/explain/story.ts";
@@ -25,20 +26,23 @@ export function withNotes(
 }
 
 export function notesOn(story: Story): ScriptNotes {
-  const { plan, trace, result } = story.run;
+  const { plan, trace, result, history } = story.run;
   const { scriptSteps: steps = [] } = plan;
-  const wrong = wrongOperationOf(story);
-  const position = (wrong && result && stepAt({ trace, result }, wrong.invokeTime)) ?? -1;
-  const isOfStep = wrong !== undefined && steps[position]?.f === wrong.f;
-  const senders = sendersOf(story);
-  const reply = senders.find(({ what }) => what === "reply" && isOfStep);
+  const positionOf = ({ invokeTime }: Operation): number => (result && stepAt({ trace, result }, invokeTime)) ?? -1;
+  const reported = wrongOperationOf(story);
+  // A final read proves a lost write, which a step may have seen before.
+  const culprits = new Set(result?.verdicts.flatMap(({ anomalies }) => anomalies.map(({ facts }) => facts?.culprit)));
+  const others = history.client.filter(({ type, key, invokeIndex }) => type === "ok" && key === reported?.key && culprits.has(invokeIndex));
+  const wrong = reported && [reported, ...others].find((each) => steps[positionOf(each)]?.f === each.f);
+  const senders = sendersOf(story, wrong);
+  const reply = senders.find(({ what }) => what === "reply" && wrong);
   const { output = null } = wrong ?? {};
   const { value = output } = wrong?.f === "read" ? fields(output) : {};
   const shown = JSON.stringify(value);
   const returned = shown.length > LONGEST_RESULT ? "the wrong result" : shown;
   const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
   return {
-    ...(isOfStep && { step: { later: steps.length - 1 - position, comment } }),
+    ...(wrong && { step: { later: steps.length - 1 - positionOf(wrong), comment } }),
     comments: senders.filter((each) => each !== reply).map(describeSender),
   };
 }

@@ -1,8 +1,9 @@
-/** The tutorial for Go, on examples/gateway. */
+/** The tutorial for Go, on examples/gateway, with its commands as they are printed. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { RESTART } from "../../core/case.ts";
+import { Counts } from "../docs/testing/counts.ts";
 import { blocks, read } from "../docs/testing/pages.ts";
 import { edit, FIX, MISTAKES, REPLICAS } from "../verdicts/testing/gateway.ts";
 import { folder } from "./testing/folder.ts";
@@ -11,6 +12,8 @@ import { buildGo } from "./testing/languages.ts";
 const page = read("docs/start/go.md");
 const linesOf = (kind: RegExp): string[] => blocks(page, kind).flatMap(({ body }) => body.trim().split("\n"));
 const project = folder("examples/gateway");
+const counts = new Counts();
+const step = (line: string) => counts.faultline(line.split(" "), project.home, line);
 
 it("goes from init to a dead watch, its fix and a pass", async () => {
   const [init, broken, fixed] = linesOf(/^sh gateway$/).flatMap(
@@ -18,7 +21,7 @@ it("goes from init to a dead watch, its fix and a pass", async () => {
   );
   writeFileSync(join(project.home, "package.json"), '{ "devDependencies": { "faultline": "^0.4.0" } }');
   project.link();
-  const { stdout } = await project.cli(init);
+  const { stdout } = step(init);
   for (const line of linesOf(/^text gateway$/)) expect(stdout).toContain(line);
 
   const edited = [...REPLICAS, ...FIX].map(([, , to]) => to).join();
@@ -26,7 +29,7 @@ it("goes from init to a dead watch, its fix and a pass", async () => {
     expect(edited).toContain(line.replace(/^\+\s*(store: )?/, ""));
   edit(project.home, REPLICAS);
   buildGo(project.home, "faultline-app");
-  expect(await project.cli(`${broken} --shrink-budget 0`)).toMatchObject({
+  expect(step(broken)).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(
       /Dead watch: app-\d still .*watch\.go:29.*is compacted.*not opened again.*GET \/routes/s,
@@ -35,7 +38,8 @@ it("goes from init to a dead watch, its fix and a pass", async () => {
 
   edit(project.home, FIX);
   buildGo(project.home, "faultline-app");
-  expect(await project.cli(fixed)).toMatchObject({ status: 0 });
+  expect(step(fixed)).toMatchObject({ status: 0 });
+  await expect(counts.table).toMatchFileSnapshot("../docs/testdata/go-tutorial-counts.tsv");
 });
 
 /** Runs a plan on the fixed example with a mistake, which is then taken out again. */
