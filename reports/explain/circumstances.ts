@@ -123,7 +123,7 @@ function isFoundInstead({ node, term, isElected }: Leadership, previous: Leaders
 function beginningOf(leadership: Leadership, previous: Leadership | undefined): string {
   const { node, term, from, isElected, isInferred } = leadership;
   if (isInferred)
-    return `${node} ${previous ? `takes over from ${previous.node} at` : "leads from"} ${at(from)} (inferred).`;
+    return `${node} ${previous && previous.node !== node ? `takes over from ${previous.node} at` : "leads from"} ${at(from)} (inferred).`;
   if (isFoundInstead(leadership, previous))
     return `${node} has taken over from ${previous?.node} by ${at(from)}.`;
   if (isElected === false)

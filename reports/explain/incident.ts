@@ -75,6 +75,17 @@ export function incidentOf<Run extends Recording>(
   return { run, scene, anomaly, verdict, witness, certificate, from, until, window };
 }
 
+/** The wrong results that any checker names on the culprit's key. A read may miss a write long before a final one proves it lost. */
+export function culpritsOfKey({ run, window: { culprit } }: Incident<Recording>): Operation[] {
+  const events = new Set(
+    run.result?.verdicts.flatMap(({ anomalies }) => anomalies.map(({ facts }) => facts?.culprit)),
+  );
+  return run.history.client.filter(
+    ({ type, key, invokeIndex }) =>
+      culprit !== undefined && type === "ok" && key === culprit.key && events.has(invokeIndex),
+  );
+}
+
 /** When a checker that looks inside the cluster saw what it found. */
 export function momentOf({ evidence = null }: Verdict): Nanos | undefined {
   const { time } = fields(evidence);

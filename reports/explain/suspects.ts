@@ -1,4 +1,5 @@
 /** Chooses the faults that the steps name: those in the window that evidence singles out, or else just their number. */
+
 import type { Cause } from "../../core/cause.ts";
 import {
   coreIsolationOf,
@@ -15,7 +16,7 @@ import { hasTimes } from "../picture/diagram.ts";
 import { lossBeforeCrash } from "./crash.ts";
 import { faultLabel, outageBy, victimsOf } from "./fault-effects.ts";
 import { isCausedBy } from "./fault-outages.ts";
-import { factsOf, type Incident, type Recording } from "./incident.ts";
+import { culpritsOfKey, factsOf, type Incident, type Recording } from "./incident.ts";
 import { unsyncedCall } from "./power-loss.ts";
 import { RANK, type Row } from "./row.ts";
 import { literal } from "./values.ts";
@@ -170,7 +171,8 @@ export function faultSteps(incident: Incident<Recording>, { inWindow, likeliest 
     isolation === undefined ||
     isolation.from > until ||
     isolation.until < from ||
-    isolation.core.length >= scene.nodes.length
+    isolation.core.length >= scene.nodes.length ||
+    culpritsOfKey(incident).some(({ completeTime }) => completeTime >= from && completeTime <= isolation.from)
   )
     return steps;
   const text = `From ${at(isolation.from)}, recovery is tested with only ${listed(isolation.core)}.`;

@@ -4,7 +4,7 @@ import { unlessThrown } from "../../core/attempt.ts";
 import { accountTable } from "../account/table.ts";
 import { disagree } from "../explain/consensus/logs.ts";
 import { isOutage } from "../explain/consensus/repetitions.ts";
-import { describeSender, sendersOf } from "../explain/sender.ts";
+import { describeSender, type Sender, sendersOf } from "../explain/sender.ts";
 import type { Story } from "../explain/story.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { wordsIn } from "../html/section.ts";
@@ -26,7 +26,12 @@ const MOST_ENTRIES = 6;
 
 interface Content {
   readonly story: Story;
-  readonly isTerse: { readonly commands?: true; readonly origin?: true; readonly picture?: true };
+  readonly isTerse: {
+    readonly commands?: true;
+    readonly origin?: true;
+    readonly picture?: true;
+    readonly code?: true;
+  };
   readonly hasPrefix: boolean;
   /** How many faults are drawn beside the suspects. */
   readonly mostOthers: number;
@@ -45,6 +50,7 @@ const SAVINGS: readonly Saving[] = [
   ({ story }) => ({ story: withoutUnnamed(story, "faults") }),
   terse("commands"),
   ({ story }) => ({ story: withoutUnnamed(story, "operations") }),
+  terse("code"),
   terse("origin"),
   () => ({ hasPrefix: false }),
   terse("picture"),
@@ -58,13 +64,13 @@ const SAVINGS: readonly Saving[] = [
 export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: string) => string): Html {
   const { run, title, headline } = whole;
   const bold = headline.startsWith(title) ? title : "";
-  const senders = unlessThrown(() => sendersOf(whole).map(describeSender).join(" "), "");
+  const senders = unlessThrown(() => sendersOf(whole), []);
   const screen = (content: Content): Html =>
     html`<header class="invalid first" id="verdict">
 ${verdictLine("invalid", "invalid", run, origin, content.isTerse.origin)}
 <h1><b>${shortened(bold, 80)}</b>${shortened(firstWords(headline.slice(bold.length), 2 * content.words), LONGEST_HEADLINE)}</h1>
 ${evidenceOf(content.story, colourOf, content)}
-${senders && html`<p class="muted">${shortened(senders, LONGEST_STEP)}</p>`}${repeatBox(origin, content.isTerse.commands)}
+${senders.map((each) => senderLine(each, content.isTerse.code))}${repeatBox(origin, content.isTerse.commands)}
 </header>`;
   let content: Content = {
     story: withOneContradiction(whole),
@@ -79,6 +85,14 @@ ${senders && html`<p class="muted">${shortened(senders, LONGEST_STEP)}</p>`}${re
     content = { ...content, ...saving(content) };
   }
   return screen(content);
+}
+
+/** It quotes the branch that led to the message. */
+function senderLine(sender: Sender, isTerse = false): Html {
+  const [sentence, code] = [describeSender(sender), sender.site.after?.text];
+  return code && !isTerse
+    ? html`<p class="muted">${shortened(sentence.slice(0, -1), LONGEST_STEP)}: <code>${shortened(code, LONGEST_STEP)}</code></p>`
+    : html`<p class="muted">${shortened(sentence, LONGEST_STEP)}</p>`;
 }
 
 /** The table, or the picture with its steps. Only a first screen has a `fit`: other pages show several stories. */

@@ -3,6 +3,7 @@
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { stepAt } from "../../core/script/position.ts";
+import { culpritsOfKey } from "../../reports/explain/incident.ts";
 import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
 import type { Story } from "../../reports/explain/story.ts";
 
@@ -26,14 +27,13 @@ export function withNotes(
 }
 
 export function notesOn(story: Story): ScriptNotes {
-  const { plan, trace, result, history } = story.run;
+  const { plan, trace, result } = story.run;
   const { scriptSteps: steps = [] } = plan;
-  const positionOf = ({ invokeTime }: Operation): number => (result && stepAt({ trace, result }, invokeTime)) ?? -1;
+  const positionOf = ({ invokeTime }: Operation): number =>
+    (result && stepAt({ trace, result }, invokeTime)) ?? -1;
   const reported = wrongOperationOf(story);
-  // A final read proves a lost write, which a step may have seen before.
-  const culprits = new Set(result?.verdicts.flatMap(({ anomalies }) => anomalies.map(({ facts }) => facts?.culprit)));
-  const others = history.client.filter(({ type, key, invokeIndex }) => type === "ok" && key === reported?.key && culprits.has(invokeIndex));
-  const wrong = reported && [reported, ...others].find((each) => steps[positionOf(each)]?.f === each.f);
+  const wrong =
+    reported && [reported, ...culpritsOfKey(story)].find((each) => steps[positionOf(each)]?.f === each.f);
   const senders = sendersOf(story, wrong);
   const reply = senders.find(({ what }) => what === "reply" && wrong);
   const { output = null } = wrong ?? {};

@@ -1,7 +1,8 @@
 /** A store's finding is one short script, says only what was tested, and outlasts a partial fix. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { started } from "../compatibility/testing/command-line.ts";
@@ -112,22 +113,53 @@ it("a failure of the last stage becomes a script with that partition", async () 
 });
 
 it("a night that gets Ctrl-C before it has shrunk its trial still prints a script", async () => {
-  const base = { system: "programs", swarm: false, faults: ["partition"], duration: 2, faultInterval: 0.5, rate: 20 };
-  const project = edited(MISTAKES["local-reads"]).write("night.json", { name: "night", base, matrices: [{ name: "a", seeds: 1000 }] });
-  const night = started("suite night.json --jobs 1 --seed 1".split(" "), project.path(), project.path("../node_modules/faultline/dist/src/cli/main.js"));
+  const base = {
+    system: "programs",
+    swarm: false,
+    faults: ["partition"],
+    duration: 2,
+    faultInterval: 0.5,
+    rate: 20,
+  };
+  const project = edited(MISTAKES["local-reads"]).write("night.json", {
+    name: "night",
+    base,
+    matrices: [{ name: "a", seeds: 1000 }],
+  });
+  const night = started(
+    "suite night.json --jobs 1 --seed 1".split(" "),
+    project.path(),
+    project.path("../node_modules/faultline/dist/src/cli/main.js"),
+  );
   night.stdout.resume();
-  await vi.waitFor(() => expect(project.readAll("store/suites", ".jsonl").join()).toContain('"invalid"'), { timeout: 200_000, interval: 200 });
+  await vi.waitFor(() => expect(project.readAll("store/suites", ".jsonl").join()).toContain('"invalid"'), {
+    timeout: 200_000,
+    interval: 200,
+  });
   night.kill("SIGINT");
   expect(await once(night, "close")).toEqual([130, null]);
   const [, script] = /```yaml\n(.*?)```/s.exec(project.readAll("store/suites", "summary.md")[0]);
   expect(parse(script).script.at(-1).f).toBe("read");
-  expect(await json(project.write("pasted.yaml", script), "repro pasted.yaml --trials 1")).toMatchObject({ code: 1 });
+  expect(await json(project.write("pasted.yaml", script), "repro pasted.yaml --trials 1")).toMatchObject({
+    code: 1,
+  });
 });
 
 it("a lost write is shown on the script's own key and read", async () => {
-  const script = [{ f: "write", key: "x" }, { fault: "kill", target: "all", duration: 0 }, { f: "read", key: "x" }];
-  const project = edited(MISTAKES["forgets-log"]).write("night.json", { name: "night", base: { system: "programs", script }, matrices: [{ name: "a", seeds: 1 }] });
+  const script = [
+    { f: "write", key: "x" },
+    { fault: "kill", target: "all", duration: 0 },
+    { f: "read", key: "x" },
+  ];
+  const project = edited(MISTAKES["forgets-log"]).write("night.json", {
+    name: "night",
+    base: { system: "programs", script },
+    matrices: [{ name: "a", seeds: 1 }],
+  });
   const { tracked } = await json(project, "suite night.json --jobs 1 --seed 1");
   expect(tracked[0].headline).toMatch(/^Lost write: .* to (x|r0) is gone/);
   expect(tracked[0].script.at(-1)).toMatch(/f: read.*# returned null/);
+  const [screen] = readFileSync(resolve(project.path(), tracked[0].shrunk.report), "utf8").split("</header>");
+  expect(screen).toContain("kill on all nodes");
+  expect(screen).not.toContain("recovery is tested");
 });

@@ -185,6 +185,11 @@ function silence({ run: { messages = [] }, scene: { nodes }, from, until }: Inci
   const middle = (from + until) / 2;
   if (last === undefined || last >= middle || Number(kept.at(-1)?.sent) <= middle) return [];
   return [
-    row(`After ${at(last)}, no message passes between any two nodes.`, undefined, Math.max(from, last), ""),
+    row(
+      `After ${at(last)}, no message passes between any two nodes, connected or not.`,
+      undefined,
+      Math.max(from, last),
+      "",
+    ),
   ];
 }
