@@ -48,18 +48,16 @@ export function wrongOperationOf({ window: { culprit } }: Incident<Recording>): 
   return culprit?.type === "ok" ? culprit : undefined;
 }
 
-/** "The wrong message was sent by raft.ts:221, from raft.ts:160." */
+/** "After raft.ts:90, the wrong message was sent by raft.ts:221, from raft.ts:160." */
 export function describeSender({ what, site }: Sender): string {
-  return `The wrong ${what} was sent by ${chainOf(site)}.`;
+  return `${site.after ? `After ${placeOf(site.after)}, the` : "The"} wrong ${what} was sent by ${chainOf(site)}.`;
 }
 
-/** A line with those that called it, and the branch that led to it. */
+/** A line with those that called it. */
 export function chainOf(site: CallSite): string {
-  const { callers = [], after } = site;
-  const chain = [site, ...callers.slice(0, after ? 1 : 2)].map(placeOf);
-  return `${chain.join(", from ")}${after && !chain.includes(placeOf(after)) ? `, after ${placeOf(after)}` : ""}`;
+  return [site, ...(site.callers ?? []).slice(0, site.after ? 1 : 2)].map(placeOf).join(", from ");
 }
 
-function placeOf({ file, line }: CallSite): string {
+export function placeOf({ file, line }: CallSite): string {
   return `${file}:${line}`;
 }

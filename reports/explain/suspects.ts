@@ -208,7 +208,7 @@ function faultStep(
   const kind = span.until < window.from ? "Earlier fault" : "Fault";
   const notes = [
     ...(isNeeded(incident, span.fault) ? ["needed, by experiment"] : []),
-    ...(others > 0 ? [`${counted(others, "other fault")} active meanwhile`] : []),
+    ...(others > 0 ? [`${counted(others, "other fault")} near it`] : []),
   ];
   const rest = notes.length === 0 ? "" : ` (${notes.join("; ")})`;
   const text =

@@ -74,7 +74,7 @@ describe("a lost element", () => {
     expect(stepsOf(run)).toEqual([
       expect.stringContaining("add 2"),
       expect.stringContaining("read → [1 2]"),
-      "Fault at 6.000 s: kill on n1 (1 other fault active meanwhile).",
+      "Fault at 6.000 s: kill on n1 (1 other fault near it).",
       expect.stringContaining("read → [1]"),
     ]);
   });

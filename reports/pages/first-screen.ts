@@ -89,10 +89,9 @@ ${senders.map((each) => senderLine(each, content.isTerse.code))}${repeatBox(orig
 
 /** It quotes the branch that led to the message. */
 function senderLine(sender: Sender, isTerse = false): Html {
-  const [sentence, code] = [describeSender(sender), sender.site.after?.text];
-  return code && !isTerse
-    ? html`<p class="muted">${shortened(sentence.slice(0, -1), LONGEST_STEP)}: <code>${shortened(code, LONGEST_STEP)}</code></p>`
-    : html`<p class="muted">${shortened(sentence, LONGEST_STEP)}</p>`;
+  const { line, text } = sender.site.after ?? {};
+  const quote = text && !isTerse ? html`<br><code>${line}: ${shortened(text, LONGEST_STEP)}</code>` : "";
+  return html`<p class="muted">${shortened(describeSender(sender), LONGEST_STEP)}${quote}</p>`;
 }
 
 /** The table, or the picture with its steps. Only a first screen has a `fit`: other pages show several stories. */

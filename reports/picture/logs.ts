@@ -22,26 +22,23 @@ export function logsPicture(
   const row = (log: NodeLog): Html => {
     const state = outages.find((each) => each.node === log.node && holds(each) && each.until > time)?.kind;
     const cells = columns.map(({ index, isGap }) =>
-      isGap
-        ? html`<td class="gap">${index <= log.last ? "…" : ""}</td>`
-        : cell(log, index, index === marked?.index),
+      isGap ? html`<td class="gap">${index <= log.last ? "…" : ""}</td>` : cell(log, index),
     );
     return html`<tr><th scope="row">${shortened(log.node, 12)}</th>${cells}<td class="role">${state ?? (leaders.includes(log.node) ? "leader" : "")}</td></tr>`;
   };
   const key = (kind: string, text: string): Html => html`<span><i class="${kind}"></i>${text}</span> `;
   return html`<div class="logs"><p>Logs at ${at(time)}${isFromMessages && ", as messages showed them"}</p>
-<div class="scroll"><table><tr><th>index</th>${columns.map(({ index, isGap }) => html`<th scope="col">${isGap ? "" : index}</th>`)}</tr>${nodes.map(row)}</table></div>
-<p>Each box has its term. ${key("entry committed", "committed")}${key("entry", "not yet")}${nodes.some(({ snapshot }) => snapshot >= Math.max(1, indexes[0] ?? 1)) ? key("entry snapshot", "snapshot") : undefined}${marked && key("marked", marked.label)}</p></div><!--logs-->`;
+<div class="scroll"><table><tr><th>index</th>${columns.map(({ index, isGap }) => html`<th scope="col"${!isGap && index === marked?.index ? html` class="marked"` : ""}>${isGap ? "" : index}</th>`)}</tr>${nodes.map(row)}</table></div>
+<p>Number and colour give the term. ${key("entry committed", "filled: committed")}${key("entry", "not yet")}${nodes.some(({ snapshot }) => snapshot >= Math.max(1, indexes[0] ?? 1)) ? key("entry snapshot", "snapshot") : undefined}${marked && key("marked", marked.label)}</p></div><!--logs-->`;
 }
 
-function cell({ terms, last, commit, snapshot }: NodeLog, index: number, isMarked: boolean): Html {
-  const mark = isMarked ? " marked" : "";
-  if (index > last) return html`<td class="none${mark}"></td>`;
+function cell({ terms, last, commit, snapshot }: NodeLog, index: number): Html {
+  if (index > last) return html`<td class="none"></td>`;
   if (snapshot > 0 && index <= snapshot)
-    return html`<td class="entry snapshot${mark}" title="in its snapshot"></td>`;
+    return html`<td class="entry snapshot" title="in its snapshot"></td>`;
   const term = terms.get(index);
   const colour = term === undefined ? undefined : html` style="--term:var(--node${term % 7})"`;
-  return html`<td class="entry${index <= commit ? " committed" : ""}${mark}"${colour}>${term ?? "?"}</td>`;
+  return html`<td class="entry${index <= commit ? " committed" : ""}"${colour}>${term ?? "?"}</td>`;
 }
 
 /** The marked entry, where logs part or end, their commits and snapshots, and then the neighbours of those. */

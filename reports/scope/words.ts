@@ -51,6 +51,9 @@ export function fullLines(scope: Partial<Scope>): ScopeLine[] {
   ];
 }
 
+/** Searches switch a store's last stage off. It would have come after the failure. */
+const LAST_STAGE = "serving without a minority";
+
 /**
  * The omissions that are shown beside the verdict of a run. A failure ends the run early, so it gets only those that may
  * have caused it, such as a stand-in.
@@ -58,7 +61,7 @@ export function fullLines(scope: Partial<Scope>): ScopeLine[] {
 export function omissionsBeside(result: RunResult): Omissions {
   const { notCompared, notTried } = scopeOfResult(result);
   return result.validity === "invalid"
-    ? { notTried: notTried.filter(({ kind }) => kind === undefined) }
+    ? { notTried: notTried.filter(({ kind, what }) => kind === undefined && what !== LAST_STAGE) }
     : { notCompared, notTried };
 }
 

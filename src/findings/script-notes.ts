@@ -4,7 +4,13 @@ import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { stepAt } from "../../core/script/position.ts";
 import { culpritsOfKey } from "../../reports/explain/incident.ts";
-import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
+import {
+  chainOf,
+  describeSender,
+  placeOf,
+  sendersOf,
+  wrongOperationOf,
+} from "../../reports/explain/sender.ts";
 import type { Story } from "../../reports/explain/story.ts";
 
 const LONGEST_RESULT = 40;
@@ -40,7 +46,8 @@ export function notesOn(story: Story): ScriptNotes {
   const { value = output } = wrong?.f === "read" ? fields(output) : {};
   const shown = JSON.stringify(value);
   const returned = shown.length > LONGEST_RESULT ? "the wrong result" : shown;
-  const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
+  const branch = reply?.site.after ? ` after ${placeOf(reply.site.after)}` : "";
+  const comment = `returned ${returned}${branch}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
   return {
     ...(wrong && { step: { later: steps.length - 1 - positionOf(wrong), comment } }),
     comments: senders.filter((each) => each !== reply).map(describeSender),

@@ -69,10 +69,10 @@ describe("an outage", () => {
       },
     ],
     [
-      "Append 8 times, and n2 gives no result",
+      "Append 8 times, and n2 neither accepts nor refuses",
       { messages: nineTimes((at) => exchange(at, "Append", {}, at === 2 && { success: true })) },
     ],
-    ["no message passes", { messages: [sent(1, "n1", "n2", {}), sent(11, "clients", "n2", {})] }],
+    ["no node hears from another", { messages: [sent(1, "n1", "n2", {}), sent(11, "clients", "n2", {})] }],
   ])("says: %s", (text, parts) => {
     expect(told(parts)).toContain(text);
   });
@@ -106,15 +106,14 @@ it("draws the logs at a breach, with the entry at fault", () => {
     messages: [],
     result: { verdicts: [wire.verdict], nodeEnds: [] },
   });
-  const rows = evidenceOf(story, () => "red")
-    .text.split('<th scope="row">')
-    .slice(1);
+  const [head, ...rows] = evidenceOf(story, () => "red").text.split('<th scope="row">');
+  expect(head).toContain('class="marked">1</th>');
   expect(
     rows.map((row) => [...row.matchAll(/<td class="((?:entry|none).*?)"/g)].map(([, kind]) => kind)),
   ).toEqual([
-    ["entry committed marked", "entry"],
-    ["entry marked", "none"],
-    ["none marked", "none"],
+    ["entry committed", "entry"],
+    ["entry", "none"],
+    ["none", "none"],
   ]);
 });
 

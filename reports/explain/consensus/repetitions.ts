@@ -159,7 +159,7 @@ function futileExchanges(incident: Incident<Recording>): Row[] {
     const told = [reply?.refusal ?? [], constantsOf(same.map((each) => each.reply))]
       .flat()
       .filter((each) => !asked.includes(each));
-    const verb = isIgnored ? "gives no result" : reply?.refusal ? "refuses" : "replies";
+    const verb = isIgnored ? "neither accepts nor refuses" : reply?.refusal ? "refuses" : "replies";
     const outcome = isIgnored || told.length > 0 ? `, and ${message.to} ${verb}${quoted(told)}` : "";
     const text = `${message.from} sends ${message.to} ${request.name}${quoted(asked)} ${same.length} times${outcome}.`;
     return row(text, message.from, message.sent, `${request.name} ×${same.length}`);
@@ -184,12 +184,7 @@ function silence({ run: { messages = [] }, scene: { nodes }, from, until }: Inci
   const last = kept.findLast((each) => nodes.includes(each.from) && nodes.includes(each.to))?.sent;
   const middle = (from + until) / 2;
   if (last === undefined || last >= middle || Number(kept.at(-1)?.sent) <= middle) return [];
-  return [
-    row(
-      `After ${at(last)}, no message passes between any two nodes, connected or not.`,
-      undefined,
-      Math.max(from, last),
-      "",
-    ),
-  ];
+  const time = Math.max(from, last);
+  const text = `From ${at(time)}, no node hears from another, even where no fault separates them.`;
+  return [row(text, undefined, time, "")];
 }
