@@ -7,7 +7,8 @@
  * for shrinking. Each "needs" and "does not need" is then tested on fresh seeds. A suspect is right if it is in the
  * function that the mistake has changed.
  */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import type { Suspects } from "../core/cause.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
 import { type Failure, sameFailure } from "../core/shrink/failure.ts";
@@ -15,6 +16,7 @@ import { withoutFault } from "../core/shrink/needed-faults.ts";
 import { changedSettings } from "../core/shrink/settings.ts";
 import { sweep } from "../src/campaign/from-code.ts";
 import { type Project, projectOf } from "../src/project/config.ts";
+import { loadProject } from "../src/project/load.ts";
 import { systemOf } from "../src/registry.ts";
 import { resolveAll } from "../src/run/resolve.ts";
 import { shrinkHintsOf } from "../src/run/shrinking/hints.ts";
@@ -48,10 +50,20 @@ const ofRaftKv = (bug: string): Subject => {
     project: async () => projectOf({}, "bench"),
   };
 };
-const ofService = (system: string): Subject => ({
-  name: `service/${system}`,
-  plan: { ...SHORT, system, faults: ["lost-reply", "pause"], duration: 4, faultInterval: 0.5 },
-  project: () => copiedProject("mistakes"),
+const ofService = (bug: string, head: string, workload: string, target: string): Subject => ({
+  name: `service/${bug}`,
+  plan: {
+    ...{ system: "mailer", mailer: { bug }, workload, workloadOptions: { withinMs: 5_000 } },
+    ...{ swarm: false, faults: ["kill", "pause"], target },
+    services: { mail: { options: { latencyMs: 150 } } },
+  },
+  head,
+  project() {
+    const systemFile = join(scratchFolder(), "system.ts");
+    const example = JSON.stringify(resolve("examples/effects/systems.ts"));
+    writeFileSync(systemFile, `export { mailer as default } from ${example};`);
+    return loadProject({ systemFile });
+  },
 });
 
 const SUBJECTS: readonly Subject[] = [
@@ -64,7 +76,9 @@ const SUBJECTS: readonly Subject[] = [
   ...["read-without-quorum", "quorum-half", "vote-twice", "stale-log-vote", "ack-before-fsync"].map(ofRaftKv),
   ...["follower-reads-locally", "old-leader-obeyed", "vote-not-persisted", "txn-sees-own-puts"].map(ofRaftKv),
   ...["compare-before-log", "watch-drops-unfitting"].map(ofRaftKv),
-  ...["lost-update", "retried-commit", "popped-job"].map(ofService),
+  ofService("no-key", "async function send(", "jobs", "app"),
+  ofService("no-retry", "async function work(", "jobs", "mail"),
+  ofService("send-first", "createServer(", "outbox", "app"),
 ];
 
 /** Calls at fixed times keep the seed of their boot, which has chosen their leader. */
@@ -85,7 +99,7 @@ function isIn(head: string, { file, line }: Suspects["blocks"][number]): boolean
   const above = readFileSync(file, "utf8").split("\n").slice(0, line);
   return (
     above
-      .findLast((text) => /^ {0,2}(?!if|for)[\w#]+\(.*\{$/.test(text))
+      .findLast((text) => /^ {0,2}(?!if|for)(async function )?[\w#]+\(.*\{$/.test(text))
       ?.trim()
       .startsWith(head) === true
   );
@@ -109,7 +123,11 @@ for (const { name, plan: input, head = "", project: load } of SUBJECTS.filter((e
     });
     const cause = shrunk?.result.cause;
     count(cause ? "findings" : "not found");
-    if (shrunk === undefined || cause === undefined) break;
+    if (shrunk === undefined || cause === undefined) {
+      console.log(`${name}: not found`);
+      process.exitCode = 1;
+      break;
+    }
     first = run?.plan.seed ?? 0;
     const { plan } = shrunk;
     const { script = [], conditions } = tracked?.[0] ?? {};
