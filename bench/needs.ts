@@ -55,7 +55,7 @@ const ofService = (bug: string, head: string, workload: string, target: string):
   plan: {
     ...{ system: "mailer", mailer: { bug }, workload, workloadOptions: { withinMs: 5_000 } },
     ...{ swarm: false, faults: ["kill", "pause"], target },
-    services: { mail: { options: { latencyMs: 150 } } },
+    services: { mail: { latencyMs: 150 } },
   },
   head,
   project() {

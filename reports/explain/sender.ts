@@ -12,7 +12,10 @@ export interface Sender {
 }
 
 /** The message comes before the reply. A service has none, since its account has the line of each call. */
-export function sendersOf(incident: Incident<Recording>, wrong: Operation | undefined = wrongOperationOf(incident)): Sender[] {
+export function sendersOf(
+  incident: Incident<Recording>,
+  wrong: Operation | undefined = wrongOperationOf(incident),
+): Sender[] {
   const { run } = incident;
   if (run.plan?.services !== undefined) return [];
   const sender = (what: Sender["what"], isIt: (message: MessageRecord) => boolean): Sender[] => {

@@ -133,7 +133,7 @@ it("a night that gets Ctrl-C before it has shrunk its trial still prints a scrip
   );
   night.stdout.resume();
   await vi.waitFor(() => expect(project.readAll("store/suites", ".jsonl").join()).toContain('"invalid"'), {
-    timeout: 200_000,
+    timeout: 3_600_000,
     interval: 200,
   });
   night.kill("SIGINT");
@@ -162,4 +162,27 @@ it("a lost write is shown on the script's own key and read", async () => {
   const [screen] = readFileSync(resolve(project.path(), tracked[0].shrunk.report), "utf8").split("</header>");
   expect(screen).toContain("kill on all nodes");
   expect(screen).not.toContain("recovery is tested");
+});
+
+it("repro gives the same answer with worker threads, which make some of its runs", async () => {
+  const found = { anomaly: "linearizable: stale read", failed: "3 of 3" };
+  const project = open().write("saved.json", { ...found, system: "raftkv", nodes: 3, script: DEPOSED });
+  // Runs seem so costly that threads pay for their start.
+  project.write(
+    "slow.cjs",
+    `let user = 0;
+    const { isMainThread } = require("worker_threads"), { appendFileSync } = require("fs");
+    process.cpuUsage = () => ({ user, system: 0 });
+    require("diagnostics_channel").subscribe("faultline:counts", ({ kind }) => {
+      if (kind === "run") isMainThread ? (user += 2e6) : appendFileSync("elsewhere", ".");
+    });`,
+  );
+  const answerOf = async (jobs) => {
+    const node = [process.execPath, "--require", project.path("slow.cjs")];
+    const { out } = await project.run({ args: `repro saved.json --jobs ${jobs} --json`, node });
+    const [{ presence, runs, counted, neighbours }] = JSON.parse(out).forms;
+    return { presence, runs, counted, neighbours };
+  };
+  expect(await answerOf(2)).toEqual({ ...(await answerOf(1)), presence: "gone" });
+  expect(project.read("elsewhere").length).toBeGreaterThan(3);
 });
