@@ -23,7 +23,6 @@ const bundled = {
 /** Libraries of many small modules that most commands or the server load. */
 const INLINED = [
   "@bufbuild/protobuf",
-  "@grpc/grpc-js",
   "csv-parse",
   "jose",
   "pino",
