@@ -50,7 +50,7 @@ export const transferCut: Fault = spanFault({
   async begin(cluster, value, random) {
     const [leader] = await cluster.leaders();
     if (leader === undefined) throw new Error("there is no leader");
-    const successor = random.pick(cluster.nodes.filter((node) => node !== leader));
+    const successor = random.pick(rosterOf(cluster).members.filter((node) => node !== leader));
     const victim = value.whom === "leader" ? leader : successor;
     const transferred = attempt(transfersOf(cluster).transferLeader(successor));
     const pairs =
