@@ -21,7 +21,7 @@ import { concludes, type Plan } from "../../core/plan.ts";
 import { longestRoundTripMs } from "../../core/regions.ts";
 import { whyOneRound } from "../../core/runner/load.ts";
 import type { Test } from "../../core/runner/run.ts";
-import { allowingFollowers, SCRIPTS_WARM_UP } from "../../core/runner/store/readiness.ts";
+import { allowingFollowers } from "../../core/runner/store/readiness.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
@@ -235,7 +235,7 @@ export function placeOf(
     const read = (context: ClientContext): Promise<unknown> => probe(connect(context));
     served = {
       ...served,
-      ready: store ? allowingFollowers(read, store.boot, plan.scriptSteps && SCRIPTS_WARM_UP) : read,
+      ready: store ? allowingFollowers(read, store.boot, plan) : read,
     };
   }
   return backend.place(served, connect);

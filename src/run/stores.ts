@@ -21,12 +21,16 @@ export function storeOf(
   workload: WorkloadFactory<unknown>,
   plan: Plan,
 ): StoreTraits | undefined {
-  const isCluster = system.services === undefined && plan.nodes > 1 && plan.place !== "attached";
+  // Endpoints may as well be the replicas of a service, unless the system says otherwise.
+  const isAttached = plan.place === "attached";
+  const isDeclared = (system.quorum ?? system.admin) !== undefined;
+  const isCluster = system.services === undefined && plan.nodes > 1 && (!isAttached || isDeclared);
   const isUsers = !builtins.systems.includes(system) && !simulatedBackend.runs(system);
   if (!isCluster || !isUsers || workload.probe === undefined || !builtins.workloads.includes(workload))
     return undefined;
   return {
-    quorum: system.quorum,
+    // A proxy cuts only the clients off, so a majority of the endpoints owes no failover.
+    quorum: isAttached ? undefined : system.quorum,
     hasLeads: system.leads !== undefined,
     formsWithin: Math.round(Math.min(system.bootTimeoutMs ?? FORMS_WITHIN_MS, LONGEST_MS) * MILLISECOND),
     boot: {},

@@ -38,7 +38,7 @@ describe("on an attached cluster", () => {
       ["src/network.mjs", "listen(port)", "listen(port, process.env.HOST)"],
       ["src/server.mjs", "role: raft.role,", "role: raft.role, members: raft.config.members,"],
     ]);
-    const style = { FOLLOWERS: "forward", MESSAGES: "rpc", ELECTION_MS: "1000", SNAPSHOT_EVERY: "500" };
+    const style = { FOLLOWERS: "refuse", MESSAGES: "rpc", ELECTION_MS: "1000", SNAPSHOT_EVERY: "500" };
     nodes = hosts.map((host, i) => {
       mkdirSync(project.path(`n${i + 1}`));
       const env = { ...style, ID: String(i + 1), HOST: host, HOSTS: hosts.join() };

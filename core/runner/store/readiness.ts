@@ -1,6 +1,7 @@
 /** The readiness probe of a store that has none of its own: a read, which followers may refuse. */
 import { isResponse, TIMED_OUT } from "../../error-kinds.ts";
 import type { Nanos, NodeId } from "../../history/op.ts";
+import type { Plan } from "../../plan.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 import type { ClientContext } from "../../system.ts";
 import type { StoreTraits } from "../interfaces.ts";
@@ -8,8 +9,8 @@ import { describeError } from "../worker.ts";
 
 /** A node that refuses for so long while another serves is a follower. Until then it may only be warming up. */
 const WARM_UP: Nanos = 5 * SECOND;
-/** A script by roles waits for what it needs, and is too short to pay for that much. */
-export const SCRIPTS_WARM_UP: Nanos = SECOND;
+/** For a script by roles, which waits for what it needs, and for an attached cluster, which is up already. */
+const SHORT_WARM_UP: Nanos = SECOND;
 /** Silence cannot count as a refusal, since a node that hangs would then pass. */
 const HOLDING =
   'If followers hold requests until they lead, let the client give up before the timeout, and throw new Error("not the leader")';
@@ -20,7 +21,8 @@ type Read = (context: ClientContext) => Promise<unknown>;
  * The boot shows whether every node serves. If so, each has to again after the faults. Otherwise a node counts as up once
  * it responds. Use one probe for one run.
  */
-export function allowingFollowers(read: Read, boot: StoreTraits["boot"], warmUp = WARM_UP): Read {
+export function allowingFollowers(read: Read, boot: StoreTraits["boot"], plan: Partial<Plan> = {}): Read {
+  const warmUp = plan.scriptSteps || plan.place === "attached" ? SHORT_WARM_UP : WARM_UP;
   const served = new Map<NodeId, ClientContext>();
   const refusals = new Map<NodeId, { readonly since: Nanos; readonly error: string }>();
   let firstServed: Nanos = Infinity;

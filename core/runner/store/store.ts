@@ -154,6 +154,7 @@ export class Store {
     const { plan, workload } = this.#test;
     const { write, read } = this.probes;
     if (plan.availability.minority === false) return "availability.minority is false";
+    if (plan.place === "attached") return "an attached cluster gets only the faults that you name";
     if (!write || !read) return `workload ${workload.name} has no single write and read`;
     const { nodes, cluster } = this.#setting;
     const standings = nodes
