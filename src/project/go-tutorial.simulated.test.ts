@@ -39,6 +39,7 @@ it("goes from init to a dead watch, its fix and a pass", async () => {
   edit(project.home, FIX);
   buildGo(project.home, "faultline-app");
   expect(step(fixed)).toMatchObject({ status: 0 });
+  await expect(counts.table).toMatchFileSnapshot("../docs/testdata/go-tutorial-counts.tsv");
 });
 
 /** Runs a plan on the fixed example with a mistake, which is then taken out again. */
