@@ -229,3 +229,8 @@ describe("a gRPC service without methods for keys", () => {
 
   it("gets no client if only peers call it", () => expect(internal).toBeUndefined());
 });
+
+it("tries the words with which a server compares the parts of its path", () => {
+  const { reads } = candidatesIn("", `req.on("data", add); if (kind !== 'kv') return reply(404);`);
+  expect(reads.map(({ path }) => path)).toEqual(["/kv/<key>", "/kv?key=<key>"]);
+});

@@ -107,7 +107,10 @@ function generalized(body: object): object {
 function stemsIn(code: string): string[] {
   const paths = new Set(allIn(code.replaceAll("\\/", "/"), /(?:["'`^]|(?:GET|PUT|POST) )((?:\/[\w-]+)+)/g));
   const prefixes = [...paths].filter((path) => /^(\/(api|v\d))+$/.test(path));
-  const stems = [...paths].filter((path) => STEM.test(path));
+  const whole = [...paths].filter((path) => STEM.test(path));
+  // A server that splits its paths compares bare words.
+  const words = new Set(allIn(code, /(?:[=!]=|case) *["'](\w+)["']/g).map((word) => `/${word}`));
+  const stems = whole.length > 0 ? whole : [...words].filter((path) => STEM.test(path));
   return [...stems, ...prefixes.flatMap((prefix) => stems.map((stem) => prefix + stem))].slice(0, MOST_STEMS);
 }
 
