@@ -29,7 +29,7 @@ export function logsPicture(
   const key = (kind: string, text: string): Html => html`<span><i class="${kind}"></i>${text}</span> `;
   return html`<div class="logs"><p>Logs at ${at(time)}${isFromMessages && ", as messages showed them"}</p>
 <div class="scroll"><table><tr><th>index</th>${columns.map(({ index, isGap }) => html`<th scope="col"${!isGap && index === marked?.index ? html` class="marked"` : ""}>${isGap ? "" : index}</th>`)}</tr>${nodes.map(row)}</table></div>
-<p>Number and colour give the term. ${key("entry committed", "filled: committed")}${key("entry", "not yet")}${nodes.some(({ snapshot }) => snapshot >= Math.max(1, indexes[0] ?? 1)) ? key("entry snapshot", "snapshot") : undefined}${marked && key("marked", marked.label)}</p></div><!--logs-->`;
+<p>Number and colour give the term. ${key("entry committed", "filled: committed")}${key("entry", "not seen committed")}${nodes.some(({ snapshot }) => snapshot >= Math.max(1, indexes[0] ?? 1)) ? key("entry snapshot", "snapshot") : undefined}${marked && key("marked", marked.label)}</p></div><!--logs-->`;
 }
 
 function cell({ terms, last, commit, snapshot }: NodeLog, index: number): Html {
