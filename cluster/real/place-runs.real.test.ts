@@ -85,7 +85,7 @@ it("members have networks of their own without root, where users may make namesp
 
 describe.each(places)("what a run at place $name cannot have", ({ name }) => {
   it.each<[PlanInput, RegExp]>([
-    [{ faults: ["snapshot"] }, /fault snapshot needs snapshots, .*; leave the fault out/],
+    [{ faults: ["snapshot"] }, /fault snapshot needs snapshots, .*admin\.snapshot; or leave the fault out/],
     [{ network: { loss: 0.1 } }, /network\.loss describes simulated machines/],
     [{ bug: "timeout-is-fail" }, /simulator's client/],
     [{ system: "etcd", bug: "vote-twice" }, /planted in raftkv/],
