@@ -43,12 +43,21 @@ function replicatedIn({ services = [] }: Cluster<unknown>): readonly ServiceNode
   );
 }
 
+/** Why the plan does not let a minority stay broken for as long as the others take to serve, if it does not. */
+export function whyNoMinority({ availability: { minority }, maxFaultDuration }: Setting["plan"]): string | undefined {
+  if (minority === false) return "availability.minority is false";
+  return minority === undefined && maxFaultDuration !== undefined
+    ? "it could outlast maxFaultDuration, which availability.minority=1m would allow"
+    : undefined;
+}
+
 function exemptionOf(
   { name }: ServiceNodes,
   { plan, workload }: Setting,
   { services = [], can }: Cluster<unknown>,
 ): string | undefined {
-  if (plan.availability.minority === false) return "availability.minority is false";
+  const refusal = whyNoMinority(plan);
+  if (refusal !== undefined) return refusal;
   const partial = services.find(
     ({ dependsOn, knowsAllOf = [] }) => dependsOn.includes(name) && !knowsAllOf.includes(name),
   );

@@ -17,7 +17,7 @@ const NO_FAILOVER: Failure = { checker: "conditions", anomaly: "no failover" };
 export function guessesFor(plan: Plan, style: StoreStyle = {}, run?: Run): Plan[] {
   const last = run && lastStageFault(run);
   if (last === undefined) return [...smallScripts(plan, style), ...failoverScripts(plan, style)];
-  // That stage takes any one node away, whatever the plan's limits are.
+  // A plan that allows that stage lets it take any one node away, for as long as it needs.
   const { maxFaultDuration: _, ...unlimited } = plan;
   const alone = smallScripts({ ...unlimited, target: "one", faults: [last] }, style);
   return [

@@ -40,3 +40,16 @@ it.each<[string, Served[], string[]]>([
 ])("a healed majority has to serve %s", async (_, served, keys) => {
   expect(await keysReadAfter(served)).toEqual(keys);
 });
+
+it.each([
+  [{}, undefined],
+  [{ maxFaultDuration: 3 }, expect.stringContaining("could outlast maxFaultDuration")],
+  [{ maxFaultDuration: 3, availability: { minority: 60 } }, undefined],
+  [{ place: "attached" }, expect.stringContaining("only the faults that you name")],
+])("the last stage keeps to the limits of the plan %j", (plan, exemption) => {
+  const nodes = ["n1", "n2", "n3"];
+  const probes = () => [{ isRead: true }, { draw() {} }];
+  const test = { plan: { availability: {}, ...plan }, workload: { probes } };
+  const setting = { nodes, cluster: { nodes, can: { links: {} } } };
+  expect(new Store(test as never, {} as never, setting as never).exemption).toEqual(exemption);
+});

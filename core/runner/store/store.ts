@@ -15,6 +15,7 @@ import { UsageError } from "../../usage-error.ts";
 import type { Probe } from "../../workload.ts";
 import type { StoreTraits, Test } from "../interfaces.ts";
 import { rosterOf } from "../members.ts";
+import { whyNoMinority } from "../minority.ts";
 import { AnyNode, type Caller } from "../serving.ts";
 import { aimsAtLeaders, type InferredLeaders } from "./leaders.ts";
 import { byError } from "./readiness.ts";
@@ -153,7 +154,8 @@ export class Store {
   get exemption(): string | undefined {
     const { plan, workload } = this.#test;
     const { write, read } = this.probes;
-    if (plan.availability.minority === false) return "availability.minority is false";
+    const refusal = whyNoMinority(plan);
+    if (refusal !== undefined) return refusal;
     if (plan.place === "attached") return "an attached cluster gets only the faults that you name";
     if (!write || !read) return `workload ${workload.name} has no single write and read`;
     const { nodes, cluster } = this.#setting;
