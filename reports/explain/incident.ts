@@ -131,7 +131,8 @@ function strongest(
   for (const verdict of verdicts) {
     if (verdict.validity !== "invalid") continue;
     const direct = verdict.anomalies.filter(
-      (anomaly) => !isBackwards(anomaly) && !isNeedlessProbe(anomaly, verdict),
+      (anomaly) =>
+        !isBackwards(anomaly) && !isNeedlessProbe(anomaly, verdict) && !isOverwritten(anomaly, verdict),
     );
     const anomalies = direct.length > 0 ? direct : verdict.anomalies;
     for (const anomaly of anomalies) {
@@ -146,6 +147,17 @@ function strongest(
     }
   }
   return best;
+}
+
+/** A read of a register lacks all of its lost writes, but should have had only the last. */
+function isOverwritten({ guarantee, facts, witness }: Anomaly, { anomalies }: Verdict): boolean {
+  if (guarantee !== "durability" || facts?.newerValue === undefined) return false;
+  return anomalies.some(
+    (other) =>
+      other.facts?.key === facts.key &&
+      other.witness.at(-1) === witness.at(-1) &&
+      Number(other.witness[0]) > Number(witness[0]),
+  );
 }
 
 /** The reader's own key shows an anomaly better than Faultline's. */

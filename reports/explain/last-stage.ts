@@ -2,7 +2,8 @@
 import type { History } from "../../core/history/history.ts";
 import { type MinorityStage, minorityStagesIn } from "../../core/history/minority.ts";
 import { at, listed } from "../html/format.ts";
-import type { Row } from "./row.ts";
+import type { Incident, Recording } from "./incident.ts";
+import { RANK, type Row } from "./row.ts";
 
 export function turnsIn(history: History): MinorityStage[] {
   return minorityStagesIn(history).filter(({ isOwn }) => isOwn);
@@ -18,4 +19,13 @@ export function turnStep(turn: MinorityStage, rank: number): Row {
   const state = `${listed(away)} ${away.length > 1 ? "are" : "is"} ${stateIn(turn)}`;
   const text = `With all faults healed, ${state} at ${at(begin.time)}, to test whether ${listed(entry)} serve alone.`;
   return { text, time: begin.time, rank };
+}
+
+/** The step of the turn during which the wrong result was returned. No fault of the plan was in force then. */
+export function culpritTurnStep({ run, window: { culprit } }: Incident<Recording>): Row | undefined {
+  if (culprit?.type !== "ok") return undefined;
+  const turn = turnsIn(run.history).find(
+    ({ begin, end }) => begin.index < culprit.completeIndex && culprit.completeIndex < end.index,
+  );
+  return turn && { ...turnStep(turn, RANK.essential), isEssential: true };
 }

@@ -51,14 +51,14 @@ export function wrongOperationOf({ window: { culprit } }: Incident<Recording>): 
   return culprit?.type === "ok" ? culprit : undefined;
 }
 
-/** "After raft.ts:90, the wrong message was sent by raft.ts:221, from raft.ts:160." */
+/** "After raft.ts:90, the wrong message was sent by raft.ts:221, called by raft.ts:160." */
 export function describeSender({ what, site }: Sender): string {
   return `${site.after ? `After ${placeOf(site.after)}, the` : "The"} wrong ${what} was sent by ${chainOf(site)}.`;
 }
 
 /** A line with those that called it. */
 export function chainOf(site: CallSite): string {
-  return [site, ...(site.callers ?? []).slice(0, site.after ? 1 : 2)].map(placeOf).join(", from ");
+  return [site, ...(site.callers ?? []).slice(0, site.after ? 1 : 2)].map(placeOf).join(", called by ");
 }
 
 export function placeOf({ file, line }: CallSite): string {

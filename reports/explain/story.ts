@@ -19,7 +19,7 @@ import type { Explainer, Explanation } from "./explainer.ts";
 import { failoverOf } from "./failover.ts";
 import { type Headline, headlineOf, type Statement, statementOf } from "./headline.ts";
 import { factsOf, type Incident, incidentOf, listedOperations, type Recording } from "./incident.ts";
-import { turnStep, turnsIn } from "./last-stage.ts";
+import { culpritTurnStep, turnStep, turnsIn } from "./last-stage.ts";
 import { narrativeOf } from "./narratives/index.ts";
 import { contradictionIn, type Narrative } from "./narratives/narrative.ts";
 import { breachIn, periodOfBreach, raftSteps } from "./raft.ts";
@@ -160,11 +160,12 @@ function within(period: Narrative["period"], incident: Incident<Recording>): Inc
 }
 
 /** The last turn of a store's last stage that began between the last right result and the first wrong one. */
-function turnSteps({ run, window }: Incident<Recording>): Row[] {
+function turnSteps(incident: Incident<Recording>): Row[] {
+  const { run, window } = incident;
   const turn = turnsIn(run.history).findLast(
     ({ begin, end }) => begin.time <= window.until && end.time >= window.from,
   );
-  return turn === undefined ? [] : [turnStep(turn, 0.9)];
+  return turn === undefined ? [] : [culpritTurnStep(incident) ?? turnStep(turn, 0.9)];
 }
 
 /** The rows that a system supplies. */

@@ -24,17 +24,19 @@ ${suspects && suspectLines(suspects)}${futures && (await likelihood(futures, sce
 }
 
 function suspectLines(suspects: Suspects): Html {
-  return html`<h3>Suspect lines</h3>${suspects.blocks.map((block) => {
-    const { file, line, column, endColumn, source } = block;
-    const numbered = source.map((whole, i) => {
-      const [from, to] = i === 0 ? [column, endColumn ?? whole.length] : [0, whole.length];
-      const [before, own, after] = [whole.slice(0, from), whole.slice(from, to), whole.slice(to)].map(
-        (part) => shortened(part, 200),
-      );
-      return html`${String(line + i).padStart(4)}  ${before}<mark>${own}</mark>${after}\n`;
-    });
-    return html`<p><code>${file}:${line}</code> <span class="muted">${describeRuns(suspects, block)}</span></p><pre>${numbered}</pre>`;
-  })}`;
+  return html`<details><summary>Suspect lines, which are often innocent</summary>${suspects.blocks.map(
+    (block) => {
+      const { file, line, column, endColumn, source } = block;
+      const numbered = source.map((whole, i) => {
+        const [from, to] = i === 0 ? [column, endColumn ?? whole.length] : [0, whole.length];
+        const [before, own, after] = [whole.slice(0, from), whole.slice(from, to), whole.slice(to)].map(
+          (part) => shortened(part, 200),
+        );
+        return html`${String(line + i).padStart(4)}  ${before}<mark>${own}</mark>${after}\n`;
+      });
+      return html`<p><code>${file}:${line}</code> <span class="muted">${describeRuns(suspects, block)}</span></p><pre>${numbered}</pre>`;
+    },
+  )}</details>`;
 }
 
 async function likelihood(futures: NonNullable<Cause["futures"]>, { spans }: Scene): Promise<Html> {

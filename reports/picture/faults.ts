@@ -15,8 +15,10 @@ import { type Html, html } from "../html/html.ts";
 export const MOST_OTHERS = 4;
 /** With more kinds than this, the line under a picture does not name them. */
 const MOST_KINDS = 3;
-/** The name under which the partition of the recovery is drawn. */
-export const RECOVERY = "recovery";
+const RECOVERY = "recovery";
+const MINORITY_TEST = "minority test";
+/** The names under which Faultline's own cuts are drawn. */
+export const OWN_CUTS: readonly string[] = [RECOVERY, MINORITY_TEST];
 
 export interface PicturedFaults {
   /** By time. */
@@ -85,7 +87,7 @@ function recoveryOf({ run, scene }: Story): FaultSpan[] {
 /** The turns of a store's last stage, which are drawn as the recovery is. */
 function turnsOf({ run }: Story): FaultSpan[] {
   return turnsIn(run.history).map(({ begin, end, away, entry, fault }) => {
-    const span = spanOf(RECOVERY, { ...begin, value: null }, end.time);
+    const span = spanOf(MINORITY_TEST, { ...begin, value: null }, end.time);
     const cut = away.flatMap((a) => entry.flatMap((b) => [[a, b] as const, [b, a] as const]));
     return fault === "pause" ? { ...span, nodes: away } : { ...span, cut };
   });

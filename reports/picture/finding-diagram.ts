@@ -17,7 +17,7 @@ import {
 import { endOf, type Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { Clients, type Diagram, hasTimes, type Item, type Lane, type Link } from "./diagram.ts";
-import { type PicturedFaults, picturedFaults, RECOVERY } from "./faults.ts";
+import { OWN_CUTS, type PicturedFaults, picturedFaults } from "./faults.ts";
 
 const MOST_EVENTS = 8;
 /** In a larger cluster, only the nodes that take part are drawn. */
@@ -106,7 +106,7 @@ export function findingDiagram(
       until: endOf(span),
       parts: [faultLabel(span, scene.nodes)],
       steps: stepsAt(story, mark),
-      colour: span.fault === RECOVERY ? "var(--muted)" : colourOf(span.fault),
+      colour: OWN_CUTS.includes(span.fault) ? "var(--muted)" : colourOf(span.fault),
       cuts: groups.flatMap(([top], i) =>
         separates(span, order.slice(0, i), order.slice(i)) ? (top as Lane) : [],
       ),

@@ -27,6 +27,7 @@ export interface Request extends Pick<Setup, "record" | "build" | "seed" | "tria
   readonly bad: string | undefined;
   readonly set: readonly string[];
   readonly allow: readonly string[];
+  readonly jobs: number | undefined;
   /** The limit for each installation, build or test of a commit. */
   readonly timeoutSeconds: number;
   readonly signal: AbortSignal;
@@ -129,6 +130,7 @@ function setupOf(request: Request, { bad }: Start): Setup {
     ...(isPath ? fileOf("--system", systemFile) : systemFile ? [`--system=${systemFile}`] : []),
     ...set.map((text) => `--set=${text}`),
     ...allow.map((text) => `--allow=${text}`),
+    ...(request.jobs === undefined ? [] : [`--jobs=${request.jobs}`]),
   ];
   const folder = relative(repository.top, here);
   const isCommitted = (file: string): boolean =>

@@ -104,6 +104,12 @@ it.each([9, 99])(
   },
 );
 
+it("blames no limit if none of its runs could count", async () => {
+  let runs = 0;
+  const lab = labOf(() => "vacuous", { limit: () => (++runs > 2 ? "enough" : undefined) });
+  expect((await presenceOf([often], lab)).why).toContain("no effect");
+});
+
 it("counts no run that has not checked the broken rule of Raft", async () => {
   const lab = labOf(() => "pass", { signatures: ["raft-invariants: double vote"] });
   expect(await presenceOf([often], lab)).toMatchObject({ state: "unknown", counted: 0 });

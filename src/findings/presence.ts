@@ -130,13 +130,15 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
   /** The other aims of a case that have yet to run, and the plans whose variations follow them. */
   let aims: PlanInput[] = [];
   let bases = [plan];
+  /** Why the latest run was no pass. If none has counted, that says more than a limit. */
+  let why: string | undefined;
   const answer = (state: Presence["state"], rest: Pick<Presence, "why" | "failing"> = {}): Presence => ({
     ...{ state, runs, counted: passes + fresh, needed, rate },
     ...rest,
   });
   for (let i = 0; passes + fresh < needed || fresh === 0; i++) {
     const limit = lab.limit?.();
-    if (limit !== undefined) return answer("unknown", { why: limit });
+    if (limit !== undefined) return answer("unknown", { why: (fresh === 0 && why) || limit });
     const at = (ahead: number): PlanInput =>
       variationOf(
         bases[(i + ahead) % bases.length] ?? plan,
@@ -162,7 +164,7 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
       needed += all.length;
       if (outcome.result.vacuous && all.length > 0) bases = all;
     }
-    const why = whyNoPass(outcome, lab.signatures);
+    why = whyNoPass(outcome, lab.signatures);
     if (why === undefined) fresh++;
     else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh) return answer("unknown", { why });
   }

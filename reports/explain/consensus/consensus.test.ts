@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { History } from "../../../core/history/history.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
+import { NEMESIS } from "../../../core/history/op.ts";
 import { BEAT, VOTE, Wire } from "../../../core/raft/testing/wire.ts";
 import { withNames } from "../../names.ts";
 import { evidenceOf } from "../../pages/first-screen.ts";
@@ -139,4 +141,32 @@ it("calls nodes as the user does, and leaves values alone", () => {
     scene: { nodes: ["east", "west"] },
   });
   expect(named.messages).toMatchObject([{ from: "east", to: "west", what: '{"id":"n1"}' }]);
+});
+
+const storyWith = (history, anomalies) =>
+  storyOf({
+    history,
+    trace: [],
+    messages: [],
+    result: { verdicts: [{ checker: "c", validity: "invalid", anomalies }], nodeEnds: [] },
+  });
+const TWO_WRITES = parseHistory(
+  "1s 0@n1 invoke write 1\n2s 0@n1 ok write 1\n3s 0@n1 invoke write 2\n4s 0@n1 ok write 2\n5s 1@n2 invoke read null\n6s 1@n2 ok read null",
+);
+const lost = (newerValue, against, culprit) => ({
+  ...{ name: "lost write", guarantee: "durability", explanation: "gone" },
+  ...{ witness: [against, culprit - 1, culprit], facts: { key: "x", newerValue, against, culprit } },
+});
+
+it("names the last of a register's lost writes", () => {
+  expect(storyWith(TWO_WRITES, [lost(2, 3, 5), lost(1, 1, 5)]).headline).toContain("write of 2");
+});
+
+it("keeps the step of the last stage's cut during which the wrong result came", () => {
+  const value = { isOwn: true, away: ["n2"], entry: ["n1", "n3"], fault: "partition" };
+  const call = (f, time) => ["invoke", "ok"].map((type) => ({ process: NEMESIS, type, f, value, time }));
+  const events = [...call("await-majority", 0), ...TWO_WRITES.events, ...call("end-minority", 7e9)];
+  const story = storyWith(new History(events.map((each, index) => ({ ...each, index }))), [lost(2, 5, 7)]);
+  expect(story.steps[0]).toMatchObject({ text: expect.stringContaining("n2 is cut off"), isEssential: true });
+  expect(evidenceOf(story, () => "red").text).toContain("minority test");
 });

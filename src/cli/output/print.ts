@@ -11,6 +11,7 @@ import { injectionsOf, type RunResult } from "../../../core/result.ts";
 import { scopeOfResult } from "../../../core/runner/run-scope.ts";
 import { accountLines } from "../../../reports/account/text.ts";
 import { afterLoss, lossBefore } from "../../../reports/explain/crash.ts";
+import { culpritTurnStep } from "../../../reports/explain/last-stage.ts";
 import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { named } from "../../../reports/names.ts";
@@ -41,6 +42,7 @@ interface Explained {
   readonly account: readonly string[] | undefined;
   /** What the first node that crashed had lost, as the end of a sentence. */
   readonly loss: string;
+  readonly turn: string | undefined;
   readonly senders: readonly string[];
   readonly notes: ScriptNotes;
 }
@@ -60,6 +62,7 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
         account: accountLines(story),
         loss,
         notes: notesOn(story),
+        turn: culpritTurnStep(story)?.text,
         senders: sendersOf(story).map(describeSender),
       },
     );
@@ -81,6 +84,12 @@ export function explanationOf(run: RunSummary): string[] | undefined {
 /** The lines of a run's script with the wrong result and the code that sent it, ready to print. */
 export function scriptOf(run: StoredRun): string[] {
   return withNotes(scriptLines(run), explain(run)?.notes).map(printable);
+}
+
+/** A line if the wrong result came while the run's last stage had taken nodes away, ready to print. */
+export function lastStageLines(run: RunSummary): string[] {
+  const turn = explain(run)?.turn;
+  return turn === undefined ? [] : [printable(`in the last stage: ${turn}`)];
 }
 
 export function highlighted(explanation: readonly string[]): string[] {
@@ -153,6 +162,7 @@ export function printResult(
     always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
     ...ranked(3, indented(isPreface ? frames.slice(0, SHOWN) : isBrief ? [] : frames)),
     ...ranked(2, indented(isPreface ? failedLine(result.verdicts) : isBrief ? [] : symptoms)),
+    always(isPreface ? [] : lastStageLines(run)),
     always(isPreface ? [] : (explain(run)?.senders ?? []).map(printable)),
     always([...omissionLines(result), ...remarks.slice(0, 1)]),
     ...ranked(1, indented(remarks.slice(1))),

@@ -9,6 +9,7 @@ import { Repository } from "../../../bisect/repository.ts";
 import type { Step } from "../../../bisect/search.ts";
 import { span, type Text } from "../../../campaign/output/summary.ts";
 import { evidenceInWords } from "../../../findings/words.ts";
+import { jobsOf } from "../../../flags/limits.ts";
 import { locate } from "../../../flags/located.ts";
 import { bestEffort } from "../../../run/best-effort.ts";
 import { quote } from "../../../run/repeat-line.ts";
@@ -27,6 +28,7 @@ interface Flags extends TrialFlags {
   readonly good?: string;
   readonly bad?: string;
   readonly build?: string;
+  readonly jobs?: string;
   readonly timeout: string;
   readonly allow?: readonly string[];
   readonly store: string;
@@ -61,6 +63,7 @@ export function bisectCommand(): Command {
     .option("--good <revision>", "a commit that should lack it (default: that of the night before)")
     .option("--bad <revision>", "a commit that has it (default: that of its first night, or HEAD)")
     .option("--build <command>", "builds each commit (default: the system's build, or npm run build)")
+    .option("--jobs <count>", "worker threads for many simulated runs (default: one per core)")
     .option("--timeout <time>", "the limit for each build and each test of a commit", "2h");
   return addJsonOption(addTrialOptions(command, { seed: "", trials: "at most, for each commit", set: "" }))
     .addOption(systemOption())
@@ -74,10 +77,11 @@ export function bisectCommand(): Command {
 
 /** Resolves to the exit code. */
 async function bisectFinding(name: string, command: Command): Promise<number> {
-  const { good, bad, build, timeout, store, set = [], allow = [] } = command.opts<Flags>();
+  const { good, bad, build, jobs: threads, timeout, store, set = [], allow = [] } = command.opts<Flags>();
   const { first: seed = 0, seeds: trials } = rangeOf(command);
   const timeoutSeconds = seconds("--timeout", timeout);
   if (timeoutSeconds === 0) throw new UsageError("--timeout: must be more than 0; write 60s, 5m or 1h");
+  const jobs = threads === undefined ? undefined : jobsOf({ jobs: threads });
   const { record } = locate(name, store, set, context());
   const { id, headline } = record;
   const repository = Repository.around(".");
@@ -89,7 +93,7 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
   const controller = new AbortController();
   const { signal } = controller;
   const deaf = abortOnSignal(controller);
-  const flags = { good, bad, build, store, set, allow, seed, trials, timeoutSeconds };
+  const flags = { good, bad, build, jobs, store, set, allow, seed, trials, timeoutSeconds };
   const result = await bisect({ ...flags, record, repository, project: project(), signal, warn, onStep })
     .catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)))
     .finally(deaf);

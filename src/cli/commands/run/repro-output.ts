@@ -10,7 +10,7 @@ import { type Outcome, shownBy } from "../../../scenarios/runner.ts";
 import { type FormName, formOf, type Scenario } from "../../../scenarios/scenario.ts";
 import { outcomeInWords } from "../../../scenarios/words.ts";
 import { isVerbose } from "../../output/output.ts";
-import { headlineOf, omissionLines, runJson, scriptOf } from "../../output/print.ts";
+import { headlineOf, lastStageLines, omissionLines, runJson, scriptOf } from "../../output/print.ts";
 import { printable, verdictLabel } from "../../output/terminal.ts";
 import { indented } from "../../output/verdict.ts";
 
@@ -42,7 +42,7 @@ function regressionLines(scenario: Scenario, shown: Shown): string[] {
   const words = printable(outcomeInWords(scenario, "right", shown));
   const verdict = `${verdictLabel(VERDICTS[code])}  ${code === 1 ? printable(headlineOf(run)) : words}`;
   const lines = [
-    ...(code === 1 ? [words] : []),
+    ...(code === 1 ? [words, ...lastStageLines(run)] : []),
     ...(code === 1 && shown.presence?.neighbours ? scriptOf(run) : []),
     ...(code === 1 && shownBy(scenario, run) ? adviceOf(scenario) : []),
     ...omissionLines(run.result),
