@@ -66,7 +66,6 @@ it.each([
   (machine, line) => {
     expect(run(machine, line)).toEqual(run("linux", line));
   },
-  300_000,
 );
 
 it("the programs of conformance print the same as guests on Windows", () => {
@@ -76,4 +75,4 @@ it("the programs of conformance print the same as guests on Windows", () => {
   const [windows, linux] = [outputs("windows"), outputs("linux")];
   expect(linux).toHaveLength(programs.length);
   for (const [i, name] of programs.entries()) expect.soft(windows[i], name).toBe(linux[i]);
-}, 300_000);
+});

@@ -5,7 +5,7 @@ shift
 case $machine in
   linux) exec "$EMULATORS/linux/bin/node" "$@" ;;
   arm) exec "$EMULATORS/qemu-aarch64-static" -cpu cortex-a72 -L "$EMULATORS/arm" "$EMULATORS/arm/usr/bin/node" "$@" ;;
-  windows) exec unshare -n "$0" wine "$@" ;;
+  windows) exec unshare -n bash "$0" wine "$@" ;;
 esac
 
 # Wine and its services get only a loopback of their own.
