@@ -61,12 +61,9 @@ it.each([
   ["windows", RAFT],
   ["arm", "--system composed"],
   ["arm", RAFT],
-] as const)(
-  "%s makes the same valid run of %s",
-  (machine, line) => {
-    expect(run(machine, line)).toEqual(run("linux", line));
-  },
-);
+] as const)("%s makes the same valid run of %s", (machine, line) => {
+  expect(run(machine, line)).toEqual(run("linux", line));
+});
 
 it("the programs of conformance print the same as guests on Windows", () => {
   const programs = fs.readdirSync(testdata("conformance")).filter((name) => /\.[cm]js$/.test(name));

@@ -44,7 +44,10 @@ function replicatedIn({ services = [] }: Cluster<unknown>): readonly ServiceNode
 }
 
 /** Why the plan does not let a minority stay broken for as long as the others take to serve, if it does not. */
-export function whyNoMinority({ availability: { minority }, maxFaultDuration }: Setting["plan"]): string | undefined {
+export function whyNoMinority({
+  availability: { minority },
+  maxFaultDuration,
+}: Setting["plan"]): string | undefined {
   if (minority === false) return "availability.minority is false";
   return minority === undefined && maxFaultDuration !== undefined
     ? "it could outlast maxFaultDuration, which availability.minority=1m would allow"

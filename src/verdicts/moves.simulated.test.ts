@@ -23,7 +23,12 @@ const MATCHES = "const matchIndex =";
 
 it.each<[MoveKind, string, string, string]>([
   ["race", "a second vote", "this.storage.save({ term, vote: from });", ""],
-  ["succession", "a pre-vote that hides a term", 'message.type !== "PreVote"', "!/PreVote/.test(message.type)"],
+  [
+    "succession",
+    "a pre-vote that hides a term",
+    'message.type !== "PreVote"',
+    "!/PreVote/.test(message.type)",
+  ],
   [
     "straggler",
     "a late request that cuts the log",
