@@ -22,7 +22,7 @@ testCases(open, {
   encrypted: {
     args: "run -s 1 --system relays --faults error-reply --target api",
     code: 2,
-    prints: ["its calls are encrypted"],
+    reason: "its calls are encrypted",
     omits: ["raise --duration"],
   },
   "retried-fixed": { args: RELAY, code: 0 },
