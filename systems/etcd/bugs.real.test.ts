@@ -25,7 +25,8 @@ describe.each([
     expect({ code, stderr }, stdout).toEqual({ code: isPresent ? 0 : 1, stderr: "" });
   });
 
-  it.skipIf(ETCD === undefined)("loses a write after a failed fsync", async () => {
+  // The write survives if etcd commits its store, as it does every 100 ms, before the power fails.
+  it.skipIf(ETCD === undefined)("loses a write after a failed fsync", { retry: 4 }, async () => {
     const store = mkdtempSync(join(tmpdir(), "faultline-failed-sync-"));
     const words = [
       ...MAIN,
