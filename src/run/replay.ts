@@ -1,8 +1,8 @@
 /** Runs a simulated run again, and compares it byte for byte with its directory, its report, or a first run. */
 
-import { existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { join } from "node:path";
 import type { Coverage } from "../../core/coverage.ts";
 import { History } from "../../core/history/history.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
@@ -15,8 +15,9 @@ import type { Project } from "../project/config.ts";
 import { isDeterministic } from "../registry.ts";
 import { otherBuildNote, otherNodeNote } from "../store/build.ts";
 import { wholeText } from "../store/file-pieces.ts";
+import { openRun } from "../store/open-run.ts";
 import { otherPlatformNote } from "../store/platform.ts";
-import { digestOf, locateReport, type RunRecord, readPage, recordIn } from "../store/report-file.ts";
+import { digestOf, locateReport, type RunRecord } from "../store/report-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import type { Gate } from "./gate/gate.ts";
 import { simulatedPlan } from "./gate/stored-plan.ts";
@@ -59,27 +60,6 @@ export interface Replay {
   /** The result of the second run; undefined if the first did not finish. */
   readonly result: RunResult | undefined;
   readonly coverage: Coverage | undefined;
-}
-
-/** `path` is a run directory or a report. Throws UsageError. */
-function openRun(path: string): RunDirectory | RunRecord {
-  const beside = RunDirectory.find(dirname(path));
-  // With the journal, the replay can show the first event that differs.
-  const isOfRun =
-    basename(path) === "report.html" && beside !== undefined && existsSync(beside.file("history"));
-  const page = isOfRun ? undefined : readPage(path);
-  if (page !== undefined) return recordIn(page, path);
-  if (beside === undefined && statSync(path, { throwIfNoEntry: false })?.isFile())
-    throw new UsageError(
-      `${path}: is neither a report nor in a run directory; expected report.html or store/latest`,
-    );
-  return RunDirectory.open(path);
-}
-
-/** The plan of a run directory or a report, which has yet to pass the gate. Throws UsageError. */
-export function planOfStored(path: string): RunRecord["plan"] {
-  const run = openRun(locateReport(path));
-  return run instanceof RunDirectory ? run.plan() : run.plan;
 }
 
 /** `given` is a run directory or a report. Throws UsageError. */

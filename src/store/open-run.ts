@@ -1,0 +1,27 @@
+/** Opens a stored run, from its directory or from the record in its report. */
+import { existsSync, statSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { UsageError } from "../../core/usage-error.ts";
+import { locateReport, type RunRecord, readPage, recordIn } from "./report-file.ts";
+import { RunDirectory } from "./run-directory.ts";
+
+/** `path` is a run directory or a report. Throws UsageError. */
+export function openRun(path: string): RunDirectory | RunRecord {
+  const beside = RunDirectory.find(dirname(path));
+  // With the journal, the replay can show the first event that differs.
+  const isOfRun =
+    basename(path) === "report.html" && beside !== undefined && existsSync(beside.file("history"));
+  const page = isOfRun ? undefined : readPage(path);
+  if (page !== undefined) return recordIn(page, path);
+  if (beside === undefined && statSync(path, { throwIfNoEntry: false })?.isFile())
+    throw new UsageError(
+      `${path}: is neither a report nor in a run directory; expected report.html or store/latest`,
+    );
+  return RunDirectory.open(path);
+}
+
+/** The plan of a run directory or a report, which has yet to pass the gate. Throws UsageError. */
+export function planOfStored(path: string): RunRecord["plan"] {
+  const run = openRun(locateReport(path));
+  return run instanceof RunDirectory ? run.plan() : run.plan;
+}
