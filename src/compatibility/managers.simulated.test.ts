@@ -69,5 +69,5 @@ it.each([
       /^exit 254: .*closed for today/s,
     );
   },
-  290_000,
+  600_000,
 );

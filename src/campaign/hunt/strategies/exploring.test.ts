@@ -43,7 +43,7 @@ async function hunted(space: Space, trials: number) {
   const exploring = new Exploring(hunter, 1);
   const { engine, ...seen } = engineFor((entry) => exploring.absorb(entry));
   const strategy = exploring.strategy(engine);
-  for (let turn = 0; turn < 400; turn++) await strategy.propose({} as Turn, 1 / 3)?.trial;
+  for (let turn = 0; turn < 800; turn++) await strategy.propose({} as Turn, 1 / 3)?.trial;
   exploring.conclude();
   return { ...seen, hunter };
 }
