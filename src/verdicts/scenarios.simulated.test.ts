@@ -78,8 +78,8 @@ it("a suite's cell fails with a finding, which is saved as a test that needs no 
   expect(await project.run({ args: `repro ${id} --save saved/a.yaml` })).toMatchObject({ code: 0 });
   expect(await project.run({ args: `repro ${id} --save saved/a.yaml` })).toMatchObject({ code: 254 });
   rmSync(project.path("store"), { recursive: true });
-  // Without a budget for shrinking, its rate was not measured.
-  project.write("saved/a.yaml", `${project.read("saved/a.yaml")}failed: 20 of 20\n`);
+  // Without a budget for shrinking, its rate rests on one run.
+  project.write("saved/a.yaml", project.read("saved/a.yaml").replace("failed: 1 of 1", "failed: 20 of 20"));
   const saved = await repro(project, "saved");
   expect([saved.code, ...saved.forms.map(({ presence }) => presence)]).toEqual([0, "there", "gone"]);
   expect(saved.anomalies).toContain(STALE_INDEX);
