@@ -153,7 +153,7 @@ export class Elections {
     const { majority, size } = this.#voters;
     const unread = [...(election.grants.get(node)?.values() ?? [])].filter(Boolean);
     const most = votes.length + unread.length;
-    this.#voters.wins(node, most);
+    this.#voters.stands(node);
     if (most < majority && !this.#breaches.isOver)
       this.#voters.sufficed([node, ...(election.grants.get(node)?.keys() ?? [])]);
     if (votes.length < majority)

@@ -134,7 +134,7 @@ describe("no alarm for", () => {
     );
     wire.post("ab", "/append", first, { success: true }).post("ac", "/append", { ...first, leaderCommit: 1 });
     expect(wire.anomalies).toEqual([]);
-    wire.post("ac", "/append", { ...first, leaderCommit: 2 });
+    wire.post("ac", "/append", { ...first, leaderCommit: 2 }).stand("c");
     expect(wire.anomalies).toEqual(["commit without a majority"]);
   });
 
@@ -155,16 +155,19 @@ describe("no alarm for", () => {
           .post("bc", "/vote", { term: 1, ...VOTE }),
     ],
   ])("a commit of one node, where a changing membership %s", (_, begin) => {
-    const wire = begin().append("ab", 1);
+    const wire = begin().append("ab", 1).stand("b");
     expect([wire.anomalies, wire.leftOut]).toEqual([[], expect.arrayContaining(["commit by a majority"])]);
-    expect(new Wire().elect("ab", 1).append("ab", 1).anomalies).toEqual(["commit without a majority"]);
+    expect(new Wire().elect("ab", 1).append("ab", 1).stand("b").anomalies).toEqual([
+      "commit without a majority",
+    ]);
   });
 
   it("a commit whose acknowledgement could not be read", () => {
     const wire = new Wire().elect("ab", 1);
     wire
       .send("ab", "POST /append HTTP/1.1\r\ncontent-encoding: gzip\r\ncontent-length: 1\r\n\r\nx")
-      .append("ac", 1);
+      .append("ac", 1)
+      .stand("b");
     expect([wire.anomalies, wire.leftOut]).toEqual([[], expect.arrayContaining(["commit by a majority"])]);
   });
 

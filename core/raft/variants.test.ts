@@ -4,7 +4,6 @@ import { BEAT, VOTE, Wire } from "./testing/wire.ts";
 
 const YES = { term: 1, voteGranted: true };
 const OK = { term: 1, success: true };
-const LOGGED = { lastLogIndex: 1, lastLogTerm: 1 };
 const SECOND = { term: 1, ...BEAT, prevLogIndex: 1, prevLogTerm: 1, entries: [{ term: 1, command: "y" }] };
 
 /** Plays without a conviction, and then again with the line that the scope gives for `rule`. */
@@ -157,17 +156,23 @@ describe("a reply", () => {
         .append("ab", 0)
         .post("ba", "/message", { type: "AppendEntriesRejected", term: 1, prevLogIndex: 0 })
         .post("ba", "/message", { type: "AppendEntriesAccepted", term: 1 })
-        .append("ac", 1),
+        .append("ac", 1)
+        .stand("c"),
     );
     expect(wire.anomalies).toEqual([]);
-    expect(wire.post("ab", "/append", { ...SECOND, leaderCommit: 2 }).anomalies).toEqual([
+    expect(wire.post("ab", "/append", { ...SECOND, leaderCommit: 2 }).stand("c").anomalies).toEqual([
       "commit without a majority",
     ]);
   });
 
   it("that comes after a sync, as a message of its own", () => {
     const play = (wire: Wire): Wire =>
-      wire.elect("ab", 1).append("ab", 0).post("ba", "/x", { type: "Flushed", term: 1 }).append("ab", 1);
+      wire
+        .elect("ab", 1)
+        .append("ab", 0)
+        .post("ba", "/x", { type: "Flushed", term: 1 })
+        .append("ab", 1)
+        .stand("b");
     expect(settled("commit by a majority", play).anomalies).toEqual([]);
   });
 
@@ -257,23 +262,21 @@ it("a first heartbeat does not hide the entries that all nodes began with", () =
 
 describe("a majority", () => {
   const commit = (wire: Wire): Wire => wire.append("ab", 0, OK).append("ab", 1);
-  const stand = (wire: Wire, nodes: string): Wire =>
-    [...nodes].reduce((each, node) => each.post(`${node}a`, "/vote", { term: 2, ...VOTE, ...LOGGED }), wire);
   const five = (): Wire => campaign(new Wire({}, "", "abcde"), "bcde");
 
   it("is missed once too many nodes have stood for the others to be learners", () => {
-    const wire = stand(commit(five()), "bc");
+    const wire = commit(five()).stand("bc");
     expect(wire.anomalies).toEqual([]);
-    expect(stand(wire, "d").anomalies).toEqual(["commit without a majority"]);
+    expect(wire.stand("d").anomalies).toEqual(["commit without a majority"]);
   });
 
   it("is missed once no choice of learners explains all commits", () => {
-    const wire = commit(five());
+    const wire = commit(five()).stand("e");
     const commitWith = (node: string, prevLogIndex: number): string[] =>
       wire
         .post(`a${node}`, "/append", { ...SECOND, prevLogIndex }, OK)
         .post(`a${node}`, "/append", { ...SECOND, prevLogIndex, leaderCommit: prevLogIndex + 1 }).anomalies;
-    expect([commitWith("c", 1), commitWith("d", 2)]).toEqual([[], ["commit without a majority"]]);
+    expect([commitWith("b", 1), commitWith("c", 2)]).toEqual([[], ["commit without a majority"]]);
   });
 
   it("may be a single voter, whose learners grant their votes later", () => {
@@ -290,13 +293,15 @@ describe("a majority", () => {
   it.each<[string, string, (wire: Wire) => unknown]>([
     ["learners", "abcde", (wire) => commit(campaign(wire, "bcde", "bc"))],
     ["learners that grant votes", "abcde", (wire) => commit(campaign(wire, "bcde")).append("ad", 1, OK)],
-    ["an even number of nodes", "abcd", (wire) => commit(stand(campaign(wire, "bcd"), "bcd"))],
+    ["one voter that waits for a learner", "abc", (wire) => campaign(wire, "bc").append("ab", 1, OK)],
+    ["an even number of nodes", "abcd", (wire) => commit(campaign(wire, "bcd").stand("bcd"))],
     [
       "changes that nobody requested",
       "abcde",
       (wire) =>
         commit(
-          stand(campaign(wire, "bcde"), "bcde")
+          campaign(wire, "bcde")
+            .stand("bcde")
             .append("ab", 0)
             .post("ab", "/append", { ...SECOND, entries: [{ term: 1, voters: ["a", "b"] }] }),
         ),
@@ -309,7 +314,7 @@ describe("a majority", () => {
     ["e", ["commit without a majority"]],
     ["de", []],
   ])("follows the removal of %s", (removed, anomalies) => {
-    const wire = stand(five(), "bcde");
+    const wire = five().stand("bcde");
     for (const node of removed) wire.observer.membership(node, false);
     expect(commit(wire).anomalies).toEqual(anomalies);
   });
@@ -323,9 +328,11 @@ it("the rules outlast the wipe of a removed node, until it acts against what it 
     wire.observer.wiped("b");
     return wire.post("ba", "/vote", { term: 1, ...VOTE });
   };
-  expect(wiped().post("ac", "/append", { ...SECOND, leaderCommit: 2 }).anomalies).toEqual([
-    "commit without a majority",
-  ]);
+  expect(
+    wiped()
+      .post("ac", "/append", { ...SECOND, leaderCommit: 2 })
+      .stand("c").anomalies,
+  ).toEqual(["commit without a majority"]);
   const wire = wiped().elect("cb", 2);
   expect([wire.anomalies, wire.leftOut]).toEqual([[], [expect.stringContaining("wiped node")]]);
 });

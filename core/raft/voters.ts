@@ -28,7 +28,6 @@ export class Voters {
   #fewest = Infinity;
   #fewestProven = Infinity;
   #changesItself = false;
-  #hasWonAlone = false;
 
   /** `isDeclared`: the system says that all `nodes` vote, apart from those that the test removes. */
   constructor(nodes: number, isDeclared: boolean) {
@@ -64,11 +63,6 @@ export class Voters {
   stands(node: NodeId): void {
     this.#candidates.add(node);
     if (!this.#absent.has(node)) this.#unproven.delete(node);
-  }
-
-  wins(node: NodeId, votes: number): void {
-    this.stands(node);
-    this.#hasWonAlone ||= votes === 1;
   }
 
   /** A leader has taken these nodes, or some of them, for a quorum. */
@@ -114,18 +108,16 @@ export class Voters {
 
   /** The size of the smallest set that has all candidates, and of which each quorum has a majority. */
   #fewestVoters(): number {
-    // The only voter of a cluster would not wait for a vote.
-    const least = this.#hasWonAlone ? 1 : 2;
     const undecided = [...this.#asked].filter((node) => !this.#candidates.has(node));
     if (this.hasChanged || undecided.length > MOST_UNDECIDED)
-      return Math.max(least, Math.min(this.size, this.#fewestProven) - undecided.length);
+      return Math.max(1, Math.min(this.size, this.#fewestProven) - undecided.length);
     const explainsAll = (voters: readonly NodeId[]): boolean =>
       [...this.#minorities.values()].every(
         (quorum) => quorum.filter((node) => voters.includes(node)).length >= majorityOf(voters.length),
       );
     const sets = undecided
       .reduce((all, node) => all.flatMap((set) => [set, [...set, node]]), [[...this.#candidates]])
-      .filter((set) => set.length >= least && explainsAll(set));
+      .filter((set) => set.length > 0 && explainsAll(set));
     return Math.min(this.size, ...sets.map(({ length }) => length));
   }
 }

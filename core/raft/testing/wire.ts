@@ -63,6 +63,13 @@ export class Wire {
     return this.post(link, "/append", { term, ...BEAT }, { term, success: true });
   }
 
+  /** Each of these nodes stands for term 2, and so shows that it is no learner. */
+  stand(nodes: string): this {
+    for (const node of nodes)
+      this.post(`${node}a`, "/vote", { term: 2, ...VOTE, lastLogIndex: 1, lastLogTerm: 1 });
+    return this;
+  }
+
   /** Node a sends its first entry. */
   append(link: string, leaderCommit: number, reply?: object): this {
     return this.post(
