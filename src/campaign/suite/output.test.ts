@@ -89,7 +89,7 @@ describe("the page of a suite", () => {
 it("is told to build servers: failures, errors and what was skipped", () => {
   const xml = renderJUnit(whole);
   expect(xml).toContain('tests="6" failures="1" errors="3" skipped="1"');
-  expect(xml).toContain('<error type="vacuous" message="vacuous: pause never took effect"/>');
+  expect(xml).toContain('<error type="vacuous" message="vacuous: pause never took effect; raise its');
   expect(xml).toContain('<error type="not run"');
   expect(renderJUnit(summaryOfSuite({ ...summary, cells: [cell("thin", "unknown")] }, ""))).toMatch(
     /errors="1".*<error type="unknown"/s,

@@ -128,7 +128,8 @@ function extentOf({ cells, done, planned }: SuiteSummary): string {
 /** The reason why a cell is unknown, vacuous or not run. */
 function whyInconclusive({ state, toothless, valid, invalid, unknown }: CellSummary): string {
   if (state === "not run") return "the suite ended before its first trial";
-  if (state === "vacuous") return `${toothless.join(", ")} never took effect`;
+  if (state === "vacuous")
+    return `${toothless.join(", ")} never took effect; raise its duration, rate or seeds`;
   if (unknown === 0) return "a finding of this cell may still be there";
   return `${unknown} of ${counted(valid + invalid + unknown, "trial")} could not be decided`;
 }
