@@ -90,12 +90,14 @@ class Thinning {
     const position = culprit && stepAt(best.run, culprit.invokeTime);
     const calls = (on?: string): Step[] =>
       culprit ? [{ f: culprit.f, ...(on && { on }) }] : [{ until: "writable" }];
-    const healed: Step[] = [...this.#steps, { heal: "all" }];
+    const isHealed = ({ fault, duration, as }: Step, i: number): boolean =>
+      fault === undefined || duration === 0 || this.#steps.slice(i).some(({ heal }) => heal && heal === as);
+    const healed: Step[] = [...this.#steps, ...(this.#steps.every(isHealed) ? [] : [{ heal: "all" }])];
     const fault = endingFault(best);
     const turn = (target: string): Step[] => [...healed, { fault, target, as: "away" }, ...calls()];
     const scripts =
       position === undefined
-        ? [[...healed, ...calls()], ...(fault ? ["leader", "follower"].map(turn) : [])]
+        ? [...(fault ? ["leader", "follower"].map(turn) : []), [...healed, ...calls()]]
         : [[...this.#steps.slice(0, position), ...calls()]];
     for (const steps of scripts)
       if (await this.#accept(playing(best.plan, [...steps, ...calls("all")]), { isSpelled: true })) return;

@@ -4,19 +4,29 @@ import type { Run } from "../runner/run.ts";
 import { lastStageFault } from "./ending.ts";
 import { type Failure, isSeen } from "./failure.ts";
 import type { Found, Shrinking } from "./shrinking.ts";
-import { failoverScripts, type StoreStyle, smallScripts } from "./small-scripts.ts";
+import { failoverScripts, longScripts, type StoreStyle, smallScripts } from "./small-scripts.ts";
 
 /** The share of the budget after which no guess is tried. */
 const GUESSED = 0.6;
 /** How many seeds each guess gets, unless runs are costly. */
 const CHEAP_SEEDS = 3;
+/** If the run had so many writes, further guesses have as many. */
+const LONG_WRITES = { least: 4, most: 500 };
 /** What a script reports of the outage that the last stage has found. */
 const NO_FAILOVER: Failure = { checker: "conditions", anomaly: "no failover" };
 
 /** The guesses for a plan, the likeliest first. They also have the fault of the last stage, if its `run` failed there. */
 export function guessesFor(plan: Plan, style: StoreStyle = {}, run?: Run): Plan[] {
   const last = run && lastStageFault(run);
-  if (last === undefined) return [...smallScripts(plan, style), ...failoverScripts(plan, style)];
+  if (last === undefined) {
+    const writes = run?.history.client.filter(({ f, type }) => f === "write" && type === "ok").length ?? 0;
+    const isLong = writes >= LONG_WRITES.least && writes <= LONG_WRITES.most;
+    return [
+      ...smallScripts(plan, style),
+      ...failoverScripts(plan, style),
+      ...(isLong ? longScripts(plan, writes, style) : []),
+    ];
+  }
   // A plan that allows that stage lets it take any one node away, for as long as it needs.
   const { maxFaultDuration: _, ...unlimited } = plan;
   const alone = smallScripts({ ...unlimited, target: "one", faults: [last] }, style);

@@ -3,6 +3,7 @@ import type { Cause, Comparison, Tally } from "../cause.ts";
 import type { Plan } from "../plan.ts";
 import type { Experiment } from "./cause.ts";
 import { isPassed } from "./contrast.ts";
+import { endingFault } from "./ending.ts";
 import { sameFailure } from "./failure.ts";
 import { counting, injectedIn, isSignificant, NO_RUNS, withoutFault } from "./needed-faults.ts";
 import { changedSettings } from "./settings.ts";
@@ -22,28 +23,32 @@ export async function testNeeds(
   { defaults, costly }: { readonly defaults: Plan; readonly costly: boolean },
 ): Promise<Pick<Cause, "faults" | "settings">> {
   const cost = costly ? "costly" : "cheap";
-  const tally = async (varied: Plan, most: number, enough: number): Promise<Tally> => {
-    let sum = NO_RUNS;
-    for (let i = 0; i < most && sum.failed < enough; i++) {
+  const tally = async (varied: Plan, most: number, enough: number, lacked?: string): Promise<Tally> => {
+    let [sum, spoiled] = [NO_RUNS, 0];
+    for (let i = 0; i < most + Math.min(spoiled, 2 * most) && sum.failed < enough; i++) {
       const tried = await experiment({ ...varied, seed: (plan.seed + FRESH + i) % Number.MAX_SAFE_INTEGER });
       if (tried === undefined) break;
-      const fails = sameFailure([failure], tried.result) !== undefined;
+      const same = sameFailure([failure], tried.result);
+      const fails = same !== undefined;
+      // The end of a run may bring the very fault that its script lacks.
+      if (same && lacked && endingFault({ plan: varied, run: tried, failure: same }) === lacked) spoiled++;
       // Another violation may have come before this one, or its checker may have had nothing to check.
-      if (fails || tried.result.validity === "valid" || isPassed(tried, failure)) sum = counting(sum, fails);
+      else if (fails || tried.result.validity === "valid" || isPassed(tried, failure))
+        sum = counting(sum, fails);
     }
     return sum;
   };
   let having: Tally | undefined;
-  const compare = async (lacking: Plan, passes: number): Promise<Comparison> => {
+  const compare = async (lacking: Plan, passes: number, fault?: string): Promise<Comparison> => {
     having ??= await tally(plan, REPEATS[cost].most, REPEATS[cost].enough);
     // A rare failure takes more passes to rule out.
     const wanted = Math.max(passes, having.runs + (having.runs - having.failed));
-    const without = await tally(lacking, wanted, 1);
+    const without = await tally(lacking, wanted, 1, fault);
     return { with: having, without, isNeeded: without.runs >= wanted && isSignificant(having, without) };
   };
   const faults = [];
   for (const fault of injectedIn(plan, run.result))
-    faults.push({ fault, ...(await compare(withoutFault(plan, fault), PASSES[cost].fault)) });
+    faults.push({ fault, ...(await compare(withoutFault(plan, fault), PASSES[cost].fault, fault)) });
   const settings = [];
   for (const { text, reset } of changedSettings(plan, defaults))
     settings.push({ setting: text, ...(await compare(reset(plan), PASSES[cost].setting)) });

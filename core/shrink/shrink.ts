@@ -9,7 +9,8 @@ import type { Plan } from "../plan.ts";
 import { UsageError } from "../usage-error.ts";
 import { thinSteps } from "./by-roles.ts";
 import { castInRoles } from "./casting.ts";
-import { type Failure, failuresOf, shows } from "./failure.ts";
+import { endingFault } from "./ending.ts";
+import { type Failure, failuresOf, LIVENESS, shows } from "./failure.ts";
 import { finish } from "./finish.ts";
 import { firstFailingGuess } from "./guesses.ts";
 import { Rounds } from "./rounds.ts";
@@ -94,6 +95,9 @@ async function thinned(shrinking: Shrinking, byRoles: Found): Promise<Plan> {
   shrinking.take(byRoles);
   shrinking.failures = [byRoles.failure];
   await thinSteps(shrinking);
-  if (!shows(shrinking.best.run.result, byRoles.failure)) shrinking.take(byRoles);
+  const { run, failure } = shrinking.best;
+  // An outage after the fault at the end of a run gets another name once that fault is a step.
+  const isSpelled = LIVENESS.has(failure.checker) && endingFault(byRoles) !== undefined;
+  if (!isSpelled && !shows(run.result, byRoles.failure)) shrinking.take(byRoles);
   return shrinking.plan;
 }

@@ -85,6 +85,21 @@ export function failoverScripts(plan: Plan, style: StoreStyle = {}): Plan[] {
   return plansOf(HITS.map(ofHit), plan, style);
 }
 
+/** The same faults after or during many writes, for a failure that needs a snapshot or a long log. */
+export function longScripts(plan: Plan, writes: number, style: StoreStyle = {}): Plan[] {
+  const many: Step = { f: "write", key: "r1", times: writes };
+  const ofHit = (hit: Step): Step[] => [
+    { f: "write" },
+    ...(hit.duration === undefined ? [hit, many, { heal: hit.as }] : [many, hit]),
+    { f: "read" },
+    { f: "read", on: hit.as },
+  ];
+  const hits = HITS.filter(({ target, duration }) =>
+    duration === undefined ? target === "follower" && plan.nodes > 2 && style.failsOver !== false : true,
+  );
+  return plansOf(hits.map(ofHit), plan, style);
+}
+
 function plansOf(scripts: readonly Step[][], given: Plan, { hasLeader }: StoreStyle): Plan[] {
   const plan = withFewerNodes(given, 3);
   if (plan.workload !== "register" || plan.services !== undefined || plan.nodes < 2) return [];

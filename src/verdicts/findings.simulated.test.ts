@@ -112,6 +112,30 @@ it("a failure of the last stage becomes a script with that partition", async () 
   });
 });
 
+it("an outage after the partition at the end of a run has that step, and needs it", async () => {
+  const { shrunk } = await json(
+    edited(MISTAKES["never-rejoins"]),
+    "run --system programs --faults kill --duration 8s --fault-interval 2s --rate 10 --seed 0 --shrink-budget 600",
+  );
+  expect(shrunk.plan.scriptSteps.slice(-2)).toMatchObject([{ fault: "partition" }, { until: "writable" }]);
+  expect(shrunk.cause.faults).toMatchObject([
+    { fault: "kill", isNeeded: true },
+    { fault: "partition", isNeeded: true },
+  ]);
+});
+
+it("a random trial that needs a snapshot becomes a script with as many writes", async () => {
+  const { shrunk } = await json(
+    edited(MISTAKES["unsynced-snapshot"]),
+    "run --system programs --set snapshotEvery=5 --faults power --duration 8s --fault-interval 2s --rate 10 --seed 0 --shrink-budget 600",
+  );
+  expect(shrunk.plan.scriptSteps).toMatchObject([
+    { f: "write", times: expect.any(Number) },
+    { fault: "power" },
+    {},
+  ]);
+});
+
 it("a night that gets Ctrl-C before it has shrunk its trial still prints a script", async () => {
   const base = {
     system: "programs",
