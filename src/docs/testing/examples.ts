@@ -104,7 +104,7 @@ function testPage(page: string, counts?: Counts): void {
     rmSync(home, { recursive: true });
   });
 
-  it.for(examples(page))("$line", async ({ line, exit, shown = "", isFirst }, { skip }) => {
+  it.for(examples(page))("$line", async ({ line, exit, shown = "", isFirst, isReal }, { skip }) => {
     if (isFirst) printed = "";
     const { etcd35 } = line.includes(ETCD_35)
       ? await import("../../../systems/etcd/testing/second-version.ts")
@@ -143,7 +143,9 @@ function testPage(page: string, counts?: Counts): void {
     if (!isProgram) expect(words.slice(0, 2)).toEqual(["npx", "faultline"]);
     const { status, stdout, stderr } = isProgram
       ? node([...V8_FLAGS, ...words.slice(1)], cwd)
-      : (counts?.faultline(words.slice(2), cwd, line) ?? faultline(words.slice(2), cwd));
+      : counts === undefined || isReal
+        ? faultline(words.slice(2), cwd)
+        : counts.faultline(words.slice(2), cwd, line);
     expect({ line, status, output: stdout.slice(-2_000), stderr: stderr.slice(-2_000) }).toMatchObject({
       line,
       status: exit,
@@ -159,17 +161,18 @@ function testPage(page: string, counts?: Counts): void {
   });
 }
 
-/** The manual's parts, each of which has a file of tests. A page with any example in real time is `real`. */
-type Part = "real" | "readme" | "tutorials" | "guides" | "others";
+/** The manual's parts, each of which has a file of tests. Any other page with an example in real time is `real`. */
+type Part = "real" | "service" | "readme" | "tutorials" | "guides" | "others";
 
 function partOf(page: string): Part {
+  if (page === "docs/start/tutorial.md") return "service";
   if (examples(page).some(({ isReal }) => isReal)) return "real";
   if (page === "README.md") return "readme";
   if (page.startsWith("docs/start/")) return "tutorials";
   return page.startsWith("docs/guides/") ? "guides" : "others";
 }
 
-/** With `counts`, each command adds its row to them. */
+/** With `counts`, each simulated command adds its row to them. */
 export function testExamples(part: Part, counts?: Counts): void {
   describe.each(pages.filter((page) => examples(page).length > 0 && partOf(page) === part))("%s", (page) =>
     testPage(page, counts),
