@@ -1,8 +1,12 @@
-/** An operator's requests to real nodes: processes of a run, and a cluster that the test has started by hand. */
+/** An operator's requests to real nodes: those of a run on each backend, and a cluster that the test has started by hand. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { delimiter } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { connect } from "../../cluster/docker/daemon/engine.ts";
+import { localImage } from "../../cluster/docker/images/local.ts";
+import { HOSTS, testHosts } from "../../cluster/ssh/testing/hosts.ts";
 import { until } from "../../systems/raftkv/server/testing/processes.ts";
 import { background } from "../cli/testing/background-command.ts";
 import { type Project, projectsOf } from "./testing/cases.ts";
@@ -14,6 +18,28 @@ const ALL_SENT = { code: 0, prints: ["transfer x1", "membership x1", "snapshot x
 
 it("reach processes", async () => {
   await open().check({ args: `${RUN} --plan requests.yaml --place processes`, ...ALL_SENT });
+});
+
+it("reach containers", async () => {
+  const [project, image] = [open(), localImage()];
+  await image.make(await connect());
+  plant(project.path(), [
+    ["Dockerfile", "node:22-slim", image.name],
+    ["faultline.config.mjs", "operated: { ...programs,", "operated: { ...common, compose, ready,"],
+  ]);
+  await project.check({ args: `${RUN} --plan requests.yaml --place docker`, ...ALL_SENT });
+});
+
+it("reach hosts over ssh", async () => {
+  const hosts = await testHosts({ ownPids: false });
+  onTestFinished(() => hosts.close());
+  const { status, output } = await background(
+    `${RUN} --plan requests.yaml --hosts ${HOSTS}`.split(" "),
+    open().path(),
+    { PATH: hosts.bin + delimiter + process.env.PATH },
+  ).ended;
+  expect(status, output).toBe(0);
+  for (const text of ALL_SENT.prints) expect(output).toContain(text);
 });
 
 describe("on an attached cluster", () => {
