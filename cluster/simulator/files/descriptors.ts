@@ -121,11 +121,11 @@ export class Descriptors {
     const cut = Math.max(0, end - 1 - ((end - 1) % PAGE) - at);
     if (cut > 0) {
       inode.write(at, bytes.subarray(0, cut));
-      this.#caller.called("partial write", file.path);
+      this.#caller.called("partial write", file.dentry.path);
       if (!this.#caller.alive) return cut;
     }
     inode.write(at + cut, bytes.subarray(cut));
-    this.#caller.called("write", file.path);
+    this.#caller.called("write", file.dentry.path);
     return bytes.length;
   }
 
@@ -139,7 +139,7 @@ export class Descriptors {
     this.#caller.disk.mayFail("change");
     file.node.inode.truncate(size);
     this.#modified(file);
-    this.#caller.called("truncate", file.path);
+    this.#caller.called("truncate", file.dentry.path);
   }
 
   #modified(file: OpenFile): void {

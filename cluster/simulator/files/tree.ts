@@ -134,12 +134,12 @@ export class FileTree {
     this.#caller.called("rename", to.path, from.path);
   }
 
-  change(syscall: string, node: Vnode, { dentry, path }: Named, attributes: Attributes): void {
+  change(syscall: string, node: Vnode, { dentry }: Named, attributes: Attributes): void {
     this.#caller.disk.mayFail("change");
     this.#caller.disk.journal?.touch(node.inode);
     Object.assign(node, attributes, { ctimeMs: this.nowMs() });
     this.volume.notify("attrib", dentry.name, node);
-    this.#caller.called(syscall, path);
+    this.#caller.called(syscall, dentry.path);
   }
 
   #remove(syscall: string, at: Location, node: Vnode): void {
@@ -156,7 +156,7 @@ export class FileTree {
     const dentry = source === undefined ? undefined : node.dentries?.get(source);
     if (dentry !== undefined) node.dentries?.delete(dentry.name);
     if (dentry !== undefined && target !== undefined)
-      node.dentries?.set(target, Object.assign(dentry, { name: target }));
+      node.dentries?.set(target, Object.assign(dentry, { name: target, path: to?.path }));
     node.ctimeMs = this.nowMs();
     for (const at of [from, to]) if (at !== undefined) at.parent.mtimeMs = at.parent.ctimeMs = node.ctimeMs;
     if (source !== undefined) volume.notify(target === undefined ? "delete" : "moved-from", source);
@@ -183,15 +183,14 @@ export class FileTree {
 /** How a file was reached. */
 export interface Named {
   readonly dentry: Dentry;
-  readonly path: string;
 }
 
 export function namedBy(at: Location, node: Vnode): Named {
   const name = isDots(at) ? node.inode.path : nameIn(at.parent.inode, at.entry);
   node.dentries ??= new Map();
-  const dentry = node.dentries.get(name) ?? { name };
+  const dentry = Object.assign(node.dentries.get(name) ?? { name }, { path: at.path });
   node.dentries.set(name, dentry);
-  return { dentry, path: at.path };
+  return { dentry };
 }
 
 function isDots({ entry }: Location): boolean {

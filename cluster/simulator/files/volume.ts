@@ -34,6 +34,8 @@ export interface Vnode {
 
 /** One name of a file on the disk. It follows a renaming, and an open file keeps it after an unlink. */
 export interface Dentry {
+  /** The path that calls on an open file report. It follows a rename, as in /proc. */
+  path: string;
   name: string;
 }
 

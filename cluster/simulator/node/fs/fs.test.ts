@@ -10,12 +10,12 @@ import { createFs } from "./index.ts";
 function machine(seed, syncsDirectories = false) {
   const world = new World(seed);
   const disk = new SimulatedDisk(world, world.lane(0, 0), world.random.fork("disk"));
-  const asserted = [];
+  const [asserted, calls] = [[], []];
   const guest = {
     umask: 0o022,
     ahead: 0,
     local: (make) => make(guest),
-    called() {},
+    called: (name, target) => calls.push(`${name} ${target}`),
     runtime: world.tester,
     disk,
     directory: "/data",
@@ -32,8 +32,17 @@ function machine(seed, syncsDirectories = false) {
     },
   };
   const { fs, promises } = createFs(guest);
-  return { world, disk, fs, promises, asserted };
+  return { world, disk, fs, promises, asserted, calls };
 }
+
+it("names an open file by its path after a rename", () => {
+  const { fs, calls } = machine(1);
+  const fd = fs.openSync("journal.new", "a");
+  fs.renameSync("journal.new", "journal");
+  fs.writeSync(fd, "x");
+  fs.fsyncSync(fd);
+  expect(calls.slice(-2)).toEqual(["write /data/journal", "fsync /data/journal"]);
+});
 
 /** The contents of "f" that a loss of power leaves after `work`, over some seeds. */
 async function outcomes(work, syncsDirectories) {

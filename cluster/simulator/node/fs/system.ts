@@ -89,7 +89,7 @@ export function fileSystemOf(guest: FsProcess): FileSystem {
 
 function barrierOf(
   guest: FsProcess,
-  { node: { inode }, path, syncCaller }: OpenFile,
+  { node: { inode }, dentry: { path }, syncCaller }: OpenFile,
   waitsFor: Metadata,
 ): Barrier {
   const { disk, runtime } = guest;
