@@ -21,6 +21,19 @@ it("has the script after one earlier write, and after many", () => {
   for (const times of [1, 100]) expect(scripts).toContainEqual([{ f: "write", times }, ...script]);
 });
 
+it("lets a follower miss the snapshot", () => {
+  const restart = { fault: "kill", target: "all", duration: 0 };
+  const scripts = neighboursOf(resolve({ script: [{ fault: "snapshot", target: "all" }, restart] }));
+  expect(scripts.map(({ scriptSteps }) => scriptSteps.slice(1))).toContainEqual([
+    { fault: "kill", target: "follower", as: "missing" },
+    { f: "write" },
+    { fault: "snapshot", target: "rest" },
+    { heal: "missing" },
+    { wait: 2 },
+    restart,
+  ]);
+});
+
 it("hits no more than the script does, while a random load may hit any node", () => {
   const hitsNear = (plan) => [
     ...new Set(stepsNear(plan).flatMap(({ fault, target }) => (fault ? `${fault} ${target}` : []))),

@@ -14,6 +14,8 @@ const STRETCHES = [1 / 10, 10];
 const RESTS = [2, 3, 1.5, 5, 2.5, 12];
 /** How many writes come before a script, so that its key is no longer new and its log no longer short. */
 const EARLIER_WRITES = [1, 100];
+/** Seconds in which a follower that has missed a snapshot gets it. */
+const CATCH_UPS = [1, 2, 3, 0.5, 1.5, 5];
 /** Seconds by which the last fault gets longer. */
 const DELAYS = [1, 10];
 /** The factor for repeated calls, and the most of them that a step may have. */
@@ -39,6 +41,7 @@ export function neighboursOf(plan: Plan, first = 0): PlanInput[] {
     small,
     RESTS.flatMap((seconds) => bases.map((base) => rested(base, seconds))),
     EARLIER_WRITES.flatMap((times) => bases.map((base) => aged(base, times))),
+    plan.maxFaultDuration === undefined ? CATCH_UPS.map((seconds) => caughtUp(plan, seconds)) : [],
     script === undefined ? [] : STRETCHES.map((factor) => stretched(plan, factor)),
     plan.maxFaultDuration === undefined
       ? bases.flatMap((base) => [...DELAYS.flatMap((seconds) => delayed(base, seconds)), repeated(base)])
@@ -78,6 +81,22 @@ function rested(plan: Plan, wait: number): Plan {
 function aged(plan: Plan, times: number): Plan {
   if (plan.workload !== "register") return plan;
   return { ...plan, scriptSteps: [{ f: "write", times }, ...(plan.scriptSteps ?? [])] };
+}
+
+/** A follower misses the script's first snapshot or run of writes, and so gets from its leader what the others made. */
+function caughtUp(plan: Plan, wait: number): Plan {
+  const { scriptSteps: steps = [], faults, nodes, workload } = plan;
+  const position = steps.findIndex(({ fault, times = 1 }) => fault !== undefined || times > 1);
+  const step = steps[position];
+  const fault = ["partition", "kill"].find((each) => faults.includes(each));
+  const compacts = step?.fault === "snapshot" || (step?.f === "write" && step.on === undefined);
+  if (!compacts || fault === undefined || nodes < 3 || workload !== "register") return plan;
+  const away: Step[] = [{ f: "write" }, { fault, target: "follower", as: "missing" }, { f: "write" }];
+  const missed = step.fault === undefined ? step : { ...step, target: "rest" };
+  return {
+    ...plan,
+    scriptSteps: steps.toSpliced(position, 1, ...away, missed, { heal: "missing" }, { wait }),
+  };
 }
 
 /** A wait right after the last fault, and one before the last step. */
