@@ -11,6 +11,8 @@ import { KEYS, type Knowledge, Sketch } from "./sketch.ts";
 
 export function drawScript(store: Knowledge, kinds: readonly MoveKind[], random: Random): Step[] {
   const sketch = opening(store, random);
+  // A snapshot has to replace the values that its recipient has, and not only add keys.
+  if (kinds.includes("snapshot")) sketch.write(1, KEYS.rounds[0]);
   // etcd refuses a change of members until they have been connected for a while.
   if (kinds.includes("members") && store.joins === "after its addition")
     sketch.add({ wait: SETTLING_SECONDS });
@@ -29,7 +31,9 @@ export function drawScript(store: Knowledge, kinds: readonly MoveKind[], random:
 /** A script in which a follower misses so many writes. It shows whether they bring a snapshot about. */
 export function longScript(store: Knowledge, writes: number, random: Random): Step[] {
   const sketch = opening(store, random);
+  sketch.write(1, KEYS.rounds[0]);
   if (store.hasEnding) sketch.takeAway({ fault: "partition", target: "follower" }, false);
+  sketch.write(1, KEYS.rounds[0]);
   sketch.write(writes, KEYS.bulk);
   sketch.bringBack();
   sketch.add({ wait: sketch.seconds(2, 2) });
