@@ -49,6 +49,8 @@ export class Ledger {
   assertions: readonly AssertionSummary[] = [];
   explored: ExploreCoverage | undefined;
   exploredScope: Partial<Scope> | undefined;
+  /** The faults that took effect in a decided case. */
+  readonly exploredFaults = new Set<string>();
   operations = 0;
   /** The checked rounds of the trials that were decided. Most trials have one. */
   rounds = 0;

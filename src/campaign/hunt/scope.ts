@@ -60,7 +60,11 @@ export function scopeOfHunt(
           "faults that the system does not declare",
           `swarm.faults, or --faults ${wider}`,
         ),
-        ...omitted(unreachedWords(unreachedLines), "code that no trial reached"),
+        // The cases of a service do not report their coverage.
+        ...omitted(
+          unreachedWords(unreachedLines),
+          `code that no ${space.system.services && ledger.explored ? "random " : ""}trial reached`,
+        ),
         ...(ledger.explored?.events.drawn ? [] : withoutScripts(space)),
         ...omitted(points.missed, "coverage points never reached"),
         ...leftOut.flatMap(({ kind, name, reason }) =>

@@ -43,7 +43,7 @@ export interface HuntSummary {
   readonly explored?: ExploreCoverage;
 }
 
-/** What a hunt has covered. Only trials that the checkers decided count. */
+/** What a hunt has covered. Only trials and cases that the checkers decided count. */
 export interface HuntCoverage {
   readonly workloads: Covered;
   /** A fault is covered if it took effect. */
@@ -174,7 +174,7 @@ function coverageOf({ space, ledger, corpus, growth, unreached }: Hunter): HuntC
     workloads: split(workloads, (name) => (ledger.workloads.get(name)?.checked ?? 0) > 0),
     faults: split(
       space.faults.map(({ name }) => name),
-      (name) => effective.includes(name),
+      (name) => effective.includes(name) || ledger.exploredFaults.has(name),
     ),
     functions: split([...successes.keys()].sort(), (name) => successes.get(name) !== 0),
     points: split(

@@ -215,6 +215,7 @@ export class ScriptExplorer implements CaseSource {
       verdicts: [],
       acts: [],
       situations: [],
+      unreached: {},
     };
     return {
       job: { ...job, steps: [], settings: {}, plan: {} },

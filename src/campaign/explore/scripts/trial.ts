@@ -17,6 +17,7 @@ import { notRepeated } from "../../../run/repeatability.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../../executor/executor.ts";
 import { type Observation, observe } from "../../hunt/trial.ts";
+import { unreachedOf } from "../../hunt/unreached.ts";
 import { type Breakdown, breakdown } from "../../trial.ts";
 import { type Act, EVENT, keyOf, type Situation, situationsOf, timesOfSteps } from "./drawn/situations.ts";
 
@@ -62,7 +63,7 @@ async function runScript(
 ): Promise<ScriptObservation> {
   const steps = plan.script as readonly Step[];
   const watcher = reached && new Watcher();
-  const { coverage: _, ...run } = await runInMemory(plan, context.project, watcher?.record, {
+  const { coverage, ...run } = await runInMemory(plan, context.project, watcher?.record, {
     ...(watcher && { onStage: watcher.attach }),
     signal: context.signal,
   });
@@ -71,6 +72,7 @@ async function runScript(
   const seen: ScriptObservation = {
     ...observe(plan.workload ?? "", run),
     features: [],
+    ...(coverage && { unreached: unreachedOf(coverage) }),
     isHit: !run.result.vacuous,
     lack: unmetIn(run.history)?.lack,
     calls: callsIn(run),

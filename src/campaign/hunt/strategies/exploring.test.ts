@@ -11,6 +11,7 @@ import type { Explorer } from "../../explore/explorer.ts";
 import { caseSourceOf } from "../../explore/source.ts";
 import { Hunter } from "../hunter.ts";
 import { type Space, spaceOf } from "../space.ts";
+import { summarize } from "../summary.ts";
 import { type CaseEntry, casesOfHunt, Exploring } from "./exploring.ts";
 import { LaterCases, TRIALS_BEFORE_LATER_CASES } from "./later-cases.ts";
 import type { Turn } from "./strategy.ts";
@@ -66,6 +67,25 @@ it.each([{}, { workload: "bank" }, { faults: [] }])(
     expect(hunter.ledger.exploredScope).toEqual(long.hunter.ledger.exploredScope);
   },
 );
+
+it("counts the faults and the code that only its scripts have reached", async () => {
+  const hunter = Object.assign(new Hunter(spaceOf({ system: "raftkv" }, builtins), 1), { cost: Infinity });
+  hunter.unreached = {
+    "kv.js": [
+      [10_000, 20_000],
+      [50_000, 60_000],
+    ],
+  };
+  const exploring = new Exploring(hunter, 1);
+  const faults = [{ fault: "kill", starts: 1, bites: 1 }];
+  const outcome = { ...PASS, faults, unreached: { "kv.js": [[50_000, 60_000]] } };
+  const { engine } = engineFor((entry) => exploring.absorb("case" in entry ? { ...entry, outcome } : entry));
+  await exploring.strategy(engine).propose({} as Turn, 1 / 3)?.trial;
+  expect(summarize(hunter).coverage).toMatchObject({
+    faults: { covered: ["kill"] },
+    unreachedLines: [{ line: 5 }],
+  });
+});
 
 it("a long hunt also compares a service that has properties with serial runs", () => {
   const api = { ports: [8080], program: () => ({ command: ["node", SERVICE] }) };

@@ -3,6 +3,7 @@
  * run on the engine, and have entries of their own.
  */
 
+import { hitsOf } from "../../../../core/result.ts";
 import { mergeScopes, type Omission } from "../../../../core/scope.ts";
 import { kindOf } from "../../../findings/violation.ts";
 import type { Engine } from "../../engine.ts";
@@ -11,6 +12,8 @@ import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
 import { amount, omitted } from "../../scope.ts";
 import type { Hunter } from "../hunter.ts";
 import type { Space } from "../space.ts";
+import type { Observation } from "../trial.ts";
+import { unreachedInBoth } from "../unreached.ts";
 import { isLater, LaterCases } from "./later-cases.ts";
 import type { Strategy } from "./strategy.ts";
 
@@ -103,10 +106,19 @@ export class Exploring {
   absorb(entry: CaseEntry): void {
     const { job, plan, result } = (isLater(entry) ? this.#later : this.#explorer)?.absorb(entry) ?? {};
     if (result && result.validity !== "broken" && !isLater(entry)) this.#cost += this.#hunter.costOf(result);
+    if (result && result.validity !== "broken") this.#cover(result);
     if (!job || !plan || result?.validity !== "invalid") return;
     const { ledger } = this.#hunter;
     ledger.trials.invalid++;
     ledger.sightings.add(ledger.total, job.subject.workload, plan, result);
+  }
+
+  #cover({ validity, faults, points, unreached = {} }: Observation): void {
+    const { ledger } = this.#hunter;
+    this.#hunter.unreached = unreachedInBoth(this.#hunter.unreached, unreached);
+    if (validity === "unknown") return;
+    for (const each of faults) if (hitsOf(each) > 0) ledger.exploredFaults.add(each.fault);
+    for (const point of points) ledger.points.add(point);
   }
 
   /** Tells the ledger what the cases have covered. */
