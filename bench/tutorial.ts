@@ -1,9 +1,10 @@
 /**
  * The CPU time of each simulated step of docs/start/own-store.md, with its build, against that of the demo:
  *
- *   npm run bench -- tutorial
+ *   npm run bench -- tutorial [CHECKOUT]
  *
- * It needs Bash, whose `time` counts child processes too.
+ * With a built CHECKOUT, both builds then explore 100 cases of the fixed store. It needs Bash, whose `time` counts child
+ * processes too.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, readFileSync, symlinkSync } from "node:fs";
@@ -12,12 +13,20 @@ import { plant } from "../src/verdicts/testing/styled.ts";
 import { scratchFolder } from "./copied-project.ts";
 
 const MOST_DEMOS = 2;
-const MAIN = resolve("dist/src/cli/main.js");
+const MAIN = "dist/src/cli/main.js";
+const EXPLORE = "explore --trials 100 --budget 1h --seed 1 --jobs 1".split(" ");
 
-function cpuSecondsOf(words: readonly string[], cwd: string): number {
-  const timed = ["-c", 'TIMEFORMAT="%U %S"; time "$@"', "bash", process.execPath, MAIN, ...words];
+function cpuSecondsOf(words: readonly string[], cwd: string, checkout = "."): number {
+  const timed = [
+    "-c",
+    'TIMEFORMAT="%U %S"; time "$@"',
+    "bash",
+    process.execPath,
+    resolve(checkout, MAIN),
+    ...words,
+  ];
   const { status, stderr } = spawnSync("bash", timed, { cwd, encoding: "utf8" });
-  if (status !== 0 && status !== 1) throw new Error(stderr);
+  if (status === null || status > (words === EXPLORE ? 2 : 1)) throw new Error(stderr);
   const [user, system] = stderr.trim().split(/\s/).slice(-2);
   return Number(user) + Number(system);
 }
@@ -37,4 +46,12 @@ for (const [, kind, body = ""] of page.matchAll(/^```(sh|diff) store\n(.*?)\n```
   const seconds = cpuSecondsOf(body.split(" ").slice(2), home);
   console.log(`${body}: ${seconds.toFixed(1)} CPU-seconds, ${(seconds / demo).toFixed(2)} demos`);
   if (seconds > MOST_DEMOS * demo) process.exitCode = 1;
+}
+
+const [against] = process.argv.slice(2);
+if (against !== undefined) {
+  const [own, other] = [cpuSecondsOf(EXPLORE, home), cpuSecondsOf(EXPLORE, home, against)];
+  console.log(
+    `100 cases: ${own.toFixed(0)} against ${other.toFixed(0)} CPU-seconds, ${(own / other).toFixed(2)}`,
+  );
 }
