@@ -55,14 +55,6 @@ export function scriptBlocks(script: readonly string[], indent: string): Block<s
     : [{ lines }];
 }
 
-/** A long account gives up numbered rows without a mark, but only after every block of a rank above 0. */
-export function accountBlocks<Line extends Text>(
-  account: readonly string[],
-  shown: (lines: readonly string[]) => Line[],
-): Block<Line>[] {
-  return account.map((line) => ({ lines: shown([line]), rank: /^ +\d+ /.test(line) ? 0 : undefined }));
-}
-
 /** How many rows the lines take once a terminal has wrapped them. */
 export function rowsOf(lines: readonly Text[]): number {
   const widthOf = (line: Text): number =>

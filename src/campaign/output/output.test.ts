@@ -171,16 +171,6 @@ it("fits many findings into half a screen, and keeps the end of the first failin
   expect(terminal(summary).match(/step 0/g)).toHaveLength(29);
 });
 
-it("fits an account whose rows wrap, and keeps its fault and its wrong result", () => {
-  const rows = Array.from(
-    { length: 12 },
-    (_, i) => `${{ 9: "!", 11: "✗" }[i] ?? " "} ${i} ${"call ".repeat(22)}`,
-  );
-  const lines = briefly({ ...found, findings: [{ ...finding, explanation: rows }], sections: [] });
-  expect(rowsOf(lines)).toBeLessThan(HALF_SCREEN.rows);
-  expect(lines.join("\n")).toMatch(/ 0 call.*! 9 call.*✗ 11 call.*report: .*the page has the rest$/s);
-});
-
 it("says what was not tried and how to go on, however much else there is", () => {
   const scope = {
     checked: [],

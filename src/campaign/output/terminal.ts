@@ -6,15 +6,7 @@ import { briefLines } from "../../../reports/scope/brief.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
 import { labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
-import {
-  accountBlocks,
-  type Block,
-  fitted,
-  HALF_SCREEN,
-  ranked,
-  rowsOf,
-  scriptBlocks,
-} from "./half-screen.ts";
+import { type Block, fitted, HALF_SCREEN, ranked, rowsOf, scriptBlocks } from "./half-screen.ts";
 import {
   type Section,
   type Shown,
@@ -109,7 +101,7 @@ function findingBlocks(finding: Shown, isFirst: boolean, isVerbose: boolean): Bl
   const body: Block[] = [
     { lines: under([brief(named)]) },
     ...scriptBlocks(script ?? [], "      "),
-    ...accountBlocks(explanation ?? [], (lines) => under(lines.map(marked))),
+    { lines: under((explanation ?? []).map(marked)) },
     ...ranked(RANKS.remarks, under(remarks)),
     ...ranked(RANKS.notes, under(finding.notes ?? [])),
     { lines: under([...(run ? [`report: ${run.report}`] : []), ...offered.map((each) => each.join(": "))]) },

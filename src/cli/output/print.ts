@@ -16,7 +16,7 @@ import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { named } from "../../../reports/names.ts";
 import { omissionsBeside } from "../../../reports/scope/words.ts";
-import { accountBlocks, type Block, ranked } from "../../campaign/output/half-screen.ts";
+import { type Block, ranked } from "../../campaign/output/half-screen.ts";
 import { marked } from "../../campaign/output/terminal.ts";
 import { notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -158,7 +158,7 @@ export function printResult(
   const isRepeated = (result.validity !== "valid" || result.vacuous) && (!isShrunkNext || isVerbose());
   printFitted([
     { lines: [`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}`] },
-    ...accountBlocks(isExplainedLater ? [] : (explanation ?? []), indented),
+    always(isExplainedLater ? [] : (explanation ?? [])),
     always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
     ...ranked(3, indented(isPreface ? frames.slice(0, SHOWN) : isBrief ? [] : frames)),
     ...ranked(2, indented(isPreface ? failedLine(result.verdicts) : isBrief ? [] : symptoms)),

@@ -10,7 +10,7 @@ import { exitCode } from "../../../../core/result.ts";
 import { callsOf } from "../../../../core/shrink/shrinking.ts";
 import { describeCause } from "../../../../reports/explain/cause.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { accountBlocks, ranked, scriptBlocks } from "../../../campaign/output/half-screen.ts";
+import { ranked, scriptBlocks } from "../../../campaign/output/half-screen.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { admittedPlan } from "../../../run/gate/stored-plan.ts";
 import { holdReports } from "../../../run/held-reports.ts";
@@ -194,7 +194,7 @@ function printRun(
   if (explanation !== undefined && isExplainedLater) return;
   const causes = result.cause ? describeCause(result.cause, isVerbose()).map(printable) : [];
   const steps = explanation
-    ? accountBlocks(explanation, indented)
+    ? [{ lines: indented(explanation) }]
     : [...scriptBlocks(scriptOf(shrunk), "  "), ...ranked(1, indented(causes))];
   const heading = { lines: indented([...headlines].map(printable)) };
   const ending = { lines: indented([`report: ${report}`, `${repeatLabel(plan)}: ${pc.bold(repeat)}`]) };
