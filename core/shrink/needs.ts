@@ -24,14 +24,14 @@ export async function testNeeds(
 ): Promise<Pick<Cause, "faults" | "settings">> {
   const cost = costly ? "costly" : "cheap";
   const tally = async (varied: Plan, most: number, enough: number, lacked?: string): Promise<Tally> => {
-    let [sum, spoiled] = [NO_RUNS, 0];
-    for (let i = 0; i < most + Math.min(spoiled, 2 * most) && sum.failed < enough; i++) {
+    let [sum, excluded] = [NO_RUNS, 0];
+    for (let i = 0; i < most + Math.min(excluded, 2 * most) && sum.failed < enough; i++) {
       const tried = await experiment({ ...varied, seed: (plan.seed + FRESH + i) % Number.MAX_SAFE_INTEGER });
       if (tried === undefined) break;
       const same = sameFailure([failure], tried.result);
       const fails = same !== undefined;
       // The end of a run may bring the very fault that its script lacks.
-      if (same && lacked && endingFault({ plan: varied, run: tried, failure: same }) === lacked) spoiled++;
+      if (same && lacked && endingFault({ plan: varied, run: tried, failure: same }) === lacked) excluded++;
       // Another violation may have come before this one, or its checker may have had nothing to check.
       else if (fails || tried.result.validity === "valid" || isPassed(tried, failure))
         sum = counting(sum, fails);
