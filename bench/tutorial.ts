@@ -14,7 +14,7 @@ import { scratchFolder } from "./copied-project.ts";
 
 const MOST_DEMOS = 2;
 const MAIN = "dist/src/cli/main.js";
-const EXPLORE = "explore --trials 100 --budget 1h --seed 1 --jobs 1".split(" ");
+const EXPLORE = "explore --trials 100 --budget 1h --seed 1 --jobs 1 --json".split(" ");
 
 function cpuSecondsOf(words: readonly string[], cwd: string, checkout = "."): number {
   const timed = [
@@ -25,8 +25,10 @@ function cpuSecondsOf(words: readonly string[], cwd: string, checkout = "."): nu
     resolve(checkout, MAIN),
     ...words,
   ];
-  const { status, stderr } = spawnSync("bash", timed, { cwd, encoding: "utf8" });
-  if (status === null || status > (words === EXPLORE ? 2 : 1)) throw new Error(stderr);
+  const { status, stdout, stderr } = spawnSync("bash", timed, { cwd, encoding: "utf8" });
+  // An exploration that ends at a finding has not run its cases.
+  if (status !== 0 && status !== (words === EXPLORE ? 2 : 1)) throw new Error(stderr);
+  if (words === EXPLORE) console.log(`${checkout}: ${JSON.parse(stdout).coverage.cases} checked cases`);
   const [user, system] = stderr.trim().split(/\s/).slice(-2);
   return Number(user) + Number(system);
 }
