@@ -3,12 +3,14 @@
  *
  *   npm run bench -- tutorial [CHECKOUT]
  *
- * With a built CHECKOUT, both builds then explore 100 cases of the fixed store. It needs Bash, whose `time` counts child
- * processes too.
+ * With a built CHECKOUT, both builds then explore 100 cases of the fixed store at once, so that they meet the same noise.
+ * It needs Bash, whose `time` counts child processes too.
  */
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, readFileSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { text } from "node:stream/consumers";
 import { plant } from "../src/verdicts/testing/styled.ts";
 import { scratchFolder } from "./copied-project.ts";
 
@@ -16,7 +18,7 @@ const MOST_DEMOS = 2;
 const MAIN = "dist/src/cli/main.js";
 const EXPLORE = "explore --trials 100 --budget 1h --seed 1 --jobs 1 --json".split(" ");
 
-function cpuSecondsOf(words: readonly string[], cwd: string, checkout = "."): number {
+async function cpuSecondsOf(words: readonly string[], cwd: string, checkout = "."): Promise<number> {
   const timed = [
     "-c",
     'TIMEFORMAT="%U %S"; time "$@"',
@@ -25,7 +27,12 @@ function cpuSecondsOf(words: readonly string[], cwd: string, checkout = "."): nu
     resolve(checkout, MAIN),
     ...words,
   ];
-  const { status, stdout, stderr } = spawnSync("bash", timed, { cwd, encoding: "utf8" });
+  const child = spawn("bash", timed, { cwd });
+  const [[status], stdout, stderr] = await Promise.all([
+    once(child, "close"),
+    text(child.stdout),
+    text(child.stderr),
+  ]);
   // An exploration that ends at a finding has not run its cases.
   if (status !== 0 && status !== (words === EXPLORE ? 2 : 1)) throw new Error(stderr);
   if (words === EXPLORE) console.log(`${checkout}: ${JSON.parse(stdout).coverage.cases} checked cases`);
@@ -33,7 +40,7 @@ function cpuSecondsOf(words: readonly string[], cwd: string, checkout = "."): nu
   return Number(user) + Number(system);
 }
 
-const demo = cpuSecondsOf(["demo"], scratchFolder());
+const demo = await cpuSecondsOf(["demo"], scratchFolder());
 console.log(`demo: ${demo.toFixed(1)} CPU-seconds`);
 const home = scratchFolder();
 cpSync("examples/own-store", home, { recursive: true });
@@ -45,14 +52,16 @@ for (const [, kind, body = ""] of page.matchAll(/^```(sh|diff) store\n(.*?)\n```
   const file = body.includes("quorum") ? "faultline.config.mjs" : "src/server.ts";
   for (const [, from = "", to = ""] of body.matchAll(/^-(.*)\n\+(.*)$/gm)) plant(home, [[file, from, to]]);
   if (kind === "diff") continue;
-  const seconds = cpuSecondsOf(body.split(" ").slice(2), home);
+  const seconds = await cpuSecondsOf(body.split(" ").slice(2), home);
   console.log(`${body}: ${seconds.toFixed(1)} CPU-seconds, ${(seconds / demo).toFixed(2)} demos`);
   if (seconds > MOST_DEMOS * demo) process.exitCode = 1;
 }
 
 const [against] = process.argv.slice(2);
 if (against !== undefined) {
-  const [own, other] = [cpuSecondsOf(EXPLORE, home), cpuSecondsOf(EXPLORE, home, against)];
+  const twin = scratchFolder();
+  cpSync(home, twin, { recursive: true });
+  const [own, other] = await Promise.all([cpuSecondsOf(EXPLORE, home), cpuSecondsOf(EXPLORE, twin, against)]);
   console.log(
     `100 cases: ${own.toFixed(0)} against ${other.toFixed(0)} CPU-seconds, ${(own / other).toFixed(2)}`,
   );

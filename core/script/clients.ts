@@ -135,13 +135,20 @@ export class Clients {
       sleep: this.#sleep,
     });
     let prompts = probe.isRead ? MOST_PROMPTS : 0;
+    // A node that has served since the last fault mostly does so again, and its messages are then no election.
+    const promptsFrom = now() + (this.#lastServed >= this.#feed.lastFault ? this.patience : 0);
     let candidate: NodeId | undefined;
+    const promptedAt = new Map<NodeId, Nanos>();
     // Messages between the remaining nodes are an election, and a new leader's first reads are the likeliest to be stale.
-    this.#listen((from, to) => {
+    this.#listen((from, to, sentAt) => {
       if (now() - heardAt > this.patience) candidate = from;
       heardAt = now();
-      if (prompts-- <= 0) return;
-      for (const node of from === candidate ? [from, to] : [to]) runtime.timer(0, () => void poll.ask(node));
+      if (now() < promptsFrom || prompts-- <= 0) return;
+      const isUnread = from === candidate && (promptedAt.get(from) ?? -1) < sentAt;
+      for (const node of isUnread ? [from, to] : [to]) {
+        promptedAt.set(node, now());
+        runtime.timer(0, () => void poll.ask(node));
+      }
     });
     const isServed = await poll.run();
     this.#onMessage = undefined;
@@ -162,11 +169,11 @@ export class Clients {
   }
 
   /** Reports each message between the nodes that the faults leave. */
-  #listen(heard: (from: NodeId, to: NodeId) => void): void {
+  #listen(heard: (from: NodeId, to: NodeId, sentAt: Nanos) => void): void {
     if (!this.#isListening) this.#scene.cluster.onMessage?.((delivery) => this.#onMessage?.(delivery));
     this.#isListening = true;
     const { rest } = this.#damage;
-    this.#onMessage = ({ from, to, message, deliveredAt }) => {
+    this.#onMessage = ({ from, to, message, sentAt, deliveredAt }) => {
       const isEndOfStream = typeof Object(message).data === "string";
       if (
         deliveredAt !== undefined &&
@@ -175,7 +182,7 @@ export class Clients {
         rest.includes(from) &&
         rest.includes(to)
       )
-        heard(from, to);
+        heard(from, to, this.#scene.now() - (deliveredAt - sentAt));
     };
   }
 

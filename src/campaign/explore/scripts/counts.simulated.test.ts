@@ -10,8 +10,8 @@ import { projectOf } from "../../../project/config.ts";
 import { explorerOf } from "../source.ts";
 
 const CASES = 20;
-/** A tenth above the measured averages, which are 113 and 1,353. */
-const MOST_PER_CASE = { requests: 125, events: 1_500 };
+/** A tenth above the measured averages, which are 102 and 1,258. */
+const MOST_PER_CASE = { requests: 112, events: 1_380 };
 
 it("the likeliest cases stay within their counts of client requests and events", async () => {
   const home = mkdtempSync(join(tmpdir(), "faultline-counts-"));
