@@ -1,12 +1,11 @@
 /**
  * How much blind hunts simulate until their first finding, with a strategy left out or with another build:
  *
- *   npm run bench -- hunts [PATTERN] [--without NAME,NAME] [--against CHECKOUT] [--seeds 1] [--budget 60] [--nightly]
+ *   npm run bench -- hunts [PATTERN] [--without NAME,NAME] [--against CHECKOUT] [--seeds 1] [--budget 60]
  *
  * PATTERN selects among the mistakes of `MISTAKES`, and the names are those of src/campaign/hunt/scheduler.ts. Each hunt
  * has `--budget` CPU-seconds. Each build has one warm process, which runs a plan only once, and neither stores
- * nor shrinks. CHECKOUT must be built. The gateway needs Debian's libraries for Go, as in gateway.ts. With `--nightly`, the
- * mistakes of a project are its successive commits: each hunt recalls what the hunts of the earlier ones have kept.
+ * nor shrinks. CHECKOUT must be built. The gateway needs Debian's libraries for Go, as in gateway.ts.
  */
 import { execFileSync, fork } from "node:child_process";
 import { once } from "node:events";
@@ -21,7 +20,6 @@ import { hashLabel } from "../core/runtime/random.ts";
 import type { Engine } from "../src/campaign/engine.ts";
 import type { TrialContext, TrialKind } from "../src/campaign/executor/executor.ts";
 import type { Hunt } from "../src/campaign/hunt/campaign.ts";
-import type { Memory } from "../src/campaign/hunt/hunter.ts";
 import { SHARES } from "../src/campaign/hunt/scheduler.ts";
 import type { HuntTask } from "../src/campaign/hunt/trial.ts";
 import type { Project } from "../src/project/config.ts";
@@ -123,22 +121,18 @@ const { values, positionals } = parseArgs({
     build: { type: "string" },
     seeds: { type: "string", default: "1" },
     budget: { type: "string", default: "60" },
-    nightly: { type: "boolean", default: false },
   },
 });
 const budget = Number(values.budget);
 const without = values.without?.split(",") ?? [];
 for (const name of without) if (!(name in SHARES)) throw new Error(`there is no strategy ${name}`);
-if (values.nightly && values.against) throw new Error("--nightly works only within one build");
 const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
-
-const NOTHING: Memory = { failing: [], useful: [] };
 
 /** Returns a function that hunts in the project of the working directory, with the modules of a build. */
 async function hunterOf(
   build: string,
   input: object,
-): Promise<(seed: number, memory: Memory, leftOut?: string) => Promise<Took & { readonly kept: Memory }>> {
+): Promise<(seed: number, leftOut?: string) => Promise<Took>> {
   const load = (file: string) => import(pathToFileURL(join(build, "dist/src", `${file}.js`)).href);
   const { hunts } = await load("campaign/hunt/campaign");
   const { findConfig, loadProject } = await load("project/load");
@@ -170,20 +164,18 @@ async function hunterOf(
     };
   }
 
-  return async (seed, memory, leftOut) => {
-    const failing: HuntTask["draft"][] = [];
+  return async (seed, leftOut) => {
     const took: Took = { runs: 0, events: 0, cpuSeconds: 0, isFound: false, hasServed: false };
     const settings = { input: { system: project.systems[0]?.name, ...input }, seed, budget };
     const session = { project, store: join(home, "store"), notify() {} };
     const hunt: Hunt = hunts.open(settings, session, { started: "", shard: { index: 1, count: 1 } });
-    async function run(kind: TrialKind, task: Pick<HuntTask, "plan"> & Partial<HuntTask>): Promise<unknown> {
+    async function run(kind: TrialKind, task: Pick<HuntTask, "plan">): Promise<unknown> {
       const key = JSON.stringify(task.plan);
       const played = results.get(key) ?? (await play(kind, task));
       results.set(key, played);
       for (const count of ["runs", "events", "cpuSeconds"] as const) took[count] += played[count];
       took.isFound = played.isFound;
       took.hasServed ||= played.hasServed;
-      if (played.isFound && task.draft) failing.push(task.draft);
       if (played.isFound) throw new Error("found");
       return JSON.parse(JSON.stringify(played.result));
     }
@@ -193,19 +185,12 @@ async function hunterOf(
       remaining: () => budget - took.cpuSeconds,
       record: (entry) => hunt.absorb(entry),
     } as Engine<Parameters<Hunt["absorb"]>[0]>;
-    for (const kind of values.nightly ? (["failing", "useful"] as const) : [])
-      hunt.hunter.recalled[kind].push(
-        ...memory[kind].filter(({ workload }) =>
-          hunt.hunter.space.workloads.some(({ name }) => name === workload),
-        ),
-      );
     hunt.start(engine);
     if (leftOut !== undefined) hunt.hunter.scheduler.strategies.delete(leftOut);
     while (!took.isFound && took.cpuSeconds < budget && (took.hasServed || took.runs < MOST_DEAD_RUNS))
       await (hunt.next(engine) ??
         Promise.reject(new Error(JSON.stringify([...results.values()].at(-1)?.result))));
-    const useful = [...hunt.hunter.memory.useful, ...memory.useful];
-    return { ...took, kept: { failing: [...failing, ...memory.failing], useful } };
+    return took;
   };
 }
 
@@ -240,7 +225,6 @@ try {
   symlinkSync(join(root, "node_modules"), join(home, "node_modules"));
   const hunts: Took[] = [];
   const variants = new Map<string, [Took, Took][]>();
-  const memories = new Map<string, Memory>();
   for (const { name, input, folder, prepare } of MISTAKES) {
     if (!new RegExp(positionals[0] ?? "").test(name)) continue;
     const copy = mkdtempSync(join(home, "project-"));
@@ -252,13 +236,11 @@ try {
     for (const given of values.seeds.split(",")) {
       // With one seed for all mistakes, their hunts would begin with the same plans, and be no independent samples.
       const seed = hashLabel(Number(given), name);
-      const memory = memories.get(`${folder} ${given}`) ?? NOTHING;
-      const own = await hunt(seed, memory);
-      if (values.nightly) memories.set(`${folder} ${given}`, own.kept);
+      const own = await hunt(seed);
       console.log(`${name}, seed ${seed}: ${describe(own)}`);
       hunts.push(own);
       for (const leftOut of without) {
-        const [variant, other] = [`without ${leftOut}`, await hunt(seed, memory, leftOut)];
+        const [variant, other] = [`without ${leftOut}`, await hunt(seed, leftOut)];
         variants.set(variant, [...(variants.get(variant) ?? []), [own, other]]);
         if (other.events !== own.events) console.log(`  ${variant}: ${describe(other)}`);
       }

@@ -29,7 +29,7 @@ describe("a hunt", () => {
       what: 'sometimes("the log is huge")',
       why: "never true",
     });
-    expect(readdirSync(join(home, "clean"))).toEqual(["corpus", "hunts"]);
+    expect(readdirSync(join(home, "clean"))).toEqual(["hunts"]);
   });
 
   systemTest(

@@ -19,8 +19,8 @@ const Entry = z.object({ version: z.literal(VERSION), failing: z.boolean(), draf
 const LaterEntry = z.object({ version: z.number().gt(VERSION) });
 const NAME = /^[0-9a-f]{16}\.json$/;
 const MOST_BYTES = 100_000;
-/** The newest are kept: what no hunt finds useful again ages out. */
-const CAPACITY = { failing: 50, useful: 500 };
+/** The newest are kept: what fails in no hunt again ages out. */
+const MOST_FAILING = 50;
 
 interface StoredDraft extends z.infer<typeof Entry> {
   readonly file: string;
@@ -41,25 +41,20 @@ export class CorpusDirectory {
     return { failing: drafts(true), useful: drafts(false), damaged };
   }
 
-  /** Adds the drafts, and removes the oldest and the damaged. Throws if it cannot be written. */
-  write({ failing, useful }: Memory): void {
-    if (failing.length + useful.length === 0) return;
-    makeDirectory(this.path);
-    for (const draft of useful.toReversed()) this.#add(draft, false);
-    for (const draft of failing) this.#add(draft, true);
+  /** Adds drafts that have failed, and removes the oldest and the damaged. Throws if it cannot be written. */
+  write(failing: readonly Draft[]): void {
+    if (failing.length > 0) makeDirectory(this.path);
+    for (const draft of failing) this.#add(draft);
     const { entries, damaged } = this.#list();
-    const surplus = [
-      ...entries.filter((entry) => entry.failing).slice(CAPACITY.failing),
-      ...entries.filter((entry) => !entry.failing).slice(CAPACITY.useful),
-    ];
+    const surplus = entries.filter((entry) => entry.failing).slice(MOST_FAILING);
     for (const file of [...surplus.map((entry) => entry.file), ...damaged]) rmSync(file, { force: true });
   }
 
-  #add(draft: Draft, failing: boolean): void {
+  #add(draft: Draft): void {
     const name = digestOf(JSON.stringify(draft), 16);
     const aside = join(this.path, `.${randomUUID()}.part`);
     try {
-      writeFileSync(aside, `${JSON.stringify({ version: VERSION, failing, draft })}\n`);
+      writeFileSync(aside, `${JSON.stringify({ version: VERSION, failing: true, draft })}\n`);
       renameSync(aside, join(this.path, `${name}.json`));
     } finally {
       rmSync(aside, { force: true });

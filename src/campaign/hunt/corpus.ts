@@ -45,12 +45,6 @@ export class Corpus {
     return entries && this.#ranked(Array.from({ length: TOURNAMENT }, () => random.pick(entries)))[0]?.draft;
   }
 
-  best(count: number): readonly Draft[] {
-    return this.#ranked([...this.#entries.values()].flat())
-      .slice(0, count)
-      .map(({ draft }) => draft);
-  }
-
   #ranked(entries: readonly Entry[]): Entry[] {
     const worth = ({ discovered, cost }: Entry): number =>
       discovered.reduce((sum, feature) => sum + 1 / (this.#counts.get(feature) as number), 0) /

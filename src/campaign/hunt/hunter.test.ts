@@ -50,6 +50,7 @@ function play(
 }
 const share = (plans: PlanInput[], has: (plan: PlanInput) => boolean | undefined) =>
   plans.filter(has).length / plans.length;
+const memoryOf = ({ ledger }: Hunter): Memory => ({ failing: ledger.failingDrafts, useful: [] });
 const isBuffered = (plan: PlanInput) => Object(plan).tiny.buffered;
 
 describe("the space of the built-in store", () => {
@@ -110,15 +111,19 @@ describe("a hunter", () => {
     expect(new Set(met)).toEqual(new Set(["set kill", "set pause", "counter pause", "counter power"]));
   });
 
-  it("runs short trials first and long ones later, and prefers the workload whose coverage grows", () => {
-    const plans = play(new Hunter(spaceFor(), 1), 200, ({ workload }, i) => ({
-      features: workload === "set" ? [i] : [0],
-    }));
+  it("runs short trials first and long ones later", () => {
+    const plans = play(new Hunter(spaceFor(), 1), 200);
     expect(share(plans.slice(0, 15), ({ duration = 0 }) => duration > 10)).toBe(0);
     expect(share(plans.slice(100), ({ duration = 0 }) => duration >= 40)).toBeGreaterThan(0);
-    const growing = share(plans.slice(100), ({ workload }) => workload === "set");
-    expect(growing).toBeGreaterThan(0.65);
-    expect(growing).toBeLessThan(0.9);
+  });
+
+  it("varies the passed drafts of an earlier release", () => {
+    const { draft } = new Hunter(spaceFor(), 1).next();
+    const plans = (useful) =>
+      play(new Hunter(spaceFor(), 2, { failing: [], useful }), 30, () => ({ features: [] }));
+    const isAlike = ({ workload, faults }) =>
+      workload === draft.workload && String(faults) === String(draft.faults);
+    expect(share(plans([draft]), isAlike)).toBeGreaterThan(share(plans([]), isAlike));
   });
 
   it("moves away from the option that leads to a known violation", () => {
@@ -144,7 +149,7 @@ describe("a hunter", () => {
   it("repeats a remembered draft, without the choices that are no longer on offer", () => {
     const first = new Hunter(spaceFor(), 1);
     const [plan] = play(first, 1, () => failing("a"));
-    expect(new Hunter(spaceFor(), 2, first.memory).next().plan).toEqual(plan);
+    expect(new Hunter(spaceFor(), 2, memoryOf(first)).next().plan).toEqual(plan);
     const draft = {
       seed: 7,
       workload: "set",
@@ -228,7 +233,7 @@ describe("the size of trials", () => {
     const { hunter } = costing(5, 0.02, 2);
     const [plan] = play(hunter, 1, () => ({ ...failing("a"), rounds: { run: 2, checked: 2 } }));
     expect(hunter.ledger.sightings.all[0].plans).toEqual([{ ...plan, roundsPerBoot: 2 }]);
-    expect(new Hunter(space, 2, hunter.memory, new Sizer()).next().plan).toEqual({
+    expect(new Hunter(space, 2, memoryOf(hunter), new Sizer()).next().plan).toEqual({
       ...plan,
       roundsPerBoot: 2,
     });

@@ -10,18 +10,16 @@ import { Ledger } from "./ledger.ts";
 import { Scheduler } from "./scheduler.ts";
 import type { Sizer } from "./size.ts";
 import type { Space, WorkloadChoice } from "./space.ts";
+import { Avoider, workloadKey } from "./strategies/avoiding.ts";
 import { Outlaster } from "./strategies/outlasting.ts";
-import { Weights, workloadKey } from "./strategies/weights.ts";
 import { asRun, type HuntResult, type HuntTask, type Observation } from "./trial.ts";
 import { type Unreached, unreachedInBoth } from "./unreached.ts";
-
-/** How many drafts are kept for the next hunt. */
-const KEPT = 200;
 
 /** What earlier hunts kept. */
 export interface Memory {
   /** Drafts that showed a violation: they are repeated first. */
   readonly failing: readonly Draft[];
+  /** Drafts that passed, which releases up to 0.5.0 kept too: they are varied until the hunt has better ones. */
   readonly useful: readonly Draft[];
 }
 
@@ -34,10 +32,10 @@ export class Hunter {
   /** Undefined where trials always have the full size: in real time, for models, and for clusters. */
   readonly sizer: Sizer | undefined;
   /** The drafts of earlier hunts that are still to be repeated. */
-  readonly recalled: { failing: Draft[]; useful: Draft[] };
+  recalled: Draft[];
   readonly corpus = new Corpus();
   readonly outlaster = new Outlaster();
-  readonly weights = new Weights();
+  readonly avoider = new Avoider();
   readonly scheduler: Scheduler;
   /** The trials that added features, each with the number of features after it. */
   readonly growth: { readonly trial: number; readonly features: number }[] = [];
@@ -60,19 +58,15 @@ export class Hunter {
     this.space = space;
     this.seed = seed;
     const fits = ({ workload }: Draft): boolean => space.workloads.some(({ name }) => name === workload);
-    this.recalled = { failing: memory.failing.filter(fits), useful: memory.useful.filter(fits) };
+    this.recalled = memory.failing.filter(fits);
+    for (const draft of memory.useful) this.corpus.add({ draft, discovered: [], cost: 1 });
     this.scheduler = new Scheduler(this);
-  }
-
-  get memory(): Memory {
-    return { failing: this.ledger.failingDrafts, useful: this.corpus.best(KEPT) };
   }
 
   /** Continues after an interruption, before which `issued` trials were drawn with these seeds. */
   resume(issued: number, seeds: ReadonlySet<number>): void {
     this.#issued = issued;
-    for (const kind of ["failing", "useful"] as const)
-      this.recalled[kind] = this.recalled[kind].filter(({ seed }) => !seeds.has(seed));
+    this.recalled = this.recalled.filter(({ seed }) => !seeds.has(seed));
   }
 
   /**
@@ -88,7 +82,7 @@ export class Hunter {
     const ordinary = number - this.#outlasting;
     const random = seededRandom(this.seed).fork("hunt").fork(ordinary);
     const due = this.#mostNeglected(random);
-    const trial = this.scheduler.next({ number, ordinary, random, workload: due, secondsLeft: seconds });
+    const trial = this.scheduler.next({ number, random, workload: due, secondsLeft: seconds });
     if (trial instanceof Promise) return trial;
     this.#issued = number;
     const { workload, outlasts } = trial.draft;
@@ -109,7 +103,7 @@ export class Hunter {
     const discovered = seen && isOrdinary ? this.corpus.count(seen.features) : [];
     const wasted = !seen || (seen.validity === "invalid" && this.ledger.signatures.length === known);
     if (seen) this.outlaster.absorb(draft, seen, cost);
-    this.scheduler.absorb({ task, seen, isOrdinary, cost, novelty: discovered.length, wasted });
+    this.scheduler.absorb({ task, seen, isOrdinary, cost, wasted });
     if (!isOrdinary) return;
     const faults = this.space.faults.filter(({ name }) => draft.faults.includes(name));
     if (seen?.cost) this.sizer?.absorb(seen.cost, seen.counts.operations, faults);
@@ -133,7 +127,7 @@ export class Hunter {
 
   #share(workload: string): number {
     const { weight = 1 } = this.space.workloads.find(({ name }) => name === workload) ?? {};
-    return weight * this.weights.of(workloadKey(workload));
+    return weight * this.avoider.weightOf(workloadKey(workload));
   }
 
   /** Stride scheduling: a trial is charged its cost over the workload's share, and the least charged goes next. */

@@ -4,7 +4,7 @@ import { clocks, watches } from "./strategies/clocks.ts";
 import { failovers } from "./strategies/failovers.ts";
 import { longWaits } from "./strategies/long-waits.ts";
 import { mutations, random } from "./strategies/random.ts";
-import { recalling } from "./strategies/recalled.ts";
+import { failures } from "./strategies/recalled.ts";
 import type { Finished, Proposal, Strategy, Turn } from "./strategies/strategy.ts";
 
 interface Share {
@@ -19,13 +19,12 @@ interface Share {
 /** The strategies in the order in which they are asked. The last one always has a trial. */
 export const SHARES: { readonly [name: string]: Share } = {
   exploring: { work: 1 / 3 },
-  weights: { make: ({ weights }) => weights },
+  avoiding: { make: ({ avoider }) => avoider },
   "long-waits": { make: longWaits, work: 1 / 4 },
-  failures: { make: (hunter) => recalling(hunter, "failing") },
+  failures: { make: failures },
   watches: { make: watches },
   clocks: { make: clocks, turns: ({ number }) => number % 6 === 0, work: 1 / 5 },
   failovers: { make: failovers, turns: ({ number }) => [2, 4].includes(number % 6), work: 1 / 5 },
-  corpus: { make: (hunter) => recalling(hunter, "useful"), turns: ({ ordinary }) => ordinary % 3 === 0 },
   mutations: { make: mutations, turns: ({ random }) => random.chance(0.3) },
   random: { make: random },
 };

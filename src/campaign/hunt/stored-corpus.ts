@@ -30,9 +30,9 @@ export class StoredCorpus {
     }
   }
 
-  remember({ memory }: Hunter): void {
+  remember({ ledger }: Hunter): void {
     try {
-      this.#directory.write(memory);
+      this.#directory.write(ledger.failingDrafts);
     } catch (error) {
       this.#warn(`the corpus was not saved: ${reasonOf(error)}`);
     }

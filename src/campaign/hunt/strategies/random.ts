@@ -9,8 +9,8 @@ import { drawPlan, loadOf, plainChooser } from "../draw.ts";
 import type { Hunter } from "../hunter.ts";
 import { sized } from "../size.ts";
 import { applies, type Space, whyRefused, withMembers } from "../space.ts";
+import { choiceKey, faultKey } from "./avoiding.ts";
 import type { Strategy, Trial, Turn } from "./strategy.ts";
-import { choiceKey, faultKey } from "./weights.ts";
 
 /** The share of its parent's choices that a mutation draws again. */
 const CHANGE = 0.15;
@@ -31,14 +31,14 @@ export const mutations = ({ corpus }: Hunter): Strategy => ({
   },
 });
 
-/** If the parent `hasFailed`, its size stays, whatever it costs. Throws UsageError if no plan can be run. */
-export function drawTrial(hunter: Hunter, turn: Turn, hasFailed = false): Trial {
+/** A recalled draft keeps its size, whatever it costs. Throws UsageError if no plan can be run. */
+export function drawTrial(hunter: Hunter, turn: Turn): Trial {
   const { space, ordinary } = hunter;
   const { workload, random, parent, secondsLeft, waits = [], weight } = turn;
   const recalled = parent?.change === 0 ? parent.draft : undefined;
   const seed = recalled?.seed ?? random.below(SEEDS);
-  const sizer = hasFailed ? undefined : hunter.sizer;
-  const size = possible(hasFailed ? recalled?.size : sizer?.next(random.fork("size")), space, turn);
+  const sizer = recalled ? undefined : hunter.sizer;
+  const size = possible(recalled ? recalled.size : sizer?.next(random.fork("size")), space, turn);
   const { rounds = 1 } = size ?? {};
   const apt = space.faults.filter((fault) => applies(space, fault, workload.name));
   const mayBeSlow = waits.length > 0 || space.namedFaults || recalled !== undefined;
@@ -50,7 +50,7 @@ export function drawTrial(hunter: Hunter, turn: Turn, hasFailed = false): Trial 
   const preferences: Preferences = {
     faults: apt.length === 0 && space.namedFaults ? space.faults : affordable.length > 0 ? affordable : apt,
     faultWeight: (fault) => faultWeight(hunter, turn, fault),
-    // The length of runs follows its own schedule: by coverage for its cost, the shortest would always win.
+    // The length of runs follows its own schedule, since a long one meets any violation more often.
     choiceWeight: (label, value) => (label === "duration" ? 1 : (weight?.(choiceKey(label, value)) ?? 1)),
     calm: !space.namedFaults && ordinary.total >= space.workloads.length,
     longest: Math.min(fitting, Math.max(loadOf(space).short, ordinary.seconds * LONGEST)),

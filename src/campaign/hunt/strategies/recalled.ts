@@ -1,34 +1,30 @@
-/** Repeats the drafts that earlier hunts have kept: those that failed, and those that reached rare features. */
+/** Repeats the drafts that failed in earlier hunts. */
 import { resolve } from "../../../run/resolve.ts";
 import type { Draft } from "../draft.ts";
-import type { Hunter, Memory } from "../hunter.ts";
+import type { Hunter } from "../hunter.ts";
 import { type Space, whyRefused } from "../space.ts";
 import { restarted } from "../trial.ts";
 import { drawOutlasting } from "./outlasting.ts";
 import { drawTrial } from "./random.ts";
 import type { Strategy, Trial, Turn } from "./strategy.ts";
 
-export function recalling(hunter: Hunter, kind: keyof Memory): Strategy {
-  return { propose: (turn) => ({ trial: repeat(hunter, turn, hunter.recalled[kind], kind === "failing") }) };
-}
+export const failures = (hunter: Hunter): Strategy => ({
+  propose: (turn) => ({ trial: repeat(hunter, turn) }),
+});
 
-/** Takes the first of the `drafts` that can still be run. */
-function repeat(hunter: Hunter, turn: Turn, drafts: Draft[], hasFailed: boolean): Trial | undefined {
+/** Takes the first draft that can still be run. */
+function repeat(hunter: Hunter, turn: Turn): Trial | undefined {
   const { space } = hunter;
-  const draft = drafts.shift();
+  const draft = hunter.recalled.shift();
   if (draft === undefined) return undefined;
   const { outlasts: wait, faults, target, isRestored, branches, boot } = draft;
   if (wait !== undefined) {
     const outlasting = drawOutlasting(hunter, turn, () => ({ wait, fault: faults[0], target }), draft);
-    return outlasting ?? repeat(hunter, turn, drafts, hasFailed);
+    return outlasting ?? repeat(hunter, turn);
   }
   const workload = space.workloads.find(({ name }) => name === draft.workload) ?? turn.workload;
-  const drawn = drawTrial(hunter, { ...turn, workload, parent: { draft, change: 0 } }, hasFailed);
-  const trial = withBoot(
-    space,
-    hasFailed && isRestored && mayRestart(space) ? restarted(drawn) : drawn,
-    boot,
-  );
+  const drawn = drawTrial(hunter, { ...turn, workload, parent: { draft, change: 0 } });
+  const trial = withBoot(space, isRestored && mayRestart(space) ? restarted(drawn) : drawn, boot);
   if (branches === undefined || !space.deterministic) return trial;
   return { ...trial, plan: { ...trial.plan, branches: [...branches] }, draft: { ...trial.draft, branches } };
 }

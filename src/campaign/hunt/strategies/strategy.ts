@@ -26,9 +26,8 @@ export interface Proposal {
 
 /** The next trial, with what has been proposed for it so far. */
 export interface Turn extends Proposal {
-  /** Its number among all trials, and among the ordinary ones, which outlast nothing. */
+  /** Its number among all trials. */
   readonly number: number;
-  readonly ordinary: number;
   readonly random: Random;
   /** The workload that is due. */
   readonly workload: WorkloadChoice;
@@ -43,8 +42,6 @@ export interface Finished {
   readonly isOrdinary: boolean;
   /** In events. */
   readonly cost: number;
-  /** How many features were new. */
-  readonly novelty: number;
   /** Whether it ended with a known violation, or could not be run. */
   readonly wasted: boolean;
 }
