@@ -7,26 +7,54 @@ import { clipped } from "../explain/values.ts";
 /** The signs before a row, which stand out without colours too. */
 export const MARKS = { fault: "!", wrong: "✗" } as const;
 export const IF_INTENDED = "If this is on purpose, give defineWorkload this line:";
-/** Calls are cut so that lines have about this many columns, but not below the least length. */
-const WIDTH = 118;
-const LEAST_CALL = 44;
 const LONGEST_TEXT = 160;
 const LONGEST_PATH = 40;
+/** What a verdict of half a screen leaves for an account. */
+const ROOM = { rows: 12, columns: 96 };
+
+/** Calls are cut so that lines have about `columns`, but not below `leastCall`. */
+interface Layout {
+  readonly columns: number;
+  readonly leastCall: number;
+}
+
+const WIDE: Layout = { columns: 118, leastCall: 44 };
+const NARROW: Layout = { columns: ROOM.columns, leastCall: 24 };
 
 /** Undefined unless the story is a table. */
 export function accountLines({ form, steps: rows, note, anomaly }: Story): string[] | undefined {
   if (form !== "table") return undefined;
   const declaration = anomaly.facts?.declaration;
+  const declaring = typeof declaration === "string" ? [IF_INTENDED, `  ${declaration}`] : [];
+  const ending = [...(note === "" ? [] : [note]), ...declaring];
+  const wide = table(rows, WIDE);
+  const height = [...wide, ...ending].reduce((sum, { length }) => sum + Math.ceil(length / ROOM.columns), 0);
+  const isTall = height > ROOM.rows && wide.some(({ length }) => length > ROOM.columns);
+  return [...(isTall ? table(rows.map(narrowed), NARROW) : wide), ...ending];
+}
+
+/** It keeps the outermost of its lines of code, and does not repeat the delay of the row above. The report has all. */
+function narrowed(row: Row, i: number, rows: readonly Row[]): Row {
+  const { sites = [], outcome, delay } = row;
+  const isRepeated = outcome !== undefined && delay !== undefined && delay === rows[i - 1]?.delay;
+  return {
+    ...row,
+    sites: sites.slice(-1),
+    ...(isRepeated && { outcome: outcome.slice(0, -`; ${delay}`.length) }),
+  };
+}
+
+function table(rows: readonly Row[], { columns, leastCall }: Layout): string[] {
   const calls = rows.filter(({ outcome }) => outcome !== undefined);
   const widest = (some: readonly Row[], of: (row: Row) => string | undefined): number =>
     Math.max(0, ...some.map((row) => of(row)?.length ?? 0));
   const [whos, places] = [widest(rows, ({ who }) => who), widest(calls, placeOf)];
-  const room = WIDTH - 12 - whos - places - widest(calls, ({ outcome }) => outcome);
+  const room = columns - 12 - whos - places - widest(calls, ({ outcome }) => outcome);
   const texts = Math.min(
-    Math.max(LEAST_CALL, room),
+    Math.max(leastCall, room),
     widest(calls, ({ text }) => text),
   );
-  const lines = rows.map((row, i) => {
+  return rows.map((row, i) => {
     const { text, outcome, role } = row;
     const cells =
       outcome === undefined
@@ -35,8 +63,6 @@ export function accountLines({ form, steps: rows, note, anomaly }: Story): strin
     const number = `${role ? MARKS[role] : " "} ${String(i + 1).padStart(String(rows.length).length)}`;
     return [number, whoOf(rows, i).padEnd(whos), ...cells].filter(Boolean).join("  ").trimEnd();
   });
-  const declaring = typeof declaration === "string" ? [IF_INTENDED, `  ${declaration}`] : [];
-  return [...lines, ...(note === "" ? [] : [note]), ...declaring];
 }
 
 /** Empty if the row continues the operation of the call above. */

@@ -22,6 +22,8 @@ export interface Row {
   readonly sites?: readonly CallSite[] | undefined;
   /** Only a call has one: its reply, or what became of it. */
   readonly outcome?: string;
+  /** The end of the outcome that says how late the call came. */
+  readonly delay?: string;
   /** The exchange of the call that it is about, by which a page finds that call. */
   readonly exchange?: number | undefined;
   /** Likewise, the index in the history of the fault that it states, or of the operation whose result it is. */
