@@ -1,8 +1,10 @@
 /** Explores a replicated store that has only a program and a client. */
+import { resolve } from "node:path";
 import { projectsOf, testCases } from "./testing/cases.ts";
 import { MISTAKES } from "./testing/styled.ts";
 
 const EXPLORE = "explore --seed 1 --jobs 1 --system";
+const LEADERLESS = `${EXPLORE} ${resolve("cluster/simulator/node/testdata/register/system.ts")} --shrink-budget 0`;
 
 testCases(projectsOf("styled"), {
   "a former leader serves reads": {
@@ -20,6 +22,16 @@ testCases(projectsOf("styled"), {
   },
   "the correct store has no finding in the same scripts": {
     args: `${EXPLORE} programs --faults partition,kill --trials 12`,
+    code: 2,
+    reason: "did not run",
+  },
+  "a store without a leader reads a write that a crash has left on one node": {
+    args: `${LEADERLESS} --bug no-write-back --faults partition,kill,power --trials 20`,
+    code: 1,
+    anomaly: "linearizable: stale read",
+  },
+  "the correct one has no finding in the same scripts": {
+    args: `${LEADERLESS} --faults partition,kill,power --trials 20`,
     code: 2,
     reason: "did not run",
   },

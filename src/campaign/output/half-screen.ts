@@ -49,7 +49,7 @@ export function scriptBlocks(script: readonly string[], indent: string): Block<s
   const start = lines.findIndex(
     (_, i) => i === lines.length - 1 || rowsOf(lines.slice(i)) <= MIN_SCRIPT_ROWS,
   );
-  const instead = [`${indent}(the script's beginning is left out)`];
+  const instead = [`${indent}(the script's beginning is left out, and it does not run without that)`];
   return start > 0
     ? [{ rank: 0, lines: lines.slice(0, start), instead }, { lines: lines.slice(start) }]
     : [{ lines }];

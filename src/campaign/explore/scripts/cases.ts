@@ -113,16 +113,18 @@ export class StoreCases {
         steps: writer.ofRound(round),
         ...(round.variation === "slow disks" && { settings: SLOW_DISKS }),
       });
-    if (!hasLeader || !failsOver || nodes < 3) return;
-    this.#add({
-      workload: REGISTER,
-      event: "one round",
-      rank: RANKS.telling,
-      steps: writer.withoutMajority(),
-    });
-    for (const steps of writer.ofElections())
-      this.#add({ workload: REGISTER, event: "election", rank: RANKS.telling, steps });
-    for (const occasion of OCCASIONS) {
+    if (!failsOver || nodes < 3) return;
+    if (hasLeader) {
+      this.#add({
+        workload: REGISTER,
+        event: "one round",
+        rank: RANKS.telling,
+        steps: writer.withoutMajority(),
+      });
+      for (const steps of writer.ofElections())
+        this.#add({ workload: REGISTER, event: "election", rank: RANKS.telling, steps });
+    }
+    for (const occasion of OCCASIONS.filter((each) => hasLeader || each !== "election")) {
       const learn: Pending["learn"] = ({ calls = [] }) => {
         for (const point of crashPointsAt(withEffect(calls)))
           this.#add({

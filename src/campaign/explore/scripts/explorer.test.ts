@@ -97,7 +97,8 @@ it("names nodes if no leader is known", async () => {
   );
   expect(stepsOf(explorer).filter(({ target = "" }) => /leader|follower/.test(target))).toEqual([]);
   expect(explorer.doubt()).toBeUndefined();
-  expect(omissions(explorer)).toContainEqual(expect.stringContaining("no node was known to lead"));
+  expect(explorer.coverage().events["crash point"]).toBe(8);
+  expect(explorer.scopeOfCases().notTried.map(({ why }) => why)).toContain("no node was known to lead");
 });
 
 it("asks for no successor of a leader if the store does not fail over", async () => {

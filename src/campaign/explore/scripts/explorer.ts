@@ -18,7 +18,14 @@ import { type Pending, RANKS, REGISTER, StoreCases } from "./cases.ts";
 import { DrawnSearch, SEEDS } from "./drawn/search.ts";
 import { LOAD_RATE, underLoad } from "./drawn/under-load.ts";
 import { contains, type Round } from "./rounds.ts";
-import { coverageOfScripts, doubtOfScripts, scopeOfRun, scopeOfRuns, scopeOfScripts } from "./scope.ts";
+import {
+  coverageOfScripts,
+  doubtOfScripts,
+  ruledOutBy,
+  scopeOfRun,
+  scopeOfRuns,
+  scopeOfScripts,
+} from "./scope.ts";
 import { type ScriptResult, scriptTrial } from "./trial.ts";
 import type { Style } from "./writer.ts";
 
@@ -169,7 +176,11 @@ export class ScriptExplorer implements CaseSource {
 
   scopeOfCases(): Scope {
     const missing = this.#canDraw ? this.drawn.missing(this.style) : [];
-    return mergeScopes([{ notTried: missing }, scopeOfRuns(this.finished), this.scopeOfPasses]);
+    return mergeScopes([
+      { notTried: [...ruledOutBy(this.style), ...missing] },
+      scopeOfRuns(this.finished),
+      this.scopeOfPasses,
+    ]);
   }
 
   scope(end: End): Scope {

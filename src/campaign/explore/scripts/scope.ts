@@ -6,6 +6,7 @@ import { amount, cutShort, type End, omitted, scopeOfTrial, undecided } from "..
 import { type ExploreCoverage, leftOutOf } from "../summary.ts";
 import { KINDS, type Kind, RANKS } from "./cases.ts";
 import type { FinishedScript, ScriptExplorer } from "./explorer.ts";
+import type { Style } from "./writer.ts";
 
 const WORDS: { readonly [kind in Kind]: readonly [one: string, several: string] } = {
   "no fault": ["script without a fault", "scripts without a fault"],
@@ -67,6 +68,20 @@ export function scopeOfRun(result: FinishedScript["result"]): Partial<Scope> {
   return { ...rest, notTried: notTried.filter(({ why }) => !why.startsWith("availability.minority")) };
 }
 
+const unless = (holds: boolean, omission: Omission): Omission[] => (holds ? [] : [omission]);
+
+/** The scripts that a store's style rules out, in a hunt too. */
+export function ruledOutBy({ hasLeader, failsOver }: Style): Omission[] {
+  return [
+    ...unless(hasLeader, {
+      what: "faults on a leader",
+      why: "no node was known to lead",
+      remedy: "`leads` in the system, if one does",
+    }),
+    ...unless(failsOver, { what: "a crash after each kind of call", why: "it needs a failover" }),
+  ];
+}
+
 export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
   const { open, superseded, spared, style, undrawn } = explorer;
   const left = [
@@ -74,20 +89,14 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
       rank === RANKS.drawn ? "drawn" : event,
     ),
   ];
-  const unless = (holds: boolean, omission: Omission): Omission[] => (holds ? [] : [omission]);
   const notTried: Omission[] = [
     ...cutShort(
       left.map(([kind, { length }]) => inWords(kind, length + (kind === "drawn" ? undrawn : 0))),
       end,
     ),
     ...omitted(amount(superseded.length, "script"), "with a round that fails by itself"),
-    ...unless(style.hasLeader, {
-      what: "faults on a leader, and crash points",
-      why: "no node was known to lead",
-      remedy: "`leads` in the system",
-    }),
     ...unless(style.failsOver, {
-      what: "serving without a minority, and crash points",
+      what: "serving without a minority",
       why: "the store does not",
       remedy: 'quorum: "majority" makes that a violation',
     }),

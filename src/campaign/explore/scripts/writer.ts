@@ -28,9 +28,8 @@ interface Ending {
   /** The names of the faults that last until then. */
   readonly active?: readonly string[];
   readonly keepsLeader?: boolean | undefined;
-  /** Whether a write comes right before the first turn. */
-  readonly hasWrite?: boolean;
-  readonly turns?: number;
+  /** For each turn, whether a write comes right before it. */
+  readonly writes?: readonly boolean[];
 }
 
 const WRITE: Step = { f: "write" };
@@ -64,7 +63,7 @@ export class ScriptWriter {
     const hasWrite = round.variation !== "no write";
     const stranded = strandsLeader(round) && hasWrite ? [strandedWrites(FIRST_FAULT)] : [];
     const steps = [...injection, ...stranded, ...this.#activity(round, active.length > 0)];
-    return this.#script(steps, { active, keepsLeader: round.keepsLeader, hasWrite });
+    return this.#script(steps, { active, keepsLeader: round.keepsLeader, writes: [hasWrite, true] });
   }
 
   /** No majority is left for a while. The old leader then comes back first, with the writes that it has stranded. */
@@ -93,7 +92,22 @@ export class ScriptWriter {
     const { name = "none", target = "", nth = 1, power = false } = point ?? {};
     const value = { afterSystemCall: { name, target }, nth, power };
     const crash = (nodes: string): Step => ({ fault: "restart", target: nodes, value });
+    const { hasLeader, nodes } = this.#style;
     const isLeaders = occasion === "leader's write";
+    // Without a leader, the node that gets the write stands for one.
+    const { behind, writer, crashed, away } = hasLeader
+      ? {
+          behind: this.#minority("follower"),
+          writer: "writer",
+          crashed: isLeaders ? "writer" : "follower",
+          away: isLeaders ? "follower" : "writer",
+        }
+      : {
+          behind: Array.from({ length: (nodes - 1) >> 1 }, (_, i) => `n${nodes - i}`).join(),
+          writer: isLeaders ? "n1" : "n2",
+          crashed: "n1",
+          away: "n2",
+        };
     const steps: Step[] =
       occasion === "election"
         ? [
@@ -103,19 +117,21 @@ export class ScriptWriter {
             { heal: "restart" },
           ]
         : [
-            { fault: "partition", target: this.#minority("follower"), as: "behind" },
-            { until: "leader", as: "writer" },
-            crash(isLeaders ? "writer" : "follower"),
-            { ...WRITE, on: "writer" },
+            { fault: "partition", target: behind, as: "behind" },
+            ...(hasLeader ? [{ until: "leader", as: writer }] : []),
+            crash(crashed),
+            { ...WRITE, on: writer },
             { heal: "restart" },
             // The node that has crashed is then the only one that can tell the others of the write.
-            { fault: "partition", target: isLeaders ? "follower" : "writer", as: "away" },
+            { fault: "partition", target: away, as: "away" },
             { heal: "behind" },
             { until: "readable" },
           ];
     if (point === undefined)
       return this.#cast([this.#settled, WRITE, ...steps.slice(0, steps.findIndex(({ heal }) => heal) + 1)]);
-    return this.#script([...steps, this.#read("rest")], { active: ["away"], turns: 1 });
+    // Without a leader, only reads spread a write that failed, so majorities take turns in reading it.
+    const writes = hasLeader ? [true] : [false, false];
+    return this.#script([...steps, this.#read("rest")], { active: ["away"], writes });
   }
 
   /** The winner of an election is cut off before it has replicated anything, and the others elect again. */
@@ -150,12 +166,9 @@ export class ScriptWriter {
     return { until: this.#style.hasLeader ? "leader" : "writable" };
   }
 
-  #script(
-    body: readonly Step[],
-    { active = [], keepsLeader, hasWrite = true, turns = 2 }: Ending = {},
-  ): Step[] {
-    const ending = TURNS.slice(0, turns).flatMap((name, i): Step[] => [
-      ...(hasWrite || i > 0 ? [WRITE] : []),
+  #script(body: readonly Step[], { active = [], keepsLeader, writes = [true, true] }: Ending = {}): Step[] {
+    const ending = TURNS.slice(0, writes.length).flatMap((name, i): Step[] => [
+      ...(writes[i] ? [WRITE] : []),
       {
         fault: "partition",
         target: this.#minority(keepsLeader && i === 0 ? "follower" : "leader"),
