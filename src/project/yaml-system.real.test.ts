@@ -9,7 +9,7 @@ import { commandLines } from "../docs/testing/pages.ts";
 
 it.each([
   ["--faults kill --duration 3s --fault-interval 1s", 0, /VALID/],
-  ["--set kv.cache=true --set workloadOptions.keys=1 --faults none --duration 3s", 1, /INVALID/],
+  ["--set kv.cache=true --set workloadOptions.keys=1 --faults none --duration 10s", 1, /INVALID/],
 ])("examples/python-client with %s", async (flags, status, verdict) => {
   const home = mkdtempSync(join(tmpdir(), "faultline-python-"));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));

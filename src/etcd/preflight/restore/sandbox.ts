@@ -16,6 +16,8 @@ const REAPER = `trap "" INT TERM HUP
 while read -r line; do child=$line; done
 [ -z "$child" ] || { kill -9 "$child"; rm -rf "$1"; sleep 1; }
 rm -rf "$1"`;
+/** The child names itself to the reaper before it runs, since this process may be killed right after starting it. */
+const ANNOUNCING = 'echo $$ >&3 && exec "$@" 3>&-';
 /** All other variables are withheld: ETCD_* could make the temporary server join a real cluster. */
 const INHERITED = ["PATH", "LD_LIBRARY_PATH", "NODE_OPTIONS", "ETCD_UNSUPPORTED_ARCH"];
 const OUTPUT_KEPT = 16_000;
@@ -54,20 +56,19 @@ export class Sandbox {
   }
 
   /** The previous child must have ended. */
-  start([program = "", ...words]: readonly string[]): Child {
+  start(command: readonly string[]): Child {
     this.#requireOpen();
-    const child = spawn(program, words, {
+    const child = spawn("/bin/sh", ["-c", ANNOUNCING, "sh", ...command], {
       cwd: this.directory,
       env: environment(),
-      stdio: ["ignore", "pipe", "pipe"],
+      stdio: ["ignore", "pipe", "pipe", this.#reaper?.stdin],
     });
-    this.#reaper?.stdin?.write(`${child.pid ?? ""}\n`);
     let output = "";
     const keep = (piece: Buffer | Error): void => {
       output = (output + piece.toString()).slice(-OUTPUT_KEPT);
     };
     child.on("error", keep);
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", keep);
+    for (const stream of [child.stdout, child.stderr]) stream?.on("data", keep);
     const ended = new Promise<boolean>((end) =>
       child.once("close", (code) => {
         this.#reaper?.stdin?.write("\n");
