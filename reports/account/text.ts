@@ -33,13 +33,16 @@ export function accountLines({ form, steps: rows, note, anomaly }: Story): strin
   return [...(isTall ? table(rows.map(narrowed), NARROW) : wide), ...ending];
 }
 
-/** It keeps the outermost of its lines of code, and does not repeat the delay of the row above. The report has all. */
+/** Without the lines of code that it shares most with others, such as a wrapper's, and without a repeated delay. */
 function narrowed(row: Row, i: number, rows: readonly Row[]): Row {
   const { sites = [], outcome, delay } = row;
   const isRepeated = outcome !== undefined && delay !== undefined && delay === rows[i - 1]?.delay;
+  const uses = sites
+    .map(pathOf)
+    .map((path) => rows.filter((each) => each.sites?.map(pathOf).includes(path)).length);
   return {
     ...row,
-    sites: sites.slice(-1),
+    sites: sites.filter((_, j) => uses[j] === Math.min(...uses)),
     ...(isRepeated && { outcome: outcome.slice(0, -`; ${delay}`.length) }),
   };
 }
