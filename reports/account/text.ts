@@ -16,10 +16,12 @@ const ROOM = { rows: 12, columns: 96 };
 interface Layout {
   readonly columns: number;
   readonly leastCall: number;
+  /** A longer place pushes its outcome to the right. */
+  readonly mostAligned: number;
 }
 
-const WIDE: Layout = { columns: 118, leastCall: 44 };
-const NARROW: Layout = { columns: ROOM.columns, leastCall: 24 };
+const WIDE: Layout = { columns: 118, leastCall: 44, mostAligned: Infinity };
+const NARROW: Layout = { columns: ROOM.columns, leastCall: 24, mostAligned: 16 };
 
 /** Undefined unless the story is a table. */
 export function accountLines({ form, steps: rows, note, anomaly }: Story): string[] | undefined {
@@ -33,25 +35,24 @@ export function accountLines({ form, steps: rows, note, anomaly }: Story): strin
   return [...(isTall ? table(rows.map(narrowed), NARROW) : wide), ...ending];
 }
 
-/** Without the lines of code that it shares most with others, such as a wrapper's, and without a repeated delay. */
+/** It repeats neither the lines of code of earlier rows, unless it has no other, nor the delay of the row above. */
 function narrowed(row: Row, i: number, rows: readonly Row[]): Row {
   const { sites = [], outcome, delay } = row;
+  const shown = rows.slice(0, i).flatMap((each) => each.sites?.map(pathOf) ?? []);
+  const unshown = sites.filter((site) => !shown.includes(pathOf(site)));
   const isRepeated = outcome !== undefined && delay !== undefined && delay === rows[i - 1]?.delay;
-  const uses = sites
-    .map(pathOf)
-    .map((path) => rows.filter((each) => each.sites?.map(pathOf).includes(path)).length);
   return {
     ...row,
-    sites: sites.filter((_, j) => uses[j] === Math.min(...uses)),
+    sites: unshown.length > 0 ? unshown : sites.slice(0, 1),
     ...(isRepeated && { outcome: outcome.slice(0, -`; ${delay}`.length) }),
   };
 }
 
-function table(rows: readonly Row[], { columns, leastCall }: Layout): string[] {
+function table(rows: readonly Row[], { columns, leastCall, mostAligned }: Layout): string[] {
   const calls = rows.filter(({ outcome }) => outcome !== undefined);
   const widest = (some: readonly Row[], of: (row: Row) => string | undefined): number =>
     Math.max(0, ...some.map((row) => of(row)?.length ?? 0));
-  const [whos, places] = [widest(rows, ({ who }) => who), widest(calls, placeOf)];
+  const [whos, places] = [widest(rows, ({ who }) => who), Math.min(mostAligned, widest(calls, placeOf))];
   const room = columns - 12 - whos - places - widest(calls, ({ outcome }) => outcome);
   const texts = Math.min(
     Math.max(leastCall, room),
