@@ -29,8 +29,8 @@ interface Reader {
 
 /** The most characters of a sentence, and of a value in a table. The page and `--json` have all. */
 const LONGEST = { sentence: 400, value: 60 };
-/** What gets room after the first finding's script, in this order. */
-const RANKS = { errors: 1, headlines: 2, remarks: 3, facts: 4, otherFindings: 5, notes: 6 };
+/** What gets room, in this order. The beginning of the first finding's script has rank 0. */
+const RANKS = { name: -1, errors: 1, headlines: 2, remarks: 3, facts: 4, otherFindings: 5, notes: 6 };
 
 /** A search for findings takes half a screen, besides its tables. */
 export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: Reader): Text[] {
@@ -99,7 +99,8 @@ function findingBlocks(finding: Shown, isFirst: boolean, isVerbose: boolean): Bl
   ]);
   const offered = commands.filter((each) => isVerbose || (isFirst && each === next));
   const body: Block[] = [
-    { lines: under([brief(named)]) },
+    // It gives way only to the end of a script.
+    { lines: under([brief(named)]), rank: explanation ? undefined : RANKS.name },
     ...scriptBlocks(script ?? [], "      "),
     { lines: under((explanation ?? []).map(marked)) },
     ...ranked(RANKS.remarks, under(remarks)),

@@ -40,6 +40,7 @@ export class Avoider implements Strategy {
   /** Returns 1 for a choice that has wasted no trial. */
   weightOf(key: string): number {
     const { trials = 0, wasted = 0 } = this.#records.get(key) ?? {};
-    return Math.max(LEAST_WEIGHT, (1 - wasted / (trials + 1)) ** 2);
+    const useful = 1 - wasted / (trials + 1);
+    return Math.max(LEAST_WEIGHT, useful * useful);
   }
 }
