@@ -6,7 +6,7 @@ import { exchange, served, site } from "../testdata/calls.ts";
 import { event } from "../testdata/trace.ts";
 import { routeWithin } from "./focus.ts";
 import { accountTable } from "./table.ts";
-import { accountLines } from "./text.ts";
+import { accountLines, lesserSteps } from "./text.ts";
 
 function found(lines, anomaly, run = {}, result = {}) {
   const history = parseHistory(lines.join("\n"));
@@ -86,6 +86,20 @@ it("narrows the rows of a long account, so that a terminal does not wrap them", 
         .map(({ length }) => length),
     ),
   ).toBeLessThanOrEqual(96);
+});
+
+it("offers the least important steps first for leaving out, and keeps the line that names a caller", () => {
+  const call = (who, rank, role) => ({ who, rank, role, text: "", outcome: "ok" });
+  const steps = [
+    call("a", 4),
+    call("a", 2),
+    call("a", 3.5),
+    call("b", 3),
+    call("c", 4),
+    call("c", 0, "fault"),
+    call("d", 0, "wrong"),
+  ];
+  expect(lesserSteps({ steps })).toEqual([0, 1, 3, 2]);
 });
 
 it("gives no call to an operation by its time alone, but by a line that is known to serve requests", () => {

@@ -110,7 +110,7 @@ function conditions({ plan }: Recording): string[] {
 
 function omissions({ incident, isSmall, operations }: Focus, rows: number): string[] {
   const { run, scene } = incident;
-  if (isSmall) return rows === 0 ? [] : [`${counted(rows, "lesser step is", "lesser steps are")} left out.`];
+  if (isSmall) return rows === 0 ? [] : ["Lesser steps are left out."];
   const faults = scene.spans.length === 0 ? "" : ` and ${counted(scene.spans.length, "fault")}`;
   const whole = counted(run.history.client.length, "operation") + faults;
   return operations.length < run.history.client.length ? [`This is an excerpt of a run with ${whole}.`] : [];

@@ -9,7 +9,7 @@ export const MARKS = { fault: "!", wrong: "✗" } as const;
 export const IF_INTENDED = "If this is on purpose, give defineWorkload this line:";
 const LONGEST_TEXT = 160;
 const LONGEST_PATH = 40;
-/** What a verdict of half a screen leaves for an account. */
+/** An account that takes more room than this gets the narrow layout. */
 const ROOM = { rows: 12, columns: 96 };
 
 /** Calls are cut so that lines have about `columns`, but not below `leastCall`. */
@@ -33,6 +33,23 @@ export function accountLines({ form, steps: rows, note, anomaly }: Story): strin
   const height = [...wide, ...ending].reduce((sum, { length }) => sum + Math.ceil(length / ROOM.columns), 0);
   const isTall = height > ROOM.rows && wide.some(({ length }) => length > ROOM.columns);
   return [...(isTall ? table(rows.map(narrowed), NARROW) : wide), ...ending];
+}
+
+/** The positions of the lines that a terminal may leave out, most important first. Marked steps are never among them. */
+export function lesserSteps({ steps: rows }: Story): number[] {
+  // A line that names the caller is as important as those that continue it.
+  const rankAt = (i: number): number => {
+    const { role, rank } = rows[i] as Row;
+    const continuing = whoOf(rows, i) === "" ? [] : continuationsOf(rows, i);
+    return Math.min(role ? -1 : rank, ...continuing.map(rankAt));
+  };
+  return [...rows.keys()].filter((i) => rankAt(i) >= 0).sort((a, b) => rankAt(a) - rankAt(b));
+}
+
+function continuationsOf(rows: readonly Row[], start: number): number[] {
+  const later = [...rows.keys()].slice(start + 1);
+  const end = later.findIndex((i) => whoOf(rows, i) !== "");
+  return end < 0 ? later : later.slice(0, end);
 }
 
 /** It repeats neither the lines of code of earlier rows, unless it has no other, nor the delay of the row above. */

@@ -2,13 +2,14 @@
 
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { DURABILITY } from "../../core/shrink/failure.ts";
-import { accountLines } from "../../reports/account/text.ts";
+import { accountLines, lesserSteps } from "../../reports/account/text.ts";
 import type { Html } from "../../reports/html/html.ts";
 import { safeColour } from "../../reports/html/style.ts";
 import { evidenceOf } from "../../reports/pages/first-screen.ts";
 import type { Project } from "../project/config.ts";
 import { storedStory } from "../run/run-report.ts";
 import { without } from "../run/shrunk-run.ts";
+import type { TrackedFinding } from "./finding.ts";
 import { isOfKind, type Pattern } from "./pattern.ts";
 import { notesOn, type ScriptNotes } from "./script-notes.ts";
 import { isInvariant, partsOf, violationsOf } from "./violation.ts";
@@ -16,7 +17,7 @@ import { isInvariant, partsOf, violationsOf } from "./violation.ts";
 export interface Figure {
   readonly headline: string;
   readonly evidence: Html;
-  readonly explanation?: readonly string[];
+  readonly account?: Pick<TrackedFinding, "explanation" | "lesserSteps">;
   readonly notes: ScriptNotes;
 }
 
@@ -31,7 +32,7 @@ export function figureOf(path: string, patterns: readonly Pattern[], project: Pr
     headline: story.headline,
     evidence: evidenceOf(story, colourOf),
     notes: notesOn(story),
-    ...(explanation && { explanation }),
+    ...(explanation && { account: { explanation, lesserSteps: lesserSteps(story) } }),
   };
 }
 

@@ -75,6 +75,8 @@ export interface TrackedFinding {
   readonly headline: string;
   /** For a service, the lines that the terminal shows: its operations, their calls, the fault and the wrong result. */
   readonly explanation?: readonly string[];
+  /** The positions in `explanation` of the steps that a short verdict may leave out, most important first. */
+  readonly lesserSteps?: readonly number[];
   /** The conditions under which it occurs, in words; "" if none are known. */
   readonly needs: string;
   /** True if experiments confirmed all of `needs`. */

@@ -10,7 +10,8 @@ const RESULTS = {
   pass: { validity: "valid", vacuous: false, verdicts: [] },
   bug: { validity: "invalid", summary: "the bug" },
   other: { validity: "invalid", summary: "another bug" },
-  vacuous: { validity: "valid", vacuous: true },
+  vacuous: { validity: "valid", vacuous: true, faults: [{ starts: 1 }] },
+  faultless: { validity: "valid", vacuous: true, faults: [{ starts: 0 }] },
   unknown: { validity: "unknown", summary: "nothing was read" },
 };
 const history = new History([]);
@@ -42,6 +43,7 @@ it("is there after one failure", async () => {
 it.each([
   ["other", /fails in another way: another bug/],
   ["vacuous", /has no effect any more/],
+  ["faultless", /give it faults: \[\]/],
   ["unknown", /gives no verdict/],
 ])("counts no run that is %s, and goes on with the next reproducer", async (outcome, why) => {
   const lab = labOf(({ workload }) => (workload === "set" ? "pass" : outcome));

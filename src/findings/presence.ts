@@ -200,7 +200,10 @@ export function whyNoPass({ result, history }: Run, signatures: readonly string[
   if (result.validity === "unknown") return `its plan gives no verdict: ${result.summary}`;
   if (signatures.length > 0 && signatures.every((each) => isUnchecked(each, result)))
     return "the messages of its runs cannot be checked for the rule that it broke";
-  return result.vacuous ? "a fault of its plan has no effect any more" : undefined;
+  if (!result.vacuous) return undefined;
+  return result.faults.some(({ starts }) => starts > 0)
+    ? "a fault of its plan has no effect any more"
+    : "none of its plan's faults starts; if it needs none, give it faults: []";
 }
 
 /** A run is valid without those rules of Raft that its messages do not support. */

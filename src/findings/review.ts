@@ -143,7 +143,7 @@ export async function reviewFindings(
       bestEffort(`the script of ${id}`, () => scriptFile(script, givenTo(bug, scope), session.project));
     const tracked = {
       ...trackedOf(bug, record, scope, session),
-      ...(figure?.explanation && { explanation: figure.explanation }),
+      ...figure?.account,
       ...(lines && { script: withNotes(lines, figure?.notes) }),
       ...(shrunk && { shrunk }),
       ...(stored && { stored }),

@@ -14,7 +14,7 @@ export interface Block<Line extends Text = Text> {
   /** What is shown if it has no room. */
   readonly instead?: readonly Line[];
   /** The block without which it makes no sense. */
-  readonly needs?: Block<Line>;
+  readonly needs?: Block<Line> | undefined;
 }
 
 /** The lines that fit into `rows`, in their order. If any are left out, the last one is the `pointer` to them. */
@@ -53,6 +53,19 @@ export function scriptBlocks(script: readonly string[], indent: string): Block<s
   return start > 0
     ? [{ rank: 0, lines: lines.slice(0, start), instead }, { lines: lines.slice(start) }]
     : [{ lines }];
+}
+
+/** An account gives up its `lesser` steps from the last one, but only after every block of rank 1 or above. */
+export function accountBlocks<Line extends Text>(
+  lines: readonly Line[],
+  lesser: readonly number[] = [],
+): Block<Line>[] {
+  const blocks = lines.map((line): Block<Line> => ({ lines: [line] }));
+  for (const [i, position] of lesser.entries()) {
+    const needs = blocks[lesser[i - 1] ?? -1];
+    blocks[position] = { lines: lines.slice(position, position + 1), rank: i / lesser.length, needs };
+  }
+  return blocks;
 }
 
 /** How many rows the lines take once a terminal has wrapped them. */

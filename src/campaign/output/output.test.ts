@@ -171,6 +171,17 @@ it("fits many findings into half a screen, and keeps the end of the first failin
   expect(terminal(summary).match(/step 0/g)).toHaveLength(29);
 });
 
+it("fits a long account into half a screen, without its least important steps", () => {
+  const explanation = ["! fault", ...many((i) => `step ${i}.`), "✗ wrong"];
+  const findings = [{ ...finding, fails: true, explanation, lesserSteps: many((i) => 30 - i) }];
+  const summary = { ...found, findings, sections: [] };
+  const lines = briefly(summary);
+  expect(rowsOf(lines)).toBe(HALF_SCREEN.rows - 1);
+  expect(lines.join("\n")).toMatch(/! fault\n +step 2?\d\..*step 29\.\n +✗ wrong.*the page has the rest$/s);
+  expect(lines.join("\n")).not.toContain("step 0.");
+  expect(terminal(summary)).toContain("step 0.");
+});
+
 it("says what was not tried and how to go on, however much else there is", () => {
   const scope = {
     checked: [],

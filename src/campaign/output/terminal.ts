@@ -6,7 +6,15 @@ import { briefLines } from "../../../reports/scope/brief.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
 import { labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
-import { type Block, fitted, HALF_SCREEN, ranked, rowsOf, scriptBlocks } from "./half-screen.ts";
+import {
+  accountBlocks,
+  type Block,
+  fitted,
+  HALF_SCREEN,
+  ranked,
+  rowsOf,
+  scriptBlocks,
+} from "./half-screen.ts";
 import {
   type Section,
   type Shown,
@@ -29,7 +37,7 @@ interface Reader {
 
 /** The most characters of a sentence, and of a value in a table. The page and `--json` have all. */
 const LONGEST = { sentence: 400, value: 60 };
-/** What gets room, in this order. The beginning of the first finding's script has rank 0. */
+/** What gets room, in this order. The steps of the first finding have ranks from 0 to 1. */
 const RANKS = { name: -1, errors: 1, headlines: 2, remarks: 3, facts: 4, otherFindings: 5, notes: 6 };
 
 /** A search for findings takes half a screen, besides its tables. */
@@ -99,10 +107,10 @@ function findingBlocks(finding: Shown, isFirst: boolean, isVerbose: boolean): Bl
   ]);
   const offered = commands.filter((each) => isVerbose || (isFirst && each === next));
   const body: Block[] = [
-    // It gives way only to the end of a script.
-    { lines: under([brief(named)]), rank: explanation ? undefined : RANKS.name },
+    // It gives way to the steps of an account, but only to the end of a script.
+    { lines: under([brief(named)]), rank: explanation ? RANKS.headlines : RANKS.name },
     ...scriptBlocks(script ?? [], "      "),
-    { lines: under((explanation ?? []).map(marked)) },
+    ...(explanation ? accountBlocks(under(explanation.map(marked)), finding.lesserSteps) : []),
     ...ranked(RANKS.remarks, under(remarks)),
     ...ranked(RANKS.notes, under(finding.notes ?? [])),
     { lines: under([...(run ? [`report: ${run.report}`] : []), ...offered.map((each) => each.join(": "))]) },

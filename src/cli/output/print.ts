@@ -9,14 +9,15 @@ import type { Verdict } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { injectionsOf, type RunResult } from "../../../core/result.ts";
 import { scopeOfResult } from "../../../core/runner/run-scope.ts";
-import { accountLines } from "../../../reports/account/text.ts";
+import { accountLines, lesserSteps } from "../../../reports/account/text.ts";
 import { afterLoss, lossBefore } from "../../../reports/explain/crash.ts";
 import { culpritTurnStep } from "../../../reports/explain/last-stage.ts";
 import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
+import type { Story } from "../../../reports/explain/story.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { named } from "../../../reports/names.ts";
 import { omissionsBeside } from "../../../reports/scope/words.ts";
-import { type Block, ranked } from "../../campaign/output/half-screen.ts";
+import { accountBlocks, type Block, ranked } from "../../campaign/output/half-screen.ts";
 import { marked } from "../../campaign/output/terminal.ts";
 import { notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -39,7 +40,7 @@ const EVENTS = 40;
 
 interface Explained {
   readonly headline: string;
-  readonly account: readonly string[] | undefined;
+  readonly account: Block<string>[] | undefined;
   /** What the first node that crashed had lost, as the end of a sentence. */
   readonly loss: string;
   readonly turn: string | undefined;
@@ -59,7 +60,7 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
       run,
       story && {
         headline: story.headline,
-        account: accountLines(story),
+        account: accountOf(story),
         loss,
         notes: notesOn(story),
         turn: culpritTurnStep(story)?.text,
@@ -76,9 +77,8 @@ export function headlineOf(run: RunSummary): string {
 }
 
 /** The account of a service's finding, ready to print. */
-export function explanationOf(run: RunSummary): string[] | undefined {
-  const account = run.plan.services && explain(run)?.account;
-  return account && highlighted(account);
+export function explanationOf(run: RunSummary): Block<string>[] | undefined {
+  return run.plan.services && explain(run)?.account;
 }
 
 /** The lines of a run's script with the wrong result and the code that sent it, ready to print. */
@@ -92,8 +92,10 @@ export function lastStageLines(run: RunSummary): string[] {
   return turn === undefined ? [] : [printable(`in the last stage: ${turn}`)];
 }
 
-export function highlighted(explanation: readonly string[]): string[] {
-  return explanation.map(marked).map(painted);
+/** Undefined unless the story is a table. */
+export function accountOf(story: Story): Block<string>[] | undefined {
+  const lines = accountLines(story)?.map(marked).map(painted);
+  return lines && accountBlocks(indented(lines), lesserSteps(story));
 }
 
 /** What `--json` prints of a run: the fields of its result.json, its plan, and where to go on. */
@@ -158,7 +160,7 @@ export function printResult(
   const isRepeated = (result.validity !== "valid" || result.vacuous) && (!isShrunkNext || isVerbose());
   printFitted([
     { lines: [`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}`] },
-    always(isExplainedLater ? [] : (explanation ?? [])),
+    ...(isExplainedLater ? [] : (explanation ?? [])),
     always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
     ...ranked(3, indented(isPreface ? frames.slice(0, SHOWN) : isBrief ? [] : frames)),
     ...ranked(2, indented(isPreface ? failedLine(result.verdicts) : isBrief ? [] : symptoms)),

@@ -152,8 +152,8 @@ function unfinishedClientOf(service: Service, methods: readonly [Method, ...Meth
       ({ name, request, response }) =>
         `    // ${name} takes ${namesOf(request)}, and replies ${namesOf(response)}.`,
     ),
-    `    write: async (key, value) => fillIn("write"), // FILL IN, and throw at a refusal, as in: ${reply}`,
-    `    read: async (key) => fillIn("read"), // FILL IN, as in: numberIn(${reply}.…)`,
+    `    write: fillIn("write"), // FILL IN, and throw at a refusal, as in: async (key, value) => ${reply}`,
+    `    read: fillIn("read"), // FILL IN, as in: async (key) => numberIn(${reply}.…)`,
   ]);
   const accepted = `function accepted(reply) {\n  if (${refusal}) throw new Error(JSON.stringify(reply));\n  return reply;\n}`;
   return {

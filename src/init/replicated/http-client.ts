@@ -31,8 +31,8 @@ const numberIn = (value) => ([undefined, null, ""].includes(value) ? null : Numb
   ],
   lines: [
     "({ http }) => ({",
-    `  write: (key, value) => fillIn("write"), // FILL IN, and throw at a refusal, as in: http.put(\`/kv/\${key}\`, { value: String(value) })`,
-    `  read: async (key) => fillIn("read"), // FILL IN, as in: numberIn((await http.get(\`/kv/\${key}\`, { results: { 404: null } }))?.value)`,
+    `  write: fillIn("write"), // FILL IN, and throw at a refusal, as in: (key, value) => http.put(\`/kv/\${key}\`, { value: String(value) })`,
+    `  read: fillIn("read"), // FILL IN, as in: async (key) => numberIn((await http.get(\`/kv/\${key}\`, { results: { 404: null } }))?.value)`,
     "})",
   ],
   notes: [

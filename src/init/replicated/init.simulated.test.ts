@@ -84,7 +84,7 @@ describe("init", () => {
     rmSync(join(unreadable.home, "README.md"));
     edit(unreadable, "server.mjs", (text) => text.replace('"/kv/"', '"/zz/"'));
     await expectEnd(unreadable, "init", 0, /To do:\n.*FILL IN/);
-    await expectEnd(unreadable, `run ${CALM}`, 254, /complete the lines marked FILL IN/);
+    await expectEnd(unreadable, `run ${CALM}`, 254, /client could not be set up: .*lines marked FILL IN/);
     const filled = variant(unreadable, (text) =>
       text.replace(/fillIn\("\w+"\), \/\/ FILL IN.*as in: (.*)/g, "$1,").replaceAll("/kv/", "/zz/"),
     );

@@ -9,7 +9,6 @@ import pc from "picocolors";
 import { exitCode } from "../../../../core/result.ts";
 import { scopeOfResult } from "../../../../core/runner/run-scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
-import { accountLines } from "../../../../reports/account/text.ts";
 import type { ExecFlags } from "../../../flags/exec.ts";
 import type { InspectFlags } from "../../../flags/inspect.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
@@ -27,9 +26,10 @@ import { withDefaults } from "../../../run/resolve.ts";
 import { givenOptions } from "../../options/options.ts";
 import { addPlanOptions, OF_ONE_RUN } from "../../options/plan-options.ts";
 import { addTrialOptions } from "../../options/trial-flags.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
-import { highlighted, omissionLines } from "../../output/print.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
+import { accountOf, omissionLines } from "../../output/print.ts";
 import { printable } from "../../output/terminal.ts";
+import { indented, printFitted } from "../../output/verdict.ts";
 import { context, gate, project } from "../../project.ts";
 import { addInspectOptions, coverageOption, inspected, printCoverage, wantsDebugger } from "./debugging.ts";
 import { addExecOptions, execute } from "./exec.ts";
@@ -45,6 +45,8 @@ Examples:
 
 type Flags = PlanFlags & InspectFlags & ExecFlags & { readonly coverage?: boolean };
 
+/** The line that says whether the runs are identical. */
+const ROWS_BEFORE_VERDICT = 1;
 const ONE_NODE = "Simulated programs and clients run on Node's own modules: use that version to repeat it.";
 const ONE_BUILD =
   "A seed gives the same run only in the same build: install that one to repeat it, or use check and report, which need no replay.";
@@ -65,7 +67,7 @@ export function replayCommand(): Command {
     .map((each) => each.attributeName())
     .filter((name) => !/^(system|allow)$/.test(name));
   for (const option of ofPlans) command.addOption(option);
-  return addJsonOption(command).action(async (path: string | undefined, flags: Flags) => {
+  return addJsonOption(addVerboseOption(command)).action(async (path: string | undefined, flags: Flags) => {
     // A stored run needs nothing of the project's own system, which may not be built yet.
     const described = givenOptions(command).some((option) => describing.includes(option.attributeName()));
     const input = described ? planInput(flags, context()) : {};
@@ -142,9 +144,12 @@ export async function printReplay(
     const story = isExplained
       ? await bestEffort("the explanation", () => storyOfReplay(run, project()))
       : undefined;
-    stdout.write(`${result.validity}: ${printable(story?.headline ?? result.summary)}\n`);
-    const table = story && !isInspected ? highlighted(accountLines(story) ?? []) : [];
-    for (const line of [...omissionLines(result, "--json"), ...table]) stdout.write(`  ${line}\n`);
+    const verdict = `${result.validity}: ${printable(story?.headline ?? result.summary)}`;
+    const steps = story && !isInspected ? (accountOf(story) ?? []) : [];
+    printFitted(
+      [{ lines: [verdict, ...indented(omissionLines(result, "--json"))] }, ...steps],
+      ROWS_BEFORE_VERDICT,
+    );
   }
   for (const note of [otherBuild, otherNode, otherPlatform])
     if (note !== undefined) stdout.write(`${printable(note)}\n`);

@@ -1,6 +1,7 @@
 /** `faultline repro`: repeats a finding, a scenario or a folder of them, a stored run or a report. */
 
 import { existsSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import { Argument, Command, Option } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
@@ -185,7 +186,8 @@ function prepared(scenario: Scenario, command: Command) {
       const isOfFile = error instanceof UsageError && isPath(scenario.name);
       throw isOfFile ? new UsageError(`${scenario.name}: ${error.message}`) : error;
     }
-    return { form, plan: { ...plan, place: placeIn(plan, project()) } };
+    const isChanged = !isDeepStrictEqual(plan, withOverrides(own, hostSettings(flags)));
+    return { form, plan: { ...plan, place: placeIn(plan, project()) }, isChanged };
   });
   warnIfIdle(
     Object.keys(overrides),
@@ -198,7 +200,8 @@ function prepared(scenario: Scenario, command: Command) {
   );
   for (const sentence of overriddenFields(stated, plans[0]?.plan ?? {}))
     context().warn(`${printable(scenario.name)}: ${sentence}`);
-  return { scenario, plans, changes: printable(setFlags(overrides).join(" ")) };
+  const changes = plans.some(({ isChanged }) => isChanged) ? setFlags(overrides) : [];
+  return { scenario, plans, changes: printable(changes.join(" ")) };
 }
 
 /** Of many simulated runs, only the one that is shown is stored. */

@@ -193,9 +193,7 @@ function printRun(
   const explanation = explanationOf(shrunk);
   if (explanation !== undefined && isExplainedLater) return;
   const causes = result.cause ? describeCause(result.cause, isVerbose()).map(printable) : [];
-  const steps = explanation
-    ? [{ lines: indented(explanation) }]
-    : [...scriptBlocks(scriptOf(shrunk), "  "), ...ranked(1, indented(causes))];
+  const steps = explanation ?? [...scriptBlocks(scriptOf(shrunk), "  "), ...ranked(1, indented(causes))];
   const heading = { lines: indented([...headlines].map(printable)) };
   const ending = { lines: indented([`report: ${report}`, `${repeatLabel(plan)}: ${pc.bold(repeat)}`]) };
   printFitted(isReviewed ? steps : [heading, ...steps, ending], ROWS_BEFORE_SCRIPT);
