@@ -52,7 +52,7 @@ it("keeps those rows among hundreds of calls, and leaves out a worker's polls", 
   ];
   const lines = accountLines(found([...LOST, ...LIKE, ...READ], TWICE, { messages }));
   expect(lines.length).toBeLessThanOrEqual(12);
-  expect(lines.join("\n")).toMatch(/reply is lost.*update posts.*expected 1.*193 /s);
+  expect(lines.join("\n")).toMatch(/reply is lost.*update posts.*expected 1.*steps are left out/s);
   expect(lines.join()).not.toContain("jobs");
 });
 

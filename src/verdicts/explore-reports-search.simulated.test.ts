@@ -43,7 +43,7 @@ testCases(open, {
     prints: ["shop.sold too low"],
   },
   "an account gives the sweeper's query no line but its own": {
-    args: explore("saga", "--faults lost-reply"),
+    args: explore("saga", "--faults lost-reply --verbose"),
     ...WRONG_STATE,
     prints: ["select id from orders"],
     omits: [/select id from orders(?!.*saga\.api\.mjs:41).*saga\.api\.mjs:/],

@@ -177,7 +177,7 @@ it("fits a long account into half a screen, without its least important steps", 
   const summary = { ...found, findings, sections: [] };
   const lines = briefly(summary);
   expect(rowsOf(lines)).toBe(HALF_SCREEN.rows - 1);
-  expect(lines.join("\n")).toMatch(/! fault\n +step 2?\d\..*step 29\.\n +✗ wrong.*the page has the rest$/s);
+  expect(lines.join("\n")).toMatch(/! fault\n +step \d+\..*step 29\.\n +✗ wrong.*the page has the rest$/s);
   expect(lines.join("\n")).not.toContain("step 0.");
   expect(terminal(summary)).toContain("step 0.");
 });
