@@ -12,7 +12,8 @@ function runWith(kind: string): Run {
   const validity = { valid: "valid", vacuous: "valid", unknown: "unknown" }[kind] ?? "invalid";
   const anomalies = validity === "invalid" ? [{ name: kind, witness: [], explanation: kind }] : [];
   const verdicts = [{ checker: "linearizable", validity, anomalies }];
-  const result = { validity, vacuous: kind === "vacuous", summary: kind, nodeEnds: [], verdicts };
+  const faults = [{ starts: 1 }];
+  const result = { validity, vacuous: kind === "vacuous", summary: kind, nodeEnds: [], verdicts, faults };
   return { result, history: new History([]) } as unknown as Run;
 }
 
