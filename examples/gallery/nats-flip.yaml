@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../schemas/plan.json
 # After a clean restart, one bit flips in the messages of n1. The leader is then killed, so that n1 may take over.
-seed: 1
+# That depends on the election, so only some seeds show the loss.
+seed: 3
 faults: [stop, bit-flip, kill]
 concurrency: 3
 script:
