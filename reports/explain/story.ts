@@ -60,7 +60,7 @@ export interface Story<Run extends Recording = FinishedRun> extends Incident<Run
   readonly own: Explanation;
 }
 
-/** With its headline, note and commands, a table then fits into 20 lines. */
+/** Of a table. A terminal may show fewer. */
 const MOST_ROWS = 11;
 /** The word limit for the headline and the steps beside a picture. */
 const WORDS = 76;

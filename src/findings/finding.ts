@@ -73,7 +73,7 @@ export interface TrackedFinding {
   readonly state: "new" | "ongoing" | "gone" | "unconfirmed";
   readonly signature: string;
   readonly headline: string;
-  /** For a service, the lines that the terminal shows: its operations, their calls, the fault and the wrong result. */
+  /** For a service, the lines of its account: its operations, their calls, the fault and the wrong result. */
   readonly explanation?: readonly string[];
   /** The positions in `explanation` of the steps that a short verdict may leave out, most important first. */
   readonly lesserSteps?: readonly number[];
