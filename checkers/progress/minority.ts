@@ -34,7 +34,7 @@ export function minority(properties: readonly Checker[]): Checker {
     appliesTo: (history) => minorityStagesIn(history).length > 0,
     check(history, budget) {
       const stages = minorityStagesIn(history);
-      const stage = stages.at(-1) as MinorityStage;
+      const stage = stages.findLast(({ isOwn, isRepeated }) => isOwn || !isRepeated) as MinorityStage;
       if (stage.isOwn) return checkStore(history, stages);
       const { service, bound } = stage;
       if (!stage.hasMajority)

@@ -27,7 +27,10 @@ export type Minority = {
   readonly isOwn?: boolean;
   /** Set if that store does not say that a majority suffices, with the role of these nodes. */
   readonly undeclared?: "followers" | "leader";
-  /** Set in the second round of a store that has failed the first, and has then had time to rejoin. */
+  /**
+   * Set in the second round of a store that has failed the first, and has then had time to rejoin. Also set if a dependency's
+   * minority is broken again, only to see whether the replicas follow one write.
+   */
   readonly isRepeated?: boolean;
 };
 

@@ -66,8 +66,11 @@ export class MinorityStage {
     return drawMinorityFaults(this.#test.plan, tolerant, cluster.nodes, runtime.random.fork("minority"));
   }
 
-  /** Does nothing unless an active fault has broken a minority. */
-  async play(): Promise<void> {
+  /**
+   * Does nothing unless an active fault has broken a minority. A stage that goes on from an `earlier` one makes a single
+   * write, since any other could wait at a broken member and undo it later.
+   */
+  async play(earlier?: Serving): Promise<void> {
     const { workload, ending } = this.#test;
     const { cluster, healer, nemesis, history, now, readUntil, lag } = this.#setting;
     const tolerant = tolerantOf(this.#test, cluster);
@@ -77,15 +80,18 @@ export class MinorityStage {
     const { others, ...minority } = broken;
     const heal = (fault: string): Promise<Op> => nemesis({ f: `heal-${fault}`, value: null });
     for (const fault of others) if ((await heal(fault)).type !== "ok") return;
-    const begin = await nemesis({ f: AWAIT_MAJORITY, value: minority });
+    const begin = await nemesis({
+      f: AWAIT_MAJORITY,
+      value: { ...minority, ...(earlier && { isRepeated: true }) },
+    });
     const { recovered, bound } = fields(begin.value);
     const deadline = begin.time + Number(bound);
     const start = history().nemesis.findLast(({ f }) => f === `start-${minority.fault}`) as Op;
-    const serving = new Serving(this.#setting, workload.probes?.() ?? [], history(), start.index, () =>
-      this.#isBypassed(),
-    );
+    const serving =
+      earlier ??
+      new Serving(this.#setting, workload.probes?.() ?? [], history(), start.index, () => this.#isBypassed());
     const hasMajority = typeof recovered === "number";
-    const unserved = hasMajority ? await serving.firstUnserved(minority, deadline) : undefined;
+    const unserved = hasMajority && !earlier ? await serving.firstUnserved(minority, deadline) : undefined;
     const serves = hasMajority && unserved === undefined;
     if (serves && ending?.lag) await serving.change(deadline);
     if (serves && workload.final && workload.isResumable) await readUntil(deadline, asIfHealed);
@@ -98,7 +104,7 @@ export class MinorityStage {
     if (!(await catchUp?.())) return;
     const again = history().nemesis.findLast(({ f, type }) => f === start.f && type === "invoke") as Op;
     await nemesis({ f: again.f, value: again.value });
-    await this.play();
+    await this.play(serving);
   }
 
   /** Whether the system is a store that has had a fault, and that should serve without a minority. */

@@ -82,7 +82,7 @@ function service({ read, replicas = 2, isLeased = true, keyOf = (life) => `insta
       fire();
     }
   };
-  return { world, play, drive };
+  return { world: Object.assign(world, { scene }), play, drive };
 }
 
 const operations = [
@@ -315,6 +315,45 @@ describe("before the end", () => {
 
   it("replicas that are behind alike are found", async () => {
     expect((await compared(plain, lagging("api-1", "api-2"), {}, broken(catchingUp))).found).toHaveLength(2);
+  });
+
+  const unknownWrite = ({ scene }) => {
+    const call = { time: 0, process: 0, f: "add", value: "c" };
+    scene.history = new History([
+      { ...call, index: 0, type: "invoke" },
+      { ...call, index: 1, type: "info", error: "timeout" },
+    ]);
+  };
+
+  it.each([1, 2])("a write that a service has retried may reach %i replicas late", async (replicas) => {
+    const late = ["c"];
+    const healing = ({ routes }) => routes.push(...late.splice(0));
+    const { found, omitted } = await compared({ ...plain, replicas }, undefined, {}, broken(healing));
+    expect(found).toEqual([]);
+    expect(omitted).not.toContain("reads without store-2");
+  });
+
+  it.each([1, 2])("%i replicas are not compared while unknown writes arrive late", async (replicas) => {
+    const healing = ({ routes }) => routes.push(`late${routes.length}`);
+    const { found, omitted } = await compared({ ...plain, replicas }, unknownWrite, {}, broken(healing));
+    expect(found).toEqual([]);
+    expect(omitted).toContain("reads without store-2");
+  });
+
+  it("a replica that another has been ahead of is behind, despite an unknown write", async () => {
+    const damage = (world) => [unknownWrite, lagging("api-1")].map((each) => each(world));
+    const { found } = await compared(plain, damage, {}, broken(catchingUp));
+    expect(found).toEqual(['routes on api-1 returns ["a"]; with store-2 back, it returns ["a","b"].']);
+  });
+
+  it("a late write does not make the replica that was ahead a stale one", async () => {
+    const late = ["c"];
+    const healing = (world) => {
+      catchingUp(world);
+      world.routes.push(...late.splice(0));
+    };
+    const { found } = await compared(plain, lagging("api-1"), {}, broken(healing));
+    expect(found).toEqual(['routes on api-1 returns ["a"]; with store-2 back, it returns ["a","b","c"].']);
   });
 
   it.each([1, 2])("%i replicas that follow the majority are right", async (replicas) => {

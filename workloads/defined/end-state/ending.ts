@@ -12,7 +12,7 @@ import type { Ending, EndingScene } from "../../../core/runner/ending.ts";
 import { endOfBackoff } from "../../../core/runner/patience.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Omission } from "../../../core/scope.ts";
-import type { Workload } from "../../../core/workload.ts";
+import type { ListedOperation, Workload } from "../../../core/workload.ts";
 import { addOnce, type Control, learn } from "./control.ts";
 import { Observer } from "./observer.ts";
 import { type Disagreement, ReplicaComparison } from "./replicas.ts";
@@ -24,6 +24,9 @@ type Subject = Pick<Workload<never, unknown>, "operations" | "exploring">;
 const PATIENCE: Nanos = 60 * SECOND;
 /** Far above the sum of all waits, so that none of them is taken for a run that is stuck. */
 const LIMIT: Nanos = 7_200 * SECOND;
+
+/** How often a minority is broken again, if a late write may have changed the reads each time. */
+const MOST_REPEATS = 4;
 
 /** The ending of the control run, which hands over what it has learned. */
 export function learning(workload: Subject, learned: (control: Control | string) => void): Ending {
@@ -45,8 +48,8 @@ export function comparing(workload: Subject, controlOf: () => Control | string):
   let why = "the run did not come to a healthy end";
   /** What was behind while a minority was broken. Its `seenAfter` is a time of the runtime's clock. */
   let behind: Comparison<StaleRead> | undefined;
-  /** Whether a read has changed when a minority came back, so that the next is left broken for the whole bound. */
-  let isPatient = false;
+  /** How often in a row a read has changed when a minority came back, so that it was broken again for the whole bound. */
+  let repeats = 0;
   /** What has ended the rounds, and when. */
   let differing: (Disagreement & { readonly at: Nanos }) | undefined;
   const staleness = (): Nanos => (workload.exploring?.().intended.staleMs ?? 0) * MILLISECOND;
@@ -66,18 +69,27 @@ export function comparing(workload: Subject, controlOf: () => Control | string):
       differing = found && { ...found, at: scene.runtime.clock.monotonic() };
       return found !== undefined;
     },
-    async lag(scene, { away }, bound) {
+    async lag(scene, { away, fault }, bound) {
       const waited = Math.max(bound, staleness());
-      const lag = await replicasIn(scene, waited)?.lag(isPatient);
+      const lag = await replicasIn(scene, waited)?.lag(repeats > 0);
       if (lag === undefined) return undefined;
       const seenAfter = scene.runtime.clock.monotonic();
       return async (healed) => {
-        const wrong = (await replicasIn(healed, waited)?.caughtUp(lag)) ?? [];
+        const { changed = [], confirmed = [] } = (await replicasIn(healed, waited)?.caughtUp(lag)) ?? {};
+        // A member that comes back applies the writes that have waited there, also those that a service has retried.
+        const isExact = repeats > 0 && !hasUnknownWrite(healed, fault, workload.operations?.() ?? []);
+        const wrong = isExact ? changed : confirmed;
         const compared = lag.reading.length;
         if (wrong.length > 0 && lag.hasWaited)
           behind = { compared, seenAfter, waited, wrong: wrong.map((read) => ({ ...read, without: away })) };
-        isPatient = wrong.length > 0 && !lag.hasWaited;
-        return isPatient;
+        const isOpen = changed.length > 0 && behind === undefined;
+        if (isOpen && repeats === MOST_REPEATS)
+          notCompared.push({
+            what: `reads without ${away.join(", ")}`,
+            why: "perhaps changed by a write with an unknown outcome",
+          });
+        repeats = isOpen && repeats < MOST_REPEATS ? repeats + 1 : 0;
+        return repeats > 0;
       };
     },
     async play(scene, probe) {
@@ -125,6 +137,20 @@ export function comparing(workload: Subject, controlOf: () => Control | string):
       ],
     }),
   };
+}
+
+/** Whether a write has had no certain outcome since the `fault` last started. */
+function hasUnknownWrite(
+  { history }: EndingScene,
+  fault: string,
+  operations: readonly ListedOperation[],
+): boolean {
+  const since = history.nemesis.findLast(({ f }) => f === `start-${fault}`)?.index ?? 0;
+  return operations.some(
+    ({ f, isRead }) =>
+      !isRead &&
+      history.byFunction(f).some(({ type, completeIndex }) => type === "info" && completeIndex > since),
+  );
 }
 
 /**

@@ -29,6 +29,13 @@ export interface Lag {
   isSuspect(field: string): boolean;
 }
 
+/** The reads of a `Lag` that have changed. */
+export interface CatchUp {
+  readonly changed: readonly StaleRead[];
+  /** Those whose new result another replica had returned all along, so that no late write can have made it. */
+  readonly confirmed: readonly StaleRead[];
+}
+
 /** How long replicas that agree are given to follow a write while a minority is broken, and to change once it is back. */
 const GLANCE = { before: SECOND, after: 4 * SECOND };
 
@@ -93,10 +100,10 @@ export class ReplicaComparison {
   }
 
   /**
-   * The reads of a `lag` that have changed since, without any write, and on which all replicas now agree. A member that
+   * The reads of a `lag` that have changed since, without any new write, and on which all replicas now agree. A member that
    * comes back may cause an election, and cost leases for a moment, so after a full wait only a lasting change counts.
    */
-  async caughtUp({ reading: old, hasWaited, isSuspect }: Lag): Promise<StaleRead[]> {
+  async caughtUp({ reading: old, hasWaited, isSuspect }: Lag): Promise<CatchUp> {
     let reading: Reading = [];
     let behind: string[] | undefined;
     for (const pause of hasWaited ? [this.#patience / 4, this.#patience / 4] : [GLANCE.after]) {
@@ -108,7 +115,15 @@ export class ReplicaComparison {
         (each) => changed.has(each) && isSuspect(each) && !differing.has(each),
       );
     }
-    return this.#stale(old, reading, new Set(behind));
+    const isKept = (each: string): boolean => {
+      const i = Number.parseInt(each, 10);
+      const pairs = acrossTime(old.slice(i, i + 1), reading.slice(i, i + 1));
+      return pairs.some((pair) => !this.#reads.wrongFields(pair).includes(fieldOf(each)));
+    };
+    return {
+      changed: this.#stale(old, reading, new Set(behind)),
+      confirmed: this.#stale(old, reading, new Set(behind?.filter(isKept))),
+    };
   }
 
   /** Undefined if no new replica became ready. */
@@ -160,7 +175,7 @@ export class ReplicaComparison {
     for (const node of observer.scene.nodes) if (!(await observer.renew(node))) return undefined;
     const { reading } = await this.#settle(acrossReplicas);
     for (const each of this.#wrongIn(reading, acrossReplicas))
-      if (suspects.delete(each)) this.unsettled.add(each.slice(each.indexOf(" ") + 1));
+      if (suspects.delete(each)) this.unsettled.add(fieldOf(each));
     return this.#comparison(acrossTime(old, reading).length, this.#stale(old, reading, suspects));
   }
 
@@ -206,6 +221,11 @@ export class ReplicaComparison {
         }
     return [...found.values()];
   }
+}
+
+/** The field in "CALL FIELD". */
+function fieldOf(each: string): string {
+  return each.slice(each.indexOf(" ") + 1);
 }
 
 /** The results to compare of one call, which is at `position` among all. */
