@@ -66,6 +66,14 @@ it("does not take a run that no longer fails for a fix, nor save it", async () =
   });
 });
 
+it.each([
+  ["nodes=3", false],
+  ["nodes=5", true],
+])("with --set %s, says that the runs differ from the scenario: %s", async (setting, differs) => {
+  const { out, err } = await call(`repro cut.json --trials 1 --set ${setting}`);
+  expect([err, out.includes(`differ from the scenario by --set ${setting}`)]).toEqual(["", differs]);
+});
+
 it("saves a failed run as a scenario with its rate", async () => {
   expect(await call("repro sent --save saved/a.yaml")).toMatchObject({ code: 0 });
   expect(readFileSync(at("saved/a.yaml"), "utf8")).toMatch(/^failed: [1-9]/m);
