@@ -34,6 +34,8 @@ export class Membership implements Members {
   readonly #operations: MembershipOperations;
   /** The nodes that were added, and not seen to serve since. */
   readonly #joining = new Set<NodeId>();
+  /** For each node, the id whose removal was last requested. A member that is behind may still list it. */
+  readonly #former = new Map<NodeId, string>();
   /** The last list, unless a member was added since. */
   #listed: readonly Listed[] | undefined;
 
@@ -69,8 +71,10 @@ export class Membership implements Members {
     const known = (await this.#recall(on, node)).find((member) => member.node === node);
     own.leaving = true;
     this.#nodes.excuse(node);
-    if (known !== undefined)
+    if (known !== undefined) {
+      this.#former.set(node, known.id);
       await this.#send((context) => this.#operations.remove(context, known.id), node, on);
+    }
     dismiss(this.#nodes, node);
     return { member: known?.id ?? null };
   }
@@ -87,6 +91,7 @@ export class Membership implements Members {
       await this.remove(node);
       members = members.filter((member) => member.node !== node);
     }
+    if (own.vacant) members = members.filter(({ id }) => id !== this.#former.get(node));
     let known = members.find((member) => member.node === node);
     if (known === undefined) {
       own.vacant = true;
