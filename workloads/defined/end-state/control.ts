@@ -94,8 +94,11 @@ export async function learn(
   steady.push(await listKeys());
 
   const restarts: (readonly (Keys | undefined)[])[][] = [];
-  for (let round = 0; round < ROUNDS.restarting; round++) {
+  /** Whether a restart has changed a read of a single replica. It may have been behind, so it gets time from then on. */
+  let isPatient = false;
+  for (let round = 0; round < ROUNDS.restarting + Number(isPatient); round++) {
     await write(ROUNDS.steady + round, async () => {});
+    if (isPatient) await observer.sleep(PATIENCE).then(look);
     const node = nodes[round % nodes.length] as NodeId;
     const keys = await listKeys();
     if (!(await observer.renew(node))) return `${node} did not become ready after a restart`;
@@ -103,7 +106,10 @@ export async function learn(
     restarts.push([keys, await listKeys()]);
     // A cache may have hidden each single write.
     evidence.written.push(...acrossTime(initial, last));
-    if (nodes.length === 1) evidence.alike.push(...acrossTime(before, last));
+    if (nodes.length > 1) continue;
+    const [pairs, known] = [acrossTime(before, last), new ComparableReads(evidence, declared)];
+    if (isPatient || pairs.every((pair) => known.gaps(pair).length === 0)) evidence.alike.push(...pairs);
+    else isPatient = true;
   }
 
   const keys = stores.flatMap((store, i) => {

@@ -141,6 +141,15 @@ const busy = (life, routes, { now }) => ({
 });
 
 describe("an old replica", () => {
+  it("is compared if it is the only one, and polls its store", async () => {
+    const read = (life, routes, { now }) => {
+      if (!(now < life.polled + 3 * SECOND)) Object.assign(life, { polled: now, copy: [...routes] });
+      return life.copy;
+    };
+    expect((await compared({ read, replicas: 1 }, lagging("api-1"))).found).toHaveLength(1);
+    expect((await compared({ read, replicas: 1 })).found).toEqual([]);
+  });
+
   it.each([
     [2, ["api-1"]],
     [2, ["api-2"]],
@@ -289,22 +298,40 @@ describe("a store", () => {
 
 describe("before the end", () => {
   const minority = { service: "store", away: ["store-2"], fault: "partition", isReachable: true };
-  const broken = (healing) => async (ending, drive, world) => {
-    const stale = Object.values(world.replicas).map((life) => [life, life.stale]);
-    for (let isAgain = true; isAgain; ) {
-      for (const [life, routes] of stale) life.stale = routes;
-      const catchUp = await drive((scene) => ending.lag(scene, minority, 60 * SECOND));
-      healing(world);
-      isAgain = catchUp !== undefined && (await drive(catchUp));
-    }
-  };
+  /** Each further break has one write, which the replicas miss that were stale in the first. */
+  const broken =
+    (healing, write = (world, _round) => world.routes.push("x")) =>
+    async (ending, drive, world) => {
+      const stale = Object.values(world.replicas).filter((life) => life.stale);
+      for (let round = 1; ; round++) {
+        const catchUp = await drive((scene) => ending.lag(scene, minority, 60 * SECOND));
+        healing(world);
+        if (catchUp === undefined || !(await drive(catchUp))) return;
+        for (const life of stale) life.stale = [...world.routes];
+        write(world, round);
+      }
+    };
   const catchingUp = ({ replicas }) => {
     for (const life of Object.values(replicas)) life.stale = undefined;
   };
 
-  it.each([1, 2])("one of %i replicas is behind until a minority is back", async (replicas) => {
+  it.each([
+    [1, '["a","b"]', '["a","b","x"]'],
+    [2, '["a"]', '["a","b"]'],
+  ])("one of %i replicas is behind until a minority is back", async (replicas, old, right) => {
     const { found } = await compared({ ...plain, replicas }, lagging("api-1"), {}, broken(catchingUp));
-    expect(found).toEqual(['routes on api-1 returns ["a"]; with store-2 back, it returns ["a","b"].']);
+    expect(found).toEqual([`routes on api-1 returns ${old}; with store-2 back, it returns ${right}.`]);
+  });
+
+  it("a write without an effect is followed by another", async () => {
+    const write = ({ routes }, round) => round > 1 && routes.push("x");
+    const { found } = await compared(
+      { ...plain, replicas: 1 },
+      lagging("api-1"),
+      {},
+      broken(catchingUp, write),
+    );
+    expect(found).toHaveLength(1);
   });
 
   it("a read may be wrong for some seconds when a minority comes back", async () => {
@@ -326,8 +353,7 @@ describe("before the end", () => {
   };
 
   it.each([1, 2])("a write that a service has retried may reach %i replicas late", async (replicas) => {
-    const late = ["c"];
-    const healing = ({ routes }) => routes.push(...late.splice(0));
+    const healing = ({ routes }) => routes.push(routes.at(-1));
     const { found, omitted } = await compared({ ...plain, replicas }, undefined, {}, broken(healing));
     expect(found).toEqual([]);
     expect(omitted).not.toContain("reads without store-2");
@@ -335,7 +361,12 @@ describe("before the end", () => {
 
   it.each([1, 2])("%i replicas are not compared while unknown writes arrive late", async (replicas) => {
     const healing = ({ routes }) => routes.push(`late${routes.length}`);
-    const { found, omitted } = await compared({ ...plain, replicas }, unknownWrite, {}, broken(healing));
+    const { found, omitted } = await compared(
+      { ...plain, replicas },
+      unknownWrite,
+      {},
+      broken(healing, () => {}),
+    );
     expect(found).toEqual([]);
     expect(omitted).toContain("reads without store-2");
   });
@@ -353,7 +384,9 @@ describe("before the end", () => {
       world.routes.push(...late.splice(0));
     };
     const { found } = await compared(plain, lagging("api-1"), {}, broken(healing));
-    expect(found).toEqual(['routes on api-1 returns ["a"]; with store-2 back, it returns ["a","b","c"].']);
+    expect(found).toEqual([
+      'routes on api-1 returns ["a","b","c"]; with store-2 back, it returns ["a","b","c","x"].',
+    ]);
   });
 
   it.each([1, 2])("%i replicas that follow the majority are right", async (replicas) => {

@@ -14,7 +14,7 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Omission } from "../../../core/scope.ts";
 import type { ListedOperation, Workload } from "../../../core/workload.ts";
 import { addOnce, type Control, learn } from "./control.ts";
-import { Observer } from "./observer.ts";
+import { Observer, type Reading } from "./observer.ts";
 import { type Disagreement, ReplicaComparison } from "./replicas.ts";
 import { compareKeys } from "./stores.ts";
 
@@ -25,7 +25,7 @@ const PATIENCE: Nanos = 60 * SECOND;
 /** Far above the sum of all waits, so that none of them is taken for a run that is stuck. */
 const LIMIT: Nanos = 7_200 * SECOND;
 
-/** How often a minority is broken again, if a late write may have changed the reads each time. */
+/** How often a minority is broken again, if its write has no effect or a late one may have changed the reads. */
 const MOST_REPEATS = 4;
 
 /** The ending of the control run, which hands over what it has learned. */
@@ -50,6 +50,8 @@ export function comparing(workload: Subject, controlOf: () => Control | string):
   let behind: Comparison<StaleRead> | undefined;
   /** How often in a row a read has changed when a minority came back, so that it was broken again for the whole bound. */
   let repeats = 0;
+  /** The last reading before it was. */
+  let before: Reading | undefined;
   /** What has ended the rounds, and when. */
   let differing: (Disagreement & { readonly at: Nanos }) | undefined;
   const staleness = (): Nanos => (workload.exploring?.().intended.staleMs ?? 0) * MILLISECOND;
@@ -71,24 +73,29 @@ export function comparing(workload: Subject, controlOf: () => Control | string):
     },
     async lag(scene, { away, fault }, bound) {
       const waited = Math.max(bound, staleness());
-      const lag = await replicasIn(scene, waited)?.lag(repeats > 0);
+      const lag = await replicasIn(scene, waited)?.lag(before);
       if (lag === undefined) return undefined;
       const seenAfter = scene.runtime.clock.monotonic();
       return async (healed) => {
-        const { changed = [], confirmed = [] } = (await replicasIn(healed, waited)?.caughtUp(lag)) ?? {};
+        const {
+          changed = [],
+          confirmed = [],
+          reading,
+        } = (await replicasIn(healed, waited)?.caughtUp(lag)) ?? {};
         // A member that comes back applies the writes that have waited there, also those that a service has retried.
         const isExact = repeats > 0 && !hasUnknownWrite(healed, fault, workload.operations?.() ?? []);
         const wrong = isExact ? changed : confirmed;
         const compared = lag.reading.length;
         if (wrong.length > 0 && lag.hasWaited)
           behind = { compared, seenAfter, waited, wrong: wrong.map((read) => ({ ...read, without: away })) };
-        const isOpen = changed.length > 0 && behind === undefined;
+        const isOpen = behind === undefined && (changed.length > 0 || lag.hasFollowed === false);
         if (isOpen && repeats === MOST_REPEATS)
           notCompared.push({
             what: `reads without ${away.join(", ")}`,
-            why: "perhaps changed by a write with an unknown outcome",
+            why: "changing when it came back, perhaps by a late write",
           });
         repeats = isOpen && repeats < MOST_REPEATS ? repeats + 1 : 0;
+        before = repeats > 0 ? reading : undefined;
         return repeats > 0;
       };
     },

@@ -4,7 +4,7 @@
  */
 import type { Comparison, StaleRead } from "../../../checkers/end-state/checkers.ts";
 import type { ComparableReads } from "../../../checkers/end-state/reads.ts";
-import { leavesOf } from "../../../checkers/serial/values.ts";
+import { isSame, leavesOf } from "../../../checkers/serial/values.ts";
 import type { Call, Nanos, NodeId } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { ListedOperation } from "../../../core/workload.ts";
@@ -25,6 +25,8 @@ export interface Lag {
   readonly reading: Reading;
   /** Whether it was made at the end of the patience. */
   readonly hasWaited: boolean;
+  /** Whether the replicas were seen to follow a write. */
+  readonly hasFollowed?: boolean;
   /** It takes "CALL FIELD", with the position of the call. */
   isSuspect(field: string): boolean;
 }
@@ -32,6 +34,8 @@ export interface Lag {
 /** The reads of a `Lag` that have changed. */
 export interface CatchUp {
   readonly changed: readonly StaleRead[];
+  /** The last reading. */
+  readonly reading: Reading;
   /** Those whose new result another replica had returned all along, so that no late write can have made it. */
   readonly confirmed: readonly StaleRead[];
 }
@@ -83,17 +87,24 @@ export class ReplicaComparison {
   }
 
   /**
-   * What may be behind. Replicas that agree may all be, but only time tells, so they get the whole patience only if
-   * `isPatient`.
+   * What may be behind. Replicas that agree may all be, but only time tells, so they get the whole patience only after a
+   * reading from `before` the last write. A field that has followed that write is not behind.
    */
-  async lag(isPatient: boolean): Promise<Lag | undefined> {
+  async lag(before: Reading | undefined): Promise<Lag | undefined> {
     if (this.#calls.length === 0) return undefined;
     const found = await this.disagreement();
     if (found)
       return { reading: found.reading, hasWaited: true, isSuspect: (field) => found.lasting.has(field) };
-    if (isPatient) {
+    if (before !== undefined) {
       const { old, moving } = await this.#rest();
-      return { reading: old, hasWaited: true, isSuspect: (field) => !moving.has(field) };
+      const followed = this.#wrongIn(old, (one) =>
+        acrossTime(
+          before.filter(({ call }) => isSame(call, one[0]?.call)),
+          one,
+        ),
+      );
+      const isSuspect = (field: string): boolean => !moving.has(field) && !followed.has(field);
+      return { reading: old, hasWaited: true, hasFollowed: followed.size > 0, isSuspect };
     }
     await this.#observer.sleep(GLANCE.before);
     return { reading: await this.#observer.read(this.#calls), hasWaited: false, isSuspect: () => true };
@@ -121,6 +132,7 @@ export class ReplicaComparison {
       return pairs.some((pair) => !this.#reads.wrongFields(pair).includes(fieldOf(each)));
     };
     return {
+      reading,
       changed: this.#stale(old, reading, new Set(behind)),
       confirmed: this.#stale(old, reading, new Set(behind?.filter(isKept))),
     };
