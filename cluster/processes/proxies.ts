@@ -17,6 +17,7 @@ import { namesIn, targetOf } from "../files.ts";
 import { readProc } from "../proc.ts";
 import { tagged } from "../real/host/process-set.ts";
 import type { Effects, Fronts, Order } from "./loopback.ts";
+import { reset } from "./reset.ts";
 
 /** TCP's minimum retransmission timeout. */
 const RETRANSMISSION_MS = 200;
@@ -56,7 +57,7 @@ class Stream {
       const delay = this.hasTurn ? aimAt(faultsOn(this.link), turn) : 0;
       this.hasTurn = false;
       // The sink gets its reset when the source has closed.
-      if (delay === "lost") return void source.resetAndDestroy();
+      if (delay === "lost") return void reset(source);
       this.#send(() => {
         if (this.back !== undefined) this.back.hasTurn = true;
         return sink.write(bytes);
@@ -73,7 +74,7 @@ class Stream {
     source.on("close", () => {
       if (!ended)
         this.#send(() => {
-          sink.resetAndDestroy();
+          reset(sink);
           return true;
         });
     });
@@ -170,7 +171,7 @@ function obey(order: Order): Effects {
   }
   const [a, b] = order.between;
   const broken = [...streams].filter(({ link }) => link === linkOf(a, b) || link === linkOf(b, a));
-  for (const { source } of broken) source.resetAndDestroy();
+  for (const { source } of broken) reset(source);
   return { sockets: broken.length / 2 };
 }
 
@@ -181,7 +182,7 @@ const ports = await Promise.all(
     const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
       const from = dialerOf(near);
       // The kernel has accepted it already, so the caller sees a reset, as it does when the node is dead.
-      if (refuses(faultsOn(linkOf(from, node)))) return void near.resetAndDestroy();
+      if (refuses(faultsOn(linkOf(from, node)))) return void reset(near);
       const far = net.connect({ ...back, allowHalfOpen: true, noDelay: true });
       const requests = new Stream(from, node, "request", near, far);
       const replies = new Stream(node, from, "reply", far, near);
