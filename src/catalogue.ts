@@ -4,6 +4,8 @@ import type { SystemDefinition } from "../systems/define.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 import { sites } from "../systems/raftkv/coverage-points.ts";
+import { builtinSuites } from "./campaign/suite/builtin.ts";
+import { builtinStudies } from "./campaign/tune/builtin.ts";
 import { builtins, clientOf, isNative, type Registry, workloadsFor } from "./registry.ts";
 import { checkersOfPlan, everyRun } from "./run/assemble.ts";
 import { namedScenarios } from "./scenarios/builtin/index.ts";
@@ -37,6 +39,16 @@ export function listCheckers(registry = builtins): Item[] {
   ];
 }
 
+export function listStudies(): readonly Item[] {
+  return builtinStudies.map(({ name, question }) => ({ name, summary: question }));
+}
+
+const SUITE_SUMMARIES: { readonly [name: string]: string } = {
+  smoke: "runs every important workload under random faults, in minutes",
+  nightly: "hunts, and runs every workload, for as long as --budget allows",
+  isolation: "shows the anomalies of PostgreSQL and MariaDB at each isolation level",
+};
+
 export interface Item {
   readonly name: string;
   readonly summary: string;
@@ -56,6 +68,8 @@ export const lists: {
       ? plantedBugs.map(({ name, area, mutation }) => ({ name, summary: `${area}: ${mutation}` }))
       : (system.bugs ?? []),
   scenarios: () => namedScenarios,
+  suites: () => builtinSuites.map(({ name }) => ({ name, summary: SUITE_SUMMARIES[name] ?? "" })),
+  studies: listStudies,
   "coverage-points": () =>
     sites.map(({ name, where, summary }) => ({ name, summary: `${where}: ${summary}` })),
 };

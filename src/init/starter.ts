@@ -139,7 +139,7 @@ ${build}      # Results of earlier nights show when a finding first appeared.
         with: { name: store, path: store }
 `;
 
-/** The system is built in, so there is no config: the suite and the study name it. */
+/** The system is built in, so there is no config: the suite and the studies name it. */
 function clusterFiles(system: ClusterSystem): ReadonlyMap<string, string> {
   const example = (name: string): string =>
     readFileSync(new URL(`cluster/${name}`, EXAMPLES), "utf8").replace("../../", "node_modules/faultline/");
@@ -147,15 +147,20 @@ function clusterFiles(system: ClusterSystem): ReadonlyMap<string, string> {
     return new Map([
       ["suite.yaml", example("nightly.yaml")],
       ["tuning.yaml", example("timeouts.yaml")],
+      ["throughput.yaml", example("throughput.yaml")],
       [WORKFLOW, workflow(DOCKER)],
     ]);
   const version = unlessThrown(() => versionOf("etcd"));
-  const tuning = example("timeouts.yaml")
-    .replace("system: raftkv", "system: etcd")
-    .replace(/raftkv\.electionTicks: .*/, "etcd.electionMs: [1000, 3000]");
+  // The study varies an option of etcd instead, and sets no option of the Raft KV.
+  const study = (name: string, varied: string): string =>
+    example(name)
+      .replace("system: raftkv", "system: etcd")
+      .replace(/^vary:\n.*/m, `vary:\n  ${varied}`)
+      .replace(/^ {2}raftkv\b.*\n/gm, "");
   return new Map([
     ["suite.yaml", withKnownBugs(example("etcd.yaml"), version)],
-    ["tuning.yaml", tuning],
+    ["tuning.yaml", study("timeouts.yaml", "etcd.electionMs: [1000, 3000]")],
+    ["throughput.yaml", study("throughput.yaml", "etcd.batchLimit: [1, 10000]")],
     [WORKFLOW, workflow(servers([SERVER_PACKAGES.etcd]) + DOCKER)],
   ]);
 }

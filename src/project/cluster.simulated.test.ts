@@ -11,7 +11,7 @@ import { folder, init } from "./testing/folder.ts";
 describe("init cluster", () => {
   const { home, cli } = folder();
 
-  it("writes a suite and a tuning that test etcd, if it is chosen", async () => {
+  it("writes a suite and studies that test etcd if it is chosen, and that run without being named", async () => {
     fs.writeFileSync(join(home, "package.json"), '{ "devDependencies": { "faultline": "^0.4.0" } }');
     expect(await cli("init go --system etcd")).toMatchObject({ status: 254 });
     expect(await cli("init cluster --system etcd")).toMatchObject({ status: 0 });
@@ -20,14 +20,16 @@ describe("init cluster", () => {
     for (const [command, file] of [
       ["suite", "suite.yaml"],
       ["tune", "tuning.yaml"],
+      ["tune throughput.yaml", "throughput.yaml"],
     ]) {
       expect(read(file)).not.toContain("raftkv");
       // Every plan is checked before the first one runs, and this is the only thing wrong with them.
-      expect(await cli(`${command} ${file} --set etcd.binary=/no/etcd --jobs 1`)).toMatchObject({
-        status: 254,
-        stderr: expect.stringContaining("/no/etcd"),
-      });
+      const { status, stderr } = await cli(`${command} --set etcd.binary=/no/etcd --jobs 1`);
+      expect([status, stderr]).toEqual([254, expect.stringContaining("/no/etcd")]);
+      expect(stderr.includes(`Using ${file}`)).toBe(!command.includes(file));
     }
+    expect((await cli("list studies")).stdout).toMatch(/^elections /);
+    expect((await cli("list suites")).stdout).toMatch(/^(\w+ +\w.*\n){3}$/);
   });
 });
 

@@ -165,7 +165,7 @@ describe("a suite", () => {
   });
 
   it.each<[readonly string[], RegExp]>([
-    [[], /suite: name a suite, or give --resume/],
+    [[], /suite: this folder has no suite\.yaml; .*smoke, nightly, isolation/],
     [["nigthly"], /nigthly: no such suite; there are smoke, nightly, isolation, or name a file/],
     [["nowhere.yaml"], /nowhere\.yaml: cannot be read: ENOENT/],
     [["--resume", "store"], /store: no suite; expected a directory such as/],

@@ -35,13 +35,17 @@ import {
   finishing,
   sessionOf,
 } from "./campaign.ts";
+import { defaultFile } from "./default-file.ts";
 
 interface SuiteFlags extends CampaignFlags, HostFlags, AttachFlags, TrialFlags {
   readonly system?: string;
 }
 
+const BUILTIN_NAMES = builtinSuites.map(({ name }) => name).join(", ");
+
 const EXAMPLES = `
 Examples:
+  npx faultline suite                             the file suite.yaml, which init writes
   npx faultline suite smoke                       every important workload, in minutes
   npx faultline suite nightly --budget 2h         as much as two hours allow
   npx faultline suite isolation                   anomalies of PostgreSQL and MariaDB, by level
@@ -55,7 +59,7 @@ not run, 255 internal error in a trial.`;
 export function suiteCommand(): Command {
   const command = addVerboseOption(new Command("suite"))
     .description("run a matrix of plans and seeds; report what fails, and since when")
-    .argument("[suite]", `a YAML file, or one of ${builtinSuites.map(({ name }) => name).join(", ")}`)
+    .argument("[suite]", `a YAML file, or one of ${BUILTIN_NAMES} (default: suite.yaml)`)
     .option("--jobs <count>", "worker threads (default: one per core)");
   addTrialOptions(command, {
     seed: "a matrix's first is added to it",
@@ -75,10 +79,14 @@ export function suiteCommand(): Command {
     .addOption(allowOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
-    .action(async (name: string | undefined, flags: SuiteFlags) => {
+    .action(async (given: string | undefined, flags: SuiteFlags) => {
+      const name = given ?? (flags.resume === undefined ? defaultFile("suite") : undefined);
       const session = sessionOf(campaignFlags(command, ["budget"]));
       const suite = (): Suite => {
-        if (name === undefined) throw new UsageError("suite: name a suite, or give --resume");
+        if (name === undefined)
+          throw new UsageError(
+            `suite: this folder has no suite.yaml; name a file or a built-in suite (${BUILTIN_NAMES}), or run npx faultline init to write one`,
+          );
         return chosenSuite(name, command);
       };
       // Each finding names its shrunk run, so the run itself is not printed.

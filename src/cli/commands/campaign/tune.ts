@@ -1,10 +1,9 @@
 /** `faultline tune`: compares configurations under the same seeds, and recommends one. */
 
 import { stdout } from "node:process";
-import { Argument, Command, Option } from "commander";
+import { Command, Option } from "commander";
 import pc from "picocolors";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
-import { builtinStudies } from "../../../campaign/tune/builtin.ts";
 import {
   CONFIRMING_RUNS,
   confirmations,
@@ -16,6 +15,7 @@ import {
 import { type Conclusion, named, violationIn } from "../../../campaign/tune/conclusion.ts";
 import { summaryOfTuning } from "../../../campaign/tune/output.ts";
 import { requireNetworksKept } from "../../../campaign/tune/overrides.ts";
+import { listStudies } from "../../../catalogue.ts";
 import { overridesOf, studyWith } from "../../../flags/overrides.ts";
 import { builtins } from "../../../registry.ts";
 import { seconds } from "../../../settings/spellings.ts";
@@ -34,6 +34,7 @@ import {
   finishing,
   sessionOf,
 } from "./campaign.ts";
+import { defaultFile } from "./default-file.ts";
 
 interface TuneFlags extends CampaignFlags, TrialFlags {
   readonly margin?: string;
@@ -43,7 +44,8 @@ interface TuneFlags extends CampaignFlags, TrialFlags {
 
 const EXAMPLES = `
 Examples:
-  npx faultline tune                                  list the built-in studies
+  npx faultline tune                                  the study tuning.yaml, which init cluster writes
+  npx faultline list studies                          list the built-in studies
   npx faultline tune elections                        timeouts for slow networks
   npx faultline tune my-study.yaml --trials 30        your own study: see docs/guides/tuning.md
   npx faultline tune elections --confirm processes    rerun the best two on real processes
@@ -53,7 +55,7 @@ Exit codes: 0 finished (also if undecided), 2 no configuration is within the lim
 export function tuneCommand(): Command {
   const command = new Command("tune")
     .description("compare configurations under the same seeds, and recommend one")
-    .addArgument(new Argument("[study]", "a YAML or JSON file, or the name of a built-in study"))
+    .argument("[study]", "a YAML or JSON file, or the name of a built-in study (default: tuning.yaml)")
     .option("--margin <percent>", "a smaller difference counts as equivalent; overrides the study")
     .option("--jobs <count>", "worker threads (default: one per core)")
     .addOption(
@@ -76,11 +78,12 @@ export function tuneCommand(): Command {
     .addOption(allowOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
-    .action(async (name: string | undefined, flags: TuneFlags) => {
+    .action(async (given: string | undefined, flags: TuneFlags) => {
       const { resume, system, confirm } = flags;
+      const name = given ?? (resume === undefined ? defaultFile("study") : undefined);
       if (name === undefined && resume === undefined) {
-        warnOfAll(command, "no study is named");
-        return printItems(builtinStudies.map((study) => ({ name: study.name, summary: study.question })));
+        warnOfAll(command, "no study is named, and this folder has no tuning.yaml");
+        return printItems(listStudies());
       }
       const session = sessionOf(campaignFlags(command, ["budget"]));
       const range = rangeOf(command, 2);

@@ -35,10 +35,11 @@ Then put your own system into system.ts.
 `;
 
 const nextWithCluster = (system: ClusterSystem): string => `
-  npx faultline suite suite.yaml    tests ${system} under faults; the workflow does this every night
-  npx faultline repro split-brain   shows a well-known failure of raftkv, and its fix; so does watch-loss
-  npx faultline tune tuning.yaml    compares two election timeouts
-  npx faultline report              names the last run's report, which is one file to send on
+  npx faultline suite                  tests ${system} under faults; the workflow does this every night
+  npx faultline repro split-brain      shows a well-known failure of raftkv, and its fix; so does watch-loss
+  npx faultline tune                   compares two election timeouts
+  npx faultline tune throughput.yaml   compares the throughput of two batch sizes
+  npx faultline report                 names the last run's report, which is one file to send on
 
 ${
   system === "etcd"
