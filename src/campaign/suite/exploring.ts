@@ -1,6 +1,7 @@
 /** A cell that explores. One trial runs all of its cases, one at a time, beside the trials of other cells. */
 
 import { mergeAssertions } from "../../../core/assertions/summary.ts";
+import { injectionsOf } from "../../../core/result.ts";
 import { mergeScopes } from "../../../core/scope.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
@@ -13,6 +14,7 @@ import type { Space } from "../hunt/space.ts";
 import { casesOfHunt, SCRIPTS_PER_WORKLOAD, withoutScripts } from "../hunt/strategies/exploring.ts";
 import type { End } from "../scope.ts";
 import { sightedIn } from "../sighted.ts";
+import { sumOf } from "./figures.ts";
 import { HUNT_TURNS } from "./scheduler.ts";
 import type { Cell } from "./suite.ts";
 import { distinct, keyOf, type Trial } from "./trial.ts";
@@ -152,6 +154,8 @@ function resultOf(
       seen: failing.map(({ violations, traits, plan }) => ({ violations, traits, plan: { ...plan } })),
     }),
     ...(first?.stored && { run: first.stored.directory, repeat: first.stored.repeat }),
+    runs: runs.length,
+    injections: sumOf(runs.flatMap(({ faults }) => faults.map(injectionsOf))),
     operations: runs.reduce((sum, { counts }) => sum + counts.operations, 0),
     seconds: runs.reduce((sum, { counts }) => sum + counts.virtualSeconds, 0),
     faults: [],

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
+import { injectionsOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { Rate } from "../../findings/reproducer.ts";
 import type { Registry } from "../../registry.ts";
@@ -9,6 +10,7 @@ import { type Repetition, runRegression } from "../../scenarios/runner.ts";
 import { passedInWords, withVariation } from "../../scenarios/words.ts";
 import type { TrialKind } from "../executor/executor.ts";
 import { runMetered } from "../hunt/cost.ts";
+import { sumOf } from "./figures.ts";
 import type { Attempt, Kept } from "./trial.ts";
 import { attemptOf, keptOf } from "./trial-kind.ts";
 
@@ -31,19 +33,22 @@ export async function tryScenario<R extends Run, Result extends Attempt>(
   resultOf: (run: R, plan: PlanInput) => Result,
   registry?: Registry,
 ): Promise<Decided<Result>> {
-  let [operations, virtualSeconds] = [0, 0];
+  let [runs, injections, operations, virtualSeconds] = [0, 0, 0, 0];
   const outcome = await runRegression(plan, repetition, {
     registry,
     first: VARIATIONS * (seed % SEEDS),
     async run(each) {
       const made = await run(each);
+      runs++;
+      injections += sumOf(made.result.faults.map(injectionsOf));
       operations += made.result.counts.operations;
       virtualSeconds += made.result.counts.virtualSeconds;
       return made;
     },
   });
   const result = resultOf(outcome.run, outcome.plan);
-  const decided = { ...result, plan: outcome.plan, counts: { ...result.counts, operations, virtualSeconds } };
+  const counts = { ...result.counts, operations, virtualSeconds };
+  const decided = { ...result, plan: outcome.plan, counts, runs, injections };
   if (outcome.code === 1) return { ...decided, summary: withVariation(result.summary, outcome.variation) };
   return {
     ...decided,

@@ -244,6 +244,7 @@ class TrialRunner {
     try {
       const { attempt, kept, failed, reruns = [], plan } = await this.#withPlan(cell, seed, run);
       const { validity, summary, failures, counts, faults, figures, phenomena, scope, assertions } = attempt;
+      const { runs, injections } = attempt;
       const [first] = failures;
       const seen = [attempt, ...reruns].flatMap(({ violations, traits }) =>
         traits ? { violations, traits } : [],
@@ -256,7 +257,9 @@ class TrialRunner {
         ...(assertions && { assertions }),
         ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
         ...(seen.length > 0 && { seen, ...(plan && { plan: { ...plan } }) }),
+        ...(runs !== undefined && { runs }),
         operations: counts.operations,
+        ...(injections !== undefined && { injections }),
         seconds: counts.virtualSeconds,
         faults,
         figures,

@@ -2,26 +2,23 @@
 
 import { talliesIn } from "../../../checkers/isolation/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { injectionsOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { violationsOf } from "../../findings/violation.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
 import type { TrialKind } from "../executor/executor.ts";
 import { runMetered } from "../hunt/cost.ts";
 import { observe } from "../hunt/trial.ts";
-import { Measured } from "../tune/metrics.ts";
+import { figuresOfRun, sumOf } from "./figures.ts";
 import { type Attempt, distinct, type Kept } from "./trial.ts";
 
-/** The metrics by which suites are compared. */
-const METRICS = ["unserved", "latency", "latency-p99"];
-
 export function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string>): Attempt {
-  const samples = Object.entries(new Measured(run).samples(METRICS));
-  const figures = Object.fromEntries(samples.map(([metric, { value }]) => [metric, value]));
   return {
     ...observe(workload, run, log),
     traceHash: run.result.traceHash,
     failures: distinct(violationsOf(run, true).map((each) => ({ ...each.failure, summary: each.summary }))),
-    figures,
+    figures: figuresOfRun(run),
+    injections: sumOf(run.result.faults.map(injectionsOf)),
     phenomena: talliesIn(run.result.verdicts),
   };
 }

@@ -18,9 +18,12 @@ interface Found extends Failure {
 }
 
 /** The result of one run. */
-export interface Attempt extends Observation, Pick<RunResult, "traceHash"> {
+export interface Attempt
+  extends Observation,
+    Pick<RunResult, "traceHash">,
+    Pick<Trial, "runs" | "injections"> {
   readonly failures: readonly Found[];
-  /** The values of the tuning metrics, by name. */
+  /** What the run measured, by name: some metrics of studies, and `longest-outage` in seconds. */
   readonly figures: { readonly [metric: string]: number };
   /** Only the workload `isolation` has these. */
   readonly phenomena?: Tallies | undefined;
@@ -53,7 +56,11 @@ export interface Trial extends Pick<RunResult, "assertions"> {
   readonly seen?: readonly (Seen & Pick<Trial, "plan">)[];
   /** The plan that a hunt drew, or the variation of a scenario, if it failed. It has not passed the gate. */
   readonly plan?: { readonly [field: string]: unknown };
+  /** How many runs it made, if it explored or repeated a scenario. */
+  readonly runs?: number;
   readonly operations: number;
+  /** How many faults were injected in all its runs. Missing in the trials of earlier releases. */
+  readonly injections?: number;
   /** The duration of the history, in virtual or real time. */
   readonly seconds: number;
   readonly faults: readonly FaultCount[];
