@@ -10,7 +10,7 @@ export interface CallSite {
   readonly text: string;
   /** The user's lines that called or await this one, innermost first. */
   readonly callers?: readonly CallSite[];
-  /** Of a store's message: a branch that ran just before it, and before the fewest other messages of this line. */
+  /** @deprecated Only runs of earlier releases have it: a branch that ran just before a store's message. */
   readonly after?: CallSite;
 }
 

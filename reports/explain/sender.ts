@@ -1,4 +1,7 @@
-/** The line of a store's code that sent the wrong reply, or the message that broke a rule of its protocol. */
+/**
+ * The line of a store's code that sent the wrong reply, or the message that broke a rule of its protocol. Only lines
+ * that were on the stack at that moment are named, since code that merely ran earlier is usually innocent.
+ */
 import type { CallSite } from "../../core/call-site.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { CLIENTS } from "../../core/regions.ts";
@@ -22,19 +25,9 @@ export function sendersOf(
     const [site, ...others] = (run.messages ?? []).flatMap((each) => (isIt(each) && each.site) || []);
     // Several messages may have the same instant, and only what they have in common is certain.
     if (site === undefined || others.some((other) => placeOf(other) !== placeOf(site))) return [];
-    const { callers = [], after, ...line } = site;
-    const isShared = (part: "callers" | "after"): boolean =>
-      others.every((other) => JSON.stringify(other[part]) === JSON.stringify(site[part]));
-    return [
-      {
-        what,
-        site: {
-          ...line,
-          ...(isShared("callers") && { callers }),
-          ...(after && isShared("after") && { after }),
-        },
-      },
-    ];
+    const { file, line, text, callers = [] } = site;
+    const areShared = others.every((other) => chainOf(other) === chainOf(site));
+    return [{ what, site: { file, line, text, ...(areShared && { callers }) } }];
   };
   const breach = breachIn(incident);
   return [
@@ -51,16 +44,16 @@ export function wrongOperationOf({ window: { culprit } }: Incident<Recording>): 
   return culprit?.type === "ok" ? culprit : undefined;
 }
 
-/** "After raft.ts:90, the wrong message was sent by raft.ts:221, called by raft.ts:160." */
+/** "The wrong message was sent by raft.ts:221, called by raft.ts:160." */
 export function describeSender({ what, site }: Sender): string {
-  return `${site.after ? `After ${placeOf(site.after)}, the` : "The"} wrong ${what} was sent by ${chainOf(site)}.`;
+  return `The wrong ${what} was sent by ${chainOf(site)}.`;
 }
 
 /** A line with those that called it. */
 export function chainOf(site: CallSite): string {
-  return [site, ...(site.callers ?? []).slice(0, site.after ? 1 : 2)].map(placeOf).join(", called by ");
+  return [site, ...(site.callers ?? []).slice(0, 2)].map(placeOf).join(", called by ");
 }
 
-export function placeOf({ file, line }: CallSite): string {
+function placeOf({ file, line }: CallSite): string {
   return `${file}:${line}`;
 }

@@ -4,7 +4,7 @@ import { unlessThrown } from "../../core/attempt.ts";
 import { accountTable } from "../account/table.ts";
 import { disagree } from "../explain/consensus/logs.ts";
 import { isOutage } from "../explain/consensus/repetitions.ts";
-import { describeSender, type Sender, sendersOf } from "../explain/sender.ts";
+import { describeSender, sendersOf } from "../explain/sender.ts";
 import type { Story } from "../explain/story.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { wordsIn } from "../html/section.ts";
@@ -30,7 +30,6 @@ interface Content {
     readonly commands?: true;
     readonly origin?: true;
     readonly picture?: true;
-    readonly code?: true;
   };
   readonly hasPrefix: boolean;
   /** How many faults are drawn beside the suspects. */
@@ -50,7 +49,6 @@ const SAVINGS: readonly Saving[] = [
   ({ story }) => ({ story: withoutUnnamed(story, "faults") }),
   terse("commands"),
   ({ story }) => ({ story: withoutUnnamed(story, "operations") }),
-  terse("code"),
   terse("origin"),
   () => ({ hasPrefix: false }),
   terse("picture"),
@@ -70,7 +68,7 @@ export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: stri
 ${verdictLine("invalid", "invalid", run, origin, content.isTerse.origin)}
 <h1><b>${shortened(bold, 80)}</b>${shortened(firstWords(headline.slice(bold.length), 2 * content.words), LONGEST_HEADLINE)}</h1>
 ${evidenceOf(content.story, colourOf, content)}
-${senders.map((each) => senderLine(each, content.isTerse.code))}${repeatBox(origin, content.isTerse.commands)}
+${senders.map((each) => html`<p class="muted">${shortened(describeSender(each), LONGEST_STEP)}</p>`)}${repeatBox(origin, content.isTerse.commands)}
 </header>`;
   let content: Content = {
     story: withOneContradiction(whole),
@@ -85,13 +83,6 @@ ${senders.map((each) => senderLine(each, content.isTerse.code))}${repeatBox(orig
     content = { ...content, ...saving(content) };
   }
   return screen(content);
-}
-
-/** It quotes the branch that led to the message. */
-function senderLine(sender: Sender, isTerse = false): Html {
-  const { line, text } = sender.site.after ?? {};
-  const quote = text && !isTerse ? html`<br><code>${line}: ${shortened(text, LONGEST_STEP)}</code>` : "";
-  return html`<p class="muted">${shortened(describeSender(sender), LONGEST_STEP)}${quote}</p>`;
 }
 
 /** The table, or the picture with its steps. Only a first screen has a `fit`: other pages show several stories. */

@@ -7,7 +7,6 @@ import { culpritsOfKey } from "../../reports/explain/incident.ts";
 import {
   chainOf,
   describeSender,
-  placeOf,
   sendersOf,
   wrongOperationOf,
 } from "../../reports/explain/sender.ts";
@@ -46,8 +45,7 @@ export function notesOn(story: Story): ScriptNotes {
   const { value = output } = wrong?.f === "read" ? fields(output) : {};
   const shown = JSON.stringify(value);
   const returned = shown.length > LONGEST_RESULT ? "the wrong result" : shown;
-  const branch = reply?.site.after ? ` after ${placeOf(reply.site.after)}` : "";
-  const comment = `returned ${returned}${branch}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
+  const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
   return {
     ...(wrong && { step: { later: steps.length - 1 - positionOf(wrong), comment } }),
     comments: senders.filter((each) => each !== reply).map(describeSender),

@@ -291,7 +291,6 @@ export class EventLoop {
   /** A new callback begins. */
   begin(): void {
     this.#reads = 0;
-    this.surroundings.recorder?.branches?.begin(this);
   }
 
   /** Identifies the present phase. */

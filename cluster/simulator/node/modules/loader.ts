@@ -239,9 +239,7 @@ export class Loader extends Linker {
   protected instantiate({ script, blocks }: Compiled): Method {
     const made = this.#guest.evaluate(script) as Method;
     const counters = blocks && this.#sources.counters?.of(this.#guest, blocks);
-    const watched =
-      counters && this.#guest.surroundings.recorder?.branches?.watch(this.#guest, blocks, counters);
-    return counters === undefined ? made : (made(...(watched ?? counters)) as Method);
+    return counters === undefined ? made : (made(...counters) as Method);
   }
 
   protected importFrom(file: string): (specifier: unknown) => Promise<object> {

@@ -25,7 +25,6 @@ export function record(
       ({ simulation }) => simulation?.protobuf ?? [],
     ),
     wantsFields: plan.services !== undefined,
-    wantsBranches: plan.services === undefined,
     followed: services.flatMap(({ nodes, standIn }) => (standIn === undefined ? nodes : [])),
     applications,
     now: () => world.now,

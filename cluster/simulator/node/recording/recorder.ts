@@ -14,7 +14,6 @@ import type { Locate } from "../../sources.ts";
 import { current } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 import { assign, attribute, type Effect } from "./attribution.ts";
-import { Branches, type Path } from "./branches.ts";
 import { CallTracker, type Evidence, type Incoming } from "./calls.ts";
 import { type Moment, Strands } from "./strands.ts";
 
@@ -25,8 +24,6 @@ export interface RecorderSettings {
   readonly protobuf: readonly string[];
   /** Whether messages are also kept as data, which the account of a service needs. */
   readonly wantsFields?: boolean;
-  /** Whether sites get the branch that led to them, which the finding of a store names. */
-  readonly wantsBranches?: boolean;
   /** The nodes whose calls are followed. */
   readonly followed: readonly NodeId[];
   /** The packages whose code counts as the user's. */
@@ -37,7 +34,6 @@ export interface RecorderSettings {
 /** What shows the line behind a write: of a guest, or of a Linux program. */
 interface Origin {
   readonly evidence?: Evidence | undefined;
-  readonly path?: Path | undefined;
   readonly located?: readonly [Locate, Moment] | undefined;
 }
 
@@ -69,7 +65,6 @@ const MOST_OPEN = 50_000;
 
 export class GuestRecorder implements Recorder {
   readonly calls: CallTracker;
-  readonly branches: Branches | undefined;
   readonly #settings: RecorderSettings;
   readonly #listener: Listener<Piece>;
   readonly #connections = new WeakMap<object, Connection>();
@@ -90,7 +85,6 @@ export class GuestRecorder implements Recorder {
     let exchanges = 0;
     this.#settings = settings;
     this.calls = new CallTracker(settings.applications ?? []);
-    this.branches = settings.wantsBranches ? new Branches() : undefined;
     this.#listener = {
       schemas: new Schemas(settings.protobuf),
       wantsFields: settings.wantsFields === true,
@@ -106,8 +100,7 @@ export class GuestRecorder implements Recorder {
   /** The process has given `end` so many bytes. */
   wrote(end: object, length: number, origin?: Origin): void {
     if (length === 0) return;
-    const path = current.loop && this.branches?.pathOf(current.loop);
-    this.#sender(end).writes.push({ left: length, ...(origin ?? { evidence: this.calls.evidence(), path }) });
+    this.#sender(end).writes.push({ left: length, ...(origin ?? { evidence: this.calls.evidence() }) });
   }
 
   /** A Linux program has given so many bytes to a connection that it has opened. */
@@ -159,7 +152,6 @@ export class GuestRecorder implements Recorder {
         passage,
         connection,
         evidence: write.evidence,
-        path: write.path,
         located: write.located,
       };
       at += bytes.length;
@@ -176,7 +168,6 @@ export class GuestRecorder implements Recorder {
     for (const conversation of this.#incomplete) conversation.end();
     attribute(this.#effects);
     this.#strands.attribute();
-    this.branches?.attribute();
     for (const [{ latest }, record] of this.#unanswered.values())
       if (latest !== undefined && latest.promises > 0) record.waitsAt = latest.site;
     return { messages: this.#heard.splice(0), files: this.#files.slice(-MOST_FILE_OPERATIONS) };
@@ -218,7 +209,6 @@ export class GuestRecorder implements Recorder {
     };
     const { streams } = this.#sender(passage.sender as object);
     const evidence = streams.size === 0 ? tag.evidence : streams.get(stream ?? -1);
-    if (tag.path !== undefined && streams.size === 0) this.branches?.sent(tag.path, record);
     if (decoded?.role === "response") this.#unanswered.delete(decoded.exchange);
     if (decoded?.role === "request") {
       // The requests of other protocols share their connection.
