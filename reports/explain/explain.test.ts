@@ -217,6 +217,34 @@ it("takes leaders from probes, and outages from the trace", () => {
   });
 });
 
+describe("the choice among anomalies", () => {
+  const history = parseHistory("0 invoke read\n0 ok read 1\n1 invoke read\n1 ok read 2");
+  const headline = (...all) => {
+    const verdicts = all.map((each) => ({
+      ...{ checker: "c", validity: "invalid", reason: "", checked: 1 },
+      anomalies: [{ guarantee: "revision order", explanation: "", witness: [0, 1], ...each }],
+    }));
+    return storyOfHistory(history, verdicts).headline;
+  };
+  const byValue = {
+    guarantee: "linearizability",
+    witness: [0, 1, 2, 3],
+    facts: { value: 65, newerValue: 68 },
+  };
+  const facts = { revision: 38, earlierRevision: 39 };
+
+  it("takes a wrong value before a shorter and earlier proof that has only revisions", () => {
+    expect(headline({ name: "stale read", facts }, { ...byValue, name: "stale read" })).toContain("65");
+    expect(headline({ name: "lost write", facts }, { ...byValue, name: "lost write" })).toContain("68");
+    expect(headline({ name: "stale read", facts })).toContain("38");
+  });
+
+  it("does not hide a more severe anomaly behind a wrong value", () => {
+    for (const name of ["lost write", "two writes share a revision"])
+      expect(headline({ name, facts }, { ...byValue, name: "stale read" })).toContain("38");
+  });
+});
+
 describe("the anomaly of a user's checker", () => {
   const anomaly = {
     name: "overbooked",

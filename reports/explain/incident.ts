@@ -1,5 +1,7 @@
 /** The one violation that a report is about, located in its run. The package exports its type as `Violation`. */
 
+import { classOf } from "../../checkers/classes.ts";
+import { ORDER } from "../../checkers/etcd/mismatch.ts";
 import { type Anomaly, type Facts, familyOf, precedence, type Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { fields } from "../../core/history/fault-spans.ts";
@@ -121,20 +123,29 @@ export function listedOperations(
   return { proof, rest: client.length > FEW ? [] : client.filter((operation) => !proof.includes(operation)) };
 }
 
-/** Chooses the anomaly to report: by precedence, then the more severe, the shorter proof, and the earlier. */
+/**
+ * Chooses the anomaly to report: by precedence, then the more severe, the shorter proof, and the earlier. An anomaly is
+ * passed over if another shows the same problem by a wrong value.
+ */
 function strongest(
   verdicts: readonly Verdict[],
 ): { readonly anomaly: Anomaly; readonly verdict: Verdict } | undefined {
   let best:
     | { readonly anomaly: Anomaly; readonly verdict: Verdict; readonly rank: readonly number[] }
     | undefined;
-  for (const verdict of verdicts) {
-    if (verdict.validity !== "invalid") continue;
+  const candidates = verdicts.flatMap((verdict) => {
+    if (verdict.validity !== "invalid") return [];
     const direct = verdict.anomalies.filter(
       (anomaly) =>
         !isBackwards(anomaly) && !isNeedlessProbe(anomaly, verdict) && !isOverwritten(anomaly, verdict),
     );
-    const anomalies = direct.length > 0 ? direct : verdict.anomalies;
+    return { verdict, all: direct.length > 0 ? direct : verdict.anomalies };
+  });
+  const visible = candidates.flatMap(({ all }) => all.filter(showsValue));
+  for (const { verdict, all } of candidates) {
+    const anomalies = all.filter(
+      (anomaly) => showsValue(anomaly) || !visible.some((other) => canStandFor(other, anomaly)),
+    );
     for (const anomaly of anomalies) {
       if (anomalies.some((other) => comesFirst(other, anomaly))) continue;
       const rank = [
@@ -147,6 +158,23 @@ function strongest(
     }
   }
   return best;
+}
+
+/** The facts that hold data which a client wrote or read, as opposed to revisions and other metadata. */
+const VALUES: readonly string[] = ["value", "newerValue", "element", "operation", "result"];
+/** The anomalies that a response can have by the revision in its header alone, while its data is right. */
+const OF_HEADERS: readonly string[] = ["stale read", "revision did not grow"];
+
+/** Whether a reader can see the wrong value, in a proof that is short enough to read. */
+function showsValue({ facts = {}, witness }: Anomaly): boolean {
+  return witness.length > 0 && witness.length <= FEW && VALUES.some((name) => facts[name] !== undefined);
+}
+
+/** Whether reporting `visible` in place of `other` hides nothing that is more severe. */
+function canStandFor(visible: Anomaly, other: Anomaly): boolean {
+  if (precedence(visible) > precedence(other)) return false;
+  const isOfHeader = other.guarantee === ORDER && OF_HEADERS.includes(other.name);
+  return isOfHeader || classOf(visible.name) === classOf(other.name);
 }
 
 /** A read of a register lacks all of its lost writes, but should have had only the last. */
