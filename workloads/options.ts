@@ -1,10 +1,14 @@
 /** Validation of a plan's `workloadOptions`. */
 
 import type { z } from "zod";
+import { unlessThrown } from "../core/attempt.ts";
 import type { Json, Nanos } from "../core/history/op.ts";
 import { parse } from "../core/plan.ts";
 import { MILLISECOND } from "../core/runtime/runtime.ts";
 import type { WorkloadOptions } from "../core/workload.ts";
+
+/** Set while `schemasParsedBy` runs. */
+let parsedSchemas: z.ZodType[] | undefined;
 
 /**
  * Validates a workload's options, and throws a {@link UsageError} that names the workload and each wrong option.
@@ -18,7 +22,19 @@ export function parseOptions<T>(
   schema: z.ZodType<T>,
   options: { readonly [name: string]: Json },
 ): T {
+  parsedSchemas?.push(schema);
   return parse(schema, options, `workload ${workload}: wrong options`);
+}
+
+/**
+ * The schemas with which `create` validates options, also if it throws. A workload declares its defaults nowhere else.
+ */
+export function schemasParsedBy(create: () => unknown): readonly z.ZodType[] {
+  const schemas: z.ZodType[] = [];
+  parsedSchemas = schemas;
+  unlessThrown(create);
+  parsedSchemas = undefined;
+  return schemas;
 }
 
 /** A bound in milliseconds among the `parsed` options. Unless the plan sets it, it grows by round trips between regions. */

@@ -67,6 +67,7 @@ h1:has(b){font-weight:500}h1 b{color:var(--tone);font-weight:700}
 .badge{display:inline-block;font-weight:700;letter-spacing:.04em;font-size:.8rem;padding:.1rem .5rem;border-radius:4px;color:var(--tone);border:1.5px solid var(--tone)}
 header>.badge,.origin .badge{background:var(--tone);color:var(--panel)}
 .origin{display:flex;flex-wrap:wrap;align-items:center;gap:.1rem 1.1rem;margin:0 0 .45rem;color:var(--muted);font-size:.88rem;overflow-wrap:anywhere}
+.changed{display:flex;flex-wrap:wrap;align-items:baseline;gap:.2rem .45rem;color:var(--muted);font-size:.88rem}.changed code{padding:.05rem .4rem;border-radius:4px;background:var(--page)}.changed .major{background:var(--unknown-soft)}.changed .major b{color:var(--ink)}.changed .minor b{font-weight:400}
 .section{margin:.5rem 0;padding-block:0}.section[open]{padding-bottom:1rem}
 .section>summary{padding:.6rem 0;color:var(--muted)}.section>summary h2{display:inline;font-size:1rem;margin-left:.3rem;color:var(--ink)}
 .evidence{display:flex;gap:1.8rem;align-items:center;margin:.8rem 0}
@@ -117,7 +118,7 @@ button.plain{border:0;background:none;padding:0;min-height:0;color:var(--link);t
 dl.facts{display:grid;grid-template-columns:repeat(auto-fit,minmax(8.5rem,1fr));gap:.4rem 1rem;margin:.8rem 0 0}
 dl.facts dt{color:var(--muted);font-size:.82rem}
 dl.facts dd{margin:0;font-weight:600}
-.first dl.facts{grid-template-columns:repeat(auto-fit,minmax(15rem,1fr));gap:.4rem 1.6rem}.first dl.facts dd{font-weight:500;overflow-wrap:anywhere}
+.first dl.facts{grid-template-columns:repeat(auto-fit,minmax(13rem,1fr));gap:.4rem 1.6rem}.first dl.facts dd{font-weight:500;overflow-wrap:anywhere}
 .scroll{overflow-x:auto}
 table{border-collapse:collapse;width:100%;font-size:.9rem}
 th,td{text-align:left;vertical-align:top;padding:.35rem .6rem .35rem 0;border-bottom:1px solid var(--line)}

@@ -16,6 +16,7 @@ import { logsPicture } from "../picture/logs.ts";
 import { prefixLine } from "../picture/prefix.ts";
 import { selecting } from "../viewer/address.ts";
 import { type Origin, repeatBox, verdictLine } from "./origin.ts";
+import { settingsLine } from "./settings.ts";
 
 /** The screen has room for 150 words, and the top of the viewer may have the rest. */
 const MOST_WORDS = 142;
@@ -63,11 +64,11 @@ export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: stri
   const { run, title, headline } = whole;
   const bold = headline.startsWith(title) ? title : "";
   const senders = unlessThrown(() => sendersOf(whole), []);
-  const screen = (content: Content): Html =>
+  const screen = (content: Content, settings?: Html): Html =>
     html`<header class="invalid first" id="verdict">
 ${verdictLine("invalid", "invalid", run, origin, content.isTerse.origin)}
 <h1><b>${shortened(bold, 80)}</b>${shortened(firstWords(headline.slice(bold.length), 2 * content.words), LONGEST_HEADLINE)}</h1>
-${evidenceOf(content.story, colourOf, content)}
+${settings}${evidenceOf(content.story, colourOf, content)}
 ${senders.map((each) => html`<p class="muted">${shortened(describeSender(each), LONGEST_STEP)}</p>`)}${repeatBox(origin, content.isTerse.commands)}
 </header>`;
   let content: Content = {
@@ -78,11 +79,11 @@ ${senders.map((each) => html`<p class="muted">${shortened(describeSender(each), 
     words: Infinity,
   };
   for (const saving of whole.form === "table" ? [] : SAVINGS) {
-    const markup = screen(content);
-    if (wordsIn(markup) <= MOST_WORDS) return markup;
+    if (wordsIn(screen(content)) <= MOST_WORDS) break;
     content = { ...content, ...saving(content) };
   }
-  return screen(content);
+  // The settings have a limit of their own, so that they never displace the evidence.
+  return screen(content, settingsLine(origin));
 }
 
 /** The table, or the picture with its steps. Only a first screen has a `fit`: other pages show several stories. */

@@ -19,6 +19,16 @@ export interface Origin {
   /** For a history that was recorded elsewhere, this is shown instead of the run's plan. */
   readonly source?: Source;
   readonly related?: Related | undefined;
+  /** The settings that differ from the defaults, with those first that most likely explain a failure. */
+  readonly settings?: readonly Setting[] | undefined;
+}
+
+export interface Setting {
+  /** The path in the plan, such as workloadOptions.resume. */
+  readonly path: string;
+  readonly value: Json;
+  /** True if it only sizes the load or the faults, as `duration` does. */
+  readonly isMinor: boolean;
 }
 
 /** Runs of one store, each by its path within it. */

@@ -8,9 +8,11 @@ import { html } from "../html/html.ts";
 import { type Panel, panel } from "../html/section.ts";
 import { PROBE_KEY } from "../names.ts";
 import { commandLine, extentOf, type Origin } from "./origin.ts";
+import { settingsLine } from "./settings.ts";
 import { hasRecoveryPartition } from "./summary.ts";
 
-export function planPanel(run: FinishedRun, { repeat, replay }: Origin): Panel {
+export function planPanel(run: FinishedRun, origin: Origin): Panel {
+  const { repeat, replay } = origin;
   const { plan, result } = run;
   const phases = Object.entries(result?.phases ?? {});
   const commands = [...new Set([repeat, replay?.command ?? repeat])];
@@ -18,7 +20,7 @@ export function planPanel(run: FinishedRun, { repeat, replay }: Origin): Panel {
     "plan",
     "Plan",
     html`<p>${inALine(run)}</p>
-${commands.map((command, i) => commandLine(`command${i}`, command))}
+${settingsLine(origin, Infinity)}${commands.map((command, i) => commandLine(`command${i}`, command))}
 ${phases.length === 0 ? undefined : html`<p>Phases: ${phases.map(([phase, time], i) => html`${i > 0 ? ", " : ""}<b>${phase}</b> from ${at(time)}`)}.</p>`}
 ${result?.traceHash ? html`<p>Trace hash: <code>${result.traceHash}</code>. The same plan and build give the same hash on every machine.</p>` : undefined}
 ${glossesOf(run).map((text) => html`<p class="muted">${text}</p>`)}

@@ -10,6 +10,7 @@ import { figures } from "../html/section.ts";
 import { scopeBox } from "../scope/section.ts";
 import { omissionsBeside } from "../scope/words.ts";
 import { type Origin, repeatBox, type Tone, verdictLine } from "./origin.ts";
+import { settingsLine } from "./settings.ts";
 
 const UNFINISHED: Omissions = {
   notCompared: [
@@ -18,7 +19,7 @@ const UNFINISHED: Omissions = {
 };
 
 export function summaryScreen(run: FinishedRun, origin: Origin, colourOf: (fault: string) => string): Html {
-  const { result, history, plan } = run;
+  const { result, history } = run;
   const outcomes = (["ok", "fail", "info"] as const).map(
     (type) => [type, history.client.reduce((count, op) => count + Number(op.type === type), 0)] as const,
   );
@@ -32,7 +33,6 @@ export function summaryScreen(run: FinishedRun, origin: Origin, colourOf: (fault
     ["Passed", passed.map(({ checker }) => shortened(checker, 40)).join(", ") || "no checker"],
   ];
   if (origin.source === undefined) {
-    const time = lasting((result?.counts.virtualSeconds ?? history.end / 1e9) * 1e9);
     const injected = faults.map(
       ({ fault, ...counts }) =>
         html`<span class="fault"><span class="swatch" style="background:${colourOf(fault)}"></span>${fault} ×${injectionsOf(counts)}</span> `,
@@ -43,18 +43,24 @@ export function summaryScreen(run: FinishedRun, origin: Origin, colourOf: (fault
         : hasRecoveryPartition(run)
           ? "only a partition to test recovery"
           : "none";
-    facts.push(
-      ["Faults that took effect", injected.length > 0 ? injected : none],
-      [
-        "Load",
-        `${counted(plan.concurrency, "client")}, ${time}${plan.place === "simulated" ? " of virtual time" : ""}`,
-      ],
-    );
+    facts.push(["Faults that took effect", injected.length > 0 ? injected : none], ["Load", loadOf(run)]);
+    if (origin.commit !== undefined) facts.push(["Commit", shortened(origin.commit, 120)]);
   }
   const body = html`${scopeBox(result === undefined ? UNFINISHED : result.validity === "invalid" ? {} : omissionsBeside(result))}
 ${figures(facts)}
 ${origin.source?.notes.map((note) => html`<p class="muted">${shortened(note, 400)}</p>`)}`;
   return verdictScreen(run, origin, body);
+}
+
+/** "10 clients, 5.0 s of virtual time". The boot, the recovery and the final reads do not count. */
+function loadOf({ plan, result, history }: FinishedRun): string {
+  const { load = history.client[0]?.invokeTime ?? 0, recovery, end = history.end } = result?.phases ?? {};
+  const elapsed = Math.max(0, (recovery ?? end) - load);
+  // A script has no duration, and a load may be cut short.
+  const time = lasting(plan.script === undefined ? Math.min(plan.duration * 1e9, elapsed) : elapsed);
+  const clock = plan.place === "simulated" ? " of virtual time" : "";
+  const rounds = plan.script === undefined && (plan.roundsPerBoot ?? 1) > 1 ? " in each round" : "";
+  return `${counted(plan.concurrency, "client")}, ${time}${clock}${rounds}`;
 }
 
 /** Without a `body` it is the verdict alone, for a page whose first screen could not be made. */
@@ -63,7 +69,7 @@ export function verdictScreen(run: FinishedRun, origin: Origin, body?: Html): Ht
   return html`<header class="${tone} first" id="verdict">
 ${verdictLine(tone, word, run, origin)}
 <h1>${headline(run, origin)}</h1>
-${body}
+${settingsLine(origin)}${body}
 ${repeatBox(origin)}
 </header>`;
 }

@@ -26,6 +26,7 @@ import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.t
 import { type Relation, RunDirectory, type RunParts } from "../store/run-directory.ts";
 import { checkersOfPlan } from "./assemble.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
+import { changedSettings } from "./changed-settings.ts";
 import { Gate } from "./gate/gate.ts";
 import { hold } from "./held-reports.ts";
 import { namesStoredPlan, quote, repeatLine, storedRunLine, variablesIn } from "./repeat-line.ts";
@@ -71,6 +72,9 @@ export function runReport(
       ? checkersFor(plan, project)
       : undefined,
     related: relatedOf(directory),
+    settings: isInterim
+      ? undefined
+      : bestEffort("the settings", () => changedSettings(plan, project, run.plan)),
     isBrief,
     omissions: missing.map((part) => `The report is without the ${part}: the run ${TOO_LARGE}`),
     onOmission: reportOmission,
