@@ -42,7 +42,6 @@ export interface Element {
     cursor: string;
     height: string;
     transform: string;
-    clipPath: string;
     left: string;
     top: string;
   };
@@ -55,8 +54,6 @@ export interface Element {
   querySelectorAll(selector: string): Iterable<Element>;
   getAttribute(name: string): string | null;
   click(): void;
-  cloneNode(isDeep: true): Element;
-  remove(): void;
   setAttribute(name: string, value: string): void;
   focus(options?: { readonly preventScroll: boolean }): void;
   scrollIntoView(options: { readonly block: "center" | "nearest" | "start" }): void;

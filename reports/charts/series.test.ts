@@ -1,38 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseHistory } from "../../core/history/notation.ts";
-import { type LatencyPoint, latencies, OUTCOMES, quantiles, rates, sampled, slices } from "./series.ts";
+import { kindsOf, type LatencyPoint, latencies, quantiles, rates, slices } from "./series.ts";
 
 const settings = { seed: 21, numRuns: 200 };
-const point: fc.Arbitrary<LatencyPoint> = fc.record({
-  second: fc.double({ min: 0, max: 100, noNaN: true }),
-  ms: fc.double({ min: 0.001, max: 10_000, noNaN: true }),
-  type: fc.constantFrom(...OUTCOMES),
-});
-
-describe("a sample", () => {
-  it("is no larger than its limit, in order, and keeps the slowest and fastest of each outcome", () => {
-    fc.assert(
-      fc.property(fc.array(point, { maxLength: 500 }), fc.integer({ min: 6, max: 200 }), (points, limit) => {
-        const kept = sampled(points, limit);
-        expect(kept.length).toBeLessThanOrEqual(limit);
-        expect(points.filter((one) => kept.includes(one))).toEqual([...kept]);
-        for (const type of OUTCOMES) {
-          const all = points.filter((one) => one.type === type).map(({ ms }) => ms);
-          if (all.length === 0) continue;
-          const left = kept.filter((one) => one.type === type).map(({ ms }) => ms);
-          expect([Math.min(...left), Math.max(...left)]).toEqual([Math.min(...all), Math.max(...all)]);
-        }
-      }),
-      settings,
-    );
-  });
-
-  it("is everything if there is not too much", () => {
-    const points: LatencyPoint[] = [{ second: 1, ms: 2, type: "ok" }];
-    expect(sampled(points, 6)).toBe(points);
-  });
-});
 
 describe("slices", () => {
   it("cover the whole span without a gap", () => {
@@ -72,17 +43,19 @@ it("gives each completed operation the time of its invocation and how long it to
   ]);
 });
 
-it("counts completions when they happen, and leaves out times without any", () => {
-  const { rates: all, availability } = rates(history.client, slices(0, 4e9, 4));
+it("counts completions when they happen", () => {
+  const all = rates(history.client, slices(0, 4e9, 4));
   const of = (type: string): number[] => all.filter((rate) => rate.type === type).map(({ rate }) => rate);
   expect(of("ok")).toEqual([0, 1, 1, 0]);
   expect(of("fail")).toEqual([0, 1, 0, 0]);
   expect(of("info")).toEqual([0, 0, 0, 1]);
-  expect(availability.map(({ second, percent }) => [second, percent])).toEqual([
-    [1, 50],
-    [2, 100],
-    [3, 0],
-  ]);
+});
+
+it("groups operations by function, and the rarest functions together", () => {
+  const { client } = parseHistory([..."abbccc"].map((f) => `0 invoke ${f}\n0 ok ${f}`).join("\n"));
+  const sizes = (most) => kindsOf(client, most).map(({ name, points }) => `${name}: ${points.length}`);
+  expect(sizes(3)).toEqual(["c: 3", "b: 2", "a: 1"]);
+  expect(sizes(2)).toEqual(["c: 3", "2 other kinds: 3"]);
 });
 
 it("takes quantiles of what succeeded, the nearest that occurred", () => {

@@ -1,4 +1,4 @@
-/** Operations as numbers over time: what the charts draw. Times in seconds, latencies in milliseconds. */
+/** Operations as numbers over time: what the plots draw. Times in seconds, latencies in milliseconds. */
 
 import { groupBy } from "../../core/history/group.ts";
 import type { Operation } from "../../core/history/history.ts";
@@ -25,28 +25,21 @@ export function latencies(operations: readonly Operation[]): LatencyPoint[] {
   return points;
 }
 
-/**
- * At most `limit` of the points, in their order. Each slice of time keeps the slowest and the fastest of each
- * outcome, so that no extreme and no rare outcome is lost.
- */
-export function sampled(points: readonly LatencyPoint[], limit: number): readonly LatencyPoint[] {
-  if (points.length <= limit) return points;
-  const slices = Math.max(1, Math.floor(limit / (2 * OUTCOMES.length)));
-  const first = points.reduce((least, { second }) => Math.min(least, second), Number.POSITIVE_INFINITY);
-  const last = points.reduce((most, { second }) => Math.max(most, second), 0);
-  const width = (last - first) / slices || 1;
-  const kept = new Map<string, { low: number; high: number }>();
-  for (let i = 0; i < points.length; i++) {
-    const { second, ms, type } = points[i] as LatencyPoint;
-    const slice = Math.min(slices - 1, Math.floor((second - first) / width));
-    const name = `${slice} ${type}`;
-    const extremes = kept.get(name);
-    if (extremes === undefined) kept.set(name, { low: i, high: i });
-    else if (ms < (points[extremes.low] as LatencyPoint).ms) extremes.low = i;
-    else if (ms > (points[extremes.high] as LatencyPoint).ms) extremes.high = i;
-  }
-  const chosen = new Set([...kept.values()].flatMap(({ low, high }) => [low, high]));
-  return points.filter((_, i) => chosen.has(i));
+/** The completed operations of one function, or of several rare ones. */
+export interface Kind {
+  readonly name: string;
+  readonly points: readonly LatencyPoint[];
+}
+
+/** At most `most` kinds, the most frequent first. If there are more functions, the last kind holds all the rest. */
+export function kindsOf(operations: readonly Operation[], most: number): Kind[] {
+  const all = [...groupBy(operations, ({ f }) => f)]
+    .map(([name, own]) => ({ name, points: latencies(own) }))
+    .filter(({ points }) => points.length > 0)
+    .sort((a, b) => b.points.length - a.points.length);
+  if (all.length <= most) return all;
+  const rest = all.splice(most - 1);
+  return [...all, { name: `${rest.length} other kinds`, points: rest.flatMap(({ points }) => points) }];
 }
 
 /** At most about `limit` of the readings. Each slice of time keeps its first, last, least and greatest. */
@@ -118,31 +111,18 @@ export interface Rate extends Slice {
   /** Completions per second. */
   readonly rate: number;
 }
-export interface Availability extends Slice {
-  /** Operations that succeeded, of all that completed in the slice, in percent. */
-  readonly percent: number;
-}
 
-export function rates(
-  operations: readonly Operation[],
-  all: readonly Slice[],
-): { readonly rates: Rate[]; readonly availability: Availability[] } {
+export function rates(operations: readonly Operation[], all: readonly Slice[]): Rate[] {
   const counts = all.map(() => ({ ok: 0, fail: 0, info: 0 }));
   for (const { completeTime, type } of operations) {
     if (Number.isFinite(completeTime))
       (counts[sliceAt(all, completeTime / 1e9)] as { [type in Outcome]: number })[type]++;
   }
-  return {
-    rates: all.flatMap((slice, i) =>
-      OUTCOMES.map((type) => ({
-        ...slice,
-        type,
-        rate: (counts[i] as { [type in Outcome]: number })[type] / (slice.until - slice.second || 1),
-      })),
-    ),
-    availability: all.flatMap((slice, i) => {
-      const { ok, fail, info } = counts[i] as { [type in Outcome]: number };
-      return ok + fail + info === 0 ? [] : [{ ...slice, percent: (100 * ok) / (ok + fail + info) }];
-    }),
-  };
+  return all.flatMap((slice, i) =>
+    OUTCOMES.map((type) => ({
+      ...slice,
+      type,
+      rate: (counts[i] as { [type in Outcome]: number })[type] / (slice.until - slice.second || 1),
+    })),
+  );
 }

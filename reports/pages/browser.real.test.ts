@@ -328,19 +328,12 @@ describe("the report of a violation", () => {
     await expect.poll(() => text(button)).not.toBe("Copy");
   });
 
-  it("zooms the lanes and the charts together", async () => {
+  it("zooms the lanes", async () => {
     const { page } = opened;
-    const scale = async () =>
-      Number((await page.locator("#charts .role-mark").first().getAttribute("transform")).split(/[( ]/)[1]);
     expect(await inked(page)).toBeGreaterThan(10_000);
-    const [before, small] = [await picture(page), await scale()];
+    const before = await picture(page);
     await page.locator("[data-action=in]").click();
     expect(await picture(page)).not.toBe(before);
-    expect((await scale()) / small).toBeCloseTo(2);
-    expect(await page.locator("#charts figure:visible").count()).toBe(3);
-    await page.locator("#all-charts").check();
-    expect(await page.locator("#charts figure:visible").count()).toBe(5);
-    await page.locator("#all-charts").uncheck();
   });
 
   it("leads from a proof to its operation, and goes back", async () => {
@@ -440,8 +433,18 @@ it("opens the report of a valid run with what was tested", async () => {
   expect(await text(page.locator("#verdict .badge"))).toBe("VALID");
   expect(await text(page.locator("#verdict h1"))).toMatch(/^No anomaly in \d+ operations/);
   const tested = page.locator("#tested");
-  const { y, height } = await tested.boundingBox();
-  expect(y + height).toBeLessThan(900);
+  expect(await text(page.locator("#verdict"))).toMatch(/Commit\s*3fa9c1d/);
+  expect((await page.locator("#plots .area").first().boundingBox()).y).toBeLessThan(600);
+  for (const width of [400, 1200]) {
+    await page.setViewportSize({ width, height: 900 });
+    await settled(page);
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(width);
+    for (const area of await page.locator("#plots .area").all()) {
+      const box = await area.boundingBox();
+      expect(box.height).toBeGreaterThanOrEqual(160);
+      expect(box.width).toBeGreaterThan(260);
+    }
+  }
   for (const fact of [/1\.2\.3/, /Commit\s*3fa9c1d/, /liveness\s*valid/, /partition\s*×1/])
     expect(await text(tested)).toMatch(fact);
   expect(await page.locator("#checkers").isVisible()).toBe(true);

@@ -6,7 +6,7 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { scopeOfResult } from "../../core/runner/run-scope.ts";
-import { chartLanes, type DrawnChart } from "../charts/charts.ts";
+import { PLOT_STYLE } from "../charts/style.ts";
 import type { Explainer } from "../explain/explainer.ts";
 import { faultName } from "../explain/fault-effects.ts";
 import { type Scene, sceneOf } from "../explain/scene.ts";
@@ -35,6 +35,7 @@ import { lifePanel } from "./life.ts";
 import { linearizationPanel } from "./linearization.ts";
 import { type Origin, relatedLinks } from "./origin.ts";
 import { planPanel } from "./plan.ts";
+import { plotsSection } from "./plots.ts";
 import { storyPanel } from "./story.ts";
 import { summaryScreen, verdictScreen } from "./summary.ts";
 import { testedSummary } from "./tested.ts";
@@ -70,27 +71,31 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
     attempt("the scope", () => scopePanel(run), omit),
     source === undefined ? attempt("the plan", () => planPanel(run, options), omit) : undefined,
   ].filter((each) => each !== undefined);
+  const hasViolation = details?.title !== undefined;
   const parts = [
     details?.firstScreen ?? verdictScreen(run, options),
     relatedLinks(options),
     notesOn(run).map((note) => html`<p class="muted">${shortened(note, 400)}</p>`),
     [...omissions].map((sentence) => html`<p role="alert">${shortened(sentence, 600)}</p>`),
+    // The reader of a failure wants its events first, and the reader of a pass wants to see how the system behaved.
+    hasViolation ? undefined : details?.plots,
     viewer({
       data: details?.data,
-      charts: details?.charts ?? [],
       style: options.explainer?.diagram,
       panels,
-      hasViolation: details?.title !== undefined,
+      hasViolation,
+      hasPlotsBelow: hasViolation && details.plots !== undefined,
       tested: details?.tested,
       replay: options.canExec ? replay?.command : undefined,
     }),
+    hasViolation ? details.plots : undefined,
     replay && embedded(RUN_RECORD, replay.record),
   ];
   for (const sentence of omissions) options.onOmission?.(sentence);
   const verdict = details?.title ?? run.result?.validity ?? "unfinished";
   return htmlDocument({
     title: `${verdict}: ${source?.name ?? `${run.plan.system}, ${run.plan.workload}, seed ${run.plan.seed}`}`,
-    style: styleSheet(details?.colours ?? []) + PICTURE_STYLE + VIEWER_STYLE,
+    style: styleSheet(details?.colours ?? []) + PICTURE_STYLE + PLOT_STYLE + VIEWER_STYLE,
     body: html`${parts}`,
     script: new Html(pageScript()),
   });
@@ -118,7 +123,7 @@ interface Details {
   readonly firstScreen: Html | undefined;
   readonly tested: Content;
   readonly data: ViewerData | undefined;
-  readonly charts: readonly DrawnChart[];
+  readonly plots: Html | undefined;
   readonly panels: readonly (Panel | undefined)[];
 }
 
@@ -141,9 +146,9 @@ async function detailsOf(
   const faults = colours.map(({ fault }) => fault);
   const colourOf = (fault: string): string => `var(--fault${faults.indexOf(fault)})`;
   // Without times, latencies and rates would be made up.
-  const hasCharts = run.history.client.length > 0 && (isOwn || hasTimes(run.history));
-  const charts = hasCharts
-    ? await part("the charts", () => chartLanes({ run, scene, until: axisEnd(run, story) }))
+  const hasPlots = run.history.client.length > 0 && (isOwn || hasTimes(run.history));
+  const plots = hasPlots
+    ? part("the plots", () => plotsSection(run, scene, axisEnd(run, story), colourOf))
     : undefined;
   const orders = part("the linearization", () => ordersOf(run, story, options.checkers ?? [])) ?? [];
   const linearization = part("the linearization", () => linearizationPanel(orders, run.history));
@@ -157,7 +162,7 @@ async function detailsOf(
     data: part("the lanes", () =>
       viewerData({ run, scene, story, faults, orders, style: explainer?.diagram, around }, part),
     ),
-    charts: charts ?? [],
+    plots,
     panels: [
       story?.form === "table" ? undefined : await part("the cause", () => causePanel(run, scene)),
       story && part("the story", () => storyPanel(story, explainer?.anomalies, isOwn)),

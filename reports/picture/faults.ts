@@ -47,16 +47,21 @@ export function picturedFaults(story: Story, first: Nanos, last: Nanos, most: nu
 
 /** Those in force between `first` and `last`, or since the last right result. */
 export function faultsDuring(story: Story, first: Nanos, last: Nanos): FaultSpan[] {
-  const { scene, window } = story;
+  const { window } = story;
   const [since, end] = [
     Math.min(first, window.isBounded ? window.from : story.from),
     Math.max(last, window.until),
   ];
+  return picturableFaults(story).filter(({ from, until }) => from <= end && until >= since);
+}
+
+type RunInScene = Pick<Story, "run" | "scene">;
+
+/** The faults of a whole run that were in force, including the cuts that Faultline makes by itself. */
+export function picturableFaults(source: RunInScene): FaultSpan[] {
   // A partition was in force even if it dropped nothing.
-  const spans = scene.spans.filter((span) => tookEffect(span) || span.cut.length > 0);
-  return [...spans, ...recoveryOf(story), ...turnsOf(story)].filter(
-    ({ from, until }) => from <= end && until >= since,
-  );
+  const spans = source.scene.spans.filter((span) => tookEffect(span) || span.cut.length > 0);
+  return [...spans, ...recoveryOf(source), ...turnsOf(source)];
 }
 
 /** The line under a picture for the faults that it does not draw. `areMore` if it draws some. */
@@ -72,7 +77,7 @@ export function undrawnLine(spans: readonly FaultSpan[], areMore: boolean): Html
 }
 
 /** While only a quorum is healed, the other nodes are cut off from it, which is a partition like any other. */
-function recoveryOf({ run, scene }: Story): FaultSpan[] {
+function recoveryOf({ run, scene }: RunInScene): FaultSpan[] {
   const isolation = coreIsolationOf(run.history);
   if (isolation === undefined) return [];
   const { from, until, core } = isolation;
@@ -85,7 +90,7 @@ function recoveryOf({ run, scene }: Story): FaultSpan[] {
 }
 
 /** The turns of a store's last stage, which are drawn as the recovery is. */
-function turnsOf({ run }: Story): FaultSpan[] {
+function turnsOf({ run }: RunInScene): FaultSpan[] {
   return turnsIn(run.history).map(({ begin, end, away, entry, fault }) => {
     const span = spanOf(MINORITY_TEST, { ...begin, value: null }, end.time);
     const cut = away.flatMap((a) => entry.flatMap((b) => [[a, b] as const, [b, a] as const]));

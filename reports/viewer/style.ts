@@ -5,19 +5,12 @@ export const VIEWER_STYLE = `
 #viewer :is(p,li){overflow-wrap:anywhere}#viewer details{margin:.4rem 0}
 .toolbar{grid-area:toolbar;display:flex;gap:.4rem .8rem;align-items:flex-start;padding:.5rem .7rem;border-bottom:1px solid var(--line);white-space:nowrap}
 #search{flex:0 0 15rem;min-width:0}
-.moments{flex:1;display:flex;flex-wrap:wrap;gap:.3rem;min-width:0}.moments button{max-width:13rem;overflow:hidden;text-overflow:ellipsis;font-size:.8rem}
+.moments{flex:1;display:flex;flex-wrap:wrap;gap:.3rem;min-width:0}.moments a{align-self:center;padding:0 .3rem;font-size:.8rem}.moments button{max-width:13rem;overflow:hidden;text-overflow:ellipsis;font-size:.8rem}
 .toolbar>div:last-child button{width:1.9rem;padding:0}
 #viewer>.axis{grid-area:axis;padding:.4rem .6rem 0 0;min-width:0}
 #overview{display:block;width:100%;height:30px;cursor:col-resize;touch-action:none}
 #lanes{position:relative;outline-offset:-2px}
 #lanes-canvas{display:block;width:100%;touch-action:pan-y}
-#charts{position:absolute;inset:auto 0 0;pointer-events:none}
-#charts figure{display:grid;grid-template-columns:var(--labels) minmax(0,1fr);margin:0;border-top:1px solid var(--line)}
-#charts .extra{display:none}#viewer:has(#all-charts:checked) .extra{display:grid}
-#charts figcaption{align-self:center;padding-right:8px;text-align:right;font-size:11px;line-height:1.2;pointer-events:auto}
-#charts figure>div{position:relative;overflow:hidden}#charts svg{position:relative;display:block;overflow:visible}
-#charts .piece{position:absolute}#charts .piece~:not(.piece) .role-mark{display:none}
-#charts .role-mark>*{vector-effect:non-scaling-stroke}#charts text{paint-order:stroke;stroke:var(--panel);stroke-width:3}
 #viewer>.axis .legend{align-items:center;gap:.1rem .8rem;margin:0;padding:.25rem 0 .3rem .7rem;border-top:1px solid var(--line);font-size:.75rem}
 .legend i{display:inline-block;width:1em;height:.8em;margin-right:.35em;background:currentColor}
 .legend .low{height:.35em}.legend .hollow{background:none;border:1.5px solid}.legend .wire{height:2px;vertical-align:.25em}.legend .tick{width:2px}.legend .square{width:.55em;height:.55em}.legend .lost{color:var(--invalid)}

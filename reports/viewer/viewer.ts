@@ -1,19 +1,19 @@
 /** The viewer's markup: lanes on one time axis, panels under them, and the details of the selection beside both. */
-import type { DrawnChart } from "../charts/charts.ts";
 import type { DiagramStyle } from "../explain/explainer.ts";
 import { counted } from "../html/format.ts";
-import { type Content, embedded, Html, html } from "../html/html.ts";
+import { type Content, embedded, type Html, html } from "../html/html.ts";
 import type { Panel } from "../html/section.ts";
 import type { ViewerData } from "./data.ts";
 
 export interface ViewerParts {
   /** Undefined if only the panels could be made. */
   readonly data: ViewerData | undefined;
-  readonly charts: readonly DrawnChart[];
   readonly style: DiagramStyle | undefined;
   /** The first is open, unless the run has a violation: then its events are. */
   readonly panels: readonly Panel[];
   readonly hasViolation: boolean;
+  /** Whether plots follow the viewer. The toolbar then links to them. */
+  readonly hasPlotsBelow: boolean;
   /** What is shown while nothing is selected. */
   readonly tested: Content;
   /** The command that replays the run, if a program can be run at a moment of it. */
@@ -31,7 +31,7 @@ export function viewer(parts: ViewerParts): Html {
   const events = { id: "events", title: "Events", content: eventList(data) };
   return html`<section id="viewer" class="whole" aria-label="The run"${replay && html` data-replay="${replay}"`}>
 <noscript><style>#viewer :is(.scripted,[role=tablist],#events){display:none!important}#viewer [role=tabpanel]{display:block}#viewer.whole{display:block}#viewer .panel>h2{position:static;margin-top:1rem}</style></noscript>
-${toolbar(data, hasViolation)}
+${toolbar(data, parts)}
 ${lanes(data, parts)}
 <aside aria-label="Details of the selection"><div id="tested">${tested}</div><div id="selection" aria-live="polite" hidden></div></aside>
 ${tabs(parts.panels.toSpliced(hasViolation ? 0 : 1, 0, events))}
@@ -39,16 +39,16 @@ ${tabs(parts.panels.toSpliced(hasViolation ? 0 : 1, 0, events))}
 ${embedded("viewer-data", data)}</section>`;
 }
 
-function toolbar({ stretches }: ViewerData, hasViolation: boolean): Html {
+function toolbar({ stretches }: ViewerData, { hasViolation, hasPlotsBelow }: ViewerParts): Html {
   const button = (action: string, text: string, label = text): Html =>
     html`<button type="button" data-action="${action}" aria-label="${label}">${text}</button>`;
   return html`<div class="toolbar scripted">
 <input id="search" type="search" placeholder="Search a key, a value, a text" aria-label="Search all lanes" title="${FIELDS}" autocomplete="off">
-<div class="moments" role="group" aria-label="Moments">${stretches.map(({ title }, i) => html`<button type="button"${hasViolation && i === 0 ? html` class="strong" data-action="violation"` : undefined} data-stretch="${i}" title="${title}">${title}</button>`)}${button("all", "Whole run")}</div>
+<div class="moments" role="group" aria-label="Moments">${stretches.map(({ title }, i) => html`<button type="button"${hasViolation && i === 0 ? html` class="strong" data-action="violation"` : undefined} data-stretch="${i}" title="${title}">${title}</button>`)}${button("all", "Whole run")}${hasPlotsBelow ? html`<a href="#plots">Plots ↓</a>` : undefined}</div>
 <div>${button("out", "−", "Zoom out")} ${button("in", "+", "Zoom in")}</div></div>`;
 }
 
-function lanes(data: ViewerData, { charts, style }: ViewerParts): Html {
+function lanes(data: ViewerData, { style }: ViewerParts): Html {
   const has = (kind: string): boolean => data.rows.some((row) => row.kind === kind);
   const key = (shape: string, colour: string, text: string): Html =>
     html`<span><i class="${shape}" style="color:var(--${colour})"></i>${text}</span>`;
@@ -67,11 +67,9 @@ function lanes(data: ViewerData, { charts, style }: ViewerParts): Html {
     has("log") ? key("tick", "ink", "log line") : undefined,
     has("file") ? key("square", "node6", "file") : undefined,
   ];
-  const lane = ({ title, caption, svg, isExtra }: DrawnChart): Html =>
-    html`<figure${isExtra ? html` class="extra"` : undefined}><figcaption title="${caption}">${title}</figcaption><div role="img" aria-label="${caption}">${new Html(svg)}</div></figure>`;
   return html`<div class="axis scripted"><canvas id="overview" title="The whole run. Drag to choose a stretch of time." aria-hidden="true"></canvas>
-<div id="lanes" tabindex="0" role="group" aria-label="Lanes. ${KEYS}"><canvas id="lanes-canvas"></canvas><div id="charts">${charts.map(lane)}</div></div>
-<div class="legend">${legend}<span class="settings"><label>Clients <select id="lanes-by"><option value="client">one by one</option><option value="node">by node</option></select></label><label><input type="checkbox" id="folding" checked autocomplete="off"> Fold idle time</label>${charts.some(({ isExtra }) => isExtra) ? html`<label><input type="checkbox" id="all-charts"> All charts</label>` : undefined}</span></div></div>`;
+<div id="lanes" tabindex="0" role="group" aria-label="Lanes. ${KEYS}"><canvas id="lanes-canvas"></canvas></div>
+<div class="legend">${legend}<span class="settings"><label>Clients <select id="lanes-by"><option value="client">one by one</option><option value="node">by node</option></select></label><label><input type="checkbox" id="folding" checked autocomplete="off"> Fold idle time</label></span></div></div>`;
 }
 
 function eventList({ rows, hosts, gaps, witness, omittedMessages }: ViewerData): Html {

@@ -45,6 +45,41 @@ it("gives no end to a partition that was never healed, nor to its two leaders", 
   expect(bars.map(([, x, wide]) => Number(x) + Number(wide) > Number(width))).toEqual([true, true, true]);
 });
 
+it("prefers the read with a wrong value to an earlier one that has only an old revision", async () => {
+  const { firstScreen, result } = await reported({
+    ...{ workload: "register", nodes: 3, concurrency: 60, rate: 10, duration: 15, seed: 1 },
+    ...{ faults: ["partition", "clock"], faultInterval: 4, availability: { awaits: "outage" } },
+    network: { latencyMs: 50 },
+    workloadOptions: { consistency: "serializable" },
+  });
+  expect(result.verdicts.find(({ checker }) => checker === "revisions").validity).toBe("invalid");
+  expect(firstScreen).toMatch(/Stale read<\/b>: a read of r\d returned \d+ after the value had become \d+/);
+});
+
+it("gives the length of the load without the boot and the recovery", async () => {
+  const { firstScreen, result } = await reported({ nodes: 3, duration: 5, seed: 1 });
+  expect(result.counts.virtualSeconds).toBeGreaterThan(6);
+  expect(firstScreen).toContain("<dt>Load</dt><dd>10 clients, 5.0 s of virtual time<");
+});
+
+it("plots every kind of operation, with a labelled row for each fault", async () => {
+  const faults = ["kill", "pause"];
+  const { page, history } = await reported({ nodes: 3, duration: 8, faults, faultInterval: 1, seed: 1 });
+  const figures = page.match(/<figure class="plot">.*?<\/figure>/gs);
+  const all = (figure, pattern) => [...figure.matchAll(pattern)].map(([, found]) => found);
+  expect(figures.flatMap((each) => all(each, /<h3>(.*?)</g))).toEqual([
+    "Latency",
+    "Latency quantiles",
+    "Throughput",
+  ]);
+  for (const figure of figures)
+    expect(all(figure, /class="y" title="(.*?)"/g)).toEqual(expect.arrayContaining(faults));
+  const kinds = [...new Set(history.client.map(({ f }) => f))].sort();
+  for (const figure of figures.slice(0, 2)) expect(all(figure, /<h4>(\S+)/g).sort()).toEqual(kinds);
+  const counts = all(figures[0], /(\d+) (?:ok|fail|info)[,<]/g);
+  expect(counts.reduce((sum, count) => sum + Number(count), 0)).toBe(history.client.length);
+});
+
 it("gives the size of a strobe on the first screen, and draws its jumps", async () => {
   const strobe = { at: 3, f: "start-clock", value: { kind: "strobe", target: "n2", byMs: 4_000 } };
   const { page, firstScreen, trace } = await reported({
@@ -53,9 +88,8 @@ it("gives the size of a strobe on the first screen, and draws its jumps", async 
     script: [strobe, ...UNHEALED.script],
   });
   expect(firstScreen).toContain("clock (strobe by 4.0 s) on n2");
-  const [, line] = />clocks<\/figcaption>.*?mark-line[^>]*><path d="M([^"]*)"/s.exec(page);
-  const heights = line.split("L").map((point) => point.split(",")[1]);
-  const jumps = heights.filter((y, i) => i > 0 && y !== heights[i - 1]);
+  const [, line] = /<h3>Clocks<.*?<path stroke="var\(--node0\)" d="([^"]*)"/s.exec(page);
+  const jumps = line.match(/V/g);
   expect(jumps.length).toBeGreaterThan(5);
   expect(jumps).toHaveLength(trace.filter(({ kind }) => kind === "clock-jumped").length);
 });

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { beforeAll, expect, it } from "vitest";
 import { draws } from "../../core/testing/thorough.ts";
 import { keysAt } from "../../reports/browser/viewer/keys.ts";
-import { charts } from "../../reports/charts/charts.ts";
+import { clockOffsets } from "../../reports/charts/clock-offsets.ts";
 import { sceneOf } from "../../reports/explain/scene.ts";
 import { micros } from "../../reports/html/format.ts";
 import { testedSummary } from "../../reports/pages/tested.ts";
@@ -130,9 +130,10 @@ it.each([
 
 it("charts the offset that each clock had at every moment", () => {
   for (const { run, scene, samples, plan } of runs) {
-    const chart = charts({ run, scene, until: run.history.end }).find(({ title }) => title === "clocks");
+    const { lines } = clockOffsets(run, scene, run.history.end);
     const drawnAt = (node: string, second: number): number => {
-      const line = chart?.spec.data.values.filter((point) => point.node === node) ?? [];
+      const { points = [] } = lines.find((each) => each.node === node) ?? {};
+      const line = points.map(([second, offset]) => ({ second, offset }));
       const i = line.findLastIndex((point) => point.second <= second);
       const [a, b = a] = [line[i], line[i + 1]];
       return i < 0

@@ -60,7 +60,7 @@ const LABELS = `[
       bottom: top + y + ink.actualBoundingBoxDescent,
     }));
   }),
-  ...[...document.querySelectorAll("svg text, #charts figcaption")]
+  ...[...document.querySelectorAll("svg text, .plot :is(.x,.y,.hit,h4)")]
     .filter((each) => each.checkVisibility({ opacityProperty: true }))
     .map((each) => {
       const { left, right, top, bottom } = each.getBoundingClientRect();
@@ -77,7 +77,7 @@ export async function openReport(browser: Browser, file: string): Promise<Page> 
   return page;
 }
 
-/** Those of the pictures, the lanes and the charts. */
+/** Those of the pictures, the lanes and the plots. */
 export async function labelsOn(page: Page): Promise<DrawnLabel[]> {
   await settled(page);
   return page.evaluate<DrawnLabel[]>(LABELS);
