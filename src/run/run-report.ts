@@ -26,10 +26,10 @@ import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.t
 import { type Relation, RunDirectory, type RunParts } from "../store/run-directory.ts";
 import { checkersOfPlan } from "./assemble.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
-import { changedSettings } from "./changed-settings.ts";
 import { Gate } from "./gate/gate.ts";
 import { hold } from "./held-reports.ts";
 import { namesStoredPlan, quote, repeatLine, storedRunLine, variablesIn } from "./repeat-line.ts";
+import { changedSettings } from "./report/changed-settings.ts";
 
 export interface RunReportOptions {
   /** The command line that started the run; by default, one made from its plan. */

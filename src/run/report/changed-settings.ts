@@ -1,18 +1,18 @@
 /** Finds the settings in which a stored plan differs from the defaults, for the first screen of its report. */
 import { z } from "zod";
-import { withServices } from "../../cluster/services/settings.ts";
-import { unlessThrown } from "../../core/attempt.ts";
-import { isObject } from "../../core/history/json.ts";
-import { type Plan, PlanFields, type PlanInput } from "../../core/plan.ts";
-import { settingsOf } from "../../core/search/hints.ts";
-import type { Setting } from "../../reports/pages/origin.ts";
-import type { SystemDefinition } from "../../systems/define.ts";
-import { parsePlan } from "../../systems/plan.ts";
-import { schemasParsedBy } from "../../workloads/options.ts";
-import { clientOf, type Registry, workloadOf } from "../registry.ts";
-import { checkersOfPlan } from "./assemble.ts";
-import { whyOverridden } from "./idle-fields.ts";
-import { withOwnDefaults } from "./resolve.ts";
+import { withServices } from "../../../cluster/services/settings.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
+import { isObject } from "../../../core/history/json.ts";
+import { type Plan, PlanFields, type PlanInput } from "../../../core/plan.ts";
+import { settingsOf } from "../../../core/search/hints.ts";
+import type { Setting } from "../../../reports/pages/origin.ts";
+import type { SystemDefinition } from "../../../systems/define.ts";
+import { parsePlan } from "../../../systems/plan.ts";
+import { schemasParsedBy } from "../../../workloads/options.ts";
+import { clientOf, type Registry, workloadOf } from "../../registry.ts";
+import { checkersOfPlan } from "../assemble.ts";
+import { whyOverridden } from "../idle-fields.ts";
+import { withOwnDefaults } from "../resolve.ts";
 
 /** A report shows these fields elsewhere, or they are the course of the run and not its settings. */
 const NOT_LISTED: ReadonlySet<string> = new Set([

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { z } from "zod";
-import { defineSystem } from "../../systems/define.ts";
-import { parsePlan } from "../../systems/plan.ts";
-import { builtins } from "../registry.ts";
+import { defineSystem } from "../../../systems/define.ts";
+import { parsePlan } from "../../../systems/plan.ts";
+import { builtins } from "../../registry.ts";
+import { resolve } from "../resolve.ts";
 import { changedSettings } from "./changed-settings.ts";
-import { resolve } from "./resolve.ts";
 
 const listed = (plan, registry = builtins, shown = plan) =>
   changedSettings(plan, registry, shown).map(({ path, value }) => `${path}=${value}`);
