@@ -9,6 +9,9 @@ import { counted } from "../../reports/html/format.ts";
 /** The reason of a campaign that found nothing before it was interrupted. */
 export const INTERRUPTED = "interrupted before the end";
 
+/** The remedy for whatever a longer campaign would have tested. */
+export const MORE_TIME = "allow more time with a larger --budget";
+
 interface Recorded {
   readonly validity: string;
   /** Missing in the journals of earlier releases. */
@@ -34,7 +37,7 @@ export function scopeOfTrial({ validity, scope, faults = [], unsuccessful }: Rec
 /** Keeps the omissions of one workload or cell apart, since another may have checked something of the same name. */
 export function within(name: string, scope: Scope, kinds: readonly Omission["kind"][]): Scope {
   const named = (each: Omission): Omission =>
-    kinds.includes(each.kind) ? { ...each, what: `${each.what} in ${name}` } : each;
+    kinds.includes(each.kind) ? { ...each, what: `${each.kind} ${each.what} in ${name}` } : each;
   return { ...scope, notCompared: scope.notCompared.map(named), notTried: scope.notTried.map(named) };
 }
 
@@ -51,7 +54,7 @@ export function amount(count: number, noun: string): string[] {
 /** The trials, seeds or runs that say nothing about the system. `detail` is the reason of one that is unknown. */
 export function undecided(noun: string, unknown: number, broken = 0, detail?: string): Omission[] {
   return [
-    ...omitted(amount(unknown, noun), "without a verdict").map((each) => ({
+    ...omitted(amount(unknown, noun), "ended without a verdict").map((each) => ({
       ...each,
       ...(detail && { detail }),
     })),
@@ -60,9 +63,9 @@ export function undecided(noun: string, unknown: number, broken = 0, detail?: st
 }
 
 const ENDS = {
-  budget: ["out of time", "raise --budget"],
-  trials: ["out of trials", "raise --trials"],
-  finding: ["stopped at the first run that was not valid", "--keep-going"],
+  budget: ["out of time", MORE_TIME],
+  trials: ["out of trials", "allow more trials with a larger --trials"],
+  finding: ["stopped at the first run that was not valid", "go on after a failure with --keep-going"],
   interruption: ["interrupted", undefined],
 } as const;
 

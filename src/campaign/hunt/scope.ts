@@ -1,13 +1,22 @@
 /** The scope of a hunt: that of its trials, and what it never drew or reached. */
 import { mergeScopes, type Omission, type Scope } from "../../../core/scope.ts";
-import { cutShort, omitted, undecided, unmet, within } from "../scope.ts";
+import { cutShort, MORE_TIME, omitted, undecided, unmet, within } from "../scope.ts";
 import type { Hunter } from "./hunter.ts";
 import { UNDECLARED } from "./space.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
 import type { HuntCoverage } from "./summary.ts";
 import { unreachedWords } from "./unreached.ts";
 
-const UNDRAWN = { why: "drawn for no checked trial", remedy: "raise --budget" };
+const UNDRAWN = { why: "no trial with a verdict injected these faults", remedy: MORE_TIME };
+/** A hunt in shards draws no scripts, however long it runs. */
+const FOR_SCRIPTS = `${MORE_TIME} and no --shard, or run npx faultline explore`;
+
+/** The reasons of `leftOut` that are too short for a reader. */
+const REASONS: ReadonlyMap<string, string> = new Map([
+  ["destructive", "they destroy data, so a hunt injects them only if --faults names them"],
+  ["too few nodes", "they need a larger cluster"],
+  ["for other workloads", "they affect none of the hunt's workloads"],
+]);
 
 export function scopeOfHunt(
   { ledger, space }: Hunter,
@@ -16,7 +25,7 @@ export function scopeOfHunt(
 ): Scope {
   const { workloads, faults, points, leftOut, unreachedLines } = coverage;
   const ofTrials = [...ledger.workloads].map(([name, { scope }]) =>
-    space.workloads.length > 1 ? within(name, scope, ["checker", "operation"]) : scope,
+    space.workloads.length > 1 ? within(`workload ${name}`, scope, ["checker", "operation"]) : scope,
   );
   const undeclared = leftOut.filter(({ reason }) => reason === UNDECLARED).map(({ name }) => name);
   const wider = [...faults.covered, ...faults.missed, undeclared[0]].join(",");
@@ -30,15 +39,15 @@ export function scopeOfHunt(
     {
       notCompared: coverage.undecided.map(({ workload, reason }) => ({
         what: `workload ${workload}`,
-        why: "always unknown",
+        why: "none of its trials reached a verdict",
         detail: reason,
       })),
       notTried: [
         ...cutShort(isInterrupted ? ["further trials"] : [], "interruption"),
         ...omitted(
           unrun.map((name) => `workload ${name}`),
-          "never run",
-          "raise --budget",
+          "the hunt ended before their first trial",
+          MORE_TIME,
         ),
         ...faults.missed.map(
           (what): Omission => ({
@@ -57,18 +66,20 @@ export function scopeOfHunt(
         ...unmet([ledger]),
         ...omitted(
           undeclared,
-          "faults that the system does not declare",
-          `swarm.faults, or --faults ${wider}`,
+          "the system does not declare that it survives these faults",
+          `list them in its swarm.faults, or add --faults ${wider}`,
         ),
         // The cases of a service do not report their coverage.
         ...omitted(
           unreachedWords(unreachedLines),
           `code that no ${space.system.services && ledger.explored ? "random " : ""}trial reached`,
         ),
-        ...(ledger.explored?.events.drawn ? [] : withoutScripts(space)),
-        ...omitted(points.missed, "coverage points never reached"),
+        ...(ledger.explored?.events.drawn ? [] : withoutScripts(space, FOR_SCRIPTS)),
+        ...omitted(points.missed, "coverage points that no trial reached"),
         ...leftOut.flatMap(({ kind, name, reason }) =>
-          reason === UNDECLARED ? [] : { what: kind === "fault" ? name : `workload ${name}`, why: reason },
+          reason === UNDECLARED
+            ? []
+            : { what: kind === "fault" ? name : `workload ${name}`, why: REASONS.get(reason) ?? reason },
         ),
       ],
     },

@@ -1,7 +1,9 @@
 /** The scripts of a night's hunt, round by round. No script is run. */
+
 import { expect, it } from "vitest";
 import { builtins } from "../../registry.ts";
 import { spaceOf } from "../hunt/space.ts";
+import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
 import { HuntScripts } from "./exploring.ts";
 import { scopeOfSuite } from "./scope.ts";
 
@@ -45,9 +47,9 @@ it("says what no round has reached", async () => {
   const { missing } = await night(hitting("kill"), hitting("membership"));
   expect(missing).toContain("a transfer of leadership");
   expect(missing).not.toContain("a change of members");
-  expect(missing).not.toContain("drawn scripts");
+  expect(missing).not.toContain(DRAWN_SCRIPTS);
 });
 
 it("says so if it ends before its first round of scripts", async () => {
-  expect((await night()).missing).toEqual(["drawn scripts"]);
+  expect((await night()).missing).toEqual([DRAWN_SCRIPTS]);
 });

@@ -20,6 +20,8 @@ import type { Cell } from "./suite.ts";
 import { distinct, keyOf, type Trial } from "./trial.ts";
 
 export interface ExploredCell {
+  /** The id of the cell. */
+  readonly cell: string;
   /** The key of its trial. */
   readonly key: string;
   /** How many cases have run so far. */
@@ -62,7 +64,10 @@ export class HuntScripts {
   /** The hunt's first trial says that no script was drawn. The suite's scope drops that once one is. */
   noted(trial: Trial): Trial {
     if (trial.seed !== this.#cell.seeds.first || trial.scope === undefined) return trial;
-    const notTried = withoutScripts(this.#space);
+    const remedy = this.#cell.untilBudget
+      ? "give the suite more time, as with --budget 30m"
+      : `give the matrix ${this.#cell.matrix} more than ${HUNT_TURNS} seeds`;
+    const notTried = withoutScripts(this.#space, remedy);
     return { ...trial, scope: mergeScopes([trial.scope, { notTried }]) };
   }
 
@@ -115,6 +120,7 @@ function trialOfCases(
     if (!isInterrupted(session) && (cell.explore || own.length > 0)) engine.record(soFar());
   };
   return {
+    cell: cell.id,
     key: keyOf({ cell: cell.id, seed }),
     cases: () => own.filter(({ job }) => job.event !== undefined).length,
     done: explore(),

@@ -14,21 +14,26 @@ export function scopeOfSuite(
   const [unknown, broken] = [sum((cell) => cell.unknown), sum((cell) => cell.broken)];
   const unrun = cells.filter(({ state }) => state === "not run").map(({ id }) => id);
   const left = sum(({ id, planned }) => planned - (byCell.get(id)?.length ?? planned));
-  const ofTrials = [...byCell].map(([id, trials]) => {
-    const scope = scopeOfCell(trials);
-    return cells.length > 1 ? within(id, scope, ["checker", "operation", "fault"]) : scope;
+  const trials = [...byCell.values()].flat();
+  const open = trials.find(({ status }) => status === "unknown");
+  const reason = open && `in cell ${open.cell}: ${open.summary.split("\n", 1)[0]}`;
+  const ofTrials = [...byCell].map(([id, own]) => {
+    const scope = scopeOfCell(own);
+    return cells.length > 1 ? within(`cell ${id}`, scope, ["checker", "operation", "fault"]) : scope;
   });
   return mergeScopes([
     {
       notTried: [
         ...cutShort([...unrun, ...amount(left, "further trial")], isInterrupted ? "interruption" : "budget"),
         ...cells.flatMap(({ id, impossible }) =>
-          impossible === undefined ? [] : omitted([id], impossible, "faultline doctor"),
+          impossible === undefined
+            ? []
+            : omitted([id], impossible, "npx faultline doctor shows what this machine lacks"),
         ),
       ],
     },
     ...ofTrials,
-    { notCompared: undecided("trial", unknown, broken), notTried: unmet([...byCell.values()].flat()) },
+    { notCompared: undecided("trial", unknown, broken, reason), notTried: unmet(trials) },
   ]);
 }
 
@@ -42,5 +47,7 @@ function scopeOfCell(trials: readonly Trial[]): Scope {
     ...others.map((trial) => scopeOfTrial({ ...trial, validity: trial.status })),
   ]);
   const hasDrawn = scope.checked.some(({ kind, what }) => kind === "case" && what === "drawn");
-  return { ...scope, notTried: scope.notTried.filter(({ what }) => !hasDrawn || what !== DRAWN_SCRIPTS) };
+  // A suite that an earlier release has begun has the former name.
+  const names = hasDrawn ? [DRAWN_SCRIPTS, "drawn scripts"] : [];
+  return { ...scope, notTried: scope.notTried.filter(({ what }) => !names.includes(what)) };
 }

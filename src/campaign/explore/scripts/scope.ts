@@ -76,9 +76,12 @@ export function ruledOutBy({ hasLeader, failsOver }: Style): Omission[] {
     ...unless(hasLeader, {
       what: "faults on a leader",
       why: "no node was known to lead",
-      remedy: "`leads` in the system, if one does",
+      remedy: "if the store has a leader, declare `leads` in the system",
     }),
-    ...unless(failsOver, { what: "a crash after each kind of call", why: "it needs a failover" }),
+    ...unless(failsOver, {
+      what: "a crash after each kind of system call",
+      why: "the store does not fail over",
+    }),
   ];
 }
 

@@ -9,7 +9,7 @@ import { kindOf } from "../../../findings/violation.ts";
 import type { Engine } from "../../engine.ts";
 import { CaseEntry } from "../../explore/explorer.ts";
 import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
-import { amount, omitted } from "../../scope.ts";
+import { amount, MORE_TIME, omitted } from "../../scope.ts";
 import type { Hunter } from "../hunter.ts";
 import type { Space } from "../space.ts";
 import type { Observation } from "../trial.ts";
@@ -36,16 +36,21 @@ function isNarrowed({ fixed, system }: Space): boolean {
   return fixed.target !== undefined || fixed.concurrency === 1 || limitsScripts;
 }
 
-export const DRAWN_SCRIPTS = "drawn scripts";
+/** The scripts that the search draws, as a scope calls them. */
+export const DRAWN_SCRIPTS = "random sequences of targeted faults";
 
-/** What the hunt of a simulated store says if it has drawn no script. */
-export function withoutScripts(space: Space): Omission[] {
+/** What the hunt of a simulated store says if it has drawn no script. `remedy` says how the hunt would get to them. */
+export function withoutScripts(space: Space, remedy: string): Omission[] {
   const { system, deterministic } = space;
   if (!deterministic || system.services) return [];
-  const because = (why: string): Omission[] => omitted([DRAWN_SCRIPTS], why, "faultline explore");
-  if (casesOfHunt(space, 0) !== undefined) return because("the hunt was too short, or in shards");
+  if (casesOfHunt(space, 0) !== undefined)
+    return omitted([DRAWN_SCRIPTS], "the hunt did not get to them", remedy);
   return system.quorum === "majority"
-    ? because("a hunt of this workload or with these settings has none")
+    ? omitted(
+        [DRAWN_SCRIPTS],
+        "the hunt's workload or settings rule them out",
+        "run npx faultline explore as well",
+      )
     : [];
 }
 
@@ -132,8 +137,8 @@ export class Exploring {
       (sum, each) => sum + Math.max(0, each.open.size - Number(each.isPastOpening === true)),
       0,
     );
-    const left = amount(open, "case").map((cases) => `at least ${cases}`);
-    const notTried = omitted(left, "beyond the hunt's share for exploring", "raise --budget");
+    const left = amount(open, "small test case").map((cases) => `at least ${cases}`);
+    const notTried = omitted(left, "a hunt spends only a part of its time on them", MORE_TIME);
     ledger.explored = sources[0]?.coverage();
     ledger.exploredScope = mergeScopes([...sources.map((each) => each.scopeOfCases()), { notTried }]);
   }

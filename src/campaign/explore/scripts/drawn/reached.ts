@@ -6,6 +6,7 @@ import type { Omission } from "../../../../../core/scope.ts";
 import type { Step } from "../../../../../core/script/steps.ts";
 import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
 import { counted } from "../../../../../reports/html/format.ts";
+import { MORE_TIME } from "../../../scope.ts";
 import type { ScriptObservation } from "../trial.ts";
 import type { MoveKind } from "./moves.ts";
 import { EVENT, keyOf, type Situation, type State } from "./situations.ts";
@@ -109,13 +110,16 @@ export class Reached {
     const all = [...this.situations.values()];
     const never = (what: string, ...moves: MoveKind[]): Missing => ({
       what,
-      why: "never reached",
-      remedy: "a longer search",
+      why: "no run got into this situation",
+      remedy: MORE_TIME,
       moves,
     });
     const request = (what: string, fault: string, move: MoveKind): Missing[] => {
       if (!faults.includes(fault) || this.#faults.get(fault)) return [];
-      const refused = { why: "no request succeeded", remedy: `faultline run --faults ${fault} shows why` };
+      const refused = {
+        why: "no request succeeded",
+        remedy: `npx faultline run --faults ${fault} shows why`,
+      };
       return [{ ...never(what, move), ...(this.#faults.has(fault) && refused) }];
     };
     const missing = [
@@ -128,7 +132,7 @@ export class Reached {
       missing.push({
         ...never("a snapshot"),
         ...(this.mostWrites > 0 && { why: `none seen in ${counted(this.mostWrites, "write")}` }),
-        remedy: "lower its threshold, or give `admin.snapshot`",
+        remedy: "lower the store's snapshot threshold, or declare `admin.snapshot`",
       });
     const hasChanges = this.#faults.get("membership") === true;
     const restored = snapshots.filter(({ target }) => target === "snapshot-restored");
@@ -148,7 +152,7 @@ export class Reached {
             "snapshot",
             ...(state === "joined" ? ["members" as const] : []),
           ),
-          ...(received.length === 0 && { remedy: "keep fewer entries behind a snapshot" }),
+          ...(received.length === 0 && { remedy: "let the store keep fewer log entries after a snapshot" }),
         });
     const truncations = all.filter(({ name, target }) => name === EVENT && target === "log-truncated");
     if (
