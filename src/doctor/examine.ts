@@ -46,7 +46,7 @@ export function thisMachine(): { readonly [fact in "os" | "release" | "arch" | "
 }
 
 export async function examine(): Promise<Features> {
-  const daemon = await tryDocker();
+  const docker = await examineDocker();
   return {
     "network namespaces": unless(lacksNamespaces()),
     "packet faults": unless(lacksDetour()),
@@ -54,14 +54,18 @@ export async function examine(): Promise<Features> {
     "disk faults": unless(lacksFuse()),
     "real servers in the simulator": unless(lacksSandbox()),
     "Linux programs in the simulator": unless(lacksSupervisor()),
-    Docker:
-      "lacks" in daemon
-        ? daemon
-        : { has: daemon.engine === "Docker" ? daemon.version : `as Podman ${daemon.version}` },
+    Docker: docker,
     etcd: attempt(() => `${versionOf("etcd")}`),
     etcdctl: unless(lacksCommands("etcdctl")),
     "server bundle": attempt(serverBundle),
   };
+}
+
+/** It runs a container, since a daemon that responds may still be unable to. */
+export async function examineDocker(): Promise<Finding> {
+  const daemon = await tryDocker();
+  if ("lacks" in daemon) return daemon;
+  return { has: daemon.engine === "Docker" ? daemon.version : `as Podman ${daemon.version}` };
 }
 
 /** `cluster` says whether a run could use all of the hosts. */

@@ -2,7 +2,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
-import { tryDocker } from "../../cluster/docker/abilities.ts";
 import { NO_UPGRADE } from "../../cluster/services/versions.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import type { Project } from "../project/config.ts";
@@ -12,11 +11,13 @@ import { builtins, lookUp } from "../registry.ts";
 import { testOf } from "../run/assemble.ts";
 import { NO_REGIONS } from "../run/fault-table.ts";
 import { defaultPlace, resolveAll } from "../run/resolve.ts";
-import { attempt, checkPrograms, type Finding, supportOf } from "./examine.ts";
+import { attempt, checkPrograms, examineDocker, type Finding, supportOf } from "./examine.ts";
 
 export interface Needs {
   /** Whether `faultline run` can test each system. */
   readonly required: readonly (readonly [name: string, finding: Finding])[];
+  /** The real backends that are ready for at least one of these systems, each with a few words on it. */
+  readonly backends: ReadonlyMap<string, string>;
   /** For each thing that is missing besides, with its remedy, what it would add. */
   readonly optional: ReadonlyMap<string, ReadonlySet<string>>;
 }
@@ -32,8 +33,10 @@ function systemsOf({ systems }: Project, named: string | undefined): readonly Sy
 export async function needsOf(project: Project, named: string | undefined): Promise<Needs> {
   const systems = systemsOf(project, named);
   const local = project.backends.filter(({ isShared, name }) => isShared !== true && name !== "ssh");
-  if (local.some((backend) => backend.name === "docker" && systems.some((each) => backend.runs(each))))
-    await tryDocker();
+  const mayUseDocker = local.some(
+    (backend) => backend.name === "docker" && systems.some((each) => backend.runs(each)),
+  );
+  const docker = mayUseDocker ? await examineDocker() : undefined;
   const required = systems.map((system): [string, Finding] => [system.name, readiness(system, project)]);
   const packages = project.configFile === undefined ? [] : missingPackages(dirname(project.configFile));
   if (packages.length > 0)
@@ -42,6 +45,7 @@ export async function needsOf(project: Project, named: string | undefined): Prom
       { lacks: `${few(packages)} not installed; run ${packageManager()} install` },
     ]);
 
+  const backends = new Map<string, string>();
   const optional = new Map<string, Set<string>>();
   const add = (reason: string, ...gains: readonly string[]): void => {
     if (!required.some(([, finding]) => "lacks" in finding && finding.lacks === reason))
@@ -51,10 +55,13 @@ export async function needsOf(project: Project, named: string | undefined): Prom
     for (const { name, deterministic } of local.filter((backend) => backend.runs(system))) {
       const support = supportOf(name, system.name, project);
       if ("lacks" in support) add(support.lacks, `--place ${name}`);
-      else if (!deterministic)
+      else if (!deterministic) {
+        const isDocker = name === "docker" && docker !== undefined && "has" in docker;
+        backends.set(name, isDocker ? `Docker ${docker.has} is ready` : "this machine is ready");
         for (const { reason, faults } of support.unavailable) if (isOfMachine(reason)) add(reason, ...faults);
+      }
     }
-  return { required, optional };
+  return { required, backends, optional };
 }
 
 /** Other faults are missing because of the plan or the backend, on every machine. */

@@ -53,10 +53,11 @@ export function doctorCommand(): Command {
     });
 }
 
-function printNeeds({ required, optional }: Needs): void {
+function printNeeds({ required, backends, optional }: Needs): void {
   stdout.write(`${pc.bold("ready to run")}\n`);
   for (const [name, finding] of required) print(name, finding);
-  if (optional.size > 0) stdout.write(`${pc.bold("other backends and faults")}\n`);
+  if (backends.size + optional.size > 0) stdout.write(`${pc.bold("other backends and faults")}\n`);
+  for (const [name, has] of backends) print(`--place ${name}:`, { has });
   for (const [reason, gains] of optional)
     stdout.write(`  ${pc.yellow("no ")}  ${few([...gains])}\n       ${reason}\n`);
   stdout.write("Every system, backend and fault: npx faultline doctor --all\n");
