@@ -26,6 +26,12 @@ export interface Cluster<Api> {
   ready(nodes: readonly NodeId[]): Promise<void>;
   stop(): Promise<void>;
   /**
+   * The leader, for display alone. Unlike `leaders`, it does not retry, and leaves nothing in the trace or the verdict.
+   *
+   * @hidden
+   */
+  apparentLeader?(): Promise<NodeId | undefined>;
+  /**
    * What `leaders` falls back on if no node says that it leads.
    *
    * @hidden

@@ -19,7 +19,7 @@ const srcFloors = [
   ["scenarios"],
   ["findings", "places.ts"],
   ["run"],
-  ["project"],
+  ["project", "tasks"],
   ["store"],
   ["settings"],
   ["registry.ts"],
@@ -204,6 +204,7 @@ const application = [
   "src/run/stored-run.ts",
   "src/serve/",
   "src/store/",
+  "src/tasks/",
 ];
 
 /** Code that must give the same bytes on every machine. */

@@ -11,7 +11,7 @@ import type { ServiceAddresses, ServiceNodes } from "../../core/services.ts";
 import { type ClientContext, optionsOf, type ServiceContext, type SystemBase } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { RealRuntime } from "../real/runtime.ts";
-import { LeaderSearch, termOf } from "../services/admin/leaders.ts";
+import { LeaderSearch, newestClaim, termOf } from "../services/admin/leaders.ts";
 import { bounded } from "../services/admin/requests.ts";
 import { entryOf, serviceAt } from "../services/services.ts";
 import type { AttachedSystem } from "./definition.ts";
@@ -75,6 +75,10 @@ export class AttachedCluster<Api> implements Cluster<Api> {
       if (term !== undefined) this.#parts.runtime.traceAt(node, "seen-leading", { term });
       return term;
     });
+  }
+
+  apparentLeader(): Promise<NodeId | undefined> {
+    return newestClaim(this.entry, (node) => this.send(node, this.#hooks.leads, LEADER_TIMEOUT));
   }
 
   async ready(nodes: readonly NodeId[]): Promise<void> {

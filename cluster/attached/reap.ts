@@ -207,7 +207,7 @@ class Reaper {
 
   #say(text: string): void {
     const printable = stripVTControlCharacters(text).replace(/[^\P{C}\n]/gu, " ");
-    const clear = process.stderr.isTTY ? "\r\x1b[K" : "";
+    const clear = process.stderr.isTTY ? "\r\x1b[J" : "";
     if (!this.#said.has(text)) process.stderr.write(`${clear}faultline: ${printable}\n`);
     this.#said.add(text);
   }

@@ -1,6 +1,8 @@
 /** What the daemon and this machine let faults do. */
+
 import { spawnSync } from "node:child_process";
 import type { Ability } from "../../core/cluster.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { lacksFuse } from "../fuse/mounts.ts";
 import { program } from "../installation.ts";
@@ -24,9 +26,9 @@ export function surveyNow(trying?: { readonly baseImage?: string | undefined }):
   if (known !== undefined && known.host === host && (trying === undefined || "cannot" in known.survey))
     return known.survey;
   const words = trying === undefined ? [] : [trying.baseImage ?? ""];
-  const { stdout } = spawnSync(process.execPath, [program("cluster/docker/probe"), ...words], {
-    encoding: "utf8",
-  });
+  const { stdout } = asTask("checking what Docker can do", () =>
+    spawnSync(process.execPath, [program("cluster/docker/probe"), ...words], { encoding: "utf8" }),
+  );
   const found = JSON.parse(stdout) as Survey;
   // A daemon that is not there may be started any time.
   if (!("lacks" in found)) known = { host, survey: found };
@@ -67,7 +69,8 @@ export function mayPatch({ apart }: Daemon): boolean {
  */
 export async function tryDocker(baseImage?: string): Promise<Survey> {
   let found = await survey();
-  if (!("lacks" in found)) found = await trial(found, baseImage);
+  if (!("lacks" in found))
+    found = await asTask("trying a container and a network in Docker", trial.bind(null, found, baseImage));
   known = { host: process.env.DOCKER_HOST, survey: found };
   return found;
 }

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { MAIN } from "../../src/cli/testing/main.ts";
+import { MAIN, withoutProgress } from "../../src/cli/testing/main.ts";
 import { commandLines } from "../../src/docs/testing/pages.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { onPath } from "../installation.ts";
@@ -58,7 +58,10 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     ["version", `image: { name: "${ETCD}", versionCommand: ["no-such-program"] }`, /not found/],
   ])("a container whose %s cannot start gives one error with the daemon's reason", (name, fields, reason) => {
     const { status, output } = run(variant(name, fields), []);
-    expect([status, output.trim().split("\n")]).toEqual([254, [expect.stringMatching(reason)]]);
+    expect([status, withoutProgress(output).trim().split("\n")]).toEqual([
+      254,
+      [expect.stringMatching(reason)],
+    ]);
   });
 
   it("a build follows .dockerignore as docker build does", () => {

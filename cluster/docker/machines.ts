@@ -1,10 +1,12 @@
 /** Containers as machines: the services of a layout in a network of the run's own. */
+
 import fs from "node:fs";
 import { join, posix } from "node:path";
 import type Docker from "dockerode";
 import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { nodesOf } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
@@ -75,8 +77,11 @@ export class DockerMachines implements Machines {
     const docker = await connect();
     await removeAbandoned(docker);
     const services = [...layout.nodes, ...layout.helpers];
-    const helper = await helperImage(docker, plan.docker.baseImage);
-    if (needs.has("clocks")) await this.#openClocks(docker, helper.Id);
+    const helper = await asTask("preparing the helper image", () =>
+      helperImage(docker, plan.docker.baseImage),
+    );
+    if (needs.has("clocks"))
+      await asTask("preparing the clock faults", () => this.#openClocks(docker, helper.Id));
     this.#images = await imagesOf(docker, [...services, ...(layout.upgraded ?? [])], helper);
     this.#versions = await versionsOf(docker, resources.mark, this.#images);
     this.#requireRunnable(this.#order.daemon.architecture);
@@ -84,8 +89,10 @@ export class DockerMachines implements Machines {
     for (const { name } of layout.upgraded ?? []) this.#launch({ ...sampleSpec(plan, name), upgraded: true });
     this.disks = await mountDisks(diskSettings(plan, system, needs), nodesOf(plan), resources);
     this.#network = new RunNetwork(docker, resources.mark, helper.Id, services);
-    await this.#network.open([...new Set([...portsOf(servicesOf(system, plan)), ...layout.ports])]);
-    const cannot = await this.#network.prepareFaults(needs.has("packets") || needs.has("connections"));
+    const cannot = await asTask("creating the network of the containers", async () => {
+      await this.#network.open([...new Set([...portsOf(servicesOf(system, plan)), ...layout.ports])]);
+      return this.#network.prepareFaults(needs.has("packets") || needs.has("connections"));
+    });
     const wanted = (...abilities: Ability[]): boolean => abilities.some((ability) => needs.has(ability));
     const why =
       (wanted("links", "power") ? cannot.links : undefined) ??

@@ -1,8 +1,10 @@
 /** Failures and clocks in containers, for a user who has nothing but the daemon's socket. */
+
 import { once } from "node:events";
 import net from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { withoutProgress } from "../../src/cli/testing/main.ts";
 import { commandLines } from "../../src/docs/testing/pages.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { daemonSocket, outsider } from "./testing/outsider.ts";
@@ -65,6 +67,6 @@ describe("a server that makes ids from its clock", () => {
   it.each(["run", "hunt --trials 1"])("is refused by %s if it is etcd", async (command) => {
     const line = `${command} --system etcd --place docker --faults clock --seed 1 --duration 1s`;
     const { status, output } = await outsider(line, home, await refusing()).ended;
-    expect([status, output]).toEqual([254, expect.stringMatching(/^.*--pid host.*\n$/)]);
+    expect([status, withoutProgress(output)]).toEqual([254, expect.stringMatching(/^.*--pid host.*\n$/)]);
   });
 });

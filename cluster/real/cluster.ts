@@ -8,7 +8,7 @@ import type { ServiceNodes } from "../../core/services.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { administrationOf } from "../services/admin/abilities.ts";
 import { compareStates } from "../services/admin/final-state.ts";
-import type { LeaderSearch } from "../services/admin/leaders.ts";
+import { type LeaderSearch, newestClaim } from "../services/admin/leaders.ts";
 import { durablyBooted, entryOf } from "../services/services.ts";
 import { machineAbilities } from "./machine-faults.ts";
 import { delayLinks } from "./network/regions.ts";
@@ -83,6 +83,16 @@ export class RealCluster<Api> implements Cluster<Api> {
     if (isAsked || elected === undefined || this.#nodes.get(elected).member.state === "dead")
       return this.#probes.leaders();
     return this.search.claimed([elected], [true]);
+  }
+
+  /** A node is sent a request only if its log does not say whether it leads. */
+  apparentLeader(): Promise<NodeId | undefined> {
+    const { claims, elected } = this.#nodes.events;
+    return newestClaim(this.#nodes.running(), async (node) => {
+      const { definition } = this.#nodes.get(node).service;
+      if (claims.has(node) || definition.leads === undefined) return claims.get(node) ?? node === elected;
+      return this.#probes.send(node, definition.leads.bind(definition));
+    });
   }
 
   async ready(nodes: readonly NodeId[]): Promise<void> {

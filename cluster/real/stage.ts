@@ -7,6 +7,7 @@ import type { Ability } from "../../core/cluster.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Observed, Stage } from "../../core/place.ts";
 import { type Plan, PlanFields, reseedsOf } from "../../core/plan.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -48,7 +49,8 @@ export async function bootCluster<Api>(options: BootOptions<Api>): Promise<Stage
     fs.mkdirSync(remains, { recursive: true });
     nodes = new Nodes({ ...options, runtime: new RealRuntime(plan.seed), logs: remains });
     const cluster = new RealCluster(nodes, connect, lacks);
-    await cluster.boot();
+    const { length } = cluster.nodes;
+    await asTask(`starting ${length} ${length === 1 ? "node" : "nodes"}`, () => cluster.boot());
     nodes.events.begin();
     noteStarvation(nodes);
     return new RealStage(cluster, nodes, remains);

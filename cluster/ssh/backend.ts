@@ -1,4 +1,5 @@
 /** Real processes on other machines, which a command such as ssh reaches. */
+
 import { join } from "node:path";
 import type { Backend } from "../../core/backend.ts";
 import type { Ability } from "../../core/cluster.ts";
@@ -6,6 +7,7 @@ import type { Place, Stage } from "../../core/place.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { withRegions } from "../../core/regions.ts";
 import { HOST_LOST } from "../../core/runner/lost-host.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { nodesOf } from "../../core/services.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -57,14 +59,16 @@ export const sshBackend: Backend<RealSystem> = {
       },
       lacks: (ability) => (ability === "upgrades" ? NO_UPGRADE : undeclared(ability)),
       async boot(plan, watching, needs = new Set()) {
-        const hosts = await openHosts(hostsOf(plan.ssh).slice(0, nodesOf(plan).length), plan.ssh ?? {});
+        const hosts = await asTask("connecting to the hosts", () =>
+          openHosts(hostsOf(plan.ssh).slice(0, nodesOf(plan).length), plan.ssh ?? {}),
+        );
         const machines = new RemoteMachines(plan, system, needs, hosts, new RunResources(REAPER));
         const lacks = (ability: Ability): string | undefined => hostsLack(hosts, ability);
         try {
           for (const ability of hosts.some(({ survey }) => survey.unfit) ? [] : needs)
             if (lacks(ability) !== undefined)
               throw new UsageError(`${lacks(ability)}; or leave out the faults that need ${ability}`);
-          await machines.build();
+          await asTask("preparing the hosts", () => machines.build());
         } catch (error) {
           await machines.close();
           throw error;

@@ -49,7 +49,7 @@ function isInstant(fault: string, did: Json): boolean {
 
 export type Fields = { readonly [field: string]: Json };
 
-export function faultSpans(history: History): FaultSpan[] {
+export function faultSpans(history: Pick<History, "nemesis" | "end">): FaultSpan[] {
   const end = history.end;
   const spans: FaultSpan[] = [];
   /** The positions of the open spans, by their keys. */

@@ -29,6 +29,7 @@ import { Recording } from "./recording.ts";
 import { Healer } from "./recovery.ts";
 import { InferredLeaders } from "./store/leaders.ts";
 import { Store } from "./store/store.ts";
+import type { RunTasks } from "./tasks.ts";
 
 /** How often a workload's setup is tried. */
 const SETUPS = 30;
@@ -36,6 +37,13 @@ const SETUPS = 30;
 const SETUPS_ON_FIRST = 5;
 /** The share of the plan's budget that a check in mid-run may take. */
 const MID_RUN = 1 / 20;
+/** The titles of the phases that are announced, by their short names. */
+const TITLES = {
+  load: "running the workload",
+  minority: "breaking a minority of the nodes",
+  recovery: "healing the faults, and waiting for the recovery",
+  "final reads": "reading the final state",
+};
 
 export class Phases<Api> {
   readonly recording: Recording<Api>;
@@ -43,6 +51,7 @@ export class Phases<Api> {
   readonly store: Store | undefined;
   readonly #test: Test<Api>;
   readonly #stage: Stage<Api>;
+  readonly #tasks: RunTasks;
   readonly #healer: Healer;
   readonly #reads: FinalReads;
   readonly #minority: MinorityStage;
@@ -61,7 +70,8 @@ export class Phases<Api> {
   /** The verdicts of the rounds before the present one. */
   readonly earlierRounds: Validity[] = [];
 
-  constructor(test: Test<Api>, stage: Stage<Api>, record: (event: Op) => void) {
+  constructor(test: Test<Api>, stage: Stage<Api>, record: (event: Op) => void, tasks: RunTasks) {
+    this.#tasks = tasks;
     this.#test = test;
     this.#stage = stage;
     const { plan, workload } = test;
@@ -159,6 +169,7 @@ export class Phases<Api> {
     if (skipped) await skip?.(cluster.api(first), skipped);
     this.memory = new MemoryGuard(sink.replayed, () => workload.isFull?.() === true);
     this.#enter("load");
+    this.#announce("load");
     if (plan.exploredCase !== undefined) await this.#playCase(plan.exploredCase);
     else if (plan.script !== undefined) await this.#playScript(plan.script);
     else await this.#playRounds(this.#load(), sink);
@@ -256,6 +267,7 @@ export class Phases<Api> {
         const validity = this.#nextRound();
         if (validity === "invalid") break;
         this.earlierRounds.push(validity);
+        this.#announce("load");
         continue;
       }
       for (const [i, fault] of minorities.slice(0, round + 1).entries()) {
@@ -296,6 +308,7 @@ export class Phases<Api> {
 
   /** A last round without load. Its fault lasts long enough for short leases to expire, and is left to `#settle`. */
   async #playMinority(fault: Call): Promise<boolean> {
+    this.#announce("minority");
     await this.recording.nemesisDoes(fault);
     await wait(
       this.#stage.runtime,
@@ -330,6 +343,7 @@ export class Phases<Api> {
     const { workload, faults } = this.#test;
     const { cluster } = this.#stage;
     this.#enter("recovery");
+    this.#announce("recovery");
     if (keepsMinority) await this.#minority.play();
     const backoff = cluster.services
       ? Math.max(0, endOfBackoff(this.recording.history()) - this.recording.now())
@@ -344,6 +358,7 @@ export class Phases<Api> {
     await this.recording.nemesisDoes({ f: "heal-all", value: null });
     if (this.#healer.isHopeless) return false;
     this.#enter("final");
+    this.#announce("final reads");
     if (
       (workload.final ?? workload.readBack) !== undefined &&
       !(await this.#healer.outlast(this.store ? this.#reads.ofStore(this.store) : this.#reads.ofAny(backoff)))
@@ -356,6 +371,7 @@ export class Phases<Api> {
   async #end(): Promise<void> {
     const { plan, workload, ending } = this.#test;
     if (this.store && this.#minority.isDueForStore && this.#nextRound() !== "invalid") {
+      this.#announce("minority");
       await this.#minority.playStore(this.store);
       if (!(await this.#settle())) return;
     }
@@ -415,6 +431,22 @@ export class Phases<Api> {
   #enter(phase: string): void {
     this.starts[phase] = this.recording.driver.now();
     this.#stage.runtime.trace(`phase-${phase}`);
+  }
+
+  #announce(phase: keyof typeof TITLES): void {
+    const { recording, store } = this;
+    // The promises of an aborted run may still go on to their next phase.
+    if (recording.isClosed) return;
+    const { cluster } = this.#stage;
+    this.#tasks.begin(TITLES[phase], {
+      phase,
+      since: recording.now(),
+      nodes: cluster.nodes,
+      nodeNames: this.#test.nodeNames,
+      events: recording.events,
+      now: () => recording.now(),
+      leader: async () => (await cluster.apparentLeader?.()) ?? store?.leaders.current()[0],
+    });
   }
 
   async #perform(call: Call): Promise<Json> {

@@ -24,6 +24,7 @@ import { count } from "./counts.ts";
 import type { Run, Sink, Test } from "./interfaces.ts";
 import { Phases } from "./phases.ts";
 import { scopeOfResult, withNamedNodes } from "./run-scope.ts";
+import { RunTasks } from "./tasks.ts";
 
 export type { Run, Sink, Test };
 
@@ -48,11 +49,14 @@ async function played<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     hasBegun = true;
     sink.record(event);
   };
+  const tasks = new RunTasks(test.plan, test.place.name);
   for (;;) {
     try {
-      return await bootAndRun(test, sink, record);
+      return await bootAndRun(test, sink, record, tasks);
     } catch (error) {
       if (hasBegun || !(error instanceof BootAgain)) throw error;
+    } finally {
+      tasks.end();
     }
   }
 }
@@ -66,9 +70,15 @@ function needsOf<Api>({ plan, faults, ending }: Test<Api>): Set<Ability> {
   return needs;
 }
 
-async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record"]): Promise<Run> {
+async function bootAndRun<Api>(
+  test: Test<Api>,
+  sink: Sink,
+  record: Sink["record"],
+  tasks: RunTasks,
+): Promise<Run> {
   const { messages, callSites = false, remains } = sink;
   const watching = { messages, callSites, ...(remains === undefined ? {} : { remains }) };
+  tasks.begin("preparing the cluster");
   if (test.prepare) await test.prepare(sink.signal);
   await test.workload.prepare?.();
   test.requireGeneratedCalls?.();
@@ -86,14 +96,17 @@ async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record
   let finished: Run;
   try {
     sink.onStage?.(stage);
-    const phases = new Phases(test, stage, record);
+    const phases = new Phases(test, stage, record, tasks);
+    tasks.begin("setting up the workload");
     const { result: stuck, verdicts: stray } = await catchingAssertions(() =>
       stage.drive(phases.playUntil(sink), limitOf(test, stage, phases)),
     );
+    tasks.begin("checking the history");
     (sink.onChecking ?? sink.judging)?.call(sink);
     finished = checkedRun(test, stage, phases, stuck, stray);
     failed = finished.result.validity === "invalid";
   } finally {
+    tasks.begin("stopping the cluster");
     await stage.close(failed);
   }
   const missed =

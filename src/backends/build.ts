@@ -1,4 +1,5 @@
 /** Runs a system's `build`, so that no verdict is about old code. */
+
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { delimiter, join } from "node:path";
@@ -9,6 +10,7 @@ import { namesIn, statsOf, textOf } from "../../cluster/files.ts";
 import type { Command } from "../../cluster/services/program.ts";
 import { binFolders } from "../../cluster/services/start/packages.ts";
 import { hiddenIn } from "../../cluster/services/start/stores.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
 const SHOWN_LINES = 20;
@@ -22,14 +24,16 @@ export function build(command: Command, project = process.cwd()): void {
   const record = join(cacheDirectory(), `build-${digestOf(JSON.stringify([project, command]), 16)}`);
   if (textOf(record) !== stateOf(project)) {
     const PATH = [...binFolders(project), process.env.PATH].join(delimiter);
-    const { status, error, stdout, stderr } = spawnSync(program, words, {
-      cwd: project,
-      env: { ...process.env, PATH },
-      encoding: "utf8",
-      maxBuffer: Number.POSITIVE_INFINITY,
-      // There npm is a batch file.
-      shell: process.platform === "win32",
-    });
+    const { status, error, stdout, stderr } = asTask(`building the project with ${program}`, () =>
+      spawnSync(program, words, {
+        cwd: project,
+        env: { ...process.env, PATH },
+        encoding: "utf8",
+        maxBuffer: Number.POSITIVE_INFINITY,
+        // There npm is a batch file.
+        shell: process.platform === "win32",
+      }),
+    );
     if (status !== 0) {
       const output = error?.message ?? `${stdout}${stderr}`;
       const lines = output.trim().split("\n").slice(-SHOWN_LINES);

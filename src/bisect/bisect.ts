@@ -1,7 +1,9 @@
 /** Bisects a finding in the repository of the working directory. */
+
 import { realpathSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { slashed } from "../../cluster/files.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { reproducersIn } from "../findings/recheck.ts";
 import type { FindingRecord } from "../findings/records.ts";
@@ -50,7 +52,9 @@ export async function bisect(request: Request): Promise<Bisected | undefined> {
   try {
     const tester = new Tester(setup, repository, scratch);
     const bounds = await search(start, repository, async (question) => {
-      const answer = await tester.ask(question);
+      const answer = await asTask(`building and testing commit ${shortHash(question.commit)}`, () =>
+        tester.ask(question),
+      );
       onStep({ ...question, ...answer });
       return answer;
     });

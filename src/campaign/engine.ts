@@ -2,10 +2,12 @@
  * The engine of every campaign. A source hands trials to an executor. Their results are appended to a journal and
  * folded into a ledger, which computes the conclusion. Resuming folds the journal again, and then continues.
  */
+
 import { randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { basename } from "node:path";
 import type { PlanInput } from "../../core/plan.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { remarksOn } from "../run/remarks.ts";
 import { frameOf } from "../run/resolve.ts";
@@ -46,6 +48,8 @@ export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs 
   /** Whether its first finding ends it. */
   readonly endsAtFinding?: boolean;
   readonly tally: Tally;
+  /** The campaign's own account of its progress, in place of an estimate from the mean time of all trials. */
+  progress?(engine: Engine<Entry>): Pick<Progress, "cells" | "secondsLeft">;
   /** Called after the existing journal has been folded into the ledger. */
   start?(engine: Engine<Entry>): void;
   /** Starts the next trial, if there is one, and resolves when its result is recorded. */
@@ -56,6 +60,8 @@ export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs 
   sightingIn?(entry: Entry): Sighted | undefined;
   /** Writes the state that must outlast the process, besides the journal. Called every minute, and at the end. */
   save?(): void;
+  /** Called when no more trials run, before the conclusion. */
+  stop?(): void;
 }
 
 export interface Journal<Entry> {
@@ -117,14 +123,16 @@ export async function conduct<Entry, Outcome>(
     const { tally } = campaign;
     const each = (seconds() - before.seconds) / (tally.done - resumed);
     const byTrials = tally.planned === undefined ? Infinity : (tally.planned - tally.done) * each;
-    const left = Math.max(0, Math.min(byTrials, engine.remaining()));
     // A budget is a limit. It says how long a campaign lasts only if nothing else ends it.
     const isKnown = tally.cases === undefined && (tally.planned === undefined || tally.done > resumed);
+    const own = campaign.progress?.(engine) ?? { secondsLeft: isKnown ? byTrials : undefined };
+    const left = Math.max(0, Math.min(own.secondsLeft ?? Number.NaN, engine.remaining()));
     return {
       ...tally,
+      ...own,
       seconds: seconds(),
       budget: deadline && campaign.budget,
-      secondsLeft: isKnown && Number.isFinite(left) ? left : undefined,
+      secondsLeft: Number.isFinite(left) ? left : undefined,
     };
   };
   const step = async (): Promise<boolean> => {
@@ -158,13 +166,16 @@ export async function conduct<Entry, Outcome>(
     isOver = true;
     for (const timer of timers) clearInterval(timer);
     campaign.save?.();
+    campaign.stop?.();
     await executor.close();
     session.notify({ kind: "stopped" });
   }
-  const outcome = await campaign.conclude(spent).catch((error: unknown) => {
-    // Too few trials may have run for a conclusion.
-    if (!(error instanceof UsageError && isInterrupted(session))) throw error;
-  });
+  const outcome = await asTask("reviewing the results", () => campaign.conclude(spent)).catch(
+    (error: unknown) => {
+      // Too few trials may have run for a conclusion.
+      if (!(error instanceof UsageError && isInterrupted(session))) throw error;
+    },
+  );
   if (isInterrupted(session))
     throw new Interrupted(progress(), journal?.resume, session.signal?.reason, outcome);
   journal?.finish();

@@ -13,6 +13,25 @@ export interface Tally {
   readonly broken: number;
 }
 
+/** The cells of a suite. */
+export interface CellsProgress {
+  readonly total: number;
+  /** How many cells have no trial left to run. */
+  readonly done: number;
+  /** The cells that have a trial under way. */
+  readonly running: readonly {
+    readonly id: string;
+    /** Whether its trials run in real time. */
+    readonly isReal: boolean;
+    /** The number of its current trial, from 1. */
+    readonly trial: number;
+    /** The number of its trials; undefined if only the budget ends the cell. */
+    readonly planned: number | undefined;
+    /** While it explores: the number of cases so far. */
+    readonly cases: number | undefined;
+  }[];
+}
+
 /** The progress of a whole campaign, including the trials from before it was resumed. */
 export interface Progress extends Tally {
   readonly seconds: number;
@@ -20,6 +39,8 @@ export interface Progress extends Tally {
   readonly budget?: number | undefined;
   /** The estimated time left; undefined until there is an estimate. */
   readonly secondsLeft: number | undefined;
+  /** Only a suite has cells. */
+  readonly cells?: CellsProgress;
 }
 
 /**

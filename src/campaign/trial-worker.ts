@@ -1,14 +1,18 @@
 /** The entry point of an executor's worker threads and processes. */
+
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { loadProject, type Sources } from "../project/load.ts";
 import { holdReports } from "../run/held-reports.ts";
+import { reportTasks } from "../tasks/threads.ts";
 import { type Assignment, type Completion, type Refusal, runTrial } from "./executor/threads.ts";
 import { trialKinds } from "./trial-kinds.ts";
 import { zooTrial } from "./zoo/trial.ts";
 
 // Otherwise a process would continue its trial after its parent was killed.
 process.once("disconnect", () => process.exit());
+
+reportTasks("runs in real time");
 
 interface Port {
   postMessage(state: unknown): void;

@@ -1,5 +1,6 @@
 /** The built command line as a person meets it: every test has a directory of its own. */
 import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import {
   cpSync,
   existsSync,
@@ -15,8 +16,9 @@ import {
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { split } from "shlex";
-import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
+import { stripVTControlCharacters } from "node:util";
+import { join as shellLine, split } from "shlex";
+import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { parsePlan } from "../../systems/plan.ts";
 import { background } from "./testing/background-command.ts";
 import { inProcess } from "./testing/in-process.ts";
@@ -496,6 +498,31 @@ it.each(["workloads", "faults", "checkers", "models", "systems", "places", "bugs
     expect(new Set(names).size).toBe(names.length);
   },
 );
+
+it("a terminal says what a command does while its main thread is blocked, and keeps none of that", async () => {
+  const config = `import { existsSync } from "node:fs";
+    while (!existsSync("seen")) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    export default {};`;
+  writeFileSync(join(home, "faultline.config.mjs"), config);
+  const env = { ...process.env, CI: "", TERM: "xterm", NO_COLOR: "1" };
+  const line = `exec ${shellLine([process.execPath, ...MAIN, "list", "backends"])}`;
+  const terminal = spawn("script", ["--quiet", "--return", "--command", line, "/dev/null"], {
+    cwd: home,
+    env,
+  });
+  onTestFinished(() => void terminal.kill());
+  let shown = "";
+  terminal.stdout.setEncoding("utf8").on("data", (text) => {
+    shown += text;
+    if (/loading the project \(\d+ s\)/.test(shown)) writeFileSync(join(home, "seen"), "");
+  });
+  expect(await once(terminal, "close")).toEqual([0, null]);
+  // What follows the last carriage return of a line is what stays on the screen.
+  const kept = stripVTControlCharacters(shown)
+    .split("\r\n")
+    .map((row) => row.split("\r").at(-1));
+  expect(kept.join("\n")).toBe(faultline(["list", "backends"]).out);
+});
 
 describe("--json", () => {
   const json = (line: string) => JSON.parse(faultline([...line.split(" "), "--json"]).out);

@@ -1,10 +1,13 @@
 #!/usr/bin/env node
-/** The command line. */
 import { warnIfStale } from "../store/stale-build.ts";
 import { runProgram } from "./entry.ts";
 import { exitNow } from "./exit.ts";
-import { programFor } from "./program.ts";
+/** The command line. */
+import { startProgress } from "./output/status.ts";
+import { programFor, titleOf } from "./program.ts";
 
+const words = process.argv.slice(2);
+startProgress(titleOf(words));
 warnIfStale();
-await runProgram(await programFor(process.argv.slice(2)));
+await runProgram(await programFor(words));
 await exitNow();

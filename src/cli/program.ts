@@ -1,5 +1,6 @@
 /** The tree of commands. Loading all of them takes a second, so a call gets only the one that it names. */
 
+import { isatty } from "node:tty";
 import { Command } from "commander";
 import { version } from "../../core/version.ts";
 import { configOption } from "./options/options.ts";
@@ -60,6 +61,18 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
 /** Commands that never run a project's code, and those that are about the built-in store alone. */
 const WITHOUT_CODE = ["accept", "init", "compare", "compat", "export", "preflight", "kv"];
 const BUILT_IN = ["demo", "repro"];
+
+/**
+ * What a terminal shows while the command of these words has nothing more exact to say. A node of the built-in store
+ * prints its log instead, and a history that is typed in must not be written over.
+ */
+export function titleOf(words: readonly string[]): string | undefined {
+  const [name = "", second] = words;
+  if ((name === "kv" && second === "start") || (words.includes("-") && isatty(0))) return undefined;
+  return Object.values(GROUPS).some((group) => Object.hasOwn(group, name))
+    ? `faultline ${name} is working`
+    : "faultline is starting";
+}
 
 /** The tree for these words of a command line. If they name no command it has all, for the help and for suggestions. */
 export async function programFor([first = ""]: readonly string[]): Promise<Command> {

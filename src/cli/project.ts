@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import type { Command } from "commander";
 import { slashed } from "../../cluster/files.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { attachingOf } from "../flags/attached.ts";
 import type { FlagContext } from "../flags/plan.ts";
@@ -59,7 +60,7 @@ export async function openProject(command: Command): Promise<void> {
   const systemFile = system !== undefined && isFile(system) ? system : undefined;
   const canAttach = command.options.some(({ long }) => long === "--attach");
   loaded = { configFile: configIn(command), systemFile, ...(canAttach && attachingOf(command.opts())) };
-  current = await loadProject(loaded);
+  current = await asTask("loading the project", () => loadProject(loaded));
   const texts = (command.getOptionValue("allow") as readonly string[] | undefined) ?? [];
   allowed = texts.map((text) => parseAllowance(text, current));
   if (systemFile !== undefined) command.setOptionValue("system", systemOf({}, current).name);

@@ -1,10 +1,12 @@
 /** The built command line in a heap that is too small for all of a long run. */
+
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { folderWith, jsonLines } from "./testing/history-commands.ts";
+import { withoutProgress } from "./testing/main.ts";
 
 const main = fileURLToPath(new URL("../../dist/src/cli/main.js", import.meta.url));
 
@@ -52,7 +54,9 @@ function manyOperations(
 it("check refuses in one line if the heap is full before the verdict", () => {
   const folder = folderWith({ history: manyOperations(["add", 1, null], ["read", null, [1]]) });
   const { status, stderr } = faultline(folder, 64, "check", "history");
-  expect(stderr).toMatch(/^faultline: history: does not fit in a heap of 64 MB; set NODE_OPTIONS=\S+\n$/);
+  expect(withoutProgress(stderr)).toMatch(
+    /^faultline: history: does not fit in a heap of 64 MB; set NODE_OPTIONS=\S+\n$/,
+  );
   expect(status).toBe(254);
 });
 

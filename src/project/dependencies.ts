@@ -1,12 +1,14 @@
 /** Makes a project installable from its repository alone. Faultline is on no registry, so the project carries a copy. */
+
 import { spawnSync } from "node:child_process";
-import { createWriteStream, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { isAbsolute, join, normalize } from "node:path";
-import { pipeline } from "node:stream/promises";
+import { buffer } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { createGzip } from "node:zlib";
+import { gzipSync } from "node:zlib";
 import { z } from "zod";
 import { built } from "../../cluster/installation.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
 const PACKAGE = fileURLToPath(new URL("../", built));
@@ -15,6 +17,8 @@ const MANIFEST = "package.json";
 const LOCK = "package-lock.json";
 const LOCK_TIMEOUT_MS = 120_000;
 const IN_REGISTRY = /^(npm:|[\^~]?\d+\.\d)/;
+/** What a clone has in the folders of the package, but the package does not. */
+const UNPACKED = /\/node_modules$|^examples.*\/store$|\.tsbuildinfo$|^dist\/inputs\.json$/;
 
 const ranges = z.record(z.string(), z.string()).optional();
 const manifestSchema = z.looseObject({ dependencies: ranges, devDependencies: ranges });
@@ -63,18 +67,24 @@ function isPortable(specifier: string): boolean {
   return existsSync(path) && spawnSync("git", ["check-ignore", "--", path]).status !== 0;
 }
 
-/** Packs this installation. `npm pack` would try to build it, which an installed package cannot do. */
+/**
+ * Packs this installation. `npm pack` would try to build it, which an installed package cannot do. The thousands of
+ * small files are read synchronously, since a stream for each one would take most of the time of `init`.
+ */
 async function pack(files: readonly string[], tarball: string): Promise<void> {
-  const { default: tar } = await import("tar-fs");
-  const archive = tar.pack(PACKAGE, {
-    entries: [MANIFEST, ...files.filter((file) => existsSync(join(PACKAGE, file)))],
-    ignore: (path) =>
-      /[\\/]node_modules$|^examples.*[\\/]store$|\.tsbuildinfo$|^dist.inputs\.json$/.test(
-        path.slice(PACKAGE.length),
-      ),
-    map: (header) => ({ ...header, name: `package/${header.name}` }),
-  });
-  await pipeline(archive, createGzip(), createWriteStream(tarball));
+  const { default: tar } = await import("tar-stream");
+  const archive = tar.pack();
+  const paths = [MANIFEST, ...files.filter((file) => existsSync(join(PACKAGE, file)))];
+  for (const path of paths) {
+    if (UNPACKED.test(path)) continue;
+    const file = join(PACKAGE, path);
+    const stats = lstatSync(file);
+    const header = { name: `package/${path}`, mode: (stats.mode & 0o755) | 0o644, mtime: stats.mtime };
+    if (stats.isDirectory()) paths.push(...readdirSync(file).map((name) => `${path}/${name}`));
+    else if (stats.isFile()) archive.entry(header, readFileSync(file));
+  }
+  archive.finalize();
+  writeFileSync(tarball, gzipSync(await buffer(archive)));
 }
 
 /**
@@ -106,7 +116,7 @@ export async function declareDependencies(
     mkdirSync(COPIES, { recursive: true });
     // Many projects ignore all tarballs.
     writeFileSync(`${COPIES}/.gitignore`, "!*.tgz\n");
-    await pack(own.files, tarball);
+    await asTask("packing a copy of Faultline for the project", () => pack(own.files, tarball));
     if (!isUndeclared) declare("faultline", `file:${tarball}`);
     else if (declared.faultline !== undefined) {
       for (const each of [manifest.value, lock.value.packages?.[""]])
@@ -141,5 +151,8 @@ export function completeLock(written: readonly string[]): boolean {
     "--package-lock-only --ignore-scripts --prefer-offline --fetch-retries=0 --no-audit --no-fund";
   // On Windows npm is a batch file.
   const options = { shell: process.platform === "win32", stdio: "ignore", timeout: LOCK_TIMEOUT_MS } as const;
-  return spawnSync("npm", ["install", ...flags.split(" ")], options).status === 0;
+  return asTask(
+    `updating ${LOCK} with npm`,
+    () => spawnSync("npm", ["install", ...flags.split(" ")], options).status === 0,
+  );
 }

@@ -1,4 +1,5 @@
 /** Renders the report of a stored run for sharing: it holds the run's plan, and no path of this machine. */
+
 import { basename, dirname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { attempt, unlessThrown } from "../../core/attempt.ts";
@@ -8,6 +9,7 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import { count } from "../../core/runner/counts.ts";
+import { asTask } from "../../core/runner/tasks.ts";
 import { TOO_LARGE } from "../../core/runtime/heap.ts";
 import { withTexts } from "../../core/secrets/secrets.ts";
 import type { Explainer } from "../../reports/explain/explainer.ts";
@@ -123,7 +125,7 @@ function heldRender(directory: RunDirectory, project: Project, command?: string)
 
 async function render(directory: RunDirectory, project: Project, options: RunReportOptions): Promise<void> {
   await bestEffort("the report", async () =>
-    directory.writeReport(await runReport(directory, project, options)),
+    directory.writeReport(await asTask("writing the report", () => runReport(directory, project, options))),
   );
 }
 

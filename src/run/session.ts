@@ -5,9 +5,11 @@ import type { Run } from "../../core/runner/run.ts";
 import type { QueueAddress } from "../campaign/executor/queue/address.ts";
 import type { Progress } from "../campaign/progress.ts";
 import type { Rechecking } from "../campaign/recheck/rechecking.ts";
+import type { CellState } from "../campaign/suite/summary.ts";
 import type { Project } from "../project/config.ts";
 import type { Sources } from "../project/load.ts";
 import type { Shard } from "../settings/shard.ts";
+import type { Commit } from "../store/commit.ts";
 import type { Gate } from "./gate/gate.ts";
 import type { RunLocation } from "./run-report.ts";
 import { type Ignored, type ShrunkRun, shrinkAndStore, usualShrinkBudget } from "./shrunk-run.ts";
@@ -44,6 +46,8 @@ export type CampaignEvent =
   /** Trials begin. `resume` is the command that continues them, if they are recorded. */
   | { readonly kind: "started"; readonly resume: string | undefined; readonly endsAtFinding?: boolean }
   | ({ readonly kind: "progress" } & Progress)
+  | CellsEvent
+  | CellEvent
   /**
    * A trial shows violations that are new, each as "checker: anomaly". They are confirmed once a stored run has them,
    * and `report` is that run's. An unconfirmed one is dismissed if further runs explain it.
@@ -62,6 +66,26 @@ export type CampaignEvent =
   | { readonly kind: "shrunk"; readonly run: ShrunkRun; readonly isReviewed: boolean }
   /** `merge` is the command that gives the verdict of all shards. */
   | { readonly kind: "shard-finished"; readonly shard: Shard; readonly path: string; readonly merge: string };
+
+/** A suite begins with the cells of these `ids`. */
+export interface CellsEvent {
+  readonly kind: "cells";
+  readonly name: string;
+  readonly commit: Commit | undefined;
+  readonly ids: readonly string[];
+}
+
+/**
+ * A cell of a suite has finished, has failed for the first time, or cannot run here. The review at the suite's end has
+ * the last word: it decides whether a failure in the state `review` is an accepted finding, and may fail further cells.
+ */
+export interface CellEvent {
+  readonly kind: "cell";
+  readonly id: string;
+  readonly state: CellState | "review";
+  /** The cell's figures, or what is wrong with it. */
+  readonly text: string;
+}
 
 export function isInterrupted({ signal }: Pick<Session, "signal">): boolean {
   return signal?.aborted === true;

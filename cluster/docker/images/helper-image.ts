@@ -1,5 +1,7 @@
 /** The helper image: Node and the tools for networks, so that the images under test need neither. */
+
 import type Docker from "dockerode";
+import { asTask } from "../../../core/runner/tasks.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { digestOf } from "../../digest.ts";
 import { pack } from "../daemon/archive.ts";
@@ -26,7 +28,7 @@ export async function helperImage(docker: Docker, baseImage: string | undefined)
     return await withTools(docker, DEFAULT_BASE);
   } catch (error) {
     if (local === undefined || !(error instanceof UsageError)) throw error;
-    await local.make(docker);
+    await asTask("building the helper image from this machine's programs", () => local.make(docker));
     return docker.getImage(local.name).inspect();
   }
 }
@@ -39,7 +41,9 @@ async function withTools(docker: Docker, base: string): Promise<Inspected> {
   const content = Buffer.from(`FROM ${base}\nUSER 0\nRUN ${INSTALL}\n`);
   try {
     const context = pack([{ path: "/Dockerfile", mode: 0o644, content }]);
-    await progress(docker, await docker.buildImage(context, { t, forcerm: true }));
+    await asTask("building the helper image", async () =>
+      progress(docker, await docker.buildImage(context, { t, forcerm: true })),
+    );
   } catch (error) {
     throw new UsageError(
       `the helper image cannot be built on ${base} (${reasonOf(error)}): --set docker.baseImage=IMAGE names one that has Node, nft and iproute2`,

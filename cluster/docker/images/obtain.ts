@@ -1,7 +1,9 @@
 /** Images that the daemon has, pulls or builds. They are kept for the next run. */
+
 import fs from "node:fs";
 import { join } from "node:path";
 import type Docker from "dockerode";
+import { asTask } from "../../../core/runner/tasks.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { digestOf } from "../../digest.ts";
 import { progress, reasonOf, unlessMissing } from "../daemon/engine.ts";
@@ -32,7 +34,7 @@ export async function present(docker: Docker, name: string, platform?: string): 
   const { credentials, trouble } = loginFor(name);
   try {
     const options = { ...(credentials && { authconfig: credentials }), ...(platform && { platform }) };
-    await progress(docker, await docker.pull(name, options));
+    await asTask(`pulling the image ${name}`, async () => progress(docker, await docker.pull(name, options)));
     return await docker.getImage(name).inspect();
   } catch (error) {
     const reason = reasonOf(error);
@@ -60,8 +62,10 @@ export async function built(docker: Docker, build: Build): Promise<Inspected> {
     const builder: object = session
       ? { version: 2, session: session.id, ...(await networkOf(docker)) }
       : { registryconfig: loginsFor(text, args) };
-    const output = await docker.buildImage(packContext(context, dockerfile), { ...options, ...builder });
-    await progress(docker, output, session && failedStep);
+    await asTask(`building the image of ${join(context, dockerfile)}`, async () => {
+      const output = await docker.buildImage(packContext(context, dockerfile), { ...options, ...builder });
+      await progress(docker, output, session && failedStep);
+    });
     return await docker.getImage(t).inspect();
   } catch (error) {
     throw new UsageError(`${join(context, dockerfile)} cannot be built: ${reasonOf(error)}`);

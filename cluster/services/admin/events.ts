@@ -22,6 +22,8 @@ export class LoggedEvents implements Events {
   readonly #subscriptions = new Set<Subscription>();
   /** The last node that has logged its election. */
   elected: NodeId | undefined;
+  /** For each node that has logged a role, the term that it leads in, or false. */
+  readonly claims = new Map<NodeId, number | false>();
 
   constructor(system: RealSystem, runtime: Runtime, trace: Trace) {
     this.kinds = eventsOf(system);
@@ -42,7 +44,10 @@ export class LoggedEvents implements Events {
 
   logged(node: NodeId, line: string, patterns: LogPatterns): void {
     const role = patterns.role?.(line);
-    if (role !== undefined) this.#traceAt(node, "role", { ...role });
+    if (role !== undefined) {
+      this.claims.set(node, role.leads && role.term);
+      this.#traceAt(node, "role", { ...role });
+    }
     for (const [kind, pattern] of Object.entries(patterns.events ?? {})) {
       if (match(pattern, line) === undefined) continue;
       if (kind === "become-leader") this.elected = node;

@@ -52,6 +52,15 @@ export class LeaderSearch {
   }
 }
 
+/** The node that claims the newest term. A node whose `ask` fails makes no claim. */
+export async function newestClaim(
+  nodes: readonly NodeId[],
+  ask: (node: NodeId) => Promise<unknown>,
+): Promise<NodeId | undefined> {
+  const claims = await Promise.all(nodes.map((node) => ask(node).catch(() => undefined)));
+  return new LeaderSearch().claimed(nodes, claims)[0];
+}
+
 /** The term in the result of a system's `leads`, which is 0 in a system without terms. */
 export function termOf(leads: unknown): number | undefined {
   return typeof leads === "number" ? leads : leads === true ? 0 : undefined;

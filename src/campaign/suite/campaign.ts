@@ -29,13 +29,14 @@ import {
   requireSameProject,
   resumeLine,
 } from "../lifecycle.ts";
-import type { Tally } from "../progress.ts";
+import type { Progress, Tally } from "../progress.ts";
 import type { Sighted } from "../sighted.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { type ExploredCell, exploreCell, HuntScripts } from "./exploring.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
+import { SuiteProgress } from "./progress.ts";
 import {
   type Decided,
   realScenarioTrial,
@@ -140,6 +141,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   /** The cells with all the seeds that the budget may reach. */
   readonly #due: readonly Cell[];
   readonly #session: Session;
+  readonly #progress: SuiteProgress;
   readonly #trials = new Map<string, Trial>();
   readonly #counts = { valid: 0, invalid: 0, unknown: 0, broken: 0 };
   readonly #hunts = new Map<string, Hunt>();
@@ -163,6 +165,23 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
         : cell,
     );
     this.#session = session;
+    this.#progress = new SuiteProgress(directory.suite, this.#due, readAccepted(), (event) =>
+      session.notify(event),
+    );
+  }
+
+  progress({ spent, executor }: Engine<Trial>): Pick<Progress, "cells" | "secondsLeft"> {
+    const exploring = this.#explored.filter(({ key }) => !this.#trials.has(key));
+    const casesOf = (id: string): number | undefined =>
+      exploring.findLast(({ cell }) => cell === id)?.cases();
+    return {
+      cells: this.#progress.cells(casesOf),
+      secondsLeft: this.#progress.secondsLeft(spent().seconds, executor.machines),
+    };
+  }
+
+  stop(): void {
+    this.#progress.stop();
   }
 
   get tally(): Tally {
@@ -185,13 +204,18 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     if (earlier !== undefined) this.#counts[earlier.status]--;
     this.#counts[trial.status]++;
     this.#trials.set(keyOf(trial), trial);
+    this.#progress.absorb(trial);
   }
 
   start(engine: Engine<Trial>): void {
     const { executor, record, spent, deadline } = engine;
     const { project, store, queue } = this.#session;
     const done = [...this.#trials.values()];
+    const { suite, commit } = this.#directory;
+    this.#session.notify({ kind: "cells", name: suite.name, commit, ids: this.#cells.map(({ id }) => id) });
+    this.#progress.start();
     const hands: Hands = {
+      follow: (cell, trial) => this.#progress.follow(cell, trial, () => spent().seconds),
       simulate: (plan) => executor.run(suiteTrial, plan),
       async perform(plan, isReal) {
         const kept = keptOf(await runAndStore(plan, project, store, isReal ? { signal: deadline } : {}));

@@ -30,6 +30,8 @@ export interface Hands {
   hunter?(cell: Cell): Pick<Hunter, "next" | "absorb">;
   /** Runs and records a trial of a cell that explores, or the scripts of a hunt if it has any. */
   explore?(cell: Cell, seed: number): Promise<void> | undefined;
+  /** Gets each trial that begins, and returns what is awaited in its place. */
+  follow?(cell: Cell, trial: Promise<void>): Promise<void>;
   /** Called once for each trial, when it is over. */
   record(trial: Trial): void;
   /** Milliseconds that the suite has run. */
@@ -89,9 +91,7 @@ export function schedule(
     if (queue !== undefined) queue.head = queue.rest.next().value;
     return due;
   };
-  return () => {
-    const trial = take();
-    if (trial === undefined) return undefined;
+  const begin = (trial: Due): Promise<void> | undefined => {
     if (trial.cell.explore) return hands.explore?.(trial.cell, trial.seed);
     if (isSimulated(trial.cell)) {
       if (!trial.cell.hunt) return runner.simulated(trial);
@@ -102,6 +102,11 @@ export function schedule(
     }
     clusters++;
     return runner.real(trial).finally(() => clusters--);
+  };
+  return () => {
+    const due = take();
+    const trial = due && begin(due);
+    return (trial && hands.follow?.(due.cell, trial)) ?? trial;
   };
 }
 

@@ -1,7 +1,10 @@
 import { expect, it } from "vitest";
 import { builtins } from "../../registry.ts";
 import { resolve } from "../../run/resolve.ts";
+import { rowsOf } from "./live/rows.ts";
+import { PlainProgress } from "./plain-progress.ts";
 import { campaignLine, runTime } from "./progress.ts";
+import { SuiteLines } from "./suite-progress.ts";
 
 const plan = resolve({ duration: 60 }, builtins);
 
@@ -21,4 +24,47 @@ it.each([
 ])("counts either trials or cases, and estimates nothing: %j", (progress, line) => {
   const rest = { planned: undefined, invalid: 0, broken: 0, seconds: 9, secondsLeft: undefined };
   expect(campaignLine({ ...rest, ...progress })).toBe(line);
+});
+
+it("shows a real cluster in the row of its cell, and the time that is left", () => {
+  const lines = new SuiteLines();
+  lines.heading({ name: "night", ids: ["hunt", "containers", "leaders"] });
+  const running = [
+    { id: "hunt", isReal: false, trial: 7 },
+    { id: "containers", isReal: true, trial: 1, planned: 2 },
+  ];
+  expect(lines.live({ seconds: 65, secondsLeft: 130 }, { total: 3, done: 1, running }, () => "load")).toEqual(
+    [
+      "  ...   containers  trial 1 of 2, load",
+      "  ...   hunt        trial 7",
+      "  1 of 3 cells is done after 1 min 5 s, and about 2 minutes are left",
+    ],
+  );
+});
+
+it("keeps the text of a cell from controlling the terminal", () => {
+  const line = new SuiteLines().finished({ id: "a\u0007", state: "invalid", text: "lost \u001b[2J\nmore" });
+  expect(line).toMatch(/ a\\u0007 {2}lost \\u001b\[2J$/);
+});
+
+it.each([1, 5, 30, 80])("fits the live area into %i columns, and keeps its last row", (columns) => {
+  const rows = rowsOf([`  ${"n1 leads, ".repeat(30)}`, "x".repeat(100), "e"], columns, 4);
+  expect(rows).toHaveLength(4);
+  expect(rows.filter(({ length }) => length > Math.max(1, columns - 1))).toEqual([]);
+  expect(rows.at(-1)).toBe("e");
+});
+
+it("prints ever fewer plain lines without a terminal, and none for short work", () => {
+  const secondsOfLines = (isBusy) => {
+    const plain = new PlainProgress();
+    const seconds = Array.from({ length: 3_600 }, (_, second) => second);
+    return seconds.filter(
+      (at) => plain.untilDue(1_000 * at, isBusy(at)) <= 0 && plain.text(1_000 * at, ["a"]),
+    );
+  };
+  const hour = secondsOfLines(() => true);
+  expect(hour.slice(0, 2)).toEqual([10, 20]);
+  expect(hour.at(-1)).toBeGreaterThan(3_300);
+  expect(hour.length).toBeLessThan(50);
+  expect(secondsOfLines((at) => at % 10 < 5)).toEqual([]);
 });

@@ -2,16 +2,14 @@
 import type { Plan } from "../../../core/plan.ts";
 import { counted } from "../../../reports/html/format.ts";
 import type { Progress } from "../../campaign/progress.ts";
-import { isDeterministic } from "../../registry.ts";
 
-/** How far a run is after so many `seconds`. Only a single round of random load lasts as long as the plan's duration. */
+/** How far a simulated run is after so many `seconds`. Only a single round of random load lasts as long as the plan's duration. */
 export function runTime(plan: Plan, seconds: number): string {
   const { duration, script, exploredCase, roundsPerBoot = 1 } = plan;
-  const unit = isDeterministic(plan) ? "s virtual" : "s";
   const hasEnd = script === undefined && exploredCase === undefined && roundsPerBoot === 1;
   return hasEnd && seconds <= duration
-    ? `${seconds.toFixed(1)} s of ${duration} ${unit} (${Math.round((100 * seconds) / duration)} %)`
-    : `${seconds.toFixed(1)} ${unit}`;
+    ? `${seconds.toFixed(1)} s of ${duration} s virtual (${Math.round((100 * seconds) / duration)} %)`
+    : `${seconds.toFixed(1)} s virtual`;
 }
 
 export function campaignLine({ done, planned, cases, invalid, broken, seconds, budget }: Progress): string {

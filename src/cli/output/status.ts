@@ -1,43 +1,117 @@
-/** A live status line on a terminal; plain lines, rarely, anywhere else. */
+/**
+ * Says what a command is doing: the lines of each `Status`, and the tasks that the code below has announced. A terminal
+ * shows them in its live area. Anywhere else they are plain lines on standard error, at growing intervals.
+ */
+
 import { stderr } from "node:process";
+import { isMainThread } from "node:worker_threads";
+import { followThreads, reportTasks } from "../../tasks/threads.ts";
+import { TaskTracker } from "../../tasks/tracker.ts";
+import { beforeEachCommand } from "../command-state.ts";
+import { isLiveTerminal, LiveArea } from "./live/area.ts";
+import { PlainProgress } from "./plain-progress.ts";
+import { printable } from "./terminal.ts";
 
+const REFRESH_MS = 200;
+/** How long before a plain line the leader of a run is first asked for. */
+const LEAD_MS = 1_000;
+/** The most runs of other threads that are shown. */
+const MOST_THREADS = 4;
+
+/** Gives the lines of a status. If it calls `takeTask`, it shows the main thread's task itself. */
+type Text = (takeTask: () => string | undefined) => string | readonly string[];
+
+const statuses = new Map<Status, Text>();
+let area: LiveArea | undefined;
+let tracker: TaskTracker | undefined;
+let ofThreads: ReadonlyMap<number, string> = new Map();
+/** What the live area says if there is nothing more exact. Undefined if it is to stay empty. */
+let fallback: string | undefined;
+let refreshedAt = 0;
+let plain = new PlainProgress();
+
+beforeEachCommand(() => {
+  statuses.clear();
+  plain = new PlainProgress();
+});
+
+/** Starts to show the progress of this process. `title` says what its command does. */
+export function startProgress(title: string | undefined): void {
+  if (!isMainThread) {
+    reportTasks("all");
+    return;
+  }
+  if (tracker === undefined) {
+    if (isLiveTerminal()) area = new LiveArea();
+    tracker = new TaskTracker(refresh);
+    ofThreads = followThreads(refreshIfDue);
+    setInterval(refresh, REFRESH_MS).unref();
+  }
+  fallback = title;
+  refresh();
+}
+
+/** For a command that is idle from now on, and has said so. */
+export function hideProgress(): void {
+  fallback = undefined;
+  refresh();
+}
+
+/** To be called when the user has answered a question, which keeps the live area away until then. */
+export function resumeProgress(): void {
+  area?.noteLineEnd();
+}
+
+/** Some lines that a command keeps up to date. */
 export class Status {
-  readonly #terminal: boolean;
-  readonly #every: number;
-  /** A run that is over before the first line is due shows none. */
-  #last: number;
-  #shown = false;
-
-  constructor() {
-    this.#terminal = stderr.isTTY === true;
-    this.#every = this.#terminal ? 100 : 10_000;
-    this.#last = Date.now() + (this.#terminal ? 400 : 0);
+  /** Shows `text()` from now on. It is cheap to call often, and works while timers cannot fire. */
+  update(text: Text): void {
+    statuses.set(this, text);
+    refreshIfDue();
   }
 
-  /** Shows `text()` if enough time has passed since the last; cheap to call often. */
-  update(text: () => string): void {
-    const now = Date.now();
-    if (now - this.#last < this.#every) return;
-    this.#last = now;
-    if (this.#terminal) {
-      const width = stderr.columns ?? 80;
-      stderr.write(`\r\u001b[2K${text().slice(0, width - 1)}`);
-      this.#shown = true;
-    } else {
-      stderr.write(`${text()}\n`);
-    }
-  }
-
-  /** Shows `text` now if lines have been shown before, as what comes may take long. */
+  /** Shows `text` at once, since what comes next may block the thread. */
   announce(text: string): void {
-    if (!this.#shown) return;
-    this.#last = 0;
-    this.update(() => text);
+    statuses.set(this, () => text);
+    refresh();
   }
 
-  /** Wipes the line, so that what is printed next stands alone. */
   clear(): void {
-    if (this.#shown) stderr.write("\r\u001b[2K");
-    this.#shown = false;
+    if (statuses.delete(this)) refresh();
   }
+}
+
+function refreshIfDue(): void {
+  if (Date.now() - refreshedAt >= REFRESH_MS) refresh();
+}
+
+function refresh(): void {
+  refreshedAt = Date.now();
+  if (area === undefined) printIfDue(refreshedAt);
+  else {
+    const lines = currentLines();
+    area.show(lines.length > 0 || fallback === undefined ? lines : [fallback]);
+  }
+}
+
+function printIfDue(now: number): void {
+  const wait = plain.untilDue(now, statuses.size + ofThreads.size > 0 || tracker?.isBusy === true);
+  // The line of a run names the leader that an earlier call has asked for.
+  if (wait < LEAD_MS) tracker?.line();
+  if (wait <= 0) stderr.write(plain.text(now, currentLines()));
+}
+
+function currentLines(): string[] {
+  let task = tracker?.line();
+  const takeTask = (): string | undefined => {
+    const taken = task;
+    task = undefined;
+    return taken;
+  };
+  const own = [...statuses.values()].flatMap((text) => text(takeTask));
+  const threads = [...ofThreads].sort(([a], [b]) => a - b).map(([, line]) => line);
+  const more = threads.length - MOST_THREADS;
+  const others = more > 1 ? [...threads.slice(0, MOST_THREADS), `and ${more} more runs`] : threads;
+  const indent = own.length > 0 ? "  " : "";
+  return [...own, ...[task ?? [], others].flat().map((line) => indent + line)].map(printable);
 }

@@ -5,7 +5,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, truncateSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { MAIN, V8_FLAGS } from "./main.ts";
+import { MAIN, V8_FLAGS, withoutProgress } from "./main.ts";
 
 const WARM_MAIN = fileURLToPath(new URL("warm-main.mjs", import.meta.url));
 /** The usual way to start Node. */
@@ -82,7 +82,11 @@ class Child {
   /** Waits for the end of its current command. */
   async ended(): Promise<Ended> {
     const [code, signal] = await Promise.race([once(this.process, "message"), this.#exit]);
-    return { code: (code ?? signal) as Ended["code"], out: this.#take("out"), err: this.#take("err") };
+    return {
+      code: (code ?? signal) as Ended["code"],
+      out: this.#take("out"),
+      err: withoutProgress(this.#take("err")),
+    };
   }
 
   /** An idle process exits by itself, and so stops the servers that it has kept. */

@@ -11,3 +11,8 @@ export const V8_FLAGS = process.env.V8_FLAGS?.split(" ") ?? [OPTIMIZE_LATE];
 
 /** Node's arguments before those of the command. */
 export const MAIN = [...V8_FLAGS, fileURLToPath(new URL("../../../dist/src/cli/main.js", import.meta.url))];
+
+/** Output without the lines of progress, which a command prints only if the machine makes it slow. */
+export function withoutProgress(output: string): string {
+  return output.replace(/^progress: .*\n/gm, "");
+}

@@ -20,6 +20,7 @@ import { givenOptions, warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
 import { campaignLine } from "../../output/progress.ts";
 import { Status } from "../../output/status.ts";
+import { SuiteLines } from "../../output/suite-progress.ts";
 import { printable, warn } from "../../output/terminal.ts";
 import { gate, project, sources } from "../../project.ts";
 import { queuePassword } from "../../queue-password.ts";
@@ -142,10 +143,16 @@ function listener(
   show?: (event: unknown) => void,
 ): (event: unknown) => void {
   const status = new Status();
+  const suite = new SuiteLines();
   return (reported) => {
     const event = reported as CampaignEvent;
-    if (event.kind !== "progress" && event.kind !== "shrinking") status.clear();
-    if (event.kind === "progress") status.update(() => campaignLine(event));
+    if (event.kind === "stopped" || event.kind === "shrunk") status.clear();
+    if (event.kind === "progress")
+      status.update((takeTask) =>
+        event.cells ? suite.live(event, event.cells, takeTask) : campaignLine(event),
+      );
+    else if (event.kind === "cells") stderr.write(`${suite.heading(event)}\n`);
+    else if (event.kind === "cell") stderr.write(`${suite.finished(event, stderr.columns || undefined)}\n`);
     else if (event.kind === "shrinking")
       status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget));
     else if (event.kind === "warning") warn(event.message);

@@ -68,6 +68,8 @@ describe("a suite", () => {
     const first = suite(["mine.yaml"], { GITHUB_STEP_SUMMARY: job });
     expect(first.status).toBe(1);
     expect(first.stdout).toMatch(/^INVALID {2}\d new findings?/);
+    expect(first.stderr.match(/^ {2}ok +sound: .* 3 runs, /gm)).toHaveLength(4);
+    expect(first.stderr.match(/^ {2}FAIL +planted /gm)).toHaveLength(1);
     const [directory] = directories("store") as [string];
     const summary = summaryOf(directory);
     expect(summary.cells.map(({ state }) => state)).toEqual(["valid", "valid", "valid", "valid", "invalid"]);

@@ -16,6 +16,7 @@ import { seconds } from "../../../settings/spellings.ts";
 import { wholeBuild } from "../../../store/build.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
+import { hideProgress } from "../../output/status.ts";
 import { printable } from "../../output/terminal.ts";
 import { allowances, project, sources } from "../../project.ts";
 import { queueAddress } from "./campaign.ts";
@@ -80,6 +81,7 @@ async function work(flags: WorkerFlags): Promise<void> {
   log(
     `worker ${worker.name}, Faultline ${wholeBuild()}, ${counted(jobs, "job")}: waiting for trials at ${connection.shown}`,
   );
+  hideProgress();
   await worker.serve(stop, abandon);
   await closePool(pool);
 }

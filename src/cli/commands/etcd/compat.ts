@@ -1,8 +1,6 @@
 /** `faultline compat OLD NEW`: compares the responses and the speed of two versions of etcd. */
 
-import { stderr } from "node:process";
 import { Command } from "commander";
-import pc from "picocolors";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { compareVersions } from "../../../etcd/differential/comparison.ts";
@@ -14,6 +12,7 @@ import { collect, olderSpelling } from "../../options/options.ts";
 import { addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
 import { addJsonOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
+import { Status } from "../../output/status.ts";
 import { printSummary } from "../../output/summary.ts";
 import { context } from "../../project.ts";
 
@@ -60,9 +59,10 @@ async function compat(old: string, next: string, flags: CompatFlags, command: Co
   const { first: seed = 0, seeds: sequences = SEQUENCES } = rangeOf(command, 0);
   const effort = { sequences, seed, seconds: seconds("--duration", flags.duration) };
   const sides = sidesOf([old, next], { ...settingsOf(flags), place: flags.place });
-  const comparison = await compareVersions(sides, effort, (phase) => {
-    if (stderr.isTTY) stderr.write(pc.dim(`comparing ${phase}…\n`));
-  });
+  const status = new Status();
+  const comparison = await compareVersions(sides, effort, (phase) =>
+    status.announce(`comparing ${phase}`),
+  ).finally(() => status.clear());
   const summary = summaryOfVersions(comparison);
   printJson({ verdict: verdictOf(comparison), ...comparison, scope: summary.scope });
   printSummary(summary);

@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
 import { installAdvice } from "../../../../cluster/installation.ts";
+import { asTask } from "../../../../core/runner/tasks.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { Application } from "../../../init/application/definition.ts";
 import {
@@ -16,6 +17,8 @@ import {
   writeStarter,
 } from "../../../init/starter.ts";
 import { completeLock, installationOfCopy, packageManager } from "../../../project/dependencies.ts";
+import { listPhases } from "../../output/phases.ts";
+import { resumeProgress } from "../../output/status.ts";
 import { printable } from "../../output/terminal.ts";
 
 const KINDS = ["store", "application"] as const;
@@ -139,11 +142,28 @@ async function projectHere(kind: Kind | undefined): Promise<Application | undefi
   const ask = async (question: string): Promise<string> => {
     stdout.write(question);
     const answer = await answers?.next();
+    resumeProgress();
     if (answer?.done !== false) throw new UsageError("init got no answer, and wrote nothing; run it again");
     return answer.value.trim();
   };
   const say = (line: string): void => void stdout.write(`${printable(line)}\n`);
-  return recognise(process.cwd(), kind, { say, ask: input && ask }).finally(() => input?.close());
+  return asTask("examining the project", () =>
+    recognise(process.cwd(), kind, { say, ask: input && ask }),
+  ).finally(() => input?.close());
+}
+
+/** Writes the files and completes the lock file, with a line for each step that takes time. */
+async function write(
+  starter: Starter | Application,
+  system: ClusterSystem | undefined,
+): Promise<{ readonly paths: readonly string[]; readonly isLocked: boolean }> {
+  const endList = listPhases();
+  try {
+    const paths = await writeStarter(starter, system);
+    return { paths, isLocked: completeLock(paths) };
+  } finally {
+    endList();
+  }
 }
 
 export function initCommand(): Command {
@@ -167,10 +187,10 @@ export function initCommand(): Command {
         );
       const isStarter = kind !== undefined && kind !== "store" && kind !== "application";
       const starter = isStarter ? kind : ((await projectHere(kind)) ?? "simulated");
-      const paths = await writeStarter(starter, system);
+      const { paths, isLocked } = await write(starter, system);
       if (!isStarter && typeof starter === "string") stdout.write(NO_APPLICATION);
       for (const path of paths) stdout.write(`${pc.green("wrote")} ${path}\n`);
-      if (!completeLock(paths))
+      if (!isLocked)
         stdout.write("npm could not update package-lock.json, so run npm install before you commit it.\n");
       if (typeof starter !== "string") stdout.write(guessesOf(starter));
       const copy = typeof starter !== "string" && starter.isUndeclared && installationOfCopy(paths);

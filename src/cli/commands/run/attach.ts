@@ -15,6 +15,7 @@ import type { Project } from "../../../project/config.ts";
 import { placeIn } from "../../../run/resolve.ts";
 import { repairOnSignal } from "../../interrupt.ts";
 import { collect } from "../../options/options.ts";
+import { resumeProgress } from "../../output/status.ts";
 import { printable } from "../../output/terminal.ts";
 
 const HEADING = "A cluster that runs already (--place attached):";
@@ -80,6 +81,7 @@ export async function confirmFaults(
   const prompt = createInterface({ input: stdin, output: stderr, terminal: false });
   const closed = new Promise<string>((done) => prompt.once("close", () => done("")));
   const answer = await Promise.race([prompt.question("Go on? [y/N] "), closed]).finally(() => prompt.close());
+  resumeProgress();
   if (!/^y(?:es)?$/i.test(answer.trim())) throw new UsageError("not confirmed; nothing was done");
   attaching.isConfirmed = true;
 }

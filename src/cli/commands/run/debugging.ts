@@ -9,6 +9,7 @@ import { at } from "../../../../reports/html/format.ts";
 import { type InspectFlags, inspectionOf, PORT } from "../../../flags/inspect.ts";
 import type { Replay, Replayable } from "../../../run/replay.ts";
 import { writeCoverage } from "../../../store/coverage-file.ts";
+import { hideProgress } from "../../output/status.ts";
 import { printable, warn } from "../../output/terminal.ts";
 import { project } from "../../project.ts";
 
@@ -45,6 +46,7 @@ export function printCoverage(coverage: Coverage | undefined, result: RunResult 
 export async function inspected(run: Replayable, flags: InspectFlags): Promise<Replay> {
   const { port, stop } = inspectionOf(run, flags, project(), say);
   const { GuestDebugger } = await import("../../../../cluster/simulator/node/debugger.ts");
+  hideProgress();
   const session = await GuestDebugger.open(port, stop, {
     listening: () => say("Waiting for a debugger: open chrome://inspect, or attach VS Code to this port."),
     stopped: (node, time, place) =>

@@ -4,6 +4,7 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import type { Verdict } from "../../../../core/checker.ts";
 import { exitCode } from "../../../../core/result.ts";
+import { asTask } from "../../../../core/runner/tasks.ts";
 import { masked } from "../../../../core/secrets/masking.ts";
 import { Secrets } from "../../../../core/secrets/secrets.ts";
 import { storyOfHistory } from "../../../../reports/explain/story.ts";
@@ -57,13 +58,13 @@ async function check(path: string, asked: Flags): Promise<void> {
   const report = pageFile();
   if (report !== undefined) requireOtherFile(report, "--page", input.name);
   if (typeof flags.json === "string") requireOtherFile(flags.json, "--json", input.name);
-  const given = caseOf(input, flags);
+  const given = asTask("reading the history", () => caseOf(input, flags));
   const print = (lines: readonly string[]): void => {
     if (flags.json !== true) for (const line of lines) stdout.write(`${printable(line)}\n`);
   };
   print(given.about);
   const checked = masked(
-    await checkCase(given, limitsOf(flags), flags),
+    await asTask("checking the history", () => checkCase(given, limitsOf(flags), flags)),
     new Secrets(input.run?.masks()?.texts),
   );
   const { validity, verdicts, scope, hints } = checked;
@@ -77,15 +78,17 @@ async function check(path: string, asked: Flags): Promise<void> {
   if (headline !== undefined) printHeadline(headline);
   print(hints);
   if (report === undefined) return;
-  await bestEffort("the report", async () => {
-    const isOwn = input.run !== undefined && (flags.model ?? flags.workload) === undefined;
-    const page = isOwn
-      ? await runReport(input.run, project(), { file: report })
-      : await historyPage(path, given, checked, flags);
-    writePage(report, page, "--page", input.name);
-    notePage(report);
-    print([`report: ${report}`]);
-  });
+  await asTask("writing the report", () =>
+    bestEffort("the report", async () => {
+      const isOwn = input.run !== undefined && (flags.model ?? flags.workload) === undefined;
+      const page = isOwn
+        ? await runReport(input.run, project(), { file: report })
+        : await historyPage(path, given, checked, flags);
+      writePage(report, page, "--page", input.name);
+      notePage(report);
+      print([`report: ${report}`]);
+    }),
+  );
 }
 
 /** For a stored run, the headline uses all that its report knows, such as which node was leader. */

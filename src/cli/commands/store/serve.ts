@@ -8,6 +8,7 @@ import { type ServeFlags, startServer } from "../../../serve/server.ts";
 import { onInterrupt } from "../../interrupt.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { openInBrowser, openOption } from "../../output/page.ts";
+import { hideProgress } from "../../output/status.ts";
 import { project } from "../../project.ts";
 
 const LOOPBACK = ["localhost", "127.0.0.1", "::1"];
@@ -28,6 +29,7 @@ export function serveCommand(): Command {
       const name = address.family === "IPv6" ? `[${address.address}]` : address.address;
       const url = `http://${name}:${address.port}/`;
       stdout.write(`${url} shows the findings and runs of ${store}; Ctrl-C ends it\n`);
+      hideProgress();
       if (!LOOPBACK.includes(host))
         stderr.write(
           "Anyone who can reach this address can read all runs and replay them: there is no password.\n",

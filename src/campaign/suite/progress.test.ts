@@ -1,0 +1,71 @@
+import { expect, it } from "vitest";
+import { SuiteProgress } from "./progress.ts";
+import { cellsOf, parseSuite } from "./suite.ts";
+
+const LOST = { checker: "set", anomaly: "lost", summary: "3 was lost" };
+
+function progressOf(matrices, { accepted = [], change = (cell) => cell, earlier = [] } = {}) {
+  const suite = parseSuite({ name: "night", base: { faults: [] }, matrices }, "suite");
+  const cells = cellsOf(suite, () => {}).map(change);
+  const lines = [];
+  const progress = new SuiteProgress(suite, cells, accepted, ({ id, state, text }) =>
+    lines.push(`${id} ${state}: ${text}`),
+  );
+  for (const each of earlier) progress.absorb(each);
+  progress.start();
+  return { progress, cells, lines };
+}
+
+function trial(cell, seed, more = {}) {
+  const figures = { operations: 600, seconds: 5, faults: [], injections: 2, elapsed: 0 };
+  return { cell, seed, status: "valid", summary: "fine", ...figures, ...more };
+}
+
+const failing = (cell, seed) =>
+  trial(cell, seed, { status: "invalid", summary: LOST.summary, failures: [LOST] });
+
+it("reports each cell once: at its last trial, at its first failure, or when the suite stops", () => {
+  const { progress, lines } = progressOf(["a", "b", "c", "d"].map((name) => ({ name, seeds: 2 })));
+  for (const each of [trial("a", 0), failing("b", 0), trial("c", 0), trial("a", 1), trial("b", 1)])
+    progress.absorb(each);
+  expect(lines).toEqual(["b invalid: 3 was lost", "a valid: 2 runs, 1,200 operations, 4 faults"]);
+  expect(progress.cells(() => undefined)).toEqual({ total: 4, done: 2, running: [] });
+  progress.stop();
+  expect(lines.slice(2)).toEqual(["c valid: 1 run, 600 operations, 2 faults"]);
+});
+
+it("calls no failure a failure that is known or may be accepted, and no undecided cell valid", () => {
+  const accepted = [{ patterns: [{ signature: "set: lost" }] }];
+  const matrices = [{ name: "a", known: ["set: lost"] }, { name: "b" }, { name: "c" }];
+  const { progress, lines } = progressOf(matrices, { accepted });
+  for (const each of [failing("a", 0), failing("b", 0), trial("c", 0, { status: "unknown" })])
+    progress.absorb(each);
+  expect(lines.map((line) => line.split(":")[0])).toEqual(["a known", "b review", "c unknown"]);
+});
+
+it("begins with the cells that are over, and runs the broken trials of a resumed suite again", () => {
+  const { lines } = progressOf([{ name: "a" }, { name: "b" }, { name: "c" }], {
+    change: (cell) => (cell.id === "c" ? { ...cell, impossible: "no Docker" } : cell),
+    earlier: [trial("a", 0), trial("b", 0, { status: "broken" })],
+  });
+  expect(lines).toEqual([expect.stringMatching(/^a valid/), "c impossible: no Docker"]);
+});
+
+it("estimates the time that is left from the pace of each cell", async () => {
+  const { progress, cells } = progressOf([
+    { name: "quick", seeds: 11 },
+    { name: "real", seeds: 2, base: { place: "docker", duration: 20 } },
+  ]);
+  let now = 0;
+  const run = async (cell, seconds) => {
+    const followed = progress.follow(cell, Promise.resolve(), () => now);
+    now += seconds;
+    progress.absorb(trial(cell.id, 0));
+    await followed;
+  };
+  expect(progress.secondsLeft(now, 1)).toBeUndefined();
+  await run(cells[0], 2);
+  expect(progress.secondsLeft(now, 1)).toBe(10 * 2 + 2 * 30);
+  await run(cells[1], 50);
+  expect(progress.secondsLeft(now, 1)).toBe(10 * 2 + 50);
+});

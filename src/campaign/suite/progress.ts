@@ -1,0 +1,193 @@
+/** The progress of a suite, cell by cell: which cells run, which have finished, and how long the rest may take. */
+import type { Acceptance } from "../../findings/accepted.ts";
+import { isNamed, signatureOf } from "../../findings/violation.ts";
+import type { CellEvent } from "../../run/session.ts";
+import type { CellsProgress } from "../progress.ts";
+import { figuresInWords, figuresOfCell, meanOf, sumOf } from "./figures.ts";
+import { type Cell, isSimulated, type Suite } from "./suite.ts";
+import { type CellSummary, summarize } from "./summary.ts";
+import { failuresIn, type Trial } from "./trial.ts";
+
+/** The seconds that a real cluster is assumed to need besides its load, until one trial has shown how long it takes. */
+const REAL_OVERHEAD = 10;
+
+interface Track {
+  readonly cell: Cell;
+  /** By seed. */
+  readonly trials: Map<number, Trial>;
+  /** When each of its running trials began, in seconds of the suite. */
+  readonly running: number[];
+  /** How many trials this process has timed, and the seconds that they took together. */
+  readonly timed: { count: number; seconds: number };
+  isReported: boolean;
+}
+
+export class SuiteProgress {
+  readonly #suite: Suite;
+  readonly #tracks: ReadonlyMap<string, Track>;
+  readonly #accepted: readonly Acceptance[];
+  readonly #notify: (event: CellEvent) => void;
+  /** The most trials that have run at once. */
+  #lanes = 1;
+  #running = 0;
+  #hasStarted = false;
+
+  /** `cells` have all the seeds that the budget may reach. */
+  constructor(
+    suite: Suite,
+    cells: readonly Cell[],
+    accepted: readonly Acceptance[],
+    notify: (event: CellEvent) => void,
+  ) {
+    this.#suite = suite;
+    const trackOf = (cell: Cell): Track => ({
+      cell,
+      trials: new Map(),
+      running: [],
+      timed: { count: 0, seconds: 0 },
+      isReported: false,
+    });
+    this.#tracks = new Map(cells.map((cell) => [cell.id, trackOf(cell)]));
+    this.#accepted = accepted;
+    this.#notify = notify;
+  }
+
+  /** Reports the cells that cannot run here, and those that had finished before the suite was resumed. */
+  start(): void {
+    for (const track of this.#tracks.values()) {
+      // These run again.
+      for (const [seed, { status }] of track.trials) if (status === "broken") track.trials.delete(seed);
+      if (isDone(track) || [...track.trials.values()].some((trial) => this.#fails(track, trial)))
+        this.#report(track);
+    }
+    this.#hasStarted = true;
+  }
+
+  /** A cell is reported when its last trial ends, or as soon as a trial fails it. */
+  absorb(trial: Trial): void {
+    const track = this.#tracks.get(trial.cell);
+    track?.trials.set(trial.seed, trial);
+    if (track && this.#hasStarted && (isDone(track) || this.#fails(track, trial))) this.#report(track);
+  }
+
+  /** Reports the cells that the budget or an interruption has ended. */
+  stop(): void {
+    for (const track of this.#tracks.values()) if (track.trials.size > 0) this.#report(track);
+  }
+
+  /** Times a trial that has just begun. `now` gives the seconds of the suite. */
+  follow({ id }: Cell, trial: Promise<void>, now: () => number): Promise<void> {
+    const { running, timed } = this.#tracks.get(id) as Track;
+    const began = now();
+    running.push(began);
+    this.#lanes = Math.max(this.#lanes, ++this.#running);
+    return trial.finally(() => {
+      this.#running--;
+      running.splice(running.indexOf(began), 1);
+      timed.count++;
+      timed.seconds += now() - began;
+    });
+  }
+
+  /** `casesOf` counts the cases of a cell's trials that are exploring. */
+  cells(casesOf: (id: string) => number | undefined): CellsProgress {
+    const tracks = [...this.#tracks.values()];
+    const running = tracks.filter((track) => track.running.length > 0);
+    return {
+      total: tracks.length,
+      done: tracks.filter(isDone).length,
+      running: running.map(({ cell, trials }) => ({
+        id: cell.id,
+        isReal: !isSimulated(cell),
+        trial: Math.min(trials.size + 1, cell.seeds.length),
+        planned: Number.isFinite(cell.seeds.length) ? cell.seeds.length : undefined,
+        cases: casesOf(cell.id),
+      })),
+    };
+  }
+
+  /**
+   * Each cell is expected to go on at its own pace. A cell that has not finished a trial is expected to be like the other
+   * cells of its kind. Undefined while that says nothing, and Infinity if only the budget ends the suite.
+   */
+  secondsLeft(now: number, machines: number): number | undefined {
+    const tracks = [...this.#tracks.values()];
+    const open = tracks.filter((track) => !isDone(track));
+    if (open.some(({ cell }) => cell.seeds.length === Infinity)) return Infinity;
+    const usual = new Map(
+      KINDS.map((kind) => [
+        kind,
+        meanOf(tracks.flatMap((track) => (kindOf(track.cell) === kind ? (paceOf(track) ?? []) : []))),
+      ]),
+    );
+    const work = { simulated: 0, exploring: 0, real: 0 };
+    let longest = 0;
+    for (const track of open) {
+      const { cell, trials, running } = track;
+      const kind = kindOf(cell);
+      const pace = paceOf(track) ?? usual.get(kind) ?? assumedPace(cell);
+      if (pace === undefined) return undefined;
+      // A trial that has outlasted its cell's pace is evidently a long one.
+      const rests = running.map((began) => Math.max(pace - (now - began), (now - began - pace) / 2));
+      work[kind] += sumOf(rests) + pace * Math.max(0, cell.seeds.length - trials.size - running.length);
+      longest = Math.max(longest, ...rests);
+    }
+    // A machine runs one real cluster at a time.
+    return Math.max(longest, work.real / machines, sumOf(Object.values(work)) / this.#lanes);
+  }
+
+  /** Only the review at the end can say whether a failure is an accepted finding, so a similar one does not count yet. */
+  #fails({ cell }: Track, trial: Trial): boolean {
+    const isExpected = (name: string): boolean =>
+      cell.known.includes(name) ||
+      this.#accepted.some(({ patterns }) => patterns.some((pattern) => isNamed(pattern, name)));
+    const names = failuresIn(trial).map(signatureOf);
+    return trial.status === "invalid" && !(names.length > 0 && names.every(isExpected));
+  }
+
+  #report(track: Track): void {
+    if (track.isReported) return;
+    track.isReported = true;
+    const { cell } = track;
+    const trials = [...track.trials.values()];
+    const summary = summarize(this.#suite, [cell], trials, "").cells[0] as CellSummary;
+    const failing = trials.find((trial) => this.#fails(track, trial));
+    const isInDoubt = failing === undefined && summary.state === "invalid";
+    const state = failing ? "invalid" : isInDoubt ? "review" : summary.state;
+    this.#notify({ kind: "cell", id: cell.id, state, text: textOf(state, summary, trials, failing) });
+  }
+}
+
+function textOf(
+  state: CellEvent["state"],
+  { impossible, toothless }: CellSummary,
+  trials: readonly Trial[],
+  failing: Trial | undefined,
+): string {
+  const summaryOf = (status: string): string =>
+    trials.find((trial) => trial.status === status)?.summary ?? "";
+  if (state === "review") return `a failure that resembles an accepted finding: ${summaryOf("invalid")}`;
+  if (state === "broken" || state === "unknown") return summaryOf(state);
+  if (state === "vacuous") return `these faults never took effect: ${toothless.join(", ")}`;
+  return impossible ?? failing?.summary ?? figuresInWords(figuresOfCell(trials));
+}
+
+function isDone({ cell, trials }: Track): boolean {
+  return cell.impossible !== undefined || trials.size >= cell.seeds.length;
+}
+
+/** The kinds of cell whose trials take similar times. */
+const KINDS = ["simulated", "exploring", "real"] as const;
+
+function kindOf(cell: Cell): (typeof KINDS)[number] {
+  return cell.explore ? "exploring" : isSimulated(cell) ? "simulated" : "real";
+}
+
+function paceOf({ timed: { count, seconds } }: Track): number | undefined {
+  return count > 0 ? seconds / count : undefined;
+}
+
+function assumedPace(cell: Cell): number | undefined {
+  const { duration } = cell.plan;
+  return kindOf(cell) === "real" && duration !== undefined ? duration + REAL_OVERHEAD : undefined;
+}

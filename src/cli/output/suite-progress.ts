@@ -1,0 +1,87 @@
+/** The lines of a suite while it runs: a lasting one for each finished cell, and live ones for the rest. */
+import pc from "picocolors";
+import { counted } from "../../../reports/html/format.ts";
+import { abridged } from "../../../reports/html/remedy.ts";
+import type { CellsProgress, Progress } from "../../campaign/progress.ts";
+import type { CellEvent, CellsEvent } from "../../run/session.ts";
+import { shortHash } from "../../store/commit.ts";
+import { rowsOf } from "./live/rows.ts";
+import { printable } from "./terminal.ts";
+
+const LABELS: { readonly [state in CellEvent["state"]]: readonly [string, (text: string) => string] } = {
+  valid: ["ok", pc.green],
+  invalid: ["FAIL", pc.red],
+  broken: ["ERROR", pc.red],
+  known: ["known", pc.yellow],
+  review: ["?", pc.yellow],
+  unknown: ["?", pc.yellow],
+  vacuous: ["?", pc.yellow],
+  impossible: ["skip", pc.dim],
+  "not run": ["skip", pc.dim],
+};
+const LABEL_WIDTH = 5;
+/** A longer name of a cell pushes its own text aside, and not that of all cells. */
+const MOST_NAME_WIDTH = 32;
+const MOST_TEXT = 200;
+const MOST_RUNNING = 6;
+
+export class SuiteLines {
+  #nameWidth = 0;
+
+  /** "suite cluster, commit 9dcfeee, 10 cells" */
+  heading({ name, commit, ids }: CellsEvent): string {
+    this.#nameWidth = ids.reduce(
+      (most, { length }) => Math.max(most, length > MOST_NAME_WIDTH ? 0 : length),
+      0,
+    );
+    const tested = commit ? [`commit ${shortHash(commit.hash)}${commit.isDirty ? " with changes" : ""}`] : [];
+    return printable([`suite ${name}`, ...tested, counted(ids.length, "cell")].join(", "));
+  }
+
+  /** In a terminal of so many `columns`, a text that does not fit beside its cell's name goes below it. */
+  finished({ id, state, text }: CellEvent, columns = Infinity): string {
+    const [label, colour] = LABELS[state];
+    const [name, said] = [printable(id), printable(abridged(text.split("\n", 1)[0] as string, MOST_TEXT))];
+    const line = this.#row(label, name, said);
+    const below = (): string[] => rowsOf([" ".repeat(LABEL_WIDTH + 5) + said], columns, Infinity);
+    const rows = line.length < columns ? [line] : [this.#row(label, name, "").trimEnd(), ...below()];
+    return rows.join("\n").replace(label, colour(label));
+  }
+
+  /** `takeTask` gives the line of the real cluster that this thread runs. */
+  live(progress: Progress, cells: CellsProgress, takeTask: () => string | undefined): string[] {
+    const running = cells.running.toSorted((a, b) => Number(b.isReal) - Number(a.isReal));
+    const shown = running.length > MOST_RUNNING + 1 ? running.slice(0, MOST_RUNNING) : running;
+    const rows = shown.map(({ id, isReal, trial, planned, cases }) => {
+      const position = `trial ${trial}${planned === undefined ? "" : ` of ${planned}`}`;
+      const detail =
+        cases === undefined ? (isReal ? takeTask() : undefined) : `${counted(cases, "case")} so far`;
+      return this.#row("...", id, [position, detail ?? []].flat().join(", "));
+    });
+    const more = running.length - shown.length;
+    const others = more > 0 ? [this.#row("...", `and ${more} more cells`, "")] : [];
+    return [...rows, ...others, `  ${tallyOf(progress, cells)}`];
+  }
+
+  #row(label: string, name: string, text: string): string {
+    return `  ${label.padEnd(LABEL_WIDTH)} ${name.padEnd(this.#nameWidth)}  ${text}`;
+  }
+}
+
+function tallyOf({ secondsLeft, seconds, budget }: Progress, { done, total }: CellsProgress): string {
+  const finished = `${done} of ${counted(total, "cell")} ${done === 1 || total === 1 ? "is" : "are"} done after ${clock(seconds)}`;
+  if (secondsLeft !== undefined) return `${finished}, and about ${timeLeft(secondsLeft)}`;
+  return budget === undefined ? finished : `${finished}, and at most ${timeLeft(budget - seconds)}`;
+}
+
+function clock(seconds: number): string {
+  const [minutes, rest] = [Math.floor(seconds / 60), Math.floor(seconds % 60)];
+  return minutes > 0 ? `${minutes} min ${rest} s` : `${rest} s`;
+}
+
+/** It is no more exact than an estimate can be. */
+function timeLeft(seconds: number): string {
+  const minutes = Math.round(seconds / 60);
+  if (seconds <= 90) return `${Math.max(5, 5 * Math.ceil(seconds / 5))} seconds are left`;
+  return minutes < 100 ? `${minutes} minutes are left` : `${(minutes / 60).toFixed(1)} hours are left`;
+}

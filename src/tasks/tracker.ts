@@ -1,0 +1,72 @@
+/** Keeps track of the tasks that are under way in one thread. */
+
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { unlessThrown } from "../../core/attempt.ts";
+import { TASKS, type Task, type TaskMessage } from "../../core/runner/tasks.ts";
+import { RunLine } from "./run-line.ts";
+
+export interface FinishedTask {
+  readonly task: Task;
+  readonly seconds: number;
+  /** Whether other tasks were a part of it. */
+  readonly hasParts: boolean;
+}
+
+interface Running {
+  readonly task: Task;
+  /** In milliseconds since 1970. */
+  readonly since: number;
+  hasParts: boolean;
+}
+
+export class TaskTracker {
+  /** The innermost task is the last. */
+  #running: Running[] = [];
+  /** The lines of runs, by their lists of events, which all phases of a run share. */
+  readonly #lines = new WeakMap<object, RunLine>();
+  readonly #listener: (message: unknown) => void;
+
+  /** `onChange` is called as soon as a task begins or ends, since the work may then block the thread. */
+  constructor(onChange: (finished?: FinishedTask) => void) {
+    this.#listener = (message) => {
+      const { task, isOver } = message as TaskMessage;
+      onChange(isOver ? this.#end(task) : this.#begin(task));
+    };
+    subscribe(TASKS, this.#listener);
+  }
+
+  get isBusy(): boolean {
+    return this.#running.length > 0;
+  }
+
+  /** The plan of the run in real time that is under way, if there is one. */
+  get plan(): Task["plan"] {
+    return this.#running.findLast(({ task }) => task.plan)?.task.plan;
+  }
+
+  /** What the thread is doing. A run in real time comes before the tasks that other work does beside it. */
+  line(): string | undefined {
+    const { task } = this.#running.findLast((each) => each.task.live) ?? this.#running.at(-1) ?? {};
+    if (task?.plan === undefined || task.live === undefined) return task?.title;
+    const line = this.#lines.get(task.live.events) ?? new RunLine(task.plan);
+    this.#lines.set(task.live.events, line);
+    const { live, title } = task;
+    // A user's fault may give any evidence, and a line that cannot be made must not end the run.
+    return unlessThrown(() => line.text(live)) ?? title;
+  }
+
+  close(): void {
+    unsubscribe(TASKS, this.#listener);
+  }
+
+  #begin(task: Task): undefined {
+    for (const outer of this.#running) outer.hasParts = true;
+    this.#running.push({ task, since: Date.now(), hasParts: false });
+  }
+
+  #end(task: Task): FinishedTask | undefined {
+    const ended = this.#running.find((each) => each.task === task);
+    this.#running = this.#running.filter((each) => each !== ended);
+    return ended && { task, seconds: (Date.now() - ended.since) / 1_000, hasParts: ended.hasParts };
+  }
+}
