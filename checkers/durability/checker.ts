@@ -15,6 +15,9 @@ import { isAcknowledged, type Loss, lastHeal, lossesIn, type Track, tracksOf } f
 /** How long after the recovery a read may be stale, where stale reads are allowed and nothing else bounds them. */
 export const STALE: Nanos = 30 * SECOND;
 
+/** The most lost writes that a verdict lists. It counts all of them. */
+const MOST_LISTED = 200;
+
 /**
  * What a read must show. "fresh": all that was acknowledged before it. "eventual": the same after {@link STALE}.
  * Otherwise reads may be stale for good, and a write that they lack is a violation only if this checker objects too.
@@ -110,11 +113,19 @@ export function durability<S extends Signature>(
       ];
       const verdict = findings.verdict(DURABILITY, Math.max(checked, proven.length), `${verb} writes`, {
         doubt,
+        ...(proven.length > 0 && { evidence: { lostWrites: proven.slice(0, MOST_LISTED).map(lostWrite) } }),
       });
       const reason = verdict.validity === "unknown" ? (doubt ?? verdict.reason) : verdict.reason;
       return { ...verdict, reason, ...(notCompared.length > 0 && { notCompared }) };
     },
   };
+}
+
+/** A lost write in the evidence of a verdict. `event` is the index of its invocation. */
+export type LostWrite = { readonly event: number; readonly key: Json; readonly value: Json };
+
+function lostWrite({ write: { by, key, value } }: Loss): LostWrite {
+  return { event: by.invokeIndex, key, value };
 }
 
 interface Study {

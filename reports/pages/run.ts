@@ -33,6 +33,7 @@ import { faultsPanel } from "./faults.ts";
 import { firstScreen } from "./first-screen.ts";
 import { lifePanel } from "./life.ts";
 import { linearizationPanel } from "./linearization.ts";
+import { lostWritesSection } from "./lost-writes.ts";
 import { type Origin, relatedLinks } from "./origin.ts";
 import { planPanel } from "./plan.ts";
 import { plotsSection } from "./plots.ts";
@@ -75,6 +76,7 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
   const parts = [
     details?.firstScreen ?? verdictScreen(run, options),
     relatedLinks(options),
+    details && attempt("the lost writes", () => lostWritesSection(run), omit),
     notesOn(run).map((note) => html`<p class="muted">${shortened(note, 400)}</p>`),
     [...omissions].map((sentence) => html`<p role="alert">${shortened(sentence, 600)}</p>`),
     // The reader of a failure wants its events first, and the reader of a pass wants to see how the system behaved.

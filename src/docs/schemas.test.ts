@@ -72,7 +72,9 @@ it("the examples and what init writes name their schema", () => {
 });
 
 it("accepts the built-in scenarios, suites and studies", () => {
-  expect(scenarios.flatMap(({ name: _, alias: __, ...file }) => errorsOf("scenario", file))).toEqual([]);
+  expect(
+    scenarios.flatMap(({ name: _, alias: __, related: ___, ...file }) => errorsOf("scenario", file)),
+  ).toEqual([]);
   expect(builtinSuites.flatMap((suite) => errorsOf("suite", suite))).toEqual([]);
   expect(builtinStudies.flatMap((study) => errorsOf("study", study))).toEqual([]);
 });

@@ -146,6 +146,11 @@ async function search<R extends Run>(
   return { ...shown, presence, variation: variationInWords(given, shown.plan) };
 }
 
+/** How often a built-in scenario's form is run at most. `most` is the user's limit. */
+export function attemptsOf(plan: PlanInput, most: number | undefined): number {
+  return most ?? (isDeterministic(plan) ? 1 : REAL_ATTEMPTS);
+}
+
 /** Runs a form, and again while it proves nothing either way. */
 async function demonstrate<R extends Run>(
   scenario: Scenario,
@@ -154,7 +159,7 @@ async function demonstrate<R extends Run>(
   trials: Trials<R>,
 ): Promise<Outcome<R>> {
   const repeats = isDeterministic(given);
-  const { most = repeats ? 1 : REAL_ATTEMPTS } = trials;
+  const most = attemptsOf(given, trials.most);
   for (let earlier = 0; ; earlier++) {
     // A simulated run would only repeat itself, so each further one has the next seed.
     const plan = earlier > 0 && repeats ? { ...given, seed: (given.seed ?? 0) + earlier } : given;

@@ -70,7 +70,15 @@ export type NamedScenario = ScenarioInput & {
   readonly summary: string;
   /** Another name that `repro` takes for it. */
   readonly alias?: string;
+  readonly related?: Related;
 };
+
+/** Other built-in scenarios that `repro` suggests after this one. */
+interface Related {
+  /** The sentence that introduces them. */
+  readonly why: string;
+  readonly scenarios: readonly { readonly name: string; readonly summary: string }[];
+}
 
 export interface Scenario extends Omit<Fields, "version" | "anomaly" | "failed" | "right"> {
   /** A built-in name, or the path of its file. */
@@ -83,6 +91,7 @@ export interface Scenario extends Omit<Fields, "version" | "anomaly" | "failed" 
   readonly right: NonNullable<Fields["right"]>;
   /** A built-in scenario only compares its two forms under one seed, since it guards no code of the user's. */
   readonly isDemonstration?: true;
+  readonly related?: Related | undefined;
 }
 
 /** The plan is only checked by `planOf`, which knows the project. Throws UsageError that begins with `name`. */
@@ -147,12 +156,12 @@ export function formOf(scenario: Scenario, name: FormName): z.infer<typeof Form>
   throw new UsageError(`scenario ${scenario.name} has no ${name} form${why}; leave --only out`);
 }
 
-/** The settings of one form, the last on top. The broken one ends soon after it has failed. */
+/** The settings of one form, the last on top. The broken form ends soon after it has failed, unless `failFast` is set. */
 export function layersOf(scenario: Scenario, form: FormName): readonly Settings[] {
   const { broken, settings } = scenario;
   return [
-    settings,
     broken === undefined ? {} : { failFast: form === "broken" },
+    settings,
     scenario[form]?.settings ?? {},
   ];
 }

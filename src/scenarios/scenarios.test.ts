@@ -5,6 +5,8 @@ import type { PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { oneIn } from "../../core/testing/thorough.ts";
+import { lostWritesOf } from "../../reports/explain/lost-writes.ts";
+import { lostWritesSection } from "../../reports/pages/lost-writes.ts";
 import { assemble } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
 import { namedScenarios, parseBuiltin, scenarios } from "./builtin/index.ts";
@@ -68,6 +70,23 @@ it.each(
     );
     expect(screen).toMatch(/^Lost watch event/);
     expect(screen).toMatch(steps);
+  },
+);
+
+it.each(oneIn(3, [3, 2, 5, 4, 6, 7, 8, 9]))(
+  "split-brain of %i nodes heals, and lists the lost writes",
+  async (nodes) => {
+    const scenario = simulated.find(({ name }) => name === "split-brain");
+    const done = await simulate({ ...planOf(scenario, "broken"), nodes }, false);
+    expect(done.result.verdicts.find(({ checker }) => checker === "liveness").validity).toBe("valid");
+    const { client } = done.history;
+    const empty = new Set(
+      client.flatMap(({ f, key, output }) => (f === "read" && output?.value === null ? key : [])),
+    );
+    const gone = client.filter(({ f, type, key }) => f === "write" && type === "ok" && empty.has(key));
+    expect(gone.length).toBeGreaterThan(5);
+    expect(lostWritesOf(done).writes.map(({ operation }) => operation)).toEqual(gone);
+    expect(lostWritesSection(done).text.match(/data-select/g)).toHaveLength(gone.length);
   },
 );
 

@@ -26,6 +26,6 @@ export const namedScenarios: readonly NamedScenario[] = scenarios.flatMap((scena
   scenario.alias === undefined ? [scenario] : [{ ...scenario, name: scenario.alias }, scenario],
 );
 
-export function parseBuiltin({ name, alias: _, ...fields }: NamedScenario): Scenario {
-  return { ...parseScenario(fields, name), isDemonstration: true };
+export function parseBuiltin({ name, alias: _, related, ...fields }: NamedScenario): Scenario {
+  return { ...parseScenario(fields, name), isDemonstration: true, related };
 }

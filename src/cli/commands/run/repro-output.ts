@@ -3,6 +3,7 @@
 import pc from "picocolors";
 import { suggestion } from "../../../../core/plan.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
+import { assignmentOf, describeLoss, lostWritesOf } from "../../../../reports/explain/lost-writes.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { setFlags } from "../../../run/repeat-line.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
@@ -14,11 +15,21 @@ import { headlineOf, lastStageLines, omissionLines, runJson, scriptOf } from "..
 import { printable, verdictLabel } from "../../output/terminal.ts";
 import { indented } from "../../output/verdict.ts";
 
+/** One stored run of a form. Its `code` is 0 if the run showed what the form should show. */
+export interface Attempt extends Pick<Outcome<StoredRun>, "run" | "code"> {
+  /** Counted from 1. */
+  readonly number: number;
+}
+
 export interface Shown extends Outcome<StoredRun> {
   readonly form: FormName;
+  /** All stored runs of the form, in their order. */
+  readonly attempts: readonly Attempt[];
 }
 
 const VERDICTS = ["valid", "invalid", "unknown"] as const;
+/** How many lost writes are named without `--verbose`. */
+const MOST_LOST = 6;
 
 /** `changes` are the flags of `--set`. With them, the scenario's own words may be untrue of its runs. */
 export function headingLines({ name, summary, story, broken }: Scenario, changes: string): string[] {
@@ -31,10 +42,52 @@ export function headingLines({ name, summary, story, broken }: Scenario, changes
   ];
 }
 
+/** Announces a run in real time, and says why the `previous` attempt was not enough. */
+export function attemptLine(
+  scenario: Scenario,
+  form: FormName,
+  number: number,
+  limit: number | undefined,
+  previous: Attempt | undefined,
+): string {
+  const which = scenario.broken === undefined ? "" : `${form} form, `;
+  const why = previous?.code ? `; attempt ${previous.number} ${failureOf(previous)}` : "";
+  return printable(`${scenario.name}: ${which}attempt ${number}${limit ? ` of at most ${limit}` : ""}${why}`);
+}
+
+/** Completes a sentence that begins with the attempt. */
+function failureOf({ run }: Attempt): string {
+  const { validity, summary } = run.result;
+  if (validity === "invalid") return `had an unexpected violation: ${headlineOf(run)}`;
+  return validity === "valid" ? "did not show the bug" : `was inconclusive: ${summary}`;
+}
+
+/** The attempts that failed, besides the run that is shown. A scenario file expects some passes, and only counts them. */
+function failedAttempts({ isDemonstration }: Scenario, { attempts, run }: Shown): Attempt[] {
+  return attempts.filter(
+    (each) =>
+      each.run !== run && each.code !== 0 && (isDemonstration || each.run.result.validity !== "valid"),
+  );
+}
+
+function attemptLines(scenario: Scenario, shown: Shown): string[] {
+  return failedAttempts(scenario, shown).flatMap((each) => [
+    printable(`attempt ${each.number} ${failureOf(each)}`),
+    `  its report: ${each.run.report}`,
+  ]);
+}
+
 export function formLines(scenario: Scenario, shown: readonly Shown[], changes: string): string[] {
   return scenario.broken === undefined
     ? shown.flatMap((each) => regressionLines(scenario, each))
-    : comparisonLines(scenario, shown, changes);
+    : [...comparisonLines(scenario, shown, changes), ...relatedLines(scenario)];
+}
+
+function relatedLines({ related }: Scenario): string[] {
+  if (related === undefined) return [];
+  const width = Math.max(...related.scenarios.map(({ name }) => name.length));
+  const rows = related.scenarios.map(({ name, summary }) => `repro ${name.padEnd(width)}  ${summary}`);
+  return ["", related.why, ...indented(rows)];
 }
 
 function regressionLines(scenario: Scenario, shown: Shown): string[] {
@@ -49,6 +102,7 @@ function regressionLines(scenario: Scenario, shown: Shown): string[] {
     ...remarksOn(scenario, run),
     `report: ${run.report}`,
     ...(code === 0 ? [] : [`repeat: ${run.repeat}`]),
+    ...attemptLines(scenario, shown),
   ];
   return [verdict, ...indented(lines)];
 }
@@ -70,8 +124,8 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
     all.push(`${form.padEnd(6)}  ${wayOf(form).padEnd(width)}  ${label}  ${printable(found)}`);
   }
   if (scenario.right.none) all.push(`right   there is none: ${printable(scenario.right.none)}`);
-  for (const line of [...(isVerbose() ? observedIn(scenario, shown) : []), ...adviceOf(scenario)])
-    all.push("", line);
+  const observed = isVerbose() ? observedIn(scenario, shown) : [];
+  for (const line of [...observed, ...lostIn(shown), ...adviceOf(scenario)]) all.push("", line);
   all.push("");
   const repeated = shown.find(({ code }) => code !== 0) ?? shown[0];
   const advice =
@@ -80,7 +134,10 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
       : `${changes} may have removed the bug; if not, raise --trials to try more often`;
   for (const each of shown) {
     const { form, code, run, presence } = each;
-    all.push(`${form.padEnd(6)}  ${code === 0 ? pc.green("as expected") : pc.red("not as expected")}`);
+    const verdict = code === 0 ? pc.green("as expected") : pc.red("not as expected");
+    const failed = attemptLines(scenario, each);
+    const number = each.attempts.find((attempt) => attempt.run === run)?.number;
+    all.push(`${form.padEnd(6)}  ${verdict}${failed.length > 0 ? ` in attempt ${number}` : ""}`);
     const isMissed = form === "broken" ? code !== 0 : code === 1 && presence !== undefined;
     const lines = [
       ...(isMissed
@@ -90,6 +147,7 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
       ...(scenario.isDemonstration ? [] : remarksOn(scenario, run)),
       `report: ${run.report}`,
       ...(isVerbose() || each === repeated ? [`repeat: ${run.repeat}`] : []),
+      ...failed,
     ];
     for (const line of lines) all.push(`        ${line}`);
   }
@@ -103,6 +161,16 @@ function observedIn(scenario: Scenario, shown: readonly Shown[]): string[] {
   const verdict = run?.result.verdicts.find(({ checker }) => checker === failure?.checker);
   const anomaly = verdict?.anomalies.find(({ name }) => name === failure?.anomaly);
   return paragraph("Observed.", anomaly?.explanation);
+}
+
+/** The acknowledged writes that the broken form has lost. */
+function lostIn(shown: readonly Shown[]): string[] {
+  const { run } = shown.find(({ form }) => form === "broken") ?? {};
+  const lost = run && lostWritesOf(run);
+  if (lost === undefined) return [];
+  const named = lost.writes.slice(0, isVerbose() ? undefined : MOST_LOST).map(assignmentOf);
+  const more = lost.count > named.length ? `, and ${lost.count - named.length} more (see the report)` : "";
+  return paragraph("Lost.", `${describeLoss(lost)}: ${named.join(", ")}${more}.`);
 }
 
 /** Those of the run, and one on each misspelt checker. Some checkers have a verdict only if they fail. */
@@ -127,13 +195,23 @@ function paragraph(title: string, text: string | undefined): string[] {
 }
 
 /** What `--json` has of one scenario. */
-export function scenarioJson({ name }: Scenario, shown: readonly Shown[]): { readonly scope: Scope } {
-  const forms = shown.map(({ form, code, run, presence, variation }) => ({
-    form,
-    expected: code === 0,
-    ...(presence && { presence: presence.state, ...evidenceOf(presence), why: presence.why, variation }),
-    ...runJson(run),
-  }));
-  const json = { scenario: name, forms, scope: mergeScopes(shown.map(({ run }) => run.result.scope)) };
+export function scenarioJson(scenario: Scenario, shown: readonly Shown[]): { readonly scope: Scope } {
+  const forms = shown.map((each) => {
+    const { form, code, run, presence, variation } = each;
+    return {
+      form,
+      expected: code === 0,
+      ...(presence && { presence: presence.state, ...evidenceOf(presence), why: presence.why, variation }),
+      ...runJson(run),
+      failedAttempts: failedAttempts(scenario, each).map(({ number, run: { result, report } }) => ({
+        attempt: number,
+        validity: result.validity,
+        summary: result.summary,
+        report,
+      })),
+    };
+  });
+  const scope = mergeScopes(shown.map(({ run }) => run.result.scope));
+  const json = { scenario: scenario.name, forms, scope };
   return json;
 }

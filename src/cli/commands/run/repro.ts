@@ -1,6 +1,7 @@
 /** `faultline repro`: repeats a finding, a scenario or a folder of them, a stored run or a report. */
 
 import { existsSync } from "node:fs";
+import { stderr } from "node:process";
 import { isDeepStrictEqual } from "node:util";
 import { Argument, Command, Option } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
@@ -19,7 +20,7 @@ import { setFlags } from "../../../run/repeat-line.ts";
 import { placeIn, requireRunnable } from "../../../run/resolve.ts";
 import { runInMemory, type StoredRun } from "../../../run/stored-run.ts";
 import { namedScenarios, parseBuiltin } from "../../../scenarios/builtin/index.ts";
-import { runForm } from "../../../scenarios/runner.ts";
+import { attemptsOf, departure, runForm } from "../../../scenarios/runner.ts";
 import {
   FORMS,
   type FormName,
@@ -45,7 +46,14 @@ import { printItems } from "../project/list.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { addDebuggingOptions } from "./replay.ts";
 import { isFindingId, reproduceFinding, reproSession } from "./repro-finding.ts";
-import { formLines, headingLines, type Shown, scenarioJson } from "./repro-output.ts";
+import {
+  type Attempt,
+  attemptLine,
+  formLines,
+  headingLines,
+  type Shown,
+  scenarioJson,
+} from "./repro-output.ts";
 import { refuseDebugging, reproduceRun, runNamed } from "./repro-run.ts";
 import { saveFinding, saveRun } from "./repro-save.ts";
 
@@ -215,13 +223,21 @@ async function runAndKeep(
   const storesAll = scenario.isDemonstration || !isDeterministic(plan);
   const status = new Status();
   const cores = new Cores(reproSession(command), scenario.anomalies);
-  const run = (each: PlanInput, earlier: number): Promise<Run> => {
-    status.update(() => `${printable(scenario.name)}  ${counted(earlier, "run")} so far`);
-    return storesAll ? execute(each, store) : cores.timed(() => runInMemory(each, project()));
+  const most = rangeOf(command).seeds;
+  const limit = scenario.isDemonstration ? attemptsOf(plan, most) : undefined;
+  const attempts: Attempt[] = [];
+  const run = async (each: PlanInput, earlier: number): Promise<Run> => {
+    if (isDeterministic(plan))
+      status.update(() => `${printable(scenario.name)}  ${counted(earlier, "run")} so far`);
+    else stderr.write(`${attemptLine(scenario, form, earlier + 1, limit, attempts.at(-1))}\n`);
+    if (!storesAll) return cores.timed(() => runInMemory(each, project()));
+    const stored = await execute(each, store);
+    attempts.push({ number: earlier + 1, run: stored, code: departure(scenario, form, stored) });
+    return stored;
   };
   const outcome = await runForm(scenario, form, plan, {
     run,
-    most: rangeOf(command).seeds,
+    most,
     registry: project(),
     passing: (plans) => cores.passing(plans),
   }).finally(() => {
@@ -231,6 +247,7 @@ async function runAndKeep(
   return {
     ...outcome,
     form,
+    attempts,
     run: storesAll ? (outcome.run as StoredRun) : await execute(outcome.plan, store),
   };
 }
