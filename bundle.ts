@@ -2,7 +2,7 @@
 import { chmodSync, rmSync, writeFileSync } from "node:fs";
 import { type BuildOptions, build, buildSync, type Metafile, type Plugin } from "esbuild";
 import manifest from "./package.json" with { type: "json" };
-import { pageScript } from "./reports/html/script.ts";
+import { packScript, pageScript } from "./reports/html/script.ts";
 import { HASH_FILE, hashOfCode } from "./src/store/build.ts";
 import { INPUTS, inputsOf, recordInputs } from "./src/store/stale-build.ts";
 import { writeLicences } from "./tools/licences.ts";
@@ -36,7 +36,9 @@ const INLINED = [
 
 /** Puts the script of reports in place of the module that builds it, in the bundles and among the single modules. */
 function builtScript(): Plugin {
-  const contents = `export const pageScript = () => ${JSON.stringify(pageScript())};\n`;
+  const contents = Object.entries({ pageScript, packScript })
+    .map(([name, script]) => `export const ${name} = () => ${JSON.stringify(script())};\n`)
+    .join("");
   writeFileSync("dist/reports/html/script.js", contents);
   return {
     name: "page script",

@@ -13,7 +13,7 @@ const floors = [["src"], ["systems"], ["reports", "cluster", "workloads", "nemes
 /** The same within src/. Types are exempt, since importing one loads nothing. */
 const srcFloors = [
   ["cli", "index.ts"],
-  ["bisect", "check", "compare", "doctor", "etcd", "init", "serve", "arbitrary.ts", "catalogue.ts"],
+  ["bisect", "check", "compare", "doctor", "etcd", "init", "pack", "serve", "arbitrary.ts", "catalogue.ts"],
   ["flags", "compatibility"],
   ["campaign"],
   ["scenarios"],
@@ -199,6 +199,7 @@ const application = [
   "src/findings/accepted.ts",
   "src/findings/records.ts",
   "src/init/",
+  "src/pack/",
   "src/project/",
   "src/run/replay.ts",
   "src/run/stored-run.ts",

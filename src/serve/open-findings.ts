@@ -1,32 +1,19 @@
 /** The open findings that no finished night shows: those of hunts, explorations, sweeps and interrupted nights. */
 import { join } from "node:path";
-import { z } from "zod";
 import { unlessThrown } from "../../core/attempt.ts";
 import { counted } from "../../reports/html/format.ts";
 import { type Html, html, shortened } from "../../reports/html/html.ts";
 import { table } from "../../reports/html/section.ts";
 import { PAGE } from "../campaign/output/files.ts";
 import { type LinkTo, minute } from "../campaign/output/page.ts";
-import { INTERRUPTED_NIGHTS, NIGHTS, SUITES } from "../campaign/suite/output.ts";
+import { mentionsIn } from "../campaign/stored-findings.ts";
+import { NIGHTS } from "../campaign/suite/output.ts";
 import { readAccepted } from "../findings/accepted.ts";
 import { type FindingRecord, FindingRecords } from "../findings/records.ts";
 import { hasLapsed } from "../findings/regression.ts";
-import { CampaignFiles, namesBelow } from "../store/campaign-files.ts";
-
-const Run = z.object({ report: z.string() }).optional();
-const Listed = z.array(z.object({ id: z.string().optional(), shrunk: Run, stored: Run })).default([]);
-/** What the outcomes of all campaigns have in common. */
-const Outcome = z.object({ findings: Listed, earlier: Listed, tracked: Listed });
-const SHELVES = [
-  SUITES,
-  INTERRUPTED_NIGHTS,
-  ...["hunts", "explorations"].map((folder) => ({ folder, file: SUITES.file })),
-];
 
 interface Sighting {
   readonly id: string | undefined;
-  /** The name of its campaign's directory, which begins with the time. */
-  readonly time: string;
   readonly page: string | undefined;
   readonly report: string | undefined;
 }
@@ -75,21 +62,8 @@ function rowOf(record: FindingRecord, isAccepted: boolean, sightings: readonly S
 
 /** In the recent campaigns, the newest first. */
 function sightingsIn(store: string, linksOf: (campaign: string) => LinkTo): Sighting[] {
-  const all = SHELVES.flatMap(({ folder, file }) =>
-    namesBelow(store, folder)
-      .flatMap((subject) => CampaignFiles.below(store, folder, subject).slice(0, NIGHTS))
-      .flatMap((directory) => {
-        const linkTo = linksOf(directory.path);
-        const page = linkTo(join(directory.path, PAGE));
-        const outcome = directory.outcome({ folder, file, parse: Outcome.parse });
-        const findings = outcome ? Object.values(outcome).flat() : [];
-        return findings.map(({ id, stored, shrunk = stored }) => ({
-          id,
-          time: directory.name,
-          page,
-          report: shrunk && linkTo(shrunk.report),
-        }));
-      }),
-  );
-  return all.sort((a, b) => b.time.localeCompare(a.time));
+  return mentionsIn(store, NIGHTS).map(({ id, directory: { path }, stored, shrunk = stored }) => {
+    const linkTo = linksOf(path);
+    return { id, page: linkTo(join(path, PAGE)), report: shrunk && linkTo(shrunk) };
+  });
 }

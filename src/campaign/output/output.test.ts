@@ -176,7 +176,7 @@ it("fits a long account into half a screen, without its least important steps", 
   const findings = [{ ...finding, fails: true, explanation, lesserSteps: many((i) => 30 - i) }];
   const summary = { ...found, findings, sections: [] };
   const lines = briefly(summary);
-  expect(rowsOf(lines)).toBe(HALF_SCREEN.rows - 1);
+  expect(rowsOf(lines)).toBe(HALF_SCREEN.rows - 2);
   expect(lines.join("\n")).toMatch(/! fault\n +step \d+\..*step 29\.\n +✗ wrong.*the page has the rest$/s);
   expect(lines.join("\n")).not.toContain("step 0.");
   expect(terminal(summary)).toContain("step 0.");

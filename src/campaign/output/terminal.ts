@@ -66,8 +66,8 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
     ...sections.flatMap(sectionBlocks),
   ];
   const isWhole = isVerbose || summary.findings === undefined;
-  // One row is left for the path of the page.
-  const rows = HALF_SCREEN.rows - 1 + rowsOf(sections.filter(isTable).flatMap(sectionLines));
+  // Two rows are left for the path of the page, and for the command that packs it.
+  const rows = HALF_SCREEN.rows - 2 + rowsOf(sections.filter(isTable).flatMap(sectionLines));
   return fitted(blocks, ["  ", span("muted", `${rest} has the rest`)], isWhole ? Infinity : rows);
 }
 

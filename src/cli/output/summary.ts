@@ -1,9 +1,11 @@
 /** The summary of a campaign, wherever a command gives it. */
 import { appendFileSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { env, stdout } from "node:process";
 import { pageAt } from "../../campaign/output/files.ts";
 import { exitCodeOf, type Summary, type Text } from "../../campaign/output/summary.ts";
 import { terminalLines } from "../../campaign/output/terminal.ts";
+import { quote } from "../../run/repeat-line.ts";
 import { isVerbose, whereAllIs } from "./output.ts";
 import { printPage } from "./page.ts";
 import { painted, warn } from "./terminal.ts";
@@ -21,6 +23,8 @@ export function printSummary(summary: Summary, { page, markdown, whole = summary
   const rest = page === undefined ? whereAllIs() : "the page";
   printLines(terminalLines(summary, { isVerbose: isVerbose(), isRemote: Boolean(env.CI), rest }));
   if (page !== undefined) printLines([`page: ${page}`]);
+  if (markdown !== undefined)
+    printLines([`one file to send: npx faultline report ${quote(dirname(markdown))}`]);
   printPage((file) => pageAt(file, whole), page);
   if (markdown !== undefined) appendStepSummary(markdown);
   process.exitCode = summary.exitCode ?? exitCodeOf(summary.verdict);

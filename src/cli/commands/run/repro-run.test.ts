@@ -112,5 +112,5 @@ it.each([
   const ended = await call(line);
   expect(ended.code, ended.out + ended.err).toBe(code);
   expect(rowsOf(ended.out.trimEnd().split("\n")), ended.out).toBeLessThanOrEqual(HALF_SCREEN.rows);
-  expect(ended.out.split("npx faultline").length).toBeLessThanOrEqual(2);
+  expect(ended.out.split(/npx faultline (?!report)/).length).toBeLessThanOrEqual(2);
 });

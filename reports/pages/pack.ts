@@ -1,0 +1,121 @@
+/**
+ * One HTML file that holds a page and the pages that it links to. The first page is plain markup, so it shows without
+ * a script. The others are compressed, and reports/browser/pack.ts opens each in a frame when a link to it is followed.
+ */
+import { htmlDocument } from "../html/document.ts";
+import { counted } from "../html/format.ts";
+import { embedded, Html, html, shortened, textOf } from "../html/html.ts";
+import { packScript } from "../html/script.ts";
+import { styleSheet } from "../html/style.ts";
+import type { Tone } from "./origin.ts";
+import { RUN_RECORD } from "./run.ts";
+
+/** Linked pages that the file lacks, all for one reason. */
+export interface LeftOut {
+  /** Completes "3 pages were left out". */
+  readonly why: string;
+  readonly pages: readonly string[];
+}
+
+export interface PackParts {
+  /** What the first page is about, such as "suite nightly". */
+  readonly subject: string;
+  /** The first page, as `forFrame` returns it. */
+  readonly first: string;
+  /** The results of `packedPage`. */
+  readonly others: readonly Html[];
+  readonly leftOut: readonly LeftOut[];
+}
+
+/** Values on a page are escaped, so this matches only markup. Scripts and styles are matched in order to skip them. */
+const ANCHORS = /<(script|style)\b.*?<\/\1>|<a\s[^>]*>/gs;
+const HREF = /\s(?:xlink:)?href="([^"]*)"/;
+
+/** Without the base, a link such as `#scope` would load the whole file into the frame. */
+const FRAME_HEAD = `<base href="about:srcdoc"><style>a:not([href]){color:inherit;text-decoration:none;cursor:default}</style>`;
+
+const STYLE = `
+html,body,main{height:100%}main{display:flex;flex-direction:column;max-width:none;padding:0}main>footer{display:none}
+#bar{display:flex;flex-wrap:wrap;gap:.2rem 1.2rem;padding:.4rem 1rem;font-size:.88rem;background:var(--panel);border-bottom:1px solid var(--line);overflow-wrap:anywhere}
+#bar details[open]{flex-basis:100%;max-height:45vh;overflow:auto}#bar summary{color:var(--unknown)}#bar ul{margin:.2rem 0 .6rem}
+#back:not([hidden])+span{display:none}#save{margin-left:auto}
+#pages{flex:1;position:relative}#pages iframe{position:absolute;width:100%;height:100%;border:0}
+#pages iframe[hidden]{display:block;visibility:hidden}`;
+
+export function renderPack({ subject, first, others, leftOut }: PackParts): string {
+  const missing = leftOut.reduce((sum, { pages }) => sum + pages.length, 0);
+  const lists = leftOut.map(
+    (each) =>
+      html`<p>${describeLeftOut(each)}:</p><ul>${each.pages.map((page) => html`<li>${page}</li>`)}</ul>`,
+  );
+  // With the record of its first page, the file can be given to `faultline repro` like the report of a run.
+  const [record] =
+    new RegExp(`<script type="text/plain" id="${RUN_RECORD}">[\\w+/=]*</script>`).exec(first) ?? [];
+  const framed = first.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
+  return htmlDocument({
+    title: titleOf(first),
+    style: styleSheet([]) + STYLE,
+    body: html`<div id="bar"><a id="back" href="#page=0" hidden>← Back to ${subject}</a><span class="muted">This file holds ${describeContents(subject, others.length)}.</span>
+${others.length > 0 ? html`<noscript>The links to those pages need JavaScript.</noscript>` : undefined}
+${missing > 0 ? html`<details id="left-out"><summary>${werePages(missing)} left out</summary>${lists}</details>` : undefined}
+<a id="save" download="report.html" title="npx faultline repro report.html then repeats the run" hidden>Save this report</a></div>
+<div id="pages"><iframe id="first-page" title="${subject}" srcdoc="${new Html(framed)}"></iframe></div>
+${new Html(record ?? "")}${others}`,
+    script: new Html(packScript()),
+  });
+}
+
+export function describeContents(subject: string, others: number): string {
+  return others === 0 ? subject : `${subject} and ${counted(others, "linked page")}`;
+}
+
+export function describeLeftOut({ why, pages }: LeftOut): string {
+  return `${werePages(pages.length)} left out ${why}`;
+}
+
+function werePages(count: number): string {
+  return counted(count, "linked page was", "linked pages were");
+}
+
+/** `page` is a result of `forFrame`, and `number` is the one by which other pages refer to it. */
+export function packedPage(number: number, page: string): Html {
+  return embedded(`page-${number}`, page);
+}
+
+/** The addresses of the other files that a page links to. */
+export function linksIn(page: string): string[] {
+  return [...page.matchAll(ANCHORS)].flatMap(([tag]) => addressIn(tag) ?? []);
+}
+
+/**
+ * Prepares a page for its frame. Each link to another file loses its address, so that no link can be dead. It gets the
+ * number of its target instead, if `numberOf` knows one, and the script makes it a link again if that page is packed.
+ */
+export function forFrame(page: string, numberOf: (address: string) => number | undefined): string {
+  const relinked = page.replace(ANCHORS, (tag) => {
+    const address = addressIn(tag);
+    if (address === undefined) return tag;
+    const [, fragment] = address.split(/#(.*)/s);
+    const reference = html`<a data-page="${numberOf(address) ?? "none"}"${fragment ? html` data-at="${fragment}"` : undefined}`;
+    return reference.text + tag.slice("<a".length).replace(HREF, "");
+  });
+  return relinked.replace(/<head>|<html[^>]*>(?!\s*<head>)|$/i, (opening) => opening + FRAME_HEAD);
+}
+
+/** Undefined for a link within the page. A report names a related run by its path in the store (see origin.ts). */
+function addressIn(tag: string): string | undefined {
+  if (!tag.startsWith("<a")) return undefined;
+  const [href, run] = [HREF, /\sdata-run="([^"]*)"/].map((attribute) => attribute.exec(tag)?.[1]);
+  if (run !== undefined)
+    return `../../${textOf(run).split("/").map(encodeURIComponent).join("/")}/report.html`;
+  return href === undefined || href.startsWith("#") ? undefined : textOf(href);
+}
+
+export function titleOf(page: string): string {
+  return shortened(textOf(/<title>(.*?)<\/title>/s.exec(page)?.[1] ?? "untitled"), 120);
+}
+
+/** The verdict in the header of a page. */
+export function toneOfPage(page: string): Tone {
+  return (/<header class="(valid|invalid)\b/.exec(page)?.[1] as Tone | undefined) ?? "unknown";
+}

@@ -1,0 +1,96 @@
+/** The one file of a red night in a real browser, far from its store and without a network. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { expect, it, onTestFinished } from "vitest";
+import { launchBrowser } from "../../reports/pages/testing/browser.ts";
+import { folder } from "../project/testing/folder.ts";
+
+const { home, cli } = folder();
+
+it("leads from a red night to its reports and back", async () => {
+  const script = [
+    { f: "write", key: "x" },
+    { fault: "partition", target: "follower", as: "cut" },
+    { f: "write", key: "x" },
+    { f: "read", key: "x", on: "cut" },
+  ];
+  const base = { nodes: 3, timeout: 1, bug: "follower-reads-locally", script };
+  writeFileSync(
+    join(home, "red.json"),
+    JSON.stringify({ name: "red", base, matrices: [{ name: "reads", seeds: 1 }] }),
+  );
+  const night = await cli("suite red.json --seed 1 --jobs 1");
+  expect(night.status, night.stderr).toBe(1);
+  const elsewhere = mkdtempSync(join(tmpdir(), "faultline-received-"));
+  onTestFinished(() => rmSync(elsewhere, { recursive: true, force: true }));
+  const file = join(elsewhere, "night.html");
+  const [printed] = /(?<=npx faultline )report .*/.exec(night.stdout);
+  expect(await cli(`${printed} --page ${file}`)).toMatchObject({ status: 0, stdout: `${file}\n` });
+  rmSync(join(home, "store"), { recursive: true });
+
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  const context = await browser.newContext({
+    offline: true,
+    permissions: ["clipboard-read", "clipboard-write"],
+  });
+  const page = await context.newPage();
+  const address = pathToFileURL(file).href;
+  const trouble = [];
+  page.on("request", (request) => request.url().startsWith(address) || trouble.push(request.url()));
+  page.on("console", (message) => message.type() === "error" && trouble.push(message.text()));
+  page.on("pageerror", (error) => trouble.push(String(error)));
+  const shown = page.frameLocator("iframe:not([hidden])");
+  const finding = shown.locator(".finding h3 a[href]");
+  await page.goto(address);
+
+  await finding.click();
+  // The report's script fills the list of events, and shows the details of a step.
+  await shown.locator("#matches:not(:empty)").waitFor({ state: "attached" });
+  expect(await shown.locator("h1").textContent()).toContain("Stale read");
+  await page.goBack();
+  await finding.click();
+  await shown.locator(".steps li").first().click();
+  const selection = await shown.locator("#selection h2").textContent();
+  await shown.getByRole("button", { name: "Copy link" }).click();
+  const link = await page.evaluate("navigator.clipboard.readText()");
+
+  const [saved] = await Promise.all([page.waitForEvent("download"), page.locator("#save").click()]);
+  await saved.saveAs(join(home, "report.html"));
+  expect((await cli("repro report.html")).stdout).toMatch(/^IDENTICAL/);
+  expect(readFileSync(join(home, "report.html"), "utf8")).not.toContain("<base ");
+
+  await shown.getByRole("link", { name: "Original run" }).click();
+  await shown.getByRole("link", { name: "Shrunk run" }).waitFor();
+  await page.getByRole("link", { name: "Back to suite red" }).click();
+  await finding.waitFor();
+
+  // A link within a page stays in that page.
+  await shown
+    .locator("h1")
+    .evaluate((h1) => h1.insertAdjacentHTML("afterend", '<a href="#scope">to the scope</a>'));
+  await shown.getByRole("link", { name: "to the scope" }).click();
+  await shown.locator("#scope:target").waitFor();
+
+  // Each link in each of the three pages leads to a place in its own page, or to a packed page.
+  const packed = ["0", ...readFileSync(file, "utf8").match(/(?<= id="page-)\d+/g)];
+  const live = new Set(packed.map((number) => `${address}#page=${number}`));
+  const links = await Promise.all(
+    page
+      .frames()
+      .map((frame) =>
+        frame.evaluate(
+          "[...document.querySelectorAll('a[href]:not([download])')].map((a) => a.getAttribute('href'))",
+        ),
+      ),
+  );
+  expect(links).toHaveLength(4);
+  expect(links.flat().filter((href) => !href.startsWith("#") && !live.has(href))).toEqual([]);
+
+  await page.goto("about:blank");
+  await page.goto(link);
+  await shown.locator("#selection h2", { hasText: selection }).waitFor();
+  expect(trouble).toEqual([]);
+});
