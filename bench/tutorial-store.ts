@@ -3,12 +3,13 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import esbuild from "esbuild";
+import { z } from "zod";
 import { defineSystem, type SystemDefinition } from "../systems/define.ts";
 import type { Mistake } from "./store-mistakes/mistakes.ts";
 
 const EXAMPLE = fileURLToPath(new URL("../../examples/own-store", import.meta.url));
 
-/** It has only a program, a client and the line for Raft. `folder` gets its files. */
+/** It has only a program, a client and the line for Raft. `folder` gets its files. The option `env` sets variables. */
 export function tutorialStore(folder: string, edits: Mistake["edits"] = []): SystemDefinition {
   cpSync(join(EXAMPLE, "src"), join(folder, "src"), { recursive: true });
   for (const [file, from, to] of edits) {
@@ -28,9 +29,11 @@ export function tutorialStore(folder: string, edits: Mistake["edits"] = []): Sys
     defaults: { place: "simulated", nodes: 3 },
     protocol: "raft",
     ports: [8080],
-    program: ({ name, nodes }) => ({
+    options: z.object({ env: z.record(z.string(), z.coerce.string()).default({}) }),
+    program: ({ name, nodes, options }) => ({
       command: ["node", outfile],
       env: {
+        ...options.env,
         NODE_ID: name,
         PEERS: nodes.flatMap((node) => (node.name === name ? [] : `${node.address}:8080`)).join(),
       },
