@@ -116,6 +116,7 @@ export function checkedRun<Api>(
     trace: store?.leaders.addedTo(trace) ?? trace,
     messages: observed.messages,
     ...(phases.course && { course: phases.course }),
+    ...(phases.arrivals.length > 0 && { arrivals: phases.arrivals }),
     ...(stage.clocks && { clocks: stage.clocks() }),
     ...(files && { files }),
     ...(firstReached && { firstReached }),

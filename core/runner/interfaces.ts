@@ -12,6 +12,7 @@ import type { RunResult } from "../result.ts";
 import type { Omissions } from "../scope.ts";
 import type { Clocks } from "../search/waits.ts";
 import type { Workload } from "../workload.ts";
+import type { Arrivals } from "./arrivals.ts";
 import type { Ending } from "./ending.ts";
 
 /**
@@ -147,6 +148,12 @@ export interface Run {
    * @hidden
    */
   readonly course?: Course;
+  /**
+   * When the requests of each round were due, if the plan has steady `arrivals`.
+   *
+   * @hidden
+   */
+  readonly arrivals?: readonly Arrivals[];
   /**
    * What the simulator has seen of the clocks of the programs.
    *

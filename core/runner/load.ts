@@ -13,6 +13,7 @@ import type { Player } from "../script/player.ts";
 import type { OptionsOf } from "../script/scene.ts";
 import { servicesFor } from "../services.ts";
 import type { Workload } from "../workload.ts";
+import { ArrivalQueues, type Arrivals, isOpenLoop } from "./arrivals.ts";
 import { MAX_OVERTIME, onlyHealingFrom, untilServing } from "./overtime.ts";
 
 /** In a plan with `roundsPerBoot` the faults take turns, so many in each. */
@@ -46,6 +47,8 @@ export class Load {
   #operations: OpGenerator;
   readonly #playerOf: (optionsOf: OptionsOf) => Player;
   readonly #isStalled: (() => boolean) | undefined;
+  /** By round. A round that begins again replaces its first attempt. */
+  readonly #queues: ArrivalQueues[] = [];
 
   /** A load that `isStalled` ends at once, and can begin again. */
   constructor(
@@ -62,6 +65,11 @@ export class Load {
     this.#operations = operations;
     this.#faults = faults;
     this.#stage = stage;
+  }
+
+  /** For each round of an open-loop load, what became of its requests. */
+  get arrivals(): readonly Arrivals[] {
+    return this.#queues.map(({ arrivals }) => arrivals);
   }
 
   /** Rounds count from 0, and none depends on how many follow it. */
@@ -112,9 +120,15 @@ export class Load {
       (plan.roundsPerBoot ?? this.#isStalled) === undefined
         ? this.#operations
         : this.#remembering(this.#operations);
-    const load = [clients(paced(operations, plan))];
     const end = from + duration;
     const awaits = (plan.availability.awaits ?? plan.availability.outage) !== undefined;
+    const { entry, nodes } = this.#stage.cluster;
+    const queues = isOpenLoop(plan)
+      ? new ArrivalQueues(plan, (entry ?? nodes).length, from, awaits)
+      : undefined;
+    if (queues) this.#queues[round] = queues;
+    const requests = clients(queues?.pace(operations) ?? paced(operations, plan));
+    const load = [requests];
     const timely = (each: OpGenerator): OpGenerator => (awaits ? onlyHealingFrom(end, each) : each);
     if (schedules.length > 0) load.push(nemesis(any(...schedules.map(timely))));
     if (plan.faultSchedule !== undefined) {
@@ -122,6 +136,8 @@ export class Load {
       player.playSchedule(plan);
       load.push(timely(player.feed));
     }
+    // The requests that wait in a queue at the end are still sent.
+    if (!awaits && queues) return any(requests, timeLimit(duration, any(...load.slice(1))));
     if (!awaits) return timeLimit(duration, any(...load));
     return untilServing(end, isServing, timeLimit(duration + MAX_OVERTIME, any(...load)));
   }

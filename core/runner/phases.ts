@@ -15,6 +15,7 @@ import { wait } from "../runtime/wait.ts";
 import { lengthOfSteps, Player } from "../script/player.ts";
 import type { OptionsOf, Scene } from "../script/scene.ts";
 import { UsageError } from "../usage-error.ts";
+import type { Arrivals } from "./arrivals.ts";
 import { CasePlayer } from "./case.ts";
 import { beginsInvalid, EarlyCheck } from "./early-check.ts";
 import type { EndingScene } from "./ending.ts";
@@ -65,6 +66,7 @@ export class Phases<Api> {
   #isLoading = false;
   memory: MemoryGuard | undefined;
   course: Course | undefined;
+  arrivals: readonly Arrivals[] = [];
   /** When each phase began. */
   readonly starts: { [phase: string]: Nanos } = {};
   /** The verdicts of the rounds before the present one. */
@@ -286,6 +288,7 @@ export class Phases<Api> {
     this.#isLoading = true;
     await this.recording.driver.phase(load.of(round, this.recording.driver.now(), isServing));
     this.#isLoading = false;
+    this.arrivals = load.arrivals;
     this.#script?.stop();
   }
 

@@ -38,6 +38,8 @@ export interface Comparison {
   readonly worse: boolean;
   readonly sections: readonly Section[];
   readonly scope: Scope;
+  /** What the reader must know about how A and B were measured. */
+  readonly remarks?: readonly string[];
 }
 
 /** Sections with nothing to tell are left out. */

@@ -1,7 +1,7 @@
 /** The figure of a comparison of tunings: for each goal, what both sides measured, and B's ratio to A. */
 import type { Html } from "../../reports/html/html.ts";
 import { axisOf, chartOf, type Estimate, type Panel } from "../campaign/tune/chart.ts";
-import { factor, measure } from "../campaign/tune/conclusion.ts";
+import { factor, measure } from "../campaign/tune/words.ts";
 import { type Change, type Comparison, changesIn } from "./comparison.ts";
 
 /** The tables have all. */

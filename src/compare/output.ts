@@ -2,7 +2,7 @@
 import type { Html } from "../../reports/html/html.ts";
 import { type Section, type Summary, span, type Text } from "../campaign/output/summary.ts";
 import { CHART_STYLE } from "../campaign/tune/chart.ts";
-import { compared } from "../campaign/tune/conclusion.ts";
+import { compared } from "../campaign/tune/words.ts";
 import { type Change, type Comparison, changesIn, conclusion, isUnknown, type Value } from "./comparison.ts";
 
 const STANDINGS = {
@@ -39,6 +39,7 @@ export function summaryOfComparison(comparison: Comparison, figure?: Html): Summ
       : { verdict: worse ? "invalid" : "valid", label: worse ? "worse" : "not worse" }),
     headline: conclusion(comparison),
     facts: [
+      ...(comparison.remarks ?? []),
       ...changeLines(comparison),
       ["A: ", span("code", a)],
       ["B: ", span("code", b)],

@@ -13,7 +13,7 @@ import { readJson } from "../store/stored-json.ts";
 import { type Comparison, comparison, type Section } from "./comparison.ts";
 import { compareRuns, scopeOfRuns } from "./runs.ts";
 import { compareSuites, type FinishedSuite, scopeOfSuites } from "./suites.ts";
-import { compareTunings, parseTuning, scopeOfTunings } from "./tunings.ts";
+import { compareTunings, parseTuning, remarksOnTunings, scopeOfTunings } from "./tunings.ts";
 
 type Of<T, Result> = (a: T, b: T) => Result;
 
@@ -26,15 +26,18 @@ export function compare(a: string, b: string): Comparison {
     read: (path: string) => T,
     sections: Of<T, readonly Section[]>,
     scope: Of<T, Scope>,
+    remarksOn: Of<T, readonly string[]> = () => [],
   ): Comparison => {
     const [first, second] = [read(a), read(b)];
-    return comparison(kind, a, b, sections(first, second), scope(first, second));
+    const remarks = remarksOn(first, second);
+    const compared = comparison(kind, a, b, sections(first, second), scope(first, second));
+    return { ...compared, ...(remarks.length > 0 && { remarks }) };
   };
   switch (kind) {
     case "suites":
       return of(suiteOf, compareSuites, scopeOfSuites);
     case "tunings":
-      return of(tuningOf, compareTunings, scopeOfTunings);
+      return of(tuningOf, compareTunings, scopeOfTunings, remarksOnTunings);
     case "runs":
       return of((path) => RunDirectory.open(path).readMasked(), compareRuns, scopeOfRuns);
   }

@@ -5,13 +5,14 @@ import { expect, it } from "vitest";
 import { tune } from "../campaign/from-code.ts";
 import { tiny } from "../campaign/hunt/testing/tiny.ts";
 import { renderPage } from "../campaign/output/page.ts";
-import { conclude, type Reading } from "../campaign/tune/conclusion.ts";
+import { conclude } from "../campaign/tune/conclusion.ts";
+import type { Reading } from "../campaign/tune/reading.ts";
 import { parseStudy, type StudyInput } from "../campaign/tune/study.ts";
 import { type Comparison, comparison } from "./comparison.ts";
 import { figureOfComparison } from "./figure.ts";
 import { summaryOfComparison } from "./output.ts";
 import { compare as compareStored } from "./stored.ts";
-import { compareTunings, parseTuning, scopeOfTunings, type Tuning } from "./tunings.ts";
+import { compareTunings, parseTuning, remarksOnTunings, scopeOfTunings, type Tuning } from "./tunings.ts";
 
 /** The factor of each metric that has data. */
 type Truth = { readonly [metric: string]: number };
@@ -172,4 +173,16 @@ it("finds that a stored tuning is slower than another, but not the other way rou
     "valid",
     "unknown",
   ]);
+});
+
+it("says which side measured latency in the old way, and takes no change across the two ways for a regression", () => {
+  const anew = (old: Tuning): Tuning => ({ ...old, rated: old.rated.map((each) => ({ ...each, load: {} })) });
+  const [fast, slow] = [measuring(1), measuring(50)];
+  expect(remarksOnTunings(fast, anew(slow))).toEqual([
+    expect.stringMatching(/^A measured latency in the old way/),
+  ]);
+  expect(summaryOfComparison(compare(fast, anew(slow))).verdict).toBe("unknown");
+  expect(remarksOnTunings(anew(fast), anew(slow))).toEqual([]);
+  expect(compare(anew(fast), anew(slow)).worse).toBe(true);
+  expect(remarksOnTunings(plain, plain)).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { groupBy } from "../../core/history/group.ts";
 import { parse } from "../../core/plan.ts";
 import type { Scope } from "../../core/scope.ts";
 import type { Interval } from "../../core/statistics.ts";
-import { type Metric, metrics, possible } from "../campaign/tune/metrics.ts";
+import { findMetric, kindOf, type Metric, possible } from "../campaign/tune/metrics.ts";
 import { fewestPairs } from "../campaign/tune/paired.ts";
 import { compare, type Pair } from "../campaign/tune/ratio.ts";
 import { givenSecrets } from "../store/masks.ts";
@@ -32,6 +32,8 @@ const Tuning = z.object({
         z.string(),
         z.object({ value: z.number(), low: z.number().nullable(), high: z.number().nullable() }),
       ),
+      /** Missing if latency was measured in the old way. */
+      load: z.object({}).optional(),
       readings: z
         .array(
           z.object({
@@ -113,7 +115,10 @@ function named({ rated }: Tuning): ReadonlyMap<string, Rated> {
 }
 
 function yardstickOf(a: Tuning, b: Tuning): Yardstick {
-  const measured = ({ rated }: Tuning): string[] => rated.flatMap(({ figures }) => Object.keys(figures));
+  const measured = ({ study, rated }: Tuning): string[] =>
+    rated
+      .flatMap(({ figures }) => Object.keys(figures))
+      .filter((name) => study.metrics?.includes(name) ?? true);
   const stated = [b.study.goal ?? [], a.study.goal ?? []].flat();
   const goals = namesIn(stated.length > 0 ? stated : measured(a), []);
   const after = named(b);
@@ -151,21 +156,45 @@ function differences(a: Rated | undefined, b: Rated | undefined, yardstick: Yard
   const [x = "", y = ""] = [a, b].map((rated) => rated && validityOf(rated));
   // What was measured while a guarantee was broken is no baseline, and no result.
   const isSound = a && b && x !== "invalid" && y !== "invalid";
-  const figures = namesIn(Object.keys(a?.figures ?? {}), Object.keys(b?.figures ?? {})).map(
-    (name): Difference => {
+  const names = namesIn(Object.keys(a?.figures ?? {}), Object.keys(b?.figures ?? {}));
+  const isNamed = (name: string): boolean => [...yardstick.asked, ...yardstick.goals].includes(name);
+  const figures = names
+    .filter((name) => kindOf(name) === undefined || isNamed(name))
+    .map((name): Difference => {
       const [before, after] = [figureOf(a, name), figureOf(b, name)];
       const standing = before && after && areApart(before, after) ? "other" : "same";
-      const metric = metrics.find((each) => each.name === name);
+      const metric = findMetric(name);
       const assessment = isSound && metric ? assessed(metric, a, b, yardstick) : {};
-      return { name, a: before ?? "", b: after ?? "", standing, ...assessment };
-    },
-  );
+      const row = { name, a: before ?? "", b: after ?? "", standing, ...assessment } as const;
+      return metric?.ofRequests && Boolean(a?.load) !== Boolean(b?.load) ? acrossMethods(row) : row;
+    });
   const [was = "", is = ""] = [a?.standing, b?.standing];
   const standing: Difference = { name: "standing", a: was, b: is, standing: was === is ? "same" : "other" };
   return [
     ...(x === "invalid" || y === "invalid" || y === "unknown" ? [guarantees(x, y)] : []),
     standing,
     ...figures,
+  ];
+}
+
+/** The new way of measuring alone can change a figure, so such a change says nothing about the system. */
+function acrossMethods(row: Difference): Difference {
+  if (row.standing !== "worse" && row.standing !== "better") return row;
+  const { change: _, ...rest } = row;
+  const doubt = `the ${row.name} differs, but A and B measured it in different ways; run the older study again`;
+  return { ...rest, standing: "other", doubt };
+}
+
+/** A sentence for each stored study whose latencies an earlier release has measured. */
+export function remarksOnTunings(a: Tuning, b: Tuning): readonly string[] {
+  const isOld = ({ load, figures }: Rated): boolean =>
+    load === undefined && Object.keys(figures).some((name) => findMetric(name)?.ofRequests);
+  const sides = Object.entries({ A: a, B: b }).flatMap(([side, { rated }]) =>
+    rated.some(isOld) ? side : [],
+  );
+  if (sides.length === 0) return [];
+  return [
+    `${sides.join(" and ")} measured latency in the old way: from sending a request, with clients that waited for each response, and without failed requests. That hides stalls, and also affects throughput and unserved. Run ${sides.length > 1 ? "the studies" : "that study"} again to measure what users feel.`,
   ];
 }
 

@@ -261,6 +261,15 @@ export function checkersOfPlan(
   return { workload: workload.checkers, others: checkersFor(plan, registry, workload) };
 }
 
+/** The names of a plan's operations; undefined if only a run shows them, as for those of an OpenAPI document. Throws UsageError. */
+export function operationsOfPlan(plan: Plan, registry = builtins): readonly string[] | undefined {
+  const workload = createWorkload(workloadOf(plan, registry), plan);
+  if (workload.isGenerated !== undefined) return undefined;
+  return (
+    workload.operations?.().map(({ f }) => f) ?? (workload.functions && Object.keys(workload.functions()))
+  );
+}
+
 /**
  * The checkers beside the workload's. A scripted run gets fewer: it chooses its own operations, and need not heal its
  * faults.

@@ -29,7 +29,7 @@ export function renderMarkdown(summary: Summary): string {
   ]);
   const blocks = [
     `## ${inline(`${word && `${word.toUpperCase()} · `}${capital(title)}: ${headline}`)}`,
-    list(facts),
+    list(summary.question === undefined ? facts : [`Question: ${summary.question}`, ...facts]),
     table(["State", "Id", "Finding", "To repeat or accept it"], findings.map(findingRow)),
     findings.flatMap(commandsOf).length === 0 ? "" : `${capital(NEEDS_STORE)}.`,
     ...findings.flatMap(scriptBlocks),

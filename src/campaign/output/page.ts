@@ -15,7 +15,7 @@ import { type Section, type Shown, type Summary, sectionsOf, spansOf, type Text,
 export type LinkTo = (path: string) => string | undefined;
 
 export const SUMMARY_STYLE = `${PICTURE_STYLE}
-header{overflow-wrap:anywhere}header p.fact{margin:.1rem 0;white-space:pre-wrap}
+header{overflow-wrap:anywhere}header .question{font-size:1.2rem;font-weight:600}header p.fact{margin:.1rem 0;white-space:pre-wrap}
 .section :is(th,td).num+:not(.num){padding-left:1rem}.section .badge{white-space:nowrap}
 .finding h3 a{color:inherit}.finding h3 .badge{margin:0 .4rem 0 0}.finding{margin-block:.8rem 1.4rem}
 .finding .origin{margin:.25rem 0}.finding .evidence svg.picture{max-height:420px}
@@ -39,7 +39,9 @@ export function pageBody(summary: Summary, linkTo: LinkTo): Html {
   const sections = sectionsOf(summary, "terminal", "markdown", "page");
   return html`<header class="${toneOf(verdict)}">
 <p class="origin">${label && html`<span class="badge">${label.toUpperCase()}</span>`}${origin.map((each) => (each ? html` <span>${each}</span>` : undefined))}</p>
+${summary.question && html`<p class="question">${summary.question}</p>`}
 <h1>${capital(abridged(headline, 400))}</h1>
+${summary.lead}
 ${facts.map((fact) => html`<p class="fact">${inline(fact, linkTo)}</p>`)}
 ${figure ?? (verdict === "invalid" ? undefined : scopeBox(scope))}
 </header>

@@ -24,7 +24,11 @@ export interface Summary {
   readonly verdict: Verdict;
   /** The word for the verdict, if it has another; "" for none. */
   readonly label?: string;
+  /** What the campaign was asked, if its headline is an answer. */
+  readonly question?: string;
   readonly headline: string;
+  /** What the page shows between the headline and the facts. */
+  readonly lead?: Html | undefined;
   /** By default that of the verdict. */
   readonly exitCode?: number;
   /** The lines under the headline. */

@@ -47,6 +47,7 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
   const first = failing ?? findings.find(({ isUndecided }) => isUndecided) ?? findings[0];
   const sections = sectionsOf(summary, "terminal");
   const blocks: Block[] = [
+    { lines: summary.question === undefined ? [] : [summary.question] },
     {
       lines: [
         label === ""

@@ -28,14 +28,15 @@ function expectReport({ rated: [sound, broken], page = "" }: Conclusion, store: 
   // Which form is shorter depends on the path of the store.
   expect(broken?.stored?.repeat.replace(plan, "PLAN")).toMatch(/--plan PLAN|--seed 0 .*tiny.miscounts=true/);
   expect(broken?.stored?.report).toContain(join(home, store, "counter"));
+  expect(existsSync(sound?.readings[0].report)).toBe(true);
   const [, link = ""] = /href="([^"]+report.html)"/.exec(readFileSync(page, "utf8")) ?? [];
   expect(join(page, "..", link)).toBe(broken?.stored?.report);
   expect(existsSync(join(page, "..", link))).toBe(true);
 }
 
-it("stores the first run of a configuration that breaks a guarantee, and no other", async () => {
+it("stores the first run of each configuration, and no second one that breaks a guarantee", async () => {
   expectReport(await tune(study, options("whole")), "whole");
-  expect(runsIn("whole")).toHaveLength(1);
+  expect(runsIn("whole")).toHaveLength(2);
 });
 
 systemTest("keeps that run when a shard is resumed, and copies it when the shards are merged", async () => {
@@ -48,7 +49,7 @@ systemTest("keeps that run when a shard is resumed, and copies it when the shard
   const journal = join(paths[1] as string, "trials.jsonl");
   writeFileSync(journal, `${readFileSync(journal, "utf8").split("\n")[0]}\n`);
   await inShard({ resume: paths[1] });
-  expect(runsIn("shards")).toHaveLength(3);
+  expect(runsIn("shards")).toHaveLength(4);
   const { outcome } = await merge([join(home, "shards")], options("merged"));
   expectReport(outcome as Conclusion, "merged");
 });

@@ -3,35 +3,32 @@
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { listed } from "../../../reports/html/format.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
+import { operationsOfPlan } from "../../run/assemble.ts";
 import { lineOfFlags } from "../../run/repeat-line.ts";
-import { requireRunnable, withDefaults, withSystem } from "../../run/resolve.ts";
+import { requireRunnable, resolve, withDefaults, withSystem } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Shard } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readNamed } from "../../store/settings-file.ts";
-import { AssertionsOutline, ScopeOutline } from "../../store/stored-json.ts";
 import { type Campaign, conduct, type Engine } from "../engine.ts";
 import type { RunNames } from "../executor/moved-run.ts";
 import type { CampaignKind } from "../lifecycle.ts";
 import { type Listed, ListedTrials, listedOutline } from "../listed.ts";
 import { publish } from "../output/files.ts";
 import { builtinStudies } from "./builtin.ts";
-import {
-  type Conclusion,
-  conclude,
-  decisive,
-  metricOf,
-  type Rated,
-  type Reading,
-  type Standing,
-} from "./conclusion.ts";
-import { figureOfTuning } from "./figure.ts";
-import { withOutageLoad } from "./outage-load.ts";
+import { type Conclusion, conclude } from "./conclusion.ts";
+import { withStudyLoad } from "./load/settings.ts";
+import { kindOf, metricOf } from "./metrics.ts";
 import { summaryOfTuning, TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";
+import { figureOfTuning } from "./page/figure.ts";
+import { runsSection } from "./page/runs.ts";
+import { decisive, type Rated, type Standing } from "./rating.ts";
 import { fewestSeeds } from "./ratio.ts";
-import { runsSection } from "./runs.ts";
+import { type Reading, ReadingOutline } from "./reading.ts";
+import { realCommand } from "./simulator-limits.ts";
 import {
   type Candidate,
   candidatesOf,
@@ -48,6 +45,8 @@ export type TuneSettings = {
   readonly study: Study;
   readonly budget: number;
   readonly overrides?: Overrides | undefined;
+  /** The path of the study's file, or the name of a built-in study. */
+  readonly source?: string | undefined;
 };
 
 export interface TuneChoices {
@@ -83,7 +82,11 @@ export function tuneSettings(
   const { seeds = study.seeds, first = study.first, margin = study.margin, budget = 600 } = choices;
   if (!(margin > 0 && margin < Infinity))
     throw new UsageError("--margin: must be a percentage above 0, such as 5");
-  return { study: { ...study, seeds, first, margin }, budget };
+  return {
+    study: { ...study, seeds, first, margin },
+    budget,
+    ...(typeof given === "string" && { source: given }),
+  };
 }
 
 function studyOf(given: string | StudyInput, system: string | undefined, project: Registry): Study {
@@ -111,31 +114,21 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
   command: "tune",
   settings(directory, gate) {
     const overrides = z.record(z.string(), z.json()).optional();
-    const stored = directory.settings(z.object({ study: z.unknown(), budget: z.number(), overrides }));
+    const source = z.string().optional();
+    const stored = directory.settings(
+      z.object({ study: z.unknown(), budget: z.number(), overrides, source }),
+    );
     const study = parseStudy(stored.study, directory.path);
     gate.require(plansOf(study), directory.path);
     return { ...stored, study };
   },
-  outline: () => {
-    const samples = z.record(z.string(), z.object({ value: z.number() }));
-    return listedOutline(
-      z.object({
-        seed: z.number(),
-        validity: z.string(),
-        summary: z.string(),
-        headline: z.string().optional(),
-        stored: z.object({ directory: z.string(), report: z.string(), repeat: z.string() }).optional(),
-        samples,
-        scope: ScopeOutline,
-        assertions: AssertionsOutline,
-      }),
-    );
-  },
+  outline: () => listedOutline(ReadingOutline),
   open(settings, session, { shard }) {
     const candidates = candidatesIn(settings.study, session, (plan) =>
       requireRunnable(plan, session.project),
     );
     requireData(settings.study, candidates);
+    requireOperations(settings.study, candidates, session.project);
     RunDirectory.requireWritable(session.store);
     const tuning = new Tuning(settings, candidates, session, shard);
     warnOfFewSeeds(settings.study, session);
@@ -160,6 +153,28 @@ function requireData(study: Study, candidates: readonly Candidate[]): void {
     throw withoutData(study, metric, "is measured at faults, and the study has none; add faults to its base");
 }
 
+/** Throws UsageError if a metric is that of an operation which no configuration's workload has. */
+function requireOperations(
+  { name, metrics }: Study,
+  candidates: readonly Candidate[],
+  project: Registry,
+): void {
+  if (metrics.every((metric) => kindOf(metric) === undefined)) return;
+  const plans = candidates.map(({ plan }) => resolve(plan, project));
+  const lists = plans.map((plan) => operationsOfPlan(plan, project));
+  if (lists.includes(undefined)) return;
+  const known = [...new Set(lists.flatMap((list) => list ?? []))];
+  const unknown = metrics.find(
+    (metric) => !known.includes(kindOf(metric) ?? "") && kindOf(metric) !== undefined,
+  );
+  if (unknown === undefined) return;
+  const workloads = [...new Set(plans.map(({ workload }) => workload))].join(" or ");
+  const remedy = known.length > 0 ? `its operations are ${listed(known)}` : "it has no operations at all";
+  throw new UsageError(
+    `${name}: ${unknown}: the workload ${workloads} has no operation ${kindOf(unknown)}; ${remedy}`,
+  );
+}
+
 function withoutData({ name, goal }: Study, metric: string, why: string): UsageError {
   const [field, remedy] = metric === goal ? ["goal", "choose another goal"] : ["limits", "remove the limit"];
   return new UsageError(`${name}: ${field}: ${metric} ${why}, or ${remedy}`);
@@ -179,7 +194,7 @@ function candidatesIn(
   require: (plan: PlanInput) => void,
 ): readonly Candidate[] {
   return candidatesOf(study, require, (plan) =>
-    withOutageLoad(withDefaults(plan, project), study.metrics, project),
+    withStudyLoad(withDefaults(plan, project), study.metrics, project),
   );
 }
 
@@ -193,20 +208,16 @@ class Tuning
   protected readonly kind = tuneTrial;
   protected readonly count: number;
   readonly #study: Study;
-  readonly #overrides: Overrides | undefined;
+  readonly #settings: TuneSettings;
   readonly #candidates: readonly Candidate[];
   /** A confirmation has none, and is not kept in the store. */
   readonly #session: Session | undefined;
   /** By the index of a candidate, its first invalid trial whose run is stored. */
   readonly #firstStored = new Map<number, number>();
 
-  constructor(
-    { study, budget, overrides }: TuneSettings,
-    candidates: readonly Candidate[],
-    session?: Session,
-    shard?: Shard,
-  ) {
+  constructor(settings: TuneSettings, candidates: readonly Candidate[], session?: Session, shard?: Shard) {
     super(shard);
+    const { study, budget } = settings;
     this.plans = plansOf(study);
     this.budget = budget;
     // Real clusters that ran side by side would distort each other's measurements.
@@ -214,7 +225,7 @@ class Tuning
     this.count = candidates.length * study.seeds;
     this.#session = session;
     this.#study = study;
-    this.#overrides = overrides;
+    this.#settings = settings;
     this.#candidates = candidates;
   }
 
@@ -224,13 +235,16 @@ class Tuning
 
   protected taskAt(trial: number): TuneTask {
     const { length } = this.#candidates;
-    const { plan, weather } = this.#candidates[trial % length] as Candidate;
+    const { plan, weather, ramp } = this.#candidates[trial % length] as Candidate;
+    const { limits, margin } = this.#study;
     return {
       plan,
       weather,
       seed: this.#study.first + Math.floor(trial / length),
       wanted: this.#study.metrics,
       keep: !this.#hasReportBefore(trial),
+      isExample: trial < length,
+      ...(ramp && { capacity: { limits, margin, ...ramp } }),
     };
   }
 
@@ -278,7 +292,10 @@ class Tuning
     const metric = this.#unmeasured();
     // A later seed that was running meanwhile may have found a violation, which no error may hide.
     if (metric !== undefined && this.tally.invalid === 0) {
-      const why = `(${metricOf(metric).summary}) has no data in the first ${PROBING_SEEDS} seeds; give the study longer runs or another workload`;
+      const sent = [...this.results.values()].flatMap(({ scope }) => scope?.checked ?? []);
+      const kinds = [...new Set(sent.flatMap(({ kind, what }) => (kind === "operation" ? what : [])))];
+      const made = kindOf(metric) === undefined ? "" : `, whose operations were ${listed(kinds)}`;
+      const why = `(${metricOf(metric).summary}) has no data in the first ${PROBING_SEEDS} seeds${made}; give the study longer runs or another workload`;
       throw withoutData(this.#study, metric, why);
     }
     const { length } = this.#candidates;
@@ -293,9 +310,15 @@ class Tuning
       ...candidate,
       readings: Array.from({ length: seeds }, (_, seed) => this.results.get(seed * length + i) as Reading),
     }));
-    const conclusion = conclude(this.#study, measured, isInterrupted(this.#session ?? {}), this.#overrides);
-    if (this.#session === undefined) return conclusion;
+    if (this.#session === undefined) return conclude(this.#study, measured);
     const { project } = this.#session;
+    const conclusion = conclude(
+      this.#study,
+      measured,
+      isInterrupted(this.#session),
+      this.#settings.overrides,
+      (rated) => realCommand(this.#study, rated, this.#settings, project),
+    );
     const commandOf = (plan: PlanInput): string | undefined => lineOfFlags(plan, { path: "" }, project);
     return publish(TUNINGS, conclusion, this.#session, async (each) =>
       summaryOfTuning(each, await figureOfTuning(each), [runsSection(each, commandOf)]),
@@ -324,9 +347,10 @@ export async function* confirmations(
       .flatMap((network) => bestTwo(rated, network))
       .map((one) => [one.plan.regions === undefined ? one.setting : `${one.setting} (${one.network})`, one]),
   );
-  for (const [setting, { plan, network }] of chosen) {
+  for (const [setting, { plan, network, readings }] of chosen) {
     const { network: _, ...rest } = plan;
-    const candidate = { network, setting, plan: { ...rest, ...CONFIRMATION, place }, weather: [] };
+    const own = readings[0]?.capacity ? { plan: { ...rest, place }, ramp: { hasFixedClients: false } } : {};
+    const candidate = { network, setting, plan: { ...rest, ...CONFIRMATION, place }, weather: [], ...own };
     const alone = { ...study, networks: [network], limits: {}, seeds: CONFIRMING_RUNS };
     const tuning = new Tuning({ study: alone, budget: Number.POSITIVE_INFINITY }, [candidate]);
     yield* (await conduct(tuning, { ...session, queue: undefined }))?.rated ?? [];

@@ -2,7 +2,7 @@
 import type { Interval } from "../../../core/statistics.ts";
 import { chartLook, drawn, type Spec } from "../../../reports/charts/charts.ts";
 import { Html, html, visible } from "../../../reports/html/html.ts";
-import { metrics } from "./metrics.ts";
+import { findMetric } from "./metrics.ts";
 
 export interface Estimate extends Interval {
   /** Written above it. */
@@ -56,7 +56,7 @@ tr:has(:target){outline:2px solid var(--ok)}td :target{scroll-margin-top:4rem}
 
 /** "outage (s), less is better". */
 export function axisOf(metric: string): string {
-  const known = metrics.find(({ name }) => name === metric);
+  const known = findMetric(metric);
   return known === undefined ? metric : `${metric} (${known.unit}), ${known.better} is better`;
 }
 

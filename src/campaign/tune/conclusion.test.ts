@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../core/runtime/random.ts";
-import { conclude, figure, type Reading } from "./conclusion.ts";
+import { conclude } from "./conclusion.ts";
+import type { Reading } from "./reading.ts";
 import { parseStudy, type StudyInput } from "./study.ts";
+import { figure } from "./words.ts";
 
 const input: StudyInput = {
   name: "s",
@@ -69,7 +71,7 @@ describe("a conclusion", () => {
     expect([standings.quick, standings["as quick"]].sort()).toEqual(["as good", "best"]);
     expect(standings).toMatchObject({ slow: "worse", unsafe: "bad" });
     expect(conclusion.answer).toMatch(
-      /^1 of 4 configurations broke a guarantee\. In the network lan: (as )?quick is as good as 1 other \(outage 1\.\d+ s, false-elections 0\/h\)\./,
+      /^1 of 4 configurations broke a guarantee\. In the network lan, (as )?quick is as good as (as )?quick: its outage is 1\.\d+ s, against/,
     );
   });
 
@@ -83,7 +85,7 @@ describe("a conclusion", () => {
       comparison: { seedsNeeded: 7, confidence: 0.75 },
     });
     expect(answer).toMatch(
-      /^In the network lan: undecided.* may still break the limit .* slow has [\d.]+× .* to .* 7 seeds/,
+      /^In the network lan, the result is undecided.* may still break the limit .* slow has [\d.]+× .* to .* 7 seeds/,
     );
   });
 
@@ -117,14 +119,14 @@ describe("a conclusion", () => {
     const { goal: _, ...study } = parseStudy(input, "s");
     const measured = conclusion.rated.slice(2).map((each) => ({ ...each, weather: [] }));
     expect(conclude({ ...study, metrics: ["latency", "outage"] }, measured).answer).toMatch(
-      / In the network lan: outage ranges from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\. Broke a guarantee: unsafe\.$/,
+      / In the network lan, outage ranges from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\. Broke a guarantee: unsafe\.$/,
     );
   });
 
   it("says so if every configuration is ruled out", () => {
     const { answer } = concluded({ broken: { outage: 1, elections: 0, broken: true } });
     expect(answer).toContain(
-      "In the network lan: no configuration can be recommended. Broke a guarantee: broken.",
+      "In the network lan, no configuration can be recommended. Broke a guarantee: broken.",
     );
   });
 
@@ -166,6 +168,6 @@ it("warns of a choice that broke a guarantee in another network", () => {
     return { network, setting: "any", plan: {}, readings };
   });
   expect(conclude(study, measured).answer).toMatch(
-    /In the network lan: any .* broke a guarantee in lossy.* In the network lossy/,
+    /In the network lan, any .* broke a guarantee in lossy.* In the network lossy/,
   );
 });

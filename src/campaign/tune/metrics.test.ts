@@ -5,7 +5,7 @@ import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { real } from "../../../systems/raftkv/explain/testdata/stories.ts";
-import { Measured, metrics } from "./metrics.ts";
+import { Measured } from "./metrics.ts";
 
 interface Told {
   readonly history?: string;
@@ -28,7 +28,7 @@ function measured(name: string, { history = "", elected = [], evidence, networkF
   const run = { history: parseHistory(history), trace, result } as unknown as ConstructorParameters<
     typeof Measured
   >[0];
-  return metrics.find((metric) => metric.name === name)?.measure(new Measured(run, networkFaults));
+  return new Measured(run, networkFaults).samples([name])[name];
 }
 
 const killed = `

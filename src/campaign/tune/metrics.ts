@@ -9,6 +9,7 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Interval } from "../../../core/statistics.ts";
 import { faultsInForce } from "../../../reports/explain/in-force.ts";
 import { SUSPECT, TRUST } from "../../../systems/patterns/failure-detector.ts";
+import { byLatency, initialLatency, quantile, type Request, requestsOf, shareOf } from "./load/requests.ts";
 
 export interface Sample {
   readonly value: number;
@@ -16,6 +17,8 @@ export interface Sample {
   readonly exposure?: number;
   /** Set if no client was asking when an outage ended, so that the value may be far off. */
   readonly isRough?: boolean;
+  /** Set if the true value may be far higher: a latency of a request that timed out, or a throughput that kept up. */
+  readonly isLowerBound?: boolean;
 }
 
 export interface Metric {
@@ -28,26 +31,37 @@ export interface Metric {
   readonly needsFaults?: boolean;
   /** The greatest value that it can have, if there is one. */
   readonly most?: number;
-  measure(run: Measured): Sample | undefined;
+  /** Whether it is measured on the requests, so that each kind of operation has its own, such as `latency.read`. */
+  readonly ofRequests?: boolean;
+  /** `requests` are those of the run, or those of one kind. */
+  measure(run: Measured, requests: readonly Request[]): Sample | undefined;
 }
 
 const HOUR: Nanos = 3_600 * SECOND;
 /** How long after a fault an election or a suspicion is attributed to it. */
 const AFTERMATH: Nanos = 20 * SECOND;
+/** A system that serves this share of the offered load in time has kept up. */
+const KEPT_UP = 0.9;
+
+type MeasuredRun = Pick<Run, "history" | "trace" | "result" | "arrivals">;
 
 /** A run under load, as metrics look at it. */
 export class Measured {
-  readonly run: Pick<Run, "history" | "trace" | "result">;
+  readonly run: MeasuredRun;
   readonly from: Nanos;
   readonly until: Nanos;
   /** The faults injected under load, except those that are network conditions. */
   readonly faults: readonly FaultSpan[];
   /** The operations invoked under load. */
   readonly operations: readonly Operation[];
+  /** The clients' timeout. Without it, a latency is that of the successful requests alone. */
+  readonly timeout: Nanos | undefined;
   #outages: Outages | undefined;
+  #requests: readonly Request[] | undefined;
 
   /** `networkFaults` are part of the network conditions, so they excuse nothing. */
-  constructor(run: Pick<Run, "history" | "trace" | "result">, networkFaults: readonly string[] = []) {
+  constructor(run: MeasuredRun, networkFaults: readonly string[] = [], timeout?: Nanos) {
+    this.timeout = timeout;
     const { load = 0, recovery, end = 0 } = run.result.phases;
     this.run = run;
     this.from = load;
@@ -62,6 +76,19 @@ export class Measured {
   get outages(): Outages {
     this.#outages ??= new Outages(this.run.history);
     return this.#outages;
+  }
+
+  /** The requests that were due under load. A load that was cut short has no later ones. */
+  get requests(): readonly Request[] {
+    const { arrivals = [], result } = this.run;
+    const circumstances = { arrivals, timeout: this.timeout ?? 0, isReal: result.traceHash === "" };
+    this.#requests ??= requestsOf(this.operations, circumstances).filter(({ due }) => due < this.until);
+    return this.#requests;
+  }
+
+  /** The functions that its requests call. */
+  get kinds(): readonly string[] {
+    return [...new Set(this.requests.map(({ f }) => f))];
   }
 
   during(time: Nanos): boolean {
@@ -99,9 +126,12 @@ export class Measured {
   /** The metrics of these names; those without data are missing. */
   samples(wanted: readonly string[]): { readonly [metric: string]: Sample } {
     const samples: { [metric: string]: Sample } = {};
-    for (const metric of metrics) {
-      const sample = wanted.includes(metric.name) ? metric.measure(this) : undefined;
-      if (sample !== undefined) samples[metric.name] = sample;
+    for (const name of wanted) {
+      const [metric, kind] = [findMetric(name), kindOf(name)];
+      const requests = metric?.ofRequests ? this.requests.filter(({ f }) => f === (kind ?? f)) : [];
+      const sample =
+        kind !== undefined && requests.length === 0 ? undefined : metric?.measure(this, requests);
+      if (sample !== undefined) samples[name] = sample;
     }
     return samples;
   }
@@ -118,23 +148,38 @@ function perHour(count: number, watched: Nanos): Sample | undefined {
   return exposure > 0 ? { value: count / exposure, exposure } : undefined;
 }
 
-/** The latency quantile of the successful operations, in milliseconds. */
-function latency({ operations }: Measured, share: number): Sample | undefined {
-  const sorted = operations
-    .filter(({ type }) => type === "ok")
-    .map(({ invokeTime, completeTime }) => (completeTime - invokeTime) / MILLISECOND)
-    .sort((a, b) => a - b);
-  const value = sorted[Math.floor(share * sorted.length)];
-  return value === undefined ? undefined : { value };
+/** A quantile of the latency, in milliseconds. */
+function latency({ timeout }: Measured, requests: readonly Request[], share: number): Sample | undefined {
+  const counted = timeout === undefined ? requests.filter(({ outcome }) => outcome === "served") : requests;
+  const request = quantile(byLatency(counted), share);
+  const isLowerBound = request?.outcome !== "served";
+  return request && { value: request.latency / MILLISECOND, ...(isLowerBound && { isLowerBound }) };
+}
+
+/**
+ * An overloaded system works off its queue after the load has ended, which must not count. The first responses come one
+ * latency after the load begins, so the last ones that count come as long after its end.
+ */
+function throughput(measured: Measured, requests: readonly Request[]): Sample | undefined {
+  const { run, faults, from, until } = measured;
+  const served = requests.filter(({ outcome }) => outcome === "served");
+  if (run.arrivals === undefined)
+    return until > from ? { value: served.length / ((until - from) / SECOND) } : undefined;
+  const lead = initialLatency(measured.requests, faults[0]?.from);
+  const inTime = served.filter(({ due, latency, deadline }) => due + latency <= deadline + lead).length;
+  const seconds = run.arrivals.reduce((sum, each) => sum + each.until - each.from, 0) / SECOND;
+  const offered = requests.filter(({ outcome }) => outcome !== "misdirected").length;
+  const isLowerBound = inTime > 0 && inTime >= KEPT_UP * offered;
+  return { value: inTime / seconds, ...(isLowerBound && { isLowerBound }) };
 }
 
 /** Milliseconds from the acknowledgement of a write until a watch delivered it. */
-function watchLag(measured: Measured, quantile: "p50" | "p99"): Sample | undefined {
+function watchLag(measured: Measured, percentile: "p50" | "p99"): Sample | undefined {
   const delay = measured.evidence("watch")?.delay as
     | { readonly [quantile: string]: number }
     | null
     | undefined;
-  const value = delay?.[quantile];
+  const value = delay?.[percentile];
   return value === undefined ? undefined : { value };
 }
 
@@ -219,34 +264,33 @@ export const metrics: readonly Metric[] = [
     summary: "operations that did not succeed",
     better: "less",
     most: 100,
-    measure({ operations }) {
-      const failed = operations.filter(({ type }) => type !== "ok").length;
-      return operations.length === 0 ? undefined : { value: (100 * failed) / operations.length };
-    },
+    ofRequests: true,
+    measure: (_, requests) =>
+      requests.length === 0 ? undefined : { value: 100 * shareOf(requests, "lost", "unsent", "misdirected") },
   },
   {
     name: "throughput",
     unit: "/s",
-    summary: "successful operations",
+    summary: "successful operations; without a fixed rate, the most that the system serves within the limits",
     better: "more",
-    measure({ operations, from, until }) {
-      const served = operations.filter(({ type }) => type === "ok").length;
-      return until > from ? { value: served / ((until - from) / SECOND) } : undefined;
-    },
+    ofRequests: true,
+    measure: throughput,
   },
   {
     name: "latency",
     unit: "ms",
-    summary: "median latency of successful operations",
+    summary: "median time from when a request was due until its response",
     better: "less",
-    measure: (measured) => latency(measured, 0.5),
+    ofRequests: true,
+    measure: (measured, requests) => latency(measured, requests, 0.5),
   },
   {
     name: "latency-p99",
     unit: "ms",
-    summary: "p99 latency of successful operations",
+    summary: "p99 of the time from when a request was due until its response",
     better: "less",
-    measure: (measured) => latency(measured, 0.99),
+    ofRequests: true,
+    measure: (measured, requests) => latency(measured, requests, 0.99),
   },
   {
     name: "watch-lag",
@@ -300,8 +344,35 @@ export const metrics: readonly Metric[] = [
   },
 ];
 
+/** The kind of operation in a name such as `latency.read`. */
+export function kindOf(name: string): string | undefined {
+  return /\.(.+)/s.exec(name)?.[1];
+}
+
+export function findMetric(name: string): Metric | undefined {
+  const kind = kindOf(name);
+  if (kind === undefined) return metrics.find((metric) => metric.name === name);
+  const general = metrics.find((metric) => metric.ofRequests && `${metric.name}.${kind}` === name);
+  return general && { ...general, name, summary: `${general.summary}, for the operation ${kind}` };
+}
+
+/** For a name that a study has accepted. */
+export function metricOf(name: string): Metric {
+  return findMetric(name) as Metric;
+}
+
+export function isThroughput(name: string): boolean {
+  return name === "throughput" || name.startsWith("throughput.");
+}
+
+/** The metrics, and those of each of these kinds of operation that follow from them. */
+export function withKinds(names: readonly string[], kinds: readonly string[]): readonly string[] {
+  const general = names.filter((name) => findMetric(name)?.ofRequests && kindOf(name) === undefined);
+  return [...new Set([...names, ...general.flatMap((name) => kinds.map((kind) => `${name}.${kind}`))])];
+}
+
 /** The part of an interval that the metric of this name can reach. None is ever negative. */
 export function possible(metric: string, { value, low, high }: Interval): Interval {
-  const most = metrics.find(({ name }) => name === metric)?.most ?? Number.POSITIVE_INFINITY;
+  const most = findMetric(metric)?.most ?? Number.POSITIVE_INFINITY;
   return { value, low: Math.max(0, low), high: Math.min(most, high) };
 }

@@ -7,13 +7,17 @@ export interface Network {
   readonly summary: string;
   /** What it adds to a plan. */
   readonly settings: Pick<PlanInput, "network" | "regions">;
+  /** The round trip with which a real backend can imitate it, by putting each node into a region of its own. */
+  readonly realRoundTripMs?: number;
   /** Faults that are network conditions: they excuse no election, and start no outage. */
   readonly networkFaults: readonly string[];
 }
 
 function uniform(name: string, summary: string, roundTripMs: number, loss?: number): Network {
   const network = { latencyMs: roundTripMs / 2, ...(loss !== undefined && { loss }) };
-  return { name, summary, settings: { network }, networkFaults: [] };
+  // A real network has the round trip of a LAN by itself.
+  const real = loss === undefined && { realRoundTripMs: roundTripMs < 1 ? 0 : roundTripMs };
+  return { name, summary, settings: { network }, ...real, networkFaults: [] };
 }
 
 function regional(name: string, regions: RegionOptions): Network {
@@ -33,6 +37,11 @@ export const networks: readonly Network[] = [
     roundTripMs: { us: { eu: 100, ap: 200 }, eu: { ap: 300 } },
   }),
 ];
+
+/** Regions that put this round trip between any two of so many nodes, and between them and their clients. */
+export function uniformRegions(nodes: number, roundTripMs: number): RegionOptions {
+  return { nodes: Array.from({ length: nodes }, (_, i) => `site${i + 1}`), clients: ["users"], roundTripMs };
+}
 
 /** The built-in networks, and a study's own. */
 export function networksOf(study: {

@@ -3,9 +3,10 @@ import { renderJUnit } from "../output/junit.ts";
 import { renderMarkdown } from "../output/markdown.ts";
 import { renderPage } from "../output/page.ts";
 import { plain, terminalLines } from "../output/terminal.ts";
-import { conclude, type Reading } from "./conclusion.ts";
-import { figureOfTuning } from "./figure.ts";
+import { conclude } from "./conclusion.ts";
 import { summaryOfTuning } from "./output.ts";
+import { figureOfTuning } from "./page/figure.ts";
+import type { Reading } from "./reading.ts";
 import { parseStudy } from "./study.ts";
 
 const readings = (outage: number): Reading[] =>
@@ -33,7 +34,9 @@ it("answers first, names what is worse, and takes no setting for markup", async 
   const conclusion = conclude(study, [tried("quick", 1), tried(hostile, 5)]);
   const page = renderPage(summaryOfTuning(conclusion, await figureOfTuning(conclusion)), String);
   const [header = "", rest = ""] = page.split("</header>");
-  expect(header).toContain("<h1>In the network lan: quick is best (outage 1.35 s).</h1>");
+  expect(header).toContain(
+    "Which one?</p>\n<h1>In the network lan, quick is best: its outage is 1.35 s, against",
+  );
   expect(header).toMatch(
     /3.96× the outage \(97.5% interval .*--set raftkv.electionTicks=5 --set \S+target=\S+n1 n2/s,
   );

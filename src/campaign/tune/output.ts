@@ -1,28 +1,20 @@
-/** The summary of a study: the answer and one chart, then the figures of each network. */
+/** The summary of a study: the question and its answer, the plots, and then the figures of each network. */
 import { z } from "zod";
 import { type Html, shortened } from "../../../reports/html/html.ts";
 import { isDeterministic } from "../../registry.ts";
 import { setFlags } from "../../run/repeat-line.ts";
 import type { Listing } from "../output/files.ts";
 import { verdictTest } from "../output/junit.ts";
-import { numeric, type Section, type Summary, span, type TestCase, type Text } from "../output/summary.ts";
+import { type Section, type Summary, span, type TestCase, type Text } from "../output/summary.ts";
+import { type Answer, answerFor, vacuousAnswer, warningOf } from "./answer.ts";
 import { CHART_STYLE } from "./chart.ts";
-import {
-  type Answer,
-  answerFor,
-  type Conclusion,
-  figure,
-  isOpen,
-  label,
-  measure,
-  metricOf,
-  type Rated,
-  violationIn,
-  warningOf,
-} from "./conclusion.ts";
-import { TONES } from "./figure.ts";
-import { networksOf } from "./networks.ts";
+import type { Conclusion } from "./conclusion.ts";
+import { metricOf } from "./metrics.ts";
 import { overridesNote } from "./overrides.ts";
+import { differencesOf } from "./page/figure.ts";
+import { PLOTS_STYLE } from "./page/plots.ts";
+import { networkSection, operationsSection } from "./page/tables.ts";
+import { isOpen, type Rated, violationIn } from "./rating.ts";
 import { fewestSeeds } from "./ratio.ts";
 import type { Study } from "./study.ts";
 
@@ -40,16 +32,20 @@ export const TUNINGS: Listing<z.infer<typeof PastTuning>> = {
 /** How many violations come before the chart. */
 const MOST_VIOLATIONS = 1;
 
-/** It fails if it was interrupted, or if the study has a goal and no configuration is within its limits. */
+const STYLE = `${CHART_STYLE}${PLOTS_STYLE}
+.differences{margin:.5rem 0 .7rem}.differences table{width:auto}.differences .scroll{max-height:14rem}`;
+
+/** It fails if it was interrupted or is vacuous, or if the study has a goal and no configuration is within its limits. */
 export function summaryOfTuning(
   conclusion: Conclusion,
   chart?: Html,
   details: readonly Section[] = [],
 ): Summary {
-  const { study, rated, answer, scope } = conclusion;
+  const { study, rated, answer, scope, vacuous } = conclusion;
+  const remarks = vacuous ? [] : (conclusion.remarks ?? []);
   const isAnswered = study.goal === undefined || rated.some(({ standing }) => standing === "best");
   const isWhole = !scope.notTried.some(({ why }) => why === "interrupted");
-  const exitCode = isAnswered && isWhole ? 0 : 2;
+  const exitCode = isAnswered && isWhole && vacuous === undefined ? 0 : 2;
   const verdict = exitCode === 0 && !rated.some(isOpen) ? "valid" : "unknown";
   const [headline, ...answers] = answersOf(conclusion);
   const seeds = Math.min(...rated.map(({ readings }) => readings.length));
@@ -67,25 +63,27 @@ export function summaryOfTuning(
     title: `study ${study.name}`,
     subject: study.name,
     verdict: rated.some(violationIn) ? "invalid" : verdict,
-    label: "",
+    label: vacuous ? "vacuous" : "",
+    question: study.question,
     headline: [...warningOf(rated), headline].join(" "),
     exitCode,
+    lead: differencesOf(conclusion),
     facts: [
       ...overridesNote(conclusion.overrides),
       ...answers,
+      ...simulatorLines(conclusion),
       ...rated
         .filter(violationIn)
         .slice(0, MOST_VIOLATIONS)
         .flatMap((each) => violationLines(each, study)),
-      span(
-        "muted",
-        `${headline === study.question ? "" : `${study.question} `}${objective(study)}${seeds} runs of each configuration, with the same seeds.`,
-      ),
+      ...remarks.map((remark) => span("muted", remark)),
+      span("muted", `${objective(study)}Each configuration ran with the same ${seeds} seeds.`),
     ],
     figure: chart,
-    style: CHART_STYLE,
+    style: STYLE,
     sections: [
       ...study.networks.map((network) => networkSection(conclusion, network)),
+      operationsSection(conclusion),
       {
         title: "More configurations that broke a guarantee",
         from: "terminal",
@@ -106,18 +104,25 @@ export function summaryOfTuning(
 }
 
 /** The headline, and the lines below it. */
-function answersOf({ study, rated, overrides }: Conclusion): [string, ...Text[]] {
+function answersOf({ study, rated, overrides, vacuous }: Conclusion): [string, ...Text[]] {
+  if (vacuous !== undefined) {
+    const { verdict, notes } = vacuousAnswer(vacuous.settings, rated);
+    return [verdict, ...notes];
+  }
   const answers = study.networks.map((network) => ({ network, ...answerFor(study, rated, network) }));
   const lines = ({ choice, notes }: Answer): Text[] => [
     ...notes,
     ...(choice === undefined ? [] : [howToApply({ ...overrides, ...study.settings[choice.setting] })]),
   ];
   const [first, ...others] = answers as [(typeof answers)[number], ...typeof answers];
-  if (others.length === 0) return [`In the network ${first.network}: ${first.verdict}`, ...lines(first)];
+  if (others.length === 0) return [`In the network ${first.network}, ${first.verdict}`, ...lines(first)];
   const choices = new Set(answers.map(({ choice }) => choice?.setting));
   const count = answers.filter(({ choice }) => choice !== undefined).length;
   const headline = (): string => {
-    if (study.goal === undefined) return study.question;
+    if (study.goal === undefined)
+      return "The study has no goal, so it only measures the configurations in each network.";
+    if (count === 0 && answers.every(({ isDecided }) => isDecided))
+      return "In every network, the configurations are equivalent.";
     if (count === 0) return "No network has a clear choice.";
     if (count < answers.length) return `There is a clear choice in ${count} of ${answers.length} networks.`;
     if (choices.size > 1) return "The best configuration depends on the network.";
@@ -126,9 +131,18 @@ function answersOf({ study, rated, overrides }: Conclusion): [string, ...Text[]]
   return [
     headline(),
     ...answers.flatMap((each) => [
-      span("strong", `In the network ${each.network}: ${each.verdict}`),
+      span("strong", `In the network ${each.network}, ${each.verdict}`),
       ...lines(each).map((line) => ["  ", line]),
     ]),
+  ];
+}
+
+function simulatorLines({ beyondSimulator, vacuous }: Conclusion): Text[] {
+  if (beyondSimulator === undefined) return [];
+  const { reason, command } = beyondSimulator;
+  return [
+    vacuous ? reason : span("strong", reason),
+    ...(command === undefined ? [] : [["To run the study on real nodes: ", span("code", command)]]),
   ];
 }
 
@@ -177,32 +191,4 @@ function objective({ goal, limits, margin }: Study): string {
   });
   const extreme = metricOf(goal).better === "less" ? "lowest" : "highest";
   return `Goal: the ${extreme} ${goal}${bounds.length > 0 ? ` with ${bounds.join(", ")}` : ""}. Margin of equivalence: ${margin}%. `;
-}
-
-function networkSection({ study, rated }: Conclusion, network: string): Section {
-  const own = rated.filter((each) => each.network === network);
-  const shown = study.metrics.filter((metric) => own.some(({ figures }) => figures[metric] !== undefined));
-  const hasVerdicts = own.some(({ standing }) => standing !== "measured");
-  const row = (each: Rated): Text[] => {
-    const { setting, pareto, figures, standing, reason } = each;
-    const tone = TONES[standing];
-    const cells = shown.map((metric) => {
-      const known = figures[metric];
-      return (
-        known && { text: measure(metric, each), detail: `[${figure(known.low)}..${figure(known.high)}]` }
-      );
-    });
-    // The lines of a violation have its headline.
-    const why = violationIn(each) ? { text: "broke a guarantee", path: each.stored?.report } : reason;
-    const verdict = tone === "ok" ? "" : [span(tone, label(each, own)), "  ", why];
-    return [{ text: setting, detail: pareto ? "◆" : undefined }, ...cells, ...(hasVerdicts ? [verdict] : [])];
-  };
-  const isUnshaped = own.every(({ plan }) => !isDeterministic(plan) && plan.regions === undefined);
-  const { summary } = networksOf(study).find(({ name }) => name === network) ?? {};
-  return {
-    title: `${network}: ${isUnshaped ? "the real network, without added latency" : summary}`,
-    from: "terminal",
-    columns: ["Configuration", ...numeric(...shown), ...(hasVerdicts ? ["Verdict"] : [])],
-    rows: own.map(row),
-  };
 }

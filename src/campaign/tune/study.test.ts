@@ -49,6 +49,19 @@ describe("a study", () => {
     expect(settings.at(-1)?.plan).toMatchObject({ nodes: 5, raftkv: { tickMs: 50, preVote: false } });
   });
 
+  it("gives a real backend the round trip of a simulated network, by a region for each node", () => {
+    const real = parseStudy(
+      { ...study, base: { nodes: 2, place: "docker" }, networks: ["lan", "100ms"] },
+      "s",
+    );
+    const plans = candidatesOf(real, () => {}).map(({ plan }) => [plan.network, plan.regions]);
+    expect(plans[0]).toEqual([undefined, undefined]);
+    expect(plans[2]).toEqual([
+      undefined,
+      { nodes: ["site1", "site2"], clients: ["users"], roundTripMs: 100 },
+    ]);
+  });
+
   it("takes regions as a network, whose placement a configuration may change", () => {
     const regions = { sites: { nodes: ["us", "us", "eu"], roundTripMs: 80 } };
     const settings = { usual: {}, spread: { "regions.nodes": ["us", "eu", "ap"] } };
@@ -71,7 +84,7 @@ describe("a study", () => {
     [{ settings: { a: { "raftkv.preVot": true } } }, /s, a: raftkv: there is no "preVot"/],
     [{ settings: { a: { "raftkv.heartbeatTicks": 20 } } }, /s, a: raftkv\.heartbeatTicks: 20 must be less/],
     [{ base: { seed: 1 } }, /a study sets it/],
-    [{ base: { place: "docker" }, networks: ["100ms"] }, /networks: 100ms is simulated/],
+    [{ base: { place: "docker" }, networks: ["lossy"] }, /networks: lossy is simulated/],
   ])("refuses %j", (wrong, message) => {
     const act = () => candidates({ ...study, ...wrong });
     expect(act).toThrow(UsageError);

@@ -9,13 +9,17 @@ import { parsePlan } from "../../../systems/plan.ts";
 import { isDeterministic } from "../../registry.ts";
 import { requireFewCells } from "../../settings/limits.ts";
 import { type Complete, planOf } from "../../settings/spellings.ts";
-import { metrics } from "./metrics.ts";
-import { type Network, networksOf } from "./networks.ts";
+import { findMetric, isThroughput, metrics } from "./metrics.ts";
+import { type Network, networksOf, uniformRegions } from "./networks.ts";
 
 const metricNames = metrics.map(({ name }) => name);
-const metric = z.string().refine((name) => metricNames.includes(name), {
-  error: ({ input }) =>
-    `there is no metric ${JSON.stringify(input)}; ${suggestion(String(input), metricNames)}`,
+const ofRequests = metrics.flatMap(({ name, ofRequests }) => (ofRequests ? name : []));
+const metric = z.string().refine((name) => findMetric(name) !== undefined, {
+  error: ({ input }) => {
+    const ofKind = `only ${ofRequests.join(", ")} take the name of an operation, as in latency.read`;
+    const remedy = String(input).includes(".") ? ofKind : suggestion(String(input), metricNames);
+    return `there is no metric ${JSON.stringify(input)}; ${remedy}`;
+  },
 });
 /** By path, such as raftkv.preVote, what is set. */
 const settings = z.record(z.string(), z.json());
@@ -46,7 +50,10 @@ export const Study = z.strictObject({
     .describe(
       "for each setting, by its path, the values that it takes; every combination is a configuration",
     ),
-  metrics: z.array(metric).min(1).describe("what to measure"),
+  metrics: z
+    .array(metric)
+    .min(1)
+    .describe("what to measure; a name such as `latency.read` is for one kind of operation"),
   limits: z
     .record(metric, z.number())
     .default({})
@@ -76,6 +83,8 @@ export interface Candidate {
   readonly setting: string;
   readonly plan: PlanInput;
   readonly weather: readonly string[];
+  /** Set if the study asks about throughput and leaves the rate open, so that its load is raised in steps. */
+  readonly ramp?: { readonly hasFixedClients: boolean };
 }
 
 /** Whether a line of flags makes the same run again. A study stores all other runs. */
@@ -122,28 +131,38 @@ export function candidatesOf(
   complete: Complete = (plan) => plan,
 ): readonly Candidate[] {
   return study.networks.flatMap((name) => {
-    const { settings: shared, networkFaults } = networksOf(study).find(
-      (each) => each.name === name,
-    ) as Network;
+    const {
+      settings: shared,
+      networkFaults,
+      realRoundTripMs,
+    } = networksOf(study).find((each) => each.name === name) as Network;
     return Object.entries(study.settings).map(([setting, paths]): Candidate => {
       const source = `${study.name}, ${setting}`;
       let plan = planOf([shared, study.base, paths], source, complete);
       if ("seed" in plan) throw new UsageError(`${source}: seed: a study sets it; use "first" and "seeds"`);
       parsePlan(plan, source);
+      const isRamped = study.metrics.some(isThroughput) && (plan.rate ?? plan.script) === undefined;
+      const ramp = isRamped && { ramp: { hasFixedClients: plan.concurrency !== undefined } };
       try {
         const { network: _, ...real } = plan;
         const isSimulated = isDeterministic(complete({ ...real, faults: [] }));
-        if (!isSimulated && name !== "lan" && shared.network !== undefined)
+        if (
+          !isSimulated &&
+          shared.network !== undefined &&
+          (realRoundTripMs === undefined || (realRoundTripMs && real.regions))
+        )
           throw new UsageError(
             `networks: ${name} is simulated; on a real cluster use lan or regions, or simulate the study and add --confirm ${real.place ?? "processes"}`,
           );
+        if (!isSimulated && realRoundTripMs)
+          real.regions = uniformRegions(parsePlan(complete(real)).nodes, realRoundTripMs);
         const whole = complete(isSimulated ? plan : real);
         plan = { ...whole, faults: [...new Set([...parsePlan(whole).faults, ...networkFaults])] };
         require(plan);
       } catch (error) {
         throw error instanceof UsageError ? new UsageError(`${source}: ${error.message}`) : error;
       }
-      return { network: name, setting, plan, weather: networkFaults };
+      return { network: name, setting, plan, weather: networkFaults, ...ramp };
     });
   });
 }

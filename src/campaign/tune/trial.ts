@@ -1,16 +1,31 @@
-/** A trial of a study: one run, which is measured, and stored if no command repeats it, or it is the first of its candidate to break a guarantee. */
+/** A trial of a study: one run, or one for each step of load if the study looks for a capacity. */
+import { performance } from "node:perf_hooks";
 import { z } from "zod";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { mergeScopes } from "../../../core/scope.ts";
 import { storyOf } from "../../../reports/explain/story.ts";
+import { parsePlan } from "../../../systems/plan.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { explainerOf, isDeterministic, type Registry } from "../../registry.ts";
 import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
-import type { Reading } from "./conclusion.ts";
-import { Measured } from "./metrics.ts";
+import { scopeOfTrial } from "../scope.ts";
+import { fingerprintOf, joinFingerprints } from "./effect.ts";
+import { findCapacity, type Step } from "./load/capacity.ts";
+import { type Curve, curvesOf, loadFiguresOf } from "./load/profile.ts";
+import { isThroughput, Measured, metricOf, withKinds } from "./metrics.ts";
+import type { Reading } from "./reading.ts";
 import { isRepeatable } from "./study.ts";
+
+const CapacityTask = z.object({
+  limits: z.record(z.string(), z.number()),
+  /** The study's margin of equivalence, in percent. */
+  margin: z.number(),
+  hasFixedClients: z.boolean(),
+});
 
 export interface TuneTask {
   readonly plan: PlanInput;
@@ -21,6 +36,10 @@ export interface TuneTask {
   readonly wanted: readonly string[];
   /** Whether to store the run if it is invalid. */
   readonly keep?: boolean | undefined;
+  /** Whether to store the run whatever its verdict, as an example of its configuration, unless the run is long. */
+  readonly isExample?: boolean | undefined;
+  /** If set, the throughput is the capacity within these limits. */
+  readonly capacity?: z.infer<typeof CapacityTask> | undefined;
 }
 
 export const tuneTrial: TrialKind<TuneTask, Reading> = {
@@ -32,49 +51,159 @@ export const tuneTrial: TrialKind<TuneTask, Reading> = {
       weather: z.array(z.string()),
       wanted: z.array(z.string()),
       keep: z.boolean().optional(),
+      isExample: z.boolean().optional(),
+      capacity: CapacityTask.optional(),
     }),
   isSerial: ({ plan }) => !isDeterministic(plan),
-  async run({ plan, seed, weather, wanted, keep = false }, context) {
-    const isKept = ({ result }: Run): boolean =>
-      !isRepeatable(plan) || (keep && result.validity === "invalid");
-    const seeded = { ...plan, seed };
-    const [run, stored] = await (isDeterministic(plan) ? simulated : real)(seeded, isKept, context);
-    const { validity, summary, scope, assertions } = run.result;
-    const headline = stored && headlineOf(stored, context.project);
-    return {
-      seed,
-      samples: new Measured(run, weather).samples(wanted),
-      validity,
-      summary,
-      ...(headline && { headline }),
-      ...(stored && { stored: locationOf(stored) }),
-      ...(scope && { scope }),
-      ...(assertions && { assertions }),
-    };
+  async run(task, context) {
+    const first = await stepOf(task, context);
+    return task.capacity === undefined ? first.reading : withCapacity(first, task, task.capacity, context);
   },
 };
+
+/** A longer run has a report of many megabytes. A load without a limit on its rate counts with the rate `unlimited`. */
+const MOST_OF_EXAMPLE = { seconds: 120, requests: 10_000, unlimited: 5_000 };
+
+interface MeasuredStep extends Step {
+  readonly reading: Reading;
+  /** In milliseconds. */
+  readonly p99: number | undefined;
+  readonly hasFaults: boolean;
+}
+
+/** The other metrics are those of the first step, at which all configurations have the same load. */
+async function withCapacity(
+  first: MeasuredStep,
+  task: TuneTask,
+  { margin, hasFixedClients }: z.infer<typeof CapacityTask>,
+  context: TrialContext,
+): Promise<Reading> {
+  const { best, steps, ceiling } = await findCapacity(first, (load) => stepOf(task, context, load), {
+    precision: margin / 200,
+    hasFaults: first.hasFaults,
+    isReal: !isDeterministic(task.plan),
+    hasFixedClients,
+  });
+  const broken = steps.find(({ reading }) => reading.validity === "invalid");
+  const { stored: _, ...unstored } = first.reading;
+  const throughputs = Object.entries(best.reading.samples)
+    .filter(([metric]) => isThroughput(metric))
+    .map(([metric, { value }]) => [metric, { value, ...(ceiling && { isLowerBound: true }) }]);
+  const byLoad = (y: (step: MeasuredStep) => number | undefined): Curve =>
+    steps.flatMap((step): Curve => (y(step) === undefined ? [] : [[step.load.rate, y(step) as number]]));
+  const fingerprints = steps.flatMap(({ reading }) => reading.fingerprint ?? []);
+  return {
+    ...(broken ? { ...unstored, ...verdictOf(broken.reading) } : first.reading),
+    samples: { ...first.reading.samples, ...Object.fromEntries(throughputs) },
+    scope: mergeScopes(steps.map(({ reading }) => scopeOfTrial(reading))),
+    curves: {
+      ...first.reading.curves,
+      servedByLoad: byLoad(({ throughput }) => throughput),
+      latencyByLoad: byLoad(({ p99 }) => p99),
+    },
+    capacity: { load: (broken ?? best).load, ceiling },
+    ...(fingerprints.length > 0 && { fingerprint: joinFingerprints(fingerprints) }),
+  };
+}
+
+function verdictOf({ validity, summary, headline, stored }: Reading): Partial<Reading> {
+  return { validity, summary, ...(headline && { headline }), ...(stored && { stored }) };
+}
+
+/** Makes one run. With a `load` in place of the plan's own, it is stored only for a violation. */
+async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]): Promise<MeasuredStep> {
+  const { seed, weather, wanted, keep = false, isExample = false, capacity } = task;
+  const input = { ...task.plan, ...load, seed };
+  const plan = parsePlan(input);
+  const requests = (plan.rate || MOST_OF_EXAMPLE.unlimited) * plan.duration;
+  const isShort = plan.duration <= MOST_OF_EXAMPLE.seconds && requests <= MOST_OF_EXAMPLE.requests;
+  const isShown = load === undefined && (!isRepeatable(input) || (isExample && isShort));
+  const isReal = !isDeterministic(input);
+  const busy = isReal ? watchEventLoop() : undefined;
+  const isKept = ({ result }: Run): boolean => {
+    busy?.stop();
+    return isShown || (result.validity === "invalid" && (keep || !isRepeatable(input)));
+  };
+  const { run, stored } = await (isReal || isShown ? recorded : unrecorded)(input, isKept, context).finally(
+    () => busy?.stop(),
+  );
+  const { validity, summary, scope, assertions, outOfMemory } = run.result;
+  const measured = new Measured(run, weather, plan.timeout * SECOND);
+  const samples = measured.samples(withKinds(wanted, measured.kinds));
+  const headline = stored && headlineOf(stored, context.project);
+  const reading: Reading = {
+    seed,
+    samples,
+    validity,
+    summary,
+    ...(headline && { headline }),
+    ...(stored && { stored: locationOf(stored) }),
+    ...(scope && { scope }),
+    ...(assertions && { assertions }),
+    load: loadFiguresOf(measured, plan),
+    curves: curvesOf(measured, plan),
+    ...(!isReal && { fingerprint: fingerprintOf(run) }),
+  };
+  const { throughput, "latency-p99": p99 } = measured.samples(["throughput", "latency-p99"]);
+  const served = measured.requests.filter(({ outcome }) => outcome === "served");
+  const responseTimes = served.reduce((sum, { latency, waited }) => sum + latency - waited, 0);
+  const ceilings = {
+    violation: validity === "invalid",
+    size: outOfMemory !== undefined,
+    tester: (busy?.seconds() ?? 0) > plan.duration / 2,
+  };
+  return {
+    reading,
+    load: { rate: plan.rate, duration: plan.duration, concurrency: plan.concurrency },
+    throughput: throughput?.value ?? 0,
+    p99: p99?.value,
+    responseTime: responseTimes / SECOND / Math.max(1, served.length),
+    keepsLimits: Object.entries(capacity?.limits ?? {}).every(([metric, limit]) => {
+      const sample = samples[metric];
+      // A limit on the throughput is a minimum, which a higher load may still reach.
+      if (sample === undefined || metricOf(metric).better === "more") return true;
+      return sample.value <= limit && sample.isLowerBound !== true;
+    }),
+    ceiling: (["violation", "size", "tester"] as const).find((name) => ceilings[name]),
+    hasFaults: plan.faults.some((fault) => !weather.includes(fault)),
+  };
+}
 
 type Runner = (
   plan: PlanInput,
   isKept: (run: Run) => boolean,
   context: TrialContext,
-) => Promise<readonly [Run, StoredRun | undefined]>;
+) => Promise<{ readonly run: Run; readonly stored: StoredRun | undefined }>;
 
-/** It is run again to be stored, since recording the messages of every run costs more. */
-const simulated: Runner = async (plan, isKept, { project, signal, keep }) => {
+/** A simulated run is made again to be stored, since recording the messages of every run costs more. */
+const unrecorded: Runner = async (plan, isKept, { project, signal, keep }) => {
   const run = await runInMemory(plan, project, undefined, { signal });
-  return [run, isKept(run) ? await keep(plan, run.result) : undefined];
+  return { run, stored: isKept(run) ? await keep(plan, run.result) : undefined };
 };
 
 /** A real run cannot be repeated, so it is always recorded. That also gives all runs the same overhead. */
-const real: Runner = async (plan, isKept, { keepIf }) => {
+const recorded: Runner = async (plan, isKept, { keepIf }) => {
   const runs: Run[] = [];
   const stored = await keepIf(plan, (run) => {
     runs.push(run);
     return isKept(run);
   });
-  return [runs[0] as Run, stored];
+  return { run: runs[0] as Run, stored };
 };
+
+const LOOK_INTERVAL_MS = 100;
+const BUSY_UTILIZATION = 0.9;
+
+/** Adds up the time in which this thread, which runs the clients, has had none to spare. */
+function watchEventLoop(): { stop(): void; seconds(): number } {
+  let [last, busyLooks] = [performance.eventLoopUtilization(), 0];
+  // Checking blocks the thread for long, but between two looks, and so counts as a single interval.
+  const looking = setInterval(() => {
+    if (performance.eventLoopUtilization(last).utilization > BUSY_UTILIZATION) busyLooks++;
+    last = performance.eventLoopUtilization();
+  }, LOOK_INTERVAL_MS);
+  return { stop: () => clearInterval(looking), seconds: () => (busyLooks * LOOK_INTERVAL_MS) / 1_000 };
+}
 
 /** A headline quotes values of the history, so they are masked as in the report. */
 function headlineOf({ directory, plan, result }: StoredRun, project: Registry): string | undefined {

@@ -195,7 +195,10 @@ function studySchema(): JsonSchema {
     at(study, "goal"),
     at(study, "limits").propertyNames as JsonSchema,
   ])
-    metric.enum = names(metrics);
+    metric.anyOf = [
+      { enum: names(metrics) },
+      { pattern: `^(${names(metrics.filter((each) => each.ofRequests)).join("|")})\\..` },
+    ];
   at(study, "networks.*").examples = names(networks);
   return study;
 }

@@ -12,9 +12,11 @@ import {
   tuneSettings,
   tunings,
 } from "../../../campaign/tune/campaign.ts";
-import { type Conclusion, named, violationIn } from "../../../campaign/tune/conclusion.ts";
+import type { Conclusion } from "../../../campaign/tune/conclusion.ts";
 import { summaryOfTuning } from "../../../campaign/tune/output.ts";
 import { requireNetworksKept } from "../../../campaign/tune/overrides.ts";
+import { violationIn } from "../../../campaign/tune/rating.ts";
+import { named } from "../../../campaign/tune/words.ts";
 import { listStudies } from "../../../catalogue.ts";
 import { overridesOf, studyWith } from "../../../flags/overrides.ts";
 import { builtins } from "../../../registry.ts";
@@ -50,7 +52,7 @@ Examples:
   npx faultline tune my-study.yaml --trials 30        your own study: see docs/guides/tuning.md
   npx faultline tune elections --confirm processes    rerun the best two on real processes
 
-Exit codes: 0 finished (also if undecided), 2 no configuration is within the limits.`;
+Exit codes: 0 finished (also if undecided), 2 no configuration is within the limits, or a varied setting had no effect.`;
 
 export function tuneCommand(): Command {
   const command = new Command("tune")
@@ -103,7 +105,8 @@ export function tuneCommand(): Command {
       if (conclusion === undefined || confirm === undefined) return;
       let heading = `\n${pc.bold(`On ${confirm}, without simulated latency or loss, ${CONFIRMING_RUNS} runs each:`)}\n`;
       for await (const rated of confirmations(conclusion, confirm, session)) {
-        const figures = Object.keys(rated.figures).map((metric) => named(metric, rated));
+        const measured = conclusion.study.metrics.filter((metric) => metric in rated.figures);
+        const figures = measured.map((metric) => named(metric, rated));
         stdout.write(`${heading}${rated.setting}  ${figures.join("  ")}\n`);
         if (violationIn(rated)) printLines([`  ${rated.reason}`]);
         if (rated.stored) printLines([`  report: ${rated.stored.report}`]);

@@ -1,11 +1,11 @@
 /** Compares outages with the simulator's own record of when a new leader first committed. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { SECOND } from "../../../core/runtime/runtime.ts";
-import { builtins } from "../../registry.ts";
-import { runInMemory } from "../../run/stored-run.ts";
-import { Measured } from "./metrics.ts";
-import { withOutageLoad } from "./outage-load.ts";
+import { SECOND } from "../../../../core/runtime/runtime.ts";
+import { builtins } from "../../../registry.ts";
+import { runInMemory } from "../../../run/stored-run.ts";
+import { Measured } from "../metrics.ts";
+import { withStudyLoad } from "./settings.ts";
 
 const failovers = fc.record({
   workload: fc.constantFrom("set", "register", "counter"),
@@ -35,7 +35,7 @@ async function failover(plan) {
 it("a tuning and the checker measure the failover, whenever the load ends", () =>
   fc.assert(
     fc.asyncProperty(failovers, async (given) => {
-      const plan = withOutageLoad({ ...given, availability: { outage: 60 } }, ["outage"], builtins);
+      const plan = withStudyLoad({ ...given, availability: { outage: 60 } }, ["outage"], builtins);
       const { measured, truth } = await failover(plan);
       expect(measured.samples(["outage"]).outage).toEqual({ value: expect.closeTo(truth, 0) });
       expect(measured.evidence("availability").longestOutageMs / 1_000).toBeCloseTo(truth, 0);

@@ -1,21 +1,15 @@
-/** The figure of a study: for each network, what the configurations measured, and their ratios to the best. */
-import type { Html } from "../../../reports/html/html.ts";
-import { axisOf, chartOf, type Estimate, type Panel } from "./chart.ts";
-import {
-  type Conclusion,
-  factor,
-  inUnit,
-  label,
-  leading,
-  measure,
-  metricOf,
-  type Rated,
-  ranked,
-  type Standing,
-  violationIn,
-} from "./conclusion.ts";
+/** The figure of a study: the settings that differ, what the configurations measured, and the plots that explain it. */
+import { type Html, html } from "../../../../reports/html/html.ts";
+import { table } from "../../../../reports/html/section.ts";
+import { axisOf, chartOf, type Estimate, type Panel } from "../chart.ts";
+import type { Conclusion } from "../conclusion.ts";
+import { differingPaths, valuesOf } from "../effect.ts";
+import { metricOf } from "../metrics.ts";
+import { label, leading, type Rated, ranked, type Standing, violationIn } from "../rating.ts";
+import type { Study } from "../study.ts";
+import { factor, inUnit, measure, valueText } from "../words.ts";
+import { plotsOf } from "./plots.ts";
 import { anchorOf } from "./runs.ts";
-import type { Study } from "./study.ts";
 
 /** The tables have all. */
 const MOST_NETWORKS = 4;
@@ -38,9 +32,8 @@ const COLOURS = { ...TONES, "as good": "ok", undecided: "info", doubtful: "node4
 export async function figureOfTuning({ study, rated }: Conclusion): Promise<Html | undefined> {
   const metric = leading(study, rated);
   if (metric === undefined) return undefined;
-  const panels = study.networks
-    .slice(0, MOST_NETWORKS)
-    .flatMap((network) => panelsOf(study, metric, network, rated));
+  const networks = study.networks.slice(0, MOST_NETWORKS);
+  const panels = networks.flatMap((network) => panelsOf(study, metric, network, rated));
   const isPartial = study.networks.length > MOST_NETWORKS || rated.length > MOST_ROWS * study.networks.length;
   const caption = [
     `The chart shows ${metric}: ${metricOf(metric).summary}. A dot is a mean, its line is the confidence interval, and a tick is one run, to which a click leads.`,
@@ -48,7 +41,37 @@ export async function figureOfTuning({ study, rated }: Conclusion): Promise<Html
       `The verdicts come from the ratios, which pair the runs of each seed. The band is the margin of equivalence.`,
     isPartial && "The tables below have the rest.",
   ];
-  return chartOf(panels, caption.filter(Boolean).join(" "));
+  const plots: Html[] = [];
+  for (const network of networks)
+    plots.push(
+      ...(await plotsOf(
+        study,
+        metric,
+        rated.filter((each) => each.network === network),
+      )),
+    );
+  const estimates = await chartOf(panels, caption.filter(Boolean).join(" "));
+  return html`${estimates}<div class="panels">${plots}</div>`;
+}
+
+/** The settings in which the configurations differ; undefined if there are none. */
+export function differencesOf({ study }: Conclusion): Html | undefined {
+  const paths = differingPaths(study);
+  if (paths.length === 0) return undefined;
+  const names = Object.keys(study.settings);
+  const valueIn = (setting: string, path: string): string => valueText(valuesOf(study, setting).get(path));
+  // The name of a combination already spells out its values.
+  if (names.every((name) => paths.every((path) => name.includes(`${path}=`)))) {
+    const rows = paths.map((path) => {
+      const values = [...new Set(names.map((name) => valueIn(name, path)))].join(", ");
+      return html`<tr><td><code>${path}</code></td><td>${values}</td></tr>`;
+    });
+    return html`<div class="differences">${table(["Setting that differs", "Its values"], rows)}</div>`;
+  }
+  const rows = names.map(
+    (name) => html`<tr><td>${name}</td>${paths.map((path) => html`<td>${valueIn(name, path)}</td>`)}</tr>`,
+  );
+  return html`<div class="differences">${table(["Configuration", ...paths], rows)}</div>`;
 }
 
 function panelsOf(study: Study, metric: string, network: string, rated: readonly Rated[]): Panel[] {

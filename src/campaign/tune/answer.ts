@@ -1,0 +1,138 @@
+/** The answer to a study's question, as sentences. */
+import type { Interval } from "../../../core/statistics.ts";
+import { counted, listed } from "../../../reports/html/format.ts";
+import { metricOf } from "./metrics.ts";
+import { isOpen, leading, type Rated, ranked, type Standing, violationIn } from "./rating.ts";
+import type { Comparison } from "./ratio.ts";
+import type { Study } from "./study.ts";
+import { compared, figure, measure } from "./words.ts";
+
+/** How many configurations of a kind an answer names. */
+const RIVALS = 3;
+
+export interface Answer {
+  /** The configuration to choose, unless that is undecided, or all are equivalent, or there is none. */
+  readonly choice?: Rated;
+  /** Whether the runs have decided the question. */
+  readonly isDecided?: boolean;
+  /** A sentence that says which configuration to choose. */
+  readonly verdict: string;
+  /** Sentences that say by how much and how surely, and what is left open. */
+  readonly notes: readonly string[];
+}
+
+export function answerFor(study: Study, rated: readonly Rated[], network: string): Answer {
+  const { goal, margin } = study;
+  const all = rated.filter((each) => each.network === network);
+  if (goal === undefined) return { verdict: `${range(study, all)}.`, notes: [] };
+  const having = (wanted: Standing): readonly Rated[] =>
+    ranked(goal, all).filter(({ standing }) => standing === wanted);
+  const [best] = having("best");
+  if (best === undefined) {
+    const reasons = all
+      .filter((each) => !violationIn(each))
+      .map(({ setting, reason }) => `${setting}: ${reason}.`);
+    return { verdict: "no configuration can be recommended.", notes: few(reasons, ".") };
+  }
+  const against = ({ setting, comparison }: Rated): string =>
+    `${setting} has ${compared(study, comparison as Comparison)}`;
+  const apart = ({ setting, obstacle }: Rated): string =>
+    `the runs cannot decide between ${best.setting} and ${setting}: ${obstacle}.`;
+  const open = ranked(goal, all.filter(isOpen));
+  const [equals, [next, ...others]] = [having("as good"), having("worse")];
+  const doubts = open.map(
+    (each, i) =>
+      `${against(each)}${each.standing === "doubtful" ? `. It is also doubtful: ${each.reason}` : ""}.${i > 0 && each.obstacle ? ` More seeds would not help, since ${each.obstacle}.` : ""}`,
+  );
+  const rest =
+    others.length === 0
+      ? ""
+      : ` So ${others.length === 1 ? "is" : "are"} ${counted(others.length, "other")}.`;
+  const elsewhere = rated.find((each) => each.setting === best.setting && violationIn(each));
+  const notes = [
+    ...(elsewhere
+      ? [`${best.setting} broke a guarantee in ${elsewhere.network}, and may do so here too.`]
+      : []),
+    ...unprovenLimits(study, best),
+    ...few(doubts, " are undecided."),
+    ...few(
+      equals.map((each) => `${against(each)}, which is equivalent within ${margin}%.`),
+      " are equivalent.",
+    ),
+    ...(next === undefined ? [] : [`${against(next)}, which is significantly worse.${rest}`]),
+  ];
+  const rival = open[0] ?? next;
+  const figures = `its ${goal} is ${measure(goal, best)}${rival ? `, against ${measure(goal, rival)} for ${rival.setting}` : ""}.`;
+  if (open[0] !== undefined)
+    return {
+      verdict: open[0].obstacle
+        ? apart(open[0])
+        : `the result is undecided, but ${best.setting} leads: ${figures}`,
+      notes,
+    };
+  const tied = equals.length > 1 ? ` and ${counted(equals.length - 1, "other")}` : "";
+  const rank = next === undefined ? "the only choice" : "best";
+  const verdict = equals[0]
+    ? `${best.setting} is as good as ${equals[0].setting}${tied}: its ${goal} is ${measure(goal, best)}, against ${measure(goal, equals[0])}.`
+    : `${best.setting} is ${rank}: ${figures}`;
+  const isArbitrary = all.length > 1 && equals.length === all.length - 1;
+  return {
+    ...(!isArbitrary && { choice: best }),
+    isDecided: true,
+    verdict,
+    notes,
+  };
+}
+
+/** The answer of a study in which these settings had no effect. */
+export function vacuousAnswer(paths: readonly string[], [first]: readonly Rated[]): Answer {
+  if (paths.length === 0)
+    return {
+      verdict: "The study recommends nothing, because all of its configurations have the same settings.",
+      notes: ["Give the configurations different values under settings or vary."],
+    };
+  const [names, it] = [listed(paths), paths.length === 1 ? "the setting" : "the settings"];
+  const faults = first?.plan.faults?.length ? `faults of the kind ${listed(first.plan.faults)}` : "no faults";
+  const requests = first?.readings[0]?.capacity
+    ? "thousands of requests"
+    : `about ${figure(first?.load?.requests ?? 0)} requests`;
+  return {
+    verdict: `The study recommends nothing, because ${names} had no effect on any run.`,
+    notes: [
+      `With each seed, the runs were the same down to the nanosecond, whatever the value of ${names}. A run had ${requests}, and ${faults}.`,
+      `To exercise ${it}, compare values that a run of this size reaches, raise the duration or the rate, or add the workload or the fault that ${it} ${paths.length === 1 ? "is" : "are"} meant for.`,
+    ],
+  };
+}
+
+/** The sentence that comes before any figure, if a configuration broke a guarantee in some network. */
+export function warningOf(rated: readonly Rated[]): string[] {
+  const count = (some: readonly Rated[]): number => new Set(some.map(({ setting }) => setting)).size;
+  const invalid = count(rated.filter(violationIn));
+  return invalid === 0 ? [] : [`${invalid} of ${counted(count(rated), "configuration")} broke a guarantee.`];
+}
+
+export function few(items: readonly string[], ending: string): readonly string[] {
+  return items.length > RIVALS + 1
+    ? [...items.slice(0, RIVALS), `${items.length - RIVALS} more${ending}`]
+    : items;
+}
+
+/** The limits that the mean keeps, but not its whole interval. */
+function unprovenLimits({ limits }: Study, best: Rated): readonly string[] {
+  return Object.entries(limits).flatMap(([metric, limit]) => {
+    const { low, high } = best.figures[metric] as Interval;
+    if (metricOf(metric).better === "less" ? high <= limit : low >= limit) return [];
+    return `${best.setting} may still break the limit of ${limit} for ${metric} (95% interval ${figure(low)} to ${figure(high)}).`;
+  });
+}
+
+function range(study: Study, all: readonly Rated[]): string {
+  const metric = leading(study, all);
+  if (metric === undefined) return `there is no data for ${study.metrics.join(", ")}`;
+  const known = ranked(metric, all).filter(({ figures }) => figures[metric] !== undefined);
+  const [best, worst] = [known[0], known.at(-1)].map(
+    (each) => `${measure(metric, each as Rated)} (${each?.setting})`,
+  );
+  return known.length === 1 ? `${metric} is ${best}` : `${metric} ranges from ${best} to ${worst}`;
+}

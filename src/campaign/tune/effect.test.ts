@@ -1,0 +1,56 @@
+import { expect, it } from "vitest";
+import { conclude } from "./conclusion.ts";
+import { parseStudy } from "./study.ts";
+
+/** Configurations with the same letter in `runs` have run alike. Without letters, they have run on processes. */
+function concluded(fields, runs = "", outages = [1, 1]) {
+  const study = parseStudy(
+    { name: "s", question: "?", metrics: ["outage"], goal: "latency", ...fields },
+    "s",
+  );
+  const measured = Object.keys(study.settings).map((setting, i) => ({
+    network: "lan",
+    setting,
+    plan: runs === "" ? { place: "processes" } : {},
+    readings: Array.from({ length: 12 }, (_, seed) => ({
+      ...{ seed, validity: "valid", summary: "", fingerprint: runs[i] && runs[i] + seed },
+      samples: { latency: { value: 100 + seed }, outage: { value: (outages[i] ?? 1) * (1 + seed) } },
+    })),
+  }));
+  return conclude(study, measured);
+}
+
+it.each([
+  ["no value has an effect", { vary: { a: [1, 2, 3] } }, "xxx", ["a"]],
+  ["one value has an effect", { vary: { a: [1, 2, 3] } }, "xyy", undefined],
+  ["one of two settings has an effect", { vary: { a: [1, 2], b: [1, 2] } }, "xxyy", ["b"]],
+  ["a setting has an effect only beside another", { vary: { a: [1, 2], b: [1, 2] } }, "xxyz", undefined],
+  [
+    "a named configuration runs like the base",
+    { settings: { p: {}, q: { k: { a: 1 } }, r: { b: 1 } } },
+    "xxy",
+    ["k.a"],
+  ],
+  [
+    "two settings change together",
+    { settings: { p: { a: 1, b: 1 }, q: { a: 2, b: 2 }, r: { a: 3, b: 3 } } },
+    "xxy",
+    undefined,
+  ],
+  ["the configurations are the same", { settings: { p: {}, q: {} } }, "xx", []],
+])("names the settings without an effect if %s", (_, fields, runs, settings) => {
+  expect(concluded(fields, runs).vacuous?.settings).toEqual(settings);
+});
+
+it("calls only those configurations equivalent that ran differently", () => {
+  const { rated } = concluded({ vary: { a: [1, 2, 3] } }, "xxy");
+  expect(rated.map(({ standing }) => standing)).toEqual(["best", "undecided", "as good"]);
+});
+
+it("says that real runs cannot show whether a setting was exercised, unless it changed another metric", () => {
+  const vary = { "raftkv.snapshotEvery": [10, 20] };
+  expect(concluded({ vary }).rated[1].standing).toBe("undecided");
+  expect(concluded({ vary }).answer).toContain("cannot tell whether any run exercised raftkv.snapshotEvery");
+  expect(concluded({ vary }, "", [1, 2]).rated[1].standing).toBe("as good");
+  expect(concluded({ vary: { nodes: [3, 5] } }).rated[1].standing).toBe("as good");
+});

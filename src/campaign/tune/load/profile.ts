@@ -1,0 +1,149 @@
+/** What a run of a study keeps besides its metrics: how its load went, and the curves that the page draws. */
+import { z } from "zod";
+import { groupBy } from "../../../../core/history/group.ts";
+import type { Plan } from "../../../../core/plan.ts";
+import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
+import type { Measured } from "../metrics.ts";
+import { byLatency, quantile, shareOf } from "./requests.ts";
+
+const share = z.number().min(0).max(1);
+const curve = z.array(z.tuple([z.number(), z.number()]));
+/** Points as [x, y], from left to right. */
+export type Curve = z.infer<typeof curve>;
+
+export const LoadFigures = z.object({
+  /** Operations a second; 0 for no limit. */
+  rate: z.number(),
+  clients: z.number(),
+  /** In seconds. */
+  timeout: z.number(),
+  requests: z.number(),
+  isOpenLoop: z.boolean(),
+  /** The shares of the requests that failed or timed out, that went to the wrong node, and that waited for a client. */
+  lost: share,
+  misdirected: share,
+  waited: share,
+  /** The share of the offered load for which the workload had no request. */
+  heldBack: share,
+});
+export type LoadFigures = z.infer<typeof LoadFigures>;
+
+export const Curves = z.object({
+  /** Milliseconds by percentile. */
+  percentiles: curve.optional(),
+  /** By the seconds since the first fault: the successful requests a second, and the median latency in milliseconds. */
+  servedAroundFault: curve.optional(),
+  latencyAroundFault: curve.optional(),
+  /** By the offered load: the successful requests a second, and the p99 latency in milliseconds. */
+  servedByLoad: curve.optional(),
+  latencyByLoad: curve.optional(),
+});
+export type Curves = z.infer<typeof Curves>;
+
+const PERCENTILES = [0, 25, 50, 60, 70, 75, 80, 85, 90, 93, 95, 97, 98, 99, 99.5, 99.9];
+/** A timeline has this many intervals before the fault, and at most this many after it. */
+const INTERVALS = { before: 10, after: 80 };
+const LONGEST_TIMELINE_SECONDS = 60;
+const REQUESTS_PER_INTERVAL = 3;
+
+export function loadFiguresOf({ requests, run }: Measured, plan: Plan): LoadFigures {
+  const heldBack = (run.arrivals ?? []).reduce((sum, each) => sum + each.heldBack, 0);
+  const count = Math.max(1, requests.length);
+  return {
+    rate: plan.rate,
+    clients: plan.concurrency,
+    timeout: plan.timeout,
+    requests: requests.length,
+    isOpenLoop: run.arrivals !== undefined,
+    lost: shareOf(requests, "lost", "unsent"),
+    misdirected: shareOf(requests, "misdirected"),
+    waited: requests.filter(({ waited }) => waited > 0).length / count,
+    heldBack: heldBack / (heldBack + count),
+  };
+}
+
+export function curvesOf(measured: Measured, plan: Plan): Curves {
+  const sorted = byLatency(measured.requests);
+  const percentiles = PERCENTILES.filter((percent) => (1 - percent / 100) * sorted.length > 0.99).map(
+    (percent): Curve[number] => [percent, (quantile(sorted, percent / 100)?.latency ?? 0) / MILLISECOND],
+  );
+  return { percentiles, ...timelineOf(measured, plan) };
+}
+
+/** The width of an interval follows from the plan alone, so that the timelines of all seeds can be averaged. */
+function timelineOf({ requests, faults: [fault] }: Measured, plan: Plan): Curves {
+  const [first, last] = [requests[0], requests.at(-1)];
+  if (fault === undefined || first === undefined || last === undefined) return {};
+  const span = Math.min(
+    plan.duration,
+    plan.faultSchedule ? Infinity : plan.faultInterval,
+    LONGEST_TIMELINE_SECONDS,
+  );
+  const width = Math.max(span / INTERVALS.after, plan.rate > 0 ? REQUESTS_PER_INTERVAL / plan.rate : 0);
+  const intervalOf = (time: number): number => Math.floor((time - fault.from) / SECOND / width);
+  const served = groupBy(
+    requests.filter(({ outcome }) => outcome === "served"),
+    ({ due, latency }) => intervalOf(due + latency),
+  );
+  const due = groupBy(byLatency(requests), (each) => intervalOf(each.due));
+  const timeline: { servedAroundFault: Curve; latencyAroundFault: Curve } = {
+    servedAroundFault: [],
+    latencyAroundFault: [],
+  };
+  const end = Math.min(intervalOf(last.due), span / width);
+  for (let i = Math.max(intervalOf(first.due) + 1, -INTERVALS.before); i < end; i++) {
+    const second = (i + 0.5) * width;
+    timeline.servedAroundFault.push([second, (served.get(i)?.length ?? 0) / width]);
+    const median = quantile(due.get(i) ?? [], 0.5);
+    if (median !== undefined) timeline.latencyAroundFault.push([second, median.latency / MILLISECOND]);
+  }
+  return timeline;
+}
+
+/** The mean of each curve over the runs. A point needs at least half of the runs that have its curve. */
+export function meanCurves(all: readonly Curves[]): Curves {
+  const means = Curves.keyof().options.flatMap((name) => {
+    const curves = all.map((each) => each[name] ?? []).filter(({ length }) => length > 0);
+    // A single run whose outage lasts longer would lift the mean latency by orders of magnitude.
+    const average = name === "latencyAroundFault" ? medianOf : meanOf;
+    const points = [...groupBy(curves.flat(), ([x]) => x)]
+      .filter(([, same]) => 2 * same.length >= curves.length)
+      .map(([x, same]) => [rounded(x), rounded(average(same.map(([, y]) => y)))])
+      .sort(([a = 0], [b = 0]) => a - b);
+    return points.length === 0 ? [] : [[name, points]];
+  });
+  return Object.fromEntries(means);
+}
+
+/** Shares and counts are averaged, and the settings are the same in every run. */
+export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
+  const mean = (name: "requests" | "lost" | "misdirected" | "waited" | "heldBack"): number =>
+    rounded(meanOf(all.map((each) => each[name])));
+  return (
+    all[0] && {
+      ...all[0],
+      requests: mean("requests"),
+      lost: mean("lost"),
+      misdirected: mean("misdirected"),
+      waited: mean("waited"),
+      heldBack: mean("heldBack"),
+    }
+  );
+}
+
+function meanOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0) / values.length;
+}
+
+function medianOf(values: readonly number[]): number {
+  return (
+    quantile(
+      values.toSorted((a, b) => a - b),
+      0.5,
+    ) ?? 0
+  );
+}
+
+function rounded(value: number): number {
+  return Number(value.toPrecision(4));
+}

@@ -1,0 +1,126 @@
+/**
+ * The requests of a run as its users feel them. Latency counts from the moment at which a request was due, and a request
+ * that was not served counts as slower than any that was.
+ *
+ * The exception is a request that went to a node which was down or only refuses, as a follower may, while another node
+ * served. A real client would have asked that other node. Such requests have no latency, and a study says how many there
+ * were.
+ */
+import { isResponse } from "../../../../core/error-kinds.ts";
+import { groupBy } from "../../../../core/history/group.ts";
+import type { Operation } from "../../../../core/history/history.ts";
+import type { Nanos } from "../../../../core/history/op.ts";
+import { type Arrivals, hasTimedOut } from "../../../../core/runner/arrivals.ts";
+import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
+
+export interface Request {
+  readonly f: string;
+  readonly due: Nanos;
+  /** How long it waited for a free client. */
+  readonly waited: Nanos;
+  /** From `due` until its response. It is at least the timeout if the request was lost. */
+  readonly latency: Nanos;
+  /** A "lost" request has failed or timed out. An "unsent" request has timed out before any client was free. */
+  readonly outcome: "served" | "lost" | "unsent" | "misdirected";
+  /** The end of the planned duration of its load. */
+  readonly deadline: Nanos;
+}
+
+export interface Circumstances {
+  /** Empty unless the load was open-loop. */
+  readonly arrivals: readonly Arrivals[];
+  readonly timeout: Nanos;
+  readonly isReal: boolean;
+}
+
+/** Real timers are late by up to this much, which is no fault of the system. */
+const TIMER_SLACK: Nanos = 2 * MILLISECOND;
+/** A node that refuses so many requests in a row is taken to refuse all of them. */
+const REFUSALS_IN_A_ROW = 3;
+const FIRST_REQUESTS = 7;
+
+/** The requests in the order in which they were due. Without arrivals, each request was due when it was sent. */
+export function requestsOf(
+  operations: readonly Operation[],
+  { arrivals, timeout, isReal }: Circumstances,
+): readonly Request[] {
+  const misdirected = misdirectedAmong(operations, timeout);
+  const requestOf = (operation: Operation, planned: Nanos, deadline: Nanos): Request => {
+    const { f, type, invokeTime, completeTime } = operation;
+    const due = isReal && invokeTime - planned < TIMER_SLACK ? invokeTime : planned;
+    const elapsed = Number.isFinite(completeTime) ? completeTime - due : 0;
+    const outcome = type === "ok" ? "served" : misdirected.has(operation) ? "misdirected" : "lost";
+    const latency = outcome === "lost" ? Math.max(timeout, elapsed) : elapsed;
+    return { f, due, waited: invokeTime - due, latency, outcome, deadline };
+  };
+  if (arrivals.length === 0) return operations.map((each) => requestOf(each, each.invokeTime, Infinity));
+  return arrivals.flatMap(({ sent, unsent, until: deadline }) => {
+    const made = operations.flatMap((operation) => {
+      const due = sent.get(operation.invokeIndex);
+      return due === undefined ? [] : requestOf(operation, due, deadline);
+    });
+    // The workload never drew these requests, so they get the same mix of kinds as the others.
+    const dropped = unsent.map((due, i): Request => {
+      const f = made[i % made.length]?.f ?? "";
+      return { f, due, waited: timeout, latency: timeout, outcome: "unsent", deadline };
+    });
+    return [...made, ...dropped].sort((a, b) => a.due - b.due);
+  });
+}
+
+function misdirectedAmong(operations: readonly Operation[], timeout: Nanos): ReadonlySet<Operation> {
+  const misdirected = new Set<Operation>();
+  const nodeOf = ({ askedNode }: Operation): string => askedNode ?? "";
+  // A node may refuse everything, or only some kinds of operation.
+  const groups = [groupBy(operations, nodeOf), groupBy(operations, (each) => `${nodeOf(each)} ${each.f}`)];
+  const refused = new Set(
+    groups.flatMap((group) => [...group.values()].flatMap((own) => refusedAmong(own, timeout))),
+  );
+  for (const ofKind of groupBy(operations, ({ f }) => f).values()) {
+    // For each node, its next request of this kind, or its last one if none follows.
+    const next = new Map(ofKind.map((operation) => [nodeOf(operation), operation]));
+    for (const operation of ofKind.toReversed()) {
+      next.set(nodeOf(operation), operation);
+      if (refused.has(operation) && [...next.values()].some(({ type }) => type === "ok"))
+        misdirected.add(operation);
+    }
+  }
+  return misdirected;
+}
+
+/** Among some operations of one node, those that failed because the node was down, or refused all of them. */
+function refusedAmong(ofNode: readonly Operation[], timeout: Nanos): Operation[] {
+  const rows: Operation[][] = [[]];
+  for (const operation of ofNode) {
+    const { type, invokeTime, completeTime } = operation;
+    if (type !== "ok" && !hasTimedOut(completeTime - invokeTime, timeout)) rows.at(-1)?.push(operation);
+    else if (rows.at(-1)?.length) rows.push([]);
+  }
+  return rows.flatMap((row) =>
+    row.length >= REFUSALS_IN_A_ROW ? row : row.filter((operation) => !isResponse(operation)),
+  );
+}
+
+/** The requests that have a latency, fastest first. */
+export function byLatency(requests: readonly Request[]): readonly Request[] {
+  return requests.filter(({ outcome }) => outcome !== "misdirected").sort((a, b) => a.latency - b.latency);
+}
+
+/** The item below which this share of a sorted list lies. */
+export function quantile<Item>(sorted: readonly Item[], share: number): Item | undefined {
+  return sorted[Math.floor(share * sorted.length)];
+}
+
+/** The share of the requests that had one of these outcomes. */
+export function shareOf(requests: readonly Request[], ...outcomes: readonly Request["outcome"][]): number {
+  return requests.filter(({ outcome }) => outcomes.includes(outcome)).length / Math.max(1, requests.length);
+}
+
+/** The latency of the system before a queue has built up or a fault has begun: the median of its first few requests. */
+export function initialLatency(requests: readonly Request[], firstFault: Nanos = Infinity): Nanos {
+  const first = requests.slice(0, FIRST_REQUESTS);
+  const served = first.filter(
+    ({ outcome, due, latency }) => outcome === "served" && due + latency < firstFault,
+  );
+  return quantile(byLatency(served), 0.5)?.latency ?? 0;
+}

@@ -1,0 +1,32 @@
+/** The load of a study: requests that are due at a steady rate, and enough clients to send them when they are due. */
+import type { PlanInput } from "../../../../core/plan.ts";
+import { parsePlan } from "../../../../systems/plan.ts";
+import { type Registry, systemOf } from "../../../registry.ts";
+import { metricOf } from "../metrics.ts";
+
+/** Each thread has a connection, and a stock SQL database takes only about 100. */
+const MAX_THREADS = { withDatabase: 50, other: 300 };
+
+/** In these workloads each thread is a contender, an owner or a watcher, so more threads would ask another question. */
+const WORKLOADS_OF_SESSIONS = ["lock", "election", "lease", "registry", "session", "watch", "mirror"];
+
+/**
+ * Unless the plan sets them, there are so many threads that one is free while all requests of one timeout hang. The end of
+ * an outage shows only if some client is asking at that moment, so the load also goes on until the last outage is over.
+ */
+export function withStudyLoad(plan: PlanInput, metrics: readonly string[], registry: Registry): PlanInput {
+  const { rate, timeout, concurrency, workload, script } = parsePlan(plan);
+  const awaits = (["recovery", "outage"] as const).find((metric) => metrics.includes(metric));
+  const countsRequests = metrics.some((name) => metricOf(name).ofRequests);
+  const needsThreads = awaits !== undefined || (countsRequests && !WORKLOADS_OF_SESSIONS.includes(workload));
+  const { services, clients } = systemOf(plan, registry);
+  const most =
+    services !== undefined || "transaction" in clients ? MAX_THREADS.withDatabase : MAX_THREADS.other;
+  const threads = Math.max(concurrency, Math.min(most, concurrency + Math.ceil(rate * timeout)));
+  return {
+    ...(rate > 0 && script === undefined && { arrivals: "steady" }),
+    ...(needsThreads && { concurrency: threads }),
+    ...plan,
+    ...(awaits && { availability: { awaits, ...plan.availability } }),
+  };
+}

@@ -1,0 +1,240 @@
+/** Rates the configurations of one network: which are within the limits, and how each compares with the best. */
+
+import type { PlanInput } from "../../../core/plan.ts";
+import type { Interval } from "../../../core/statistics.ts";
+import type { StoredFinding } from "../../findings/sightings.ts";
+import { isDeterministic } from "../../registry.ts";
+import { differingPaths, type Runs, ranAlike } from "./effect.ts";
+import { type Curves, type LoadFigures, meanCurves, meanLoad } from "./load/profile.ts";
+import { isThroughput, metricOf, possible } from "./metrics.ts";
+import { interval, paretoFront, rateOfNothing } from "./paired.ts";
+import { type Comparison, compare, pairsOf } from "./ratio.ts";
+import type { Reading } from "./reading.ts";
+import { isRepeatable, type Study } from "./study.ts";
+import { compared, type Figures, named } from "./words.ts";
+
+/**
+ * `best` has the best mean of the goal among those within the limits. Compared with it, `as good` is equivalent within the
+ * study's margin, `worse` is significantly worse, and `undecided` is not shown to be either. `bad` exceeds a limit or had
+ * an invalid run, `doubtful` may exceed a limit or had no valid run. `measured` is for a study that is vacuous or has no goal.
+ */
+export type Standing = "best" | "as good" | "undecided" | "worse" | "doubtful" | "bad" | "measured";
+
+export interface Rated extends Figures {
+  readonly network: string;
+  readonly setting: string;
+  readonly plan: PlanInput;
+  readonly standing: Standing;
+  /** The reason for its standing. */
+  readonly reason: string;
+  /** Its goal, compared with that of the `best` in its network. */
+  readonly comparison?: Comparison;
+  /** If more seeds would not decide that comparison, this says why. */
+  readonly obstacle?: string;
+  /** Its first run that broke a guarantee: the directory, the report, and the command that repeats it. */
+  readonly stored?: StoredFinding;
+  /** No other setting in this network is better by the goal or a limit without being worse by another. */
+  readonly pareto: boolean;
+  /** How the load went, and what the page draws. Both are means over the runs. */
+  readonly load?: LoadFigures;
+  readonly curves?: Curves;
+  readonly readings: readonly Reading[];
+}
+
+export type Measurement = Runs & { readonly plan: PlanInput };
+type Figured = Measurement & Figures;
+type Rating = Pick<Rated, "standing" | "reason" | "comparison" | "obstacle">;
+
+/** A vacuous study ranks nothing, but still says which configurations break a limit or a guarantee. */
+export function rate(study: Study, measured: readonly Measurement[], isVacuous: boolean): Rated[] {
+  const all = measured.map((each) => ({ ...each, ...figuresOf(study, each.readings) }));
+  const { goal } = study;
+  const axes = decisive(study);
+  const front = paretoFront(all.map((each) => axes.map((metric) => cost(metric, each))));
+  const standings = goal === undefined || isVacuous ? undefined : standingsBy(goal, study, all);
+  return all.map((each, i) => {
+    const { network, setting, plan, readings, figures, lowerBounds = [] } = each;
+    const rating = standings?.[i] ?? flaw(study, each) ?? { standing: "measured" as const, reason: "" };
+    const violation = violationIn(each);
+    const load = meanLoad(readings.flatMap((reading) => reading.load ?? []));
+    // Which later runs were stored too depends on the number of jobs and shards.
+    const isShown = (reading: Reading): boolean =>
+      reading === readings[0] || reading === violation || !isRepeatable(plan);
+    return {
+      network,
+      setting,
+      plan,
+      figures,
+      ...(lowerBounds.length > 0 && { lowerBounds }),
+      ...rating,
+      ...(violation?.stored && { stored: violation.stored }),
+      pareto: axes.length > 0 && front[i] === true && rating.standing !== "bad" && !isVacuous,
+      ...(load && { load, curves: meanCurves(readings.flatMap((reading) => reading.curves ?? [])) }),
+      readings: readings.map((reading) => {
+        const { seed, samples, validity, summary, stored, capacity } = reading;
+        const report = stored && isShown(reading) && { report: stored.report };
+        return { ...report, seed, samples, validity, summary, ...(capacity && { capacity }) };
+      }),
+    };
+  });
+}
+
+/** The study's metrics come first, and then those of each kind of operation. */
+function figuresOf(study: Study, readings: readonly Reading[]): Figures {
+  const isAsked = (metric: string): boolean => study.metrics.includes(metric.replace(/\..*/s, ""));
+  const ofKinds = readings.flatMap(({ samples }) => Object.keys(samples)).filter(isAsked);
+  const figures: { [metric: string]: Interval } = {};
+  const lowerBounds: string[] = [];
+  for (const metric of new Set([...study.metrics, ...ofKinds.sort()])) {
+    const samples = readings.flatMap(({ samples }) => samples[metric] ?? []);
+    if (samples.length === 0) continue;
+    const estimate = possible(metric, interval(samples.map((sample) => sample.value)));
+    const exposure = samples.reduce((sum, sample) => sum + (sample.exposure ?? 0), 0);
+    const nothing = exposure > 0 && estimate.value === 0;
+    figures[metric] = nothing ? { ...estimate, high: rateOfNothing(exposure) } : estimate;
+    if (2 * samples.filter(({ isLowerBound }) => isLowerBound).length >= samples.length)
+      lowerBounds.push(metric);
+  }
+  return { figures, lowerBounds };
+}
+
+/** The mean as something that should be small; Infinity without data. */
+function cost(metric: string, { figures }: Figures): number {
+  const mean = figures[metric]?.value;
+  if (mean === undefined) return Number.POSITIVE_INFINITY;
+  return metricOf(metric).better === "less" ? mean : -mean;
+}
+
+function standingsBy(goal: string, study: Study, all: readonly Figured[]): Rating[] {
+  const flaws = all.map((each) => flaw(study, each));
+  const sound = all.filter((_, i) => flaws[i] === undefined);
+  const best = sound.reduce<Figured | undefined>(
+    (least, each) => (least === undefined || cost(goal, each) < cost(goal, least) ? each : least),
+    undefined,
+  );
+  const criteria = { margin: study.margin, configurations: all.length };
+  return all.map((each, i): Rating => {
+    const flawed = flaws[i];
+    if (best === undefined || each.figures[goal] === undefined) return flawed as Rating;
+    if (each === best) return { standing: "best", reason: named(goal, each) };
+    const comparison = compare(pairsOf(goal, each, best), { ...criteria, better: metricOf(goal).better });
+    const obstacle = obstacleTo(comparison, goal, study, each, best);
+    if (obstacle === undefined)
+      return {
+        standing: STANDINGS[comparison.verdict],
+        reason: compared(study, comparison),
+        ...flawed,
+        comparison,
+      };
+    const { ratio, confidence } = comparison;
+    const open: Comparison = { verdict: "undecided", ratio, confidence };
+    return { standing: "undecided", reason: compared(study, open), ...flawed, comparison: open, obstacle };
+  });
+}
+
+/** A configuration can beat the best mean only on the seeds that have data for both, which settles nothing. */
+const STANDINGS = {
+  better: "undecided",
+  worse: "worse",
+  equivalent: "as good",
+  undecided: "undecided",
+} as const;
+
+/** Every run exercises these settings, since Faultline itself applies them. */
+const ALWAYS_EXERCISED =
+  /^(system|nodes|workload|workloadOptions|client|rate|concurrency|duration|faults|regions)(\.|$)/;
+
+/** Why the statistics of a comparison do not mean what they say; undefined if they do. */
+function obstacleTo(
+  { verdict }: Comparison,
+  goal: string,
+  study: Study,
+  own: Figured,
+  best: Figured,
+): string | undefined {
+  if (ranAlike(own, best))
+    return "both had the very same run with every seed, so no run exercised the difference between them";
+  const [isOwnBound, isBestBound] = [own, best].map(({ lowerBounds }) => lowerBounds?.includes(goal));
+  if (isThroughput(goal) && (isOwnBound || (isBestBound && verdict === "equivalent")))
+    return own.readings.some(({ capacity }) => capacity)
+      ? "the load could not be raised until they fell behind"
+      : "they kept up with the fixed rate, so the study measured only the offered load";
+  if (!isThroughput(goal) && (isBestBound || (isOwnBound && verdict === "equivalent")))
+    return `so many requests failed or timed out that the ${goal} is only the timeout`;
+  if (verdict !== "equivalent" || isDeterministic(own.plan)) return undefined;
+  const unproven = differingPaths(study, [own.setting, best.setting]).filter(
+    (path) => !ALWAYS_EXERCISED.test(path),
+  );
+  const criteria = { margin: study.margin, configurations: 2, tests: 2 * study.metrics.length };
+  const hasEffect = study.metrics.some((metric) => {
+    const other = compare(pairsOf(metric, own, best), { ...criteria, better: "less" });
+    return other.verdict === "better" || other.verdict === "worse";
+  });
+  return unproven.length === 0 || hasEffect
+    ? undefined
+    : `their ${goal} is within ${study.margin}%, but on real nodes Faultline cannot tell whether any run exercised ${unproven.join(" or ")}`;
+}
+
+/** Its first run that broke a guarantee. */
+export function violationIn({ readings }: Pick<Rated, "readings">): Reading | undefined {
+  return readings.find(({ validity }) => validity === "invalid");
+}
+
+/** Why a candidate is ruled out, whatever the others do. */
+function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
+  const broken = violationIn(candidate);
+  if (broken !== undefined)
+    return {
+      standing: "bad",
+      reason: `invalid with seed ${broken.seed}: ${broken.headline ?? broken.summary}`,
+    };
+  if (goal !== undefined && candidate.figures[goal] === undefined)
+    return { standing: "bad", reason: `no data for ${goal}` };
+  let doubt: Rating | undefined = candidate.readings.some(({ validity }) => validity === "valid")
+    ? undefined
+    : { standing: "doubtful", reason: `no run could be checked: ${candidate.readings[0]?.summary}` };
+  for (const [metric, limit] of Object.entries(limits)) {
+    const figure = candidate.figures[metric];
+    if (figure === undefined) return { standing: "doubtful", reason: `no data for ${metric}` };
+    const { better } = metricOf(metric);
+    const [least, most] = better === "less" ? [figure.low, figure.value] : [-figure.high, -figure.value];
+    const bound = better === "less" ? limit : -limit;
+    const against = `${named(metric, candidate)}, ${better === "less" ? "above" : "below"} the limit of ${limit}`;
+    // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
+    if (candidate.lowerBounds?.includes(metric) && most > bound === (better === "more"))
+      doubt ??= {
+        standing: "doubtful",
+        reason: `${named(metric, candidate)}, which may not keep the limit of ${limit}`,
+      };
+    else if (least > bound) return { standing: "bad", reason: against };
+    else if (most > bound) doubt ??= { standing: "doubtful", reason: `${against}, but not significantly` };
+  }
+  return doubt;
+}
+
+/** The goal and the limited metrics. */
+export function decisive({ goal, limits }: Study): readonly string[] {
+  return [...new Set([...(goal === undefined ? [] : [goal]), ...Object.keys(limits)])];
+}
+
+/** Whether the runs leave open that it should be chosen instead of the best. */
+export function isOpen({ standing, comparison }: Rated): boolean {
+  const mayWin = comparison?.verdict === "better" || comparison?.verdict === "undecided";
+  return mayWin && standing !== "bad";
+}
+
+/** The standing as users read it. The best mean only leads while a comparison is open. */
+export function label({ standing, network }: Rated, all: readonly Rated[]): string {
+  if (standing === "best" && all.some((each) => each.network === network && isOpen(each))) return "leads";
+  return standing === "as good" ? "equivalent" : standing;
+}
+
+/** The goal, or else the first metric that has data. */
+export function leading({ goal, metrics: asked }: Study, rated: readonly Rated[]): string | undefined {
+  return goal ?? asked.find((metric) => rated.some(({ figures }) => figures[metric] !== undefined));
+}
+
+/** From the best configuration to the worst by one metric; those without data come last. */
+export function ranked(metric: string, rated: readonly Rated[]): readonly Rated[] {
+  return rated.toSorted((a, b) => cost(metric, a) - cost(metric, b) || 0);
+}

@@ -1,0 +1,81 @@
+/** What a reader must know about the load of a study in order to read its figures rightly. */
+import { listed } from "../../../reports/html/format.ts";
+import type { Ceiling } from "./load/capacity.ts";
+import type { LoadFigures } from "./load/profile.ts";
+import { isThroughput, metricOf } from "./metrics.ts";
+import type { Rated } from "./rating.ts";
+import type { Reading } from "./reading.ts";
+import type { Study } from "./study.ts";
+import { figure } from "./words.ts";
+
+const CEILINGS: { readonly [ceiling in Ceiling]: string } = {
+  clients:
+    "all clients were busy while the responses were as fast as ever. Set concurrency to try more clients",
+  tester:
+    "Faultline's own clients ran out of CPU. Use a machine with more free cores, or nodes on other machines",
+  size: "a higher load would have made the runs too large. Shorten the duration",
+  violation: "a run broke a guarantee",
+};
+
+/** A workload that leaves out a smaller share of the offered load changes no figure much. */
+const NOTABLE_SHARE = 0.05;
+
+/** `readings` are those of all configurations, as their trials gave them. */
+export function remarksOn(study: Study, rated: readonly Rated[], readings: readonly Reading[]): string[] {
+  if (!study.metrics.some((name) => metricOf(name).ofRequests)) return [];
+  const old = readings.filter(({ load }) => load === undefined).length;
+  const hasLatency = study.metrics.some((name) => metricOf(name).ofRequests && metricOf(name).unit === "ms");
+  return [
+    old > 0 &&
+      `An earlier release made ${old} of the ${readings.length} runs. It counted latency from sending a request and left failed requests out, so a stall hardly shows in them.`,
+    ...(study.metrics.some(isThroughput) ? onThroughput(study, rated) : []),
+    ...(hasLatency ? onLatency(rated.flatMap(({ load }) => load ?? [])) : []),
+  ].filter((remark) => remark !== false);
+}
+
+function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): (string | false)[] {
+  const ramped = rated.filter(({ readings }) => readings.some(({ capacity }) => capacity));
+  const ratesOf = (some: readonly Rated[]): string =>
+    listed([...new Set(some.map(({ load }) => figure(load?.rate ?? 0)))]);
+  const fixed = rated.filter((each) => !ramped.includes(each) && (each.load?.rate ?? 0) > 0);
+  const isLimited = Object.keys(limits).some((name) => !isThroughput(name));
+  const others = metrics.filter((name) => !isThroughput(name));
+  const ceilings = Object.entries(CEILINGS).map(([ceiling, why]) => {
+    const names = ramped
+      .filter(
+        ({ readings }) =>
+          2 * readings.filter(({ capacity }) => capacity?.ceiling === ceiling).length >= readings.length,
+      )
+      .map(({ setting }) => setting);
+    return (
+      names.length > 0 &&
+      `The capacity of ${listed([...new Set(names)])} is higher than was measured, because ${why}.`
+    );
+  });
+  return [
+    ramped.length > 0 &&
+      `The throughput is the capacity: the study raised the load in steps until the system fell behind${isLimited ? " or broke a limit" : ""}.${others.length > 0 ? ` It measured ${listed(others)} at the first step, with ${ratesOf(ramped)} requests a second.` : ""}`,
+    ...ceilings,
+    fixed.length > 0 &&
+      `The rate is fixed at ${ratesOf(fixed)} requests a second, so the throughput measures only the offered load, and not the capacity. Leave the rate out to find the capacity.`,
+  ];
+}
+
+function onLatency(loads: readonly LoadFigures[]): (string | false)[] {
+  const most = (name: "lost" | "misdirected" | "waited" | "heldBack" | "timeout"): number =>
+    Math.max(0, ...loads.map((load) => load[name]));
+  const share = (name: "lost" | "misdirected" | "waited" | "heldBack"): string =>
+    `${loads.length > 1 ? "Up to " : ""}${figure(100 * most(name))}% of the requests`;
+  return [
+    loads.some(({ isOpenLoop }) => !isOpenLoop) &&
+      "The requests were not due at a steady rate, so each client waited for its last response. A stall then delays only a few requests, and the latency understates it. Set a rate above 0, without a script, to measure what users feel.",
+    most("lost") > 0 &&
+      `${share("lost")} failed or timed out. The latency counts each of them as taking the whole timeout of ${figure(most("timeout"))} s.`,
+    most("misdirected") > 0 &&
+      `${share("misdirected")} went to a node that was down or refused them while another node served. The latency leaves those out, since a real client would have asked the other node.`,
+    most("waited") > 0.5 &&
+      `${share("waited")} waited for a free client, and the latency includes that wait. Either the system was overloaded, or concurrency is too low for this rate.`,
+    most("heldBack") > NOTABLE_SHARE &&
+      `${share("heldBack")} that the rate allows were never made, because the workload paces its own clients. A stall may therefore delay fewer requests than it would in production.`,
+  ];
+}

@@ -1,0 +1,93 @@
+/**
+ * The questions that the simulator cannot answer, since it models the network and the disk but charges nothing for
+ * computing. `npm run bench -- studies --beside docker` measures where that misleads.
+ */
+import { quote } from "../../../reports/html/shell-word.ts";
+import type { Project } from "../../project/config.ts";
+import { isDeterministic, systemOf } from "../../registry.ts";
+import { projectFlags, setFlags } from "../../run/repeat-line.ts";
+import { valuesOf } from "./effect.ts";
+import { isThroughput, metricOf } from "./metrics.ts";
+import { networksOf } from "./networks.ts";
+import type { Overrides } from "./overrides.ts";
+import { decisive, leading, type Rated } from "./rating.ts";
+import type { Study } from "./study.ts";
+import { figure } from "./words.ts";
+
+/** Real nodes take some milliseconds of computing for a request, which decide a latency below this. */
+const SHORTEST_SURE_LATENCY_MS = 30;
+/** From this many operations a second, requests may queue for the CPU of a real node. */
+const LEAST_QUEUEING_RATE = 300;
+
+/** Why the simulated runs may rank the configurations otherwise than real nodes; undefined if there is no such reason. */
+export function whyBeyondSimulator(study: Study, rated: readonly Rated[]): string | undefined {
+  const simulated = rated.filter(({ plan }) => isDeterministic(plan));
+  const asked = [...decisive(study), leading(study, rated) ?? []].flat();
+  const hasCost = simulated.some(({ plan }) => (plan.processor?.requestMs ?? 0) > 0);
+  const cause = `The simulator cannot answer this question for real nodes, because it charges ${hasCost ? "only processor.requestMs" : "nothing"} for computing`;
+  if (simulated.length === 0) return undefined;
+  if (asked.some(isThroughput))
+    return `${cause}. Real nodes may run out of CPU sooner, which can change the throughputs and their order.`;
+  for (const metric of asked.filter((name) => metricOf(name).unit === "ms")) {
+    const least = Math.min(...simulated.map(({ figures }) => figures[metric]?.value ?? Infinity));
+    if (least < SHORTEST_SURE_LATENCY_MS)
+      return `${cause}. At a ${metric} of ${figure(least)} ms, computing can take longer than the network and the disk.`;
+    if (simulated.some(({ load }) => load && (load.rate === 0 || load.rate >= LEAST_QUEUEING_RATE)))
+      return `${cause}. Under this much load, real requests may queue for the CPU.`;
+  }
+  return undefined;
+}
+
+/** How the user has started the study. */
+export interface Invocation {
+  /** The path of the study's file, or the name of a built-in study. */
+  readonly source?: string | undefined;
+  readonly overrides?: Overrides | undefined;
+}
+
+/** The groups of settings that only the simulator has. */
+const SIMULATED = /^(network|disk|processor|simulatedClock)\./;
+const DEFAULT_BUDGET_SECONDS = 600;
+/** About how long a real run takes besides its load, and how long the steps of a search for a capacity take. */
+const REAL_SECONDS = { overhead: 15, capacity: 90 };
+
+/** The command that runs the study on real nodes; undefined if no real backend can run it. */
+export function realCommand(
+  study: Study,
+  rated: readonly Rated[],
+  { source, overrides = {} }: Invocation,
+  project: Project,
+): string | undefined {
+  const paths = Object.keys(study.settings).flatMap((setting) => [...valuesOf(study, setting).keys()]);
+  if (source === undefined || paths.some((path) => SIMULATED.test(path))) return undefined;
+  const networks = networksOf(study).filter(({ name }) => study.networks.includes(name));
+  // Delaying the packets of processes needs root.
+  const isDelayed = networks.some(({ name }) => name !== "lan");
+  const place = (isDelayed ? ["docker", "processes"] : ["processes", "docker"]).find((name) =>
+    rated.every(({ plan }) =>
+      project.backends.some((each) => each.name === name && each.runs(systemOf(plan, project))),
+    ),
+  );
+  const isLossy = networks.some(({ settings }) => settings.network?.loss !== undefined);
+  if (place === undefined || (isLossy && study.goal === undefined)) return undefined;
+  const seconds = rated.reduce(
+    (sum, { plan, readings }) =>
+      sum +
+      study.seeds *
+        ((plan.duration ?? 60) + REAL_SECONDS.overhead + (readings[0]?.capacity ? REAL_SECONDS.capacity : 0)),
+    0,
+  );
+  const { place: _, ...settings } = overrides;
+  const { system } = study.base;
+  const isNamed =
+    typeof system === "string" && system !== systemOf({}, project).name && !project.systemFiles?.[system];
+  return [
+    "npx faultline tune",
+    quote(source),
+    ...projectFlags(project),
+    ...(isNamed ? [`--system ${quote(system)}`] : []),
+    ...setFlags(settings),
+    `${isLossy ? "--confirm" : "--place"} ${place}`,
+    ...(!isLossy && seconds > DEFAULT_BUDGET_SECONDS ? [`--budget ${Math.ceil(seconds / 60)}m`] : []),
+  ].join(" ");
+}

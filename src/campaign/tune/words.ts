@@ -1,0 +1,59 @@
+/** The figures of a study as text. */
+import type { Json } from "../../../core/history/op.ts";
+import type { Interval } from "../../../core/statistics.ts";
+import { metricOf } from "./metrics.ts";
+import type { Comparison } from "./ratio.ts";
+
+/** What a configuration has measured. */
+export interface Figures {
+  /** By metric; without those that have no data. */
+  readonly figures: { readonly [metric: string]: Interval };
+  /** The metrics whose true value is at least their figure, and may be far more. */
+  readonly lowerBounds?: readonly string[];
+}
+
+/** Rounds to three digits, which is as precise as such measurements are. */
+export function figure(value: number): string {
+  if (!Number.isFinite(value)) return "?";
+  const size = Math.abs(value);
+  return size >= 100 || size === 0
+    ? String(Math.round(value))
+    : String(Number(value.toPrecision(size < 1 ? 2 : 3)));
+}
+
+export function factor(ratio: number): string {
+  return ratio === Infinity ? "∞" : figure(ratio);
+}
+
+/** The value of a setting, which a configuration may have left out. */
+export function valueText(value: Json | undefined): string {
+  if (value === undefined) return "default";
+  return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+export function inUnit(metric: string, value = Number.NaN): string {
+  const { unit } = metricOf(metric);
+  return `${figure(value)}${unit.startsWith("/") ? unit : ` ${unit}`}`;
+}
+
+/** "1.3 s", or "at least 5000 ms". */
+export function measure(metric: string, { figures, lowerBounds }: Figures): string {
+  return `${lowerBounds?.includes(metric) ? "at least " : ""}${inUnit(metric, figures[metric]?.value)}`;
+}
+
+/** "outage 1.3 s". */
+export function named(metric: string, known: Figures): string {
+  return `${metric} ${measure(metric, known)}`;
+}
+
+/** "2.1× the outage (97.5% interval 0.9 to 3.4); about 20 seeds would decide". */
+export function compared(
+  { goal }: { readonly goal?: string | undefined },
+  { ratio, confidence, seedsNeeded }: Omit<Comparison, "verdict">,
+): string {
+  if (Number.isNaN(ratio.value))
+    return `no seed measured ${goal} above 0, so there is no ratio; use longer runs`;
+  const [value, low, high] = [ratio.value, ratio.low, ratio.high].map(factor);
+  const more = seedsNeeded === undefined ? "" : `; about ${seedsNeeded} seeds would decide`;
+  return `${value}× the ${goal} (${Math.floor(1_000 * confidence) / 10}% interval ${low} to ${high})${more}`;
+}
