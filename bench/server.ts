@@ -3,11 +3,17 @@
  * on the same disk, asked by the same client in turns of a few seconds.
  *
  *   npm run bench -- server [--rounds 5] [--seconds 2] [--flights 1,10,100,1000] [--only puts|gets|watches]
- *                           [--servers faultline,etcd] [--watchers 1000]
+ *                           [--servers faultline,etcd] [--watchers 1000] [--warm-up 60000]
+ *
+ * A server is `faultline` for this build, `etcd`, or the path of another build's dist/faultline-kv.mjs.
+ *
+ * Each server first serves `--warm-up` puts, and as many gets before the gets are measured. The warm-up is a number of
+ * requests and not a time, because V8 optimizes a function after a number of calls. With a fixed time, a slow machine
+ * would measure V8's compiler.
  *
  * Prints per load the median of the rounds: operations per second, their latencies, and the CPU time that all members
- * spend on one; then ours over etcd's. Connections are spread over the members, the leader's first. For the watches,
- * one put follows the other once all watchers have its event.
+ * spend on one; then each server's figures divided by those of the last server. Connections are spread over the
+ * members, the leader's first. For the watches, one put follows the other once all watchers have its event.
  */
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
@@ -27,11 +33,13 @@ const { values: options } = parseArgs({
     only: { type: "string" },
     servers: { type: "string", default: "faultline,etcd" },
     watchers: { type: "string", default: "1000" },
+    "warm-up": { type: "string", default: "60000" },
   },
 });
 const ROUNDS = Number(options.rounds);
 const SECONDS = Number(options.seconds);
 const WATCHERS = Number(options.watchers);
+const WARM_UP = Number(options["warm-up"]);
 
 const KEYS = 10_000;
 const VALUE_BYTES = 256;
@@ -60,18 +68,13 @@ interface Sample {
   readonly cpu: number;
 }
 
-async function startOurs(): Promise<Subject> {
-  const main = fileURLToPath(new URL("../src/cli/main.js", import.meta.url));
-  const cluster = new ServerCluster([main, "kv"], ["--log-level", "warn"]);
+/** `main` holds the arguments of node that run the server's command line. */
+async function startOurs(name: string, main: readonly string[]): Promise<Subject> {
+  const cluster = new ServerCluster(main, ["--log-level", "warn"]);
   await cluster.found(3);
   const addresses = cluster.servers.map(({ clientUrl }) => clientUrl.slice("http://".length));
   const pids = cluster.servers.map(({ pid }) => pid as number);
-  return {
-    name: "faultline",
-    addresses: await leaderFirst(addresses),
-    pids,
-    end: () => cluster.end(),
-  };
+  return { name, addresses: await leaderFirst(addresses), pids, end: () => cluster.end() };
 }
 
 async function startTheirs(): Promise<Subject> {
@@ -80,6 +83,12 @@ async function startTheirs(): Promise<Subject> {
   await cluster.start(3, ["--heartbeat-interval", "100", "--election-timeout", "1000"]);
   const { addresses, pids } = cluster;
   return { name: "etcd", addresses: await leaderFirst(addresses), pids, end: () => cluster.end() };
+}
+
+function start(server: string): Promise<Subject> {
+  if (server === "etcd") return startTheirs();
+  if (server !== "faultline") return startOurs(server, [server]);
+  return startOurs(server, [fileURLToPath(new URL("../src/cli/main.js", import.meta.url)), "kv"]);
 }
 
 async function leaderFirst(addresses: readonly string[]): Promise<readonly string[]> {
@@ -187,6 +196,18 @@ async function load(
   };
 }
 
+/** Loads the servers in turns, so that none is idle for long, until each has served `--warm-up` requests. */
+async function warmUp(
+  subjects: readonly Subject[],
+  path: string,
+  requests: readonly Buffer[],
+): Promise<void> {
+  const progress = subjects.map((subject) => ({ subject, served: 0 }));
+  while (progress.some(({ served }) => served < WARM_UP))
+    for (const each of progress)
+      each.served += (await load(each.subject, path, requests, 100)).rate * SECONDS;
+}
+
 /** One watcher per stream: each receives each put, and then comes the next one. */
 async function watches(subject: Subject): Promise<Sample> {
   const connections = await open(subject, WATCH, CONNECTIONS);
@@ -259,7 +280,7 @@ function medians(samples: readonly Sample[]): Sample {
 
 function line(name: string, { rate, p50, p99, cpu }: Sample): string {
   const show = (value: number, digits: number, width: number) => value.toFixed(digits).padStart(width);
-  return `  ${name.padEnd(10)} ${show(rate, 0, 8)}/s   p50 ${show(p50, 2, 7)} ms   p99 ${show(p99, 2, 7)} ms   ${show(cpu, 1, 7)} us CPU`;
+  return `  ${name} ${show(rate, 0, 8)}/s   p50 ${show(p50, 2, 7)} ms   p99 ${show(p99, 2, 7)} ms   ${show(cpu, 1, 7)} us CPU`;
 }
 
 async function compare(
@@ -271,37 +292,55 @@ async function compare(
   for (let round = 0; round < ROUNDS; round++)
     for (const [i, subject] of subjects.entries()) (samples[i] as Sample[]).push(await run(subject));
   console.log(what);
-  const found = samples.map(medians);
-  for (const [i, { name }] of subjects.entries()) console.log(line(name, found[i] as Sample));
-  const [ours, theirs] = samples;
-  if (ours === undefined || theirs === undefined) return;
-  // Of each round with the one that came right after it.
-  const ratio = (field: keyof Sample) =>
-    median(ours.map((sample, i) => sample[field] / (theirs[i]?.[field] ?? Number.NaN))).toFixed(2);
-  console.log(
-    `  ratio      ${ratio("rate").padStart(8)}       p50 ${ratio("p50").padStart(7)}      p99 ${ratio("p99").padStart(7)}      ${ratio("cpu").padStart(7)}`,
-  );
+  const width = Math.max(...subjects.map(({ name }) => name.length));
+  for (const [i, { name }] of subjects.entries()) {
+    const rounds = samples[i] as Sample[];
+    const rates = rounds.map(({ rate }) => Math.round(rate));
+    const range = `rounds from ${Math.min(...rates)}/s to ${Math.max(...rates)}/s`;
+    console.log(`${line(name.padEnd(width), medians(rounds))}   ${range}`);
+  }
+  const last = samples.at(-1) as Sample[];
+  for (const [i, rounds] of samples.slice(0, -1).entries()) {
+    // Each round is compared with the same round of the last server, when the machine was about as busy.
+    const ratio = (field: keyof Sample): string =>
+      median(rounds.map((sample, round) => sample[field] / (last[round] as Sample)[field])).toFixed(2);
+    console.log(
+      `  ${subjects[i]?.name} / ${subjects.at(-1)?.name}: rate ${ratio("rate")}, p50 ${ratio("p50")}, p99 ${ratio("p99")}, CPU ${ratio("cpu")}`,
+    );
+  }
+}
+
+function refuse(message: string): never {
+  console.error(message);
+  process.exit(254);
 }
 
 const chosen = options.servers.split(",");
-if (chosen.includes("etcd") && !isInstalled()) {
-  console.error("no etcd here to compare with: install it, or say --servers faultline");
-  process.exit(254);
-}
+if (chosen.includes("etcd") && !isInstalled())
+  refuse("no etcd here to compare with: install it, or say --servers faultline");
+for (const server of chosen)
+  if (
+    server !== "faultline" &&
+    server !== "etcd" &&
+    !fs.statSync(server, { throwIfNoEntry: false })?.isFile()
+  )
+    refuse(`--servers: "${server}" is not a file; give faultline, etcd or the path of a faultline-kv.mjs`);
+if (!(WARM_UP >= 0)) refuse("--warm-up must be a number of requests, such as 60000");
 const subjects: Subject[] = [];
 try {
-  if (chosen.includes("faultline")) subjects.push(await startOurs());
-  if (chosen.includes("etcd")) subjects.push(await startTheirs());
+  for (const server of chosen) subjects.push(await start(server));
   const wanted = (kind: string) => options.only === undefined || options.only === kind;
   const flights = options.flights.split(",").map(Number);
   console.log(
     `${ROUNDS} rounds of ${SECONDS} s; ${KEYS} keys, values of ${VALUE_BYTES} bytes; ${subjects.map(({ name, pids }) => `${name} ${pids.join(" ")}`).join("; ")}`,
   );
-  // Until everything is compiled, and every key is there.
+  // Two rounds of puts come first even with --warm-up 0, so that the gets have keys to find.
   for (const subject of subjects) for (let round = 0; round < 2; round++) await load(subject, PUT, puts, 100);
+  await warmUp(subjects, PUT, puts);
   for (const flight of flights)
     if (wanted("puts"))
       await compare(subjects, `puts, ${flight} in flight`, (subject) => load(subject, PUT, puts, flight));
+  if (wanted("gets")) await warmUp(subjects, RANGE, gets);
   for (const flight of flights)
     if (wanted("gets"))
       await compare(subjects, `linearizable gets, ${flight} in flight`, (subject) =>
