@@ -56,6 +56,18 @@ it("a node that is started with its disk still full recovers with the core", asy
   expect(result.validity, result.summary).toBe("valid");
 });
 
+it("outrun makes the follower need a snapshot, even if all that it lacks is in flight", async () => {
+  const steps: Step[] = [
+    [2, "start-outrun", {}],
+    [5, "heal-outrun"],
+    [8, "heal-all"],
+  ];
+  // Each third write goes to the follower, whose client then waits.
+  const writes = Array.from({ length: 30 }, (_, i) => 2.1 + i / 20);
+  const { result } = await play(steps, writes, { raftkv: { snapshotEvery: 5, catchUpEntries: 2 } });
+  expect(result.reached["snapshot-restored"]).toBeGreaterThan(0);
+});
+
 it.each([false, true])("outrun ends where no quorum is left (checkQuorum: %s)", async (checkQuorum) => {
   const script = [
     { at: 2, thread: 0, f: "acquire", value: { ttl: 2 } },

@@ -259,8 +259,13 @@ export const outrun: Fault = spanFault({
       evidence,
       async heal() {
         const lag = await outrunning(logs, victim, runtime);
+        const isOutrun = lag !== null && lag.dropped > 0;
+        // A connection that outlives the partition delivers the entries in flight, which can make the snapshot needless.
+        if (isOutrun)
+          for (const node of others(cluster.nodes, victim))
+            await abilityOf(cluster, "links").reset(node, victim);
         const healed = await heal();
-        return { evidence: { ...healed.evidence, lag }, hits: lag !== null && lag.dropped > 0 ? 1 : 0 };
+        return { evidence: { ...healed.evidence, lag }, hits: isOutrun ? 1 : 0 };
       },
     };
   },
