@@ -1,7 +1,8 @@
 /**
  * What the suite of `init cluster` finds, without its containers: `npm run bench -- starter [BUG...]`. It gets 60
- * CPU-seconds for each planted bug of elections, commits, reads, watches and leases that clients can see. Then the
- * store without a bug, which is called `clean`, gets 1,000 trials.
+ * CPU-seconds for each planted bug of elections, commits, reads, watches and leases that clients can see, and stops at
+ * its first finding. Then the store without a bug, which is called `clean`, gets 1,000 trials, or N with the
+ * argument `clean=N`.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -62,7 +63,8 @@ const visible = plantedBugs.filter(
   ({ area, checker }) => AREAS.includes(area) && !checker.endsWith("-invariants"),
 );
 const asked = process.argv.length > 2 ? process.argv.slice(2) : [...visible.map(({ name }) => name), "clean"];
-const bugs = asked.filter((name) => name !== "clean");
+const clean = asked.find((name) => /^clean(=\d+)?$/.test(name));
+const bugs = asked.filter((name) => name !== clean);
 let found = 0;
 for (const bug of bugs) {
   const { trials, cpuSeconds } = await night(
@@ -75,8 +77,9 @@ for (const bug of bugs) {
   console.log(`${bug}: ${cpuSeconds.toFixed(1)} CPU-s, ${trials.length} trials, ${outcome}`);
 }
 if (bugs.length > 0) console.log(`found ${found} of ${bugs.length}`);
-if (asked.includes("clean")) {
-  const { trials } = await night("", ({ done }) => done >= CLEAN_TRIALS);
+if (clean !== undefined) {
+  const wanted = Number(clean.split("=")[1] ?? CLEAN_TRIALS);
+  const { trials } = await night("", ({ done }) => done >= wanted);
   const others = trials.filter(({ status }) => status !== "valid");
   for (const { status, cell, seed, summary, plan } of others)
     console.log(`${status}: ${cell}, seed ${seed}: ${summary}${plan ? `\n${JSON.stringify(plan)}` : ""}`);

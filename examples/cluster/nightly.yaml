@@ -11,7 +11,81 @@ matrices:
       target: isolate-leader
       faultInterval: 3
       faultDuration: 3
-    seeds: 3
+    vary: { raftkv.readMode: [safe, lease] }
+    untilBudget: true
+  - name: watches # events that are lost when a node needs a snapshot, or a client reads slowly
+    base:
+      workload: watch
+      nodes: 3
+      duration: 15
+      faults: [outrun, watch-hunt]
+      faultInterval: 2
+      # With small logs and buffers, a short run reaches the code with which a watch catches up.
+      raftkv: { snapshotEvery: 10, catchUpEntries: 2, watchMaxEvents: 2, watchBuffer: 1 }
+      network: { window: 2 }
+      workloadOptions: { deletes: 0.4 }
+    vary: { workloadOptions.kept: [0.5, 0.9] } # watches that are often opened anew, and long ones
+    seeds: 2
+    untilBudget: true
+  - name: idle # replicas and watches that catch up only when the next write arrives
+    base:
+      workload: quiet
+      nodes: 3
+      duration: 10
+      faults: [partition, loss]
+      faultInterval: 1
+      raftkv: { peerTransport: datagram, maxInflightMessages: 2 }
+      workloadOptions: { silenceMs: 0 }
+    seeds: 2
+  - name: elections # many elections, whose messages arrive late
+    base:
+      nodes: 5
+      duration: 60
+      rate: 4
+      faults: [partition, hold, delay]
+      target: leaders
+      faultInterval: 1
+      network: { latencyMs: 80 }
+      raftkv: { electionTicks: 3 }
+    vary: { raftkv.preVote: [true, false] }
+    untilBudget: true
+  - name: slow-reads # stale reads of one busy key, on slow networks and disks
+    base:
+      nodes: 3
+      duration: 15
+      rate: 100
+      concurrency: 20
+      faults: [delay, hold, disk-slow]
+      faultInterval: 1
+      network: { latencyMs: 10 }
+      disk: { syncMs: 20 }
+      workloadOptions: { keys: 1 }
+    untilBudget: true
+  - name: slow-leases # leases that are renewed at the last moment, or by a leader that is cut off
+    base:
+      workload: lease
+      nodes: 3
+      duration: 120
+      rate: 12
+      timeout: 1
+      faults: [partition, transfer]
+      target: isolate-leader
+      faultInterval: 3
+      faultDuration: 2
+      network: { latencyMs: 50 }
+      disk: { syncMs: 100 }
+      raftkv: { checkQuorum: false, electionTicks: 5, leaseCheckpointMs: 2000 }
+      workloadOptions: { pool: 20, maxTtl: 8 }
+    untilBudget: true
+  - name: api # wrong responses to the options of ranges, transactions and leases
+    base:
+      workload: api
+      nodes: 1
+      duration: 20
+      rate: 100
+      faults: []
+      workloadOptions: # the hunt tests the rest of the API
+        { auth: false, alarms: false, maintenance: false, watches: false, locks: false, invalid: false, largeBytes: 0 }
     untilBudget: true
   - name: crashes # lost writes
     base: { workload: set, nodes: 3, duration: 15, faults: [partition, kill, power], faultInterval: 2 }
@@ -24,6 +98,7 @@ matrices:
     base:
       nodes: 3
       duration: 40
+      rate: 25
       faults: [transfer, transfer-cut, partition]
       faultInterval: 1.5
       raftkv: { readMode: lease, leaseCheckpointMs: 1000 }

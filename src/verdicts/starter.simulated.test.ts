@@ -10,7 +10,8 @@ it.each([
   ["leaders", "bug=quorum-half --trials 1", "revisions: two writes share a revision"],
   ["leaders", "bug=read-without-quorum --trials 1", "linearizable: stale read"],
   ["crashes", "bug=optimistic-match", "set: lost element"],
-  ["clients", "bug=watch-drops-unfitting --set raftkv.watchMaxEvents=2 --trials 1", "watch: missed event"],
+  ["watches", "bug=watch-restore-synced --trials 1", "watch: missed event"],
+  ["idle", "bug=progress-needs-event --trials 1", "wake-up: missing progress notification"],
   ["clients", "bug=keepalive-forgotten --trials 1", "lease: gone early"],
   ["handovers", "bug=lease-promote-keeps-deadlines --trials 1", "lease: gone early"],
 ])("the night's matrix %s finds %s", async (matrix, flags, anomaly) => {
