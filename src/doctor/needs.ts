@@ -5,8 +5,8 @@ import { dirname, join, resolve } from "node:path";
 import { NO_UPGRADE } from "../../cluster/services/versions.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import type { Project } from "../project/config.ts";
-import { packageManager } from "../project/dependencies.ts";
 import { isFile } from "../project/load.ts";
+import { packageManager } from "../project/package-manager.ts";
 import { builtins, lookUp } from "../registry.ts";
 import { testOf } from "../run/assemble.ts";
 import { NO_REGIONS } from "../run/fault-table.ts";
@@ -42,7 +42,7 @@ export async function needsOf(project: Project, named: string | undefined): Prom
   if (packages.length > 0)
     required.unshift([
       "packages",
-      { lacks: `${few(packages)} not installed; run ${packageManager()} install` },
+      { lacks: `${few(packages)} not installed; run ${packageManager().name} install` },
     ]);
 
   const backends = new Map<string, string>();

@@ -44,7 +44,8 @@ it("is clean, finds a bug, finds it again, has it accepted, and sees it fixed", 
     for (const path of step("cache/save").with.path.split("\n"))
       if (existsSync(join(last, path))) cpSync(join(last, path), join(cwd, path), { recursive: true });
     const line = step("faultline suite")
-      .run.replace(/\$\{\{.*\}\}/, number)
+      .run.replace(/^npm exec --call "(.*)"$/, "npx $1")
+      .replace(/\$\{\{.*\}\}/, number)
       .replace(/--budget \w+/, "--jobs 1");
     // The shrinker never reaches this budget, so it takes the same steps on a slow machine.
     const { status, stdout, stderr } = await paste(`${line} --shrink-budget 600 --json`, cwd);

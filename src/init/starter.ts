@@ -5,11 +5,12 @@ import { built } from "../../cluster/installation.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { versionOf } from "../../systems/etcd/versions.ts";
-import { declareDependencies, installationOfCopy, packageManager } from "../project/dependencies.ts";
+import { declareDependencies, installationOfCopy } from "../project/dependencies.ts";
 import { findConfig } from "../project/load.ts";
 import type { Application } from "./application/definition.ts";
 import { isSource } from "./application/tree.ts";
 import { withKnownBugs } from "./etcd-suite.ts";
+import { WORKFLOW, workflow } from "./workflow.ts";
 
 export const starters = [
   "cluster",
@@ -93,7 +94,6 @@ const SERVER_PACKAGES = {
   mariadb: "mariadb-server",
   etcd: "etcd-server",
 };
-const WORKFLOW = ".github/workflows/faultline.yml";
 
 const PREPARATIONS: { readonly [starter in Starter]?: string } = {
   service: servers([SERVER_PACKAGES.postgres, SERVER_PACKAGES.redis]),
@@ -102,42 +102,6 @@ const PREPARATIONS: { readonly [starter in Starter]?: string } = {
       - run: go build
 `,
 };
-
-/** It provides pnpm and yarn, at the version that the project names. Node has none of its own from 25 on. */
-const COREPACK = "      - run: npm install --global corepack\n";
-
-/** Unlike `npm ci`, these complete a lock file that is missing or behind. */
-const INSTALLATIONS = {
-  npm: "      - run: npm install",
-  pnpm: `${COREPACK}      - run: corepack pnpm install --no-frozen-lockfile`,
-  yarn: `${COREPACK}      - run: YARN_ENABLE_IMMUTABLE_INSTALLS=false corepack yarn install`,
-};
-
-const workflow = (preparation: string, build = "", node = 22): string => `name: faultline
-on:
-  schedule: [{ cron: "0 2 * * *" }]
-  workflow_dispatch:
-jobs:
-  nightly:
-    runs-on: ubuntu-latest
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: ${node}, package-manager-cache: false }
-${preparation}${INSTALLATIONS[packageManager()]}
-${build}      # Results of earlier nights show when a finding first appeared.
-      - uses: actions/cache/restore@v5
-        with: { path: "store/suites\\nstore/findings\\nstore/corpus", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}", restore-keys: suites- }
-      - run: rm -f store/suites/*/*/trials.jsonl # of earlier nights, only the summaries are needed
-      - run: npx faultline suite suite.yaml --budget 1h --seed \${{ github.run_number }}0000
-      - uses: actions/cache/save@v5
-        if: always()
-        with: { path: "store/suites\\nstore/findings\\nstore/corpus", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}" }
-      # To repeat or accept a finding on your machine, download this artifact into store/.
-      - uses: actions/upload-artifact@v7
-        if: always()
-        with: { name: store, path: store }
-`;
 
 /** The system is built in, so there is no config: the suite and the studies name it. */
 function clusterFiles(system: ClusterSystem): ReadonlyMap<string, string> {
@@ -148,7 +112,7 @@ function clusterFiles(system: ClusterSystem): ReadonlyMap<string, string> {
       ["suite.yaml", example("nightly.yaml")],
       ["tuning.yaml", example("timeouts.yaml")],
       ["throughput.yaml", example("throughput.yaml")],
-      [WORKFLOW, workflow(DOCKER)],
+      [WORKFLOW, workflow({ preparation: DOCKER })],
     ]);
   const version = unlessThrown(() => versionOf("etcd"));
   // The study varies an option of etcd instead, and sets no option of the Raft KV.
@@ -161,7 +125,7 @@ function clusterFiles(system: ClusterSystem): ReadonlyMap<string, string> {
     ["suite.yaml", withKnownBugs(example("etcd.yaml"), version)],
     ["tuning.yaml", study("timeouts.yaml", "etcd.electionMs: [1000, 3000]")],
     ["throughput.yaml", study("throughput.yaml", "etcd.batchLimit: [1, 10000]")],
-    [WORKFLOW, workflow(servers([SERVER_PACKAGES.etcd]) + DOCKER)],
+    [WORKFLOW, workflow({ preparation: servers([SERVER_PACKAGES.etcd]) + DOCKER })],
   ]);
 }
 
@@ -178,7 +142,7 @@ export function starterFiles(
     ["faultline.config.ts", isMaelstrom ? MAELSTROM_CONFIG : CONFIG],
     ...names.map((name) => [name, readFileSync(new URL(name, folder), "utf8")] as const),
     ["suite.yaml", suite(MATRICES[starter])],
-    [WORKFLOW, workflow(PREPARATIONS[starter] ?? "")],
+    [WORKFLOW, workflow({ preparation: PREPARATIONS[starter] })],
   ]);
 }
 
@@ -187,15 +151,14 @@ function applicationFiles(
   { files, databases, toolchain, isCluster }: Application,
   installation?: string,
 ): ReadonlyMap<string, string> {
-  const { action, node } = toolchain;
-  const build = [installation, toolchain.build].filter(Boolean).join(" && ");
+  const { action, build } = toolchain;
   const preparation = [
     databases.length > 0 ? servers(databases.map((name) => SERVER_PACKAGES[name])) : NAMESPACES,
     action ? `      - uses: ${action[0]}\n        with: ${action[1]}\n` : "",
   ];
   const nightly = new Map([
     ["suite.yaml", suite(isCluster ? withFaults("[partition], [kill], [pause], [power]") + HUNT : HUNT)],
-    [WORKFLOW, workflow(preparation.join(""), build && `      - run: ${JSON.stringify(build)}\n`, node)],
+    [WORKFLOW, workflow({ preparation: preparation.join(""), installation, build })],
   ]);
   return [...nightly.keys()].some((path) => existsSync(path)) ? files : new Map([...files, ...nightly]);
 }
@@ -205,7 +168,9 @@ export async function writeStarter(
   starter: Starter | Application,
   system?: ClusterSystem,
 ): Promise<readonly string[]> {
-  const files = typeof starter === "string" ? starterFiles(starter, system) : applicationFiles(starter);
+  const filesOf = (installation?: string): ReadonlyMap<string, string> =>
+    typeof starter === "string" ? starterFiles(starter, system) : applicationFiles(starter, installation);
+  const files = filesOf();
   const taken = [...new Set([findConfig(".") ?? [], ...files.keys()].flat())].filter((path) =>
     existsSync(path),
   );
@@ -216,7 +181,8 @@ export async function writeStarter(
   }
   const isUndeclared = typeof starter !== "string" && starter.isUndeclared === true;
   const declared = await declareDependencies(starter === "service" ? ["ioredis", "pg"] : [], isUndeclared);
-  for (const [path, text] of isUndeclared ? applicationFiles(starter, installationOfCopy(declared)) : files) {
+  // A new package.json can make the folder a member of a workspace, which changes the workflow.
+  for (const [path, text] of filesOf(isUndeclared ? installationOfCopy(declared) : undefined)) {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text, { flag: "wx", mode: text.startsWith("#!") ? 0o777 : 0o666 });
   }

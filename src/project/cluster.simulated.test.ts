@@ -12,7 +12,10 @@ describe("init cluster", () => {
   const { home, cli } = folder();
 
   it("writes a suite and studies that test etcd if it is chosen, and that run without being named", async () => {
-    fs.writeFileSync(join(home, "package.json"), '{ "devDependencies": { "faultline": "^0.4.0" } }');
+    fs.writeFileSync(
+      join(home, "package.json"),
+      '{ "devDependencies": { "faultline": "npm:@example/faultline" } }',
+    );
     expect(await cli("init go --system etcd")).toMatchObject({ status: 254 });
     expect(await cli("init cluster --system etcd")).toMatchObject({ status: 0 });
     const read = (path: string): string => fs.readFileSync(join(home, path), "utf8");

@@ -26,8 +26,12 @@ describe("a project that had Faultline from outside its folder", () => {
 
     sh("npm ci --dry-run", checkout.home);
     const { jobs } = parse(readFileSync(join(checkout.home, ".github/workflows/faultline.yml"), "utf8"));
-    sh(jobs.nightly.steps.find(({ run }) => run?.startsWith("npm ")).run, checkout.home);
-    expect(sh("npx --no faultline run -f none -d 2s --rate 10 -s 1", checkout.home)).toMatch(/\bVALID/);
+    const [install, suite] = jobs.nightly.steps.flatMap(({ run }) => (run?.startsWith("npm ") ? run : []));
+    const run = suite.replace(/suite suite\.yaml.*0000/, "run -f none -d 2s --rate 10 -s 1");
+    // The shell does not find the program, so npm has not looked for a package.
+    expect(() => sh(run, checkout.home)).toThrow(/faultline: (command )?not found/);
+    sh(install, checkout.home);
+    expect(sh(run, checkout.home)).toMatch(/\bVALID/);
   });
 });
 
@@ -35,7 +39,9 @@ describe.each([
   ["file:../faultline-0.2.0.tgz", false],
   ["git+ssh://git@example.com/faultline.git", false],
   ["file:vendor/faultline.tgz", true],
-  ["^0.2.0", true],
+  ["^0.2.0", false],
+  ["npm:faultline@0.2.0", false],
+  ["npm:@example/faultline@^0.2.0", true],
 ])("the dependency %s", (faultline, isKept) => {
   const { home, cli } = folder();
 

@@ -10,18 +10,25 @@ import { z } from "zod";
 import { built } from "../../cluster/installation.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { packageManager } from "./package-manager.ts";
 
 const PACKAGE = fileURLToPath(new URL("../", built));
 const COPIES = ".faultline";
 const MANIFEST = "package.json";
 const LOCK = "package-lock.json";
 const LOCK_TIMEOUT_MS = 120_000;
-const IN_REGISTRY = /^(npm:|[\^~]?\d+\.\d)/;
+/** An alias of a package that the user has published. A plain version would name whatever a registry calls `faultline`. */
+const IN_REGISTRY = /^npm:(?!faultline(@|$))/;
 /** What a clone has in the folders of the package, but the package does not. */
 const UNPACKED = /\/node_modules$|^examples.*\/store$|\.tsbuildinfo$|^dist\/inputs\.json$/;
 
 const ranges = z.record(z.string(), z.string()).optional();
-const manifestSchema = z.looseObject({ dependencies: ranges, devDependencies: ranges });
+const SECTIONS = ["dependencies", "devDependencies", "optionalDependencies"] as const;
+const manifestSchema = z.looseObject({
+  dependencies: ranges,
+  devDependencies: ranges,
+  optionalDependencies: ranges,
+});
 const lockSchema = z.looseObject({
   packages: z.record(z.string(), z.looseObject({ resolved: z.string().optional() })).optional(),
 });
@@ -46,20 +53,23 @@ function openJson<Value>(path: string, schema: z.ZodType<Value>): JsonFile<Value
   }
 }
 
-/** The package manager of the project here. */
-export function packageManager(): "npm" | "pnpm" | "yarn" {
-  if (existsSync("pnpm-lock.yaml") || existsSync("pnpm-workspace.yaml")) return "pnpm";
-  return existsSync("yarn.lock") ? "yarn" : "npm";
+function declaredIn(manifest: z.infer<typeof manifestSchema>): Readonly<Record<string, string>> {
+  return Object.assign({}, ...SECTIONS.map((section) => manifest[section]));
+}
+
+/** Returns where the package.json in the working directory takes Faultline from. Throws UsageError. */
+export function declaredFaultline(): string | undefined {
+  return declaredIn(openJson(MANIFEST, manifestSchema).value).faultline;
 }
 
 /** The command that installs the project's copy of Faultline without naming it in package.json, if it has one. */
 export function installationOfCopy(paths: readonly string[]): string | undefined {
   const tarball = paths.find((path) => path.endsWith(".tgz"));
   // npm must not rearrange the packages of another manager.
-  return tarball && `npm install ${packageManager() === "npm" ? "--no-save" : "--global"} ./${tarball}`;
+  return tarball && `npm install ${packageManager().name === "npm" ? "--no-save" : "--global"} ./${tarball}`;
 }
 
-/** Whether another machine can install this: a version in a registry of the user's, or a tarball that git keeps. */
+/** Whether another machine can install this: a package of the user's own, or a tarball that git keeps. */
 function isPortable(specifier: string): boolean {
   if (IN_REGISTRY.test(specifier)) return true;
   const path = normalize(specifier.replace(/^file:/, ""));
@@ -101,11 +111,12 @@ export async function declareDependencies(
   );
   const manifest = openJson(MANIFEST, manifestSchema);
   const lock = openJson(LOCK, lockSchema);
-  const declared = { ...manifest.value.dependencies, ...manifest.value.devDependencies };
+  const declared = declaredIn(manifest.value);
   const written = new Set<string>();
   const declare = (name: string, specifier: string): void => {
-    const section = manifest.value.dependencies?.[name] === undefined ? "devDependencies" : "dependencies";
-    manifest.value[section] = { ...manifest.value[section], [name]: specifier };
+    const naming = SECTIONS.filter((section) => manifest.value[section]?.[name] !== undefined);
+    for (const section of naming.length > 0 ? naming : (["devDependencies"] as const))
+      manifest.value[section] = { ...manifest.value[section], [name]: specifier };
     written.add(MANIFEST);
   };
 
@@ -120,7 +131,7 @@ export async function declareDependencies(
     if (!isUndeclared) declare("faultline", `file:${tarball}`);
     else if (declared.faultline !== undefined) {
       for (const each of [manifest.value, lock.value.packages?.[""]])
-        for (const section of ["dependencies", "devDependencies"]) delete Object(each?.[section]).faultline;
+        for (const section of SECTIONS) delete Object(each?.[section]).faultline;
       written.add(MANIFEST);
     }
     written.add(tarball);
@@ -143,7 +154,7 @@ export async function declareDependencies(
 export function completeLock(written: readonly string[]): boolean {
   if (
     !existsSync(LOCK) ||
-    packageManager() !== "npm" ||
+    packageManager().name !== "npm" ||
     !(written.includes(MANIFEST) || written.includes(LOCK))
   )
     return true;

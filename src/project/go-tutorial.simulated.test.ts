@@ -19,7 +19,10 @@ it("goes from init to a dead watch, its fix and a pass", async () => {
   const [init, broken, fixed] = linesOf(/^sh gateway$/).flatMap(
     (line) => line.split("npx faultline ")[1] ?? [],
   );
-  writeFileSync(join(project.home, "package.json"), '{ "devDependencies": { "faultline": "^0.4.0" } }');
+  writeFileSync(
+    join(project.home, "package.json"),
+    '{ "devDependencies": { "faultline": "npm:@example/faultline" } }',
+  );
   project.link();
   const { stdout } = step(init);
   for (const line of linesOf(/^text gateway$/)) expect(stdout).toContain(line);

@@ -57,7 +57,7 @@ function furnish(page: string, home: string): void {
   // With a version here, `init` does not pack Faultline.
   if (read(page).includes("npx faultline init")) {
     const shown: object = JSON.parse(blocks(read(page), /^json package\.json$/)[0]?.body ?? "{}");
-    const manifest = { ...shown, devDependencies: { faultline: "^0.4.0" } };
+    const manifest = { ...shown, devDependencies: { faultline: "npm:@example/faultline" } };
     writeFileSync(join(home, "package.json"), JSON.stringify(manifest));
   }
   mkdirSync(join(home, "node_modules"));

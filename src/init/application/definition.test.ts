@@ -219,15 +219,3 @@ it.each([
 ])("finds the build of %j", async (scripts, build) => {
   expect((await guess({ "package.json": manifest(scripts) })).toolchain.build).toBe(build);
 });
-
-it.each([
-  [">=24", "", 24],
-  [">=16.14.0", "", 22],
-  [">=20 <23", "", 20],
-  ["^18 || ^20.19", "", 20],
-  [">=18", "v24.1.0\n", 24],
-  ["*", "lts/*", undefined],
-])("finds the version of Node in %j and %j", async (node, pinned, version) => {
-  const files = { "package.json": { ...manifest(START), engines: { node } }, ".nvmrc": pinned };
-  expect((await guess(files)).toolchain.node).toBe(version);
-});

@@ -27,8 +27,8 @@ it("defines an application that logs in and runs its documented operations, and 
   expect(readFileSync(join(home, "suite.yaml"), "utf8")).toBe("mine");
 });
 
-/** With a version here, `init` does not pack Faultline. */
-const INSTALLED = { devDependencies: { faultline: "^0.4.0" } };
+/** With a package of the user's own here, `init` does not pack Faultline. */
+const INSTALLED = { devDependencies: { faultline: "npm:@example/faultline" } };
 const RUN = "run --faults none --duration 1s --seed 1".split(" ");
 
 async function initialized(files: Record<string, unknown>) {

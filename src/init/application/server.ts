@@ -84,8 +84,6 @@ export interface Toolchain {
   readonly outputs?: readonly string[];
   /** The step of a workflow that installs the language: an action, and its inputs. */
   readonly action?: readonly [uses: string, inputs: string];
-  /** The major version of Node that it needs. */
-  readonly node?: number | undefined;
 }
 
 /** Gives the server, or a sentence that says why there is none; undefined for a project in another language. */

@@ -64,7 +64,7 @@ describe("init", () => {
   const built = folder(`${STORE}/project`);
   for (const project of [composed, unreadable, unlisted, built])
     edit(project, "package.json", (text) =>
-      text.replace("{", '{ "devDependencies": { "faultline": "^0.4.0" },'),
+      text.replace("{", '{ "devDependencies": { "faultline": "npm:@example/faultline" },'),
     );
 
   it("takes the services of a Compose file, and the requests of the README", async () => {
@@ -128,7 +128,7 @@ describe("init", () => {
 
 describe("init with three start commands", () => {
   const manifest =
-    '{ "scripts": { "start": "node register.cjs" }, "devDependencies": { "faultline": "^0.4.0" } }';
+    '{ "scripts": { "start": "node register.cjs" }, "devDependencies": { "faultline": "npm:@example/faultline" } }';
   const README = "curl -X PUT localhost:7001/a -d '{\"value\":1}'\ncurl localhost:7001/a\n";
   const lines = [1, 2, 3].map(
     (id) => `PORT=700${id} ${id > 1 ? "LEADER=http://localhost:7001 " : ""}node register.cjs`,
@@ -162,7 +162,7 @@ describe("init with three start commands", () => {
 
   const python = projectWith(
     {
-      "package.json": '{ "devDependencies": { "faultline": "^0.4.0" } }',
+      "package.json": '{ "devDependencies": { "faultline": "npm:@example/faultline" } }',
       "kv.py":
         'import socket, sys\nserver = socket.create_server(("127.0.0.1", int(sys.argv[1]) + 1))\nwhile True: server.accept()[0].close()',
     },

@@ -31,9 +31,12 @@ export interface Folder {
   install(): void;
 }
 
-/** Runs `init`, and spares it the packing of Faultline: it keeps a version that package.json names. */
+/** Runs `init`, and spares it the packing of Faultline: it keeps an alias that package.json names. */
 export async function init(home: string, starter: string): Promise<void> {
-  writeFileSync(join(home, "package.json"), '{ "devDependencies": { "faultline": "^0.4.0" } }');
+  writeFileSync(
+    join(home, "package.json"),
+    '{ "devDependencies": { "faultline": "npm:@example/faultline" } }',
+  );
   expect(await faultline(["init", starter], home)).toMatchObject({ status: 0 });
 }
 

@@ -12,11 +12,16 @@ export function shown(kind: RegExp): string[] {
   return blocks(read(PAGE), kind).map(({ body }) => body);
 }
 
-/** With the compiler of this repository. A version of Faultline in its manifest spares `init` the packing. */
+/** With the compiler of this repository. An alias of Faultline in its manifest spares `init` the packing. */
 export function tutorialProject(): Folder {
   const project = folder("examples/own-store");
   symlinkSync(join(root, "node_modules"), join(project.home, "node_modules"));
-  replaceIn(project, "package.json", '"devDependencies": {', '"devDependencies": { "faultline": "^0.4.0",');
+  replaceIn(
+    project,
+    "package.json",
+    '"devDependencies": {',
+    '"devDependencies": { "faultline": "npm:@example/faultline",',
+  );
   return project;
 }
 

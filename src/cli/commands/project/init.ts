@@ -16,7 +16,8 @@ import {
   starters,
   writeStarter,
 } from "../../../init/starter.ts";
-import { completeLock, installationOfCopy, packageManager } from "../../../project/dependencies.ts";
+import { completeLock, declaredFaultline, installationOfCopy } from "../../../project/dependencies.ts";
+import { COMMANDS, packageManager } from "../../../project/package-manager.ts";
 import { listPhases } from "../../output/phases.ts";
 import { resumeProgress } from "../../output/status.ts";
 import { printable } from "../../output/terminal.ts";
@@ -187,6 +188,7 @@ export function initCommand(): Command {
         );
       const isStarter = kind !== undefined && kind !== "store" && kind !== "application";
       const starter = isStarter ? kind : ((await projectHere(kind)) ?? "simulated");
+      const former = declaredFaultline();
       const { paths, isLocked } = await write(starter, system);
       if (!isStarter && typeof starter === "string") stdout.write(NO_APPLICATION);
       for (const path of paths) stdout.write(`${pc.green("wrote")} ${path}\n`);
@@ -196,7 +198,14 @@ export function initCommand(): Command {
       const copy = typeof starter !== "string" && starter.isUndeclared && installationOfCopy(paths);
       if (copy)
         stdout.write("\npackage.json does not name Faultline, since your Dockerfile could not install it.\n");
-      const installation = `${packageManager()} install${copy ? `\n  ${copy}` : ""}`;
-      stdout.write(`\nNext:\n  ${installation}${nextFor(starter, system)}${commitAdvice()}\n`);
+      else if (/^(npm:|[\d^~*>])/.test(former ?? "") && former !== declaredFaultline())
+        stdout.write(
+          `\npackage.json names the copy instead of faultline ${printable(former ?? "")}, since a package of that name in a registry may be a stranger's.\n`,
+        );
+      const { name } = packageManager();
+      const command = copy && name !== "npm" ? "faultline" : COMMANDS[name];
+      const next = nextFor(starter, system).replaceAll(COMMANDS.npm, command);
+      const installation = `${name} install${copy ? `\n  ${copy}` : ""}`;
+      stdout.write(`\nNext:\n  ${installation}${next}${commitAdvice()}\n`);
     });
 }

@@ -8,6 +8,7 @@ import {
   workspacesAt,
 } from "../../../../cluster/services/start/packages.ts";
 import { partOf } from "../../../../workloads/openapi/parts.ts";
+import { packageManager } from "../../../project/package-manager.ts";
 import { allIn, type Note, type Server, type Setting } from "../server.ts";
 import { literal } from "../source.ts";
 import { codeIn, filesIn, type Tree } from "../tree.ts";
@@ -58,6 +59,7 @@ export function readNode(tree: Tree): Server | undefined {
   const sources = written.some((file) => file.includes("/")) ? written : programs;
   const project: NodePackage = {
     workspace,
+    manager: packageManager(root).name,
     manifest: found.manifest,
     scripts: scriptsOf(found),
     packages: packagesOf(found),
@@ -105,10 +107,7 @@ export function readNode(tree: Tree): Server | undefined {
     routes: routesOf(project, tree),
     extras: () => ({ files: lacking.map((file) => [file, '""']) }),
     defaults: addons.length > 0 ? [["addons", literal(addons)]] : [],
-    toolchain: {
-      build: build && shellLine(build),
-      node: versionOf(project, tree),
-    },
+    toolchain: { build: build && shellLine(build) },
     notes,
   };
 }
@@ -167,17 +166,4 @@ function routesOf({ packages, files, code }: NodePackage, { text }: Tree): strin
     return path !== undefined && /\bGET\b/.test(text(file)) ? path : [];
   });
   return [...byFile, ...allIn(code, PLAIN_ROUTE)];
-}
-
-/** The version that it pins, or the least that it allows; undefined if the workflow's usual one will do. */
-function versionOf({ manifest }: NodePackage, { text }: Tree): number | undefined {
-  const { volta, engines } = manifest;
-  const [range = ""] = [text(".nvmrc"), text(".node-version"), partOf(volta).node, partOf(engines).node]
-    .map((each) => String(each ?? "").trim())
-    .filter((each) => /\d/.test(each));
-  const majors = allIn(range, /(?<![\d.<]|<=|<=? )(\d+)/g).map(Number);
-  if (majors.length === 0) return undefined;
-  const isOpen = range.includes(">") && !range.includes("<");
-  // Faultline itself needs 20.
-  return Math.max(...majors, isOpen ? 22 : 20);
 }

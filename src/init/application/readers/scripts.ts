@@ -1,10 +1,12 @@
 /** Guesses which scripts of a Node package start, build and migrate its server. */
 import { posix } from "node:path";
 import type { Part } from "../../../../workloads/openapi/parts.ts";
+import type { ManagerName } from "../../../project/package-manager.ts";
 
 export interface NodePackage {
   /** Its folder, relative to the root; empty unless it is a workspace. */
   readonly workspace: string;
+  readonly manager: ManagerName;
   readonly manifest: Part;
   readonly scripts: ReadonlyMap<string, string>;
   readonly packages: readonly string[];
@@ -41,12 +43,7 @@ const TOOLS: readonly (readonly [tool: string, sign: RegExp, ...words: string[]]
   ["node-pg-migrate", /^migrations\/.*[jt]s$/, "up"],
 ];
 
-function scriptCommand({ files, workspace, manifest }: NodePackage, script: string): string[] {
-  const manager = files.some((file) => /^pnpm-(lock|workspace)\.yaml$/.test(file))
-    ? "pnpm"
-    : files.includes("yarn.lock")
-      ? "yarn"
-      : "npm";
+function scriptCommand({ manager, workspace, manifest }: NodePackage, script: string): string[] {
   const selection = {
     npm: ["-w", workspace],
     pnpm: ["--dir", workspace],

@@ -1,0 +1,95 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { parse } from "yaml";
+import { starterFiles } from "./starter.ts";
+import { WORKFLOW, workflow } from "./workflow.ts";
+
+/** The steps of the workflow for the folder `app` of a repository with these files, or else for its top. */
+function stepsFor(files, parts = {}) {
+  const top = realpathSync(mkdtempSync(join(tmpdir(), "faultline-workflow-")));
+  onTestFinished(() => rmSync(top, { recursive: true }));
+  for (const [path, text] of Object.entries({ ".git/HEAD": "", ...files })) {
+    mkdirSync(dirname(join(top, path)), { recursive: true });
+    writeFileSync(join(top, path), typeof text === "string" ? text : JSON.stringify(text));
+  }
+  return parse(workflow(parts, join(top, "app/package.json" in files ? "app" : ""))).jobs.nightly.steps;
+}
+const commandsFor = (files, parts = {}) =>
+  stepsFor(files, parts)
+    .flatMap(({ run }) => run ?? [])
+    .join("\n");
+const manifest = (fields) => ({ "package.json": fields });
+const engines = (node) => manifest({ engines: { node } });
+
+it.each([
+  [{}, 22],
+  [{ ".nvmrc": "26\n" }, ".nvmrc"],
+  [{ ".nvmrc": "v24.1.0\r\n", ...engines(">=18") }, ".nvmrc"],
+  [{ ".nvmrc": "lts/*" }, ".nvmrc"],
+  [{ ".nvmrc": "# ours\n24.10 # not yet 26\n" }, "24.10"],
+  [{ ".nvmrc": "18.20.4" }, 20],
+  [{ ".nvmrc": "lts/hydrogen" }, 20],
+  [{ ".nvmrc": "system", ".node-version": "24" }, ".node-version"],
+  [{ ".nvmrc": "24 }\n- run: other" }, 22],
+  [{ ".tool-versions": "golang 1.25\nnodejs 24.3.0 22.1.0\n" }, "24.3.0"],
+  [{ "mise.toml": '[tools]\nnode = "lts"\n' }, "lts/*"],
+  [manifest({ volta: { node: "24.2.0" }, engines: { node: ">=20" } }), "24.2.0"],
+  [manifest({ devEngines: { runtime: [{ name: "node", version: "^26" }] } }), 26],
+  [engines(">=24"), 24],
+  [engines(">=16.14.0"), 22],
+  [engines(">=20 <23"), 20],
+  [engines("^18 || ^20.19"), 20],
+  [engines("22.11.x"), "22.11"],
+  [engines("*"), 22],
+  [{ ".nvmrc": "26", "app/package.json": { engines: { node: ">=20" } } }, "../.nvmrc"],
+])("takes the version of Node from %j", (files, version) => {
+  const input = /^\./.test(`${version}`) ? "node-version-file" : "node-version";
+  expect(stepsFor(files)[1].with).toEqual({ [input]: version, "package-manager-cache": false });
+});
+
+const NPM = /^npm install\n.*\nnpm exec --call "faultline suite .*"$/;
+const through = (name, installed = name) =>
+  new RegExp(
+    `^npm install --global ${installed}\n(\\S+=false )?${name} install.*\n.*\n${name} (exec|run) .*faultline suite `,
+  );
+const byCorepack = (name) => through(name, `corepack\ncorepack enable ${name}`);
+
+it.each([
+  [{}, NPM],
+  [manifest({ packageManager: "npm@11.1.0" }), byCorepack("npm")],
+  [{ "pnpm-lock.yaml": "lockfileVersion: '9.0'" }, through("pnpm")],
+  [{ "pnpm-lock.yaml": "lockfileVersion: '6.0'" }, through("pnpm", "pnpm@8")],
+  [
+    { "pnpm-lock.yaml": "", "node_modules/.modules.yaml": "packageManager: pnpm@9.1.0" },
+    through("pnpm", "pnpm@9"),
+  ],
+  [
+    manifest({ devEngines: { packageManager: { name: "pnpm", version: "^10.2" } } }),
+    through("pnpm", "pnpm@10"),
+  ],
+  [{ ...manifest({ packageManager: "pnpm@10.1.0" }), "yarn.lock": "" }, byCorepack("pnpm")],
+  [{ "yarn.lock": "# yarn lockfile v1" }, through("yarn")],
+  [{ "yarn.lock": "__metadata:\n  version: 8\n" }, through("yarn", "@yarnpkg/cli-dist@4")],
+  [manifest({ volta: { yarn: "1.22.22" } }), through("yarn", "yarn@1.22.22")],
+  [{ ...manifest({ packageManager: "yarn@4.19.0" }), "yarn.lock": "", ".pnp.cjs": "" }, byCorepack("yarn")],
+  [{ "pnpm-workspace.yaml": "packages: [app]", "app/package.json": {} }, through("pnpm")],
+  [{ "yarn.lock": "", "app/package.json": {} }, NPM],
+])("installs and starts Faultline with the package manager of %j, and never with npx", (files, commands) => {
+  expect(commandsFor(files)).toMatch(commands);
+  expect(commandsFor(files)).not.toContain("npx");
+});
+
+it("starts the global copy if the package.json of another manager than npm cannot name Faultline", () => {
+  expect(commandsFor({ "yarn.lock": "" }, { installation: "install copy", build: "build: it" })).toMatch(
+    /yarn install\ninstall copy\nbuild: it\n.*\nfaultline suite /,
+  );
+});
+
+it("uses no action that runs on Node 20", () => {
+  const oldest = { checkout: 5, "setup-node": 5, "setup-go": 6, cache: 5, "upload-artifact": 6 };
+  const actions = [...(starterFiles("go").get(WORKFLOW) ?? "").matchAll(/actions\/([\w-]+).*@v(\d+)$/gm)];
+  expect(actions).toHaveLength(6);
+  for (const [, name, major] of actions) expect(Number(major)).toBeGreaterThanOrEqual(oldest[name]);
+});
