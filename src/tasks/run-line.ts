@@ -7,6 +7,7 @@ import type { LiveRun } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { withNodeNames } from "../../core/services.ts";
 import { faultLabel } from "../../reports/explain/fault-effects.ts";
+import { counted } from "../../reports/html/format.ts";
 
 /** The rate is the mean over this time. */
 const RATE_WINDOW = 2 * SECOND;
@@ -31,6 +32,7 @@ export class RunLine {
 
   /** "load, 12 s of 20 s: n2 leads, kill on n1, 48 operations/s" */
   text(live: LiveRun): string {
+    this.#readNemesis(live);
     this.#askForLeader(live);
     const leader = this.#leader === undefined ? "no known leader" : `${this.#leader} leads`;
     const facts = [...(this.#hasHadLeader ? [leader] : []), ...this.#faults(live), rateOf(live)];
@@ -50,9 +52,15 @@ export class RunLine {
       });
   }
 
-  #faults({ events, nodes, now }: LiveRun): string[] {
-    for (const event of events.slice(this.#read)) if (event.process === NEMESIS) this.#nemesis.push(event);
+  #readNemesis({ events }: LiveRun): void {
+    const added = events.slice(this.#read).filter(({ process }) => process === NEMESIS);
     this.#read = events.length;
+    this.#nemesis.push(...added);
+    // The fault may have hit the leader.
+    if (added.length > 0 && this.#askAt !== Infinity) this.#askAt = 0;
+  }
+
+  #faults({ nodes, now }: LiveRun): string[] {
     const last = this.#nemesis.at(-1);
     const isPending = last?.type === "invoke";
     // A fault may wait for its trigger, while a heal of everything mostly waits for the cluster to serve again.
@@ -77,5 +85,5 @@ function rateOf({ events, now }: LiveRun): string {
   const recent = events.slice(events.findLastIndex(({ time }) => time < end - RATE_WINDOW) + 1);
   const served = recent.filter(({ type, process }) => type === "ok" && process !== NEMESIS).length;
   const rate = (served * SECOND) / Math.max(1, Math.min(end, RATE_WINDOW));
-  return `${rate > 0 && rate < 1 ? rate.toFixed(1) : Math.round(rate)} operations/s`;
+  return `${counted(Number(rate.toFixed(rate < 1 ? 1 : 0)), "operation")}/s`;
 }
