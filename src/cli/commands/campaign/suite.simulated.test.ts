@@ -162,7 +162,7 @@ describe("a suite", () => {
     expect(status).toBe(2);
     expect(stdout).toContain("nothing was run");
     expect(stdout).toContain("16 not run");
-    expect(stdout).toMatch(/not tried: sound: .* and 2 more \(out of time\)/s);
+    expect(stdout).toMatch(/not tried: sound: .* and \d more \(out\s+of\s+time\).*--budget/s);
     expect(stdout).toContain("resume: npx faultline suite --resume store/suites/mine/");
   });
 
