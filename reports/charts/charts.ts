@@ -1,7 +1,7 @@
 /**
  * Charts as vega-lite specs, rendered to SVG when a page is written, so that a reader's browser runs no chart library.
  * Colours are CSS variables, hence the same SVG serves light, dark and print. The plots that every report has are drawn
- * by plot.ts instead, which is far quicker and fits any width.
+ * by plot.ts instead, whose drawings are smaller and fit any width.
  */
 
 type Value =

@@ -9,16 +9,17 @@ import { changedSettings } from "./changed-settings.ts";
 const listed = (plan, registry = builtins, shown = plan) =>
   changedSettings(plan, registry, shown).map(({ path, value }) => `${path}=${value}`);
 
-it("lists the options of the workload and the system first, and nothing that is at its default", () => {
+it("lists choices before numbers, and nothing that is at its default", () => {
   const plan = resolve({
     ...{ workload: "mirror", nodes: 3, seed: 7, duration: 20, rate: 50 },
-    network: { latencyMs: 50, loss: 0 },
+    network: { latencyMs: 50, loss: 0, split: 0 },
     raftkv: { preVote: false, checkQuorum: true },
-    workloadOptions: { resume: "now", oneShot: false },
+    workloadOptions: { keys: 77, resume: "now", oneShot: false },
   });
   expect(listed(plan)).toEqual([
     "workloadOptions.resume=now",
     "raftkv.preVote=false",
+    "workloadOptions.keys=77",
     "network.latencyMs=50",
     "duration=20",
   ]);

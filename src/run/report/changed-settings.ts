@@ -27,9 +27,9 @@ const SIZES: readonly string[] = [
 ];
 
 /**
- * The options of the workload come first, and then those of the client and the system. The values are read from
- * `shown`, which is the plan with its secrets masked. If the project lacks the plan's system, the defaults of that
- * system are unknown, and its options are left out.
+ * Switches and choices come before numbers, and among each the options of the workload, the client and the system come
+ * first. The values are read from `shown`, which is the plan with its secrets masked. If the project lacks the plan's
+ * system, the defaults of that system are unknown, and its options are left out.
  */
 export function changedSettings(plan: Plan, registry: Registry, shown: Plan = plan): Setting[] {
   const system = registry.systems.find(({ name }) => name === plan.system);
@@ -52,7 +52,19 @@ export function changedSettings(plan: Plan, registry: Registry, shown: Plan = pl
       path: path.join("."),
       value: path.reduce((at, name) => Object(at)[name], Object(shown)),
       isMinor: SIZES.includes(path[0] as string),
-    }));
+    }))
+    .filter((setting) => !isSetByFaultline(setting, plan))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+function rankOf({ isMinor, value }: Setting): number {
+  return isMinor ? 2 : Number(typeof value === "number");
+}
+
+/** Exploring and shrinking set these only to keep chance and timeouts out of a run, so they cause no failure. */
+function isSetByFaultline({ path, value }: Setting, { exploredCase }: Plan): boolean {
+  if (path === "network.split") return value === 0;
+  return exploredCase !== undefined && (path === "timeout" || path === "concurrency");
 }
 
 /** The paths of the values that differ. A list counts as one value. */

@@ -130,7 +130,7 @@ it.each(specifications)("$name", async (specification) => {
     const base = i % 3 === 2 && run.length > 0 ? run : generated(specification, random);
     const events = i % 3 === 0 ? base : damaged(base, random);
     const file = join(folder, `${i}.jsonl`);
-    // Charts take most of the time, and only a history with times has them.
+    // Only a history with times has plots, and two such histories are enough.
     const text = jsonLines(
       events.map((event, at) => ({ ...event, index: undefined, time: i < 2 ? at * 7e6 : undefined })),
     );
