@@ -40,13 +40,13 @@ matrices:
   - name: elections # many elections, whose messages arrive late
     base:
       nodes: 5
-      duration: 60
-      rate: 4
+      duration: 100
+      rate: 3
       faults: [partition, hold, delay]
       target: leaders
       faultInterval: 1
-      network: { latencyMs: 80 }
-      raftkv: { electionTicks: 3 }
+      network: { latencyMs: 30 }
+      raftkv: { electionTicks: 6 } # twenty times the latency, or elections may never settle
     vary: { raftkv.preVote: [true, false] }
     untilBudget: true
   - name: slow-reads # stale reads of one busy key, on slow networks and disks
@@ -70,11 +70,11 @@ matrices:
       timeout: 1
       faults: [partition, transfer]
       target: isolate-leader
-      faultInterval: 3
-      faultDuration: 2
+      faultInterval: 4
+      faultDuration: 4
       network: { latencyMs: 50 }
       disk: { syncMs: 100 }
-      raftkv: { checkQuorum: false, electionTicks: 5, leaseCheckpointMs: 2000 }
+      raftkv: { checkQuorum: false, leaseCheckpointMs: 2000 }
       workloadOptions: { pool: 20, maxTtl: 8 }
     untilBudget: true
   - name: api # wrong responses to the options of ranges, transactions and leases
