@@ -1,5 +1,6 @@
 /** What a campaign keeps of a finding: the runs that a reader needs, its plans, and its reproducers. */
 import type { PlanInput } from "../../core/plan.ts";
+import { playOf } from "../../core/script/play.ts";
 import { isDeterministic } from "../registry.ts";
 import type { Session } from "../run/session.ts";
 import type { Bug } from "./finding.ts";
@@ -87,7 +88,10 @@ export async function keptOf(
       { plan: script, ...UNMEASURED },
       earlier.find((each) => each.plan.script === undefined),
     );
-    return { stored, shrunk: await simulator.store(script), script, reproducers };
+    // A trial by roles, such as that of a saved scenario, is easier to read than the record's timed script.
+    const saved = cases.map(({ plans: [its] }) => its).find(hasSteps);
+    const shown = hasSteps(script) ? script : (saved ?? script);
+    return { stored, shrunk: await simulator.store(shown), script: shown, reproducers };
   }
   const small = (reduction ?? (await simulator.shrink({ ...source, stored }, isOther)))?.shrunk;
   if (small === undefined && failing !== undefined)
@@ -114,6 +118,10 @@ export async function keptOf(
       { plan, ...((plan.script === undefined && rate) || UNMEASURED) },
     ),
   };
+}
+
+function hasSteps(plan: PlanInput): boolean {
+  return playOf(plan).kind === "steps";
 }
 
 async function storedOf(
