@@ -8,7 +8,7 @@ import { renderPage } from "../campaign/output/page.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../campaign/suite/summary.ts";
 import type { Trial } from "../campaign/suite/trial.ts";
 import { assemble } from "../run/assemble.ts";
-import { type Comparison, comparison, type Difference, scopeOfBoth } from "./comparison.ts";
+import { type Comparison, comparison, conclusion, type Difference, scopeOfBoth } from "./comparison.ts";
 import { summaryOfComparison } from "./output.ts";
 import { compareRuns } from "./runs.ts";
 import { compareSuites } from "./suites.ts";
@@ -120,6 +120,7 @@ describe("two suites", () => {
   });
 
   it("ask for the rate where it can happen", () => {
+    expect(conclusion(compare(suite(0), suite(1)))).toContain("new finding set: lost");
     expect(named(compare(suite(0), suite(30)), "set: lost")?.b).toMatchObject({ value: 30 });
   });
 

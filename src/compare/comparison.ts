@@ -14,6 +14,8 @@ export interface Difference {
   readonly a: Value;
   readonly b: Value;
   readonly standing: Standing;
+  /** Set for a finding that only B has. It counts as worse without any statistics. */
+  readonly isNew?: boolean;
   /** For the goal of a tuning: B's mean divided by A's, the confidence of that interval, and the margin in percent. */
   readonly change?: { readonly ratio: Interval; readonly confidence: number; readonly margin: number };
   /** The limit of a tuning by which both sides were checked. */
@@ -79,6 +81,10 @@ export function changesIn({ sections }: Comparison): readonly Change[] {
 /** Named in the sentence; the sections have all. */
 const NAMED = 3;
 
+function nameOf({ name, isNew }: Difference): string {
+  return isNew ? `new finding ${name}` : name;
+}
+
 /** In a sentence. */
 export function conclusion(compared: Comparison): string {
   const { sections, worse } = compared;
@@ -86,7 +92,7 @@ export function conclusion(compared: Comparison): string {
     return doubtIn(compared) ?? "A and B have nothing in common that could be compared.";
   const all = sections.flatMap(({ differences }) => differences);
   const named = (wanted: Standing): string => {
-    const names = [...new Set(all.filter(({ standing }) => standing === wanted).map(({ name }) => name))];
+    const names = [...new Set(all.filter(({ standing }) => standing === wanted).map(nameOf))];
     const left = names.length - NAMED;
     return names.slice(0, NAMED).join("; ") + (left > 0 ? `; and ${left} more` : "");
   };

@@ -3,7 +3,15 @@ import type { Html } from "../../reports/html/html.ts";
 import { type Section, type Summary, span, type Text } from "../campaign/output/summary.ts";
 import { CHART_STYLE } from "../campaign/tune/chart.ts";
 import { compared } from "../campaign/tune/words.ts";
-import { type Change, type Comparison, changesIn, conclusion, isUnknown, type Value } from "./comparison.ts";
+import {
+  type Change,
+  type Comparison,
+  changesIn,
+  conclusion,
+  type Difference,
+  isUnknown,
+  type Value,
+} from "./comparison.ts";
 
 const STANDINGS = {
   same: undefined,
@@ -26,11 +34,12 @@ export function summaryOfComparison(comparison: Comparison, figure?: Html): Summ
         each.limit === undefined ? each.name : `${each.name} (limit ${each.limit})`,
         described(each.a),
         described(each.b),
-        each.doubt === undefined ? STANDINGS[each.standing] : span("unknown", "undecided"),
+        markOf(each),
       ]),
     }),
   );
   const legend = "In brackets: 95 % confidence intervals. Worse and better mark significant differences.";
+  const isAnyNew = comparison.sections.some(({ differences }) => differences.some(({ isNew }) => isNew));
   return {
     title: `comparison of ${kind}`,
     subject: kind,
@@ -43,13 +52,21 @@ export function summaryOfComparison(comparison: Comparison, figure?: Html): Summ
       ...changeLines(comparison),
       ["A: ", span("code", a)],
       ["B: ", span("code", b)],
-      span("muted", legend),
+      span(
+        "muted",
+        isAnyNew ? `${legend} A new finding counts as worse, however few the trials are.` : legend,
+      ),
     ],
     figure,
     style: CHART_STYLE,
     sections,
     scope,
   };
+}
+
+function markOf({ standing, doubt, isNew }: Difference): Text {
+  if (isNew) return span("invalid", "new");
+  return doubt === undefined ? STANDINGS[standing] : span("unknown", "undecided");
 }
 
 /** By how much, and how surely, the goals of a tuning have changed by more than the margin. */

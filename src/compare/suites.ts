@@ -67,7 +67,7 @@ function findings(a: SuiteSummary, b: SuiteSummary): readonly Difference[] {
     // A guarantee that is violated for the first time needs no statistics, and one that is violated less is still violated.
     const isNew = x.times === 0 && !after?.known;
     const standing = isNew ? "worse" : !isCertain(change) ? "same" : change.value > 0 ? "worse" : "better";
-    return { name, a: percent(x), b: percent(y), standing };
+    return { name, a: percent(x), b: percent(y), standing, ...(isNew && { isNew }) };
   });
 }
 
