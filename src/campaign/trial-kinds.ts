@@ -6,13 +6,14 @@ import { caseTrial } from "./explore/trial.ts";
 import { huntTrial } from "./hunt/trial.ts";
 import { passTrial } from "./recheck/pass-trial.ts";
 import { realScenarioTrial, scenarioTrial } from "./suite/scenario-trial.ts";
-import { realSuiteTrial, suiteTrial } from "./suite/trial-kind.ts";
+import { keptSuiteTrial, realSuiteTrial, suiteTrial } from "./suite/trial-kind.ts";
 import { sweepTrial } from "./sweep/trial.ts";
 import { tuneTrial } from "./tune/trial.ts";
 
 export const trialKinds: readonly TrialKind[] = [
   sweepTrial,
   suiteTrial,
+  keptSuiteTrial,
   realSuiteTrial,
   scenarioTrial,
   realScenarioTrial,

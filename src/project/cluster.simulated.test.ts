@@ -74,5 +74,21 @@ describe("a clone", () => {
       status: 0,
       stderr: expect.stringMatching(/stale build: \S+tracker\.ts .*npm run build.*\n$/),
     });
+    // A night must not credit the commit, whose code it does not run.
+    const plan = "{ nodes: 1, duration: 1, faults: [] }";
+    fs.writeFileSync(join(home, "s.yaml"), `{ name: s, matrices: [{ name: m, base: ${plan} }] }`);
+    execFileSync(
+      "sh",
+      ["-c", "git init -q && git -c user.name=a -c user.email=a@b commit -qm a --allow-empty"],
+      { cwd: home },
+    );
+    const night = await faultline(
+      "suite s.yaml --jobs 1 --json".split(" "),
+      home,
+      join(home, "dist/src/cli/main.js"),
+    );
+    const { commit, stale, markdown } = JSON.parse(night.stdout);
+    expect([night.status, commit, stale]).toEqual([2, undefined, expect.stringContaining("tracker.ts")]);
+    expect(fs.readFileSync(join(home, markdown), "utf8")).toContain("tracker.ts");
   });
 });

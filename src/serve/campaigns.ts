@@ -9,8 +9,9 @@ import { HUNTS } from "../campaign/hunt/output.ts";
 import { historySection, type Listing, PAGE } from "../campaign/output/files.ts";
 import { type LinkTo, pageBody, sectionOf } from "../campaign/output/page.ts";
 import type { Section } from "../campaign/output/summary.ts";
-import { INTERRUPTED_NIGHTS, NIGHTS, SUITES, summaryOfSuite } from "../campaign/suite/output.ts";
+import { INTERRUPTED_NIGHTS, SUITES, summaryOfSuite } from "../campaign/suite/output.ts";
 import { seriesIn } from "../campaign/suite/series.ts";
+import { NIGHTS } from "../campaign/suite/suite.ts";
 import { findingsIn, type SuiteSummary } from "../campaign/suite/summary.ts";
 import { TUNINGS } from "../campaign/tune/output.ts";
 import { quote } from "../run/repeat-line.ts";
@@ -114,7 +115,7 @@ export function nightPage(store: string, suite: string, night: string): Html | u
   return summary === undefined
     ? notice(`Suite ${suite}`, "It is running, or was interrupted. To resume:", html`<code>${resume}</code>`)
     : pageBody(
-        summaryOfSuite(summary, resume, keptIn(SUITES, all.slice(position + 1), NIGHTS)),
+        summaryOfSuite(summary, resume, keptIn(SUITES, all.slice(position + 1), MOST_READ)),
         linksOf(store)(directory.path),
       );
 }

@@ -7,10 +7,11 @@ import { type Html, html, shortened } from "../../reports/html/html.ts";
 import { table } from "../../reports/html/section.ts";
 import { PAGE } from "../campaign/output/files.ts";
 import { toneOfFinding } from "../campaign/output/finding.ts";
-import { type LinkTo, minute } from "../campaign/output/page.ts";
+import { inline, type LinkTo, minute } from "../campaign/output/page.ts";
 import { toneOf } from "../campaign/output/summary.ts";
 import { SUITES } from "../campaign/suite/output.ts";
 import { findingsIn, type SuiteSummary } from "../campaign/suite/summary.ts";
+import { trendFacts } from "../campaign/suite/trend-words.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
 import { commitsOf, LABELS, labelOf } from "../findings/words.ts";
 import type { Kept } from "../store/campaign-files.ts";
@@ -48,7 +49,7 @@ export function findingsOverNights(
   const [last] = nights;
   if (last === undefined)
     return html`<header class="unknown"><p class="origin">${title}</p><h1>No night has finished</h1>${footer}</header>`;
-  const { state, started, commit } = last.summary;
+  const { state, started, commit, trend } = last.summary;
   const rows = rowsOf(nights);
   const shown = new Set(nights.flatMap(({ findings }) => [...findings.values()].map(labelOf)));
   const legend = LABELS.filter((label) => shown.has(label)).map(
@@ -57,6 +58,7 @@ export function findingsOverNights(
   return html`<header class="nights ${toneOf(state)}">
 <p class="origin"><span class="badge">${state.toUpperCase()}</span> ${title} ${flagsOf(last.summary)} <a href="${last.page}">last night, ${minute(started)} UTC</a> ${commit && html`<span>commit <code>${commitName(commit)}</code></span>`}</p>
 <h1>${capital(`${SUITES.describe(last.summary).headline}`)}</h1>
+${trend?.slowdowns.length ? trendFacts(trend).map((fact) => html`<p>${inline(fact, () => undefined)}</p>`) : undefined}
 ${
   rows.length === 0
     ? html`<p>None of its finished nights found anything.</p>`

@@ -4,6 +4,7 @@ import { version } from "../../core/version.ts";
 import { type Content, type Html, html } from "../../reports/html/html.ts";
 import { styleSheet } from "../../reports/html/style.ts";
 import { SUMMARY_STYLE } from "../campaign/output/page.ts";
+import { CELL_TABLE_STYLE } from "../campaign/suite/cell-table.ts";
 
 export interface PageParts {
   readonly title: string;
@@ -33,7 +34,7 @@ ${refresh === undefined ? undefined : html`<meta http-equiv="refresh" content="$
 `.text;
 }
 
-export const style = `${styleSheet([])}${SUMMARY_STYLE}
+export const style = `${styleSheet([])}${SUMMARY_STYLE}${CELL_TABLE_STYLE}
 kbd{font:12px ui-monospace,Menlo,Consolas,monospace;border:1px solid var(--line);border-radius:3px;padding:0 .3em}
 tr.valid>td:first-child{box-shadow:inset 4px 0 var(--valid)}tr.invalid>td:first-child{box-shadow:inset 4px 0 var(--invalid)}tr.unknown>td:first-child{box-shadow:inset 4px 0 var(--unknown)}
 tr[class]>td:first-child{padding-left:.8rem}tr[class]:hover,tr[class]:focus-within{background:var(--page)}
@@ -42,6 +43,9 @@ td.when,td.narrow{white-space:nowrap}
 .actions form{display:inline}
 .nights td{vertical-align:top}.nights td.value{max-width:none;width:44%}.nights th:last-child{width:24%}.nights .badge{white-space:nowrap}
 .strip{display:flex;flex-wrap:wrap;gap:3px;min-width:8rem}a.cell{text-decoration:none}
+@media (max-width:760px){.runs thead{display:none}.runs,.runs tbody{display:block}
+.runs tr{display:flex;flex-wrap:wrap;gap:0 .7rem;align-items:baseline;padding:.5rem 0;border-bottom:1px solid var(--line)}
+.runs tr[class]>td{padding:0;border:0;box-shadow:none;white-space:normal}.runs td.value{flex-basis:100%;max-width:none}.runs td.num::before{content:"seed "}}
 pre.text{max-height:none}
 mark{background:var(--info);color:var(--page)}
 `;

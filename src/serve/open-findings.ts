@@ -7,7 +7,7 @@ import { table } from "../../reports/html/section.ts";
 import { PAGE } from "../campaign/output/files.ts";
 import { type LinkTo, minute } from "../campaign/output/page.ts";
 import { mentionsIn } from "../campaign/stored-findings.ts";
-import { NIGHTS } from "../campaign/suite/output.ts";
+import { NIGHTS } from "../campaign/suite/suite.ts";
 import { readAccepted } from "../findings/accepted.ts";
 import { type FindingRecord, FindingRecords } from "../findings/records.ts";
 import { hasLapsed } from "../findings/regression.ts";

@@ -81,7 +81,7 @@ ${select("place", "Place", filter.place, choices.places)}
 ${
   shown.length === 0
     ? html`<p>No run matches. <a href="/runs/">Show all</a></p>`
-    : html`<div class="scroll"><table>
+    : html`<div class="scroll"><table class="runs">
 <thead><tr><th>Verdict</th><th>Run</th><th>Began (UTC)</th><th class="num">Seed</th><th>Where</th><th>Headline</th></tr></thead>
 <tbody>${shown.slice(0, PER_PAGE).map(withShrunk)}</tbody></table></div>`
 }

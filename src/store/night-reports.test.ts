@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { CampaignFiles } from "./campaign-files.ts";
-import { dropOldReports, keepReports, keptReport, repairLinks } from "./night-reports.ts";
+import { dropOldReports, keepExamples, keepReports, keptReport, repairLinks } from "./night-reports.ts";
 
 let store: string;
 beforeEach(() => {
@@ -44,6 +44,13 @@ it.each([
   for (const name of [1, 2, 3]) keepReports(night(name), [run("a")]);
   dropOldReports(CampaignFiles.below(store, "suites", "s"), limits);
   expect([1, 2, 3].flatMap((name) => has(name, "a"))).toEqual([false, true, true]);
+});
+
+it("drops the examples of green nights without the reports of an older finding", () => {
+  keepReports(night(1), [run("a")]);
+  for (const name of [1, 2, 3]) keepExamples(night(name), [run("a"), run("b")]);
+  dropOldReports(CampaignFiles.below(store, "suites", "s"), { nights: 30, bytes: 25 });
+  expect([1, 2, 3].map((name) => has(name, "ab").join())).toEqual(["true,false", "false,false", "true,true"]);
 });
 
 it("leaves no dead link on a page", () => {

@@ -13,7 +13,13 @@ import { readPart, writeWhole } from "./run-files.ts";
 const RUNS = "runs";
 export const REPORT = "report.html";
 
-/** The copies of one suite are those of its newest nights, up to both limits. */
+/** An empty file beside the copy of a cell's report that no finding needs. */
+const EXAMPLE = "example";
+
+/**
+ * The copies of one suite are those of its newest nights, up to both limits. Findings and examples each have that many
+ * bytes, so that green nights do not push out the reports of a red one.
+ */
 const KEPT = { nights: 30, bytes: 100e6 };
 type Limits = typeof KEPT;
 
@@ -31,6 +37,15 @@ export function keptReport(night: string, workload: string, name: string): strin
 /** Replaces the night's copies with those of these runs and of the runs that they link to, as far as they fit. */
 export function keepReports(night: string, runs: readonly string[], limits: Limits = KEPT): void {
   rmSync(join(night, RUNS), { recursive: true, force: true });
+  copyReports(night, runs, limits, false);
+}
+
+/** Adds the copies of the runs that the night's cells link to, as far as they fit. */
+export function keepExamples(night: string, runs: readonly string[], limits: Limits = KEPT): void {
+  copyReports(night, runs, limits, true);
+}
+
+function copyReports(night: string, runs: readonly string[], limits: Limits, areExamples: boolean): void {
   let room = limits.bytes;
   for (const run of runs) {
     const missing = [...withRelated(run)]
@@ -43,19 +58,25 @@ export function keepReports(night: string, runs: readonly string[], limits: Limi
       const folder = join(night, RUNS, ...namesOfRun(report));
       makeDirectory(folder);
       writeWhole(join(folder, REPORT), readPart(report, 0, bytes)?.toString() ?? "");
+      if (areExamples) writeWhole(join(folder, EXAMPLE), "");
     }
   }
 }
 
 /** Removes the copies of the oldest nights, until the rest are within the limits. `nights` are newest first. */
 export function dropOldReports(nights: readonly CampaignFiles[], limits: Limits = KEPT): void {
-  let bytes = 0;
-  for (const [age, { path }] of nights.entries()) {
-    for (const workload of namesBelow(path, RUNS))
-      for (const name of namesBelow(path, RUNS, workload))
-        bytes += sizeOf(join(path, RUNS, workload, name, REPORT));
-    if (age >= limits.nights || bytes > limits.bytes)
-      rmSync(join(path, RUNS), { recursive: true, force: true });
+  for (const areExamples of [false, true]) {
+    let bytes = 0;
+    for (const [age, { path }] of nights.entries()) {
+      const folders = namesBelow(path, RUNS)
+        .flatMap((workload) =>
+          namesBelow(path, RUNS, workload).map((name) => join(path, RUNS, workload, name)),
+        )
+        .filter((folder) => existsSync(join(folder, EXAMPLE)) === areExamples);
+      bytes += folders.reduce((sum, folder) => sum + sizeOf(join(folder, REPORT)), 0);
+      const dropped = age >= limits.nights ? [join(path, RUNS)] : bytes > limits.bytes ? folders : [];
+      for (const folder of dropped) rmSync(folder, { recursive: true, force: true });
+    }
   }
 }
 

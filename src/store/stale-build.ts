@@ -71,16 +71,22 @@ export function staleness(root: string): string | undefined {
   return undefined;
 }
 
+const ROOT = fileURLToPath(new URL("../", built));
+
+/** Why the running build is not that of its source; undefined if it is, or if the source itself is running. */
+export function ownStaleness(): string | undefined {
+  return code.extension === ".ts" ? undefined : staleness(ROOT);
+}
+
 let hasLooked = false;
 
 /** If the running build is stale, says so as the last line of the process, beside the verdict, and early in a long one. */
 export function warnIfStale(): void {
-  if (hasLooked || code.extension === ".ts" || !isMainThread) return;
+  if (hasLooked || !isMainThread) return;
   hasLooked = true;
-  const root = fileURLToPath(new URL("../", built));
-  const reason = staleness(root);
+  const reason = ownStaleness();
   if (reason === undefined) return;
-  const line = `stale build: ${reason}, so the old code is used. Run npm run build in ${root}`;
+  const line = `stale build: ${reason}, so the old code is used. Run npm run build in ${ROOT}`;
   const warn = (): void => void process.stderr.write(`${pc.yellow(`warning: ${line}`)}\n`);
   setTimeout(warn, EARLY_MS).unref();
   process.on("exit", warn);

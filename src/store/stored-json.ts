@@ -118,6 +118,8 @@ const tracked = {
   seen: z.object({ first: text, last: text, campaigns: count, trials: count }),
 };
 
+const night = z.object({ started: text, commit: Commit.optional() });
+
 export const SummaryOutline = z.object({
   name: text,
   started: text,
@@ -125,7 +127,33 @@ export const SummaryOutline = z.object({
   overrides: z.array(text).optional(),
   state: z.enum([...validity.options, "broken"]),
   scope: ScopeOutline,
-  cells: list({ id: text, state: text, toothless: z.array(text) }),
+  stale: text.optional(),
+  trend: z
+    .object({
+      nights: count,
+      since: night.optional(),
+      compared: texts,
+      uncompared: list({ cell: text, why: text }),
+      slowdowns: list({
+        cell: text,
+        figure: z.enum(["failover", "outage", "latency", "latency-p99"]),
+        before: count,
+        after: count,
+        between: z.tuple([night, night]),
+        atWidest: z.tuple([night, night]).optional(),
+      }),
+    })
+    .optional(),
+  cells: list({
+    id: text,
+    state: text,
+    toothless: z.array(text),
+    tested: z.object({ system: text, settings: texts, faults: texts, checkers: texts }).optional(),
+    figures: z
+      .object({ runs: count, operations: count, faults: count, medians: z.record(text, count) })
+      .optional(),
+    report: text.optional(),
+  }),
   findings: list({
     signature: text,
     since: text,

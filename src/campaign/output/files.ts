@@ -47,22 +47,30 @@ export async function publish<Outcome extends object>(
   return published ?? outcome;
 }
 
+/** The file that a link to this file of the store leads to, such as a copy of it. */
+type Locate = (path: string) => string;
+
 /** The page is also written to `copy`, which is then the one that is named. */
-export function writeSummary(directory: CampaignFiles, summary: Summary, copy?: string): Paths {
+export function writeSummary(
+  directory: CampaignFiles,
+  summary: Summary,
+  copy?: string,
+  locate?: Locate,
+): Paths {
   bestEffort("junit.xml", () => directory.write("junit.xml", renderJUnit(summary)));
   const markdown = bestEffort("summary.md", () => directory.write("summary.md", renderMarkdown(summary)));
   const page = bestEffort("the page", () => {
     const files = [join(directory.path, PAGE), copy ?? []].flat();
-    for (const file of files) writeWhole(file, pageAt(file, summary));
+    for (const file of files) writeWhole(file, pageAt(file, summary, locate));
     return files.at(-1);
   });
   return { ...(page && { page }), ...(markdown && { markdown }) };
 }
 
 /** The page with the links that lead from `file` into the store. */
-export function pageAt(file: string, summary: Summary): string {
+export function pageAt(file: string, summary: Summary, locate: Locate = (path) => path): string {
   return renderPage(summary, (path) =>
-    slashed(relative(dirname(file), resolve(path)))
+    slashed(relative(dirname(file), resolve(locate(path))))
       .split("/")
       .map(encodeURIComponent)
       .join("/"),

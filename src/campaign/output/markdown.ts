@@ -18,6 +18,7 @@ import {
 
 /** A job's summary has a limit on its size, so the page has the rest of a long line. */
 const LONGEST = 2_000;
+const MOST_ROWS = 500;
 
 export function renderMarkdown(summary: Summary): string {
   const { title, verdict, label = verdict, headline, facts, findings = [], scope = {} } = summary;
@@ -34,8 +35,9 @@ export function renderMarkdown(summary: Summary): string {
     findings.flatMap(commandsOf).length === 0 ? "" : `${capital(NEEDS_STORE)}.`,
     ...findings.flatMap(scriptBlocks),
     ...sectionsOf(summary, "terminal").flatMap(sectionBlocks),
+    ...sectionsOf(summary, "markdown").flatMap((each) => (each.isProminent ? sectionBlocks(each) : [])),
     "<details><summary>What was checked, and what was not</summary>",
-    ...sectionsOf(summary, "markdown").flatMap(sectionBlocks),
+    ...sectionsOf(summary, "markdown").flatMap((each) => (each.isProminent ? [] : sectionBlocks(each))),
     list(omissions),
     "</details>",
   ];
@@ -62,8 +64,13 @@ function scriptBlocks({ id, fails, script }: Shown): string[] {
 }
 
 function sectionBlocks({ title, columns = [], rows = [], notes = [] }: Section): string[] {
-  const cells = rows.map((row) => row.map(inline));
-  return [`### ${inline(title)}`, table(columns.map(titleOf).map(inline), cells), list(notes)];
+  // A column of pictures is left to the page.
+  const hasText = (_: unknown, i: number): boolean =>
+    !rows.some((row) => spansOf(row[i]).some(({ figure }) => figure));
+  const cells = rows.slice(0, MOST_ROWS).map((row) => row.filter(hasText).map(inline));
+  const rest = rows.length > MOST_ROWS ? [`The page has all ${rows.length} rows.`] : [];
+  const titles = columns.filter(hasText).map(titleOf).map(inline);
+  return [`### ${inline(title)}`, table(titles, cells), list([...rest, ...notes])];
 }
 
 function table(titles: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -79,7 +86,8 @@ function list(items: readonly Text[]): string {
 
 /** Text that stays in its line and its cell, and is no markup. */
 function inline(text: Text): string {
-  const parts = spansOf(text).map(({ text: raw, look }) => {
+  const parts = spansOf(text).map(({ text: raw, look, isBreak }) => {
+    if (isBreak) return `<br>${inline({ text: raw, look })}`;
     if (look === "code")
       return `<code>${escapeHtml(`${raw}`).replace(/[\\*_~[\]|]/g, (character) => `&#${character.charCodeAt(0)};`)}</code>`;
     const escaped = visible(`${raw}`).replace(/[\\`*_{}[\]<>#|&~]/g, (character) => `\\${character}`);

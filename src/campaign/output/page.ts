@@ -47,7 +47,7 @@ ${figure ?? (verdict === "invalid" ? undefined : scopeBox(scope))}
 </header>
 <div id="findings">${findingSections(summary.findings ?? [], linkTo)}</div>
 ${sections.map((each) => sectionOf(each, linkTo))}
-${scopeSection(scope, { isOpen: verdict !== "invalid" })}`;
+${scopeSection(scope, { isOpen: verdict !== "invalid" && !summary.isScopeFolded })}`;
 }
 
 export function sectionOf(own: Section, linkTo: LinkTo): Html {
@@ -75,8 +75,8 @@ export function minute(time: string): string {
   return time.slice(0, 16).replace("T", " ");
 }
 
-function inline(content: Text, linkTo: LinkTo): Content {
-  return spansOf(content).map(({ text, look, detail, path, anchor }) => {
+export function inline(content: Text, linkTo: LinkTo): Content {
+  return spansOf(content).map(({ text, look, detail, path, anchor, figure, isBreak }) => {
     const marks = {
       strong: html`<b>${text}</b>`,
       code: html`<code>${text}</code>`,
@@ -86,9 +86,11 @@ function inline(content: Text, linkTo: LinkTo): Content {
     const shown = look === undefined ? text : look in marks ? marks[look as keyof typeof marks] : badge;
     const link = path && linkTo(path);
     return [
+      isBreak ? html`<br>` : undefined,
       anchor && html`<span id="${anchor}"></span>`,
       link ? html`<a class="item" href="${link}">${shown}</a>` : shown,
       detail && html` <span class="muted">${detail}</span>`,
+      figure,
     ];
   });
 }

@@ -39,6 +39,8 @@ export interface Summary {
   readonly findings?: readonly Shown[];
   readonly sections?: readonly Section[];
   readonly scope: Scope | undefined;
+  /** Set if a section says what was tested, so that the page keeps the counters of the scope behind a click. */
+  readonly isScopeFolded?: boolean;
   /** The test cases for build servers, by their group. One for the verdict is added if there are none, or if they hide that it fails. */
   readonly tests?: Iterable<readonly [group: string, cases: readonly TestCase[]]>;
 }
@@ -63,6 +65,8 @@ export interface Section {
   readonly isGrouped?: boolean;
   readonly figure?: Html | undefined;
   readonly isFolded?: boolean;
+  /** Whether Markdown shows it without a click, although a terminal does not have it. */
+  readonly isProminent?: boolean;
 }
 
 export interface TestCase {
@@ -86,6 +90,10 @@ export interface Span {
   readonly path?: string | undefined;
   /** The id under which the page can link to it. */
   readonly anchor?: string | undefined;
+  /** A small picture that only the page adds. */
+  readonly figure?: Html | undefined;
+  /** Whether a new line begins before it, in a table of the page or of Markdown. */
+  readonly isBreak?: boolean;
 }
 
 export function span(look: Span["look"], text: string | number): Span {

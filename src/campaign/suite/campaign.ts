@@ -48,7 +48,7 @@ import { type Hands, schedule } from "./scheduler.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
 import { type Attempt, keyOf, type Trial } from "./trial.ts";
-import { keptOf, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
+import { keptOf, keptSuiteTrial, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
 
 /**
  * A suite that is resumed also repeats the trials that hit an internal error. `budget` is in seconds, and
@@ -217,6 +217,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     const hands: Hands = {
       follow: (cell, trial) => this.#progress.follow(cell, trial, () => spent().seconds),
       simulate: (plan) => executor.run(suiteTrial, plan),
+      simulateAndKeep: (plan) => executor.run(keptSuiteTrial, plan),
       async perform(plan, isReal) {
         const kept = keptOf(await runAndStore(plan, project, store, isReal ? { signal: deadline } : {}));
         // The reruns of a real cluster come before its trial is recorded.

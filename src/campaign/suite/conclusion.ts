@@ -10,6 +10,7 @@ import type { Kept } from "../../store/campaign-files.ts";
 import { resumeLine } from "../lifecycle.ts";
 import { writeSummary } from "../output/files.ts";
 import type { SuiteDirectory } from "./directory.ts";
+import { trendOfNight, withFigures, withTrend } from "./measured-night.ts";
 import { writeNight } from "./night.ts";
 import { INTERRUPTED_NIGHTS, SUITES, summaryOfSuite } from "./output.ts";
 import { type Past, reviewSuite } from "./review.ts";
@@ -40,17 +41,26 @@ export async function concludeSuite(
   trials: readonly Trial[],
   session: Session,
 ): Promise<SuiteOutcome> {
-  const { path, suite, started, commit, overrides } = directory;
+  const { path, suite, started, commit, stale, overrides } = directory;
   const isWhole = !CampaignDirectory.isAt(path);
   // The directories beside a shard are not its earlier nights.
   const earlier = isWhole ? directory.earlier() : [];
-  const scope = { accepted: readAccepted(), isWhole, ...pastOf(directory, earlier) };
-  const reviewed = await reviewSuite(directory, cells, canonical(cells, trials), scope, session);
-  const own = summarize(suite, cells, trials, started, reviewed, isInterrupted(session));
+  const { series, ...past } = pastOf(directory, earlier);
+  const scope = { accepted: readAccepted(), isWhole, ...past };
+  const ordered = canonical(cells, trials);
+  const reviewed = await reviewSuite(directory, cells, ordered, scope, session);
+  const bare = summarize(suite, cells, trials, started, reviewed, isInterrupted(session));
+  const measured = withFigures(bare, suite, cells, ordered, session.project);
+  const trend =
+    isWhole && !bare.isInterrupted && stale === undefined
+      ? trendOfNight(directory, measured, cells, ordered, series)
+      : undefined;
+  const own = trend ? withTrend(measured, trend) : measured;
   const notCompared = isWhole && directory.fingerprint === undefined ? [UNVERIFIED] : [];
-  const summary = {
+  const summary: SuiteSummary = {
     ...own,
     ...(commit && { commit }),
+    ...(stale !== undefined && { stale, state: own.state === "valid" ? "unknown" : own.state }),
     ...(overrides && { overrides }),
     scope: mergeScopes([{ notCompared }, own.scope]),
   };
@@ -64,16 +74,27 @@ export async function concludeSuite(
   const { page, markdown } =
     bestEffort("the page", () => {
       const shown = summaryOfSuite(summary, resume, earlier, reviewed.pictures);
-      return (isWhole ? writeNight : writeSummary)(directory, shown, session.page);
+      const reports = summary.cells.flatMap(({ report }) => report ?? []);
+      return isWhole
+        ? writeNight(directory, shown, reports, session.page)
+        : writeSummary(directory, shown, session.page);
     }) ?? {};
   return { ...summary, directory: path, page, markdown, resume: resumeLine("suite", path, plans, session) };
 }
 
-function pastOf(directory: SuiteDirectory, earlier: readonly Kept<SuiteSummary>[]): Past {
+/** `series` are the earlier nights with tonight's overrides. */
+function pastOf(
+  directory: SuiteDirectory,
+  earlier: readonly Kept<SuiteSummary>[],
+): Past & { readonly series: readonly Kept<SuiteSummary>[] } {
   const tonight = { directory, outcome: { overrides: directory.overrides ?? [] } };
   const all = seriesIn([tonight, ...earlier]);
   const summariesOf = (series: (typeof all)[number] = []): readonly SuiteSummary[] =>
     earlier.flatMap((night) => (series.includes(night) && night.outcome) || []);
   const own = all.find((series) => series.includes(tonight));
-  return { nights: summariesOf(own), mainNights: own === all[0] ? [] : summariesOf(all[0]) };
+  return {
+    series: earlier.filter((night) => own?.includes(night)),
+    nights: summariesOf(own),
+    mainNights: own === all[0] ? [] : summariesOf(all[0]),
+  };
 }

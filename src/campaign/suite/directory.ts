@@ -8,6 +8,7 @@ import { CampaignFiles, type Kept, keptIn } from "../../store/campaign-files.ts"
 import { Commit, commitOf, commonCommit, shortHash } from "../../store/commit.ts";
 import { Fingerprint, fingerprintOf } from "../../store/fingerprint.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
+import { ownStaleness } from "../../store/stale-build.ts";
 import { TrialOutline } from "../../store/stored-json.ts";
 import { SUITES } from "./output.ts";
 import { parseSuite, type Suite } from "./suite.ts";
@@ -20,6 +21,7 @@ const Begun = z.object({
   suite: z.unknown(),
   fingerprint: Fingerprint.optional(),
   commit: Commit.optional(),
+  stale: z.string().optional(),
   overrides: z.array(z.string()).readonly().optional(),
   origin: z.string().optional(),
 });
@@ -33,17 +35,21 @@ export class SuiteDirectory extends CampaignFiles {
   readonly fingerprint: Fingerprint | undefined;
   /** The commit at which all its trials ran, if that is known. */
   readonly commit: Commit | undefined;
+  /** Why a build that ran some of its trials was stale. Then they did not run the code of any known commit. */
+  readonly stale: string | undefined;
   /** The flags that changed the suite's plans. Missing in the directories of earlier releases. */
   readonly overrides: readonly string[] | undefined;
   /** The suite's file, relative to the working directory, if it has one. */
   readonly origin: string | undefined;
 
-  private constructor(path: string, { started, suite, fingerprint, commit, overrides, origin }: Begun) {
+  private constructor(path: string, begun: Begun) {
+    const { started, suite, fingerprint, commit, stale, overrides, origin } = begun;
     super(path);
     this.started = started;
     this.suite = suite;
     this.fingerprint = fingerprint;
     this.commit = commit;
+    this.stale = stale;
     this.overrides = overrides;
     this.origin = origin;
   }
@@ -78,12 +84,15 @@ export class SuiteDirectory extends CampaignFiles {
       suite,
       fingerprint,
       commit,
+      stale: shards.find(({ stale }) => stale)?.stale,
       overrides: shards[0]?.overrides,
       origin: shards[0]?.origin,
     });
   }
 
-  static #write(store: string, begun: Begun, own?: CampaignFiles): SuiteDirectory {
+  static #write(store: string, given: Begun, own?: CampaignFiles): SuiteDirectory {
+    const stale = given.stale ?? ownStaleness();
+    const begun = stale === undefined ? given : { ...given, commit: undefined, stale };
     const files = own ?? CampaignFiles.make(join(store, SUITES.folder, begun.suite.name), begun.started);
     files.writeJson(SUITE, begun);
     return new SuiteDirectory(files.path, begun);
@@ -106,15 +115,15 @@ export class SuiteDirectory extends CampaignFiles {
 
   /** Records what is checked out now, before further trials run. Throws UsageError if that is another commit. */
   resumed({ store, project }: Session): SuiteDirectory {
-    if (this.commit === undefined) return this;
+    const { started, suite, fingerprint, stale, overrides, origin } = this;
+    const begun = { started, suite, fingerprint, stale, overrides, origin };
+    if (this.commit === undefined) return ownStaleness() ? SuiteDirectory.#write(store, begun, this) : this;
     const now = commitOf(project, fingerprintOf(project));
     requireOneCommit(
       [this, { path: "this command", commit: now }],
       `check out ${shortHash(this.commit.hash)}, or run suite without --resume`,
     );
-    const { started, suite, fingerprint, overrides, origin } = this;
-    const commit = commonCommit([this.commit, now]);
-    return SuiteDirectory.#write(store, { started, suite, fingerprint, commit, overrides, origin }, this);
+    return SuiteDirectory.#write(store, { ...begun, commit: commonCommit([this.commit, now]) }, this);
   }
 
   finished(): readonly Trial[] {

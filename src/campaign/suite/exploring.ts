@@ -6,7 +6,7 @@ import { mergeScopes } from "../../../core/scope.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Engine } from "../engine.ts";
-import { OutOfTime } from "../executor/executor.ts";
+import { ExecutorError, OutOfTime } from "../executor/executor.ts";
 import type { CaseEntry } from "../explore/explorer.ts";
 import { type CaseSource, explorerOf, type FinishedCase } from "../explore/source.ts";
 import { coverageLine } from "../explore/summary.ts";
@@ -16,8 +16,9 @@ import type { End } from "../scope.ts";
 import { sightedIn } from "../sighted.ts";
 import { sumOf } from "./figures.ts";
 import { HUNT_TURNS } from "./scheduler.ts";
-import type { Cell } from "./suite.ts";
-import { distinct, keyOf, type Trial } from "./trial.ts";
+import { type Cell, isFirstTrial } from "./suite.ts";
+import { distinct, isKept, keyOf, type Trial } from "./trial.ts";
+import { keptSuiteTrial } from "./trial-kind.ts";
 
 export interface ExploredCell {
   /** The id of the cell. */
@@ -117,7 +118,10 @@ function trialOfCases(
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
     }
-    if (!isInterrupted(session) && (cell.explore || own.length > 0)) engine.record(soFar());
+    if (isInterrupted(session) || (!cell.explore && own.length === 0)) return;
+    const isWanted = cell.explore && isFirstTrial(cell, seed) && soFar().status === "valid";
+    const kept = isWanted ? await keptCase(own, engine) : undefined;
+    if (!isInterrupted(session)) engine.record({ ...soFar(), ...kept });
   };
   return {
     cell: cell.id,
@@ -126,6 +130,21 @@ function trialOfCases(
     done: explore(),
     soFar,
   };
+}
+
+/** Runs the last valid case again and stores it, as an example of what the cell has tested. */
+async function keptCase(
+  finished: readonly FinishedCase[],
+  { executor }: Engine<Trial>,
+): Promise<Pick<Trial, "run" | "repeat">> {
+  const last = runsOf(finished).findLast(({ validity }) => validity === "valid");
+  const again =
+    last &&
+    (await executor.run(keptSuiteTrial, last.plan).catch((error: unknown) => {
+      // The cases have their verdict, which does not depend on an example.
+      if (error instanceof ExecutorError && !(error instanceof OutOfTime)) throw error;
+    }));
+  return again && isKept(again) ? { run: again.run, repeat: again.repeat } : {};
 }
 
 function runsOf(finished: readonly FinishedCase[]) {

@@ -1,14 +1,27 @@
 /** What the trials of a suite measure, and the sums of those measurements for a cell. */
 
 import { isPrecise } from "../../../checkers/progress/outages.ts";
+import type { Wait } from "../../../checkers/progress/service.ts";
+import type { Nanos } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { SECOND } from "../../../core/runtime/runtime.ts";
-import { lasting } from "../../../reports/html/format.ts";
+import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import { median } from "../../../core/statistics.ts";
+import { leadersOf } from "../../../reports/explain/leadership.ts";
+import { counted, lasting } from "../../../reports/html/format.ts";
 import { Measured } from "../tune/metrics.ts";
+import { WATCHED, type Watched } from "./suite.ts";
 import type { Attempt, Trial } from "./trial.ts";
 
 /** The metrics of studies that every trial records. */
-const METRICS = ["unserved", "latency", "latency-p99"];
+const METRICS = ["unserved", "outage", "latency", "latency-p99"];
+
+/** How the figures that nights compare are called, and their units. */
+export const FIGURES: { readonly [figure in Watched]: { readonly name: string; readonly unit: Nanos } } = {
+  failover: { name: "failover time", unit: SECOND },
+  outage: { name: "mean outage", unit: SECOND },
+  latency: { name: "median latency", unit: MILLISECOND },
+  "latency-p99": { name: "p99 latency", unit: MILLISECOND },
+};
 
 /** The figures of a cell. A measurement is missing if no trial has it, as an outage is in a cell without faults. */
 export interface CellFigures {
@@ -19,31 +32,51 @@ export interface CellFigures {
   readonly faults: number;
   /** The longest time from a fault until every kind of operation was served again, in seconds. */
   readonly longestOutage?: number;
-  /** The mean of the runs' median latencies, in milliseconds. */
-  readonly latency?: number;
-  /** The mean of the runs' p99 latencies, in milliseconds. */
-  readonly latencyP99?: number;
+  /** The medians over the valid trials. Latencies are in milliseconds, and the others in seconds. */
+  readonly medians: { readonly [figure in Watched]?: number };
 }
 
 export function figuresOfRun(run: Run): Attempt["figures"] {
   const measured = new Measured(run);
   const samples = Object.entries(measured.samples(METRICS)).map(([metric, { value }]) => [metric, value]);
+  const outages = measured.faults.map((fault) => ({ from: fault.from, ...measured.outages.of(fault) }));
   // If no client was asking when an outage ended, only its lower bound is a fact.
-  const outages = measured.faults
-    .map((fault) => measured.outages.of(fault))
-    .map((outage) => (isPrecise(outage) ? outage.most : outage.least) / SECOND);
+  const lengths = outages.map((outage) => (isPrecise(outage) ? outage.most : outage.least));
+  const failovers = failoversAmong(outages, run);
   return {
     ...Object.fromEntries(samples),
-    ...(outages.length > 0 && { "longest-outage": Math.max(...outages) }),
+    ...(lengths.length > 0 && { "longest-outage": Math.max(...lengths) / SECOND }),
+    ...(failovers.length > 0 && { failover: median(failovers) / SECOND }),
   };
+}
+
+/**
+ * The lengths of the outages that began while the cluster served, and in which a leader was elected. They vary far less
+ * than all outages together, since many faults spare the leader and others overlap.
+ */
+function failoversAmong(outages: readonly (Wait & { readonly from: Nanos })[], run: Run): readonly Nanos[] {
+  if (outages.length === 0) return [];
+  const elections = leadersOf(run, run.history.end, ({ kind, detail }) =>
+    kind === "become-leader" ? { leads: true, term: Number(detail.term) } : undefined,
+  ).map(({ from }) => from);
+  return outages
+    .filter(
+      (outage) =>
+        isPrecise(outage) &&
+        elections.some((time) => outage.from <= time && time <= outage.from + outage.most) &&
+        !outages.some(({ from, least }) => from < outage.from && outage.from < from + least),
+    )
+    .map(({ most }) => most);
 }
 
 /** Sums up the trials of one cell. Broken trials made no run, and so do not count. */
 export function figuresOfCell(trials: readonly Trial[]): CellFigures {
   const made = trials.filter(({ status }) => status !== "broken");
-  const valuesOf = (metric: string): number[] => made.flatMap(({ figures }) => figures?.[metric] ?? []);
-  const outages = valuesOf("longest-outage");
-  const [latency, latencyP99] = [meanOf(valuesOf("latency")), meanOf(valuesOf("latency-p99"))];
+  const valid = made.filter(({ status }) => status === "valid");
+  const valuesOf = (metric: string, among: readonly Trial[]): number[] =>
+    among.flatMap(({ figures }) => figures?.[metric] ?? []);
+  const outages = valuesOf("longest-outage", made);
+  const medians = WATCHED.map((figure) => [figure, median(valuesOf(figure, valid))] as const);
   return {
     runs: sumOf(made.map(({ runs = 1 }) => runs)),
     operations: sumOf(made.map(({ operations }) => operations)),
@@ -52,15 +85,24 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
       made.map(({ injections, faults }) => injections ?? sumOf(faults.map(({ starts }) => starts))),
     ),
     ...(outages.length > 0 && { longestOutage: outages.reduce((most, each) => Math.max(most, each)) }),
-    ...(latency !== undefined && { latency }),
-    ...(latencyP99 !== undefined && { latencyP99 }),
+    medians: Object.fromEntries(medians.filter(([, value]) => !Number.isNaN(value))),
   };
 }
 
+/** A value of the figure with its unit, such as "1.3 s". */
+export function measureOf(figure: Watched, value: number): string {
+  return lasting(value * FIGURES[figure].unit);
+}
+
 /** "3 runs, 2,114 operations, 19 faults, longest outage 1.3 s" */
-export function figuresInWords({ runs, operations, faults, longestOutage }: CellFigures): string {
-  const counts = Object.entries({ run: runs, operation: operations, fault: faults }).map(
-    ([noun, count]) => `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`,
+export function figuresInWords({
+  runs,
+  operations,
+  faults,
+  longestOutage,
+}: Omit<CellFigures, "medians">): string {
+  const counts = Object.entries({ run: runs, operation: operations, fault: faults }).map(([noun, count]) =>
+    counted(count, noun).replace(/\B(?=(\d{3})+ )/g, ","),
   );
   const outage = longestOutage === undefined ? [] : `longest outage ${lasting(longestOutage * SECOND)}`;
   return counts.concat(outage).join(", ");

@@ -1,8 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { textOf } from "../../../reports/html/html.ts";
 import { CampaignFiles } from "../../store/campaign-files.ts";
 import { renderJUnit } from "../output/junit.ts";
 import { renderMarkdown } from "../output/markdown.ts";
 import { renderPage } from "../output/page.ts";
+import { withTrend } from "./measured-night.ts";
 import { summaryOfSuite } from "./output.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "./summary.ts";
 
@@ -62,7 +64,8 @@ describe("the page of a suite", () => {
       "<h1>1 ongoing finding; 1 internal error, 1 inconclusive cell and 1 cell never run</h1>",
     );
     expect(page).toContain("9 trials in 6 cells, 3 not run");
-    for (const { id, state } of summary.cells) expect(page).toContain(`title="${id}: ${state}"`);
+    for (const { id, state } of summary.cells)
+      expect(textOf(page)).toContain(`${state === "impossible" ? "skipped" : state}${id}`);
   });
 
   it("says of a finding since when it is there, how sure it is, and how to repeat it, and escapes it", () => {
@@ -76,13 +79,63 @@ describe("the page of a suite", () => {
   it("keeps apart what was not run, could not be run, or says nothing", () => {
     for (const words of [
       "there is no Docker",
-      "no effect: pause",
+      "pause never took effect",
       "out of files",
       "2030-01-03 03:04",
       "npx faultline suite --resume here",
     ])
       expect(page).toContain(words);
     expect(page).not.toMatch(/<script|src=/);
+  });
+});
+
+describe("a night that has become slower", () => {
+  const night = (day: number, failover: number): SuiteSummary => ({
+    ...{ ...summary, state: "valid", findings: [], broken: [], planned: 3, done: 3 },
+    started: `2030-01-0${day}T03:04:05.000Z`,
+    commit: { hash: `${day}`.repeat(40), isDirty: false },
+    scope: { checked: [{ kind: "operation", what: "read", count: 525 }], notCompared: [], notTried: [] },
+    cells: [
+      cell("leaders <3>", "valid", {
+        report: "store/register/x/report.html",
+        tested: {
+          ...{ kind: "plan", system: "raftkv", place: "simulated", workload: "register", nodes: 3 },
+          ...{ settings: [], digest: "", faults: ["partition"], checkers: ["linearizable"] },
+        },
+        figures: { runs: 3, operations: 2114, faults: 19, longestOutage: 2.1, medians: { failover } },
+      }),
+    ],
+  });
+  const [first, second, third] = [night(1, 1), night(2, 1.3), night(3, 1.3)];
+  const earlier = [second, first].map((outcome) => ({ directory: new CampaignFiles("last"), outcome }));
+  const shown = (exceeds?: number) => {
+    const between = [first, second].map(({ started, commit }) => ({ started, commit }));
+    const slowdowns = [{ cell: "leaders <3>", figure: "failover", before: 1, after: 1.3, between, exceeds }];
+    const trend = { nights: 2, compared: ["leaders <3>"], uncompared: [], unchecked: [], slowdowns };
+    return summaryOfSuite(withTrend(third, trend), "", earlier);
+  };
+
+  it("says without a click what each cell tested, on which commit, and what became worse", () => {
+    const html = renderPage(shown(), (path) => path);
+    for (const text of [html, renderMarkdown(shown())].map((each) =>
+      textOf(each.split(/<details[^>]*scope|<details>/)[0]),
+    ))
+      for (const words of [
+        "o anomaly, but failover time became worse",
+        "commit 3333333",
+        "between commit 1111111 and commit 2222222: failover time +30%",
+        "Workload register on raftkv (3 nodes, simulated), under partition.",
+        "3 runs, 2,114 operations, 19 faults, longest outage 2.1 s",
+      ])
+        expect(text).toContain(words);
+    expect(html).toContain('href="store/register/x/report.html"><b>leaders &lt;3&gt;</b>');
+    expect(html).toContain("<title>2030-01-01 03:04, 1111111, valid, failover time 1.0 s</title>");
+    expect(html).toContain('<details class="section" id="scope">');
+  });
+
+  it("fails only beyond its limit", () => {
+    expect([shown(), shown(20)].map(({ exitCode }) => exitCode)).toEqual([0, 1]);
+    expect(renderJUnit(shown(20))).toMatch(/<failure type="slowdown" message="failover time \+30% .* 20%"/);
   });
 });
 

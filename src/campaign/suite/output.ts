@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../core/history/group.ts";
 import { counted, lasting, listed } from "../../../reports/html/format.ts";
-import { type Html, html } from "../../../reports/html/html.ts";
+import type { Html } from "../../../reports/html/html.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import { tallyOf } from "../../findings/words.ts";
 import type { Kept } from "../../store/campaign-files.ts";
@@ -12,18 +12,19 @@ import { historySection, type Listing } from "../output/files.ts";
 import {
   errorSection,
   exitCodeOf,
-  numeric,
-  type Section,
   type Summary,
   span,
   type TestCase,
   type Text,
-  toneOf,
   withPictures,
 } from "../output/summary.ts";
+import { plain } from "../output/terminal.ts";
 import { INTERRUPTED } from "../scope.ts";
+import { CELL_TABLE_STYLE, cellSection, whyInconclusive } from "./cell-table.ts";
 import { isolationSection } from "./isolation-table.ts";
-import { type CellState, type CellSummary, findingsIn, type SuiteSummary } from "./summary.ts";
+import { NIGHTS } from "./suite.ts";
+import { type CellSummary, findingsIn, type SuiteSummary } from "./summary.ts";
+import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./trend-words.ts";
 
 export const SUITES: Listing<SuiteSummary> = {
   folder: "suites",
@@ -43,9 +44,6 @@ export const SUITES: Listing<SuiteSummary> = {
 /** What a night had when it was interrupted. Only pages read it. */
 export const INTERRUPTED_NIGHTS: Listing<SuiteSummary> = { ...SUITES, file: "interrupted.json" };
 
-/** How many earlier runs of a suite are shown. */
-export const NIGHTS = 30;
-
 /** `resume` is the command that resumes it, and `earlier` are its earlier runs, newest first. */
 export function summaryOfSuite(
   suite: SuiteSummary,
@@ -57,6 +55,13 @@ export function summaryOfSuite(
   const sum = (of: (cell: CellSummary) => number): number => cells.reduce((all, cell) => all + of(cell), 0);
   const matrices = [...groupBy(cells, ({ matrix }) => matrix)];
   const findings = withPictures(findingsIn(suite), pictures);
+  const series = earlier.flatMap(({ outcome }) =>
+    outcome && (outcome.overrides ?? []).join(" ") === overrides.join(" ") ? outcome : [],
+  );
+  const { stale, trend } = suite;
+  // Beside a failure, the speed matters only if it has changed.
+  const isSpeedShown =
+    trend !== undefined && (trend.slowdowns.length > 0 || !findings.some(({ fails }) => fails));
   return {
     title: `suite ${name}`,
     subject: name,
@@ -72,6 +77,8 @@ export function summaryOfSuite(
         "operation",
       )} in ${lasting(1e9 * sum((cell) => cell.seconds))} of test time`,
       ...(suite.commit ? [commitFact(suite.commit)] : []),
+      ...(stale === undefined ? [] : [staleFact(stale)]),
+      ...(isSpeedShown ? trendFacts(trend) : []),
       ...(overrides.length > 0
         ? [["with ", span("code", overrides.join(" ")), "; compared only with nights of the same overrides"]]
         : []),
@@ -83,16 +90,17 @@ export function summaryOfSuite(
         ? [["resume: ", span("code", resume)]]
         : []),
     ],
-    figure: grid(matrices),
+    style: CELL_TABLE_STYLE,
     findings,
     sections: [
       isolationSection(isolation),
       errorSection(broken.map(({ cell, seed, summary }) => `${cell}, seed ${seed}: ${summary}`)),
-      matrixSection(matrices),
-      cellSection(cells),
+      slowdownSection(trend?.slowdowns),
+      cellSection(suite, series, findings),
       { ...historySection("Earlier runs of this suite", SUITES, earlier.slice(0, NIGHTS)), isFolded: true },
     ],
     scope: suite.scope,
+    isScopeFolded: true,
     tests: matrices.map(([matrix, own]) => [matrix, own.map((cell) => testOf(cell, suite, findings))]),
   };
 }
@@ -101,7 +109,13 @@ function commitFact({ hash, isDirty }: Commit): Text {
   return ["commit ", span("code", shortHash(hash)), isDirty ? ", with uncommitted changes" : ""];
 }
 
-type Matrices = readonly (readonly [name: string, cells: readonly CellSummary[]])[];
+function staleFact(reason: string): Text {
+  return [
+    `no commit was tested: ${reason}, so the old code ran. Run `,
+    span("code", "npm run build"),
+    " first",
+  ];
+}
 
 function headlineOf(suite: SuiteSummary): string {
   const { broken, cells, done } = suite;
@@ -115,32 +129,35 @@ function headlineOf(suite: SuiteSummary): string {
   );
   const untried = cells.filter(({ state }) => state === "not run").length;
   if (done > 0 && untried > 0) parts.push(`${counted(untried, "cell")} never run`);
+  if (suite.stale !== undefined) parts.push("a stale build");
   if (done > 0 && (suite.isInterrupted || (suite.state === "unknown" && parts.length === 0)))
     parts.push(INTERRUPTED);
   const all = [tallyOf(findingsIn(suite)), listed(parts)].filter((part) => part !== "");
-  return all.join("; ") || (done > 0 ? "no anomaly" : "nothing was run");
+  const found = all.join("; ") || (done > 0 ? "no anomaly" : "nothing was run");
+  const slower = slowdownTally(suite.trend?.slowdowns);
+  return slower === "" ? found : `${found}${all.length === 0 ? ", but" : ";"} ${slower}`;
 }
 
 function extentOf({ cells, done, planned }: SuiteSummary): string {
   return `${counted(done, "trial")} in ${counted(cells.length, "cell")}${done < planned ? `, ${planned - done} not run` : ""}`;
 }
 
-/** The reason why a cell is unknown, vacuous or not run. */
-function whyInconclusive({ state, toothless, valid, invalid, unknown }: CellSummary): string {
-  if (state === "not run") return "the suite ended before its first trial";
-  if (state === "vacuous")
-    return `${toothless.join(", ")} never took effect; raise its duration, rate or seeds`;
-  if (unknown === 0) return "a finding of this cell may still be there";
-  return `${unknown} of ${counted(valid + invalid + unknown, "trial")} could not be decided`;
-}
-
-/** A cell fails for its findings. An optional one that cannot run is skipped. */
-function testOf(cell: CellSummary, { broken }: SuiteSummary, findings: readonly TrackedFinding[]): TestCase {
+/** A cell fails for its findings, and for slowdowns beyond a limit. An optional one that cannot run is skipped. */
+function testOf(
+  cell: CellSummary,
+  { broken, trend }: SuiteSummary,
+  findings: readonly TrackedFinding[],
+): TestCase {
   const { id: name, state, impossible = "" } = cell;
   const here = findings.filter(({ cells }) => cells?.includes(name));
   const skipped = (message: string): TestCase => ({ name, element: "skipped", results: [{ message }] });
   if (state === "valid") return { name };
-  if (state === "invalid") return { name, element: "failure", findings: here.filter(({ fails }) => fails) };
+  if (state === "invalid") {
+    const slower = (trend?.slowdowns ?? [])
+      .filter((each) => each.cell === name && each.exceeds !== undefined)
+      .map((each) => ({ type: "slowdown", message: plain(slowdownInWords(each)) }));
+    return { name, element: "failure", results: slower, findings: here.filter(({ fails }) => fails) };
+  }
   if (state === "known") return skipped(`known: ${here.map(({ signature }) => signature).join("; ")}`);
   if (state === "impossible") return skipped(impossible);
   const results =
@@ -150,63 +167,4 @@ function testOf(cell: CellSummary, { broken }: SuiteSummary, findings: readonly 
         )
       : [{ type: state, message: `${state}: ${whyInconclusive(cell)}` }];
   return { name, element: "error", results };
-}
-
-/** States differ in their sign as well as in colour. */
-const SIGNS: { readonly [state in CellState]: string } = {
-  valid: "✓",
-  invalid: "✕",
-  known: "k",
-  broken: "!",
-  unknown: "?",
-  vacuous: "○",
-  "not run": "·",
-  impossible: "–",
-};
-
-/** A square for each cell, a row for each matrix. */
-function grid(matrices: Matrices): Html {
-  const square = (state: CellState, title: string): Html =>
-    html`<i class="cell ${state === "not run" || state === "impossible" ? "" : toneOf(state)}" role="img" title="${title}" aria-label="${title}" data-sign="${SIGNS[state]}"></i>`;
-  const rows = matrices.map(
-    ([name, cells]) =>
-      html`<dt>${name}</dt><dd>${cells.map(({ id, state }) => square(state, `${id}: ${state}`))}</dd>`,
-  );
-  const legend = [
-    ...groupBy(
-      matrices.flatMap(([, cells]) => cells),
-      ({ state }) => state,
-    ),
-  ].map(([state, { length }]) => html`<span>${square(state as CellState, state)} ${length} ${state}</span>`);
-  return html`<dl class="grid">${rows}</dl><p class="legend">${legend}</p>`;
-}
-
-function matrixSection(matrices: Matrices): Section {
-  const states = Object.keys(SIGNS);
-  const rows = matrices.map(([name, cells]) => [
-    name,
-    cells.length,
-    ...states.map((state) => cells.filter((cell) => cell.state === state).length),
-  ]);
-  const columns = ["Matrix", ...numeric("Cells", ...states)];
-  return { title: "Matrices", from: "markdown", columns, rows, isFolded: true };
-}
-
-function cellSection(cells: readonly CellSummary[]): Section {
-  const rows = cells.map(
-    ({ id, state, valid, invalid, unknown, planned, operations, impossible, toothless }) => [
-      span("code", id),
-      span(toneOf(state), state),
-      ...[valid, invalid, unknown, planned, operations],
-      impossible ?? (toothless.length === 0 ? "" : `no effect: ${toothless.join(", ")}`),
-    ],
-  );
-  const counts = numeric("Valid", "Invalid", "Unknown", "Planned", "Operations");
-  return {
-    title: "Cells",
-    from: "page",
-    columns: ["Cell", "State", ...counts, "Remark"],
-    rows,
-    isFolded: true,
-  };
 }

@@ -35,7 +35,7 @@ export interface Past {
 }
 
 export async function reviewSuite(
-  { suite, started, path, commit, origin, overrides = [] }: SuiteDirectory,
+  { suite, started, path, commit, stale, origin, overrides = [] }: SuiteDirectory,
   cells: readonly Cell[],
   trials: readonly Trial[],
   { nights, mainNights, ...scope }: Pick<Scope, "accepted" | "isWhole"> & Past,
@@ -82,7 +82,8 @@ export async function reviewSuite(
               ? "its plan was run with overrides"
               : undefined;
         const passes = passesIn(home, trials).length;
-        return { given: home.given, counts: true, doubt: last && doubt, passes };
+        const unsure = stale === undefined ? last && doubt : "the build was stale";
+        return { given: home.given, counts: true, doubt: unsure, passes };
       };
       const covers: Scope["covers"] = ({ id, plans: [plan] }) => {
         const home = homes.get(id);

@@ -70,6 +70,15 @@ function conduct(cells: readonly Cell[], done: readonly Trial[], hands: Hands, {
 const all = { executor: jobs(1), budget: Number.POSITIVE_INFINITY };
 
 describe("the trials of a suite", () => {
+  it("store one passing run of each cell, however many shards there are, and run nothing twice", async () => {
+    const bench = new Bench();
+    const hands = Object.assign(bench, { simulateAndKeep: (plan: PlanInput) => bench.perform(plan) });
+    for (const index of [1, 2])
+      await conduct(shardOf([cell("a", 3), cell("b", 3)], { index, count: 2 }), [], hands, all);
+    expect(bench.trials.flatMap(({ run }) => run ?? [])).toEqual(["store/a 0", "store/b 0"]);
+    expect(bench.simulated).toHaveLength(4);
+  });
+
   it("go round the cells seed by seed, so that a short budget has seen all of them", async () => {
     const bench = new Bench();
     await conduct([cell("a", 3), cell("b", 2)], [], bench, { executor: jobs(1), budget: 35 });

@@ -11,12 +11,23 @@ import { type Executor, ExecutorError, isRefusal, OutOfTime } from "../executor/
 import type { Hunter } from "../hunt/hunter.ts";
 import { breakdown } from "../trial.ts";
 import type { Decided, ScenarioTask } from "./scenario-trial.ts";
-import { type Cell, isSimulated } from "./suite.ts";
-import { type Attempt, distinct, failuresIn, type Kept, keyOf, kindsOf, type Trial } from "./trial.ts";
+import { type Cell, isFirstTrial, isSimulated } from "./suite.ts";
+import {
+  type Attempt,
+  distinct,
+  failuresIn,
+  isKept,
+  type Kept,
+  keyOf,
+  kindsOf,
+  type Trial,
+} from "./trial.ts";
 
 export interface Hands {
   /** Runs a simulated plan and keeps nothing. Rejects on an internal error. */
   simulate(plan: PlanInput): Promise<Attempt>;
+  /** Like `simulate`, but stores the run if it is valid. */
+  simulateAndKeep?(plan: PlanInput): Promise<Attempt | Kept>;
   /** Runs a plan and stores the run. It is called for one plan at a time. The budget ends only a real run. */
   perform(plan: PlanInput, isReal: boolean): Promise<Kept>;
   /** Like `perform`, for real clusters on another machine. It is called for one plan per machine at a time. */
@@ -161,7 +172,11 @@ class TrialRunner {
   }
 
   async #confirm(cell: Cell, seed: number, plan: PlanInput, known: Attempt | undefined): Promise<Outcome> {
-    const attempt = known ?? (await this.#hands.simulate(plan));
+    const isWanted = isFirstTrial(cell, seed) && (known?.validity ?? "valid") === "valid";
+    const own = isWanted ? await this.#hands.simulateAndKeep?.(plan) : undefined;
+    // A run that is stored records its messages, so it may run out of memory where another does not.
+    const attempt = known ?? (own && !own.outOfMemory ? own : await this.#hands.simulate(plan));
+    if (own !== undefined && isKept(own) && attempt.validity === "valid") return { attempt, kept: own };
     if (
       attempt.validity === "valid" ||
       !this.#isFirst(kindsOf(cell.id, attempt.failures, attempt.validity), seed)

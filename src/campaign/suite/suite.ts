@@ -18,6 +18,13 @@ import { scenarioSettings, scenariosOf } from "./scenarios.ts";
 const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is not a name; use letters, digits, dots and dashes");
 const settings = z.record(z.string(), z.json());
 
+/** How many nights of a suite are shown and compared. */
+export const NIGHTS = 30;
+
+/** The figures that a night compares with those of earlier nights, the most telling first. */
+export const WATCHED = ["failover", "outage", "latency", "latency-p99"] as const;
+export type Watched = (typeof WATCHED)[number];
+
 export const Matrix = z.strictObject({
   name: name.describe("unique in the suite"),
   base: settings.default({}).describe("plan settings that override those of the suite"),
@@ -62,6 +69,16 @@ export const Suite = z.strictObject({
   name: name.describe("names its directory; letters, digits, dots and dashes"),
   base: settings.default({}).describe("plan settings that all cells share"),
   matrices: z.array(Matrix).min(1).describe("what to run"),
+  maxSlowdown: z
+    .partialRecord(z.enum(WATCHED), z.number().min(1))
+    .optional()
+    .describe(
+      "for `failover`, `outage`, `latency` or `latency-p99`, the percentage by which it may become worse before the night fails",
+    ),
+  compareSince: z.iso
+    .date("expected a date such as 2030-01-31")
+    .optional()
+    .describe("a date in UTC; the figures of earlier nights are not compared, which accepts a slowdown"),
 });
 export type Suite = z.infer<typeof Suite>;
 /** A suite as an object, with the fields of a suite file. */
@@ -75,6 +92,8 @@ export interface Cell {
   readonly plan: PlanInput;
   /** A range, which may be a million long. Only a shard's has a step. */
   readonly seeds: { readonly first: number; readonly length: number; readonly step?: number };
+  /** Set if another shard has the cell's first trial, whose run is stored. */
+  readonly isContinued?: true;
   readonly reruns: number;
   readonly known: readonly string[];
   readonly hunt?: true;
@@ -178,8 +197,14 @@ export function shardOf(cells: readonly Cell[], { index, count }: Shard): readon
   return cells.flatMap((cell, position) => {
     const skipped = (((index - 1 - position) % count) + count) % count;
     const length = Math.ceil((cell.seeds.length - skipped) / count);
-    return length > 0 ? { ...cell, seeds: { first: cell.seeds.first + skipped, length, step: count } } : [];
+    const seeds = { first: cell.seeds.first + skipped, length, step: count };
+    return length > 0 ? { ...cell, seeds, ...(skipped > 0 && { isContinued: true as const }) } : [];
   });
+}
+
+/** The run of a cell's first trial is stored even if it passes, so that each cell has a report. */
+export function isFirstTrial({ seeds, isContinued }: Cell, seed: number): boolean {
+  return seed === seeds.first && !isContinued;
 }
 
 export function isSimulated({ plan }: Cell): boolean {

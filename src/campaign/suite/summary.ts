@@ -9,9 +9,12 @@ import { isNamed, signatureOf } from "../../findings/violation.ts";
 import { variationIn } from "../../scenarios/words.ts";
 import type { Commit } from "../../store/commit.ts";
 import { isMostlyUnknown } from "../hunt/summary.ts";
+import type { CellFigures } from "./figures.ts";
 import { type IsolationRow, isolationTable } from "./isolation-table.ts";
 import { scopeOfSuite } from "./scope.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
+import type { Tested } from "./tested.ts";
+import type { Trend } from "./trend.ts";
 import { failuresIn, keyOf, kindsOf, latest, type Trial } from "./trial.ts";
 
 /** broken: an internal error. vacuous: a requested fault never took effect. The worst of a cell's trials counts. */
@@ -45,6 +48,11 @@ export interface CellSummary {
   readonly variation?: string;
   /** Why this machine cannot run it. */
   readonly impossible?: string;
+  /** What it has tested and measured. Missing in the summaries of earlier releases, and if it cannot run. */
+  readonly tested?: Tested;
+  readonly figures?: CellFigures;
+  /** The path of the report of one of its runs: a failing run if one is stored, and otherwise its first. */
+  readonly report?: string;
 }
 
 /** A view of the findings for programs: all trials that showed one kind of anomaly. */
@@ -75,6 +83,10 @@ export interface SuiteSummary {
   readonly started: string;
   /** The Git commit that it tested: its `hash`, and `isDirty` if the tree had changes. Missing outside a repository. */
   readonly commit?: Commit;
+  /** Why Faultline's build was not that of its source, if it was not. Such a night has no commit, and is never valid. */
+  readonly stale?: string;
+  /** The comparison of its figures with earlier nights. Missing if it was interrupted or stale, or is a shard. */
+  readonly trend?: Trend;
   /** The flags that changed the suite's plans, such as `--set nodes=5`. Missing in the summaries of earlier releases. */
   readonly overrides?: readonly string[];
   /** The time spent in milliseconds, without interruptions. */

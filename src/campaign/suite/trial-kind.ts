@@ -34,6 +34,22 @@ export const suiteTrial: TrialKind<PlanInput, Attempt> = {
   },
 };
 
+/** Like `suiteTrial`, but a run that is valid is stored. A failure is stored later, by a second run that confirms it. */
+export const keptSuiteTrial: TrialKind<PlanInput, Attempt | Kept> = {
+  ...suiteTrial,
+  name: "suite-kept",
+  async run(plan, { keepIf, suspect }) {
+    const attempts: Attempt[] = [];
+    const stored = await keepIf(plan, (run) => {
+      attempts.push(attemptOf(run, plan));
+      return run.result.validity === "valid";
+    });
+    const attempt = attempts[0] as Attempt;
+    if (attempt.validity === "invalid") suspect?.(attempt.violations.map(({ signature }) => signature));
+    return stored ? { ...attempt, run: stored.directory.path, repeat: stored.repeat } : attempt;
+  },
+};
+
 export function keptOf(run: StoredRun): Kept {
   const { nondeterminism } = run.result;
   return {

@@ -23,7 +23,7 @@ export interface Attempt
     Pick<RunResult, "traceHash">,
     Pick<Trial, "runs" | "injections"> {
   readonly failures: readonly Found[];
-  /** What the run measured, by name: some metrics of studies, and `longest-outage` in seconds. */
+  /** What the run measured, by name: some metrics of studies, and `longest-outage` and `failover` in seconds. */
   readonly figures: { readonly [metric: string]: number };
   /** Only the workload `isolation` has these. */
   readonly phenomena?: Tallies | undefined;
@@ -35,6 +35,10 @@ export interface Kept extends Attempt, Pick<RunResult, "nondeterminism"> {
   readonly run: string;
   /** The line that repeats it. */
   readonly repeat: string;
+}
+
+export function isKept(attempt: Attempt): attempt is Kept {
+  return "run" in attempt;
 }
 
 export interface Trial extends Pick<RunResult, "assertions"> {

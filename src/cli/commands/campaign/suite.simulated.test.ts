@@ -53,6 +53,7 @@ const summaryOf = (directory: string) => JSON.parse(read(directory, "summary.jso
 function essence({ started: _, elapsed: _1, tracked: _3, findings, ...rest }: SuiteSummary) {
   return {
     ...rest,
+    cells: rest.cells.map(({ report, ...cell }) => ({ ...cell, hasReport: report !== undefined })),
     findings: findings.map(({ since: _2, example, tracked, ...finding }) => ({
       ...finding,
       seed: example.seed,
@@ -119,6 +120,29 @@ describe("a suite", () => {
     expect(resumed.status).toBe(1);
     const [whole] = directories("whole") as [string];
     expect(essence(summaryOf(directory))).toEqual(essence(summaryOf(whole)));
+  });
+
+  it("links a cell that passes to a report, and fails for a slowdown beyond its limit", () => {
+    const text = `name: mine\nmaxSlowdown: { latency: 50 }\nmatrices: [{ name: m, base: ${TINY}, seeds: 8 }]\n`;
+    writeFileSync(join(home, "mine.yaml"), text);
+    expect(suite(["mine.yaml", "--jobs", "1"])).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining("maxSlowdown"),
+    });
+    const [first] = directories("store") as [string];
+    const [, link] = /href="(runs[^"]*report\.html)"/.exec(read(first, "index.html"));
+    expect(read(first, link)).toContain("VALID");
+    // The first night is made to have been a hundred times as fast.
+    const [cell] = JSON.parse(read(first, "readings.json"));
+    const latency = cell.figures.latency.map(([seed, value]) => [seed, value / 100]);
+    writeFileSync(join(home, first, "readings.json"), JSON.stringify([{ ...cell, figures: { latency } }]));
+    const second = suite(["mine.yaml", "--jobs", "1", "--seed", "100"]);
+    expect([second.status, second.stdout]).toEqual([
+      1,
+      expect.stringContaining("median latency became worse"),
+    ]);
+    writeFileSync(join(home, "mine.yaml"), `${text}compareSince: 2999-01-01\n`);
+    expect(suite(["mine.yaml", "--jobs", "1", "--seed", "200"]).status).toBe(0);
   });
 
   it("can have other seeds every night", () => {

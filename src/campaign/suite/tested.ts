@@ -1,0 +1,78 @@
+/** What a cell has tested, as data and in words. */
+
+import { unlessThrown } from "../../../core/attempt.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { type Checked, mergeScopes } from "../../../core/scope.ts";
+import { counted, listed } from "../../../reports/html/format.ts";
+import { settingsOf } from "../../findings/settings.ts";
+import { type Registry, systemOf } from "../../registry.ts";
+import { resolve } from "../../run/resolve.ts";
+import { digestOfSettings, isMeasured } from "./readings.ts";
+import type { Cell } from "./suite.ts";
+import type { Trial } from "./trial.ts";
+
+export interface Tested {
+  readonly kind: "plan" | "hunt" | "explore" | "scenario";
+  readonly system: string;
+  readonly place: string;
+  /** Missing if the cell's runs may differ in them. */
+  readonly workload?: string | undefined;
+  readonly nodes?: number | undefined;
+  readonly target?: string | undefined;
+  /** The options that the suite sets, each as "path=value". */
+  readonly settings: readonly string[];
+  /** The digest of all that the suite sets. Figures are comparable only between nights that agree in it. */
+  readonly digest: string;
+  /** The faults that took effect, and the checkers that checked something. */
+  readonly faults: readonly string[];
+  readonly checkers: readonly string[];
+}
+
+/** `written` is the cell's plan before the system's defaults were added. */
+export function testedBy(
+  cell: Cell,
+  written: PlanInput,
+  trials: readonly Trial[],
+  project: Registry,
+): Tested {
+  const { plan, hunt, explore } = cell;
+  const [system, place] = [systemOf(plan, project).name, plan.place ?? "simulated"];
+  const whole = (isMeasured(cell) && unlessThrown(() => resolve(plan, project))) || plan;
+  const { checked } = mergeScopes(trials.map(({ scope }) => ({ checked: scope?.checked ?? [] })));
+  const namesOf = (wanted: Checked["kind"]): string[] =>
+    checked.flatMap(({ kind, what }) => (kind === wanted ? what : []));
+  return {
+    kind: hunt ? "hunt" : explore ? "explore" : cell.scenario ? "scenario" : "plan",
+    system,
+    place,
+    workload: whole.workload,
+    nodes: whole.services === undefined ? whole.nodes : undefined,
+    target: typeof written.target === "string" ? written.target : undefined,
+    settings: settingsOf({ ...written, place }),
+    digest: digestOfSettings(written, system, place),
+    faults: namesOf("fault"),
+    checkers: namesOf("checker"),
+  };
+}
+
+/** A longer list of faults or checkers is only counted. */
+const MOST_NAMED = 10;
+
+/** "Workload register on raftkv (3 nodes, simulated), under partition and kill. Checkers: linearizable and liveness." */
+export function testedInWords(tested: Tested): string {
+  const { kind, system, place, workload, nodes, target, faults, checkers } = tested;
+  const load = workload === undefined ? "" : ` with workload ${workload}`;
+  const subject = {
+    plan: workload === undefined ? "A test of" : `Workload ${workload} on`,
+    hunt: `A random search${load} on`,
+    explore: `A search of all small cases${load} on`,
+    scenario: `A saved scenario${load} on`,
+  }[kind];
+  const some = (names: readonly string[], noun: string): string =>
+    names.length > MOST_NAMED ? `${names.length} ${noun}` : listed(names);
+  const where = [nodes === undefined ? [] : counted(nodes, "node"), place].flat().join(", ");
+  const under =
+    faults.length === 0 ? "" : `, under ${some(faults, "kinds of fault")}${target ? ` (${target})` : ""}`;
+  const checked = checkers.length === 0 ? "" : ` Checkers: ${some(checkers, "in all")}.`;
+  return `${subject} ${system} (${where})${under}.${checked}`;
+}

@@ -1,0 +1,101 @@
+import { describe, expect, it } from "vitest";
+import { seededRandom } from "../../../core/runtime/random.ts";
+import { pValueOf, ranking } from "./rank-sum.ts";
+import { digestOfSettings } from "./readings.ts";
+import { type MeasuredNight, trendOf } from "./trend.ts";
+
+/** Cells like the starter's: their seeds, and the deviation of the logarithm of a run's failover time. */
+const CELLS = { leaders: [3, 0.11], crashes: [2, 0.3], watch: [2, 0.25] };
+
+/** Thirty nights, each with a commit of its own. `factor` says how slow failover is on a night. */
+function history(seed: number, factor = (_night: number) => 1, more = (_night: number) => ({})) {
+  const random = seededRandom(seed);
+  const normal = () => Array.from({ length: 12 }, () => random.below(1e6) / 1e6).reduce((a, b) => a + b) - 6;
+  return Array.from({ length: 30 }, (_, night): MeasuredNight => {
+    const cells = Object.entries(CELLS).map(([id, [seeds, noise]]) => {
+      const runs = (typical: number, deviation: number) =>
+        Array.from({ length: seeds }, (_, i) => [10 * night + i, typical * Math.exp(deviation * normal())]);
+      const figures = { failover: runs(1.3 * factor(night), noise), "latency-p99": runs(900, 0.8) };
+      return { id, settings: "usual", isReal: false, figures, ...more(night) };
+    });
+    return { started: `${night}`, commit: { hash: `c${night}`, isDirty: false }, cells };
+  });
+}
+
+const from =
+  (first: number, end = 30) =>
+  (night: number) =>
+    first <= night && night < end ? 1.3 : 1;
+const named = (nights: readonly MeasuredNight[]) => [
+  ...new Set(
+    trendOf(nights).slowdowns.map(
+      ({ figure, between }) => `${figure} ${between.map(({ commit }) => commit.hash)}`,
+    ),
+  ),
+];
+
+describe("thirty nights", () => {
+  it("name the commit that made failover 30% slower, also on later nights", () => {
+    const nights = history(1, from(18));
+    for (const count of [23, 26, 30]) expect(named(nights.slice(0, count))).toEqual(["failover c17,c18"]);
+    const [{ before, after, exceeds }] = trendOf(nights).slowdowns;
+    expect([after / before, exceeds]).toEqual([expect.closeTo(1.3, 0.7), undefined]);
+  });
+
+  it("without a slowdown raise at most one alarm in ten histories", () => {
+    const alarms = Array.from({ length: 10 }, (_, seed) => history(seed)).filter((nights) =>
+      nights.some((_, night) => named(nights.slice(0, night + 1)).length > 0),
+    );
+    expect(alarms.length).toBeLessThanOrEqual(1);
+  });
+
+  it("fail only for a slowdown beyond the limit, and not on a night that is fast again", () => {
+    const exceeded = (nights, failover) => trendOf(nights, { failover }).slowdowns[0].exceeds;
+    expect([15, 60].map((limit) => exceeded(history(1, from(18)), limit))).toEqual([15, undefined]);
+    const fixed = history(1, (night) => (night === 29 ? 0.9 : from(18)(night)));
+    expect(trendOf(fixed, { failover: 15 }).slowdowns.filter(({ exceeds }) => exceeds)).toEqual([]);
+    expect(trendOf(fixed, { failover: 15 }).slowdowns[0]).toMatchObject({ mayBeOver: true });
+  });
+
+  it("say nothing of a slowdown that has been fixed, or of a speedup", () => {
+    expect(named(history(1, from(8, 20)))).toEqual([]);
+    expect(named(history(1, from(0, 15)))).toEqual([]);
+  });
+
+  it("compare only nights with tonight's settings", () => {
+    const nights = history(1, from(18), (night) => ({ settings: night < 18 ? "usual" : "five nodes" }));
+    expect(trendOf(nights)).toMatchObject({ nights: 11, slowdowns: [] });
+    expect(digestOfSettings({ nodes: 3, rate: 5 }, "s", "p")).toBe(
+      digestOfSettings({ rate: 5, nodes: 3 }, "s", "p"),
+    );
+    expect(digestOfSettings({ nodes: 3 }, "s", "p")).not.toBe(digestOfSettings({ nodes: 5 }, "s", "p"));
+  });
+
+  it("take a seed that every night repeats for one run, and say that a limit was not checked", () => {
+    const repeated = history(1, undefined, (night) => ({
+      figures: { failover: [0, 1, 2].map((seed) => [seed, (1 + seed / 10) * from(15)(night)]) },
+    }));
+    const trend = trendOf(repeated, { failover: 20 });
+    expect(trend).toMatchObject({ slowdowns: [], compared: [], unchecked: ["failover"] });
+    expect(trend.uncompared[0].why).toBe("same seeds");
+  });
+
+  it("blame no commit for a change between two nights of one commit", () => {
+    const nights = history(1, from(18)).map((night) => ({ ...night, commit: { hash: "c", isDirty: false } }));
+    expect(trendOf(nights)).toMatchObject({ slowdowns: [], uncompared: { 0: { why: "same commit" } } });
+  });
+
+  it("of real clusters take one slow night for a busy machine, however many runs it has", () => {
+    const readings = (night) =>
+      Array.from({ length: 20 }, (_, i) => [100 * night + i, (night === 29 ? 20 : 10) + i / 9]);
+    const nights = (isReal) =>
+      history(1, undefined, (night) => ({ isReal, figures: { latency: readings(night) } }));
+    expect([true, false].map((isReal) => named(nights(isReal)))).toEqual([[], ["latency c28,c29"]]);
+  });
+});
+
+it("has the exact p-values of the rank-sum test, and counts ties against a difference", () => {
+  // Of the 35 orders of three values and four, 1, 2 and 4 have at most 0, 1 and 2 pairs the wrong way round.
+  const orders = [5, 3.5, 3].map((least) => 35 * pValueOf(ranking([1, 2, 3, 4], [least, 6, 7])));
+  expect(orders).toEqual([1, 2, 4].map((count) => expect.closeTo(count)));
+});

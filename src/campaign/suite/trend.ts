@@ -1,0 +1,192 @@
+/** Compares the figures of a night with those of earlier nights, and finds the commits between which one became worse. */
+
+import { groupBy } from "../../../core/history/group.ts";
+import { median } from "../../../core/statistics.ts";
+import type { Commit } from "../../store/commit.ts";
+import { LEVEL } from "../tune/paired.ts";
+import { canShowRise, type History, type Reading, type Rise, risesIn } from "./change-points.ts";
+import type { CellReadings } from "./readings.ts";
+import { type Suite, WATCHED, type Watched } from "./suite.ts";
+
+/** A night, by when it started and what it tested. */
+export interface NightName {
+  readonly started: string;
+  readonly commit?: Commit | undefined;
+}
+
+export interface MeasuredNight extends NightName {
+  readonly cells: readonly CellReadings[];
+}
+
+/** A figure of a cell that has become worse, and has stayed so. */
+export interface Slowdown {
+  readonly cell: string;
+  readonly figure: Watched;
+  /** The medians of the runs before and since, in the figure's unit. */
+  readonly before: number;
+  readonly after: number;
+  /** The last night before the slowdown and the first night with it, as is most likely. */
+  readonly between: readonly [NightName, NightName];
+  /** The range that the runs leave open, if it is wider. */
+  readonly atWidest?: readonly [NightName, NightName];
+  /** True if the cell runs in real time, so that the machine may be the cause. */
+  readonly isReal?: boolean;
+  /** True if it exceeds its limit but fails nothing, because tonight's own runs were as fast as those before it. */
+  readonly mayBeOver?: boolean;
+  /** The suite's `maxSlowdown` for this figure, if the slowdown exceeds it and so fails the night. */
+  readonly exceeds?: number;
+}
+
+/** Why the figures of a cell could not be compared with earlier nights. */
+export type Obstacle = "no earlier night" | "same commit" | "same seeds" | "too few runs";
+
+/** What the comparison with earlier nights has shown. */
+export interface Trend {
+  /** How many earlier nights had a cell with tonight's settings, and the oldest of those nights. */
+  readonly nights: number;
+  readonly since?: NightName;
+  /** The cells of which a figure had enough runs to show a slowdown, and the other cells that have figures. */
+  readonly compared: readonly string[];
+  readonly uncompared: readonly { readonly cell: string; readonly why: Obstacle }[];
+  /** The figures that have a `maxSlowdown`, but were compared in no cell. */
+  readonly unchecked: readonly Watched[];
+  readonly slowdowns: readonly Slowdown[];
+}
+
+/** The probability that a night reports a slowdown although there is none. It is a tenth of a study's, since nights are many. */
+const NIGHTLY_LEVEL = LEVEL / 10;
+/** The least slowdown that is reported, in percent. In the simulator it is a study's usual margin. */
+const MARGINS = { simulated: 10, real: 25 };
+/** A commit is ruled out if its log-likelihood is lower than the best by this much (Siegmund, 1988, for 95 %). */
+const RULED_OUT = 3.67;
+
+interface Series extends History {
+  readonly cell: CellReadings;
+  readonly figure: Watched;
+  readonly limit: number | undefined;
+}
+
+type Found = Rise & { readonly series: Series };
+
+/** `all` are the nights to compare, oldest first. The last one is tonight. */
+export function trendOf(all: readonly MeasuredNight[], maxSlowdown: Suite["maxSlowdown"] = {}): Trend {
+  const cells = all.at(-1)?.cells ?? [];
+  const nights = all
+    .map((night) => ({ night, byKey: new Map(night.cells.map((cell) => [keyOf(cell), cell])) }))
+    .filter(({ byKey }) => cells.some((cell) => byKey.has(keyOf(cell))));
+  const names = nights.map(
+    ({ night: { started, commit } }): NightName => ({ started, ...(commit && { commit }) }),
+  );
+  const changes = [...names.keys()].filter(
+    (i) => i > 0 && !isSameCode(names[i - 1]?.commit, names[i]?.commit),
+  );
+  const series = cells.flatMap((cell) =>
+    WATCHED.filter((figure) => cell.figures[figure]?.length).map((figure): Series => {
+      const limit = maxSlowdown[figure];
+      const margin = 1 + Math.min(limit ?? Infinity, cell.isReal ? MARGINS.real : MARGINS.simulated) / 100;
+      const readings = nights.map(({ byKey }, i) => {
+        const own = byKey.get(keyOf(cell))?.figures[figure] ?? [];
+        // The runs of a real cluster share the state of that night's machine, so together they are one reading.
+        return cell.isReal && own.length > 0 ? [[i, medianOf(own)] as const] : own;
+      });
+      return { cell, figure, limit, margin, changes, nights: readings };
+    }),
+  );
+  const level = NIGHTLY_LEVEL / series.length;
+  const telling = series.filter((each) => canShowRise(each, level));
+  const compared = new Set(telling.map(({ cell }) => cell.id));
+  const found = telling.flatMap((each) => risesIn(each, level).map((rise) => ({ ...rise, series: each })));
+  const others = series.filter(({ cell }) => !compared.has(cell.id));
+  return {
+    nights: Math.max(0, names.length - 1),
+    ...(names.length > 1 && { since: names[0] }),
+    compared: [...compared],
+    uncompared: [...groupBy(others, ({ cell }) => cell.id)].map(([cell, own]) => ({
+      cell,
+      why: obstacleTo(own.at(-1) as Series),
+    })),
+    unchecked: WATCHED.filter(
+      (figure) => maxSlowdown[figure] !== undefined && telling.every((each) => each.figure !== figure),
+    ),
+    slowdowns: byCause(found)
+      .flatMap((group) => group.map((each) => slowdownOf(each, group, names)))
+      .sort((a, b) => WATCHED.indexOf(a.figure) - WATCHED.indexOf(b.figure)),
+  };
+}
+
+function keyOf({ id, settings }: CellReadings): string {
+  return `${settings} ${id}`;
+}
+
+function medianOf(readings: readonly Reading[]): number {
+  return median(readings.map(([, value]) => value));
+}
+
+function isSameCode(a: Commit | undefined, b: Commit | undefined): boolean {
+  return a !== undefined && a.hash === b?.hash && !a.isDirty && !b.isDirty;
+}
+
+function obstacleTo({ nights, changes }: Series): Obstacle {
+  const earlier = nights.slice(0, -1).flat();
+  if (earlier.length === 0) return "no earlier night";
+  if (changes.length === 0) return "same commit";
+  const seeds = new Set(earlier.map(([seed]) => seed));
+  return nights.at(-1)?.every(([seed]) => seeds.has(seed)) ? "same seeds" : "too few runs";
+}
+
+/** Rises of one cell or of one figure are taken to have one cause if the same commit can explain them. The sharpest comes first. */
+function byCause(found: readonly Found[]): readonly (readonly Found[])[] {
+  const groups: Found[][] = [];
+  for (const rise of found.toSorted((a, b) => doubtOf(a) - doubtOf(b))) {
+    const isRelated = ({ series }: Found): boolean =>
+      series.cell === rise.series.cell || series.figure === rise.series.figure;
+    const fits = (group: readonly Found[]): boolean =>
+      jointSupport(group).some((each, i) => each > -RULED_OUT && (rise.support[i] as number) > -RULED_OUT);
+    const group = groups.find((each) => each.some(isRelated) && fits(each));
+    if (group === undefined) groups.push([rise]);
+    else group.push(rise);
+  }
+  return groups;
+}
+
+/** About how many commits could have brought the rise. */
+function doubtOf({ support }: Rise): number {
+  return support.reduce((sum, each) => sum + Math.exp(each), 0);
+}
+
+/** The figures of one cell come from the same runs, so only the first rise of each cell counts. */
+function jointSupport(group: readonly Found[]): readonly number[] {
+  const independent = [...groupBy(group, ({ series }) => series.cell.id).values()].map(([first]) => first);
+  const sums = (group[0] as Found).support.map((_, i) =>
+    independent.reduce((sum, { support }) => sum + (support[i] as number), 0),
+  );
+  return sums.map((each) => each - Math.max(...sums));
+}
+
+function slowdownOf(
+  { before, after, series }: Found,
+  group: readonly Found[],
+  names: readonly NightName[],
+): Slowdown {
+  const { cell, figure, limit, margin, changes, nights } = series;
+  const support = jointSupport(group);
+  const rangeWithin = (loss: number): Slowdown["between"] => {
+    const likely = changes.filter((_, i) => (support[i] as number) >= -loss);
+    return [names[(likely[0] as number) - 1] as NightName, names[likely.at(-1) as number] as NightName];
+  };
+  // Around a night on which the cell did not run, two commits are equally likely.
+  const [between, atWidest] = [rangeWithin(1e-9), rangeWithin(RULED_OUT)];
+  const isExcessive = limit !== undefined && after > before * (1 + limit / 100);
+  const mayBeOver = isExcessive && medianOf(nights.at(-1) ?? []) <= before * margin;
+  return {
+    cell: cell.id,
+    figure,
+    before,
+    after,
+    between,
+    ...(atWidest.some((name, i) => name !== between[i]) && { atWidest }),
+    ...(cell.isReal && { isReal: true }),
+    ...(mayBeOver && { mayBeOver }),
+    ...(isExcessive && !mayBeOver && { exceeds: limit }),
+  };
+}
