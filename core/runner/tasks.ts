@@ -38,7 +38,7 @@ export const TASKS = "faultline:tasks";
 const tasks = channel(TASKS);
 
 /** Announces a task to the listeners in this thread. The returned function ends the task. */
-export function beginTask(task: Task): () => void {
+function beginTask(task: Task): () => void {
   tasks.publish({ task, isOver: false } satisfies TaskMessage);
   return () => tasks.publish({ task, isOver: true } satisfies TaskMessage);
 }
