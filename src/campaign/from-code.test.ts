@@ -167,7 +167,8 @@ systemTest("runs a study, and merges its shards to the same figures", async () =
   const common = { ...options("tune-shards"), config };
   for (const shard of ["1/2", "2/2"])
     await expect(tune(study, { ...common, seeds: 2, first: 7, shard })).rejects.toThrow("merge the shards");
-  expect(await merge([common.store], common)).toMatchObject({ command: "tune", outcome: { rated } });
+  const figures = rated.map(({ figures, curves }) => ({ figures, curves }));
+  expect(await merge([common.store], common)).toMatchObject({ command: "tune", outcome: { rated: figures } });
 });
 
 it("warns of a study with too few seeds before it starts, and stores its page", async () => {

@@ -142,7 +142,9 @@ function simulatorLines({ beyondSimulator, vacuous }: Conclusion): Text[] {
   const { reason, command } = beyondSimulator;
   return [
     vacuous ? reason : span("strong", reason),
-    ...(command === undefined ? [] : [["To run the study on real nodes: ", span("code", command)]]),
+    command === undefined
+      ? "Real nodes can run the study with --place processes or --place docker, if its system has a program and the study uses no setting that only the simulator has."
+      : ["To run the study on real nodes: ", span("code", command)],
   ];
 }
 

@@ -38,6 +38,9 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): (str
   const ratesOf = (some: readonly Rated[]): string =>
     listed([...new Set(some.map(({ load }) => figure(load?.rate ?? 0)))]);
   const fixed = rated.filter((each) => !ramped.includes(each) && (each.load?.rate ?? 0) > 0);
+  const advice = fixed.some(({ plan }) => plan.place === "attached")
+    ? "A study does not overload an attached cluster by itself, so vary the rate to find the capacity."
+    : "Leave the rate out to find the capacity.";
   const isLimited = Object.keys(limits).some((name) => !isThroughput(name));
   const others = metrics.filter((name) => !isThroughput(name));
   const ceilings = Object.entries(CEILINGS).map(([ceiling, why]) => {
@@ -57,7 +60,7 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): (str
       `The throughput is the capacity: the study raised the load in steps until the system fell behind${isLimited ? " or broke a limit" : ""}.${others.length > 0 ? ` It measured ${listed(others)} at the first step, with ${ratesOf(ramped)} requests a second.` : ""}`,
     ...ceilings,
     fixed.length > 0 &&
-      `The rate is fixed at ${ratesOf(fixed)} requests a second, so the throughput measures only the offered load, and not the capacity. Leave the rate out to find the capacity.`,
+      `The rate is fixed at ${ratesOf(fixed)} requests a second, so the throughput measures only the offered load, and not the capacity. ${advice}`,
   ];
 }
 

@@ -141,8 +141,7 @@ export function candidatesOf(
       let plan = planOf([shared, study.base, paths], source, complete);
       if ("seed" in plan) throw new UsageError(`${source}: seed: a study sets it; use "first" and "seeds"`);
       parsePlan(plan, source);
-      const isRamped = study.metrics.some(isThroughput) && (plan.rate ?? plan.script) === undefined;
-      const ramp = isRamped && { ramp: { hasFixedClients: plan.concurrency !== undefined } };
+      const [isRateOpen, hasFixedClients] = [(plan.rate ?? plan.script) === undefined, plan.concurrency !== undefined];
       try {
         const { network: _, ...real } = plan;
         const isSimulated = isDeterministic(complete({ ...real, faults: [] }));
@@ -162,7 +161,9 @@ export function candidatesOf(
       } catch (error) {
         throw error instanceof UsageError ? new UsageError(`${source}: ${error.message}`) : error;
       }
-      return { network: name, setting, plan, weather: networkFaults, ...ramp };
+      // An attached cluster may serve others, whom an overload would hit too.
+      const isRamped = isRateOpen && study.metrics.some(isThroughput) && plan.place !== "attached";
+      return { network: name, setting, plan, weather: networkFaults, ...(isRamped && { ramp: { hasFixedClients } }) };
     });
   });
 }
