@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schemas/study.json
 name: timeouts
 question: Which election timeout fails over fastest?
-networks: [lan] # --place docker runs it in containers; other networks, such as 100ms, are simulated
+networks: [lan] # or, for example, 100ms; --place docker runs the study in containers
 base:
   system: raftkv
   workload: set

@@ -115,16 +115,13 @@ function clusterFiles(system: ClusterSystem): ReadonlyMap<string, string> {
       [WORKFLOW, workflow({ preparation: DOCKER })],
     ]);
   const version = unlessThrown(() => versionOf("etcd"));
-  // The study varies an option of etcd instead, and sets no option of the Raft KV.
-  const study = (name: string, varied: string): string =>
-    example(name)
-      .replace("system: raftkv", "system: etcd")
-      .replace(/^vary:\n.*/m, `vary:\n  ${varied}`)
-      .replace(/^ {2}raftkv\b.*\n/gm, "");
+  const tuning = example("timeouts.yaml")
+    .replace("system: raftkv", "system: etcd")
+    .replace(/raftkv\.electionTicks: .*/, "etcd.electionMs: [1000, 3000]");
   return new Map([
     ["suite.yaml", withKnownBugs(example("etcd.yaml"), version)],
-    ["tuning.yaml", study("timeouts.yaml", "etcd.electionMs: [1000, 3000]")],
-    ["throughput.yaml", study("throughput.yaml", "etcd.batchLimit: [1, 10000]")],
+    ["tuning.yaml", tuning],
+    ["throughput.yaml", example("etcd-throughput.yaml")],
     [WORKFLOW, workflow({ preparation: servers([SERVER_PACKAGES.etcd]) + DOCKER })],
   ]);
 }

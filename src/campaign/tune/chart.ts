@@ -36,7 +36,7 @@ export interface Panel {
 const WIDTHS = { wide: 540, narrow: 320 };
 const PIXELS_PER_LETTER = 6.6;
 const ROW = 40;
-export const MOST_SAMPLES = 50;
+const MOST_SAMPLES = 50;
 /** Values that are further apart than this factor get a logarithmic axis. */
 const SPREAD = 30;
 /** The ticks in each decade of a logarithmic axis whose ends are more than this factor apart. */
