@@ -97,7 +97,6 @@ span.fault{white-space:nowrap;margin-right:.4rem}
 .chart{overflow-x:auto}.chart svg{display:block;width:100%;min-width:800px;height:auto}
 .anomalies{overflow-wrap:anywhere}.anomalies>li{margin:.5rem 0}
 .section p,.section li{overflow-wrap:anywhere}.section details{margin:.4rem 0}
-dl.grid{display:grid;grid-template-columns:fit-content(35%) 1fr;gap:.35rem 1rem;margin:.8rem 0 .6rem}dl.grid dt{color:var(--muted);overflow-wrap:anywhere}dl.grid dd{margin:0;display:flex;flex-wrap:wrap;gap:3px}
 .cell{--tone:var(--line);display:inline-block;width:1.4rem;border-radius:4px;background:var(--tone);color:var(--panel);text-align:center;font:700 .8rem/1.4rem var(--mono)}.cell::before{content:attr(data-sign)}
 .cell.valid{--tone:var(--valid)}.cell.invalid{--tone:var(--invalid)}.cell.unknown{--tone:var(--unknown)}.cell:not(.valid,.invalid,.unknown){color:var(--muted)}
 .finding{border-left:3px solid var(--tone);padding-left:.9rem;margin:.4rem 0 1.1rem}.finding h3{margin:0;overflow-wrap:anywhere}.finding .badge{font-weight:500;letter-spacing:0;margin-left:.4rem}
