@@ -45,7 +45,9 @@ export const replicationScenarios: readonly NamedScenario[] = [
     timeout: 1,
     // A node never truncates entries that it has committed, so the losing side can only rejoin by a snapshot.
     raftkv: { snapshotEvery: 10, catchUpEntries: 2 },
-    faultSchedule: [{ at: 1, fault: "partition", target: "halves", duration: 6 }],
+    faults: ["partition"],
+    target: "halves",
+    faultSchedule: [{ at: 1, fault: "partition", duration: 6 }],
     duration: 14,
     failFast: false,
     seed: 1,

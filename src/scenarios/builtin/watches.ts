@@ -108,6 +108,7 @@ export const watchScenarios: readonly NamedScenario[] = [
     // With many keys, a stale value lasts until a client reads it. Resets leave the cluster available, so that writes
     // fall into the gaps even on a slow machine, where killed nodes would be down for most of the run.
     workloadOptions: { keys: 30 },
+    faults: ["reset"],
     faultSchedule: [{ at: 1, fault: "reset", duration: 10, value: { everyMs: 300, clients: true } }],
     duration: 12,
     anomaly: missedEvent,

@@ -42,7 +42,7 @@ export function headingLines({ name, summary, story, broken }: Scenario, changes
   ];
 }
 
-/** Announces a run in real time, and says why the `previous` attempt was not enough. */
+/** Announces a run, and says why the `previous` attempt was not enough. */
 export function attemptLine(
   scenario: Scenario,
   form: FormName,
@@ -52,7 +52,7 @@ export function attemptLine(
 ): string {
   const which = scenario.broken === undefined ? "" : `${form} form, `;
   const why = previous?.code ? `; attempt ${previous.number} ${failureOf(previous)}` : "";
-  return printable(`${scenario.name}: ${which}attempt ${number}${limit ? ` of at most ${limit}` : ""}${why}`);
+  return printable(`${scenario.name}: ${which}${limit === undefined ? `run ${number}` : `attempt ${number} of at most ${limit}`}${why}`);
 }
 
 /** Completes a sentence that begins with the attempt. */

@@ -185,8 +185,12 @@ function prepared(scenario: Scenario, command: Command) {
   const { system, only } = flags;
   const chosen = { system, place: placeOf(flags), seed: rangeOf(command).first };
   const overrides = overridesOf({ set: flags.set }, system ?? scenario.settings.system, context());
+  // Whoever chooses random faults for a built-in scenario wants them in place of its schedule.
+  const isRandom = scenario.isDemonstration && ("faults" in overrides || "faultInterval" in overrides);
+  const { faultSchedule: _, ...unscheduled } = scenario.settings;
+  const source = isRandom ? { ...scenario, settings: unscheduled } : scenario;
   const plans = (only === undefined ? formsOf(scenario) : [only]).map((form) => {
-    const own = varied(planOf(scenario, form, project()), chosen);
+    const own = varied(planOf(source, form, project()), chosen);
     const plan = withOverrides(own, { ...hostSettings(flags), ...overrides });
     try {
       requireRunnable(plan, project());
@@ -227,9 +231,9 @@ async function runAndKeep(
   const limit = scenario.isDemonstration ? attemptsOf(plan, most) : undefined;
   const attempts: Attempt[] = [];
   const run = async (each: PlanInput, earlier: number): Promise<Run> => {
-    if (isDeterministic(plan))
-      status.update(() => `${printable(scenario.name)}  ${counted(earlier, "run")} so far`);
-    else stderr.write(`${attemptLine(scenario, form, earlier + 1, limit, attempts.at(-1))}\n`);
+    const attempt = (): string => attemptLine(scenario, form, earlier + 1, limit, attempts.at(-1));
+    if (isDeterministic(plan)) status.update(attempt);
+    else stderr.write(`${attempt()}\n`);
     if (!storesAll) return cores.timed(() => runInMemory(each, project()));
     const stored = await execute(each, store);
     attempts.push({ number: earlier + 1, run: stored, code: departure(scenario, form, stored) });
