@@ -6,8 +6,6 @@ import { scopeLists } from "../../reports/scope/section.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { explainer } from "../../systems/raftkv/explain/explainer.ts";
 import { scopeOfSuite } from "../campaign/suite/scope.ts";
-import { parseBuiltin, scenarios } from "../scenarios/builtin/index.ts";
-import { planOf } from "../scenarios/scenario.ts";
 import { assemble } from "./assemble.ts";
 
 async function reported(input) {
@@ -95,8 +93,18 @@ it("gives the size of a strobe on the first screen, and draws its jumps", async 
 });
 
 it("has the linearization, the held messages and the number of partitions of a split brain", async () => {
-  const scenario = scenarios.find(({ name }) => name === "split-brain");
-  const { page, result, history, messages } = await reported(planOf(parseBuiltin(scenario), "broken"));
+  // The run ends during a partition, which then still holds messages.
+  const { page, result, history, messages } = await reported({
+    workloadOptions: { keys: 1 },
+    nodes: 4,
+    bug: "quorum-half",
+    faults: ["partition"],
+    target: "n1,n2|n3,n4",
+    faultInterval: 5,
+    duration: 15,
+    failFast: true,
+    seed: 1,
+  });
   const { anomalies } = result.verdicts.find(({ checker }) => checker === "linearizable");
   expect(page.match(/: not linearizable<\/option>/g)).toHaveLength(anomalies.length);
   const starts = history.nemesis.filter(({ f, type }) => f === "start-partition" && type === "ok");

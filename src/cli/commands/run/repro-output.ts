@@ -52,7 +52,9 @@ export function attemptLine(
 ): string {
   const which = scenario.broken === undefined ? "" : `${form} form, `;
   const why = previous?.code ? `; attempt ${previous.number} ${failureOf(previous)}` : "";
-  return printable(`${scenario.name}: ${which}${limit === undefined ? `run ${number}` : `attempt ${number} of at most ${limit}`}${why}`);
+  return printable(
+    `${scenario.name}: ${which}${limit === undefined ? `run ${number}` : `attempt ${number} of at most ${limit}`}${why}`,
+  );
 }
 
 /** Completes a sentence that begins with the attempt. */

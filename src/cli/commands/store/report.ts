@@ -30,9 +30,9 @@ const NAMED = 3;
 
 const EXAMPLES = `
 Examples:
-  npx faultline report                          the newest run
-  npx faultline report store/suites/nightly     the newest night of that suite, with its reports
-  npx faultline report F-3fa9c1 --page bug.html a finding's smallest run, and the run before shrinking`;
+  npx faultline report                        the newest run
+  npx faultline report store/suites/nightly   the newest night of that suite, with its reports
+  npx faultline report F-3fa9c1               a finding's shrunk run and its original`;
 
 export function reportCommand(): Command {
   const command = addPageOptions(new Command("report"), { checksFile: true })
