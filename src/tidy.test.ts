@@ -245,6 +245,8 @@ const excused: { readonly [path: string]: readonly string[] } = {
   "cluster/simulator/backend.ts": ["Date"],
   // Hashes scripts as Redis does.
   "core/wire/errors/redis.ts": ["crypto"],
+  // Hashes runs, to tell whether two are alike.
+  "src/campaign/tune/effect.ts": ["crypto"],
   // Parses the date of a response.
   "workloads/http/credentials.ts": ["Date"],
   // Takes the moment of the run as an argument for its name.

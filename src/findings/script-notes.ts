@@ -4,12 +4,7 @@ import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { stepAt } from "../../core/script/position.ts";
 import { culpritsOfKey } from "../../reports/explain/incident.ts";
-import {
-  chainOf,
-  describeSender,
-  sendersOf,
-  wrongOperationOf,
-} from "../../reports/explain/sender.ts";
+import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
 import type { Story } from "../../reports/explain/story.ts";
 
 const LONGEST_RESULT = 40;

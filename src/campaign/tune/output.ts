@@ -56,7 +56,7 @@ export function summaryOfTuning(
     ]),
     span(
       "muted",
-      `Figures are means over the seeds, with 95% confidence intervals (studentized bootstrap). Each goal is divided by that of the configuration with the best mean. The ratio's interval comes from a paired permutation test, with Bonferroni's correction for the pairs of configurations in a network. Two are equivalent if the whole interval is within ${study.margin}%; otherwise one is worse if it excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds. ◆ marks the Pareto front of the goal and the limited metrics.`,
+      `Figures are means over the seeds, with 95% confidence intervals (studentized bootstrap). Each goal is divided by that of the configuration with the best mean. The ratio's interval comes from a paired permutation test, with Bonferroni's correction for the pairs of configurations in a network. Two are equivalent if the whole interval is within ${study.margin}%, and a configuration is worse if its ratio is beyond that margin and the interval excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds. ◆ marks the Pareto front of the goal and the limited metrics.`,
     ),
   ];
   return {

@@ -77,3 +77,10 @@ it.each([
 ] as const)("%j, where %s is better, is %s", (pair, better, verdict) => {
   expect(compare(Array(40).fill(pair), { ...criteria, better }).verdict).toBe(verdict);
 });
+
+it("leaves a significant difference within the margin undecided, if small differences are ignored", () => {
+  const pairs = [101, 103, 104, 106, 108, 112, 115].map((own): [number, number] => [own, 100]);
+  const criteria = { better: "less", margin: 10, configurations: 2 } as const;
+  expect(compare(pairs, criteria).verdict).toBe("worse");
+  expect(compare(pairs, { ...criteria, ignoresSmallDifferences: true }).verdict).toBe("undecided");
+});

@@ -22,6 +22,8 @@ export interface Criteria extends Pick<Metric, "better"> {
   readonly configurations: number;
   /** How many comparisons share the level of significance; by default those among the configurations. */
   readonly tests?: number;
+  /** Whether a ratio that is measured within the margin is undecided, even if its interval excludes 1. */
+  readonly ignoresSmallDifferences?: boolean;
 }
 
 /** What two configurations measured with one seed. Neither is negative. */
@@ -69,9 +71,10 @@ export function compare(all: readonly Pair[], criteria: Criteria): Comparison {
   const confidence = 1 - Math.max(LEVEL / tests, 2 / (1 << Math.min(30, pairs.length)));
   const bound = 1 + margin / 100;
   const isClose = (value: number): boolean => 1 / bound < value && value < bound;
+  const isIgnored = criteria.ignoresSmallDifferences === true && isClose(ratio.value);
   if (pairs.length >= fewestPairs(tests)) {
     if (isClose(ratio.low) && isClose(ratio.high)) return { verdict: "equivalent", ratio, confidence };
-    if (ratio.low > 1 || ratio.high < 1)
+    if ((ratio.low > 1 || ratio.high < 1) && !isIgnored)
       return {
         verdict: (ratio.high < 1 ? "less" : "more") === better ? "better" : "worse",
         ratio,
@@ -84,7 +87,7 @@ export function compare(all: readonly Pair[], criteria: Criteria): Comparison {
       tests,
     );
   const forEquivalence = isClose(ratio.value) ? Math.max(toExclude(bound), toExclude(1 / bound)) : Infinity;
-  const needed = Math.max(pairs.length + 1, Math.min(toExclude(1), forEquivalence));
+  const needed = Math.max(pairs.length + 1, Math.min(isIgnored ? Infinity : toExclude(1), forEquivalence));
   return {
     verdict: "undecided",
     ratio,

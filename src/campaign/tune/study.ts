@@ -141,7 +141,10 @@ export function candidatesOf(
       let plan = planOf([shared, study.base, paths], source, complete);
       if ("seed" in plan) throw new UsageError(`${source}: seed: a study sets it; use "first" and "seeds"`);
       parsePlan(plan, source);
-      const [isRateOpen, hasFixedClients] = [(plan.rate ?? plan.script) === undefined, plan.concurrency !== undefined];
+      const [isRateOpen, hasFixedClients] = [
+        (plan.rate ?? plan.script) === undefined,
+        plan.concurrency !== undefined,
+      ];
       try {
         const { network: _, ...real } = plan;
         const isSimulated = isDeterministic(complete({ ...real, faults: [] }));
@@ -163,7 +166,13 @@ export function candidatesOf(
       }
       // An attached cluster may serve others, whom an overload would hit too.
       const isRamped = isRateOpen && study.metrics.some(isThroughput) && plan.place !== "attached";
-      return { network: name, setting, plan, weather: networkFaults, ...(isRamped && { ramp: { hasFixedClients } }) };
+      return {
+        network: name,
+        setting,
+        plan,
+        weather: networkFaults,
+        ...(isRamped && { ramp: { hasFixedClients } }),
+      };
     });
   });
 }

@@ -1,5 +1,4 @@
 /** A trial of a study: one run, or one for each step of load if the study looks for a capacity. */
-import { performance } from "node:perf_hooks";
 import { z } from "zod";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { PlanInput } from "../../../core/plan.ts";
@@ -11,6 +10,7 @@ import { parsePlan } from "../../../systems/plan.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { explainerOf, isDeterministic, type Registry } from "../../registry.ts";
 import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
+import { watchEventLoop } from "../executor/event-loop.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { scopeOfTrial } from "../scope.ts";
 import { fingerprintOf, joinFingerprints } from "./effect.ts";
@@ -190,20 +190,6 @@ const recorded: Runner = async (plan, isKept, { keepIf }) => {
   });
   return { run: runs[0] as Run, stored };
 };
-
-const LOOK_INTERVAL_MS = 100;
-const BUSY_UTILIZATION = 0.9;
-
-/** Adds up the time in which this thread, which runs the clients, has had none to spare. */
-function watchEventLoop(): { stop(): void; seconds(): number } {
-  let [last, busyLooks] = [performance.eventLoopUtilization(), 0];
-  // Checking blocks the thread for long, but between two looks, and so counts as a single interval.
-  const looking = setInterval(() => {
-    if (performance.eventLoopUtilization(last).utilization > BUSY_UTILIZATION) busyLooks++;
-    last = performance.eventLoopUtilization();
-  }, LOOK_INTERVAL_MS);
-  return { stop: () => clearInterval(looking), seconds: () => (busyLooks * LOOK_INTERVAL_MS) / 1_000 };
-}
 
 /** A headline quotes values of the history, so they are masked as in the report. */
 function headlineOf({ directory, plan, result }: StoredRun, project: Registry): string | undefined {

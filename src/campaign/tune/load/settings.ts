@@ -18,7 +18,9 @@ export function withStudyLoad(plan: PlanInput, metrics: readonly string[], regis
   const { rate, timeout, concurrency, workload, script } = parsePlan(plan);
   const awaits = (["recovery", "outage"] as const).find((metric) => metrics.includes(metric));
   const countsRequests = metrics.some((name) => metricOf(name).ofRequests);
-  const needsThreads = awaits !== undefined || (countsRequests && plan.place !== "attached" && !WORKLOADS_OF_SESSIONS.includes(workload));
+  const needsThreads =
+    awaits !== undefined ||
+    (countsRequests && plan.place !== "attached" && !WORKLOADS_OF_SESSIONS.includes(workload));
   const { services, clients } = systemOf(plan, registry);
   const most =
     services !== undefined || "transaction" in clients ? MAX_THREADS.withDatabase : MAX_THREADS.other;

@@ -52,7 +52,8 @@ Examples:
   npx faultline tune my-study.yaml --trials 30        your own study: see docs/guides/tuning.md
   npx faultline tune elections --confirm processes    rerun the best two on real processes
 
-Exit codes: 0 finished (also if undecided), 2 no configuration is within the limits, or a varied setting had no effect.`;
+Exit codes: 0 finished (also if undecided), 2 no configuration is within the limits,
+or a varied setting had no effect.`;
 
 export function tuneCommand(): Command {
   const command = new Command("tune")
