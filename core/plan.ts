@@ -243,7 +243,7 @@ export const PlanFields = z.strictObject({
   duration: positive(1_000_000)
     .default(60)
     .describe("seconds of load and faults; recovery and final reads come on top"),
-  arrivals: inert(z.enum(["random", "steady"]))
+  arrivalProcess: inert(z.enum(["random", "steady"]))
     .optional()
     .describe(
       "with `steady`, requests are due at even intervals, and wait in a queue while all clients are busy; studies set it. If left out, the gaps are `random`, and busy clients lower the rate",

@@ -31,8 +31,12 @@ export function hasTimedOut(elapsed: Nanos, timeout: Nanos): boolean {
   return elapsed >= 0.9 * timeout;
 }
 
-export function isOpenLoop({ arrivals, rate, script }: Pick<Plan, "arrivals" | "rate" | "script">): boolean {
-  return arrivals === "steady" && rate > 0 && script === undefined;
+export function isOpenLoop({
+  arrivalProcess,
+  rate,
+  script,
+}: Pick<Plan, "arrivalProcess" | "rate" | "script">): boolean {
+  return arrivalProcess === "steady" && rate > 0 && script === undefined;
 }
 
 /** Requests are numbered from 0, and the queue of request k is k modulo the number of queues. */

@@ -149,7 +149,7 @@ export interface Run {
    */
   readonly course?: Course;
   /**
-   * When the requests of each round were due, if the plan has steady `arrivals`.
+   * When the requests of each round were due, if the plan has a steady `arrivalProcess`.
    *
    * @hidden
    */

@@ -106,7 +106,14 @@ export function joined(units: readonly Unit[]): ScriptedCall[] {
 
 /** The plan with a script, in the order of its times, and only the faults that it uses. */
 export function scripted(
-  { roundsPerBoot: _, burstSize: __, faultSchedule: ___, scriptSteps: ____, arrivals: _____, ...plan }: Plan,
+  {
+    roundsPerBoot: _,
+    burstSize: __,
+    faultSchedule: ___,
+    scriptSteps: ____,
+    arrivalProcess: _____,
+    ...plan
+  }: Plan,
   script: readonly ScriptedCall[],
 ): Plan {
   const calls = script.flatMap(({ thread, f }) => (thread === undefined ? faultCall(f) : []));

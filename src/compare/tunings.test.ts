@@ -186,3 +186,12 @@ it("says which side measured latency in the old way, and takes no change across 
   expect(compare(anew(fast), anew(slow)).worse).toBe(true);
   expect(remarksOnTunings(plain, plain)).toEqual([]);
 });
+
+it("calls a tuning worse that fails more requests, although its goal is another", () => {
+  const failing = (unserved: number): Tuning => {
+    const stored = tuning({ outage: 1, unserved });
+    return { ...stored, rated: stored.rated.map((each) => ({ ...each, load: {} })) };
+  };
+  expect(compare(failing(0), failing(20)).worse).toBe(true);
+  expect(compare(failing(0), failing(0.2)).worse).toBe(false);
+});

@@ -6,7 +6,7 @@ import { parse } from "../../core/plan.ts";
 import type { Scope } from "../../core/scope.ts";
 import type { Interval } from "../../core/statistics.ts";
 import { findMetric, kindOf, type Metric, possible } from "../campaign/tune/metrics.ts";
-import { fewestPairs } from "../campaign/tune/paired.ts";
+import { fewestPairs, interval } from "../campaign/tune/paired.ts";
 import { compare, type Pair } from "../campaign/tune/ratio.ts";
 import { givenSecrets } from "../store/masks.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
@@ -168,13 +168,37 @@ function differences(a: Rated | undefined, b: Rated | undefined, yardstick: Yard
       const row = { name, a: before ?? "", b: after ?? "", standing, ...assessment } as const;
       return metric?.ofRequests && Boolean(a?.load) !== Boolean(b?.load) ? acrossMethods(row) : row;
     });
+  const failures = isSound ? moreFailures(a, b, yardstick) : undefined;
   const [was = "", is = ""] = [a?.standing, b?.standing];
   const standing: Difference = { name: "standing", a: was, b: is, standing: was === is ? "same" : "other" };
   return [
     ...(x === "invalid" || y === "invalid" || y === "unknown" ? [guarantees(x, y)] : []),
     standing,
-    ...figures,
+    ...figures.filter(({ name }) => name !== failures?.name),
+    ...(failures ? [failures] : []),
   ];
+}
+
+/** Whatever the goal, B is worse if it serves significantly fewer of its requests, by more than a percentage point. */
+function moreFailures(
+  a: Rated,
+  b: Rated,
+  { goals, limits, margin, tests }: Yardstick,
+): Difference | undefined {
+  if (goals.includes("unserved") || limits.has("unserved") || !a.load || !b.load) return undefined;
+  const pairs = pairsOf("unserved", a, b);
+  const [after, before] = [0, 1].map((side) => interval(pairs.map((pair) => pair[side] as number))) as [
+    Interval,
+    Interval,
+  ];
+  const { verdict } = compare(pairs, { better: "less", margin, configurations: 2, tests });
+  if (!(after.value > before.value + 1 && (verdict === "worse" || areApart(before, after)))) return undefined;
+  return {
+    name: "unserved",
+    a: possible("unserved", before),
+    b: possible("unserved", after),
+    standing: "worse",
+  };
 }
 
 /** The new way of measuring alone can change a figure, so such a change says nothing about the system. */

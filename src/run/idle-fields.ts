@@ -26,7 +26,7 @@ export function whyOverridden(field: string, plan: PlanInput): string | undefine
     case "duration":
     case "roundsPerBoot":
       return "the plan has a script, which runs once, to its end";
-    case "arrivals":
+    case "arrivalProcess":
       return "the plan has a script, which says when its requests are sent";
     case "rate":
     case "burstSize":

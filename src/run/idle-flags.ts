@@ -56,7 +56,7 @@ function whyIdle(path: string, { plan, input, registry, system }: Frame): string
   if ((field === "docker" || field === "ssh") && plan.place !== field) return `the backend is ${plan.place}`;
   if (field === "upgrade" && !plan.swarm && !plan.faults.includes("upgrade"))
     return "upgrade is not among the faults";
-  if (field === "arrivals" && plan.rate === 0)
+  if (field === "arrivalProcess" && plan.rate === 0)
     return "the rate is 0, so no request has a time at which it is due";
   if (path === "retry.backoff" && plan.retry.after === undefined) return "retry.after is not set";
   if (!(field in PlanFields.shape) && field !== plan.system) return `the system is ${plan.system}`;

@@ -94,7 +94,7 @@ describe("thirty nights", () => {
   });
 });
 
-it("has the exact p-values of the rank-sum test, and counts ties against a difference", () => {
+it("has the exact p-values of the rank-sum test, and counts equal values against a difference", () => {
   // Of the 35 orders of three values and four, 1, 2 and 4 have at most 0, 1 and 2 pairs the wrong way round.
   const orders = [5, 3.5, 3].map((least) => 35 * pValueOf(ranking([1, 2, 3, 4], [least, 6, 7])));
   expect(orders).toEqual([1, 2, 4].map((count) => expect.closeTo(count)));

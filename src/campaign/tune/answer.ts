@@ -1,6 +1,7 @@
 /** The answer to a study's question, as sentences. */
 import type { Interval } from "../../../core/statistics.ts";
 import { counted, listed } from "../../../reports/html/format.ts";
+import { isDeterministic } from "../../registry.ts";
 import { metricOf } from "./metrics.ts";
 import { isOpen, leading, type Rated, ranked, type Standing, violationIn } from "./rating.ts";
 import type { Comparison } from "./ratio.ts";
@@ -54,15 +55,30 @@ export function answerFor(study: Study, rated: readonly Rated[], network: string
       ? [`${best.setting} broke a guarantee in ${elsewhere.network}, and may do so here too.`]
       : []),
     ...unprovenLimits(study, best),
+    ...longTail(study, best, all),
     ...few(doubts, " are undecided."),
     ...few(
       equals.map((each) => `${against(each)}, which is equivalent within ${margin}%.`),
       " are equivalent.",
     ),
+    ...(equals.length > 0 && !best.plan.faults?.length
+      ? ["The runs had no faults, so they do not show how the configurations differ when something fails."]
+      : []),
+    ...(!isDeterministic(best.plan) && open.some(({ obstacle }) => obstacle === undefined)
+      ? [
+          "Real runs cannot show whether they exercised a setting at all. The simulator can, with --place simulated.",
+        ]
+      : []),
     ...(next === undefined ? [] : [`${against(next)}, which is significantly worse.${rest}`]),
   ];
   const rival = open[0] ?? next;
-  const figures = `its ${goal} is ${measure(goal, best)}${rival ? `, against ${measure(goal, rival)} for ${rival.setting}` : ""}.`;
+  const noun = goal.replace(/^unserved$/, "share of unserved requests");
+  const figures = `its ${noun} is ${measure(goal, best)}${rival ? `, against ${measure(goal, rival)} for ${rival.setting}` : ""}.`;
+  if (open[0]?.standing === "doubtful") {
+    const { setting, reason } = open[0];
+    const verdict = `the result is undecided: ${setting} may have a better ${noun} than ${best.setting}, but is doubtful (${reason}).`;
+    return { verdict, notes };
+  }
   if (open[0] !== undefined)
     return {
       verdict: open[0].obstacle
@@ -73,7 +89,7 @@ export function answerFor(study: Study, rated: readonly Rated[], network: string
   const tied = equals.length > 1 ? ` and ${counted(equals.length - 1, "other")}` : "";
   const rank = next === undefined ? "the only choice" : "best";
   const verdict = equals[0]
-    ? `${best.setting} is as good as ${equals[0].setting}${tied}: its ${goal} is ${measure(goal, best)}, against ${measure(goal, equals[0])}.`
+    ? `${best.setting} is as good as ${equals[0].setting}${tied}: its ${noun} is ${measure(goal, best)}, against ${measure(goal, equals[0])}.`
     : `${best.setting} is ${rank}: ${figures}`;
   const isArbitrary = all.length > 1 && equals.length === all.length - 1;
   return {
@@ -116,6 +132,24 @@ export function few(items: readonly string[], ending: string): readonly string[]
   return items.length > RIVALS + 1
     ? [...items.slice(0, RIVALS), `${items.length - RIVALS} more${ending}`]
     : items;
+}
+
+/** A tail that is this many times as long as another is worth a warning. */
+const LONGER_TAIL = 3;
+
+/** A goal such as the median does not see a stall of the best configuration. */
+function longTail({ goal = "", limits }: Study, best: Rated, all: readonly Rated[]): readonly string[] {
+  const isTailAsked = [goal, ...Object.keys(limits)].some((name) => name.startsWith("latency-p99"));
+  const tailOf = ({ curves }: Rated): number | undefined =>
+    curves?.percentiles?.find(([percent]) => percent === 95)?.[1];
+  const tail = tailOf(best) ?? 0;
+  const other = all.find(
+    (each) => each.standing !== "bad" && tail > LONGER_TAIL * (tailOf(each) ?? Infinity),
+  );
+  if (isTailAsked || other === undefined || !goal.startsWith("latency")) return [];
+  return [
+    `The goal is the median, but the slowest 5% of the requests take ${figure(tail)} ms or more with ${best.setting}, against ${figure(tailOf(other) ?? 0)} ms with ${other.setting}. If that matters, set a limit on latency-p99.`,
+  ];
 }
 
 /** The limits that the mean keeps, but not its whole interval. */

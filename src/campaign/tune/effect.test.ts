@@ -47,6 +47,15 @@ it("calls only those configurations equivalent that ran differently", () => {
   expect(rated.map(({ standing }) => standing)).toEqual(["best", "undecided", "as good"]);
 });
 
+it("calls no configurations equivalent that ran alike with most seeds", () => {
+  const { study, rated } = concluded({ vary: { a: [1, 2] } }, "xy");
+  const measured = rated.map((each, i) => ({
+    ...each,
+    readings: each.readings.map((reading) => ({ ...reading, fingerprint: `${reading.seed || -i}` })),
+  }));
+  expect(conclude(study, measured).answer).toContain("the very same run with 11 of 12 seeds");
+});
+
 it("says that real runs cannot show whether a setting was exercised, unless it changed another metric", () => {
   const vary = { "raftkv.snapshotEvery": [10, 20] };
   expect(concluded({ vary }).rated[1].standing).toBe("undecided");

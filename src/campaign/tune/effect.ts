@@ -45,11 +45,11 @@ export function joinFingerprints(all: readonly string[]): string {
   return createHash("sha256").update(all.join()).digest("hex").slice(0, FINGERPRINT_LENGTH);
 }
 
-/** Whether two configurations had the same run with every seed. */
-export function ranAlike(a: Runs, b: Runs): boolean {
-  return a.readings.every(
+/** With how many seeds two configurations had the same run. */
+export function seedsAlike(a: Runs, b: Runs): number {
+  return a.readings.filter(
     ({ fingerprint }, i) => fingerprint !== undefined && fingerprint === b.readings[i]?.fingerprint,
-  );
+  ).length;
 }
 
 /** The values that a configuration or the study's base gives, by their whole paths. */
@@ -81,7 +81,10 @@ export function ineffectiveSettings(study: Study, all: readonly Runs[]): readonl
     all
       .slice(i + 1)
       .filter(({ network }) => network === a.network)
-      .map((b) => ({ paths: differingPaths(study, [a.setting, b.setting]), isAlike: ranAlike(a, b) })),
+      .map((b) => ({
+        paths: differingPaths(study, [a.setting, b.setting]),
+        isAlike: seedsAlike(a, b) === a.readings.length,
+      })),
   );
   const alike = pairs.filter(({ isAlike }) => isAlike);
   const suspects = new Set(alike.flatMap(({ paths }) => paths));

@@ -81,7 +81,12 @@ export class Measured {
   /** The requests that were due under load. A load that was cut short has no later ones. */
   get requests(): readonly Request[] {
     const { arrivals = [], result } = this.run;
-    const circumstances = { arrivals, timeout: this.timeout ?? 0, isReal: result.traceHash === "" };
+    const circumstances = {
+      arrivals,
+      timeout: this.timeout ?? 0,
+      isReal: result.traceHash === "",
+      firstFault: this.faults[0]?.from ?? Infinity,
+    };
     this.#requests ??= requestsOf(this.operations, circumstances).filter(({ due }) => due < this.until);
     return this.#requests;
   }
@@ -152,7 +157,7 @@ function perHour(count: number, watched: Nanos): Sample | undefined {
 function latency({ timeout }: Measured, requests: readonly Request[], share: number): Sample | undefined {
   const counted = timeout === undefined ? requests.filter(({ outcome }) => outcome === "served") : requests;
   const request = quantile(byLatency(counted), share);
-  const isLowerBound = request?.outcome !== "served";
+  const isLowerBound = request?.outcome === "lost" || request?.outcome === "unsent";
   return request && { value: request.latency / MILLISECOND, ...(isLowerBound && { isLowerBound }) };
 }
 
@@ -266,7 +271,9 @@ export const metrics: readonly Metric[] = [
     most: 100,
     ofRequests: true,
     measure: (_, requests) =>
-      requests.length === 0 ? undefined : { value: 100 * shareOf(requests, "lost", "unsent", "misdirected") },
+      requests.length === 0
+        ? undefined
+        : { value: 100 * shareOf(requests, "rejected", "lost", "unsent", "misdirected") },
   },
   {
     name: "throughput",

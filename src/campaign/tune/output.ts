@@ -144,7 +144,12 @@ function simulatorLines({ beyondSimulator, vacuous }: Conclusion): Text[] {
     vacuous ? reason : span("strong", reason),
     command === undefined
       ? "Real nodes can run the study with --place processes or --place docker, if its system has a program and the study uses no setting that only the simulator has."
-      : ["To run the study on real nodes: ", span("code", command)],
+      : [
+          vacuous
+            ? "If that is what you expect of the setting, measure it on real nodes: "
+            : "To run the study on real nodes: ",
+          span("code", command),
+        ],
   ];
 }
 
@@ -192,5 +197,5 @@ function objective({ goal, limits, margin }: Study): string {
     return `${metric} ${better === "less" ? "≤" : "≥"} ${limit}${unit.startsWith("/") ? "" : " "}${unit}`;
   });
   const extreme = metricOf(goal).better === "less" ? "lowest" : "highest";
-  return `Goal: the ${extreme} ${goal}${bounds.length > 0 ? ` with ${bounds.join(", ")}` : ""}. Margin of equivalence: ${margin}%. `;
+  return `Goal: the ${extreme} ${goal.replace(/^latency(?=\.|$)/, "median latency")}${bounds.length > 0 ? ` with ${bounds.join(", ")}` : ""}. Margin of equivalence: ${margin}%. `;
 }

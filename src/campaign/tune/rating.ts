@@ -4,14 +4,14 @@ import type { PlanInput } from "../../../core/plan.ts";
 import type { Interval } from "../../../core/statistics.ts";
 import type { StoredFinding } from "../../findings/sightings.ts";
 import { isDeterministic } from "../../registry.ts";
-import { differingPaths, type Runs, ranAlike } from "./effect.ts";
+import { differingPaths, type Runs, seedsAlike } from "./effect.ts";
 import { type Curves, type LoadFigures, meanCurves, meanLoad } from "./load/profile.ts";
 import { isThroughput, metricOf, possible } from "./metrics.ts";
 import { interval, paretoFront, rateOfNothing } from "./paired.ts";
 import { type Comparison, compare, pairsOf } from "./ratio.ts";
 import type { Reading } from "./reading.ts";
 import { isRepeatable, type Study } from "./study.ts";
-import { compared, type Figures, named } from "./words.ts";
+import { compared, type Figures, figure, named } from "./words.ts";
 
 /**
  * `best` has the best mean of the goal among those within the limits. Compared with it, `as good` is equivalent within the
@@ -106,7 +106,8 @@ function cost(metric: string, { figures }: Figures): number {
 }
 
 function standingsBy(goal: string, study: Study, all: readonly Figured[]): Rating[] {
-  const flaws = all.map((each) => flaw(study, each));
+  const within = all.filter((each) => flaw(study, each) === undefined);
+  const flaws = all.map((each) => flaw(study, each) ?? gainByFailing(goal, study, each, within));
   const sound = all.filter((_, i) => flaws[i] === undefined);
   const best = sound.reduce<Figured | undefined>(
     (least, each) => (least === undefined || cost(goal, each) < cost(goal, least) ? each : least),
@@ -132,6 +133,29 @@ function standingsBy(goal: string, study: Study, all: readonly Figured[]): Ratin
   });
 }
 
+/** A configuration that fails this share of its requests more than another does not simply win on latency. */
+const MORE_FAILURES = 0.05;
+
+/** A system can make its responses fast by failing requests. A limit on `unserved` says how much of that is acceptable. */
+function gainByFailing(
+  goal: string,
+  { limits }: Study,
+  own: Figured,
+  others: readonly Figured[],
+): Rating | undefined {
+  if (!goal.startsWith("latency") || Object.keys(limits).some((name) => name.startsWith("unserved")))
+    return undefined;
+  const failing = ({ readings }: Figured): number =>
+    readings.reduce((sum, { load }) => sum + (load ? load.lost + load.rejected : 0), 0) / readings.length;
+  const other = others.find(
+    (each) => failing(own) > failing(each) + MORE_FAILURES && cost(goal, own) < 1.1 * cost(goal, each),
+  );
+  if (other === undefined) return undefined;
+  const [more, fewer] = [own, other].map((each) => figure(100 * failing(each)));
+  const reason = `it fails ${more}% of its requests, against ${fewer}% for ${other.setting}; if that is acceptable, set a limit on unserved`;
+  return { standing: "doubtful", reason };
+}
+
 /** A configuration can beat the best mean only on the seeds that have data for both, which settles nothing. */
 const STANDINGS = {
   better: "undecided",
@@ -152,13 +176,14 @@ function obstacleTo(
   own: Figured,
   best: Figured,
 ): string | undefined {
-  if (ranAlike(own, best))
-    return "both had the very same run with every seed, so no run exercised the difference between them";
+  const [alike, seeds] = [seedsAlike(own, best), own.readings.length];
+  if (alike === seeds || (verdict === "equivalent" && 2 * alike > seeds))
+    return `both had the very same run with ${alike} of ${seeds} seeds, so the runs do not exercise the difference between them`;
   const [isOwnBound, isBestBound] = [own, best].map(({ lowerBounds }) => lowerBounds?.includes(goal));
   if (isThroughput(goal) && (isOwnBound || (isBestBound && verdict === "equivalent")))
     return own.readings.some(({ capacity }) => capacity)
       ? "the load could not be raised until they fell behind"
-      : "they kept up with the fixed rate, so the study measured only the offered load";
+      : "both kept up with the fixed rate, so the study measured only the offered load";
   if (!isThroughput(goal) && (isBestBound || (isOwnBound && verdict === "equivalent")))
     return `so many requests failed or timed out that the ${goal} is only the timeout`;
   if (verdict !== "equivalent" || isDeterministic(own.plan)) return undefined;
@@ -194,10 +219,10 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
     ? undefined
     : { standing: "doubtful", reason: `no run could be checked: ${candidate.readings[0]?.summary}` };
   for (const [metric, limit] of Object.entries(limits)) {
-    const figure = candidate.figures[metric];
-    if (figure === undefined) return { standing: "doubtful", reason: `no data for ${metric}` };
+    const known = candidate.figures[metric];
+    if (known === undefined) return { standing: "doubtful", reason: `no data for ${metric}` };
     const { better } = metricOf(metric);
-    const [least, most] = better === "less" ? [figure.low, figure.value] : [-figure.high, -figure.value];
+    const [least, most] = better === "less" ? [known.low, known.value] : [-known.high, -known.value];
     const bound = better === "less" ? limit : -limit;
     const against = `${named(metric, candidate)}, ${better === "less" ? "above" : "below"} the limit of ${limit}`;
     // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.

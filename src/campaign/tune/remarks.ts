@@ -1,7 +1,6 @@
 /** What a reader must know about the load of a study in order to read its figures rightly. */
 import { listed } from "../../../reports/html/format.ts";
 import type { Ceiling } from "./load/capacity.ts";
-import type { LoadFigures } from "./load/profile.ts";
 import { isThroughput, metricOf } from "./metrics.ts";
 import type { Rated } from "./rating.ts";
 import type { Reading } from "./reading.ts";
@@ -29,7 +28,7 @@ export function remarksOn(study: Study, rated: readonly Rated[], readings: reado
     old > 0 &&
       `An earlier release made ${old} of the ${readings.length} runs. It counted latency from sending a request and left failed requests out, so a stall hardly shows in them.`,
     ...(study.metrics.some(isThroughput) ? onThroughput(study, rated) : []),
-    ...(hasLatency ? onLatency(rated.flatMap(({ load }) => load ?? [])) : []),
+    ...(hasLatency ? onLatency(rated) : []),
   ].filter((remark) => remark !== false);
 }
 
@@ -60,20 +59,26 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): (str
       `The throughput is the capacity: the study raised the load in steps until the system fell behind${isLimited ? " or broke a limit" : ""}.${others.length > 0 ? ` It measured ${listed(others)} at the first step, with ${ratesOf(ramped)} requests a second.` : ""}`,
     ...ceilings,
     fixed.length > 0 &&
-      `The rate is fixed at ${ratesOf(fixed)} requests a second, so the throughput measures only the offered load, and not the capacity. ${advice}`,
+      `The rate is fixed at ${ratesOf(fixed)} requests a second, so a configuration that keeps up shows only the offered load, and not its capacity. ${advice}`,
   ];
 }
 
-function onLatency(loads: readonly LoadFigures[]): (string | false)[] {
-  const most = (name: "lost" | "misdirected" | "waited" | "heldBack" | "timeout"): number =>
-    Math.max(0, ...loads.map((load) => load[name]));
-  const share = (name: "lost" | "misdirected" | "waited" | "heldBack"): string =>
-    `${loads.length > 1 ? "Up to " : ""}${figure(100 * most(name))}% of the requests`;
+function onLatency(rated: readonly Rated[]): (string | false)[] {
+  type Share = "lost" | "rejected" | "misdirected" | "waited" | "heldBack";
+  const loads = rated.flatMap(({ load }) => load ?? []);
+  const most = (name: Share | "timeout"): number => Math.max(0, ...loads.map((load) => load[name]));
+  const share = (name: Share): string => {
+    const worst = rated.find(({ load }) => load?.[name] === most(name));
+    const isCommon = loads.every((load) => load[name] > 0.8 * most(name));
+    return `${isCommon ? "About" : `With ${worst?.setting},`} ${figure(100 * most(name))}% of the requests`;
+  };
   return [
     loads.some(({ isOpenLoop }) => !isOpenLoop) &&
       "The requests were not due at a steady rate, so each client waited for its last response. A stall then delays only a few requests, and the latency understates it. Set a rate above 0, without a script, to measure what users feel.",
     most("lost") > 0 &&
       `${share("lost")} failed or timed out. The latency counts each of them as taking the whole timeout of ${figure(most("timeout"))} s.`,
+    most("rejected") > 0 &&
+      `${share("rejected")} were rejected with an error that also occurs without faults, such as a conflict. The latency counts the time until that error.`,
     most("misdirected") > 0 &&
       `${share("misdirected")} went to a node that was down or refused them while another node served. The latency leaves those out, since a real client would have asked the other node.`,
     most("waited") > 0.5 &&

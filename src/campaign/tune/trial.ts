@@ -129,7 +129,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   );
   const { validity, summary, scope, assertions, outOfMemory } = run.result;
   const measured = new Measured(run, weather, plan.timeout * SECOND);
-  const samples = measured.samples(withKinds(wanted, measured.kinds));
+  const samples = measured.samples([...withKinds(wanted, measured.kinds), "unserved"]);
   const headline = stored && headlineOf(stored, context.project);
   const reading: Reading = {
     seed,
@@ -157,6 +157,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     load: { rate: plan.rate, duration: plan.duration, concurrency: plan.concurrency },
     throughput: throughput?.value ?? 0,
     p99: p99?.value,
+    rejected: reading.load?.rejected ?? 0,
     responseTime: responseTimes / SECOND / Math.max(1, served.length),
     keepsLimits: Object.entries(capacity?.limits ?? {}).every(([metric, limit]) => {
       const sample = samples[metric];

@@ -2,7 +2,7 @@
  * Finds the most throughput that a configuration gives within a study's limits. Each step of load is a run of its own.
  *
  * The load triples until the system falls behind. The clients then keep it saturated, so what it serves is its capacity.
- * If the overload broke a limit or made the throughput collapse, the capacity lies between the last two steps, and bisection finds it.
+ * If the overload broke a limit or made the system reject requests or serve fewer, the capacity lies between the last two steps, and bisection finds it.
  */
 import { z } from "zod";
 
@@ -14,6 +14,8 @@ export interface Step {
   readonly load: StepLoad;
   /** Successful operations a second. */
   readonly throughput: number;
+  /** The share of the requests that the system rejected, as it does to shed load. */
+  readonly rejected: number;
   /** The mean seconds from sending a successful request until its response. */
   readonly responseTime: number;
   readonly keepsLimits: boolean;
@@ -107,13 +109,14 @@ export async function findCapacity<Made extends Step>(
     if (step.ceiling !== undefined) return result(step.ceiling);
     if (step === good || step === bad) break;
     const isBehind = servedShare(step) < behind * usualShare;
-    const hasCollapsed = step.throughput < 0.95 * good.throughput;
+    const hasShed = step.rejected > good.rejected + 0.05;
+    const hasCollapsed = step.throughput < 0.95 * good.throughput || hasShed;
     // Two overloads that serve equally much are a plateau, and no collapse.
     const isPlateau = bad?.keepsLimits && Math.abs(step.throughput / bad.throughput - 1) < PLATEAU;
     if (!step.keepsLimits || (isBehind && hasCollapsed && !isPlateau)) bad = step;
     else if (isBehind) {
       const hasQueued = step.responseTime > QUEUEING * lightest.responseTime;
-      return result(hasQueued || search.hasFixedClients ? undefined : "clients");
+      return result(hasQueued || hasShed || search.hasFixedClients ? undefined : "clients");
     } else {
       good = step;
       // The first requests of a run are slow, which weighs less in a step with more of them.

@@ -20,19 +20,23 @@ const model = defineSystem({
     delayMs: z.number().default(20),
     /** A node refuses every so many requests at once. */
     refusesEvery: z.number().default(0),
+    /** A node refuses a request while it has so many. */
+    mostQueued: z.number().default(1e9),
     unused: z.number().default(0),
   }),
   defaults: { nodes: 1, workload: "unique-ids", faults: [] },
   node(runtime, { options, nodes, peers }) {
     const name = nodes.find((node) => !peers.includes(node));
     const sleep = (ms) => new Promise((resolve) => runtime.timer(ms * MILLISECOND, resolve));
-    let [queue, count] = [Promise.resolve(), 0];
+    let [queue, count, queued] = [Promise.resolve(), 0, 0];
     serve(runtime, {
       async generate() {
         const id = `${name} ${++count}`;
-        if (count % options.refusesEvery === 0) return null;
+        if (count % options.refusesEvery === 0 || queued >= options.mostQueued) return null;
+        queued++;
         queue = queue.then(() => sleep(options.serviceMs));
         await queue;
+        queued--;
         await sleep(options.delayMs);
         return id;
       },
@@ -82,25 +86,25 @@ describe("latency", () => {
     expect(rated[0].figures["latency.generate"]).toEqual(rated[0].figures.latency);
   });
 
-  it("counts a request that failed at once as a timeout, and says so", async () => {
-    const { rated, remarks } = await study({
+  it("does not recommend a configuration that is fast because it rejects requests", async () => {
+    const { rated, remarks, answer } = await study({
       base: { rate: 50, duration: 2 },
       settings: { slow: { "model.delayMs": 200 }, refusing: { "model.refusesEvery": 10 } },
       metrics: ["latency-p99"],
       goal: "latency-p99",
       seeds: 7,
     });
-    expect(rated).toMatchObject([
-      { standing: "best" },
-      { standing: "worse", lowerBounds: expect.arrayContaining(["latency-p99"]) },
-    ]);
-    expect(remarks.join()).toContain("10% of the requests failed or timed out");
+    expect(rated.map(({ standing }) => standing)).toEqual(["best", "doubtful"]);
+    expect(answer).toMatch(/undecided.*it fails 10% of its requests/);
+    expect(remarks.join()).toContain("With refusing, 10% of the requests were rejected");
   });
 
   it("counts the requests that were never sent, since a freeze outlasted their timeout", async () => {
     const base = { rate: 50, duration: 10, timeout: 1, concurrency: 2, ...freeze(2, 5) };
-    const { rated } = await study({ base, metrics: ["unserved"] });
+    const { rated } = await study({ base, metrics: ["unserved", "latency-p99"] });
     expectWithinTenPercent(rated[0].figures.unserved, 40);
+    expectWithinTenPercent(rated[0].figures["latency-p99"], 1_000);
+    expect(rated[0].lowerBounds).toContain("latency-p99");
   });
 });
 
@@ -109,6 +113,7 @@ describe("capacity", () => {
     ["of a fast system", { "model.serviceMs": 1 }, {}, 1_000],
     ["of a system with long responses", { "model.serviceMs": 4, "model.delayMs": 300 }, {}, 250],
     ["below the first step", { "model.serviceMs": 100, duration: 12 }, {}, 10],
+    ["of a system that sheds load", { "model.serviceMs": 38, "model.mostQueued": 1 }, {}, 26],
     ["within a limit", { "model.serviceMs": 5 }, { "latency-p99": 100 }, 200],
     ["with a freeze for a quarter of the time", { "model.serviceMs": 5, ...freeze(2, 1.5) }, {}, 150],
   ])("%s", async (_, base, limits, truth) => {

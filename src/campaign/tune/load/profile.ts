@@ -19,8 +19,9 @@ export const LoadFigures = z.object({
   timeout: z.number(),
   requests: z.number(),
   isOpenLoop: z.boolean(),
-  /** The shares of the requests that failed or timed out, that went to the wrong node, and that waited for a client. */
+  /** The shares of the requests that failed or timed out, that were rejected, that went to the wrong node, and that waited for a client. */
   lost: share,
+  rejected: share,
   misdirected: share,
   waited: share,
   /** The share of the offered load for which the workload had no request. */
@@ -56,6 +57,7 @@ export function loadFiguresOf({ requests, run }: Measured, plan: Plan): LoadFigu
     requests: requests.length,
     isOpenLoop: run.arrivals !== undefined,
     lost: shareOf(requests, "lost", "unsent"),
+    rejected: shareOf(requests, "rejected"),
     misdirected: shareOf(requests, "misdirected"),
     waited: requests.filter(({ waited }) => waited > 0).length / count,
     heldBack: heldBack / (heldBack + count),
@@ -117,13 +119,14 @@ export function meanCurves(all: readonly Curves[]): Curves {
 
 /** Shares and counts are averaged, and the settings are the same in every run. */
 export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
-  const mean = (name: "requests" | "lost" | "misdirected" | "waited" | "heldBack"): number =>
+  const mean = (name: "requests" | "lost" | "rejected" | "misdirected" | "waited" | "heldBack"): number =>
     rounded(meanOf(all.map((each) => each[name])));
   return (
     all[0] && {
       ...all[0],
       requests: mean("requests"),
       lost: mean("lost"),
+      rejected: mean("rejected"),
       misdirected: mean("misdirected"),
       waited: mean("waited"),
       heldBack: mean("heldBack"),

@@ -1,10 +1,11 @@
 /**
  * The requests of a run as its users feel them. Latency counts from the moment at which a request was due, and a request
- * that was not served counts as slower than any that was.
+ * that failed or timed out counts as slower than any that was served.
  *
- * The exception is a request that went to a node which was down or only refuses, as a follower may, while another node
- * served. A real client would have asked that other node. Such requests have no latency, and a study says how many there
- * were.
+ * There are two exceptions, and a study says how many requests each has. A misdirected request went to a node which was
+ * down or only refuses, as a follower may, while another node served. It has no latency, since a real client would have
+ * asked that other node. A rejected request got an error that the system also gives without any fault, such as a
+ * conflict. That error is a response, and counts with the time that it took.
  */
 import { isResponse } from "../../../../core/error-kinds.ts";
 import { groupBy } from "../../../../core/history/group.ts";
@@ -21,7 +22,7 @@ export interface Request {
   /** From `due` until its response. It is at least the timeout if the request was lost. */
   readonly latency: Nanos;
   /** A "lost" request has failed or timed out. An "unsent" request has timed out before any client was free. */
-  readonly outcome: "served" | "lost" | "unsent" | "misdirected";
+  readonly outcome: "served" | "rejected" | "lost" | "unsent" | "misdirected";
   /** The end of the planned duration of its load. */
   readonly deadline: Nanos;
 }
@@ -31,26 +32,35 @@ export interface Circumstances {
   readonly arrivals: readonly Arrivals[];
   readonly timeout: Nanos;
   readonly isReal: boolean;
+  /** Infinity if the run has none. */
+  readonly firstFault: Nanos;
 }
 
 /** Real timers are late by up to this much, which is no fault of the system. */
 const TIMER_SLACK: Nanos = 2 * MILLISECOND;
-/** A node that refuses so many requests in a row is taken to refuse all of them. */
-const REFUSALS_IN_A_ROW = 3;
+/** A node that refuses so many requests in a row is taken to refuse all of them. Conflicts form short rows by chance. */
+const REFUSALS_IN_A_ROW = { ordinary: 20, other: 3 };
 const FIRST_REQUESTS = 7;
 
 /** The requests in the order in which they were due. Without arrivals, each request was due when it was sent. */
 export function requestsOf(
   operations: readonly Operation[],
-  { arrivals, timeout, isReal }: Circumstances,
+  { arrivals, timeout, isReal, firstFault }: Circumstances,
 ): readonly Request[] {
-  const misdirected = misdirectedAmong(operations, timeout);
+  const isOrdinary = ordinaryErrors(operations, timeout, firstFault);
+  const refused = refusedAmong(operations, timeout, isOrdinary);
+  const misdirected = misdirectedAmong(operations, refused);
+  const outcomeOf = (operation: Operation): Request["outcome"] => {
+    if (operation.type === "ok") return "served";
+    if (misdirected.has(operation)) return "misdirected";
+    return isOrdinary(operation) && !refused.has(operation) ? "rejected" : "lost";
+  };
   const requestOf = (operation: Operation, planned: Nanos, deadline: Nanos): Request => {
-    const { f, type, invokeTime, completeTime } = operation;
+    const { f, invokeTime, completeTime } = operation;
     const due = isReal && invokeTime - planned < TIMER_SLACK ? invokeTime : planned;
     const elapsed = Number.isFinite(completeTime) ? completeTime - due : 0;
-    const outcome = type === "ok" ? "served" : misdirected.has(operation) ? "misdirected" : "lost";
-    const latency = outcome === "lost" ? Math.max(timeout, elapsed) : elapsed;
+    const outcome = outcomeOf(operation);
+    const latency = outcome === "lost" ? Math.max(timeout, elapsed - (invokeTime - due)) : elapsed;
     return { f, due, waited: invokeTime - due, latency, outcome, deadline };
   };
   if (arrivals.length === 0) return operations.map((each) => requestOf(each, each.invokeTime, Infinity));
@@ -68,14 +78,55 @@ export function requestsOf(
   });
 }
 
-function misdirectedAmong(operations: readonly Operation[], timeout: Nanos): ReadonlySet<Operation> {
-  const misdirected = new Set<Operation>();
-  const nodeOf = ({ askedNode }: Operation): string => askedNode ?? "";
-  // A node may refuse everything, or only some kinds of operation.
-  const groups = [groupBy(operations, nodeOf), groupBy(operations, (each) => `${nodeOf(each)} ${each.f}`)];
-  const refused = new Set(
-    groups.flatMap((group) => [...group.values()].flatMap((own) => refusedAmong(own, timeout))),
+type Test = (operation: Operation) => boolean;
+
+function nodeOf({ askedNode }: Operation): string {
+  return askedNode ?? "";
+}
+
+/** Tests whether an operation has definitely failed with a response that its kind also got before the first fault. */
+function ordinaryErrors(operations: readonly Operation[], timeout: Nanos, firstFault: Nanos): Test {
+  const nameOf = ({ f, error = "" }: Operation): string => `${f} ${error.replace(/\d+/g, "#")}`;
+  const isRejection: Test = (operation) =>
+    operation.type === "fail" &&
+    !hasTimedOut(operation.completeTime - operation.invokeTime, timeout) &&
+    isResponse(operation);
+  const early = operations.filter(
+    (operation) => operation.completeTime < firstFault && isRejection(operation),
   );
+  const names = new Set(early.map(nameOf));
+  return (operation) => isRejection(operation) && names.has(nameOf(operation));
+}
+
+/** The operations that failed because their node was down, or refused everything, or everything of their kind. */
+function refusedAmong(
+  operations: readonly Operation[],
+  timeout: Nanos,
+  isOrdinary: Test,
+): ReadonlySet<Operation> {
+  const groups = [groupBy(operations, nodeOf), groupBy(operations, (each) => `${nodeOf(each)} ${each.f}`)];
+  const refusedIn = (own: readonly Operation[]): Operation[] => {
+    const rows: Operation[][] = [[]];
+    for (const operation of own) {
+      const { type, invokeTime, completeTime } = operation;
+      if (type !== "ok" && !hasTimedOut(completeTime - invokeTime, timeout)) rows.at(-1)?.push(operation);
+      else if (rows.at(-1)?.length) rows.push([]);
+    }
+    return rows.flatMap((row) => {
+      const isChance = row.length < own.length && row.every(isOrdinary);
+      const isLong = row.length >= REFUSALS_IN_A_ROW[isChance ? "ordinary" : "other"];
+      return isLong ? row : row.filter((operation) => !isResponse(operation));
+    });
+  };
+  return new Set(groups.flatMap((group) => [...group.values()].flatMap(refusedIn)));
+}
+
+/** The refused operations whose kind another node served meanwhile. */
+function misdirectedAmong(
+  operations: readonly Operation[],
+  refused: ReadonlySet<Operation>,
+): ReadonlySet<Operation> {
+  const misdirected = new Set<Operation>();
   for (const ofKind of groupBy(operations, ({ f }) => f).values()) {
     // For each node, its next request of this kind, or its last one if none follows.
     const next = new Map(ofKind.map((operation) => [nodeOf(operation), operation]));
@@ -86,19 +137,6 @@ function misdirectedAmong(operations: readonly Operation[], timeout: Nanos): Rea
     }
   }
   return misdirected;
-}
-
-/** Among some operations of one node, those that failed because the node was down, or refused all of them. */
-function refusedAmong(ofNode: readonly Operation[], timeout: Nanos): Operation[] {
-  const rows: Operation[][] = [[]];
-  for (const operation of ofNode) {
-    const { type, invokeTime, completeTime } = operation;
-    if (type !== "ok" && !hasTimedOut(completeTime - invokeTime, timeout)) rows.at(-1)?.push(operation);
-    else if (rows.at(-1)?.length) rows.push([]);
-  }
-  return rows.flatMap((row) =>
-    row.length >= REFUSALS_IN_A_ROW ? row : row.filter((operation) => !isResponse(operation)),
-  );
 }
 
 /** The requests that have a latency, fastest first. */

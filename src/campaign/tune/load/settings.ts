@@ -26,7 +26,7 @@ export function withStudyLoad(plan: PlanInput, metrics: readonly string[], regis
     services !== undefined || "transaction" in clients ? MAX_THREADS.withDatabase : MAX_THREADS.other;
   const threads = Math.max(concurrency, Math.min(most, concurrency + Math.ceil(rate * timeout)));
   return {
-    ...(rate > 0 && script === undefined && { arrivals: "steady" }),
+    ...(rate > 0 && script === undefined && { arrivalProcess: "steady" }),
     ...(needsThreads && { concurrency: threads }),
     ...plan,
     ...(awaits && { availability: { awaits, ...plan.availability } }),

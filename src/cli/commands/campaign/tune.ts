@@ -46,7 +46,7 @@ interface TuneFlags extends CampaignFlags, TrialFlags {
 
 const EXAMPLES = `
 Examples:
-  npx faultline tune                                  the study tuning.yaml, which init cluster writes
+  npx faultline tune                                  the project's tuning.yaml
   npx faultline list studies                          list the built-in studies
   npx faultline tune elections                        timeouts for slow networks
   npx faultline tune my-study.yaml --trials 30        your own study: see docs/guides/tuning.md
