@@ -459,6 +459,7 @@ function fieldsAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly str
     if (at instanceof z.ZodArray) at = bare(at.element);
     else at = at instanceof z.ZodObject ? bare(at.shape[String(name)]) : undefined;
   }
+  if (at instanceof z.ZodRecord && at.keyType instanceof z.ZodEnum) return at.keyType.options.map(String);
   return at instanceof z.ZodObject ? Object.keys(at.shape) : [];
 }
 

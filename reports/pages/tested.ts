@@ -59,7 +59,7 @@ function versionsOf(run: FinishedRun, { build, commit }: Origin): Fact[] {
     ...Object.entries(nodeVersions),
     ...hashes,
     ["Upgrade to", upgrade?.to],
-    ["Commit", commit ?? "none was recorded"],
+    ["Commit", commit],
     ["Faultline", build],
     ["Processor", result?.platform?.processor],
   ];

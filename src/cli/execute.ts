@@ -4,6 +4,7 @@ import { faultCall } from "../../core/history/fault-call.ts";
 import { NEMESIS } from "../../core/history/op.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Sink } from "../../core/runner/run.ts";
+import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { holdReports } from "../run/held-reports.ts";
@@ -74,7 +75,7 @@ export async function execute(
             }
             status.update(
               () =>
-                `${plan.workload}  seed ${plan.seed}  ${runTime(plan, event.time / 1e9)}  ${operations} operations  ${faults} faults`,
+                `${plan.workload}  seed ${plan.seed}  ${runTime(plan, event.time / 1e9)}  ${counted(operations, "operation")}  ${counted(faults, "fault")}`,
             );
           },
           checking() {
