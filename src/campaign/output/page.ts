@@ -9,7 +9,16 @@ import { PICTURE_STYLE } from "../../../reports/picture/style.ts";
 import { scopeBox, scopeSection } from "../../../reports/scope/section.ts";
 import { commitsOf, LABELS, labelOf, tallyOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, PASTE, toneOfFinding } from "./finding.ts";
-import { type Section, type Shown, type Summary, sectionsOf, spansOf, type Text, toneOf } from "./summary.ts";
+import {
+  type Section,
+  type Shown,
+  type Summary,
+  sectionsOf,
+  spansOf,
+  type Text,
+  titleOf,
+  toneOf,
+} from "./summary.ts";
 
 /** Returns the link from the page to a file of the store, or undefined if that file is missing. */
 export type LinkTo = (path: string) => string | undefined;
@@ -19,10 +28,17 @@ header{overflow-wrap:anywhere}header .question{font-size:1.2rem;font-weight:600}
 .section :is(th,td).num+:not(.num){padding-left:1rem}.section .badge{white-space:nowrap}
 .finding h3 a{color:inherit}.finding h3 .badge{margin:0 .4rem 0 0}.finding{margin-block:.8rem 1.4rem}
 .finding .origin{margin:.25rem 0}.finding .evidence svg.picture{max-height:420px}
-.finding .repeat>span{min-width:5rem}`;
+.finding .repeat>span{min-width:5rem}
+@media (width<=640px){.stacked thead{display:none}.stacked :is(table,tbody){display:block}
+.stacked tr{display:flex;flex-wrap:wrap;gap:.3rem 1.1rem;padding:.55rem 0;border-top:1px solid var(--line)}
+.section .stacked tr td:nth-child(n){min-width:0;max-width:100%;padding:0;border:0;text-align:left;white-space:normal;overflow-wrap:anywhere}
+.stacked td:is(:first-child,.value){width:100%}.stacked td:empty{display:none}
+.stacked td::before{content:attr(data-title);display:block;font-size:.75rem;color:var(--muted)}}`;
 
 /** A text of more characters gets a wide cell. */
 const WIDE = 40;
+/** A table with more columns does not fit a phone. There, each row becomes a block whose values have their own titles. */
+const MOST_NARROW_COLUMNS = 3;
 
 export function renderPage(summary: Summary, linkTo: LinkTo): string {
   const { title, verdict, label = verdict, findings = [], style = "" } = summary;
@@ -52,18 +68,19 @@ ${scopeSection(scope, { isOpen: verdict !== "invalid" && !summary.isScopeFolded 
 
 export function sectionOf(own: Section, linkTo: LinkTo): Html {
   const { title, notes = [], columns = [], rows = [], figure, isFolded = false } = own;
+  const isStacked = columns.length > MOST_NARROW_COLUMNS;
   const cell = (text: Text, i: number): Html => {
     const isWide = spansOf(text).some((each) => `${each.text}${each.detail ?? ""}`.length > WIDE);
     const kind = typeof columns[i] === "object" ? "num" : isWide ? "value" : "";
-    return html`<td class="${kind}">${inline(text, linkTo)}</td>`;
+    const label = isStacked ? html` data-title="${titleOf(columns[i] ?? "")}"` : undefined;
+    return html`<td${label} class="${kind}">${inline(text, linkTo)}</td>`;
   };
+  const grid = table(
+    columns,
+    rows.map((row) => html`<tr>${row.map(cell)}</tr>\n`),
+  );
   const content = [
-    rows.length === 0
-      ? undefined
-      : table(
-          columns,
-          rows.map((row) => html`<tr>${row.map(cell)}</tr>\n`),
-        ),
+    rows.length === 0 ? undefined : isStacked ? html`<div class="stacked">${grid}</div>` : grid,
     notes.map((note) => html`<p>${inline(note, linkTo)}</p>`),
     figure,
   ];
