@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { systemTest } from "../../core/testing/thorough.ts";
-import { commitOf, commonCommit } from "./commit.ts";
+import { commitOf, commonCommit, ignoredSources } from "./commit.ts";
 
 systemTest("knows the commit of a project, and whether its code has changed since", () => {
   const home = mkdtempSync(join(tmpdir(), "faultline-commit-"));
@@ -30,6 +30,10 @@ systemTest("knows the commit of a project, and whether its code has changed sinc
     expect(now()).toEqual({ hash, isDirty: true });
     git("clean -qf");
   }
+  writeFileSync(join(home, ".gitignore"), "built.js\nunused.js\n");
+  for (const file of ["built.js", "unused.js", "new.ts"]) writeFileSync(join(home, file), "");
+  const files = { "config.ts": "", "built.js": "", "new.ts": "" };
+  expect(ignoredSources({ configFile: join(home, "config.ts") }, { files })).toEqual(["built.js"]);
 });
 
 it("gives the parts of a suite a commit only if all have it", () => {

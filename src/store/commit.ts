@@ -21,21 +21,41 @@ export function commitOf(
   { configFile = "." }: Pick<Project, "configFile">,
   { files }: Pick<Fingerprint, "files">,
 ): Commit | undefined {
-  const git = (...words: string[]): string | undefined => {
-    // The index belongs to the user, so it is not refreshed.
-    const flags = ["--no-optional-locks", "--literal-pathspecs"];
-    const { status, stdout } = spawnSync("git", [...flags, ...words], {
-      cwd: dirname(configFile),
-      encoding: "utf8",
-    });
-    return status === 0 ? stdout.trim() : undefined;
-  };
+  const git = gitBeside(configFile);
   const hash = git("rev-parse", "--verify", "HEAD");
   if (hash === undefined) return undefined;
   const sources = Object.keys(files);
   const untracked = sources.length > 0 && git("ls-files", "--others", "--exclude-standard", "--", ...sources);
   const isDirty = Boolean(untracked) || git("status", "--porcelain", "--untracked-files=no") !== "";
   return Commit.safeParse({ hash, isDirty }).data;
+}
+
+/**
+ * The project's source files and programs that Git ignores, such as the output of a build. No commit says what is in them.
+ * Packages are not among them, since a fingerprint has none.
+ */
+export function ignoredSources(
+  { configFile = "." }: Pick<Project, "configFile">,
+  { files }: Pick<Fingerprint, "files">,
+): readonly string[] {
+  const sources = Object.keys(files);
+  if (sources.length === 0) return [];
+  const flags = ["-z", "--others", "--ignored", "--exclude-standard"];
+  const listing = gitBeside(configFile)("ls-files", ...flags, "--", ...sources) ?? "";
+  return listing.split("\0").filter((path) => path !== "");
+}
+
+/** Runs Git in the folder of this file. The result is what Git has printed, or undefined if it has failed. */
+function gitBeside(file: string): (...words: string[]) => string | undefined {
+  return (...words) => {
+    // The index belongs to the user, so it is not refreshed.
+    const flags = ["--no-optional-locks", "--literal-pathspecs"];
+    const { status, stdout } = spawnSync("git", [...flags, ...words], {
+      cwd: dirname(file),
+      encoding: "utf8",
+    });
+    return status === 0 ? stdout.trim() : undefined;
+  };
 }
 
 /** What the parts of one suite have tested together. Undefined unless all have the same commit. */

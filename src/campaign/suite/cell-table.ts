@@ -17,9 +17,9 @@ export const CELL_TABLE_STYLE = `${CELL_CHART_STYLE}
 #cells td{max-width:none;padding-block:.55rem;overflow-wrap:anywhere}#cells td:first-child{width:1%;white-space:nowrap}
 #cells td:nth-child(2){width:40%;padding-right:1.4rem}#cells td:last-child{width:300px;padding-right:0}
 @media (max-width:860px){#cells thead{display:none}#cells :is(table,tbody){display:block}
-#cells tr{display:flex;flex-direction:column;gap:.25rem;padding:.6rem 0;border-top:1px solid var(--line)}
-#cells tr td:nth-child(n){width:auto;padding:0;border:0}}
-#slowdowns td{min-width:7rem}#slowdowns td.num{min-width:0}`;
+#cells tr{display:flex;flex-flow:column;gap:.25rem;padding:.6rem 0;border-top:1px solid var(--line)}
+#cells tr td:nth-child(n){width:auto;padding:0;border:0}#cells td::before{content:none}}
+@media (width>640px){#slowdowns td:not(.num){min-width:7rem}}`;
 
 /** What needs a reader's attention comes first. */
 const ORDER: readonly CellState[] = ["invalid", "broken", "unknown", "vacuous", "not run", "known"];
@@ -86,7 +86,9 @@ function resultOf(
   if (impossible !== undefined) return `Cannot run here: ${impossible}`;
   const medians = WATCHED.flatMap((figure) => {
     const value = figures?.medians[figure];
-    return value === undefined ? [] : `${FIGURES[figure].name} ${measureOf(figure, value)}`;
+    const bound = figure === "outage" && figures?.isOutageLowerBound ? "at least " : "";
+    const basis = figure === "failover" ? basisOfFailover(figures?.failovers, valid) : "";
+    return value === undefined ? [] : `${FIGURES[figure].name} ${bound}${measureOf(figure, value)}${basis}`;
   });
   const failed = invalid > 0 ? `${invalid} of ${valid + invalid + unknown} trials failed` : undefined;
   const isInconclusive = state === "unknown" || state === "vacuous" || state === "not run";
@@ -105,6 +107,13 @@ function resultOf(
           ],
     ),
   ];
+}
+
+/** A failover is measured only if clients saw its end, so the figure may rest on few of the faults. */
+function basisOfFailover(failovers: number | undefined, runs: number): string {
+  if (failovers === undefined) return "";
+  const amount = counted(failovers, "measured failover");
+  return failovers < runs ? ` (from only ${amount} in ${runs} runs)` : ` (from ${amount})`;
 }
 
 /** The reason why a cell is unknown, vacuous or not run. */

@@ -52,6 +52,41 @@ export function canShowRise(history: History, level: number): boolean {
   );
 }
 
+/**
+ * After how many more nights `canShowRise` holds, if each has a new commit and as many runs as the last one, with new
+ * seeds. Undefined if `most` nights, which is as many as are compared, are not enough.
+ */
+export function nightsUntilTelling(history: History, level: number, most: number): number | undefined {
+  const last = history.nights.at(-1) ?? [];
+  let { nights, changes } = history;
+  for (let more = 1; more < most; more++) {
+    const dropped = nights.length < most ? 0 : 1;
+    changes = [...changes, nights.length].map((at) => at - dropped);
+    // No real seed is negative.
+    nights = [
+      ...nights.slice(dropped),
+      last.map(([, value], i) => [-more * last.length - i, value] as const),
+    ];
+    if (canShowRise({ ...history, nights, changes }, level)) return more;
+  }
+  return undefined;
+}
+
+/**
+ * A rise by more than `factor` that the last night has too, whether or not it is significant. The figure must have left
+ * the range of 95 % of the earlier runs, so that a figure which always varies much is not named every night.
+ */
+export function apparentRise(history: History, factor: number): Omit<Rise, "support"> | undefined {
+  const last = median(valuesIn(history.nights.slice(-1)));
+  const [best] = splitsOf(history, 0, history.nights.length)
+    .filter(({ before, after }) => {
+      const highest = before.toSorted((a, b) => a - b)[Math.floor(0.95 * before.length)] as number;
+      return Math.min(last, median(after)) > Math.max(highest, factor * median(before));
+    })
+    .sort((a, b) => scoreOf(ranking(b.before, b.after)) - scoreOf(ranking(a.before, a.after)));
+  return best && { before: median(best.before), after: median(best.after) };
+}
+
 /** The significant changes in either direction between two nights, in order. Bonferroni's correction counts all splits. */
 function changePoints(history: History, from: number, to: number, level: number): readonly number[] {
   const splits = splitsOf(history, from, to);

@@ -2,11 +2,13 @@
 
 import { mergeScopes, type Omission } from "../../../core/scope.ts";
 import { readAccepted } from "../../findings/accepted.ts";
+import { systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import type { Kept } from "../../store/campaign-files.ts";
+import { ignoredSources } from "../../store/commit.ts";
 import { resumeLine } from "../lifecycle.ts";
 import { writeSummary } from "../output/files.ts";
 import type { SuiteDirectory } from "./directory.ts";
@@ -57,9 +59,11 @@ export async function concludeSuite(
       : undefined;
   const own = trend ? withTrend(measured, trend) : measured;
   const notCompared = isWhole && directory.fingerprint === undefined ? [UNVERIFIED] : [];
+  const unbuilt = unbuiltSources(directory, cells, session);
   const summary: SuiteSummary = {
     ...own,
     ...(commit && { commit }),
+    ...(unbuilt.length > 0 && { unbuilt }),
     ...(stale !== undefined && { stale, state: own.state === "valid" ? "unknown" : own.state }),
     ...(overrides && { overrides }),
     scope: mergeScopes([{ notCompared }, own.scope]),
@@ -80,6 +84,18 @@ export async function concludeSuite(
         : writeSummary(directory, shown, session.page);
     }) ?? {};
   return { ...summary, directory: path, page, markdown, resume: resumeLine("suite", path, plans, session) };
+}
+
+/** Whether an ignored file is stale cannot be told from its time, since nothing says what it was built from. */
+function unbuiltSources(
+  { commit, fingerprint }: SuiteDirectory,
+  cells: readonly Cell[],
+  { project }: Session,
+): readonly string[] {
+  const isBuilt = cells.every(
+    ({ plan, impossible }) => impossible !== undefined || systemOf(plan, project).build !== undefined,
+  );
+  return commit && fingerprint && !isBuilt ? ignoredSources(project, fingerprint) : [];
 }
 
 /** `series` are the earlier nights with tonight's overrides. */

@@ -8,12 +8,10 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { median } from "../../../core/statistics.ts";
 import { leadersOf } from "../../../reports/explain/leadership.ts";
 import { counted, lasting } from "../../../reports/html/format.ts";
+import { byLatency, quantile, type Request } from "../tune/load/requests.ts";
 import { Measured } from "../tune/metrics.ts";
 import { WATCHED, type Watched } from "./suite.ts";
 import type { Attempt, Trial } from "./trial.ts";
-
-/** The metrics of studies that every trial records. */
-const METRICS = ["unserved", "outage", "latency", "latency-p99"];
 
 /** How the figures that nights compare are called, and their units. */
 export const FIGURES: { readonly [figure in Watched]: { readonly name: string; readonly unit: Nanos } } = {
@@ -32,22 +30,50 @@ export interface CellFigures {
   readonly faults: number;
   /** The longest time from a fault until every kind of operation was served again, in seconds. */
   readonly longestOutage?: number;
+  /** True if the end of some outage was not seen, so that the longest and the mean outage may have been longer. */
+  readonly isOutageLowerBound?: boolean;
+  /** How many failovers the valid trials have measured. */
+  readonly failovers?: number;
   /** The medians over the valid trials. Latencies are in milliseconds, and the others in seconds. */
   readonly medians: { readonly [figure in Watched]?: number };
 }
 
 export function figuresOfRun(run: Run): Attempt["figures"] {
   const measured = new Measured(run);
-  const samples = Object.entries(measured.samples(METRICS)).map(([metric, { value }]) => [metric, value]);
+  const { unserved } = measured.samples(["unserved"]);
   const outages = measured.faults.map((fault) => ({ from: fault.from, ...measured.outages.of(fault) }));
   // If no client was asking when an outage ended, only its lower bound is a fact.
   const lengths = outages.map((outage) => (isPrecise(outage) ? outage.most : outage.least));
   const failovers = failoversAmong(outages, run);
   return {
-    ...Object.fromEntries(samples),
-    ...(lengths.length > 0 && { "longest-outage": Math.max(...lengths) / SECOND }),
-    ...(failovers.length > 0 && { failover: median(failovers) / SECOND }),
+    ...(unserved && { unserved: unserved.value }),
+    ...latenciesOf(measured.requests),
+    ...(lengths.length > 0 && {
+      outage: sumOf(lengths) / lengths.length / SECOND,
+      "longest-outage": Math.max(...lengths) / SECOND,
+      "rough-outages": outages.filter((outage) => !isPrecise(outage)).length,
+    }),
+    ...(failovers.length > 0 && { failover: median(failovers) / SECOND, failovers: failovers.length }),
   };
+}
+
+/**
+ * A request that has timed out or failed counts with the time that it took, or else a slowdown beyond the timeout would
+ * vanish. Failures that came sooner than the median success are left out, since they would pass for speed.
+ */
+export function latenciesOf(requests: readonly Request[]): Attempt["figures"] {
+  const sorted = byLatency(requests.filter(({ outcome }) => outcome !== "unsent"));
+  const served = sorted.filter(({ outcome }) => outcome === "served");
+  const usual = quantile(served, 0.5)?.latency ?? 0;
+  const slowest = sorted.at(-1);
+  if (slowest === undefined) return {};
+  const all = [
+    ...sorted.filter(({ outcome, latency }) => outcome === "served" || latency > usual),
+    // These requests timed out while they waited for a free client.
+    ...requests.filter(({ outcome }) => outcome === "unsent").map(() => slowest),
+  ];
+  const at = (share: number): number => (quantile(all, share) ?? slowest).latency / MILLISECOND;
+  return { latency: at(0.5), "latency-p99": at(0.99) };
 }
 
 /**
@@ -76,6 +102,7 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
   const valuesOf = (metric: string, among: readonly Trial[]): number[] =>
     among.flatMap(({ figures }) => figures?.[metric] ?? []);
   const outages = valuesOf("longest-outage", made);
+  const failovers = sumOf(valuesOf("failovers", valid));
   const medians = WATCHED.map((figure) => [figure, median(valuesOf(figure, valid))] as const);
   return {
     runs: sumOf(made.map(({ runs = 1 }) => runs)),
@@ -85,6 +112,8 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
       made.map(({ injections, faults }) => injections ?? sumOf(faults.map(({ starts }) => starts))),
     ),
     ...(outages.length > 0 && { longestOutage: outages.reduce((most, each) => Math.max(most, each)) }),
+    ...(sumOf(valuesOf("rough-outages", made)) > 0 && { isOutageLowerBound: true }),
+    ...(failovers > 0 && { failovers }),
     medians: Object.fromEntries(medians.filter(([, value]) => !Number.isNaN(value))),
   };
 }
@@ -100,11 +129,14 @@ export function figuresInWords({
   operations,
   faults,
   longestOutage,
+  isOutageLowerBound,
 }: Omit<CellFigures, "medians">): string {
   const counts = Object.entries({ run: runs, operation: operations, fault: faults }).map(([noun, count]) =>
     counted(count, noun).replace(/\B(?=(\d{3})+ )/g, ","),
   );
-  const outage = longestOutage === undefined ? [] : `longest outage ${lasting(longestOutage * SECOND)}`;
+  const bound = isOutageLowerBound ? "at least " : "";
+  const outage =
+    longestOutage === undefined ? [] : `longest outage ${bound}${lasting(longestOutage * SECOND)}`;
   return counts.concat(outage).join(", ");
 }
 

@@ -111,7 +111,7 @@ describe("a night that has become slower", () => {
   const shown = (exceeds?: number) => {
     const between = [first, second].map(({ started, commit }) => ({ started, commit }));
     const slowdowns = [{ cell: "leaders <3>", figure: "failover", before: 1, after: 1.3, between, exceeds }];
-    const trend = { nights: 2, compared: ["leaders <3>"], uncompared: [], unchecked: [], slowdowns };
+    const trend = { nights: 2, compared: [], uncompared: [], unchecked: [], slowdowns };
     return summaryOfSuite(withTrend(third, trend), "", earlier);
   };
 

@@ -77,6 +77,7 @@ export function summaryOfSuite(
         "operation",
       )} in ${lasting(1e9 * sum((cell) => cell.seconds))} of test time`,
       ...(suite.commit ? [commitFact(suite.commit)] : []),
+      ...(suite.unbuilt ? [unbuiltFact(suite.unbuilt)] : []),
       ...(stale === undefined ? [] : [staleFact(stale)]),
       ...(isSpeedShown ? trendFacts(trend) : []),
       ...(overrides.length > 0
@@ -109,6 +110,17 @@ function commitFact({ hash, isDirty }: Commit): Text {
   return ["commit ", span("code", shortHash(hash)), isDirty ? ", with uncommitted changes" : ""];
 }
 
+function unbuiltFact([first = "", ...rest]: readonly string[]): Text {
+  return [
+    "the code that ran may be older than this commit: the project uses ",
+    span("code", first),
+    rest.length > 0 ? ` and ${counted(rest.length, "other file")}` : "",
+    ", which Git ignores and Faultline did not build. Build before each night, or give the system a ",
+    span("code", "build"),
+    " command",
+  ];
+}
+
 function staleFact(reason: string): Text {
   return [
     `no commit was tested: ${reason}, so the old code ran. Run `,
@@ -134,7 +146,7 @@ function headlineOf(suite: SuiteSummary): string {
     parts.push(INTERRUPTED);
   const all = [tallyOf(findingsIn(suite)), listed(parts)].filter((part) => part !== "");
   const found = all.join("; ") || (done > 0 ? "no anomaly" : "nothing was run");
-  const slower = slowdownTally(suite.trend?.slowdowns);
+  const slower = slowdownTally(suite.trend);
   return slower === "" ? found : `${found}${all.length === 0 ? ", but" : ";"} ${slower}`;
 }
 

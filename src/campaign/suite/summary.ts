@@ -83,6 +83,8 @@ export interface SuiteSummary {
   readonly started: string;
   /** The Git commit that it tested: its `hash`, and `isDirty` if the tree had changes. Missing outside a repository. */
   readonly commit?: Commit;
+  /** The project's files that Git ignores and that Faultline has not built. They may be older than the commit. */
+  readonly unbuilt?: readonly string[];
   /** Why Faultline's build was not that of its source, if it was not. Such a night has no commit, and is never valid. */
   readonly stale?: string;
   /** The comparison of its figures with earlier nights. Missing if it was interrupted or stale, or is a shard. */

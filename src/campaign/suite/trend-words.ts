@@ -6,57 +6,113 @@ import { capital, counted, listed } from "../../../reports/html/format.ts";
 import { commitName } from "../../store/commit.ts";
 import { minute } from "../output/page.ts";
 import { numeric, type Section, span, type Text } from "../output/summary.ts";
-import { omitted } from "../scope.ts";
 import { FIGURES, measureOf } from "./figures.ts";
-import type { NightName, Obstacle, Slowdown, Trend } from "./trend.ts";
+import { WATCHED } from "./suite.ts";
+import type { CellFigure, Increase, NightName, Obstacle, Slowdown, Trend, Uncompared } from "./trend.ts";
 
 const OBSTACLES: { readonly [why in Obstacle]: string } = {
   "no earlier night": "no earlier night has run with these settings",
   "same commit": "the earlier nights tested the same commit",
-  "same seeds": "the nights repeat the same few seeds, so give each night another --seed",
-  "too few runs": "the nights have made too few runs so far",
+  "same seeds": "the nights repeat the same few seeds",
+  "too few runs": "the nights have too few runs to tell a slowdown from chance",
 };
 
-/** For the headline: "failover time became worse". Nothing without a slowdown. */
-export function slowdownTally(slowdowns: readonly Slowdown[] = []): string {
-  const names = [...new Set(slowdowns.map(({ figure }) => FIGURES[figure].name))];
-  return names.length === 0 ? "" : `${listed(names)} became worse`;
+/** For the headline: "failover time became worse", or why a limit cannot be said to be kept. Otherwise nothing. */
+export function slowdownTally({
+  slowdowns = [],
+  unconfirmed = [],
+  unchecked = [],
+}: Partial<Trend> = {}): string {
+  const overLimit = unconfirmed.filter(({ isOverLimit }) => isOverLimit);
+  if (slowdowns.length > 0) return `${namesOf(slowdowns)} became worse`;
+  if (overLimit.length > 0) return `${namesOf(overLimit)} may have become worse`;
+  if (unchecked.length === 0) return "";
+  const names = namesOf(unchecked.map((figure) => ({ figure })));
+  return `the ${unchecked.length === 1 ? "limit" : "limits"} on ${names} could not be checked`;
 }
 
-/** A line for each pair of commits between which something became worse, or else one that says what was compared. */
-export function trendFacts({ nights, since, compared, uncompared, slowdowns }: Trend): Text[] {
-  if (slowdowns.length > 0)
-    return [...groupBy(slowdowns, ({ between }) => JSON.stringify(between)).values()].map(causeInWords);
-  const why = listed([...new Set(uncompared.map((each) => OBSTACLES[each.why]))]);
+function namesOf(all: readonly Pick<CellFigure, "figure">[]): string {
+  const figures = WATCHED.filter((figure) => all.some((each) => each.figure === figure));
+  return listed(figures.map((figure) => FIGURES[figure].name));
+}
+
+/** A line for each pair of commits between which something became worse, or else lines that say what was compared. */
+export function trendFacts({
+  nights,
+  since,
+  compared,
+  uncompared,
+  slowdowns,
+  unconfirmed = [],
+}: Trend): Text[] {
+  const doubts: Text[] =
+    unconfirmed.length === 0
+      ? []
+      : [
+          [
+            span("unknown", "possibly slower"),
+            ` than earlier nights: ${increasesInWords(unconfirmed)}. With so few runs that may be chance, so it does not fail the night`,
+          ],
+        ];
+  if (slowdowns.length > 0) {
+    const causes = groupBy(slowdowns, ({ between }) => JSON.stringify(between));
+    return [...[...causes.values()].map(causeInWords), ...doubts];
+  }
   if (since === undefined || compared.length === 0)
-    return [`speed not compared: ${why || "no cell has a valid run with fixed settings"}`];
-  const rest =
-    uncompared.length === 0 ? "" : `; not compared in ${counted(uncompared.length, "cell")}, since ${why}`;
-  return [
-    [
-      `no slowdown found: outage and latency of ${counted(compared.length, "cell")} were compared with `,
-      `${counted(nights, "earlier night")}, back to `,
-      nightInWords(since),
-      rest,
-    ],
+    return uncompared.length === 0
+      ? ["speed not compared: no cell has a valid run with fixed settings"]
+      : [...doubts, `speed not compared yet: ${obstaclesInWords(uncompared)}`];
+  const comparison: Text = [
+    `no ${doubts.length > 0 ? "certain " : ""}slowdown found: compared ${figuresInCells(compared)} with `,
+    `${counted(nights, "earlier night")}, back to `,
+    nightInWords(since),
   ];
+  const rest =
+    uncompared.length === 0
+      ? []
+      : [`${figuresInCells(uncompared)} not compared yet: ${obstaclesInWords(uncompared)}`];
+  return [...doubts, comparison, ...rest];
+}
+
+/** "failover time in 1 cell, and median latency and p99 latency in 2 cells" */
+function figuresInCells(all: readonly CellFigure[]): string {
+  const byCount = groupBy([...groupBy(all, ({ figure }) => figure).values()], ({ length }) => length);
+  return [...byCount]
+    .map(([count, own]) => `${namesOf(own.flat())} in ${counted(count, "cell")}`)
+    .join(", and ");
+}
+
+/** Why these figures were not compared, and when they will be. */
+function obstaclesInWords(all: readonly Uncompared[]): string {
+  const why = listed([...new Set(all.map((each) => OBSTACLES[each.why]))]);
+  const waits = all.flatMap(({ moreNights }) => moreNights ?? []);
+  if (waits.length === 0) return `${why}. Give the cells more seeds, and each night another --seed`;
+  const [least, most] = [Math.min(...waits), Math.max(...waits)];
+  const nights = `${least < most ? `${least} to ` : ""}${counted(most, "more night")}`;
+  const rest = waits.length < all.length ? "; some figures need more seeds" : "";
+  return `${why}. A comparison needs about ${nights}${most > 1 ? ", each" : ""} with a new commit and another --seed${rest}`;
+}
+
+/** "failover time +31% in leaders; p99 latency +20% to +45% in 3 cells" */
+function increasesInWords(all: readonly Increase[]): string {
+  const changes = [...groupBy(all, ({ figure }) => figure)].map(([figure, own]) => {
+    const sorted = own.toSorted((a, b) => a.after / a.before - b.after / b.before);
+    const range = [...new Set([sorted[0], sorted.at(-1)].map((each) => percentOf(each as Increase)))];
+    const where = own.length === 1 ? own[0].cell : counted(own.length, "cell");
+    return `${FIGURES[figure].name} ${range.join(" to ")} in ${where}`;
+  });
+  return changes.join("; ");
 }
 
 function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
   const [{ between, atWidest }] = all;
-  const changes = [...groupBy(all, ({ figure }) => figure)].map(([figure, own]) => {
-    const sorted = own.toSorted((a, b) => a.after / a.before - b.after / b.before);
-    const range = [...new Set([sorted[0], sorted.at(-1)].map((each) => percentOf(each as Slowdown)))];
-    const where = own.length === 1 ? own[0].cell : counted(own.length, "cell");
-    return `${FIGURES[figure].name} ${range.join(" to ")} in ${where}`;
-  });
   const fails = all.some(({ exceeds }) => exceeds !== undefined);
   return [
     span(fails ? "invalid" : "unknown", "slower"),
     atWidest ? " most likely " : " ",
     rangeInWords(between),
     atWidest && [" (at the widest, ", rangeInWords(atWidest), ")"],
-    `: ${changes.join("; ")}`,
+    `: ${increasesInWords(all)}`,
     fails ? ". That exceeds the suite's maxSlowdown" : undefined,
   ];
 }
@@ -72,7 +128,7 @@ function nightInWords({ started, commit }: NightName): Text {
   return ["commit ", span("code", commitName(commit)), commit.isDirty ? ` in ${night}` : ""];
 }
 
-export function percentOf({ before, after }: Slowdown): string {
+export function percentOf({ before, after }: Increase): string {
   return `+${Math.round(100 * (after / before - 1))}%`;
 }
 
@@ -119,9 +175,9 @@ export function slowdownSection(slowdowns: readonly Slowdown[] = []): Section {
 
 /** A limit that could not be checked must not pass for one that was kept. */
 export function uncheckedLimits({ unchecked, uncompared }: Trend): Omission[] {
-  const why = uncompared[0] ? OBSTACLES[uncompared[0].why] : "no cell has enough runs with that figure";
-  return omitted(
-    unchecked.map((figure) => `the maxSlowdown of ${figure}`),
-    why,
-  );
+  const reasons = groupBy(unchecked, (figure) => {
+    const obstacle = uncompared.find((each) => each.figure === figure)?.why;
+    return obstacle === undefined ? "not measured in any valid run" : OBSTACLES[obstacle];
+  });
+  return [...reasons].map(([why, figures]) => ({ what: `maxSlowdown for ${listed(figures)}`, why }));
 }

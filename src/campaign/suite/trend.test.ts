@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../core/runtime/random.ts";
+import { plain } from "../output/terminal.ts";
+import { latenciesOf } from "./figures.ts";
 import { pValueOf, ranking } from "./rank-sum.ts";
 import { digestOfSettings } from "./readings.ts";
 import { type MeasuredNight, trendOf } from "./trend.ts";
+import { slowdownTally, trendFacts } from "./trend-words.ts";
 
 /** Cells like the starter's: their seeds, and the deviation of the logarithm of a run's failover time. */
 const CELLS = { leaders: [3, 0.11], crashes: [2, 0.3], watch: [2, 0.25] };
@@ -92,6 +95,55 @@ describe("thirty nights", () => {
       history(1, undefined, (night) => ({ isReal, figures: { latency: readings(night) } }));
     expect([true, false].map((isReal) => named(nights(isReal)))).toEqual([[], ["latency c28,c29"]]);
   });
+});
+
+describe("a few nights", () => {
+  /** Each night is its commit and its latency. */
+  const nightsOf = (seeds: number, ...all: [string, number][]) =>
+    all.map(([name, typical], night) => {
+      const latency = Array.from({ length: seeds }, (_, i) => [100 * night + i, typical + i / 10]);
+      return {
+        started: `${night}`,
+        commit: { hash: name[0], isDirty: name.endsWith("-dirty") },
+        cells: [{ id: "calm", settings: "", isReal: false, figures: { latency, outage: [] } }],
+      };
+    });
+
+  it("name a large increase that is not significant, and say truly when it will be", () => {
+    const nights = nightsOf(2, ["a", 10], ["b", 10], ["c", 10], ...[..."defghijk"].map((name) => [name, 80]));
+    const trendAfter = (count: number) => trendOf(nights.slice(0, count), { latency: 20 });
+    expect(slowdownTally(trendAfter(3))).toBe("the limit on median latency could not be checked");
+    expect(slowdownTally(trendAfter(4))).toBe("median latency may have become worse");
+    const [{ moreNights }] = trendAfter(4).uncompared;
+    expect(trendFacts(trendAfter(4)).map(plain).join()).toMatch(
+      new RegExp(`possibly slower.*latency \\+700% in calm.*about ${moreNights} more nights`),
+    );
+    expect([3, 4].map((count) => trendAfter(count + moreNights).slowdowns.length)).toEqual([0, 1]);
+  });
+
+  it("claim only the comparisons that they made", () => {
+    const trend = trendOf(nightsOf(8, ["a", 10], ["b", 10]), { outage: 20 });
+    expect(trendFacts(trend).map(plain)).toEqual([
+      "no slowdown found: compared median latency in 1 cell with 1 earlier night, back to commit a",
+    ]);
+    expect(slowdownTally(trend)).toBe("the limit on mean outage could not be checked");
+  });
+
+  it("name commits that can be checked out, once there are some", () => {
+    expect(named(nightsOf(8, ["a", 10], ["a-dirty", 30]))).toEqual(["latency a,a"]);
+    expect(named(nightsOf(8, ["a", 10], ["a-dirty", 30], ["b", 30], ["c", 30]))).toEqual(["latency a,b"]);
+    expect(named(nightsOf(8, ["a", 10], ["b-dirty", 10], ["c", 30]))).toEqual(["latency a,c"]);
+  });
+});
+
+it("counts a request that timed out as slow, and a quick failure not at all", () => {
+  const some = (count: number, outcome: string, ms: number) =>
+    Array(count).fill({ outcome, latency: ms * 1e6 });
+  const served = some(10, "served", 10);
+  expect(latenciesOf([...served, ...some(3, "lost", 5_000)])).toEqual({ latency: 10, "latency-p99": 5_000 });
+  expect(latenciesOf([...served, ...some(1, "lost", 5_000), ...some(20, "unsent", 0)]).latency).toBe(5_000);
+  expect(latenciesOf(some(3, "lost", 5_000)).latency).toBe(5_000);
+  expect(latenciesOf([...served, ...some(30, "lost", 1)]).latency).toBe(10);
 });
 
 it("has the exact p-values of the rank-sum test, and counts equal values against a difference", () => {

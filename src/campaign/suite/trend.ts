@@ -4,9 +4,17 @@ import { groupBy } from "../../../core/history/group.ts";
 import { median } from "../../../core/statistics.ts";
 import type { Commit } from "../../store/commit.ts";
 import { LEVEL } from "../tune/paired.ts";
-import { canShowRise, type History, type Reading, type Rise, risesIn } from "./change-points.ts";
+import {
+  apparentRise,
+  canShowRise,
+  type History,
+  nightsUntilTelling,
+  type Reading,
+  type Rise,
+  risesIn,
+} from "./change-points.ts";
 import type { CellReadings } from "./readings.ts";
-import { type Suite, WATCHED, type Watched } from "./suite.ts";
+import { NIGHTS, type Suite, WATCHED, type Watched } from "./suite.ts";
 
 /** A night, by when it started and what it tested. */
 export interface NightName {
@@ -18,14 +26,25 @@ export interface MeasuredNight extends NightName {
   readonly cells: readonly CellReadings[];
 }
 
-/** A figure of a cell that has become worse, and has stayed so. */
-export interface Slowdown {
+/** One figure of one cell. */
+export interface CellFigure {
   readonly cell: string;
   readonly figure: Watched;
+}
+
+/** A figure that is higher than it was. */
+export interface Increase extends CellFigure {
   /** The medians of the runs before and since, in the figure's unit. */
   readonly before: number;
   readonly after: number;
-  /** The last night before the slowdown and the first night with it, as is most likely. */
+}
+
+/** A figure of a cell that has become worse, and has stayed so. */
+export interface Slowdown extends Increase {
+  /**
+   * The last night before the slowdown and the first night with it, as is most likely. A night with uncommitted changes
+   * gives way to the nearest one without, if there is one.
+   */
   readonly between: readonly [NightName, NightName];
   /** The range that the runs leave open, if it is wider. */
   readonly atWidest?: readonly [NightName, NightName];
@@ -40,23 +59,33 @@ export interface Slowdown {
 /** Why the figures of a cell could not be compared with earlier nights. */
 export type Obstacle = "no earlier night" | "same commit" | "same seeds" | "too few runs";
 
+export interface Uncompared extends CellFigure {
+  readonly why: Obstacle;
+  /** After about how many more nights it can be compared. Missing if nights with so few runs never suffice. */
+  readonly moreNights?: number | undefined;
+}
+
 /** What the comparison with earlier nights has shown. */
 export interface Trend {
   /** How many earlier nights had a cell with tonight's settings, and the oldest of those nights. */
   readonly nights: number;
   readonly since?: NightName;
-  /** The cells of which a figure had enough runs to show a slowdown, and the other cells that have figures. */
-  readonly compared: readonly string[];
-  readonly uncompared: readonly { readonly cell: string; readonly why: Obstacle }[];
+  /** The figures that had enough runs to show a slowdown, and the other figures that tonight has measured. */
+  readonly compared: readonly CellFigure[];
+  readonly uncompared: readonly Uncompared[];
   /** The figures that have a `maxSlowdown`, but were compared in no cell. */
   readonly unchecked: readonly Watched[];
   readonly slowdowns: readonly Slowdown[];
+  /** The large increases that are not significant, and whether each exceeds its `maxSlowdown`. They fail nothing. */
+  readonly unconfirmed?: readonly (Increase & { readonly isOverLimit: boolean })[];
 }
 
 /** The probability that a night reports a slowdown although there is none. It is a tenth of a study's, since nights are many. */
 const NIGHTLY_LEVEL = LEVEL / 10;
 /** The least slowdown that is reported, in percent. In the simulator it is a study's usual margin. */
 const MARGINS = { simulated: 10, real: 25 };
+/** An increase by this many percent, or by more than its limit, is named even if it is not significant. */
+const LARGE = 50;
 /** A commit is ruled out if its log-likelihood is lower than the best by this much (Siegmund, 1988, for 95 %). */
 const RULED_OUT = 3.67;
 
@@ -94,23 +123,34 @@ export function trendOf(all: readonly MeasuredNight[], maxSlowdown: Suite["maxSl
   );
   const level = NIGHTLY_LEVEL / series.length;
   const telling = series.filter((each) => canShowRise(each, level));
-  const compared = new Set(telling.map(({ cell }) => cell.id));
   const found = telling.flatMap((each) => risesIn(each, level).map((rise) => ({ ...rise, series: each })));
-  const others = series.filter(({ cell }) => !compared.has(cell.id));
+  const unconfirmed = series
+    .filter((each) => found.every((rise) => rise.series !== each))
+    .flatMap((each) => {
+      const { cell, figure, limit = Infinity } = each;
+      const rise = apparentRise(each, 1 + Math.min(limit, LARGE) / 100);
+      if (rise === undefined) return [];
+      return { cell: cell.id, figure, ...rise, isOverLimit: rise.after > rise.before * (1 + limit / 100) };
+    });
   return {
     nights: Math.max(0, names.length - 1),
     ...(names.length > 1 && { since: names[0] }),
-    compared: [...compared],
-    uncompared: [...groupBy(others, ({ cell }) => cell.id)].map(([cell, own]) => ({
-      cell,
-      why: obstacleTo(own.at(-1) as Series),
-    })),
+    compared: telling.map(({ cell, figure }) => ({ cell: cell.id, figure })),
+    uncompared: series
+      .filter((each) => !telling.includes(each))
+      .map((each) => ({
+        cell: each.cell.id,
+        figure: each.figure,
+        why: obstacleTo(each),
+        moreNights: nightsUntilTelling(each, level, NIGHTS),
+      })),
     unchecked: WATCHED.filter(
       (figure) => maxSlowdown[figure] !== undefined && telling.every((each) => each.figure !== figure),
     ),
     slowdowns: byCause(found)
       .flatMap((group) => group.map((each) => slowdownOf(each, group, names)))
       .sort((a, b) => WATCHED.indexOf(a.figure) - WATCHED.indexOf(b.figure)),
+    ...(unconfirmed.length > 0 && { unconfirmed }),
   };
 }
 
@@ -163,6 +203,30 @@ function jointSupport(group: readonly Found[]): readonly number[] {
   return sums.map((each) => each - Math.max(...sums));
 }
 
+/**
+ * The nights at these two positions. Uncommitted changes cannot be checked out, so the range grows to the nearest nights
+ * without any, provided that their own runs were as fast, or as slow.
+ */
+function committedRange(
+  lastFast: number,
+  firstSlow: number,
+  { before, after, series }: Found,
+  names: readonly NightName[],
+): Slowdown["between"] {
+  const middle = Math.sqrt(before * after);
+  const committed = names
+    .map((name, at) => ({ name, at, value: medianOf(series.nights[at] ?? []) }))
+    .filter(({ name }) => name.commit?.isDirty === false);
+  const [fast, slow] = [names[lastFast], names[firstSlow]] as [NightName, NightName];
+  const earlier = committed.findLast(({ at, value }) => at < lastFast && value < middle);
+  const from = (fast.commit?.isDirty && earlier?.name) || fast;
+  const later = committed.find(
+    ({ name, at, value }) => at > firstSlow && value > middle && !isSameCode(from.commit, name.commit),
+  );
+  const to = (slow.commit?.isDirty && later?.name) || slow;
+  return [isSameCode(from.commit, to.commit) ? fast : from, to];
+}
+
 function slowdownOf(
   { before, after, series }: Found,
   group: readonly Found[],
@@ -172,7 +236,7 @@ function slowdownOf(
   const support = jointSupport(group);
   const rangeWithin = (loss: number): Slowdown["between"] => {
     const likely = changes.filter((_, i) => (support[i] as number) >= -loss);
-    return [names[(likely[0] as number) - 1] as NightName, names[likely.at(-1) as number] as NightName];
+    return committedRange((likely[0] as number) - 1, likely.at(-1) as number, group[0] as Found, names);
   };
   // Around a night on which the cell did not run, two commits are equally likely.
   const [between, atWidest] = [rangeWithin(1e-9), rangeWithin(RULED_OUT)];

@@ -23,7 +23,7 @@ export interface Attempt
     Pick<RunResult, "traceHash">,
     Pick<Trial, "runs" | "injections"> {
   readonly failures: readonly Found[];
-  /** What the run measured, by name: some metrics of studies, and `longest-outage` and `failover` in seconds. */
+  /** What the run measured, by name: the figures that nights compare, `unserved`, `longest-outage`, and some counts. */
   readonly figures: { readonly [metric: string]: number };
   /** Only the workload `isolation` has these. */
   readonly phenomena?: Tallies | undefined;
