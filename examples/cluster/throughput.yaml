@@ -13,6 +13,6 @@ base: # it has no rate, so the study raises the load in steps until the system f
 vary:
   raftkv.maxEntriesPerMessage: [4, 64]
 metrics: [throughput, latency]
-limits: { latency-p99: 500 } # the capacity is the most load at which the p99 stays below 500 ms
+# limits: { latency-p99: 500 } # finds the most load at which the p99 stays below 500 ms, in more steps
 goal: throughput
 seeds: 8
