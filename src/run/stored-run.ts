@@ -87,10 +87,12 @@ export function runAndStoreIf(
   project: Project,
   store: string,
   wanted: (run: Run, directory: RunDirectory) => boolean,
-  checking: () => void = () => {},
-  signal?: AbortSignal,
+  {
+    checking = () => {},
+    ...options
+  }: Pick<Following, "signal" | "messages"> & Partial<Pick<Progress, "checking">> = {},
 ): Promise<StoredRun | undefined> {
-  return runInto(input, project, store, { wanted, signal, follow: () => ({ record() {}, checking }) });
+  return runInto(input, project, store, { wanted, ...options, follow: () => ({ record() {}, checking }) });
 }
 
 /** Adds call sites to a run of guests that a search has stored. Taking them costs several times as much as the run. */
@@ -116,6 +118,8 @@ export async function storeCallSites(
 interface Following {
   /** A run that it aborts leaves no directory. */
   readonly signal?: AbortSignal | undefined;
+  /** Whether the messages between nodes are recorded, as they are by default. */
+  readonly messages?: boolean | undefined;
   /** An earlier run of the plan. See `replayed`. */
   readonly failed?: RunResult | undefined;
   readonly cause?: Cause | undefined;
@@ -132,7 +136,7 @@ async function runInto(
   input: PlanInput,
   project: Project,
   store: string,
-  { follow, announce, wanted, cause, original, failed, signal, shrinks }: Following,
+  { follow, announce, wanted, cause, original, failed, signal, shrinks, messages = true }: Following,
 ): Promise<StoredRun | undefined> {
   const resolved = resolveAll(input, project);
   const { plan } = resolved;
@@ -168,7 +172,7 @@ async function runInto(
             },
           }),
         onChecking: () => progress?.checking(),
-        messages: true,
+        messages,
         signal,
         remains: directory.file("members"),
       },

@@ -28,6 +28,7 @@ export interface TrialContext {
   keepIf(
     plan: PlanInput,
     wanted: (run: Run, directory: RunDirectory) => boolean,
+    options?: { readonly messages: boolean },
   ): Promise<StoredRun | undefined>;
 }
 

@@ -83,9 +83,10 @@ export async function runTrial(
       kept.push({ path: run.directory.path, repeat: run.repeat, input: plan });
       return run;
     },
-    async keepIf(plan, wanted) {
+    async keepIf(plan, wanted, options) {
       report("holding");
-      const run = await runAndStoreIf(plan, project, store, wanted, () => report("checking"), signal);
+      const checking = (): void => report("checking");
+      const run = await runAndStoreIf(plan, project, store, wanted, { ...options, checking, signal });
       if (run !== undefined) kept.push({ path: run.directory.path, repeat: run.repeat, input: plan });
       return run;
     },

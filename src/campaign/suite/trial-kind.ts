@@ -40,10 +40,12 @@ export const keptSuiteTrial: TrialKind<PlanInput, Attempt | Kept> = {
   name: "suite-kept",
   async run(plan, { keepIf, suspect }) {
     const attempts: Attempt[] = [];
-    const stored = await keepIf(plan, (run) => {
+    const isValid = (run: Run): boolean => {
       attempts.push(attemptOf(run, plan));
       return run.result.validity === "valid";
-    });
+    };
+    // Messages would take a fifth of a night's time, and explain nothing in a run that has passed.
+    const stored = await keepIf(plan, isValid, { messages: false });
     const attempt = attempts[0] as Attempt;
     if (attempt.validity === "invalid") suspect?.(attempt.violations.map(({ signature }) => signature));
     return stored ? { ...attempt, run: stored.directory.path, repeat: stored.repeat } : attempt;
