@@ -1,6 +1,6 @@
 /** The jobs of `init cluster`: what its night finds, and whether tunings and scenarios say what ran. */
 import { readFileSync } from "node:fs";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { projectsOf, testCases } from "./testing/cases.ts";
 
@@ -44,6 +44,40 @@ it("a failover has one outage however soon the load ends, and its tick leads to 
     project.read("store/latest/report.html"),
   );
   expect(Number(shown)).toBeCloseTo(short[1].value, 1);
+});
+
+describe("a study of the Raft KV", () => {
+  async function tuned(study, code = 0) {
+    const project = open();
+    project.write("study.json", { name: "s", question: "?", seeds: 7, ...study });
+    return (await project.check({ args: "tune study.json --jobs 1", code })).result;
+  }
+
+  it("sees in its p99 that the whole cluster was frozen for a quarter of the time", async () => {
+    const faultSchedule = [{ at: 3, fault: "pause", target: "all", duration: 3 }];
+    const base = { workload: "set", nodes: 3, rate: 50, duration: 12, faultSchedule };
+    const { rated } = await tuned({ base, settings: { stock: {} }, metrics: ["latency-p99"], seeds: 2 });
+    expect(rated[0].figures["latency-p99"].value).toBeGreaterThan(2_500);
+  });
+
+  it("raises the load until the smaller batches fall behind", async () => {
+    const { rated, beyondSimulator } = await tuned({
+      networks: ["10ms"],
+      base: { workload: "set", nodes: 3, duration: 2, faults: [], "raftkv.maxInflightMessages": 1 },
+      vary: { "raftkv.maxEntriesPerMessage": [1, 3] },
+      metrics: ["throughput"],
+      goal: "throughput",
+    });
+    expect(rated.map(({ standing }) => standing)).toEqual(["worse", "best"]);
+    expect(beyondSimulator.command).toContain("tune study.json --place docker");
+  });
+
+  it("is vacuous if no run reaches a snapshot", async () => {
+    const base = { nodes: 3, rate: 10, duration: 5, faults: [] };
+    const vary = { "raftkv.snapshotEvery": [1_000, 100_000] };
+    const { vacuous } = await tuned({ base, vary, metrics: ["latency"], goal: "latency" }, 2);
+    expect(vacuous).toEqual({ settings: ["raftkv.snapshotEvery"] });
+  });
 });
 
 it("a finding of a stored plan names only the settings that are no defaults", async () => {
