@@ -85,7 +85,15 @@ matrices:
       rate: 100
       faults: []
       workloadOptions: # the hunt tests the rest of the API
-        { auth: false, alarms: false, maintenance: false, watches: false, locks: false, invalid: false, largeBytes: 0 }
+        {
+          auth: false,
+          alarms: false,
+          maintenance: false,
+          watches: false,
+          locks: false,
+          invalid: false,
+          largeBytes: 0,
+        }
     untilBudget: true
   - name: crashes # lost writes
     base: { workload: set, nodes: 3, duration: 15, faults: [partition, kill, power], faultInterval: 2 }

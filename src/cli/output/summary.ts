@@ -23,7 +23,9 @@ export function printSummary(summary: Summary, { page, markdown, whole = summary
   const rest = page === undefined ? whereAllIs() : "the page";
   printLines(terminalLines(summary, { isVerbose: isVerbose(), isRemote: Boolean(env.CI), rest }));
   if (page !== undefined) printLines([`page: ${page}`]);
-  if (markdown !== undefined)
+  // The log of a failing CI job needs its rows for the finding, and has told its reader to download the store.
+  const isFailingJob = Boolean(env.CI) && summary.findings?.some(({ fails }) => fails) === true;
+  if (markdown !== undefined && !isFailingJob)
     printLines([`one file to send: npx faultline report ${quote(dirname(markdown))}`]);
   printPage((file) => pageAt(file, whole), page);
   if (markdown !== undefined) appendStepSummary(markdown);
