@@ -47,10 +47,10 @@ it("a failover has one outage however soon the load ends, and its tick leads to 
 });
 
 describe("a study of the Raft KV", () => {
-  async function tuned(study, code = 0) {
+  async function tuned(study, expected = { code: 0 }) {
     const project = open();
     project.write("study.json", { name: "s", question: "?", seeds: 7, ...study });
-    return (await project.check({ args: "tune study.json --jobs 1", code })).result;
+    return (await project.check({ args: "tune study.json --jobs 1", ...expected })).result;
   }
 
   it("sees in its p99 that the whole cluster was frozen for a quarter of the time", async () => {
@@ -75,7 +75,8 @@ describe("a study of the Raft KV", () => {
   it("is vacuous if no run reaches a snapshot", async () => {
     const base = { nodes: 3, rate: 10, duration: 5, faults: [] };
     const vary = { "raftkv.snapshotEvery": [1_000, 100_000] };
-    const { vacuous } = await tuned({ base, vary, metrics: ["latency"], goal: "latency" }, 2);
+    const expected = { code: 2, reason: "had no effect on any run" };
+    const { vacuous } = await tuned({ base, vary, metrics: ["latency"], goal: "latency" }, expected);
     expect(vacuous).toEqual({ settings: ["raftkv.snapshotEvery"] });
   });
 });

@@ -112,7 +112,8 @@ describe("--seed, --trials, --set, --place, --page and --open", () => {
     ["zoo twice --jobs 1 --control 0 --shrink-budget 0 --trials 2", [7, 100_007]],
   ])("%s", async (line, seeds) => {
     const seen = await observe(`${line} --seed 7 ${COMMON} --page page.html --open`);
-    expect(seen).toMatchObject({ status: 0, seeds, marks: ["flag"] });
+    // The setting that the study varies has no effect, so the study is vacuous.
+    expect(seen).toMatchObject({ status: line.startsWith("tune") ? 2 : 0, seeds, marks: ["flag"] });
     expectPage(seen);
   });
 
