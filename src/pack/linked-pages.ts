@@ -30,7 +30,7 @@ const RANKS = { invalid: 0, unknown: 1, valid: 2, campaign: 3 };
 
 /**
  * `first` and `store` are real paths. The links of a report are followed too, since it may lead to a shrunk run or to
- * its original. Those of other campaigns are not, or each night would bring all the nights before it.
+ * its original. The links of other campaigns are not followed, or each night would bring all earlier nights.
  */
 export function linkedPages(first: string, text: string, store: string): LinkedPages {
   const [seen, missing, outside] = [new Set([first]), new Set<string>(), new Set<string>()];

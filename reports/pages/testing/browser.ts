@@ -77,7 +77,7 @@ export async function openReport(browser: Browser, file: string): Promise<Page> 
   return page;
 }
 
-/** Those of the pictures, the lanes and the plots. */
+/** Returns the labels of the pictures, the lanes and the plots. */
 export async function labelsOn(page: Page): Promise<DrawnLabel[]> {
   await settled(page);
   return page.evaluate<DrawnLabel[]>(LABELS);
