@@ -190,6 +190,8 @@ export type {
   OutboxClient,
   QueueClient,
   RegisterClient,
+  RequestId,
+  RequestIdClient,
   RwRegisterClient,
   RwRegisterOp,
   SetClient,

@@ -20,27 +20,50 @@ export interface BaseClient {
   close?(): unknown;
 }
 
+/**
+ * The id of a request, which is a string in the form of a UUID. Its type is wider, because a method that takes no id may
+ * have an optional parameter of any other type in that position.
+ */
+// biome-ignore lint/suspicious/noExplicitAny: see above
+export type RequestId = any;
+
+/**
+ * A client whose writes may take a request id as their last argument. The workload then sends some requests
+ * again with the same id, and the store must apply each request at most once.
+ */
+export interface RequestIdClient {
+  /**
+   * Says which writes take a request id: all of them, none, or those in the list. Without it, a method takes one if its
+   * parameter has a name such as `id` or `requestId` and no fixed default.
+   */
+  readonly requestIds?: boolean | readonly string[];
+}
+
 /** A client that reads and writes integers by key. */
-export interface RegisterClient extends BaseClient {
+export interface RegisterClient extends BaseClient, RequestIdClient {
   /** True if the store has one register and ignores keys. That is assumed if `read` takes no argument. */
   readonly singleKey?: boolean;
-  /** Returns the key's value, or null if it was never written. */
+  /** Returns the key's value, or null if it was never written or has been deleted. */
   read(key: string): Result<number | null>;
-  write(key: string, value: number): unknown;
+  write(key: string, value: number, id?: RequestId): unknown;
   /** Writes `value` if the key holds `expected` (null: nothing), atomically, and returns whether it did. */
-  cas?(key: string, expected: number | null, value: number): Result<boolean>;
+  cas?(key: string, expected: number | null, value: number, id?: RequestId): Result<boolean>;
+  /** Removes the key, so that a read returns null. It also succeeds if the key does not exist. */
+  delete?(key: string, id?: RequestId): unknown;
 }
 
 /** A client of one set of integers, which starts empty. */
-export interface SetClient extends BaseClient {
-  add(element: number): unknown;
+export interface SetClient extends BaseClient, RequestIdClient {
+  add(element: number, id?: RequestId): unknown;
+  /** Removes the element. It also succeeds if the element is not in the set. */
+  delete?(element: number, id?: RequestId): unknown;
   /** All elements, in any order. */
   read(): Result<readonly number[] | ReadonlySet<number>>;
 }
 
 /** A client of one counter, which starts at 0. */
-export interface CounterClient extends BaseClient {
-  add(amount: number): unknown;
+export interface CounterClient extends BaseClient, RequestIdClient {
+  add(amount: number, id?: RequestId): unknown;
   read(): Result<number>;
 }
 
@@ -50,8 +73,8 @@ export interface UniqueIdsClient extends BaseClient {
 }
 
 /** A client of one queue of integers, which starts empty. */
-export interface QueueClient extends BaseClient {
-  enqueue(element: number): unknown;
+export interface QueueClient extends BaseClient, RequestIdClient {
+  enqueue(element: number, id?: RequestId): unknown;
   /** Removes the oldest element; null if the queue is empty. */
   dequeue(): Result<number | null>;
   /** Returns all elements, oldest first, without removing any. Without this method, the queue is drained at the end. */
@@ -74,11 +97,14 @@ export interface AckQueueClient extends BaseClient {
  * A client of logs of integers, such as streams or the partitions of a topic, which start empty and keep everything. By
  * default there is one log, and the client may ignore `key`.
  */
-export interface LogClient extends Omit<BaseClient, "setup"> {
+export interface LogClient extends Omit<BaseClient, "setup">, RequestIdClient {
   /** Creates the logs that do not exist. */
   setup?(keys: readonly string[]): unknown;
-  /** Appends a message, and returns its offset. Offsets grow from 0 or more, and may have gaps. */
-  send(message: number, key: string): Result<number>;
+  /**
+   * Appends a message, and returns its offset. Offsets grow from 0 or more, and may have gaps. A repeated request returns
+   * the offset that the message already has.
+   */
+  send(message: number, key: string, id?: RequestId): Result<number>;
   /** Returns one or more of the next messages whose offsets are at least `from`, in order; none only at the log's end. */
   poll(from: number, key: string): Result<readonly (readonly [offset: number, message: number])[]>;
 }
@@ -125,11 +151,11 @@ export interface WatchOptions {
 }
 
 /** A client of accounts between which money is transferred. */
-export interface BankClient extends Omit<BaseClient, "setup"> {
+export interface BankClient extends Omit<BaseClient, "setup">, RequestIdClient {
   /** Creates the accounts that do not exist, each with `balance`. */
   setup(accounts: readonly string[], balance: number): unknown;
   /** Moves `amount` atomically. It returns false, and changes nothing, if `from` has less than that. */
-  transfer(from: string, to: string, amount: number): unknown;
+  transfer(from: string, to: string, amount: number, id?: RequestId): unknown;
   /** Reads the balances of all accounts from one snapshot. */
   read(accounts: readonly string[]): Result<{ readonly [account: string]: number }>;
 }
@@ -186,6 +212,11 @@ export interface LockClient extends BaseClient {
   readonly leaseMs?: number;
   /** Returns false if the lock is taken, and otherwise true or the fencing token. */
   acquire(): Result<boolean | number>;
+  /**
+   * Extends the lease to `leaseMs` from this request. It returns false if the client no longer holds the lock, and any
+   * other result says that the client has held the lock all along.
+   */
+  renew?(): unknown;
   release(): unknown;
 }
 
