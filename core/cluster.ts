@@ -3,6 +3,7 @@
 import type { Json, Nanos, NodeId, Process } from "./history/op.ts";
 import type { Regions } from "./regions.ts";
 import type { ServiceNodes } from "./services.ts";
+import type { ServiceContext } from "./system.ts";
 import type { Traffic } from "./wire/traffic.ts";
 
 /** The running nodes of a system, as workloads and faults see them. */
@@ -100,6 +101,8 @@ export interface Abilities {
   readonly activity?: SystemCalls;
   readonly recovery?: Recovery;
   readonly commands?: Commands;
+  /** @hidden */
+  readonly requests?: NodeRequests;
 }
 export type Ability = keyof Abilities;
 
@@ -125,6 +128,20 @@ export interface Commands {
   inject(fault: string, node?: NodeId): Promise<Json>;
   /** Heals the fault if it is active. */
   heal(fault: string, node?: NodeId): Promise<Json>;
+}
+
+/**
+ * Calls a function of the system's definition for one node.
+ *
+ * @hidden
+ */
+export interface NodeRequests {
+  /** `timeout` is that of the function's context. It rejects if the function has not settled long after that time. */
+  send(
+    node: NodeId,
+    request: (context: ServiceContext) => Promise<unknown>,
+    timeout: Nanos,
+  ): Promise<unknown>;
 }
 
 export interface Power {

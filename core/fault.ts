@@ -106,4 +106,10 @@ export interface Injector {
    * ineffective.
    */
   idle(): number;
+  /**
+   * Why the fault had no effect, if that showed only after its starts had completed.
+   *
+   * @hidden
+   */
+  lateError?(): string | undefined;
 }

@@ -6,7 +6,7 @@ import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 import { sites } from "../systems/raftkv/coverage-points.ts";
 import { builtinSuites } from "./campaign/suite/builtin.ts";
 import { builtinStudies } from "./campaign/tune/builtin.ts";
-import { builtins, clientOf, isNative, type Registry, workloadsFor } from "./registry.ts";
+import { builtins, clientOf, faultsFor, isNative, type Registry, workloadsFor } from "./registry.ts";
 import { checkersOfPlan, everyRun } from "./run/assemble.ts";
 import { namedScenarios } from "./scenarios/builtin/index.ts";
 
@@ -58,7 +58,7 @@ export const lists: {
   readonly [kind: string]: (project: Registry, system: SystemDefinition) => readonly Item[];
 } = {
   workloads: (project, system) => workloadsFor(system, project),
-  faults: (project) => project.faults,
+  faults: (project, system) => faultsFor(system, project),
   checkers: (project) => listCheckers(project),
   models: () => specifications,
   systems: (project) => project.systems.map(({ name, summary = "" }) => ({ name, summary })),

@@ -16,6 +16,7 @@ import { patterns } from "../systems/patterns/index.ts";
 import { postgres } from "../systems/postgres/system.ts";
 import { raftkv } from "../systems/raftkv/system.ts";
 import { redis } from "../systems/redis/system.ts";
+import { withOwnRequests } from "../systems/requests.ts";
 import { zookeeper } from "../systems/zookeeper/system.ts";
 import { zookeeperWorkloads } from "../systems/zookeeper/workloads/index.ts";
 import { connector, OWN_CLIENT } from "../workloads/clients.ts";
@@ -114,6 +115,11 @@ export function systemOf(
 /** Only a loaded system has an explainer. A stored run of any other system gets the generic report. */
 export function explainerOf({ system }: Pick<Plan, "system">, registry = builtins): Explainer | undefined {
   return registry.systems.find(({ name }) => name === system)?.explain;
+}
+
+/** The faults that a plan of this system can name: those of the registry, and the system's own requests. */
+export function faultsFor(system: SystemDefinition, registry = builtins): readonly Fault[] {
+  return withOwnRequests(registry.faults, system);
 }
 
 /** The kind of client that a workload needs. */

@@ -1,4 +1,6 @@
 /** A system's `connect`: one way to reach a node, for its clients and for `setup`, `ready` and `leads`. */
+import { isObject } from "../core/history/json.ts";
+import { publicMethodsOf } from "../core/runtime/methods.ts";
 import { SECOND } from "../core/runtime/runtime.ts";
 import { SETUP_TIMEOUT, type ServiceContext } from "../core/system.ts";
 import { UsageError } from "../core/usage-error.ts";
@@ -27,7 +29,16 @@ type Hook = (this: unknown, context: ServiceContext, ...rest: unknown[]) => unkn
 type Wrapper = (use: Hook, name: string) => Hook;
 
 const HOOKS = ["setup", "ready", "leads"];
-const REQUESTS = ["snapshot", "transfer", "add", "remove"];
+/** The functions of `admin` that Faultline knows. Any other is an operator's own request. */
+export const ADMIN_HOOKS: readonly string[] = [
+  ...["snapshot", "transfer", "add", "remove"],
+  ...["state", "keys", "progress", "keptEntries", "compact", "defragment"],
+];
+/** The groups of functions in `admin` whose functions all take a context. */
+const ADMIN_GROUPS: { readonly [group: string]: readonly string[] } = {
+  members: ["list", "add", "promote", "remove", "transferLeader"],
+  quota: ["limit", "clear"],
+};
 
 /** The wrapped forms of these functions. What is no function is refused with the other fields of a wrong type. */
 function wrapped(owner: unknown, names: readonly string[], wrap: Wrapper): [string, Hook][] {
@@ -37,32 +48,54 @@ function wrapped(owner: unknown, names: readonly string[], wrap: Wrapper): [stri
   });
 }
 
-/** The system with its hooks and an operator's requests wrapped. `admin` may be an instance of a class. */
-function withHooks<System extends object>(system: System, wrap: Wrapper): System {
-  const { admin } = Object(system);
-  const hooks = wrapped(system, HOOKS, wrap);
-  const requests = new Map<unknown, Hook>(wrapped(admin, REQUESTS, wrap));
-  if (hooks.length + requests.size === 0) return system;
-  const get = (_: unknown, name: string): unknown => {
-    const own: unknown = requests.get(name) ?? admin[name];
-    return typeof own === "function" ? own.bind(admin) : own;
-  };
-  return {
-    ...system,
-    ...Object.fromEntries(hooks),
-    ...(requests.size > 0 && { admin: new Proxy({ ...admin }, { get }) }),
-  };
+/** `admin`, or a group of it, with its requests wrapped. It may be an instance of a class, whose helpers stay as they are. */
+function withRequests(admin: object, known: readonly string[], wrap: Wrapper): object {
+  const names = [...new Set([...known, ...publicMethodsOf(admin)])];
+  const requests = wrapped(admin, names, (use, name) => {
+    const bound = use.bind(admin);
+    if (name === "keptEntries") return bound;
+    // The number of its parameters says which kind of `compact` it is.
+    return Object.defineProperty(wrap(bound, `admin.${name}`), "length", { value: use.length });
+  });
+  const groups = Object.entries(ADMIN_GROUPS).flatMap(([name, methods]) => {
+    const group: unknown = Reflect.get(admin, name);
+    return isObject(group) ? [[name, withRequests(group, methods, wrap)]] : [];
+  });
+  const data = Object.entries(admin).filter(([, value]) => typeof value !== "function");
+  return new Proxy(Object.fromEntries([...data, ...groups, ...requests]), {
+    get(own, name) {
+      if (Object.hasOwn(own, name)) return own[name];
+      const other: unknown = Reflect.get(admin, name);
+      return typeof other === "function" && name !== "constructor" ? other.bind(admin) : other;
+    },
+  });
 }
 
-/** The system whose hooks and requests have `http` in their context, as its clients do. */
+function withAdmin<Definition>(definition: Definition, wrap: Wrapper): Definition {
+  const { admin } = Object(definition);
+  return isObject(admin) ? { ...definition, admin: withRequests(admin, ADMIN_HOOKS, wrap) } : definition;
+}
+
+/** The system with its hooks and an operator's requests wrapped. */
+function withHooks<System extends object>(system: System, wrap: Wrapper): System {
+  const hooks = wrapped(system, HOOKS, wrap);
+  return withAdmin(hooks.length === 0 ? system : { ...system, ...Object.fromEntries(hooks) }, wrap);
+}
+
+const addingHttp: Wrapper = (use, name) =>
+  function (context, ...rest) {
+    // A built-in fault may call a `compact` that was written as an operator's own request.
+    const random = /\.(compact|defragment)$/.test(name) && { random: context.runtime?.random.fork(name) };
+    return use.call(this, { ...random, ...context, http: httpClient(context) } as ServiceContext, ...rest);
+  };
+
+/** The system whose hooks and requests have `http` in their context, as its clients do. So do the requests of its services. */
 export function withHttp<System extends object>(system: System): System {
-  return withHooks(
-    system,
-    (use) =>
-      function (context, ...rest) {
-        return use.call(this, { ...context, http: httpClient(context) } as ServiceContext, ...rest);
-      },
-  );
+  const { services } = Object(system);
+  const own = withHooks(system, addingHttp);
+  if (!isObject(services)) return own;
+  const each = Object.entries(services).map(([name, service]) => [name, withAdmin(service, addingHttp)]);
+  return { ...own, services: Object.fromEntries(each) };
 }
 
 /** The system without `connect`, whose functions each open and close their connection. Throws UsageError. */

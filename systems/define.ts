@@ -17,6 +17,7 @@ import { raftOf, withQuorum } from "../core/raft/declaration.ts";
 import type { SearchableSystem } from "../core/search/hints.ts";
 import type { ClientContext, ServiceContext } from "../core/system.ts";
 import type { WorkloadFactory } from "../core/workload.ts";
+import type { RequestInput } from "../nemesis/consensus/own-request.ts";
 import type { ExplainedSystem } from "../reports/explain/explainer.ts";
 import type { Clients } from "../workloads/clients.ts";
 import type { HttpContext } from "../workloads/connection.ts";
@@ -43,17 +44,43 @@ export interface SystemDefinition<Options = unknown>
   };
 }
 
+/** The known functions of `admin`. The results of the requests that only make a node do something are not read. */
+type KnownAdmin<Options, Context> = Omit<
+  AdminOperations<Options, Context>,
+  keyof OperatorRequests<Context> | "compact" | "defragment"
+> &
+  OperatorRequests<Context> & {
+    compact?(context: Context & RequestInput, keep: number, isShared?: boolean): Promise<unknown>;
+    defragment?(context: Context & RequestInput): Promise<unknown>;
+  };
+
+/** The second form gives an operator's own requests their context. An instance of a class fits only the first. */
+type DeclaredAdmin<Options, Context> =
+  | KnownAdmin<Options, Context>
+  | (KnownAdmin<Options, Context> & {
+      readonly [name: string]: ((context: Context & RequestInput) => unknown) | object | undefined;
+    });
+
 /** The argument of {@link defineSystem}. Its functions get the addresses of the services, whose names are `Name`. */
 export interface SystemDescription<Options = unknown, Name extends string = string, Connection = unknown>
   extends Omit<SystemDefinition<Options>, "services" | "clients" | "admin">,
     Connecting<Options, NoInfer<Name>, Connection> {
   /** The system's services, by name. A system without them is one service, whose nodes are n1, n2, … */
-  readonly services?: { readonly [name in Name]: ServiceDefinition<NoInfer<Options>, NoInfer<Name>> };
+  readonly services?: {
+    readonly [name in Name]: Omit<ServiceDefinition<NoInfer<Options>, NoInfer<Name>>, "admin"> & {
+      readonly admin?: DeclaredAdmin<NoInfer<Options>, HttpContext<NoInfer<Options>, NoInfer<Name>>>;
+    };
+  };
   /** The clients through which workloads talk to the system. Each enables the built-in workloads that need it. */
   readonly clients?: Clients<Options, HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>>;
-  /** The system's administrative requests. Each enables the faults that need it. */
-  readonly admin?: Omit<AdminOperations<Options>, keyof OperatorRequests<unknown>> &
-    OperatorRequests<HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>>;
+  /**
+   * The system's administrative requests. Each known one enables the faults that need it, and a function of any other
+   * name, such as `rebuild`, becomes a fault of that name.
+   */
+  readonly admin?: DeclaredAdmin<
+    Options,
+    HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>
+  >;
   ready?(context: HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>): Promise<unknown>;
   setup?(context: HttpContext<Options, NoInfer<Name>> & Connected<NoInfer<Connection>>): Promise<unknown>;
   leads?(
@@ -130,13 +157,12 @@ export function defineSystem(given: object): SystemDefinition {
   const { services, clients } = system;
   if (system.protocol) raftOf(system);
   const named = Object.entries(services ?? {}).map(([name, service]) => [name, normalized(service)]);
-  return withComposeServices(
-    withConnections({
-      ...withHttp(withQuorum(normalized(system))),
-      ...(isObject(services) && { services: Object.fromEntries(named) }),
-      clients: clients ?? {},
-    }),
-  );
+  const whole = {
+    ...withQuorum(normalized(system)),
+    ...(isObject(services) && { services: Object.fromEntries(named) }),
+    clients: clients ?? {},
+  };
+  return withComposeServices(withConnections(withHttp(whole)));
 }
 
 const SWITCHES: readonly string[] = ["restart", "syncsDirectories", "durable"];

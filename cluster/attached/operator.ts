@@ -1,7 +1,7 @@
 /** An operator's requests to an attached cluster. Its nodes are not the run's to end or wipe, so a removed one keeps running. */
 import type { Abilities, Ability } from "../../core/cluster.ts";
 import { NotInjectedError } from "../../core/fault.ts";
-import type { Json, NodeId } from "../../core/history/op.ts";
+import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { replicaNumber } from "../../core/services.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import { firstResponse, snapshotEvidence } from "../services/admin/requests.ts";
@@ -32,7 +32,11 @@ export interface Operated {
   running(): readonly NodeId[];
   leaders(): Promise<readonly NodeId[]>;
   endpoint(node: NodeId): Pick<NamedMember, "address" | "port">;
-  send(node: NodeId, request: (context: ServiceContext) => Promise<unknown>): Promise<unknown>;
+  send(
+    node: NodeId,
+    request: (context: ServiceContext) => Promise<unknown>,
+    timeout?: Nanos,
+  ): Promise<unknown>;
   /** Rejects unless a connection opens. */
   accepts(node: NodeId): Promise<void>;
   /** Tells the reaper which nodes may be no members. */
@@ -67,6 +71,7 @@ export class Operator {
   /** Only those that the run's faults need, since the user has agreed to no others. */
   abilities(needs: ReadonlySet<Ability>): Abilities {
     const all: Abilities = {
+      requests: { send: this.#cluster.send },
       snapshots: { take: (node) => this.#snapshot(node) },
       transfers: { transferLeader: (to, on) => this.#send("transfer", to, on) },
       memberChanges: {

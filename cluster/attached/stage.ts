@@ -60,7 +60,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     running: () => cluster.nodes.filter((node) => can.processes?.state(node) === "running"),
     leaders: () => cluster.leaders(),
     endpoint: (node) => direct.get(node) as Endpoint,
-    send: (node, request) => cluster.send(node, request),
+    send: (node, request, timeout) => cluster.send(node, request, timeout),
     accepts: (node) => cluster.accepts(node),
     noteAbsent: (nodes) => reaper.send({ kind: "absent", nodes }),
     insist: (attempt) =>

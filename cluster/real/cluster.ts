@@ -51,6 +51,7 @@ export class RealCluster<Api> implements Cluster<Api> {
       ...admin.can,
       activity: nodes.events.activity,
       recovery: this.#recovery,
+      requests: this.#probes,
     };
   }
 

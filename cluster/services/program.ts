@@ -252,35 +252,36 @@ export interface OperatorRequests<Context> {
  * Administrative requests, which faults and final checks use. Each goes to the node of its context, and rejects if it
  * is refused or times out.
  */
-export interface AdminOperations<Options = unknown> extends OperatorRequests<ClientContext<Options>> {
+export interface AdminOperations<Options = unknown, Context = ClientContext<Options>>
+  extends OperatorRequests<Context> {
   /** Compacts the store's history at its head minus `keep` revisions. If `isShared`, it first advances the head, as another tenant would. */
-  compact?(context: ClientContext<Options>, keep: number, isShared?: boolean): Promise<Json>;
-  defragment?(context: ClientContext<Options>): Promise<Json>;
+  compact?(context: Context, keep: number, isShared?: boolean): Promise<Json>;
+  defragment?(context: Context): Promise<Json>;
   /** Makes the node take a snapshot and drop its log before it. */
-  snapshot?(context: ClientContext<Options>): Promise<Json>;
+  snapshot?(context: Context): Promise<Json>;
   /** Reads the node's local state, without contacting other nodes. The states are compared at the end of a run. */
-  state?(context: ClientContext<Options>): Promise<NodeState>;
+  state?(context: Context): Promise<NodeState>;
   /** Lists all keys of the store. Those of a dependency are compared with those of a run without faults. */
-  keys?(context: ClientContext<Options>): Promise<readonly StoredKey[]>;
-  readonly quota?: QuotaOperations<Options>;
+  keys?(context: Context): Promise<readonly StoredKey[]>;
+  readonly quota?: QuotaOperations<Options, Context>;
   /** Reads the indexes of the node's replicated log. */
-  progress?(context: ClientContext<Options>): Promise<Progress>;
+  progress?(context: Context): Promise<Progress>;
   /**
    * Returns how many log entries a leader keeps at most; a node that lags further needs a snapshot. It requires
    * `progress`.
    */
   keptEntries?(options: Options, plan: Plan): number;
   /** Takes the place of `add`, `remove` and `transfer` in a store that gives each new member an id, as etcd does. */
-  readonly members?: MembershipOperations<Options>;
+  readonly members?: MembershipOperations<Options, Context>;
   /** Commands that save and restore a backup. They require `progress` and `members`. */
   readonly backup?: BackupCommands<Options>;
 }
 
-export interface QuotaOperations<Options = unknown> {
+export interface QuotaOperations<Options = unknown, Context = ClientContext<Options>> {
   /** Options with which the node has about `room` bytes left for data. It is restarted with them. */
-  limit(context: ClientContext<Options>, room: number): Promise<Partial<Options>>;
+  limit(context: Context, room: number): Promise<Partial<Options>>;
   /** Clears what an exceeded quota has left, once all nodes have their usual options. Resolves to whether there was any. */
-  clear(context: ClientContext<Options>): Promise<boolean>;
+  clear(context: Context): Promise<boolean>;
 }
 
 export interface NodeState {
@@ -301,14 +302,14 @@ interface ListedMember {
   readonly learner: boolean;
 }
 
-export interface MembershipOperations<Options = unknown> {
-  list(context: ClientContext<Options>): Promise<readonly ListedMember[]>;
+export interface MembershipOperations<Options = unknown, Context = ClientContext<Options>> {
+  list(context: Context): Promise<readonly ListedMember[]>;
   /** Returns the new member's id. The node is started afterwards, with an empty directory. */
-  add(context: ClientContext<Options>, address: string, learner: boolean): Promise<string>;
-  promote(context: ClientContext<Options>, id: string): Promise<unknown>;
-  remove(context: ClientContext<Options>, id: string): Promise<unknown>;
+  add(context: Context, address: string, learner: boolean): Promise<string>;
+  promote(context: Context, id: string): Promise<unknown>;
+  remove(context: Context, id: string): Promise<unknown>;
   /** Sent to the leader. */
-  transferLeader(context: ClientContext<Options>, id: string): Promise<unknown>;
+  transferLeader(context: Context, id: string): Promise<unknown>;
 }
 
 /** Commands of the tester's machine. */

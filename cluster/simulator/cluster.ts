@@ -1,6 +1,6 @@
 /** A simulated cluster as the runner and the faults see it: its clients, its leaders, and when it is ready. */
 
-import type { Abilities, Cluster } from "../../core/cluster.ts";
+import type { Abilities, Cluster, NodeRequests } from "../../core/cluster.ts";
 import { FOUND_LEADING } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -9,6 +9,7 @@ import type { ServiceAddresses, ServiceNodes } from "../../core/services.ts";
 import { type ClientContext, type ServiceContext, withTimeout } from "../../core/system.ts";
 import type { UsageError } from "../../core/usage-error.ts";
 import { LeaderSearch } from "../services/admin/leaders.ts";
+import { bounded } from "../services/admin/requests.ts";
 import { BOOT_MS, bootFailure, bootTimeoutOf, inOrder, Setups, Stuck } from "../services/boot.ts";
 import type { RealSystem } from "../services/program.ts";
 import { addressesOf, contextIn, entryOf } from "../services/services.ts";
@@ -66,7 +67,13 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
         return terms ? new LeaderSearch().claimed(this.nodes, terms) : this.search.inferred();
       },
     );
-    const all = { ...can, ...this.operator?.can };
+    const requests: NodeRequests = {
+      send: (node, request, timeout) =>
+        bounded(machines.runtime, timeout, () =>
+          request(withTimeout(this.#context(node, undefined, machines.service(node)), timeout)),
+        ),
+    };
+    const all = { ...can, ...this.operator?.can, requests };
     this.can = machines.raft ? { ...all, events: joined(all.events, machines.raft.events) } : all;
   }
 

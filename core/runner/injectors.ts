@@ -78,7 +78,8 @@ export class Injectors {
         bites: hits,
       };
       const first = errors.find(({ f }) => f === `start-${name}` || (hits === 0 && f === `heal-${name}`));
-      const [error] = first?.type === "info" ? first.error.trim().split("\n", 1) : [];
+      const [late] = [...injectors.values()].flatMap((each) => (hits === 0 && each.lateError?.()) || []);
+      const [error] = (late ?? (first?.type === "info" ? first.error : "")).trim().split("\n", 1);
       return {
         ...summary,
         ...(idle > 0 && { idle }),

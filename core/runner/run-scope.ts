@@ -86,7 +86,8 @@ export function scopeOfFaults(
       const isUncounted = hitsOf(summary) === 0 && (summary.effective ?? 0) > 0;
       if (hitsOf(summary) > 0 || (isUncounted && hasFailed))
         return { checked: [{ ...fault, count: Math.max(1, injectionsOf(summary)), unit: "injections" }] };
-      const why = isUncounted ? "never healed, so its effects were not counted" : "never took effect";
+      const why =
+        isUncounted && !summary.error ? "never healed, so its effects were not counted" : "never took effect";
       const detail = summary.error ?? summary.obstacle;
       return { notTried: [{ ...fault, why, ...(detail && { detail }) }] };
     }),

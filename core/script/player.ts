@@ -5,6 +5,7 @@ import { limit } from "../generator/combinators.ts";
 import { simulate } from "../generator/simulate.ts";
 import { nemesis } from "../generator/threads.ts";
 import { type Fields, fields, strings } from "../history/fault-spans.ts";
+import { isObject } from "../history/json.ts";
 import { IDLE, type Json, type Nanos, NEMESIS, type NodeId } from "../history/op.ts";
 import { UNMET, type Unmet } from "../history/unmet.ts";
 import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
@@ -225,6 +226,8 @@ export class Player {
     const shape = isCut && cluster.services === undefined ? SHAPES[target ?? ""] : undefined;
     const named = groups ? (isCut ? sidesOf(groups, cluster.nodes) : groups.flat().join(",")) : shape;
     const aim = (text: string | undefined): Fields => (text ? { [isCut ? "shape" : "target"]: text } : {});
+    if (value !== undefined && fault.needs.includes("requests"))
+      return { round, ...(isObject(value) ? fields(value) : { value }), ...aim(named ?? target) };
     if (value !== undefined)
       return target === undefined ? value : { ...fields(value), ...aim(named ?? target) };
     const usual = this.#optionsOf(fault);

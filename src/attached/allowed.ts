@@ -86,6 +86,7 @@ export function adapted(
 ): Fault | string {
   const { name, colour } = fault;
   if (LINK_FAULTS.includes(name)) return { ...fault, needs: ["links", "connections"], leastNodes: 1 };
+  if (fault.needs.includes("requests")) return admin === undefined ? ONLY_COMMANDS : fault;
   if (REQUEST_FAULTS.includes(name)) {
     if (admin === undefined) return ONLY_COMMANDS;
     const missing = fault.needs.flatMap((each) => REQUESTS.get(each) ?? []).filter((each) => !admin[each]);

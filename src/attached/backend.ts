@@ -127,6 +127,7 @@ export function attachedBackend(
           "connections",
           "commands",
           "recovery",
+          "requests",
           ...abilitiesOf(adminOf(system)),
         ] as const);
       },

@@ -5,6 +5,7 @@ import { Redactor } from "../../cluster/attached/secrets.ts";
 import { shown } from "../../cluster/attached/targets.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { ownRequestsOf } from "../../systems/requests.ts";
 import { LINK_FAULTS, REQUEST_FAULTS } from "../attached/allowed.ts";
 import { ATTACHED } from "../attached/backend.ts";
 import { attachedIn } from "../attached/project.ts";
@@ -59,7 +60,7 @@ function linesOf(all: readonly Resolved[]): string[] {
     ...(commands.length > 0
       ? ["It may run these commands, also for several nodes at once:", ...commands]
       : []),
-    ...(faults.some((name) => REQUEST_FAULTS.includes(name))
+    ...(faults.some((name) => [...REQUEST_FAULTS, ...ownRequestsOf(system)].includes(name))
       ? ["It sends the requests of the system's admin, and numbers the members in the order above."]
       : []),
     ...(faults.includes("membership")

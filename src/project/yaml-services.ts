@@ -10,6 +10,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { builtinServices } from "../../systems/builtin-services.ts";
 import { composeServices } from "../../systems/compose.ts";
 import type { ServiceDefinition } from "../../systems/define.ts";
+import { AdminRequest, yamlAdmin } from "./yaml-admin.ts";
 import { yamlContainers } from "./yaml-containers.ts";
 import { compile, nodeVariables } from "./yaml-templates.ts";
 
@@ -46,6 +47,10 @@ export const NodeFields = z.strictObject({
     })
     .optional()
     .describe("regular expressions for fatal lines, expected exits, and events that faults can be aimed at"),
+  admin: z
+    .record(z.string(), AdminRequest)
+    .optional()
+    .describe("an operator's requests by name, such as `rebuild: POST /rebuild`; each is a fault"),
   failoverMs: z.number().positive().optional().describe("how long a failover may take"),
   bootTimeoutMs: z.number().positive().optional().describe("how long a node may take to start"),
   syncsDirectories: z
@@ -106,10 +111,11 @@ function beside(here: string, value: unknown): unknown {
 
 /** `fields` with functions in place of templates. `prefix` comes before a field's name in an error. */
 export function nodeSettings(fields: z.output<typeof NodeFields>, prefix: string, here: string): object {
-  const { program, image, failoverMs, tls, ...plain } = fields;
+  const { program, image, failoverMs, tls, admin, ...plain } = fields;
   return {
     ...plain,
     ...(tls && { tls: () => readTls(tls === true ? {} : tls, prefix, here) }),
+    ...(admin && { admin: yamlAdmin(admin, `${prefix}admin`, here) }),
     ...(failoverMs !== undefined && { failoverMs: () => failoverMs }),
     ...(program !== undefined && { program: programOf(program, `${prefix}program`, here) }),
     ...yamlContainers({ image }, prefix, here),

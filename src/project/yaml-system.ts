@@ -7,6 +7,7 @@ import { type PlanInput, parse } from "../../core/plan.ts";
 import { raftOf, withQuorum } from "../../core/raft/declaration.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { withComposeServices } from "../../systems/compose.ts";
+import { withHttp } from "../../systems/connect.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { planOf } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
@@ -98,7 +99,7 @@ export function readSystemFile(path: string): SystemDefinition {
   };
   const raft = system.protocol && raftOf(system);
   const proto = raft?.proto && [raft.proto].flat().map((file) => resolve(here, file));
-  const whole = withQuorum(raft && proto ? { ...system, protocol: { ...raft, proto } } : system);
+  const whole = withHttp(withQuorum(raft && proto ? { ...system, protocol: { ...raft, proto } } : system));
   return typeof compose === "string" ? withComposeServices(whole, resolve(here, compose)) : whole;
 }
 

@@ -39,6 +39,7 @@ import {
   builtins,
   clientOf,
   connectorOf,
+  faultsFor,
   isDeterministic,
   lookUp,
   type Registry,
@@ -108,7 +109,8 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   const store = storeOf(system, factory, plan);
   const place = placeOf(resolved, store);
   // Mistakes in the plan are reported before what the machine lacks.
-  const asked = plan.faults.map((name) => lookUp("fault", name, registry.faults));
+  const known = faultsFor(system, registry);
+  const asked = plan.faults.map((name) => lookUp("fault", name, known));
   requireVersions(plan, system);
   const table = resolved.faultTable();
   const rows = asked.map(({ name }) => lookUp("fault", name, table.rows));
@@ -211,7 +213,7 @@ export function resolveNames(plan: Plan, registry = builtins): Resolved {
       if (table !== undefined && !options?.thorough) return table;
       const place = placeOf(resolved);
       if (options?.thorough) place.tryAbilities?.(plan);
-      table = new FaultTable(plan, place, registry.faults, services, system.durable);
+      table = new FaultTable(plan, place, faultsFor(system, registry), services, system.durable);
       return table;
     },
   };

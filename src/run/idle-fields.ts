@@ -100,6 +100,7 @@ function idleAim(
   const field = CUTS.includes(name) ? "shape" : "target";
   if ((fields(value ?? null)[field] ?? target) !== target)
     return `value.${field} has no effect: the step has a target`;
+  if (fault.needs.includes("requests")) return undefined;
   if (builtins.every((each) => each.name !== name))
     return isObject(value ?? {}) ? undefined : "value has no effect: beside a target, it must be a map";
   const isShape = partitionShapes.some((shape) => shape === target);

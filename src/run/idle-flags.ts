@@ -1,7 +1,7 @@
 /** Finds flags that have no effect on the run, so that the user can be warned. */
 import { servicesOf } from "../../cluster/services/services.ts";
 import { PlanFields, type PlanInput } from "../../core/plan.ts";
-import { isDeterministic, type Registry } from "../registry.ts";
+import { faultsFor, isDeterministic, type Registry } from "../registry.ts";
 import { usesTarget, whyOverridden } from "./idle-fields.ts";
 import { type Frame, frameOf } from "./resolve.ts";
 
@@ -48,7 +48,7 @@ function whyIdle(path: string, { plan, input, registry, system }: Frame): string
   if (isOfFaults && plan.faults.length === 0) return "there are no faults";
   // Without a list, a sweep draws from more faults than the default ones.
   if (field === "target" && input.faults !== undefined) {
-    const faults = registry.faults.filter(({ name }) => plan.faults.includes(name));
+    const faults = faultsFor(system, registry).filter(({ name }) => plan.faults.includes(name));
     const services = servicesOf(system, plan);
     if (faults.length > 0 && !faults.some((fault) => usesTarget(fault, services, plan)))
       return `${plan.target} does not apply to ${plan.faults.join(", ")} (see docs/reference/faults.md)`;

@@ -28,7 +28,7 @@ export function requireSteps(plan: Plan, table: FaultTable, requireTarget: (targ
       );
   };
   const requireFault = (fault: string, target: string | undefined): void => {
-    lookUp("fault", fault, table.rows);
+    const { form } = lookUp("fault", fault, table.rows);
     if (plan.script !== undefined && !plan.faults.includes(fault))
       throw new UsageError(`fault ${fault} is not among the plan's faults; add it, or leave faults out`);
     if (target === undefined) return;
@@ -45,7 +45,9 @@ export function requireSteps(plan: Plan, table: FaultTable, requireTarget: (targ
         `${target} is a partition, and fault ${fault} takes nodes; separate them by commas`,
       );
     const takesNodes =
-      builtins.every(({ name }) => name !== fault) || fieldsOfFault(fault).includes("target");
+      form.needs.includes("requests") ||
+      builtins.every(({ name }) => name !== fault) ||
+      fieldsOfFault(fault).includes("target");
     if (hasRole && !isCut && !takesNodes)
       throw new UsageError(`fault ${fault} takes no target; leave it out`);
   };

@@ -22,7 +22,7 @@ const DEFRAGMENTATION_LIMIT: Nanos = 30 * SECOND;
 /** The abilities that the system has wherever its programs run. */
 export function abilitiesOf(system: RealSystem, plan: Plan): Ability[] {
   const ofServices = servicesOf(system, plan).flatMap(({ abilities = [] }) => abilities);
-  return ["processes", "recovery", "activity", ...providedAbilities(system, plan), ...ofServices];
+  return ["processes", "recovery", "activity", "requests", ...providedAbilities(system, plan), ...ofServices];
 }
 
 type AdminAbilities = Abilities & { readonly quotas?: NodeQuotas };
@@ -55,7 +55,7 @@ function adminAbilities(nodes: ManagedService, requests: Requests, store: Backup
   // Only abilities whose operations are there are handed out.
   const admin = (definition.admin ?? {}) as Required<AdminOperations>;
   const members = new Membership(nodes, requests, admin.members);
-  const changes = definition.admin?.members ? members : namedMembers(nodes, requests, admin);
+  const changes = typeof admin.members === "object" ? members : namedMembers(nodes, requests, admin);
   const progress = (node: NodeId): Promise<Progress> =>
     requests.send(node, (context) => admin.progress(context));
 

@@ -6,6 +6,8 @@ import type { AdminOperations, RealSystem } from "../program.ts";
 
 type Definition = Pick<RealSystem, "admin" | "logs" | "clientEvents" | "services">;
 
+const GROUPS: readonly string[] = ["members", "quota", "backup"];
+
 /** The operations that each ability needs. */
 const NEEDS: readonly (readonly [Ability, readonly (keyof AdminOperations)[]])[] = [
   ["admin", ["compact"]],
@@ -30,7 +32,10 @@ export function undeclared(ability: Ability): string | undefined {
 
 export function providedAbilities(definition: Definition, plan: Plan): Ability[] {
   const { admin = {} } = definition;
-  const met = NEEDS.filter(([, operations]) => operations.every((name) => admin[name] !== undefined));
+  // A function in the place of a group is an operator's own request.
+  const has = (name: keyof AdminOperations): boolean =>
+    admin[name] !== undefined && !(GROUPS.includes(name) && typeof admin[name] === "function");
+  const met = NEEDS.filter(([, operations]) => operations.every(has));
   const events: Ability[] = eventsOf(definition).length > 0 ? ["events"] : [];
   const upgrades: Ability[] = plan.upgrade === undefined ? [] : ["upgrades"];
   return [...events, ...upgrades, ...withImplied(met.map(([ability]) => ability))];

@@ -8,7 +8,7 @@ import { seededRandom } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { ACCEPTED } from "../../findings/accepted.ts";
 import { hasAccepted, hashOf, type Scope, scopeOf } from "../../findings/review.ts";
-import { isDeterministic, lookUp, systemOf } from "../../registry.ts";
+import { faultsFor, isDeterministic, lookUp, systemOf } from "../../registry.ts";
 import type { Session } from "../../run/session.ts";
 import { shareOf } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
@@ -303,9 +303,8 @@ function spaceOfAll(input: PlanInput, spaces: readonly StoredSpace[], { project 
     ...new Map(items.map((item) => [item.name, item])).values(),
   ];
   const workloads = once(spaces.flatMap((space) => space.workloads));
-  const faults = once(
-    spaces.flatMap((space) => space.faults.map((name) => lookUp("fault", name, project.faults))),
-  );
+  const known = faultsFor(systemOf(input, project), project);
+  const faults = once(spaces.flatMap((space) => space.faults.map((name) => lookUp("fault", name, known))));
   const { place: named = "", leftOut = [] } = spaces[0] ?? {};
   // It names a folder of the corpus.
   const place = lookUp("backend", named, project.backends).name;

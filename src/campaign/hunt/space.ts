@@ -15,6 +15,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { parsePlan } from "../../../systems/plan.ts";
+import { ownRequestsOf } from "../../../systems/requests.ts";
 import { OWN_CLIENT } from "../../../workloads/clients.ts";
 import {
   clientOf,
@@ -208,8 +209,10 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
     ...(system.services ? OF_STORES : REQUESTS),
     ...(deterministic && !system.services && system.quorum === "majority" ? OF_REPLICAS : []),
   ];
-  const survived = survivedFaults(system, known, usual);
-  for (const name of survived) lookUp("fault", name, registry.faults);
+  // A system survives its operator's own requests, unless it lists what it survives.
+  const own = (system.swarm?.faults ?? system.swarm?.allFaultsExcept) ? [] : ownRequestsOf(system);
+  const survived = [...survivedFaults(system, known, usual), ...own];
+  for (const name of survived) lookUp("fault", name, known);
   const sample = { ...quiet, nodes: Math.max(...space.nodes) };
   const { rows } = resolveAll(sample, registry).faultTable();
   const whyNot = (fault: Fault): string | undefined => {
