@@ -65,7 +65,7 @@ const sharded = defineSystem({
   workloadDefaults,
   admin: {
     moveShard: ({ http, nodes, random, value }) =>
-      http.post("/move", value ?? { shard: random.below(4), to: random.pick(nodes).id }, { fail: [503] }),
+      http.post("/move", value ?? { shard: random.below(4), to: 1 + random.below(nodes.length) }, { fail: [503] }),
   },
 });
 
