@@ -27,6 +27,8 @@ import { buildGo } from "../src/project/testing/languages.ts";
 import { edit, FIX, MISTAKES as GATEWAY, REPLICAS } from "../src/verdicts/testing/gateway.ts";
 import { plant, MISTAKES as SIMPLE } from "../src/verdicts/testing/styled.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+import { type BeyondRaftMistake, beyondRaft } from "./store-mistakes/beyond-raft.ts";
+import { beyondRaftHeldOut } from "./store-mistakes/beyond-raft-held-out.ts";
 import { heldOut } from "./store-mistakes/held-out.ts";
 import { mutantsOf } from "./store-mistakes/mutants.ts";
 import { type ReportedMistake, reported } from "./store-mistakes/reported.ts";
@@ -75,6 +77,13 @@ const styled = (name: string, { system, options = {}, nodes, edits }: Planted): 
   prepare: () => plant(".", edits),
 });
 
+const beyond = (group: string, { name, system, nodes, edits }: BeyondRaftMistake): Mistake => ({
+  name: `${group}/${name}`,
+  folder: `${VERDICTS}/beyond-raft`,
+  input: { system, ...(nodes && { nodes }) },
+  prepare: () => plant(".", edits),
+});
+
 const MISTAKES: readonly Mistake[] = [
   ...plantedBugs.map(({ name: bug }) => ({ name: `planted/${bug}`, input: { bug } })),
   // Like most users' systems, these have one workload.
@@ -91,6 +100,8 @@ const MISTAKES: readonly Mistake[] = [
   ),
   ...reported.map((mistake) => styled(`reported/${mistake.name}`, mistake)),
   ...heldOut.map((mistake) => styled(`held-out/${mistake.name}`, mistake)),
+  ...beyondRaft.map((mistake) => beyond("beyond", mistake)),
+  ...beyondRaftHeldOut.map((mistake) => beyond("beyond-held-out", mistake)),
   ...mutantsOf(STYLED, ["src/raft.mjs", "src/storage.mjs"], 60).map(({ name, edit }, i) =>
     styled(`mutant/${i + 1} ${name}`, { system: "operated-raft", edits: [edit] }),
   ),

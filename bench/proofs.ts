@@ -1,6 +1,6 @@
 /**
- * Checks that each reported mistake of the test store fails its script of store-mistakes/proofs.yaml, and that the store
- * passes that script without it:
+ * Checks that each mistake of the test stores, and each partial fix, fails its hand-written script in store-mistakes/, and
+ * that the correct store passes that script:
  *
  *   npm run bench -- proofs [PATTERN]
  */
@@ -8,22 +8,64 @@ import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { PlanInput } from "../core/plan.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
+import type { Edit } from "../src/verdicts/testing/styled.ts";
 import { copiedProject } from "./copied-project.ts";
+import { beyondRaft } from "./store-mistakes/beyond-raft.ts";
+import { beyondRaftHeldOut } from "./store-mistakes/beyond-raft-held-out.ts";
+import { blindFixes } from "./store-mistakes/blind-fixes.ts";
 import { heldOut } from "./store-mistakes/held-out.ts";
-import { type ReportedMistake, reported } from "./store-mistakes/reported.ts";
+import { reported } from "./store-mistakes/reported.ts";
 
-const scripts: { readonly [name: string]: PlanInput["script"] } = parse(
-  readFileSync("bench/store-mistakes/proofs.yaml", "utf8"),
-);
-
-async function validityOf({ name, system, options, nodes = 3, edits }: ReportedMistake): Promise<string> {
-  const project = await copiedProject("styled", edits);
-  const plan = { system, [system]: options, nodes, seed: 1, script: scripts[name] };
-  return (await runInMemory(plan, project)).result.validity;
+interface Proof {
+  readonly name: string;
+  /** The project in src/verdicts/testdata. */
+  readonly folder: string;
+  readonly edits: readonly Edit[];
+  readonly plan: PlanInput;
 }
 
-for (const mistake of [...reported, ...heldOut].filter(({ name }) => name.match(process.argv[2] ?? ""))) {
-  const [planted, right] = [await validityOf(mistake), await validityOf({ ...mistake, edits: [] })];
-  console.log(`${mistake.name}: ${planted}, and ${right} without it`);
+const read = <T>(file: string): { readonly [name: string]: T } =>
+  parse(readFileSync(`bench/store-mistakes/${file}.yaml`, "utf8"));
+const scripts = {
+  ...read<PlanInput["script"]>("proofs"),
+  ...read<PlanInput["script"]>("blind-fixes-proofs"),
+};
+const plans = { ...read<PlanInput>("beyond-raft-proofs"), ...read<PlanInput>("beyond-raft-held-out-proofs") };
+
+const proofs: readonly Proof[] = [
+  ...[...reported, ...heldOut].map(({ name, system, options, nodes = 3, edits }) => ({
+    name,
+    folder: "styled",
+    edits,
+    plan: { system, [system]: options, nodes, script: scripts[name] },
+  })),
+  ...Object.entries({ beyond: beyondRaft, "beyond-held-out": beyondRaftHeldOut }).flatMap(
+    ([group, mistakes]) =>
+      mistakes.map(({ name, system, nodes, edits }) => ({
+        name: `${group}/${name}`,
+        folder: "beyond-raft",
+        edits,
+        plan: { system, ...(nodes && { nodes }), ...plans[name] },
+      })),
+  ),
+  ...blindFixes.flatMap(({ name, folder, system, workload, edits, fixes }) =>
+    fixes
+      .filter(({ isFull }) => !isFull)
+      .map((fix) => ({
+        name: `partial/${name}/${fix.name}`,
+        folder,
+        edits: [...edits, ...fix.edits],
+        plan: { system, workload, script: scripts[`${name}/${fix.name}`] },
+      })),
+  ),
+];
+
+async function validityOf({ folder, edits, plan }: Proof): Promise<string> {
+  return (await runInMemory({ seed: 1, ...plan }, await copiedProject(folder, edits))).result.validity;
+}
+
+for (const proof of proofs.filter(({ name }) => name.match(process.argv[2] ?? ""))) {
+  const [planted, right] = [await validityOf(proof), await validityOf({ ...proof, edits: [] })];
+  console.log(`${proof.name}: ${planted}, and ${right} without it`);
   if (planted !== "invalid" || right !== "valid") process.exitCode = 1;
 }

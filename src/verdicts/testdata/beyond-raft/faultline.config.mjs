@@ -41,9 +41,6 @@ const lock = ({ http }) => {
   };
 };
 
-// A scan has all that was acknowledged before it began, but is no snapshot.
-const workloadDefaults = (workload) => (workload === "set" ? { consistency: "regular" } : {});
-
 const leaderless = defineSystem({
   name: "leaderless",
   defaults: { place: "simulated", nodes: 3 },
@@ -51,7 +48,7 @@ const leaderless = defineSystem({
   program: (node) => program("leaderless.mjs", node),
   quorum: "majority",
   clients: { register, set },
-  workloadDefaults,
+  workloadDefaults: (workload) => (workload === "set" ? { consistency: "regular" } : {}),
   admin: { repair: ({ http }) => http.post("/repair", {}, { fail: [503] }) },
 });
 
@@ -62,7 +59,7 @@ const sharded = defineSystem({
   program: (node) => program("sharded.mjs", node),
   quorum: "all",
   clients: { register: casRegister, set, counter, bank },
-  workloadDefaults,
+  workloadDefaults: (workload) => (workload === "set" ? { consistency: "regular" } : {}),
   admin: {
     moveShard: ({ http, nodes, random, value }) =>
       http.post("/move", value ?? { shard: random.below(4), to: 1 + random.below(nodes.length) }, { fail: [503] }),

@@ -4,12 +4,14 @@
 // The old owner gives a shard up on its disk before it sends the shard, and keeps sending until the new owner has it. Each
 // move raises the shard's epoch, by which a node recognizes a message about an earlier move.
 import { Journal } from "./journal.mjs";
-import { call, ID, NODES, REFUSED, redirect, serve, sleep, UNKNOWN } from "./network.mjs";
+import { call, ID, NODES, REFUSED, redirect, serve, sleep } from "./network.mjs";
 import { applyChange, commands, emptyTable } from "./table.mjs";
 
 const SHARDS = [0, 1, 2, 3];
 const RESEND_MS = 1000;
 const GOSSIP_MS = 2000;
+/** The move has begun, and will be completed. */
+const ACCEPTED = { status: 202 };
 
 /** A node has the table of a shard while it owns the shard or is handing it over. */
 function initialShard(shard) {
@@ -66,7 +68,7 @@ async function scan({ prefix }) {
 async function move(shard, to) {
   if (to === ID) return {};
   journal.save({ shard, owner: to, epoch: shards[shard].epoch + 1 });
-  return (await handOver(shard)) ? {} : UNKNOWN;
+  return (await handOver(shard)) ? {} : ACCEPTED;
 }
 
 /** The accounts of a bank are the fields of one key, so a transfer stays within a shard. */
