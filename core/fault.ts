@@ -61,6 +61,36 @@ export interface FaultOptions {
   readonly hasSystemCalls?: boolean;
 }
 
+/**
+ * What a {@link Fault} does between its start and its heal.
+ *
+ * - `"down"`: the nodes of its evidence's `nodes` do not run. It can be started with a `target` alone.
+ * - `"paused"`: the same, but those nodes keep their memory and their connections.
+ * - `"cut"`: the links of its evidence's `cut`, such as `"n1>n2"`, deliver nothing. The value of its start has a `shape`,
+ *   such as `"n1|n2,n3"`, in place of a `target`.
+ * - `"flapping"`: the same, but those links work from time to time.
+ * - `"degraded"`: nodes and links go on working, though some calls are slow or fail.
+ */
+export type FaultEffect = "down" | "paused" | "cut" | "flapping" | "degraded";
+
+/** The effect that the fault of this name declares, if it is among `faults`. */
+export function effectOf(
+  name: string,
+  faults: readonly Pick<Fault, "name" | "effect">[],
+): FaultEffect | undefined {
+  return faults.find((fault) => fault.name === name)?.effect;
+}
+
+/** Whether a fault with this effect is aimed by the `shape` of a partition, and not by a `target`. */
+export function takesShape(effect: FaultEffect | undefined): boolean {
+  return effect === "cut" || effect === "flapping";
+}
+
+/** Whether the victims of a fault with this effect do nothing until it is healed. */
+export function haltsNodes(effect: FaultEffect | undefined): boolean {
+  return effect === "down" || effect === "paused";
+}
+
 /** A kind of fault. {@link spanFault} makes most of them. */
 export interface Fault {
   readonly name: string;
@@ -74,6 +104,12 @@ export interface Fault {
    * writes.
    */
   readonly destructive?: boolean;
+  /**
+   * What the fault does, and nothing else. A majority must go on serving only beside faults that are `"down"`, `"paused"`
+   * or `"cut"`. Callers get time to end their backoff after a long fault, unless it is `"degraded"`. So a fault that
+   * declares nothing is taken for one that may stop the whole system.
+   */
+  readonly effect?: FaultEffect | undefined;
   /** For a fault that waits for an event which a healthy cluster does not have: another fault that causes the event. */
   readonly provokedBy?: string | undefined;
   /** The events that the fault waits for. A system has to report one of them. */

@@ -7,13 +7,14 @@ import { z } from "zod";
 import { between, int, positive, share } from "./bounds.ts";
 import { Case } from "./case.ts";
 import { MALFUNCTIONS } from "./error-kinds.ts";
+import { effectOf, type Fault, takesShape } from "./fault.ts";
 import { faultCall } from "./history/fault-call.ts";
 import { fields } from "./history/fault-spans.ts";
 import { isObject } from "./history/json.ts";
 import type { Json } from "./history/op.ts";
 import { inert } from "./inert.ts";
 import { RegionOptions } from "./regions.ts";
-import { CUTS, isCondition, Step, valueOfFault } from "./script/steps.ts";
+import { isCondition, Step, valueOfFault } from "./script/steps.ts";
 import { UsageError } from "./usage-error.ts";
 
 const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;
@@ -144,6 +145,7 @@ export const ScheduledFault = z.strictObject({
     .describe("seconds until it is healed; `faultDuration` if left out, or else until the load ends"),
   target: z.string().optional().describe("the nodes that it hits, or a partition; the plan's if left out"),
   value: json.optional().describe("the value of its start, as in a script; drawn if left out"),
+  optional: z.boolean().optional().describe("the run is not vacuous if this fault has no effect"),
 });
 export type ScheduledFault = z.infer<typeof ScheduledFault>;
 
@@ -160,11 +162,14 @@ export function statedSteps({
 }
 
 /** The starts and heals that a plan spells out, each with its path. Any nodes stand in for a target, which is not known yet. */
-export function statedFaultCalls(plan: Scripts): { path: string; f: string; value: Json }[] {
+export function statedFaultCalls(
+  plan: Scripts,
+  faults: readonly Fault[] = [],
+): { path: string; f: string; value: Json }[] {
   const ofSteps = statedSteps(plan).flatMap(({ path, step }) => {
     const [{ fault, target }, value] = [step, valueOfFault(step)];
     if (fault === undefined || value === undefined) return [];
-    const aim = CUTS.includes(fault) ? { shape: "halves" } : { target: "all" };
+    const aim = takesShape(effectOf(fault, faults)) ? { shape: "halves" } : { target: "all" };
     return { path, f: `start-${fault}`, value: target && isObject(value) ? { ...value, ...aim } : value };
   });
   const calls = (plan.script ?? []).flatMap(({ thread, f, value }, i) =>

@@ -49,6 +49,14 @@ export const hitsOf = ({ bites }: FaultCount): number => bites;
 export const injectionsOf = ({ starts, effective }: Pick<FaultSummary, "starts" | "effective">): number =>
   effective ?? starts;
 
+/** A step of a script by roles, or an entry of a `faultSchedule`, that did not happen. */
+export interface MissedStep {
+  /** Its position, from 0. */
+  readonly step: number;
+  /** As a clause: "its kill had no effect". */
+  readonly why: string;
+}
+
 /** A node that ended by itself: an exception in its code, or an exit it chose. */
 export interface NodeEnd {
   readonly time: Nanos;
@@ -115,7 +123,7 @@ export interface MessageRecord {
 /** The verdict of a run, with its evidence. */
 export interface RunResult {
   readonly validity: Validity;
-  /** True if a requested fault never started or never took effect, so the run proves less than its plan says. */
+  /** True if a requested fault never started or never took effect, or a step did not happen. The run then proves less than its plan says. */
   readonly vacuous: boolean;
   /** The verdict in one sentence. */
   readonly summary: string;
@@ -123,6 +131,8 @@ export interface RunResult {
   readonly scope?: Scope;
   readonly verdicts: readonly Verdict[];
   readonly faults: readonly FaultSummary[];
+  /** The steps that did not happen, also the optional ones; missing if all did. */
+  readonly missedSteps?: readonly MissedStep[];
   readonly nodeEnds: readonly NodeEnd[];
   /** Coverage points and protocol events, with how often they were reached. */
   readonly reached: { readonly [site: string]: number };

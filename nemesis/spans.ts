@@ -43,7 +43,7 @@ export interface Healed {
 const PATIENCE: Nanos = 60 * SECOND;
 
 /** The argument of {@link spanFault}. */
-export interface SpanFault extends Spans, Pick<Fault, "destructive" | "provokedBy" | "awaits"> {
+export interface SpanFault extends Spans, Pick<Fault, "destructive" | "effect" | "provokedBy" | "awaits"> {
   readonly summary: string;
   readonly needs: readonly Ability[];
   readonly colour: string;
@@ -82,6 +82,7 @@ interface DamageWithBites extends Pick<Damage, "evidence"> {
  *   name: "freeze",
  *   summary: "Pauses some nodes.",
  *   needs: ["processes"],
+ *   effect: "paused",
  *   colour: "#6a9fb5",
  *   draw: (random, options) => ({ target: drawTarget(random, options, ["one", "leaders"]) }),
  *   async begin(cluster, { target }, random) {
@@ -106,6 +107,7 @@ export function spanFault(spec: SpanFault | SpanFaultWithBites): Fault {
     colour: spec.colour,
     leastNodes: spec.leastNodes ?? 1,
     destructive: spec.destructive ?? false,
+    effect: spec.effect,
     provokedBy: spec.provokedBy,
     awaits: spec.awaits,
     schedule: (options) => spanSchedule(spec, options),

@@ -50,7 +50,7 @@ export { DefiniteError } from "../core/client.ts";
 export { type Noter, noter } from "../core/client-notes.ts";
 export type * from "../core/cluster.ts";
 export { type Endpoint, type EndpointTls, tlsOf } from "../core/endpoint.ts";
-export type { Fault, FaultOptions, Injector } from "../core/fault.ts";
+export type { Fault, FaultEffect, FaultOptions, Injector } from "../core/fault.ts";
 export {
   any,
   concat,

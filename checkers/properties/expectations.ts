@@ -104,7 +104,8 @@ function unsureWrite(
   const writes = history.client.filter(
     (each) =>
       each !== read &&
-      each.key === read.key &&
+      // An operation without a key may touch any key.
+      (each.key === read.key || each.key === undefined || read.key === undefined) &&
       each.invokeIndex < read.completeIndex &&
       !formOf(functions, each.f)?.isRead,
   );

@@ -6,6 +6,7 @@ import { checkAll } from "../compose.ts";
 import { faultStarts } from "../error-kinds.ts";
 import { History } from "../history/history.ts";
 import type { Stage } from "../place.ts";
+import { statedSteps } from "../plan.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { mergeScopes } from "../scope.ts";
@@ -63,12 +64,11 @@ export function checkedRun<Api>(
   const standIns = (stage.cluster.services ?? []).flatMap(({ name, standIn }) =>
     standIn === undefined ? [] : [{ service: name, ...standIn }],
   );
-  const overall = overallVerdict(
-    verdicts,
-    faults,
-    nodeEnds,
-    plan.scriptSteps ? "by roles" : plan.script !== undefined,
-  );
+  const { missedSteps } = phases;
+  const overall = overallVerdict(verdicts, faults, nodeEnds, plan.script !== undefined, {
+    stated: statedSteps(plan),
+    missed: missedSteps,
+  });
   const rounds = [...phases.earlierRounds, overall.validity];
   const unsuccessful =
     workload.operations && plan.script === undefined
@@ -89,6 +89,7 @@ export function checkedRun<Api>(
     ]),
     verdicts,
     faults,
+    ...(missedSteps.length > 0 && { missedSteps }),
     nodeEnds,
     reached: { ...observed.reached, ...assertionPoints(assertions) },
     ...(summaries.length > 0 && { assertions: summaries }),

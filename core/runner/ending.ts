@@ -1,5 +1,6 @@
 /** Further work around the probes. Like theirs, its calls stay out of the history, which gets only the result. */
 import type { Ability, Cluster } from "../cluster.ts";
+import type { Fault } from "../fault.ts";
 import type { Minority } from "../history/minority.ts";
 import type { Call, Json, Nanos, NodeId } from "../history/op.ts";
 import type { Probed } from "../history/probed.ts";
@@ -10,6 +11,7 @@ import type { Probing } from "./probes.ts";
 export interface EndingScene
   extends Pick<Probing, "nodes" | "history" | "runtime" | "bound" | "invoke" | "isOver"> {
   readonly cluster: Cluster<unknown>;
+  readonly faults: readonly Fault[];
   /** Fills in the arguments that other operations have made. */
   bind(node: NodeId, call: Call): Call;
   /** Closes the node's client, so that the next call opens another. */

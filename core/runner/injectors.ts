@@ -32,8 +32,10 @@ export class Injectors {
     return [...this.#opened].flatMap(([name, { starts }]) => (starts > 0 ? name : []));
   }
 
-  hitsOf(name: string): number {
-    return sum([...(this.#opened.get(name)?.injectors.values() ?? [])].map((each) => each.bites()));
+  /** With a `span`, only the hits of the spans that have had this number. */
+  hitsOf(name: string, span?: number): number {
+    const injectors = [...(this.#opened.get(name)?.injectors ?? [])];
+    return sum(injectors.map(([number, each]) => (number === (span ?? number) ? each.bites() : 0)));
   }
 
   /** A heal that names no span ends all. */

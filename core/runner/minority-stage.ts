@@ -63,7 +63,7 @@ export class MinorityStage {
   drawFaults(): Call[] {
     const { cluster, runtime } = this.#setting;
     const tolerant = tolerantOf(this.#test, cluster);
-    return drawMinorityFaults(this.#test.plan, tolerant, cluster.nodes, runtime.random.fork("minority"));
+    return drawMinorityFaults(this.#test, tolerant, cluster.nodes, runtime.random.fork("minority"));
   }
 
   /**
@@ -75,7 +75,9 @@ export class MinorityStage {
     const { cluster, healer, nemesis, history, now, readUntil, lag } = this.#setting;
     const tolerant = tolerantOf(this.#test, cluster);
     const broken =
-      tolerant.length === 0 ? undefined : brokenMinority(history(), tolerant, cluster.services ?? []);
+      tolerant.length === 0
+        ? undefined
+        : brokenMinority(history(), this.#test.faults, tolerant, cluster.services ?? []);
     if (broken === undefined) return;
     const { others, ...minority } = broken;
     const heal = (fault: string): Promise<Op> => nemesis({ f: `heal-${fault}`, value: null });
@@ -187,7 +189,7 @@ export class MinorityStage {
     const members = cluster.services?.find(({ name }) => name === service)?.nodes ?? [];
     const recovered = await healer.timeToServe(members.filter((node) => !away.includes(node)));
     await this.#keepClientsFrom(away);
-    const backoff = Math.max(0, endOfBackoff(history(), fault) - now());
+    const backoff = Math.max(0, endOfBackoff(history(), this.#test.faults, fault) - now());
     return { ...minority, entry, recovered, bound: this.bound + backoff };
   }
 

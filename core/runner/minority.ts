@@ -1,18 +1,15 @@
 /** Which dependencies may lose a minority of their members, and how one is broken. */
 
 import type { Cluster } from "../cluster.ts";
+import { effectOf, type Fault, type FaultEffect, haltsNodes } from "../fault.ts";
 import { type FaultSpan, faultSpans } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import type { Minority } from "../history/minority.ts";
 import type { Call, NodeId } from "../history/op.ts";
-import type { Plan } from "../plan.ts";
 import type { Random } from "../runtime/random.ts";
 import type { Omission, Omissions } from "../scope.ts";
 import type { ServiceNodes } from "../services.ts";
 import type { Test } from "./interfaces.ts";
-
-/** The faults after which a node is gone until they are healed. */
-const TAKING_DOWN: readonly string[] = ["kill", "stop", "power", "pause"];
 
 const LOSSY = "the network loses packets";
 
@@ -75,13 +72,19 @@ function exemptionOf(
  * then the other members are cut off from their peers: only a caller whose watch is on that member can miss anything.
  */
 export function drawMinorityFaults(
-  { faults, target }: Plan,
+  { faults, plan: { target } }: Pick<Test<never>, "plan" | "faults">,
   tolerant: readonly ServiceNodes[],
   all: readonly NodeId[],
   random: Random,
 ): Call[] {
   const aimed = tolerant.filter(({ name, nodes }) =>
     [undefined, name, `${name}:minority`, ...nodes].includes(target),
+  );
+  // The draw must not depend on the order of the plan's faults. Those that ask least of the backend come first, and pauses last.
+  const [down = [], paused = [], [cut] = []] = ["down", "paused", "cut"].map((wanted) =>
+    faults
+      .filter(({ effect }) => effect === wanted)
+      .sort((a, b) => a.needs.length - b.needs.length || (a.name < b.name ? -1 : 1)),
   );
   const later: Call[] = [];
   const calls = aimed.flatMap(({ name, nodes }): Call[] => {
@@ -91,18 +94,15 @@ export function drawMinorityFaults(
     const cutFrom = (others: readonly NodeId[], first = 0): Call => {
       const away = order.slice(first, first + size);
       const rest = others.filter((node) => !away.includes(node));
-      return { f: "start-partition", value: { shape: `${away.join()}|${rest.join()}` } };
+      return { f: `start-${cut?.name}`, value: { shape: `${away.join()}|${rest.join()}` } };
     };
     const value = { target: named ?? `${name}:minority`, round: random.below(1_000) };
-    const mayCut = faults.includes("partition");
+    const mayCut = cut !== undefined;
     for (let first = size; mayCut && first < order.length; first += size) later.push(cutFrom(nodes, first));
     return [
       // A member that is cut off from its peers alone still responds, but with old data.
       ...(mayCut ? [cutFrom(nodes), cutFrom(all)] : []),
-      ...TAKING_DOWN.filter((fault) => faults.includes(fault)).map((fault) => ({
-        f: `start-${fault}`,
-        value,
-      })),
+      ...[...down, ...paused].map((fault) => ({ f: `start-${fault.name}`, value })),
     ];
   });
   if (calls.length === 0) return [];
@@ -125,6 +125,7 @@ export function minoritiesOf(nodes: readonly NodeId[], leader: NodeId | undefine
 /** A minority that one active fault keeps away from its peers, and `others`, the rest of the active faults. */
 export function brokenMinority(
   history: History,
+  faults: readonly Fault[],
   tolerant: readonly ServiceNodes[],
   services: readonly ServiceNodes[],
 ): (Minority & { readonly others: readonly string[] }) | undefined {
@@ -143,21 +144,26 @@ export function brokenMinority(
   );
   for (const span of active)
     for (const { name, nodes } of tolerant) {
-      const away = awayIn(span, nodes);
+      const effect = effectOf(span.fault, faults);
+      const away = awayIn(span, effect, nodes);
       if (away.length === 0 || 2 * away.length >= nodes.length) continue;
       const others = active.filter((other) => other !== span).map(({ fault }) => fault);
       const callers = services.flatMap((each) => (each.dependsOn.includes(name) ? each.nodes : []));
-      const isReachable = span.fault === "partition" && !separates(span, callers, away);
+      const isReachable = effect === "cut" && !separates(span, callers, away);
       return { service: name, away, fault: span.fault, isReachable, others };
     }
   return undefined;
 }
 
 /** None if the fault also hits other nodes. Nor if a member is half reachable, since that may stall a correct cluster. */
-function awayIn(span: FaultSpan, members: readonly NodeId[]): readonly NodeId[] {
-  const { fault, nodes, cut } = span;
-  if (TAKING_DOWN.includes(fault)) return nodes.every((node) => members.includes(node)) ? nodes : [];
-  if (fault !== "partition") return [];
+function awayIn(
+  span: FaultSpan,
+  effect: FaultEffect | undefined,
+  members: readonly NodeId[],
+): readonly NodeId[] {
+  const { nodes, cut } = span;
+  if (haltsNodes(effect)) return nodes.every((node) => members.includes(node)) ? nodes : [];
+  if (effect !== "cut") return [];
   const away = members.filter(
     (a) => 2 * members.filter((b) => separates(span, [a], [b])).length > members.length,
   );

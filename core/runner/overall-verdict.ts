@@ -1,25 +1,63 @@
-/** Combines the verdicts of a run: the worst one wins, and a run whose faults had no effect is vacuous. */
+/**
+ * Combines the verdicts of a run. The worst one wins.
+ *
+ * A run is vacuous if it did less than its plan says. Each kind of fault that the plan asks for must take effect at least
+ * once. A script by roles or a schedule says more, so each of its steps must happen, unless that step is `optional`.
+ */
 
 import { precedence, type Validity, type Verdict } from "../checker.ts";
 import { worst } from "../compose.ts";
-import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd, type RunResult } from "../result.ts";
+import {
+  type FaultSummary,
+  hitsOf,
+  injectionsOf,
+  type MissedStep,
+  type NodeEnd,
+  type RunResult,
+} from "../result.ts";
+import type { Step } from "../script/steps.ts";
 
-/** In a `scripted` run, the script decides which faults are started. One by roles also needs those that wait for a moment. */
+/** The steps of a script by roles or of a schedule, and what became of them. */
+interface Steps {
+  readonly stated: readonly { readonly path: string; readonly step: Step }[];
+  readonly missed: readonly MissedStep[];
+}
+
+/** In a `scripted` run, the script decides which faults are started. */
 export function overallVerdict(
   verdicts: readonly Verdict[],
   faults: readonly FaultSummary[],
   nodeEnds: readonly NodeEnd[],
-  scripted: boolean | "by roles" = false,
+  scripted = false,
+  steps: Steps = { stated: [], missed: [] },
 ): Pick<RunResult, "validity" | "vacuous" | "summary"> {
   const crashed = nodeEnds.filter((end) => end.kind === "crash");
   const validity = crashed.length > 0 ? "invalid" : worst(verdicts.map((verdict) => verdict.validity));
-  const started = faults.filter(({ starts, idle }) => starts > 0 || (idle && scripted === "by roles"));
-  const missing = shortfalls(scripted && started.length > 0 ? started : faults, scripted !== false);
+  const stepsOf = ({ fault }: FaultSummary): Step[] =>
+    steps.stated.flatMap(({ step }) => (step.fault === fault ? step : []));
+  const started = faults.filter((each) => each.starts > 0 || (each.idle && stepsOf(each).length > 0));
+  const asked = (scripted && started.length > 0 ? started : faults).filter(
+    (each) => stepsOf(each).length === 0 || stepsOf(each).some(({ optional }) => !optional),
+  );
+  const ofFaults = shortfalls(asked, scripted);
+  // A script that has ended early lacks steps for a reason that its verdict gives.
+  const missing = ofFaults.length > 0 || validity !== "valid" ? ofFaults : missedSteps(steps);
   return {
     validity,
     vacuous: missing.length > 0,
     summary: summarise(validity, verdicts, crashed, faults, missing),
   };
+}
+
+/** Describes the first step that had to happen and did not, with its remedy. */
+function missedSteps({ stated, missed }: Steps): readonly string[] {
+  const [first, ...others] = missed.filter(({ step }) => !stated[step]?.step.optional);
+  if (first === undefined) return [];
+  const more =
+    others.length > 0 ? `, nor did ${others.map(({ step }) => stated[step]?.path).join(", ")}` : "";
+  return [
+    `${stated[first.step]?.path} did not happen, since ${first.why}${more}; correct the step, or give it optional: true`,
+  ];
 }
 
 /** Describes the requested faults that were not injected or had no effect, each with its remedy. */

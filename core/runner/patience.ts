@@ -1,4 +1,5 @@
 /** How long a system of services may need by its own clocks, beyond the usual bounds of a recovery. */
+import { effectOf, type Fault } from "../fault.ts";
 import { faultSpans } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, Signature } from "../history/op.ts";
@@ -6,8 +7,6 @@ import { SECOND } from "../runtime/runtime.ts";
 import type { Clocks } from "../search/waits.ts";
 import type { Workload } from "../workload.ts";
 
-/** The faults during which a caller retries. */
-const OUTAGES: readonly string[] = ["partition", "outage", "kill", "stop", "power", "pause"];
 /** The usual bounds allow for the backoff after an outage of this length. */
 const SHORT_OUTAGE: Nanos = 40 * SECOND;
 /** TCP and gRPC back off for up to two minutes, and gRPC adds a fifth as jitter. */
@@ -17,13 +16,17 @@ const LONGEST_REDELIVERY: Nanos = 1_100 * SECOND;
 
 /**
  * When every caller has tried again that has backed off during a long outage; 0 if there was none. Pauses that double
- * become as long as the outage itself. The latest span of `lasting` does not count, since it has not ended.
+ * become as long as the outage itself. Any fault counts as an outage unless it declares that it only degrades the system.
+ * The latest span of `lasting` does not count, since it has not ended.
  */
-export function endOfBackoff(history: History, lasting?: string): Nanos {
+export function endOfBackoff(history: History, faults: readonly Fault[], lasting?: string): Nanos {
   const spans = faultSpans(history);
   const open = spans.findLast(({ fault }) => fault === lasting);
   const ends = spans
-    .filter((span) => span !== open && OUTAGES.includes(span.fault) && span.until - span.from > SHORT_OUTAGE)
+    .filter(
+      (span) =>
+        span !== open && effectOf(span.fault, faults) !== "degraded" && span.until - span.from > SHORT_OUTAGE,
+    )
     .map(({ from, until }) => until + Math.min(until - from, LONGEST_BACKOFF));
   return Math.max(0, ...ends);
 }

@@ -10,9 +10,10 @@ import { PROBE } from "../history/probed.ts";
 import { UNMET } from "../history/unmet.ts";
 import type { Stage } from "../place.ts";
 import { concludes, type Plan, type ScriptedCall } from "../plan.ts";
+import type { MissedStep } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
-import { lengthOfSteps, Player } from "../script/player.ts";
+import { boundOfSteps, lengthOfSteps, Player } from "../script/player.ts";
 import type { OptionsOf, Scene } from "../script/scene.ts";
 import { UsageError } from "../usage-error.ts";
 import type { Arrivals } from "./arrivals.ts";
@@ -215,11 +216,12 @@ export class Phases<Api> {
       nodes: this.recording.nodes,
       probes: workload.singleCalls ?? workload.probes?.() ?? [],
       functions: plan.script?.length ? workload.functions?.() : undefined,
-      bound: this.#healer.bound,
+      bound: boundOfSteps(plan, this.#healer.bound),
       servesByMajority: servesByMajority === true || store?.traits.quorum === "majority",
       isLeaderInferred: store?.traits.hasLeads === false,
       now: () => this.recording.now(),
       invokeAside: (node, call) => this.recording.newClientDoes(node, call),
+      hitsOf: (fault, span) => this.recording.injectors.hitsOf(fault, span),
       wake: () => this.recording.driver.wake(),
       isViolated: () =>
         beginsInvalid(this.recording.events, workload.checkers, Math.ceil(plan.budget * MID_RUN)),
@@ -349,7 +351,7 @@ export class Phases<Api> {
     this.#announce("recovery");
     if (keepsMinority) await this.#minority.play();
     const backoff = cluster.services
-      ? Math.max(0, endOfBackoff(this.recording.history()) - this.recording.now())
+      ? Math.max(0, endOfBackoff(this.recording.history(), faults) - this.recording.now())
       : 0;
     this.#healer.allow(backoff);
     if (workload.quiet !== undefined) {
@@ -405,10 +407,16 @@ export class Phases<Api> {
         cluster,
         runtime,
         isOver,
+        faults: this.#test.faults,
         history: this.recording.history(),
         bound: this.#healer.bound,
       }),
     );
+  }
+
+  /** The steps of the script, or of the last round's schedule, that did not happen. */
+  get missedSteps(): MissedStep[] {
+    return this.#script?.missedSteps(this.starts.recovery !== undefined) ?? [];
   }
 
   close(): void {

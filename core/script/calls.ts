@@ -5,24 +5,30 @@ import type { StepCall } from "../history/step-calls.ts";
 import { UsageError } from "../usage-error.ts";
 import type { Probe } from "../workload.ts";
 import { expectedOf, formOf, isValueExpected } from "./functions.ts";
+import type { Outcomes } from "./outcomes.ts";
 import type { Scene } from "./scene.ts";
 import type { Step } from "./steps.ts";
 
 /** Above the serials of a load, and of the runner's own writes. */
 const BESIDE_LOAD = 2_000_000;
 
+/** The errors of a call that found no process listening. */
+const NOT_LISTENING = /\b(?:ECONNREFUSED|no connection)\b/;
+
 export class Calls {
   /** The keys that the script has written, the latest last. */
   readonly keys = new Set<string>();
   readonly expectsResults: boolean;
   readonly #scene: Scene;
+  readonly #outcomes: Outcomes;
   readonly #steps: readonly Step[];
   readonly #made: Promise<StepCall>[] = [];
   #serial: number;
 
-  constructor(scene: Scene) {
+  constructor(scene: Scene, outcomes: Outcomes) {
     const steps = scene.plan.scriptSteps;
     this.#scene = scene;
+    this.#outcomes = outcomes;
     this.#steps = steps ?? [];
     this.expectsResults = this.#steps.some((step) => expectedOf(step, scene.functions) !== undefined);
     const given: readonly string[] =
@@ -73,10 +79,23 @@ export class Calls {
   noted(step: Step, completion: Promise<Op>, held?: NodeId): Promise<Op> {
     const stateOf = () => (held && this.#scene.cluster.can.processes?.state(held)) || "running";
     const wasDown = stateOf() === "dead";
+    const position = this.#steps.indexOf(step);
+    const whyUnheard = (outcome: Op): string | undefined => {
+      if (!("error" in outcome)) return undefined;
+      const { f, type, node, error } = outcome;
+      if (wasDown) return `${held} was down during its ${f}`;
+      // A write that waits at a paused node is still applied when the node resumes.
+      if (stateOf() === "paused" && this.isRead(f)) return `${held} stayed paused during its ${f}`;
+      if (held === undefined && NOT_LISTENING.test(error)) return `${node} did not hear its ${f} (${error})`;
+      // Other functions may be refused for what they ask, as when a lock is taken.
+      const isPlain = this.isRead(f) || (type === "fail" && this.#scene.probes.some((each) => each.f === f));
+      return isPlain && (step.on ?? "any") === "any" ? `no node served its ${f} (${error})` : undefined;
+    };
+    this.#outcomes.noteCall(position, completion.then(whyUnheard));
     if (this.expectsResults)
       this.#made.push(
         completion.then(({ index }) => ({
-          step: this.#steps.indexOf(step),
+          step: position,
           completion: index,
           isHeld: held !== undefined,
           ...((wasDown || stateOf() !== "running") && { isUnheard: true }),

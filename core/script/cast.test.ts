@@ -16,12 +16,17 @@ function invented(size = 3, leaders = ["n2"]) {
     nodes,
     cluster,
     plan,
-    faults: [],
+    faults: [{ name: "partition", effect: "cut" }, { name: "own" }],
+    hitsOf: () => 0,
     bound: 60 * SECOND,
     servesByMajority: true,
     now: () => time,
   };
-  const feed = { perform: async (_: unknown, call: object) => ({ ...call, type: "ok" }) };
+  const failing = new Set<string>();
+  const feed = {
+    perform: async (_: unknown, call: { f: string }) =>
+      failing.has(call.f) ? { type: "info", error: "it broke" } : { ...call, type: "ok" },
+  };
   const sleep = async (nanos: number) => {
     time += nanos;
   };
@@ -34,7 +39,7 @@ function invented(size = 3, leaders = ["n2"]) {
       undefined,
     );
   const roles = async (target: string) => (await cast.groupsOf(target)).join("|");
-  return { cast, damage, dead, cut, roles, sleep, roster: rosterOf(cluster) };
+  return { cast, damage, dead, failing, cut, roles, sleep, roster: rosterOf(cluster) };
 }
 
 it.each([
@@ -105,4 +110,20 @@ it.each([
   await sleep(seconds * SECOND);
   await cut("n2");
   expect(damage.isTolerable).toBe(isOwed);
+});
+
+it("owes no service beside a fault that declares no effect", async () => {
+  const { damage } = invented();
+  const span = await damage.inject("own", {}, undefined);
+  expect(damage.isTolerable).toBe(false);
+  await damage.heal(span);
+  expect(damage.isTolerable).toBe(true);
+});
+
+it.each(["start-partition", "heal-partition"])("owes no service after %s has failed", async (f) => {
+  const { damage, failing, cut } = invented();
+  failing.add(f);
+  const span = await cut("n1");
+  if (f === "heal-partition") await damage.heal(span);
+  expect(damage.isTolerable).toBe(false);
 });

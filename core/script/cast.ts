@@ -42,6 +42,11 @@ export class Cast {
     this.#sleep = sleep;
   }
 
+  /** Whether a leader has been seen, with which `new-leader` can compare. */
+  get hasSeenLeader(): boolean {
+    return this.#leader !== undefined;
+  }
+
   knows(name: string): boolean {
     return this.#names.has(name);
   }

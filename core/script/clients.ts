@@ -4,7 +4,7 @@ import { namesDefect } from "../error-kinds.ts";
 import type { Call, Nanos, NodeId, Op, Thread } from "../history/op.ts";
 import { PATIENCE, Poll } from "../runtime/poll.ts";
 import type { Probe } from "../workload.ts";
-import { Calls } from "./calls.ts";
+import type { Calls } from "./calls.ts";
 import type { Damage } from "./damage.ts";
 import type { Feed } from "./feed.ts";
 import type { Scene } from "./scene.ts";
@@ -41,14 +41,14 @@ export class Clients {
   #onMessage: ((delivery: Delivery) => void) | undefined;
   #isListening = false;
 
-  constructor(scene: Scene, feed: Feed, damage: Damage, sleep: (time: Nanos) => Promise<void>) {
+  constructor(scene: Scene, feed: Feed, damage: Damage, calls: Calls, sleep: (time: Nanos) => Promise<void>) {
     this.#scene = scene;
     this.#feed = feed;
     this.#damage = damage;
     this.#sleep = sleep;
     this.read = scene.probes.find(({ isRead }) => isRead);
     this.write = scene.probes.find(({ isRead, draw }) => !isRead && draw);
-    this.calls = new Calls(scene);
+    this.calls = calls;
   }
 
   get patience(): Nanos {

@@ -1,7 +1,17 @@
-/** The faults that a script has injected and not healed, and which nodes they leave. */
+/**
+ * The faults that a script has injected and not healed, which nodes they leave, and whether the system must serve.
+ *
+ * A system owes service only while its damage is tolerable. That is so if no fault is active and all members run. For a
+ * system that declares a majority quorum, it is also so if a majority of members that are sure of their membership run
+ * and reach each other, all other nodes are down, paused or cut off from that majority in both directions, and each active
+ * fault declares one of these effects. It is never so after a destructive fault, or while a fault whose start or heal has
+ * failed may be partly in force. A script convicts the system only if no node served for a whole bound, and the damage was
+ * tolerable for all of that bound. A crash at a call starts the bound again, since nothing says how long its node was down.
+ */
 
+import { effectOf, haltsNodes } from "../fault.ts";
 import { type Fields, fields, strings } from "../history/fault-spans.ts";
-import { type Json, type Nanos, NEMESIS, type NodeId } from "../history/op.ts";
+import { type Json, type Nanos, NEMESIS, type NodeId, type Op } from "../history/op.ts";
 import { rosterOf } from "../runner/members.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { Feed } from "./feed.ts";
@@ -14,10 +24,14 @@ export interface Span {
   readonly number: number;
   /** The evidence of its start. */
   did: Fields;
+  hasStarted: boolean;
+  isOver: boolean;
+  /** The first line of the error of its start, or of its last heal. */
+  error?: string | undefined;
+  /** Its own visible effects so far. */
+  hits(): number;
 }
 
-/** The faults that leave nothing of a node to disturb the others, if they take it down or cut all its links. */
-const CLEAN: readonly string[] = ["kill", "power", "stop", "pause", "partition"];
 export const MEMBERSHIP = "membership";
 /** The seconds without a fault after which all nodes know of a change of members, and a new one has caught up. */
 export const SETTLING_SECONDS = 5;
@@ -32,6 +46,13 @@ export class Damage {
   /** The nodes whose removal was requested, and has been seen not to have happened. */
   readonly #staying = new Set<NodeId>();
   #healedAt: Nanos = 0;
+  /** All spans so far. */
+  readonly #started: Span[] = [];
+  /** Whether a heal has failed. The runner tries it again only in the recovery. */
+  #isUnhealed = false;
+  #tolerableSince: Nanos | undefined;
+  /** How many crashes at calls there had been when `#tolerableSince` was last brought up to date. */
+  #crashes = 0;
 
   constructor(scene: Scene, feed: Feed) {
     this.#scene = scene;
@@ -48,30 +69,57 @@ export class Damage {
     if (isCalm) this.#isUnsettled = false;
     let number = 0;
     while (this.#spans.some((each) => each.fault === fault && each.number === number)) number++;
-    const span: Span = { fault, name, number, did: {} };
-    this.#spans.push(span);
+    const span = this.#open(fault, name, number);
     this.#hasDestroyed ||= this.#scene.faults.some((each) => each.name === fault && each.destructive);
     const numbered = number === 0 ? value : { ...fields(value), span: number };
-    const { type, value: did } = await this.#feed.perform([NEMESIS], {
+    const completion = await this.#feed.perform([NEMESIS], {
       f: `start-${fault}`,
       value: numbered,
     });
-    if (type === "ok") span.did = fields(did);
+    span.hasStarted = completion.type === "ok";
+    span.error = errorOf(completion);
+    if (span.hasStarted) span.did = fields(completion.value);
     if (fault === MEMBERSHIP) this.#noteChange(span);
+    this.#update();
     return span;
   }
 
-  /** A change of members stays among the spans if its heal fails, since that needs a leader and a majority. */
-  async heal(span: Span): Promise<void> {
-    if (!this.#spans.includes(span)) return;
+  /** The runner counts the effects of all spans that have had one number, so each span gets those until the next begins. */
+  #open(fault: string, name: string | undefined, number: number): Span {
+    const total = (): number => this.#scene.hitsOf(fault, number);
+    const earlier = this.#started.findLast((each) => each.fault === fault && each.number === number);
+    const [last, before] = [earlier?.hits() ?? 0, total()];
+    if (earlier !== undefined) earlier.hits = () => last;
+    const span: Span = {
+      fault,
+      name,
+      number,
+      did: {},
+      hasStarted: false,
+      isOver: false,
+      hits: () => total() - before,
+    };
+    this.#started.push(span);
+    this.#spans.push(span);
+    return span;
+  }
+
+  /** Resolves to false if the heal fails. A change of members then stays among the spans, since it needs a leader and a majority. */
+  async heal(span: Span): Promise<boolean> {
+    if (!this.#spans.includes(span)) return true;
     this.#spans = this.#spans.filter((each) => each !== span);
     const isOnly = span.number === 0 && this.#spans.every(({ fault }) => fault !== span.fault);
-    const { type } = await this.#feed.perform([NEMESIS], {
+    const completion = await this.#feed.perform([NEMESIS], {
       f: `heal-${span.fault}`,
       value: isOnly ? null : { span: span.number },
     });
-    if (type !== "ok" && span.fault === MEMBERSHIP) this.#spans.push(span);
+    span.isOver = completion.type === "ok";
+    span.error = errorOf(completion) ?? span.error;
+    if (!span.isOver && span.fault === MEMBERSHIP) this.#spans.push(span);
+    else this.#isUnhealed ||= !span.isOver;
     this.#noteChange(span);
+    this.#update();
+    return span.isOver;
   }
 
   /** Notes that `rest` has acknowledged a write. A node without which it would be no majority is still a member. */
@@ -98,24 +146,51 @@ export class Damage {
     return groups.find(({ length }) => length > 0) ?? running;
   }
 
-  /** Whether the system has promised to serve: nothing is broken, or only a minority that the others do not hear. */
+  /** The time since which the system has owed service without a break. Undefined if it owes none now. */
+  get tolerableSince(): Nanos | undefined {
+    this.#update();
+    return this.#tolerableSince;
+  }
+
+  #update(): void {
+    const crashes = this.#started.reduce(
+      (sum, span) => sum + (span.did.awaits === undefined ? 0 : span.hits()),
+      0,
+    );
+    if (!this.isTolerable) this.#tolerableSince = undefined;
+    else if (this.#tolerableSince === undefined || crashes > this.#crashes)
+      this.#tolerableSince = this.#scene.now();
+    this.#crashes = crashes;
+  }
+
+  /** Whether the system owes service at this moment. */
   get isTolerable(): boolean {
-    const { servesByMajority, plan } = this.#scene;
+    const { servesByMajority, plan, faults } = this.#scene;
     const active = this.#active;
     // A schedule runs beside random faults, and a service may lack what it depends on.
     if (this.#hasDestroyed || plan.scriptSteps === undefined || plan.services !== undefined) return false;
+    if (this.#isUnhealed) return false;
     const { rest } = this;
     if (active.length === 0 && rest.length === this.#members.length) return true;
     const others = this.#running.filter((node) => !rest.includes(node));
+    const isClean = ({ fault, hasStarted }: Span): boolean => {
+      const effect = effectOf(fault, faults);
+      return hasStarted && (haltsNodes(effect) || effect === "cut");
+    };
     return (
       servesByMajority &&
       !this.#isUnsettled &&
       this.#doubtful.length === 0 &&
       2 * rest.length > this.#members.length &&
-      active.every(({ fault }) => CLEAN.includes(fault)) &&
+      active.every(isClean) &&
       rest.every((a) => rest.every((b) => !this.#isCut(a, b))) &&
       rest.every((a) => others.every((b) => this.#isCut(a, b) && this.#isCut(b, a)))
     );
+  }
+
+  /** Whether a node runs, but does not reach the others. */
+  isCutOff(node: NodeId): boolean {
+    return this.#running.includes(node) && (!this.rest.includes(node) || this.isAlone(node));
   }
 
   /** Whether all its links are cut. If no node reaches another, `rest` has such nodes too. */
@@ -151,4 +226,8 @@ export class Damage {
   #isCut(from: NodeId, to: NodeId): boolean {
     return this.#spans.some(({ did }) => strings(did.cut).includes(`${from}>${to}`));
   }
+}
+
+function errorOf(completion: Op): string | undefined {
+  return "error" in completion ? completion.error.trim().split("\n", 1)[0] : undefined;
 }

@@ -1,6 +1,6 @@
 /** Plays a script on any backend: calls at their times, steps by roles, and a schedule of faults beside the load. */
 
-import type { Fault, FaultOptions } from "../fault.ts";
+import { type Fault, type FaultOptions, takesShape } from "../fault.ts";
 import { limit } from "../generator/combinators.ts";
 import { simulate } from "../generator/simulate.ts";
 import { nemesis } from "../generator/threads.ts";
@@ -8,16 +8,19 @@ import { type Fields, fields, strings } from "../history/fault-spans.ts";
 import { isObject } from "../history/json.ts";
 import { IDLE, type Json, type Nanos, NEMESIS, type NodeId } from "../history/op.ts";
 import { UNMET, type Unmet } from "../history/unmet.ts";
-import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
+import { CONCLUDE, type Plan, type ScriptedCall, statedSteps } from "../plan.ts";
+import type { MissedStep } from "../result.ts";
 import { SECOND, type Timer } from "../runtime/runtime.ts";
+import { Calls } from "./calls.ts";
 import { Cast, NeverHeld } from "./cast.ts";
 import { Clients } from "./clients.ts";
 import { Damage, MEMBERSHIP, type Span } from "./damage.ts";
 import { Feed } from "./feed.ts";
 import { formOf } from "./functions.ts";
+import { Outcomes } from "./outcomes.ts";
 import { STEP_BEGINS } from "./position.ts";
 import type { OptionsOf, Scene } from "./scene.ts";
-import { CUTS, ROLES, type Step, valueOfFault, wordsOf } from "./steps.ts";
+import { ROLES, type Step, valueOfFault, wordsOf } from "./steps.ts";
 
 /** The partitions that stand for the targets which are drawn. */
 const SHAPES: { readonly [target: string]: string } = {
@@ -40,6 +43,9 @@ export class Player {
   readonly #damage: Damage;
   readonly #clients: Clients;
   readonly #cast: Cast;
+  readonly #outcomes: Outcomes;
+  /** For each step that is played, its position in the plan. A schedule is played in the order of its times. */
+  #positions: readonly number[] | undefined;
   readonly #timers = new Set<Timer>();
   /** When the spans that have a duration end. */
   readonly #due = new Map<Span, Nanos>();
@@ -51,7 +57,8 @@ export class Player {
     this.#optionsOf = optionsOf;
     this.feed = new Feed(scene.wake);
     this.#damage = new Damage(scene, this.feed);
-    this.#clients = new Clients(scene, this.feed, this.#damage, sleep);
+    this.#outcomes = new Outcomes(scene);
+    this.#clients = new Clients(scene, this.feed, this.#damage, new Calls(scene, this.#outcomes), sleep);
     this.#cast = new Cast(scene, this.#damage, this.#clients, sleep);
   }
 
@@ -74,14 +81,22 @@ export class Player {
 
   /** Plays the plan's `faultSchedule`. Entries of faults that it lacks are left out, so that a search can drop a fault. */
   playSchedule({ faultSchedule = [], faultDuration }: Plan): void {
-    const steps = faultSchedule
-      .toSorted((a, b) => a.at - b.at)
-      .map((entry): Step => ({ ...entry, duration: entry.duration ?? faultDuration }));
+    const entries = [...faultSchedule.entries()].sort(([, a], [, b]) => a.at - b.at);
+    const steps = entries.map(([, entry]): Step => ({ ...entry, duration: entry.duration ?? faultDuration }));
+    this.#positions = entries.map(([position]) => position);
     this.#play(steps, async () => {
       const last = Math.max(0, ...this.#due.values());
       await this.#sleepUntil(last);
       this.feed.close();
     });
+  }
+
+  /** The steps that did not happen. `isHealed` says whether the run has healed the faults that the script left. */
+  missedSteps(isHealed: boolean): MissedStep[] {
+    return this.#outcomes.missed(
+      statedSteps(this.#scene.plan).map(({ step }) => step),
+      isHealed,
+    );
   }
 
   /** Ends the script wherever it is. */
@@ -122,30 +137,39 @@ export class Player {
     }
   }
 
-  /** Resolves to whether the script goes on. If a fault has ended during a wait, the store gets its whole bound once more. */
+  /** Resolves to whether the script goes on. If the store began to owe service only during a wait, it gets its whole bound once more. */
   async #tryStep(steps: readonly Step[], position: number, due: Nanos | undefined): Promise<boolean> {
     const step = steps[position] as Step;
     const { now } = this.#scene;
-    const [began, wasTolerable] = [now(), this.#damage.isTolerable];
+    const [owedBefore, began] = [this.#damage.tolerableSince, now()];
     try {
-      if (this.#precedesRoles(steps, position)) await this.#cast.groupsOf("leader");
+      if (this.#needsLeaderFirst(steps, position)) await this.#cast.groupsOf("leader");
       await this.#playStep(step, position, due);
       if (step.until === "writable") this.#damage.noteWrite();
       return true;
     } catch (error) {
       if (!(error instanceof NeverHeld)) throw error;
       const mayRepeat = error.probe !== undefined && (step.f === undefined || step.value === undefined);
-      if (mayRepeat && !wasTolerable && this.#damage.isTolerable) return this.#tryStep(steps, position, due);
+      const owedSince = this.#damage.tolerableSince;
+      const wasTolerable = owedSince !== undefined && owedSince === owedBefore;
+      if (mayRepeat && !wasTolerable && owedSince !== undefined) return this.#tryStep(steps, position, due);
       await this.#giveUp(error, position, now() - began, wasTolerable);
       return false;
     }
   }
 
-  /** Whether it is a call before the first fault, and that needs the leader. Inferring that would delay the fault. */
-  #precedesRoles(steps: readonly Step[], position: number): boolean {
+  /**
+   * Whether the leader must be looked up before a step. `new-leader` needs the leader from before the first fault to
+   * compare with. Inferring a leader would delay a fault, so that is done before the call that precedes the first fault.
+   */
+  #needsLeaderFirst(steps: readonly Step[], position: number): boolean {
+    const hasRole = (step: Step | undefined): boolean =>
+      wordsOf(step?.target ?? "").some((word) => /^(leader|follower)s?$/.test(word));
+    const awaitsSuccessor = !this.#cast.hasSeenLeader && steps.some(({ until }) => until === "new-leader");
     const next = steps.findIndex(({ f }) => f === undefined);
-    const needsLeader = wordsOf(steps[next]?.target ?? "").some((word) => /^(leader|follower)s?$/.test(word));
-    return this.#scene.isLeaderInferred && position === next - 1 && needsLeader;
+    if (this.#scene.isLeaderInferred && position === next - 1) return hasRole(steps[next]) || awaitsSuccessor;
+    const step = steps[position] as Step;
+    return awaitsSuccessor && (step.until === "new-leader" || (step.fault !== undefined && !hasRole(step)));
   }
 
   async #playStep(step: Step, position: number, due: Nanos | undefined): Promise<void> {
@@ -153,22 +177,30 @@ export class Player {
     if (fault !== undefined) return this.#inject(step, position, due);
     if (until !== undefined) return this.#cast.name(step.as, await this.#cast.awaitCondition(until));
     if (wait !== undefined) return this.#sleep(wait * SECOND);
-    if (heal !== undefined) return this.#heal(heal);
+    if (heal !== undefined) {
+      const [failed] = await this.#heal(heal);
+      return failed && this.#outcomes.noteFailedHeal(position, failed);
+    }
     if (load !== undefined) {
       this.isLoading = load;
       this.#scene.wake();
     } else await this.#call(step);
   }
 
-  /** Members are added last, and again until the cluster agrees, since that needs the other heals and an election. */
-  async #heal(name: string): Promise<void> {
+  /**
+   * Resolves to the spans that it could not heal. Members are added last, and again until the cluster agrees, since that
+   * needs the other heals and an election.
+   */
+  async #heal(name: string): Promise<Span[]> {
     const { now, bound } = this.#scene;
     const named = (): Span[] =>
       this.#damage.spans.filter((span) => [span.name, span.fault, "all"].includes(name));
-    for (const span of named()) if (span.fault !== MEMBERSHIP) await this.#damage.heal(span);
+    const failed: Span[] = [];
+    for (const span of named())
+      if (span.fault !== MEMBERSHIP && !(await this.#damage.heal(span))) failed.push(span);
     for (const deadline = now() + bound * JOINING_SHARE; ; await this.#sleep(SECOND)) {
       for (const span of named()) await this.#damage.heal(span);
-      if (named().length === 0 || now() >= deadline) return;
+      if (named().length === 0 || now() >= deadline) return [...failed, ...named()];
     }
   }
 
@@ -189,12 +221,15 @@ export class Player {
     const { faults, now } = this.#scene;
     const fault = faults.find(({ name }) => name === step.fault);
     if (fault === undefined) return;
-    const groups = this.#hasRoles(step) ? await this.#cast.groupsOf(step.target as string) : undefined;
+    const groups = this.#hasRoles(fault, step) ? await this.#cast.groupsOf(step.target as string) : undefined;
     const [on] =
       step.on === undefined || step.on === "any" ? [] : (await this.#cast.groupsOf(step.on)).flat();
     const began = due ?? now();
     const value = this.#valueOf(fault, step, groups, round);
+    const isToCutOffNode = on !== undefined && this.#damage.isCutOff(on);
     const span = await this.#damage.inject(fault.name, on ? { ...fields(value), on } : value, step.as);
+    const named = wordsOf(step.target ?? "").includes("all") ? [] : (groups?.flat() ?? []);
+    this.#outcomes.noteInjection(this.#positions?.[round] ?? round, { span, named, isToCutOffNode });
     const { rest } = this.#damage;
     const cutOff = this.#scene.nodes.filter((node) => span.did.cut !== undefined && !rest.includes(node));
     const victims = groups?.[0] ?? [
@@ -210,19 +245,19 @@ export class Player {
   }
 
   /** Whether the player finds the nodes of the target. The fault itself draws those of "one", "minority" and so on. */
-  #hasRoles({ fault = "", target }: Step): boolean {
+  #hasRoles({ effect }: Fault, { target }: Step): boolean {
     if (target === undefined) return false;
     const { cluster } = this.#scene;
     const words = wordsOf(target);
     if (words.some((word) => ROLES.includes(word) || this.#cast.knows(word))) return true;
-    const own = CUTS.includes(fault) ? [...cluster.nodes, "followers", "all"] : cluster.nodes;
+    const own = takesShape(effect) ? [...cluster.nodes, "followers", "all"] : cluster.nodes;
     return cluster.services === undefined && words.every((word) => own.includes(word));
   }
 
   #valueOf(fault: Fault, step: Step, groups: NodeId[][] | undefined, round: number): Json {
     const [{ target }, value] = [step, valueOfFault(step)];
     const { cluster } = this.#scene;
-    const isCut = CUTS.includes(fault.name);
+    const isCut = takesShape(fault.effect);
     const shape = isCut && cluster.services === undefined ? SHAPES[target ?? ""] : undefined;
     const named = groups ? (isCut ? sidesOf(groups, cluster.nodes) : groups.flat().join(",")) : shape;
     const aim = (text: string | undefined): Fields => (text ? { [isCut ? "shape" : "target"]: text } : {});
@@ -247,7 +282,7 @@ export class Player {
     waited: Nanos,
     wasTolerable: boolean,
   ): Promise<void> {
-    const { rest, isTolerable } = this.#damage;
+    const { rest } = this.#damage;
     const unmet: Unmet = {
       step,
       lack: message,
@@ -255,7 +290,7 @@ export class Player {
       ...(probe && { f: probe.f }),
       nodes: rest,
       away: this.#scene.nodes.filter((node) => !rest.includes(node)),
-      isOwed: probe !== undefined && this.#clients.hasServed && wasTolerable && isTolerable,
+      isOwed: probe !== undefined && this.#clients.hasServed && wasTolerable,
     };
     await this.feed.perform([NEMESIS], { f: UNMET, value: unmet });
   }
@@ -295,8 +330,15 @@ function drawn(fault: Fault, options: FaultOptions): Fields {
   return fields(start?.value ?? null);
 }
 
-/** The most that the script of a plan may take, if a condition is waited for until `bound`. */
-export function lengthOfSteps({ scriptSteps: steps = [], script = [], timeout }: Plan, bound: Nanos): Nanos {
+/** How long a script waits for a condition: the time for a `recovery`, or longer if the plan allows more for a failover. */
+export function boundOfSteps({ availability }: Plan, recovery: Nanos): Nanos {
+  return Math.max(recovery, Math.round((availability.minority || 0) * SECOND));
+}
+
+/** The most that the script of a plan may take. */
+export function lengthOfSteps(plan: Plan, recovery: Nanos): Nanos {
+  const { scriptSteps: steps = [], script = [], timeout } = plan;
+  const bound = boundOfSteps(plan, recovery);
   const each = ({ at = 0, wait = 0, duration = 0, times = 1 }: Step): Nanos =>
     3 * bound + Math.round((at + wait + duration + times * (timeout + 1)) * SECOND);
   const lastCall = script.reduce((last, { at }) => Math.max(last, at), 0);

@@ -10,6 +10,12 @@ interface Played {
   readonly result: Pick<RunResult, "phases">;
 }
 
+/** The position of the last step that began. */
+export function lastStepIn(trace: Played["trace"]): number | undefined {
+  const begun = trace.findLast(({ kind }) => kind === STEP_BEGINS);
+  return begun && Number(begun.detail.position);
+}
+
 /** The position of the step at a time of the history. Undefined before the first step, and from the recovery on. */
 export function stepAt({ trace, result }: Played, time: Nanos): number | undefined {
   const timeOf = (phase: string): Nanos => trace.find(({ kind }) => kind === phase)?.time ?? Infinity;

@@ -27,6 +27,8 @@ export interface Scene {
   now(): Nanos;
   /** Makes a call by a new client, which needs no free thread. Resolves to the completion. */
   invokeAside(node: NodeId, call: Call): Promise<Op>;
+  /** The visible effects so far of all spans of a fault that have had this number. */
+  hitsOf(fault: string, span: number): number;
   /** Makes the runner ask its generator again. */
   wake(): void;
   /** Whether the history so far violates a guarantee. */

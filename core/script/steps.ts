@@ -35,6 +35,10 @@ export const Step = z
       .regex(/^[a-z][\w-]*$/i, "expected a name, such as old")
       .optional()
       .describe("a name for the fault and its nodes, or for the node that met the condition"),
+    optional: z
+      .boolean()
+      .optional()
+      .describe("the run is not vacuous if this call, fault or heal does not happen"),
     at: seconds.optional().describe("the earliest time for the step, in seconds since the first"),
   })
   .superRefine((step, context) => {
@@ -46,9 +50,9 @@ export type Step = z.infer<typeof Step>;
 
 /** The field that makes each kind of step, and the others that it may have besides `at`. */
 const KINDS: { readonly [kind: string]: readonly string[] } = {
-  f: ["key", "value", "expect", "on", "times"],
-  fault: ["target", "on", "value", "duration", "as"],
-  heal: [],
+  f: ["key", "value", "expect", "on", "times", "optional"],
+  fault: ["target", "on", "value", "duration", "as", "optional"],
+  heal: ["optional"],
   until: ["as"],
   wait: [],
   load: [],
@@ -98,8 +102,6 @@ export function misspelling(entry: unknown): string | undefined {
 export const ROLES: readonly string[] = ["leader", "follower", "rest"];
 export const CONDITIONS = ["readable", "writable", "leader", "new-leader"] as const;
 export type Condition = (typeof CONDITIONS)[number];
-/** The faults whose target is cut off from all other nodes. */
-export const CUTS: readonly string[] = ["partition", "flapping"];
 
 export function isCondition(name: string): name is Condition {
   return CONDITIONS.some((condition) => condition === name);
@@ -123,6 +125,9 @@ export function isByRoles(script: unknown): script is readonly unknown[] {
   if (script.length > 0 && script.every((entry) => isOfClient(Object(entry)))) return true;
   return script.some((entry) => Object(entry) === entry && isStep(entry));
 }
+
+/** The comment on the first step of a printed script that its run did not reach. */
+export const NOT_REACHED = "# the run ended before this step";
 
 /** A step as a line of a file. */
 export function stepLine(step: Step): string {

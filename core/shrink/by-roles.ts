@@ -4,6 +4,7 @@ import type { Operation } from "../history/history.ts";
 import { unmetIn } from "../history/unmet.ts";
 import type { Plan } from "../plan.ts";
 import { withFewerNodes } from "../regions.ts";
+import { withOptionalSteps } from "../script/outcomes.ts";
 import { stepAt } from "../script/position.ts";
 import { type Step, wordsOf } from "../script/steps.ts";
 import { ddmin } from "./ddmin.ts";
@@ -39,6 +40,9 @@ export async function thinSteps(shrinking: Shrinking): Promise<void> {
   shrinking.allowed = 1;
   shrinking.needsSymptom = hasSymptom(shrinking.best.run.result);
   await shrinking.controlled(() => new Thinning(shrinking).run());
+  const { plan, run } = shrinking.best;
+  const scriptSteps = withOptionalSteps(plan.scriptSteps ?? [], run.result.missedSteps);
+  shrinking.best = { ...shrinking.best, plan: { ...plan, scriptSteps } };
   shrinking.isCutShort = shrinking.isOver;
 }
 

@@ -1,10 +1,11 @@
 /** Turns a short script at fixed times into one by roles, which holds with other seeds and builds. */
+import { effectOf, type Fault, takesShape } from "../fault.ts";
 import { faultCall, spanKey } from "../history/fault-call.ts";
 import { type FaultSpan, faultSpans, fields } from "../history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../history/op.ts";
 import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
-import { CUTS, type Step } from "../script/steps.ts";
+import type { Step } from "../script/steps.ts";
 import { lastStageFault } from "./ending.ts";
 import { operationsOf } from "./script.ts";
 import { callsOf, type Found, SEEDS, type Shrinking } from "./shrinking.ts";
@@ -24,7 +25,7 @@ export async function castInRoles(shrinking: Shrinking): Promise<Found | undefin
     return undefined;
   shrinking.allowed = 1;
   shrinking.renewPatience();
-  for (const plan of castingsOf(best, options.leadersIn(best.run))) {
+  for (const plan of castingsOf(best, options.leadersIn(best.run), options.faults ?? [])) {
     let first: Found | undefined;
     for (let i = 0; i < SEEDS; i++) {
       const found = await shrinking.fail({ ...plan, seed: plan.seed + i }, [best.failure]);
@@ -37,14 +38,14 @@ export async function castInRoles(shrinking: Shrinking): Promise<Found | undefin
 }
 
 /** The first waits only for leaders. The second keeps the script's waits, and the last also its nodes and shapes. */
-function castingsOf(found: Found, leaderAt: LeaderAt): Plan[] {
+function castingsOf(found: Found, leaderAt: LeaderAt, faults: readonly Fault[]): Plan[] {
   const { plan, run } = found;
-  const steps = new Casting(found, leaderAt).steps;
+  const steps = new Casting(found, faults, leaderAt).steps;
   // Each step has the same node for the role, and the call that fails may need another.
   const last = steps.at(-1);
   if (last?.on === "follower" && last.value === undefined) last.on = "followers";
   const hasty = steps.filter(({ wait }, i) => wait === undefined || i === steps.length - 1);
-  return [hasty, steps, new Casting(found).steps].map((each) => ({
+  return [hasty, steps, new Casting(found, faults).steps].map((each) => ({
     ...playing(plan, each),
     ...(lastStageFault(run) && { availability: plan.availability }),
   }));
@@ -57,9 +58,11 @@ class Casting {
   readonly #nodes = new Map<NodeId, string>();
   readonly #spans = new Map<string, string>();
   readonly #size: number;
+  readonly #faults: readonly Fault[];
 
   /** Without `leaderAt`, each fault keeps its value. */
-  constructor({ plan, run }: Found, leaderAt?: LeaderAt) {
+  constructor({ plan, run }: Found, faults: readonly Fault[], leaderAt?: LeaderAt) {
+    this.#faults = faults;
     this.#leaderAt = leaderAt;
     this.#size = plan.nodes;
     const [operations, spans] = [operationsOf(plan, run.history), faultSpans(run.history)];
@@ -93,7 +96,8 @@ class Casting {
     const { fault, from } = span;
     const { span: _, ...whole } = fields(given);
     const { round: _round, shape: _shape, target: aim, after: _after, ...rest } = whole;
-    const victims = !this.#leaderAt ? [] : CUTS.includes(fault) ? isolatedBy(span) : aim ? span.nodes : [];
+    const isCut = takesShape(effectOf(fault, this.#faults));
+    const victims = !this.#leaderAt ? [] : isCut ? isolatedBy(span) : aim ? span.nodes : [];
     const roles = victims.map((node) => this.#roleOf(node, from));
     const target =
       victims.length === this.#size

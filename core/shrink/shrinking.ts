@@ -1,4 +1,5 @@
 /** What all stages of shrinking share: the best run so far, the budget, and the test that a candidate has to pass. */
+import type { Fault } from "../fault.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import type { Plan, ScriptedCall } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
@@ -17,6 +18,7 @@ import {
   shows,
 } from "./failure.ts";
 import { KnownRuns } from "./known-runs.ts";
+import { keepsLimits, outlastsLimit } from "./original-limits.ts";
 import { PlanSpace } from "./plan-space.ts";
 import { scripted } from "./script.ts";
 
@@ -42,6 +44,8 @@ export interface ShrinkOptions {
   readonly defaults?: Plan | undefined;
   /** Says which node led at each time of a run. With it, a short script at fixed times is also tried by roles. */
   readonly leadersIn?: (run: Run) => (time: Nanos) => NodeId | undefined;
+  /** The faults that the plan may name; without them, a partition keeps its shape in a script by roles. */
+  readonly faults?: readonly Fault[];
   /** Called with each smaller plan that still fails. */
   readonly progress?: (plan: Plan) => void;
 }
@@ -96,6 +100,7 @@ export class Shrinking {
    * broken inside says more than either.
    */
   readonly #needsLoss: boolean;
+  readonly #original: Found;
 
   constructor(options: ShrinkOptions, failures: readonly Failure[], first: Found) {
     this.options = options;
@@ -108,6 +113,7 @@ export class Shrinking {
     ];
     this.all = this.failures;
     this.best = first;
+    this.#original = first;
     this.spent = options.spent;
     this.runs = new KnownRuns((plan) => this.#timed(plan), first);
     this.lastCost = options.spent();
@@ -199,7 +205,8 @@ export class Shrinking {
 
   /** The run of a plan, if it fails as the first one did. */
   async fail(plan: Plan, failures = this.failures): Promise<Found | undefined> {
-    const known = this.isOver ? undefined : await this.runs.failing(plan);
+    const known =
+      this.isOver || !keepsLimits(plan, this.#original) ? undefined : await this.runs.failing(plan);
     if (known === undefined) return undefined;
     const { result } = known.run;
     const failure = sameFailure(failures, result);
@@ -210,6 +217,7 @@ export class Shrinking {
     if (this.#needsLoss && plan.faults.length > 0 && anomaliesOf(result, DURABILITY).length === 0)
       return undefined;
     const found = { ...known, failure };
+    if (outlastsLimit(found, this.#original)) return undefined;
     return this.#defersControl || !(await this.failsAnyway(found)) ? found : undefined;
   }
 

@@ -14,6 +14,7 @@ export const skews = ["jump-forward", "jump-back", "strobe", "drift"] as const;
 
 export const clock: Fault = spanFault({
   name: "clock",
+  effect: "degraded",
   summary: "clock skew: wall clocks jump and strobe, all clocks drift",
   needs: ["clocks"],
   colour: "#2e86ab",

@@ -30,6 +30,7 @@ function callFault({ counts, obstacle, act, ...described }: CallFault): Fault {
   return spanFault({
     ...described,
     needs: ["traffic"],
+    effect: "degraded",
     leastLength: () => SECOND,
     async begin(cluster, value, random, runtime) {
       const { nodes, includes } = await resolvePaths(cluster, value, random);

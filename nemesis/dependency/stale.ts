@@ -15,6 +15,7 @@ const POOL_TIMEOUT = 35;
 
 const idleDrop = spanFault({
   name: "idle-drop",
+  effect: "degraded",
   summary: "silently drops connections that carry neither data nor a keepalive probe for 60 s, as a NAT does",
   colour: "#707b7c",
   needs: ["traffic"],

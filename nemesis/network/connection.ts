@@ -67,6 +67,7 @@ function connectionFault(spec: Omit<SpanFault, "needs">): Fault {
 function lost(at: Turn, summary: string, colour: string): Fault {
   return connectionFault({
     name: `lost-${at}`,
+    effect: "degraded",
     summary,
     colour,
     draw: (random, options) => ({ ...drawEnds(random, options, "either"), nth: drawNth(random) }),
@@ -80,6 +81,7 @@ function lost(at: Turn, summary: string, colour: string): Fault {
 
 const lateReply = connectionFault({
   name: "late-reply",
+  effect: "degraded",
   summary: "delays single replies, by 20 ms to 40 s: often beyond the caller's timeout",
   colour: "#2e86c1",
   draw: (random, options) => ({
@@ -97,6 +99,7 @@ const lateReply = connectionFault({
 
 const slowdown = connectionFault({
   name: "slowdown",
+  effect: "degraded",
   summary: "delays every reply of a node or a service, by 20 ms to 5 s",
   colour: "#85a9c7",
   draw: (random, options) => ({
@@ -153,6 +156,7 @@ async function resetBetween(
 /** Resets connections, between nodes and to clients, so that streams must be resumed. */
 export const reset: Fault = spanFault({
   name: "reset",
+  effect: "degraded",
   summary: "resets open connections of nodes and clients",
   needs: ["links"],
   colour: "#d35400",

@@ -40,6 +40,7 @@ function packetFault(
     name,
     summary,
     needs,
+    effect: name === "hold" ? undefined : "degraded",
     leastNodes: 2,
     colour,
     draw: (random, options) => ({

@@ -195,6 +195,7 @@ async function anyLeader(cluster: Cluster<unknown>, random: Random, nodes = clus
 
 export const partition: Fault = spanFault({
   name: "partition",
+  effect: "cut",
   summary: "partitions the network: halves, one node, a bridge, rings, one-way, around the leader",
   needs: ["links"],
   leastNodes: 2,
@@ -274,6 +275,7 @@ export const outrun: Fault = spanFault({
 /** A link that comes and goes faster than an election: connections die again and again, terms may climb. */
 export const flapping: Fault = spanFault({
   name: "flapping",
+  effect: "flapping",
   summary: "starts and heals a partition repeatedly, faster than elections settle",
   needs: ["links"],
   leastNodes: 2,

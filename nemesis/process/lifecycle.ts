@@ -123,6 +123,7 @@ function abrupt(
 
 export const kill: Fault = spanFault({
   name: "kill",
+  effect: "down",
   summary: "kills processes (SIGKILL) and restarts them later; the page cache survives",
   needs: ["processes"],
   colour: "#c0392b",
@@ -153,6 +154,7 @@ export const compactKill: Fault = spanFault({
 
 export const stop: Fault = spanFault({
   name: "stop",
+  effect: "down",
   summary: "stops processes gracefully and restarts them later",
   needs: ["processes"],
   colour: "#d98880",
@@ -163,6 +165,7 @@ export const stop: Fault = spanFault({
 
 export const pause: Fault = spanFault({
   name: "pause",
+  effect: "paused",
   summary: "pauses processes (SIGSTOP) and resumes them; their clocks keep running",
   needs: ["processes"],
   colour: "#7d6fb3",
@@ -172,6 +175,7 @@ export const pause: Fault = spanFault({
 
 export const power: Fault = spanFault({
   name: "power",
+  effect: "down",
   summary: "power loss: unsynced writes are lost or torn, and connections are not closed",
   needs: ["processes", "power"],
   colour: "#641e16",

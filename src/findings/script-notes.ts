@@ -2,7 +2,8 @@
 
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
-import { stepAt } from "../../core/script/position.ts";
+import { lastStepIn, stepAt } from "../../core/script/position.ts";
+import { NOT_REACHED } from "../../core/script/steps.ts";
 import { culpritsOfKey } from "../../reports/explain/incident.ts";
 import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
 import type { Story } from "../../reports/explain/story.ts";
@@ -12,16 +13,21 @@ const LONGEST_RESULT = 40;
 export interface ScriptNotes {
   /** The step that got a wrong result, as the number of steps after it, and its comment. */
   readonly step?: { readonly later: number; readonly comment: string };
+  /** How many of the last steps the run did not reach. */
+  readonly unreached?: number;
   readonly comments: readonly string[];
 }
 
 /** The `lines` end with the steps of the run that the notes are of. The notes become comments of YAML. */
 export function withNotes(
   lines: readonly string[],
-  { step, comments }: ScriptNotes = { comments: [] },
+  { step, unreached, comments }: ScriptNotes = { comments: [] },
 ): string[] {
   return [
-    ...lines.map((line, i) => (lines.length - 1 - i === step?.later ? `${line}  # ${step.comment}` : line)),
+    ...lines.map((line, i) => {
+      if (lines.length - i === unreached) return `${line}  ${NOT_REACHED}`;
+      return lines.length - 1 - i === step?.later ? `${line}  # ${step.comment}` : line;
+    }),
     ...comments.map((comment) => `# ${comment}`),
   ];
 }
@@ -41,7 +47,9 @@ export function notesOn(story: Story): ScriptNotes {
   const shown = JSON.stringify(value);
   const returned = shown.length > LONGEST_RESULT ? "the wrong result" : shown;
   const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
+  const unreached = steps.length - 1 - (lastStepIn(trace) ?? Infinity);
   return {
+    ...(unreached > 0 && { unreached }),
     ...(wrong && { step: { later: steps.length - 1 - positionOf(wrong), comment } }),
     comments: senders.filter((each) => each !== reply).map(describeSender),
   };

@@ -3,6 +3,7 @@ import { BRIEF_MS, Case } from "../../core/case.ts";
 import { endsSpan, faultCall, spanKey } from "../../core/history/fault-call.ts";
 import type { Json } from "../../core/history/op.ts";
 import { CONCLUDE, type PlanInput } from "../../core/plan.ts";
+import { secondsOfFault } from "../../core/script/limits.ts";
 import { playOf } from "../../core/script/play.ts";
 import type { Step } from "../../core/script/steps.ts";
 
@@ -44,29 +45,12 @@ export function stretched(plan: PlanInput, factor: number): PlanInput {
       ? factor
       : allowedFor(
           play.kind === "steps"
-            ? faultLengthsIn(play.steps)
+            ? play.steps.flatMap(({ fault }, i) => (fault === undefined ? [] : secondsOfFault(play.steps, i)))
             : spansIn(play.calls).map(({ start, end = Infinity }) => end - start),
         );
   if (play.kind === "calls") return ofCalls(plan, play.calls, allowed);
   const steps = play.steps.map((step) => scaled(step, allowed));
   return { ...plan, [play.steps === plan.script ? "script" : "scriptSteps"]: steps };
-}
-
-/** The most seconds that each fault lasts. There is no such bound if a call or a condition comes before its heal. */
-function faultLengthsIn(steps: readonly Step[]): number[] {
-  let now = 0;
-  const starts = steps.map(({ at = 0, wait = 0 }) => {
-    const start = Math.max(now, at);
-    now = start + wait;
-    return start;
-  });
-  return steps.flatMap(({ fault, as, duration = Infinity }, i) => {
-    if (fault === undefined) return [];
-    const healed = steps.findIndex(({ heal }, j) => j > i && heal && [fault, as, "all"].includes(heal));
-    const during = steps.slice(i + 1, healed < 0 ? undefined : healed);
-    const isBounded = during.every((step) => (step.f ?? step.until ?? step.fault) === undefined);
-    return Math.min(duration, isBounded ? (starts[healed] ?? now) - (starts[i] as number) : Infinity);
-  });
 }
 
 /** The first call comes no sooner, since the system has to boot before it. */

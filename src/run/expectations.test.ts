@@ -66,3 +66,12 @@ it.each([
   const steps = `${held}, ${step}, { heal: a }, { wait: 3 }, { f: read, expect: 1 }`;
   expect(await verdictOn(steps, { system: "raftkv", timeout: 0.5 })).toMatch(verdict);
 });
+
+it("lets a scan see a pending write of any key", async () => {
+  const steps = `{ f: write, key: k0, value: 1 }, { fault: partition, target: leader, as: old },
+    { f: write, key: k0, value: 2, on: old }, { until: new-leader },
+    { f: scan, on: leader, expect: { sequential/k0/2: "2" } }`;
+  expect(await verdictOn(steps, { workload: "sequential" })).toMatch(/^unknown/);
+  const settled = `{ f: write, key: k0, value: 1 }, { f: scan, expect: { sequential/k0/1: "2" } }`;
+  expect(await verdictOn(settled, { workload: "sequential" })).toMatch(/^invalid/);
+});

@@ -142,7 +142,7 @@ export function requireValues(
     services: plan.services === undefined ? [] : services,
     regions: plan.regions?.nodes ?? [],
   };
-  for (const { path, f, value } of statedFaultCalls(plan)) {
+  for (const { path, f, value } of statedFaultCalls(plan, faults)) {
     const { verb, fault: name } = faultCall(f);
     const fault = faults.find((each) => each.name === name);
     // A backend's variant of a built-in fault may have other needs.

@@ -1,5 +1,5 @@
 /** Finds the fields of a script, and those beside it, that have no effect. Released plans have such fields, and still run. */
-import type { Fault } from "../../core/fault.ts";
+import { type Fault, takesShape } from "../../core/fault.ts";
 import { limit } from "../../core/generator/combinators.ts";
 import { simulate } from "../../core/generator/simulate.ts";
 import { nemesis } from "../../core/generator/threads.ts";
@@ -10,7 +10,7 @@ import { type Plan, type PlanInput, type ScriptedCall, statedSteps } from "../..
 import { seededRandom } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { playedFaults, playOf } from "../../core/script/play.ts";
-import { CUTS, type Step } from "../../core/script/steps.ts";
+import type { Step } from "../../core/script/steps.ts";
 import type { ServiceNodes } from "../../core/services.ts";
 import { faults as builtins } from "../../nemesis/index.ts";
 import { partitionShapes } from "../../nemesis/network/partition.ts";
@@ -97,14 +97,14 @@ function idleAim(
 ): string | undefined {
   if (target === undefined) return undefined;
   const { name } = fault;
-  const field = CUTS.includes(name) ? "shape" : "target";
+  const field = takesShape(fault.effect) ? "shape" : "target";
   if ((fields(value ?? null)[field] ?? target) !== target)
     return `value.${field} has no effect: the step has a target`;
   if (fault.needs.includes("requests")) return undefined;
   if (builtins.every((each) => each.name !== name))
     return isObject(value ?? {}) ? undefined : "value has no effect: beside a target, it must be a map";
   const isShape = partitionShapes.some((shape) => shape === target);
-  if (CUTS.includes(name) || (fieldsOfFault(name).includes("target") && !isShape)) return undefined;
+  if (field === "shape" || (fieldsOfFault(name).includes("target") && !isShape)) return undefined;
   const isUsed =
     value === undefined && usesTarget(fault, services, { ...plan, target: target.split(/[,|]/)[0] });
   return isUsed ? undefined : `target has no effect: ${target} does not apply to ${name}`;

@@ -1,9 +1,11 @@
 /** Scripts by roles, played on the simulated Raft KV. */
 import { describe, expect, it } from "vitest";
 import { faultSpans } from "../../core/history/fault-spans.ts";
+import { unmetIn } from "../../core/history/unmet.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
+import { withOptionalSteps } from "../../core/script/outcomes.ts";
 import { failuresOf } from "../../core/shrink/failure.ts";
 import { shrink } from "../../core/shrink/shrink.ts";
 import { builtins } from "../registry.ts";
@@ -38,6 +40,13 @@ describe("the script of a deposed leader", () => {
     expect(exitCode((await play(DEPOSED, plan)).result)).toBe(0);
   });
 
+  it("injects no further fault after the stale read", async () => {
+    const plan = { bug: "read-without-quorum", raftkv: { checkQuorum: false } };
+    const { history, result } = await play([...DEPOSED, { fault: "pause", target: "all" }], plan);
+    expect(history.nemesis.map(({ f }) => f)).not.toContain("start-pause");
+    expect(result.missedSteps).toMatchObject([{ step: DEPOSED.length }]);
+  });
+
   it("shrinks to the steps that it needs, and stays a script by roles", async () => {
     const script = [
       { fault: "kill", target: "follower", duration: 0 },
@@ -55,6 +64,16 @@ it("waits for a call to a node that is cut off before it heals that", async () =
   const { history } = await play([{ f: "write" }, ...DEPOSED.slice(1, 2), { f: "read", on: "old" }]);
   const heal = history.nemesis.find(({ f }) => f === "heal-partition");
   expect(history.byFunction("read")[0]?.completeIndex).toBeLessThan(heal?.index ?? 0);
+});
+
+it("waits for a successor before it sends a write to a follower that has served", async () => {
+  const { history } = await play([
+    { f: "write" },
+    { f: "read", on: "follower" },
+    { fault: "pause", target: "leader" },
+    { f: "write", value: 77 },
+  ]);
+  expect(history.byFunction("write").filter(({ input }) => input === 77)).toMatchObject([{ type: "ok" }]);
 });
 
 it("lets two spans of one fault overlap, and heals each by itself", async () => {
@@ -78,32 +97,61 @@ it("lets two spans of one fault overlap, and heals each by itself", async () => 
   expect(result).toMatchObject({ validity: "valid", faults: [{ fault: "kill", starts: 2, hits: 2 }] });
 });
 
+/** The result of a script on a store that refuses every write from its first kill on. */
+async function stuck(script: Script, plan: PlanInput = {}) {
+  const test = assemble(resolve({ nodes: 3, script, ...plan }));
+  let isStuck = false;
+  const refusing = { write: async () => ({ type: "fail", error: "no leader" }) as const };
+  const open: typeof test.workload.open = (...given) => {
+    const client = test.workload.open(...given);
+    const write: typeof client.invoke.write = (...call) =>
+      (isStuck ? refusing : client.invoke).write?.(...call);
+    return { ...client, invoke: { ...client.invoke, write } };
+  };
+  const record = ({ f }: { f: string }) => {
+    isStuck ||= f === "start-kill";
+  };
+  return run({ ...test, workload: { ...test.workload, open } }, { record, messages: false });
+}
+
 describe("a condition that never holds", () => {
+  const NO_FAILOVER = { checker: "conditions", anomaly: "no failover" };
+  const FAILOVER: Script = [{ f: "write" }, { fault: "kill", target: "leader" }, { until: "writable" }];
+
   it("is a violation if a majority had to serve", async () => {
-    const script = [{ f: "write" }, { fault: "kill", target: "leader" }, { until: "writable" }];
-    const test = assemble(resolve({ nodes: 3, script }));
-    let isStuck = false;
-    const refusing = { write: async () => ({ type: "fail", error: "no leader" }) as const };
-    const open: typeof test.workload.open = (...given) => {
-      const client = test.workload.open(...given);
-      const write: typeof client.invoke.write = (...call) =>
-        (isStuck ? refusing : client.invoke).write?.(...call);
-      return { ...client, invoke: { ...client.invoke, write } };
-    };
-    const record = ({ f }: { f: string }) => {
-      isStuck ||= f === "start-kill";
-    };
-    const { result } = await run(
-      { ...test, workload: { ...test.workload, open } },
-      { record, messages: false },
-    );
-    expect(failuresOf(result)).toContainEqual({ checker: "conditions", anomaly: "no failover" });
+    expect(failuresOf((await stuck(FAILOVER)).result)).toContainEqual(NO_FAILOVER);
+    expect(exitCode((await play(FAILOVER)).result)).toBe(0);
+  });
+
+  it("is waited for as long as the plan allows for a failover", async () => {
+    const { history } = await stuck(FAILOVER, { availability: { minority: 70 } });
+    expect(unmetIn(history)?.waited).toBeGreaterThanOrEqual(70e9);
+  });
+
+  it("is no violation if the majority came back during the wait", async () => {
+    const outage = { fault: "kill", target: "followers", duration: 30 };
+    const { history } = await stuck([{ f: "write" }, outage, { f: "write", value: 7 }]);
+    expect(unmetIn(history)).toMatchObject({ step: 2, away: [], isOwed: false });
+  });
+
+  it("gets its whole bound again after a crash at a call", async () => {
+    const value = { afterSystemCall: { name: "receive", target: "vote" }, downMs: 48_700 };
+    const script = FAILOVER.toSpliced(1, 0, { fault: "restart", target: "followers", value });
+    const { history, result } = await stuck(script);
+    const { event, waited = 0 } = unmetIn(history) ?? {};
+    expect(Number(event?.time) - waited).toBeGreaterThan(48.7e9);
+    expect(failuresOf(result)).toContainEqual(NO_FAILOVER);
     expect(exitCode((await play(script)).result)).toBe(0);
   });
 
   it.each<[string, Script]>([
     ["no node served a write", [{ fault: "kill", target: "followers" }, { until: "writable" }]],
     ["no node took over", [{ fault: "partition", target: "follower" }, { until: "new-leader" }]],
+    ["no node took over", [{ until: "new-leader" }]],
+    [
+      "no node took over",
+      [{ fault: "clock", target: "n1", value: { kind: "drift", rate: 1.01 } }, { until: "new-leader" }],
+    ],
     ["no node was left for the role", Array(3).fill({ fault: "kill", target: "follower" })],
     ["no node reported snapshot-restored", [{ until: "snapshot-restored" }]],
   ])("is otherwise unknown: %s", async (lack, steps) => {
@@ -131,6 +179,54 @@ describe("a restart at a call", () => {
     expect((await play(at("receive", "snapshot"))).result).toMatchObject({
       validity: "valid",
       vacuous: true,
+    });
+  });
+});
+
+describe("a step that did not happen", () => {
+  const crash = (target: string): Script => [
+    { fault: "restart", target: "followers", value: { afterSystemCall: { name: "receive", target } } },
+    { f: "write" },
+    { heal: "restart" },
+  ];
+  const kill = { fault: "kill", target: "follower", as: "down" };
+  const transfer = { fault: "transfer", target: "follower", duration: 0 };
+
+  it.each<[string, Script, number]>([
+    ["a call that never came", [...crash("append"), ...crash("none")], 3],
+    ["a call that never came", [...crash("none"), ...crash("append")], 0],
+    ["down or paused already", [kill, { fault: "kill", target: "down" }], 1],
+    ["down or paused already", [kill, { fault: "kill", target: "down,leader", duration: 0 }], 1],
+    ["its transfer failed", [transfer, kill, { ...transfer, on: "down" }], 2],
+    ["was down during its read", [kill, { f: "read", on: "down" }], 1],
+    ["stayed paused", [{ ...kill, fault: "pause" }, { f: "read", on: "down" }, { wait: 7 }], 1],
+  ])("makes the run vacuous, unless it is optional: %s", async (why, steps, position) => {
+    const { result } = await play([{ f: "write" }, ...steps]);
+    expect(result).toMatchObject({ validity: "valid", vacuous: true, missedSteps: [{ step: position + 1 }] });
+    expect(result.summary).toMatch(new RegExp(`script.${position + 1} did not happen, since .*${why}`));
+    const optional = withOptionalSteps([{ f: "write" }, ...steps], result.missedSteps);
+    expect(exitCode((await play(optional)).result)).toBe(0);
+  });
+
+  it("may be the only fault of its kind, if it is optional", async () => {
+    const script = withOptionalSteps([...crash("none"), kill], [{ step: 0, why: "" }]);
+    expect(exitCode((await play([{ f: "write" }, ...script])).result)).toBe(0);
+  });
+
+  it("is neither a call that some nodes heard, nor a second heal", async () => {
+    const script = [{ f: "write" }, kill, { f: "read", on: "all" }, { heal: "down" }, { heal: "down" }];
+    expect(exitCode((await play(script)).result)).toBe(0);
+  });
+
+  it("may be an entry of a schedule", async () => {
+    const faultSchedule = [1.5, 1].map((at) => ({ at, fault: "kill", target: "n1", duration: 1 }));
+    const { result } = await runInMemory(
+      { nodes: 3, seed: 1, duration: 3, rate: 5, faultSchedule },
+      builtins,
+    );
+    expect(result).toMatchObject({
+      vacuous: true,
+      summary: expect.stringContaining("faultSchedule.0 did not"),
     });
   });
 });

@@ -1,6 +1,7 @@
 /** Validates the steps of a script or a schedule before anything boots. */
+import { takesShape } from "../../core/fault.ts";
 import { type Plan, statedSteps, suggestion } from "../../core/plan.ts";
-import { CUTS, ROLES, wordsOf } from "../../core/script/steps.ts";
+import { ROLES, wordsOf } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { faults as builtins } from "../../nemesis/index.ts";
 import { fieldsOfFault } from "../../nemesis/values.ts";
@@ -37,7 +38,7 @@ export function requireSteps(plan: Plan, table: FaultTable, requireTarget: (targ
     const twice = words.find((word, i) => word !== "follower" && words.indexOf(word) < i);
     if (twice !== undefined && target.split("|").filter((side) => side.trim() === twice).length > 1)
       throw new UsageError(`${target} has ${twice} on two sides; name other nodes on one`);
-    const isCut = CUTS.includes(fault);
+    const isCut = takesShape(form.effect);
     if (hasRole || words.every((word) => nodes.includes(word))) requireRoles(target);
     else requireTarget(target);
     if (hasRole && target.includes("|") && !isCut)

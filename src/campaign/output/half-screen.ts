@@ -1,5 +1,6 @@
 /** Chooses the lines of a verdict that fit half a screen. */
 import { stripVTControlCharacters } from "node:util";
+import { NOT_REACHED } from "../../../core/script/steps.ts";
 import { spansOf, type Text } from "./summary.ts";
 
 export const HALF_SCREEN = { rows: 20, columns: 100 };
@@ -43,16 +44,32 @@ export function ranked<Line extends Text>(rank: number, lines: readonly Line[]):
   return lines.map((line) => ({ rank, lines: [line] }));
 }
 
-/** A long script gives up its beginning, but only after every block of a rank above 0. */
+/**
+ * A long script gives up its beginning and the steps that its run did not reach, but only after every block of a rank
+ * above 0. Its first lines may be the settings of its plan, and a script that lacks only those still has all its steps.
+ */
 export function scriptBlocks(script: readonly string[], indent: string): Block<string>[] {
   const lines = script.map((line) => indent + line);
-  const start = lines.findIndex(
-    (_, i) => i === lines.length - 1 || rowsOf(lines.slice(i)) <= MIN_SCRIPT_ROWS,
-  );
-  const instead = [`${indent}(the script's beginning is left out, and it does not run without that)`];
-  return start > 0
-    ? [{ rank: 0, lines: lines.slice(0, start), instead }, { lines: lines.slice(start) }]
-    : [{ lines }];
+  const isStep = (line: string): boolean => line.trimStart().startsWith("- ");
+  const firstUnreached = lines.findIndex((line) => line.endsWith(NOT_REACHED));
+  const end = firstUnreached < 0 ? lines.length : firstUnreached;
+  const unreached = lines.slice(end).filter(isStep);
+  const comments = lines.slice(end + unreached.length);
+  const isShortened = unreached.length > 1;
+  const room = MIN_SCRIPT_ROWS - rowsOf(comments) - (isShortened ? 1 : rowsOf(unreached));
+  const start = lines.findIndex((_, i) => i >= end - 1 || rowsOf(lines.slice(i, end)) <= room);
+  const beginning = lines.slice(0, Math.max(0, start));
+  const lack = beginning.some(isStep)
+    ? "the script's beginning is left out, and it does not run without that"
+    : "the plan's settings are not shown here";
+  const later = `(${unreached.length} later steps are left out, since the run ended before them)`;
+  const blocks: Block<string>[] = [
+    { rank: 0, lines: beginning, instead: [`${indent}(${lack})`] },
+    { lines: lines.slice(beginning.length, end) },
+    { lines: unreached, ...(isShortened && { rank: 0, instead: [indent + later] }) },
+    { lines: comments },
+  ];
+  return blocks.filter((block) => block.lines.length > 0);
 }
 
 /** An account gives up its `lesser` steps from the last one, but only after every block of rank 1 or above. */

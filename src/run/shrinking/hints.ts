@@ -28,6 +28,7 @@ export function shrinkHintsOf(resolved: Resolved, failed?: Run): Omit<ShrinkOpti
     system,
     workload,
     costly,
+    faults: registry.faults,
     guesses: guessesFor(plan, { hasLeader, failsOver: system.quorum !== "all" }, failed),
     defaults: unlessThrown(() => resolve({ ...bare, swarm: false }, registry)),
     ...(hasRoles && { leadersIn }),

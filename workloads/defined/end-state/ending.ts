@@ -55,8 +55,8 @@ export function comparing(workload: Subject, controlOf: () => Control | string):
   /** What has ended the rounds, and when. */
   let differing: (Disagreement & { readonly at: Nanos }) | undefined;
   const staleness = (): Nanos => (workload.exploring?.().intended.staleMs ?? 0) * MILLISECOND;
-  const patienceIn = ({ history }: EndingScene): Nanos =>
-    Math.max(PATIENCE, staleness()) + Math.max(0, endOfBackoff(history) - history.end);
+  const patienceIn = ({ history, faults }: EndingScene): Nanos =>
+    Math.max(PATIENCE, staleness()) + Math.max(0, endOfBackoff(history, faults) - history.end);
   const replicasIn = (scene: EndingScene, patience: Nanos): ReplicaComparison | undefined => {
     const control = controlOf();
     if (typeof control === "string") return undefined;

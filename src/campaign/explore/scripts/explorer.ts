@@ -26,7 +26,7 @@ import {
   scopeOfRuns,
   scopeOfScripts,
 } from "./scope.ts";
-import { type ScriptResult, scriptTrial } from "./trial.ts";
+import { planOfFinding, type ScriptResult, scriptTrial } from "./trial.ts";
 import type { Style } from "./writer.ts";
 
 interface Job extends Pending {
@@ -158,7 +158,7 @@ export class ScriptExplorer implements CaseSource {
     if ("begun" in entry || job?.isBegun !== true) return undefined;
     this.open.delete(entry.case);
     const result = entry.outcome as ScriptResult;
-    const finished = { job, plan: job.plan, result };
+    const finished = { job, plan: planOfFinding(job.plan, result), result };
     this.finished.push(this.#kept(finished));
     if (result.validity !== "broken") {
       this.drawn.absorb(job, result);

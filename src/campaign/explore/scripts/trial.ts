@@ -7,8 +7,10 @@ import { fields } from "../../../../core/history/fault-spans.ts";
 import type { Op } from "../../../../core/history/op.ts";
 import { unmetIn } from "../../../../core/history/unmet.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
+import type { MissedStep } from "../../../../core/result.ts";
 import type { Run, Sink } from "../../../../core/runner/run.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
+import { withOptionalSteps } from "../../../../core/script/outcomes.ts";
 import type { Step } from "../../../../core/script/steps.ts";
 import { kindOf as kindOfAct } from "../../../../nemesis/aimed/system-calls.ts";
 import { locationOf } from "../../../findings/sightings.ts";
@@ -32,8 +34,10 @@ interface ScriptTask {
 const Calls = z.array(z.object({ name: z.string(), target: z.string(), count: z.int() }));
 
 export interface ScriptObservation extends Observation {
-  /** Whether each of its kinds of fault took effect. */
+  /** Whether each of its steps happened. */
   readonly isHit: boolean;
+  /** If the run failed, the steps that did not happen. */
+  readonly missedSteps?: readonly MissedStep[] | undefined;
   /** What the script waited for in vain. */
   readonly lack?: string | undefined;
   /** The kinds of call that the nodes made while a restart waited for another. */
@@ -74,6 +78,7 @@ async function runScript(
     features: [],
     ...(coverage && { unreached: unreachedOf(coverage) }),
     isHit: !run.result.vacuous,
+    ...(run.result.validity === "invalid" && { missedSteps: run.result.missedSteps }),
     lack: unmetIn(run.history)?.lack,
     calls: callsIn(run),
     failovers: failoversIn(steps, run),
@@ -83,13 +88,19 @@ async function runScript(
     }),
   };
   if (seen.violations.every((each) => known.includes(kindOf(each)))) return seen;
-  const again = await context.keep(plan, run.result);
+  const again = await context.keep(planOfFinding(plan, seen), run.result);
   if (again.result.validity !== "invalid")
     throw notRepeated(
       again.result,
       `two runs of one script differ: only the first was invalid (${seen.summary})`,
     );
   return { ...seen, stored: locationOf(again) };
+}
+
+/** The plan that a result is kept with. A failure does not need the steps that did not happen, so they become optional. */
+export function planOfFinding(plan: PlanInput, result: ScriptResult): PlanInput {
+  if (result.validity !== "invalid" || result.missedSteps === undefined) return plan;
+  return { ...plan, script: withOptionalSteps(plan.script as readonly Step[], result.missedSteps) };
 }
 
 /** Collects what the nodes do, without changing the run. */

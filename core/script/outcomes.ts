@@ -1,0 +1,100 @@
+/**
+ * Records what each step of a script did, so that a step which did not happen does not count towards a valid run.
+ *
+ * A fault has happened if its own span had a visible effect, whatever the other spans of that fault did. A heal has
+ * happened if its fault is over afterwards. A call has happened if a node heard it, and one without `on` only if a node
+ * served it. A node that is cut off passes by refusing, so a request to such a node has happened once it is sent. A
+ * condition needs no record here, since a condition that never holds ends the script.
+ */
+import { fields, strings } from "../history/fault-spans.ts";
+import type { NodeId } from "../history/op.ts";
+import type { MissedStep } from "../result.ts";
+import type { Span } from "./damage.ts";
+import type { Scene } from "./scene.ts";
+import type { Step } from "./steps.ts";
+
+interface Injection {
+  readonly span: Span;
+  /** The nodes that the step has named one by one. */
+  readonly named: readonly NodeId[];
+  readonly isToCutOffNode: boolean;
+}
+
+export class Outcomes {
+  readonly #scene: Scene;
+  readonly #injections = new Map<number, Injection>();
+  readonly #failedHeals = new Map<number, string>();
+  /** For each step, how many of its calls may have been heard, and why another was not. */
+  readonly #calls = new Map<number, { heard: number; why?: string }>();
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  noteInjection(position: number, injection: Injection): void {
+    this.#injections.set(position, injection);
+  }
+
+  noteFailedHeal(position: number, { fault, error }: Span): void {
+    this.#failedHeals.set(position, `the heal of ${fault} failed (${error})`);
+  }
+
+  /** The call counts as heard until `whyUnheard` resolves to a reason. */
+  noteCall(position: number, whyUnheard: Promise<string | undefined>): void {
+    const calls = this.#calls.get(position) ?? { heard: 0 };
+    this.#calls.set(position, calls);
+    calls.heard++;
+    const note = (why: string | undefined): void => {
+      if (why !== undefined) Object.assign(calls, { heard: calls.heard - 1, why });
+    };
+    // The step that waits for the call reports its error.
+    whyUnheard.then(note, () => {});
+  }
+
+  /**
+   * The steps that did not happen. Many faults count their effects only when they are healed, so `isHealed` says whether
+   * the run has healed those that the script left.
+   */
+  missed(steps: readonly Step[], isHealed: boolean): MissedStep[] {
+    return steps.flatMap(({ fault }, step) => {
+      const calls = this.#calls.get(step);
+      const why =
+        fault !== undefined
+          ? this.#whyNotInjected(step, fault, isHealed)
+          : calls?.heard === 0
+            ? calls.why
+            : this.#failedHeals.get(step);
+      return why === undefined ? [] : { step, why };
+    });
+  }
+
+  #whyNotInjected(position: number, fault: string, isHealed: boolean): string | undefined {
+    const injection = this.#injections.get(position);
+    // The entries that a schedule leaves out are reported before the run.
+    if (injection === undefined)
+      return this.#scene.plan.scriptSteps && `the script ended before its ${fault}`;
+    const { span, named, isToCutOffNode } = injection;
+    const { did, error, hasStarted, isOver } = span;
+    if (isToCutOffNode) return undefined;
+    if (!hasStarted) return `its ${fault} failed (${error})`;
+    const spared =
+      did.effects === undefined ? [] : named.filter((node) => !strings(did.nodes).includes(node));
+    if (spared.length > 0) return `its ${fault} found ${spared.join(", ")} down or paused already`;
+    if (span.hits() > 0 || !(isOver || isHealed)) return undefined;
+    if (did.awaits !== undefined) return `its ${fault} waited for a call that never came`;
+    const { unknown } = fields(did.removed ?? did.added ?? null);
+    return unknown === undefined
+      ? `its ${fault} had no effect`
+      : `its ${fault} was not acknowledged (${unknown})`;
+  }
+}
+
+/**
+ * The steps of a failing run, of which exactly those that did not happen are `optional`. The failure does not need those
+ * steps. So another run counts as a pass without them, but not without any other step.
+ */
+export function withOptionalSteps(steps: readonly Step[], missed: readonly MissedStep[] = []): Step[] {
+  return steps.map(({ optional: _, ...step }, position) =>
+    missed.some((each) => each.step === position) ? { ...step, optional: true } : step,
+  );
+}
