@@ -217,20 +217,39 @@ export function exitCode(result: Pick<RunResult, "validity" | "vacuous">): 0 | 1
 /**
  * The faults that make several runs of one plan vacuous: those that the plan names and that took effect in no run. One
  * that a swarm drew by itself, or that a script leaves out, was not requested: it counts only if it was started, or if
- * no fault at all was.
+ * no fault at all was. A step that had to happen and did so in no run is named too, as in "script.3".
  */
 export function ineffectiveFaults(
-  results: readonly { readonly faults: readonly FaultCount[] }[],
-  { faults: named, swarm, script }: Pick<PlanInput, "faults" | "swarm" | "script">,
+  results: readonly {
+    readonly faults: readonly FaultCount[];
+    readonly missedSteps?: readonly MissedStep[] | undefined;
+  }[],
+  {
+    faults: named,
+    swarm,
+    script,
+    scriptSteps,
+    faultSchedule,
+  }: Pick<PlanInput, "faults" | "swarm" | "script" | "scriptSteps" | "faultSchedule">,
 ): readonly string[] {
   const all = results.flatMap(({ faults }) => faults);
   const started = all.filter(({ starts }) => starts > 0);
   const counted = started.length === 0 || (swarm !== true && script === undefined) ? all : started;
   const asked = script === undefined && results.length > 0 ? (named ?? []) : [];
   const effective = new Set(all.filter((fault) => hitsOf(fault) > 0).map(({ fault }) => fault));
-  return [...new Set([...asked, ...counted.map(({ fault }) => fault)])].filter(
-    (name) => !effective.has(name),
+  const field = (scriptSteps ?? script) === undefined ? "faultSchedule" : "script";
+  const steps = scriptSteps ?? script ?? faultSchedule ?? [];
+  const isOptional = (name: string): boolean =>
+    steps.some(({ fault }) => fault === name) &&
+    steps.every(({ fault, optional }) => fault !== name || optional);
+  const kinds = [...new Set([...asked, ...counted.map(({ fault }) => fault)])].filter(
+    (name) => !effective.has(name) && !isOptional(name),
   );
+  const isAlwaysMissed = (position: number): boolean =>
+    results.length > 0 &&
+    results.every(({ missedSteps }) => missedSteps?.some(({ step }) => step === position));
+  const missed = steps.flatMap(({ optional }, i) => (!optional && isAlwaysMissed(i) ? `${field}.${i}` : []));
+  return kinds.length > 0 ? kinds : missed;
 }
 
 export type Platform = NonNullable<RunResult["platform"]>;

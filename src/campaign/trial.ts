@@ -1,6 +1,6 @@
 /** The result of a trial, which is JSON. Each kind of campaign adds what only it needs. */
 import type { Validity } from "../../core/checker.ts";
-import { type FaultCount, faultCountOf, type RunResult } from "../../core/result.ts";
+import { type FaultCount, faultCountOf, type MissedStep, type RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { template } from "../../core/search/template.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -13,6 +13,8 @@ export interface TrialResult
     >,
     Seen {
   readonly faults: readonly FaultCount[];
+  /** The steps of a script that did not happen, if they made a valid run vacuous. */
+  readonly missedSteps?: readonly MissedStep[] | undefined;
   /** The stored run, if it showed a new violation. */
   readonly stored?: StoredFinding;
 }
@@ -29,11 +31,13 @@ export interface Breakdown {
 
 export function resultOf(run: Run): TrialResult {
   const { validity, summary, counts, faults, assertions, unsuccessful, scope, outOfMemory } = run.result;
+  const { vacuous, missedSteps } = run.result;
   return {
     validity,
     summary,
     counts,
     faults: faults.map(faultCountOf),
+    ...(validity === "valid" && vacuous && missedSteps && { missedSteps }),
     ...(assertions && { assertions }),
     ...(unsuccessful && { unsuccessful }),
     ...(scope && { scope }),

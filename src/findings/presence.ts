@@ -201,6 +201,7 @@ export function whyNoPass({ result, history }: Run, signatures: readonly string[
   if (signatures.length > 0 && signatures.every((each) => isUnchecked(each, result)))
     return "the messages of its runs cannot be checked for the rule that it broke";
   if (!result.vacuous) return undefined;
+  if (result.missedSteps) return `a step of its script does not happen any more: ${result.summary}`;
   return result.faults.some(({ starts }) => starts > 0)
     ? "a fault of its plan has no effect any more"
     : "none of its plan's faults starts; if it needs none, give it faults: []";

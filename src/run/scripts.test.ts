@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { unmetIn } from "../../core/history/unmet.ts";
 import type { PlanInput } from "../../core/plan.ts";
-import { exitCode } from "../../core/result.ts";
+import { exitCode, ineffectiveFaults } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { withOptionalSteps } from "../../core/script/outcomes.ts";
 import { failuresOf } from "../../core/shrink/failure.ts";
@@ -206,6 +206,8 @@ describe("a step that did not happen", () => {
     expect(result.summary).toMatch(new RegExp(`script.${position + 1} did not happen, since .*${why}`));
     const optional = withOptionalSteps([{ f: "write" }, ...steps], result.missedSteps);
     expect(exitCode((await play(optional)).result)).toBe(0);
+    const inCampaign = (script: Script) => ineffectiveFaults([result, result], { script });
+    expect([[{ f: "write" }, ...steps], optional].map(inCampaign)).toEqual([[`script.${position + 1}`], []]);
   });
 
   it("may be the only fault of its kind, if it is optional", async () => {

@@ -282,6 +282,7 @@ class TrialRunner {
         ...(injections !== undefined && { injections }),
         seconds: counts.virtualSeconds,
         faults,
+        ...(attempt.missedSteps && { missedSteps: attempt.missedSteps }),
         figures,
         ...(phenomena && { phenomena }),
         ...(kept && { run: kept.run, repeat: kept.repeat }),

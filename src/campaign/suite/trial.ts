@@ -41,7 +41,7 @@ export function isKept(attempt: Attempt): attempt is Kept {
   return "run" in attempt;
 }
 
-export interface Trial extends Pick<RunResult, "assertions"> {
+export interface Trial extends Pick<RunResult, "assertions" | "missedSteps"> {
   readonly cell: string;
   readonly seed: number;
   /** broken: it could not be run, and nothing is known of the system. */
