@@ -1,41 +1,69 @@
 /**
- * Whether a partial fix is told from a full one:
+ * Whether `repro` tells a partial fix from a full one:
  *
- *   npm run bench -- partial-fixes [PATTERN]
+ *   npm run bench -- partial-fixes [PATTERN] [--table FILE]
  *
- * It finds four mistakes of the test store. Ten partial fixes must not make their findings gone, and the full fixes must.
+ * It finds each mistake of a table, and asks `repro` about each of its fixes. No partial fix may be gone, and every full
+ * fix must be. PATTERN chooses among the names "MISTAKE: FIX". FILE is a module that exports another table as `SUBJECTS`.
  */
+import { resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import { cpuClock } from "../cluster/cpu-time.ts";
+import { median } from "../core/statistics.ts";
 import { hunt } from "../src/campaign/from-code.ts";
 import { rechecking } from "../src/campaign/recheck/rechecking.ts";
+import { isGone } from "../src/findings/gone.ts";
+import { huntSentences } from "../src/findings/gone-words.ts";
+import { questionOf } from "../src/findings/question.ts";
 import { recheck } from "../src/findings/recheck.ts";
 import { FindingRecords } from "../src/findings/records.ts";
 import { systemOf } from "../src/registry.ts";
 import { Gate } from "../src/run/gate/gate.ts";
-import { PARTIAL_FIXES } from "../src/verdicts/testing/partial-fixes.ts";
-import { MISTAKES } from "../src/verdicts/testing/styled.ts";
+import { SUBJECTS, type Subject } from "../src/verdicts/testing/partial-fixes.ts";
 import { copiedProject, scratchFolder } from "./copied-project.ts";
 
-const FULL = "the full fix";
-const given = { system: "programs" };
-let wrong = 0;
-for (const [mistake, fixes] of Object.entries(PARTIAL_FIXES)) {
-  if (!new RegExp(process.argv[2] ?? "").test(mistake)) continue;
+/** The most cases, and the most trials, of the hunt that has to find a mistake. */
+const MOST_TRIALS = 1_000;
+
+const { values, positionals } = parseArgs({ options: { table: { type: "string" } }, allowPositionals: true });
+const subjects: readonly Subject[] = values.table
+  ? (await import(pathToFileURL(resolve(values.table)).href)).SUBJECTS
+  : SUBJECTS;
+const pattern = new RegExp(positionals[0] ?? "");
+const results: { readonly isFull: boolean; readonly state: string; readonly seconds: number }[] = [];
+
+for (const { name, folder, plan, mistake, partial, full = { "the full fix": [] } } of subjects) {
+  const fixes = Object.entries({ ...partial, ...full }).filter(([fix]) => pattern.test(`${name}: ${fix}`));
+  if (fixes.length === 0) continue;
   const store = scratchFolder();
-  const system = systemOf(given, await copiedProject("styled", MISTAKES[mistake as keyof typeof MISTAKES]));
-  const [finding] = (await hunt({ system, seed: 1 }, { store, trials: 100, shrinkBudget: 60 })).findings;
-  if (finding === undefined) throw new Error(`${mistake} was not found`);
-  console.log([`${mistake}: ${finding.headline}`, ...(finding.script ?? [])].join("\n    "));
+  const system = systemOf(plan, await copiedProject(folder, mistake));
+  const options = { store, trials: MOST_TRIALS, shrinkBudget: 60 };
+  const [finding] = (await hunt({ seed: 1, ...plan, system }, options)).findings;
+  if (finding === undefined) throw new Error(`${name} was not found`);
+  console.log([`${name}: ${finding.headline}`, ...(finding.script ?? [])].join("\n    "));
   const record = new FindingRecords(store).read(finding.id);
-  for (const [fix, edits] of Object.entries({ ...fixes, [FULL]: [] })) {
-    const project = await copiedProject("styled", edits);
-    const session = { project, gate: new Gate(project), store, rechecking, notify() {} };
-    const { state, runs, neighbours } = await recheck(record, { given, source: record.id }, session);
-    const isRight = (state === "gone") === (fix === FULL);
-    wrong += Number(!isRight);
+  for (const [fix, edits] of fixes) {
+    const project = await copiedProject(folder, edits);
+    // In a store of its own, no fix profits from the script that an earlier one has left.
+    const session = { project, gate: new Gate(project), store: scratchFolder(), rechecking, notify() {} };
+    const [terms, spent] = [{ given: plan, source: record.id, isHunted: true }, cpuClock()];
+    const question = questionOf(record, terms, false, session);
+    const answer = await isGone(question, () => recheck(record, terms, session), {}, session);
+    const [{ state, runs, why }, seconds, isFull] = [answer, spent(), fix in full];
+    results.push({ isFull, state, seconds });
+    const mark = (state === "gone") === isFull ? "" : "WRONG: ";
+    const details = [why ?? [], answer.hunt ? huntSentences(answer) : `Its script ran ${runs} times.`].flat();
     console.log(
-      `  ${isRight ? "" : "WRONG: "}${fix}: ${state} after ${runs} runs${neighbours ? ", with neighbours" : ""}`,
+      [`  ${mark}${fix}: ${state} after ${seconds.toFixed(0)} CPU-seconds`, ...details].join("\n      "),
     );
   }
 }
-console.log(`${wrong} wrong`);
-process.exitCode = Math.sign(wrong);
+
+for (const isFull of [false, true]) {
+  const own = results.filter((each) => each.isFull === isFull);
+  const gone = own.filter(({ state }) => state === "gone").length;
+  console.log(`${isFull ? "full" : "partial"} fixes: ${gone} of ${own.length} are gone`);
+}
+console.log(`median: ${median(results.map(({ seconds }) => seconds)).toFixed(0)} CPU-seconds`);
+process.exitCode = Number(results.some(({ isFull, state }) => (state === "gone") !== isFull));

@@ -336,7 +336,7 @@ describe("a project whose installation changes a package", () => {
       TMPDIR,
       ...OFFLINE,
     });
-    await expect.poll(command.output, PATIENT).toContain("gone");
+    await expect.poll(command.output, PATIENT).toContain("passes");
     command.kill("SIGINT");
     const [good, bad] = ["HEAD~3", "HEAD"].map((name) => history.git("rev-parse", name).slice(0, 7));
     expect((await command.ended).output).toContain(

@@ -1,4 +1,4 @@
-/** Asks whether a commit has a finding. `faultline repro` answers, in a checkout of that commit. */
+/** Asks whether a finding's script fails at a commit. `faultline repro` answers without its hunt, in a checkout. */
 import { existsSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { z } from "zod";
@@ -41,7 +41,7 @@ const BUILD_SCRIPT = "npm run build";
 const MOST_SECOND_RUNS = 50;
 /** How many runs of a sure script steer the search. One with the bug fails in the first of them. */
 const STEERING_RUNS = 3;
-/** The rarity of a final question for a sure script. Its conditions and its neighbours allow for other timings already. */
+/** The rarity of a final question for a sure script. Its conditions allow for other timings already. */
 const SURE_RARITY = 3;
 
 const count = z.int().min(0);
@@ -170,7 +170,7 @@ export class Tester {
     ];
     for (const path of [store, file]) rmSync(path, { recursive: true, force: true });
     const suite = record.suite && { ...record.suite, isApproximate: true };
-    new FindingRecords(store).write({ ...record, suite, reproducers: [...reproducers] });
+    new FindingRecords(store).write({ ...record, suite, reproducers: [...reproducers], skipsHunt: true });
     const words = [
       ...["repro", record.id, "--store", relative(this.#cwd, store), `--json=${file}`, ...flags],
       ...["--seed", `${seed + this.#asked++}`, ...(trials === undefined ? [] : ["--trials", `${trials}`])],

@@ -70,7 +70,7 @@ describe("commands that share an idea", () => {
   it.each([
     ["-s --seed --set", `run repro replay bisect compat test ${TRIALS}`],
     ["--trials", `repro bisect compat test ${TRIALS}`],
-    ["--budget", `run replay shrink futures check report test ${TRIALS}`],
+    ["--budget", `run repro replay shrink futures check report test ${TRIALS}`],
     ["--place", `run repro replay compat test ${TRIALS}`],
     ["--jobs", `repro check report worker test ${TRIALS}`],
     ["--system --config", `run repro replay shrink futures bisect check report merge worker ${TRIALS}`],

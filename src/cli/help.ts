@@ -19,7 +19,7 @@ const MAIN_FLAGS: { readonly [command: string]: string } = {
   suite: `jobs resume store ${OF_TRIALS} ${OF_RESULTS}`,
   tune: `margin confirm jobs ${OF_TRIALS} ${OF_RESULTS}`,
   zoo: `blind require jobs ${OF_TRIALS} ${OF_RESULTS}`,
-  repro: `save only system place seed trials set inspect ${OF_RESULTS} verbose`,
+  repro: `save only system place seed trials budget no-hunt set inspect ${OF_RESULTS} verbose`,
   replay: "inspect step at coverage system allow json",
   shrink: `shrink-budget system allow store verbose ${OF_RESULTS}`,
   check: `workload model consistency budget system ${OF_RESULTS}`,

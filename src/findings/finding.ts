@@ -69,7 +69,10 @@ export interface Conditions {
 /** A finding, compared with those of earlier campaigns. */
 export interface TrackedFinding {
   readonly id: string;
-  /** A finding is "unconfirmed" if no trial showed it, and its reproducer decided nothing or was not run. */
+  /**
+   * A finding is "gone" if its reproducer has passed often enough, which outputs call "passing", since only `repro` hunts
+   * for a partial fix. It is "unconfirmed" if no trial showed it, and its reproducer decided nothing or was not run.
+   */
   readonly state: "new" | "ongoing" | "gone" | "unconfirmed";
   readonly signature: string;
   readonly headline: string;

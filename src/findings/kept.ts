@@ -37,6 +37,9 @@ export async function keptOf(
   const [example] = cases;
   const source = example ?? failing;
   if (source === undefined) return {};
+  // The script that `repro` has kept after a partial fix is shown, and the record keeps its own.
+  if (example === undefined && presence?.foundIn !== undefined)
+    return { shrunk: await simulator.store(source.plans[0]), script: source.plans[0] };
   const { given } = source;
   const [plan] = source.plans;
   const bare = (whole: PlanInput) => ({ ...withoutSettings(whole, given, session.project) });
@@ -71,12 +74,7 @@ export async function keptOf(
     const shrunk = stored ?? (await simulator.store(plan));
     return { stored, shrunk, plans: [bare(plan)], reproducers: await measured({ plan, ...ONCE }) };
   }
-  // After a partial fix, the neighbour that still fails is shrunk to the new reproducer.
-  if (
-    reduction === undefined &&
-    failing?.plans[0].script !== undefined &&
-    presence?.neighbours === undefined
-  ) {
+  if (reduction === undefined && failing?.plans[0].script !== undefined) {
     const [script] = failing.plans;
     const earlier = (record?.reproducers ?? []).map(({ plan: stored, passes: _, ...rest }) => ({
       ...rest,

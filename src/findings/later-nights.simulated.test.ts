@@ -32,7 +32,7 @@ async function night(seed: number) {
 }
 
 async function repro() {
-  const { code, out } = await commandLine.run(["repro", first.id, "--json"], { cwd });
+  const { code, out } = await commandLine.run(["repro", first.id, "--trials", "80", "--json"], { cwd });
   return { code, ...JSON.parse(out) };
 }
 

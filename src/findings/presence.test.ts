@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { History } from "../../core/history/history.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { presenceAfter, presenceOf, rateOf, withNeighbours } from "./presence.ts";
+import { presenceAfter, presenceOf, rateOf } from "./presence.ts";
 import { passesNeeded } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";
 
@@ -69,27 +69,6 @@ it("cannot tell if its plan cannot be run, or a limit comes first", async () => 
     state: "unknown",
     counted: 9,
     why: "enough",
-  });
-});
-
-it("is there if a neighbour shows it, whatever else the others show", async () => {
-  const lab = labOf(({ workload = "pass" }) => workload);
-  const gone = await presenceOf([often], lab);
-  const near = (...outcomes) =>
-    withNeighbours(
-      gone,
-      outcomes.map((workload) => ({ workload })),
-      lab,
-    );
-  expect(await near("pass", "other", "vacuous")).toMatchObject({
-    state: "gone",
-    runs: 13,
-    neighbours: { tried: 1, all: 1 },
-  });
-  expect(await near("other", "bug", "pass")).toMatchObject({
-    state: "there",
-    runs: 12,
-    failing: { workload: "bug" },
   });
 });
 

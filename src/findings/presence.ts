@@ -1,6 +1,6 @@
 /**
- * Whether a bug is in this code. One failure means that it is there. It is gone after as many passes as its reproducer's
- * rate needs, in runs that reached the situation, if none of its neighbours fails either.
+ * Whether a bug's own script still shows it. One failure means that the bug is there. The script has passed, which is the
+ * state "gone", after as many passes as its rate needs, in runs that reached the situation. gone.ts adds a hunt to that.
  */
 
 import { unmetIn } from "../../core/history/unmet.ts";
@@ -46,7 +46,7 @@ export interface Evidence {
   readonly rate: Rate;
   /** Set if the reproducer decided nothing, and all of so many cases near it passed instead. */
   readonly explored?: number;
-  /** After those passes: how many similar plans were run without showing the bug, and how many there are. */
+  /** Only in the results of release 0.6: how many similar plans passed after the reproducer, and how many there were. */
   readonly neighbours?: { readonly tried: number; readonly all: number };
 }
 
@@ -58,6 +58,8 @@ export interface Presence extends Evidence {
   readonly failing?: PlanInput | undefined;
   /** Why it is unknown. */
   readonly why?: string | undefined;
+  /** Set if it is unknown because the script misses its moment, as when a fix has removed the call that it aims at. */
+  readonly isMoot?: boolean;
 }
 
 /** A reproducer decides nothing once so many runs did not count, beyond three for each that did. */
@@ -82,29 +84,6 @@ export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): 
   return { ...(first ?? NO_PLAN), runs };
 }
 
-/** Tries the neighbours of a reproducer that has passed often enough. One that is no pass says nothing. */
-export async function withNeighbours(
-  gone: Presence,
-  plans: readonly PlanInput[],
-  lab: Lab,
-): Promise<Presence> {
-  let [next, tried, runs] = [0, 0, gone.runs];
-  const counts = () => ({ runs, neighbours: { tried, all: plans.length - next + tried } });
-  while (next < plans.length && lab.limit?.() === undefined) {
-    const at = (i: number): PlanInput => plans[next + i] as PlanInput;
-    const passed = (await lab.passing?.({ length: plans.length - next, at })) ?? 0;
-    const outcome = passed > 0 ? undefined : await attempt(at(0), lab);
-    if (!(outcome instanceof UsageError)) {
-      runs += passed || 1;
-      if (outcome !== undefined && lab.shows(outcome, at(0)))
-        return { ...gone, ...counts(), state: "there", failing: at(0) };
-      if (outcome === undefined || whyNoPass(outcome, lab.signatures) === undefined) tried += passed || 1;
-    }
-    next += passed || 1;
-  }
-  return plans.length === 0 ? gone : { ...gone, ...counts() };
-}
-
 /** The same rule for runs that were made elsewhere: `runs` more passes of the first reproducer. */
 export function presenceAfter([best]: readonly (Reproducer | StoredReproducer)[], runs: number): Presence {
   if (best === undefined) return NO_PLAN;
@@ -114,15 +93,8 @@ export function presenceAfter([best]: readonly (Reproducer | StoredReproducer)[]
   return { state: "unknown", why: "too few runs have passed so far", ...evidence };
 }
 
-export function evidenceOf({ runs, counted, needed, rate, explored, neighbours }: Evidence): Evidence {
-  return {
-    runs,
-    counted,
-    needed,
-    rate,
-    ...(explored !== undefined && { explored }),
-    ...(neighbours && { neighbours }),
-  };
+export function evidenceOf({ runs, counted, needed, rate, explored }: Evidence): Evidence {
+  return { runs, counted, needed, rate, ...(explored !== undefined && { explored }) };
 }
 
 async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): Promise<Presence> {
@@ -132,7 +104,10 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
   let bases = [plan];
   /** Why the latest run was no pass. If none has counted, that says more than a limit. */
   let why: string | undefined;
-  const answer = (state: Presence["state"], rest: Pick<Presence, "why" | "failing"> = {}): Presence => ({
+  const answer = (
+    state: Presence["state"],
+    rest: Pick<Presence, "why" | "failing" | "isMoot"> = {},
+  ): Presence => ({
     ...{ state, runs, counted: passes + fresh, needed, rate },
     ...rest,
   });
@@ -166,7 +141,8 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
     }
     why = whyNoPass(outcome, lab.signatures);
     if (why === undefined) fresh++;
-    else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh) return answer("unknown", { why });
+    else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh)
+      return answer("unknown", { why, isMoot: missesMoment(outcome) });
   }
   return answer("gone");
 }
@@ -205,6 +181,11 @@ export function whyNoPass({ result, history }: Run, signatures: readonly string[
   return result.faults.some(({ starts }) => starts > 0)
     ? "a fault of its plan has no effect any more"
     : "none of its plan's faults starts; if it needs none, give it faults: []";
+}
+
+function missesMoment({ result, history }: Run): boolean {
+  if (result.validity === "invalid") return false;
+  return unmetIn(history) !== undefined || (result.validity === "valid" && result.vacuous);
 }
 
 /** A run is valid without those rules of Raft that its messages do not support. */

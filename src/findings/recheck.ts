@@ -1,10 +1,10 @@
-/** Answers whether a recorded finding is in this code. Nights, `repro` and `bisect` all ask here. */
+/** Runs the stored scripts of a finding. Nights and `bisect` ask only here, and `repro` adds the hunt of gone.ts. */
 
 import { cpuClock } from "../../cluster/cpu-time.ts";
+import { Case } from "../../core/case.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { FinishedCase } from "../campaign/explore/source.ts";
 import type { Cores } from "../campaign/recheck/cores.ts";
 import { isDeterministic } from "../registry.ts";
 import { reasonOf } from "../run/best-effort.ts";
@@ -12,23 +12,12 @@ import { CpuBudget } from "../run/cpu-budget.ts";
 import { resolve } from "../run/resolve.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
-import { trialNear } from "./near.ts";
-import { neighboursOf } from "./neighbours.ts";
 import { explains, isSubset, type Pattern } from "./pattern.ts";
-import {
-  type Lab,
-  NO_PLAN,
-  type Presence,
-  presenceAfter,
-  presenceOf,
-  type Series,
-  withNeighbours,
-} from "./presence.ts";
+import { type Lab, NO_PLAN, type Presence, presenceAfter, presenceOf, type Series } from "./presence.ts";
 import type { FindingRecord } from "./records.ts";
-import { isTimed, type Reproducer, type StoredReproducer } from "./reproducer.ts";
-import { withSettings } from "./settings.ts";
-import { type Seen, type Sighting, seenIn, sightingsOf } from "./sightings.ts";
-import { variationOf } from "./timings.ts";
+import type { Reproducer, StoredReproducer } from "./reproducer.ts";
+import { settingsOf, withSettings } from "./settings.ts";
+import { type Sighting, seenIn, sightingsOf } from "./sightings.ts";
 import { NO_TRAITS } from "./traits.ts";
 
 export interface Terms {
@@ -39,6 +28,10 @@ export interface Terms {
   /** The limits for all runs together. */
   readonly cpuSeconds?: number | undefined;
   readonly trials?: number | undefined;
+  /** The seconds that are left of `--budget`. */
+  readonly secondsLeft?: (() => number) | undefined;
+  /** Set if the caller's hunt stands in for a script that decides nothing. Otherwise the listed cases near it do. */
+  readonly isHunted?: boolean;
   /** Chooses the seeds and timings. By default, each campaign that could not decide gets new ones. */
   readonly seed?: number | undefined;
   /** By default, a run stays in memory. */
@@ -52,12 +45,12 @@ export interface Rechecked extends Presence {
   readonly sighting?: Sighting | undefined;
   /** The run of that plan, unless a search of cases made it. */
   readonly run?: Run | undefined;
+  /** Set if the failing plan is not the bug's own script, but one that a hunt of `repro` has found. */
+  readonly foundIn?: "this hunt" | "an earlier hunt";
+  /** The violations of its runs that do not look like the finding. */
+  readonly otherSightings?: readonly Sighting[];
 }
 
-/** How many random trials are among the neighbours of a script. One that needs luck gets more. */
-const NEAR_TRIALS = { usual: 2, lucky: 20 };
-/** A costly system may reach its limit of CPU time before the last neighbour, but must have had so many. */
-const LEAST_NEIGHBOURS = 6;
 /** How many variations each campaign has to itself. */
 const VARIATIONS = 100_000;
 const SEEDS = 2 ** 31;
@@ -77,7 +70,8 @@ export async function recheck(record: FindingRecord, terms: Terms, session: Sess
   } finally {
     await lab.cores.close();
   }
-  return { ...presence, runs: lab.runs, ...(presence.state === "there" && lab.shown) };
+  const { runs, otherSightings, shown } = lab;
+  return { ...presence, runs, otherSightings, ...(presence.state === "there" && shown) };
 }
 
 /** Earlier releases measured no rate. A case names its moment by a call, so its one failure counts. */
@@ -112,21 +106,14 @@ async function decide(shrunk: Plan, reproducers: readonly Reproducer[], lab: Fin
   if (isOther && isDeterministic(shrunk) && (await lab.fails(shrunk)))
     return { ...presenceAfter(reproducers, 0), state: "there", why: undefined };
   const presence = await presenceOf(reproducers, lab);
-  const { state, position = 0 } = presence;
-  if (state === "there" || !isDeterministic(shrunk)) return presence;
-  if (state === "gone") return lab.tryNeighbours(presence, shrunk, reproducers[position] as Reproducer);
-  if (shrunk.script === undefined) return presence;
-  const near = await lab.searchNear(shrunk);
-  if (near.isFound) return { ...presence, state: "there", why: undefined };
-  return near.explored ? { ...presence, state: "gone", why: undefined, explored: near.explored } : presence;
+  return presence.state === "unknown" && isDeterministic(shrunk)
+    ? lab.exploreNear(shrunk, presence)
+    : presence;
 }
 
-/**
- * Whether a script can pass without noticing that it has missed its moment. One at fixed times can, and so can one by
- * roles that mostly passed with the bug, since that depends on something which its steps do not control.
- */
-function needsLuck({ plan, failed, runs }: Reproducer): boolean {
-  return isTimed(plan) || 2 * failed <= runs;
+/** The operations that meet the fault of an explored case. */
+export function operationsOf({ exploredCase }: PlanInput): string[] | undefined {
+  return exploredCase && Case.parse(exploredCase).during.map(({ f }) => f);
 }
 
 class FindingLab implements Lab {
@@ -134,6 +121,7 @@ class FindingLab implements Lab {
   readonly signatures: readonly string[];
   readonly keepsTimings: boolean;
   readonly cores: Cores;
+  readonly otherSightings: Sighting[] = [];
   runs = 0;
   shown: Pick<Rechecked, "sighting" | "run" | "failing"> | undefined;
   readonly #record: FindingRecord;
@@ -158,10 +146,11 @@ class FindingLab implements Lab {
   }
 
   limit(): string | undefined {
-    const { cpuSeconds = Infinity, trials = Infinity } = this.#terms;
+    const { cpuSeconds = Infinity, trials = Infinity, secondsLeft } = this.#terms;
     this.#terms.onRun?.(this.runs);
     if (isInterrupted(this.#session)) return "its runs were interrupted";
     if (this.runs >= trials) return "the limit of runs is reached; raise --trials";
+    if (secondsLeft !== undefined && secondsLeft() <= 0) return "the budget is used up; raise --budget";
     return this.#spent() >= cpuSeconds
       ? `its runs have reached the limit of ${cpuSeconds} CPU-seconds`
       : undefined;
@@ -185,69 +174,57 @@ class FindingLab implements Lab {
   }
 
   shows(run: Run, plan: PlanInput): boolean {
-    return this.#note(seenIn(run), plan, run);
+    const sightings = sightingsOf(seenIn(run), plan, this.#terms.given);
+    const sighting = this.#ownAmong(sightings);
+    if (sighting === undefined) this.otherSightings.push(...sightings);
+    else this.shown = { sighting, run, failing: plan };
+    return sighting !== undefined;
   }
 
   async fails(plan: PlanInput): Promise<boolean> {
     return this.limit() === undefined && this.shows(await this.run(plan), plan);
   }
 
-  async tryNeighbours(gone: Presence, shrunk: Plan, passed: Reproducer): Promise<Presence> {
-    const { trials = Infinity } = this.#terms;
-    if (shrunk.exploredCase !== undefined) return gone;
-    const isScript = passed.plan.script !== undefined;
-    const random = this.#trialsNear(
-      shrunk,
-      isScript ? NEAR_TRIALS[needsLuck(passed) ? "lucky" : "usual"] : 0,
+  /** If exploring has found the bug and its script decides nothing, all cases of its operations or its faults decide. */
+  async exploreNear(shrunk: Plan, undecided: Presence): Promise<Presence> {
+    const { given, isHunted } = this.#terms;
+    const { workload, exploredCase, scriptSteps, faults } = shrunk;
+    const isOfStore = scriptSteps !== undefined && this.#record.by === "explore";
+    if (isHunted || (exploredCase === undefined && !isOfStore)) return undecided;
+    const { seed = 0, ...input } = given;
+    const before = this.runs;
+    const { cases, failing, doubt } = await this.#session.rechecking.search(
+      {
+        input: { ...input, workload, ...(isOfStore && { faults }) },
+        seed,
+        hasOnlyCases: true,
+        leastCases: Infinity,
+        operations: operationsOf(shrunk),
+        progressAfter: ({ runs }) => {
+          this.runs = before + runs;
+          return this.limit() === undefined ? 0 : 1;
+        },
+        firstWanted: async (all) =>
+          this.#ownAmong(all.map((each) => ({ ...each, given, settings: settingsOf(given, each.plans[0]) }))),
+      },
+      { ...this.#session, sources: undefined, notify() {} },
     );
-    const scripts = neighboursOf(isScript ? resolve(passed.plan, this.#session.project) : shrunk, this.first);
-    const presence = await withNeighbours(gone, [...scripts, ...random], this);
-    const { tried = 0, all = 0 } = presence.neighbours ?? {};
-    const isEnough = tried >= Math.min(all, LEAST_NEIGHBOURS) || (this.runs >= trials && !needsLuck(passed));
-    return presence.state === "there" || isEnough
-      ? presence
-      : { ...presence, state: "unknown", why: this.limit() };
-  }
-
-  #trialsNear(shrunk: Plan, length: number): PlanInput[] {
-    const trial = trialNear(shrunk, this.#record.patterns[0] as Pattern, this.#session.project);
-    return Array.from({ length }, (_, i) => variationOf(trial, this.first + i + 1));
-  }
-
-  /** For a reproducer that decides nothing. Only cases can rule a bug out, since they are all that there are. */
-  async searchNear(shrunk: Plan): Promise<{ isFound: boolean; explored?: number }> {
-    const isOfStore = shrunk.scriptSteps !== undefined && this.#record.by === "explore";
-    if (shrunk.exploredCase !== undefined || isOfStore) {
-      const before = this.runs;
-      const shows = ({ plan, result }: FinishedCase): boolean =>
-        result.validity !== "broken" && this.#note(result, plan, undefined);
-      const limit = (cases: number): string | undefined => {
-        this.runs = before + cases;
-        return this.limit();
-      };
-      const { exploreNear } = this.#session.rechecking;
-      const { cases, failing, doubt } = await exploreNear(shrunk, this.#terms.given, this.#session, {
-        shows,
-        limit,
-      });
-      return { isFound: failing !== undefined, ...(doubt === undefined && { explored: cases }) };
+    if (failing !== undefined) {
+      this.shown = { sighting: { ...failing, trials: [] }, failing: failing.plans[0] };
+      return { ...undecided, state: "there", why: undefined };
     }
-    for (const trial of this.#trialsNear(shrunk, NEAR_TRIALS.lucky))
-      if (await this.fails(trial)) return { isFound: true };
-    return { isFound: false };
+    return doubt === undefined ? { ...undecided, state: "gone", why: undefined, explored: cases } : undecided;
   }
 
-  #note(seen: Seen | undefined, plan: PlanInput, run: Run | undefined): boolean {
+  #ownAmong(sightings: readonly Sighting[]): Sighting | undefined {
     const { patterns, plans } = this.#record;
-    const sighting = showing(patterns, sightingsOf(seen, plan, this.#terms.given));
+    const sighting = showing(patterns, sightings);
     // A whole trial may call what the shrunk run does not need, and so fail by another bug of the same name.
-    const isForeign = ({ traits }: Sighting): boolean =>
+    const isForeign = ({ traits, plans: [plan] }: Sighting): boolean =>
       plan.script === undefined &&
       plans[0]?.script !== undefined &&
       patterns.every(({ functions }) => functions.length > 0 && !isSubset(traits.functions, functions));
-    if (sighting === undefined || isForeign(sighting)) return false;
-    this.shown = { sighting, run, failing: plan };
-    return true;
+    return sighting === undefined || isForeign(sighting) ? undefined : sighting;
   }
 }
 

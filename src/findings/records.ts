@@ -13,6 +13,7 @@ import { Bisection } from "../store/bisection.ts";
 import { makeDirectory } from "../store/run-directory.ts";
 import { readPart, writeWhole } from "../store/run-files.ts";
 import { CauseOutline, parseJson } from "../store/stored-json.ts";
+import { FoundBy } from "./found-by.ts";
 import { FindingId, Pattern } from "./pattern.ts";
 import { StoredReproducer } from "./reproducer.ts";
 
@@ -33,6 +34,10 @@ const FindingRecord = z.object({
   plans: z.array(z.record(z.string(), z.unknown())),
   /** The plans that decide whether it is gone, the best first. Earlier releases have none. */
   reproducers: z.array(StoredReproducer).optional(),
+  /** The search that found it. Releases before 0.7 did not record that. */
+  foundBy: FoundBy.optional(),
+  /** Set by `bisect`, which asks only whether the script fails. A flag would be refused by a commit's older Faultline. */
+  skipsHunt: z.boolean().optional(),
   /** The start time of the last campaign that added passes to them. */
   checked: z.string().optional(),
   /**

@@ -64,7 +64,7 @@ it("fails for an accepted finding that was gone and is back, until it is accepte
   await call(`accept ${id} --reason soon`);
 
   const fixed = commit(reads("linearizable"));
-  expect((await night()).result).toEqual([0, "gone"]);
+  expect((await night()).result).toEqual([0, "passing"]);
 
   const broken = commit(reads("serializable"));
   const back = await night();

@@ -14,6 +14,7 @@ import { ACCEPTED, type Acceptance, readAccepted } from "./accepted.ts";
 import { conditionsOf } from "./conditions.ts";
 import { figureOf } from "./figure.ts";
 import { type Bug, type Finding, findingOf, type Reduction, type TrackedFinding } from "./finding.ts";
+import { type FoundBy, limitsOf } from "./found-by.ts";
 import { group } from "./grouping.ts";
 import { type Kept, keptOf } from "./kept.ts";
 import { idOf, isEqual, isOfKind, isSubset, narrowed, type Pattern, withQuote } from "./pattern.ts";
@@ -51,6 +52,8 @@ export interface Scope {
   covers?(record: FindingRecord): boolean;
   /** How often trials like those with these numbers failed in that way. */
   rateOf?(trials: readonly number[]): Rate;
+  /** How long the search was that had the trial with this number. */
+  lengthOf?(trial: number): Pick<FoundBy, "cases" | "trials">;
   /** Whether the trial with this number is of a scenario whose timings must stay. */
   keepsTimings?(trial: number): boolean;
   /** Where a suite has the settings of the trial with this number. */
@@ -282,7 +285,7 @@ function identityOf({ patterns, cases, reduction }: Bug, { system, place }: Scop
 function nextRecord(
   { cases, patterns, reduction, record, passes, failing, acceptance, lapsed, retest, presence }: Bug,
   { id, headline, plans, experiments, needless, reproducers }: Pick<FindingRecord, "id" | "headline"> & Kept,
-  { system, place: backend, started, seenBefore, command, suiteOf }: Scope,
+  { system, place: backend, started, seenBefore, command, suiteOf, lengthOf }: Scope,
 ): FindingRecord {
   if (record !== undefined && cases.length === 0 && failing === undefined) {
     if (!passes) return { ...withPasses(record, presence, started), misses: record.misses + 1 };
@@ -298,6 +301,10 @@ function nextRecord(
   // A campaign that is resumed may yet see what it had found gone.
   const isBack = record?.gone !== undefined && record.gone < started && !(acceptance && passes);
   const isCounted = old?.last === started;
+  const foundBy = cases[0] && {
+    ...(lengthOf?.(trialsOf(cases)[0] ?? 0) ?? { cases: 0, trials: 0 }),
+    limits: { ...limitsOf(cases[0].given) },
+  };
   return {
     version: 1,
     id,
@@ -309,6 +316,8 @@ function nextRecord(
     needless: plans === undefined ? record?.needless : needless,
     plans: plans?.map((plan) => ({ ...plan })) ?? record?.plans ?? [],
     reproducers: reproducers ?? record?.reproducers?.map(({ passes: _, ...each }) => each),
+    // The limits belong to the plans, so both come from one search.
+    foundBy: plans === undefined ? (record?.foundBy ?? foundBy) : (foundBy ?? record?.foundBy),
     suite: (cases[0] && suiteOf?.(trialsOf(cases)[0] ?? 0)) ?? record?.suite,
     bisection: open?.bisection,
     experiments: plans === undefined ? record?.experiments : experiments,

@@ -64,7 +64,8 @@ export function withSettings(plan: PlanInput, given: PlanInput): PlanInput {
   return overlaid(plan, settingsIn(given)) as PlanInput;
 }
 
-function settingsIn(input: PlanInput): PlanInput {
+/** The groups of settings in a plan, and its planted bug. */
+export function settingsIn(input: PlanInput): PlanInput {
   const isSetting = ([field, value]: [string, unknown]): boolean =>
     field === "bug" ? Boolean(value) : isObject(value);
   return Object.fromEntries(Object.entries(input).filter(isSetting));

@@ -14,9 +14,12 @@ import { resolve, resolveAll } from "../run/resolve.ts";
 import { isInterrupted, type Session, shrinkIn } from "../run/session.ts";
 import { runAndStore, runInMemory, type StoredRun, storeCallSites } from "../run/stored-run.ts";
 import { commitOf } from "../store/commit.ts";
+import { Attribution } from "./attribution.ts";
 import type { Reduction } from "./finding.ts";
+import { LaterScripts } from "./later-scripts.ts";
 import { areApart, type Pattern } from "./pattern.ts";
 import { type Lab, rateOf } from "./presence.ts";
+import { huntedPlanOf, questionOf } from "./question.ts";
 import { type Rechecked, recheck, showing, type Terms } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
 import { isTimed, passesNeeded, type Reproducer } from "./reproducer.ts";
@@ -177,11 +180,26 @@ export class Simulator {
       sighting &&
       run &&
       record.experiments &&
-      rechecked.neighbours === undefined &&
       isTimed(sighting.plans[0]) === isTimed(record.plans[0] ?? {})
     )
       this.#causes.set(sighting.plans[0], causeFor(run, record.experiments));
-    return rechecked;
+    return rechecked.state === "there" ? rechecked : { ...rechecked, ...(await this.#later(record, terms)) };
+  }
+
+  /** What the scripts show that `repro` has kept after a partial fix, if one of them fails. */
+  async #later(record: FindingRecord, terms: Terms): Promise<Partial<Rechecked> | undefined> {
+    const session = this.#session;
+    const scripts = new LaterScripts(record.id, session);
+    if (!scripts.exist || record.plans.length === 0) return undefined;
+    return bestEffort(`the later scripts of ${record.id}`, async () => {
+      const question = questionOf(record, terms, true, session);
+      const hunted = huntedPlanOf(question, session.project);
+      const attribution = new Attribution(question, hunted, session);
+      const { sighting, run } = await scripts.test(hunted, attribution, () => !isInterrupted(session));
+      if (sighting === undefined) return undefined;
+      const own = { ...sighting, given: terms.given };
+      return { state: "there", why: undefined, foundIn: "an earlier hunt", sighting: own, run } as const;
+    });
   }
 
   /**

@@ -29,7 +29,7 @@ export function variationOf(plan: PlanInput, i: number, keepsTimings = false): P
 }
 
 /** The plan with its waits and faults `factor` times as long, as far as its limits allow. */
-export function stretched(plan: PlanInput, factor: number): PlanInput {
+function stretched(plan: PlanInput, factor: number): PlanInput {
   const { availability, maxFaultDuration } = plan;
   const play = playOf(plan);
   // A longer fault may rightly exceed a bound in seconds.

@@ -14,14 +14,16 @@ type Labelled = Pick<TrackedFinding, "state" | "accepted" | "known" | "regressed
 /** How many files of a commit a sentence names. */
 const MOST_FILES = 5;
 
-export const LABELS = ["regressed", "new", "ongoing", "accepted", "known", "gone", "unconfirmed"] as const;
+export const LABELS = ["regressed", "new", "ongoing", "accepted", "known", "passing", "unconfirmed"] as const;
 
+/** A search has only run the script of a finding whose state is "gone". That word is left to `repro`, which also hunts. */
 export function labelOf({ state, accepted, known, regressed }: Labelled): (typeof LABELS)[number] {
-  if (state === "gone" || state === "unconfirmed") return state;
+  if (state === "gone") return "passing";
+  if (state === "unconfirmed") return state;
   return accepted !== undefined ? "accepted" : known ? "known" : regressed ? "regressed" : state;
 }
 
-/** "2 findings: 1 new and 1 gone"; "" if there is none. */
+/** "2 findings: 1 new and 1 passing"; "" if there is none. */
 export function tallyOf(all: readonly Labelled[]): string {
   const parts = LABELS.flatMap((label) => {
     const { length } = all.filter((finding) => labelOf(finding) === label);
@@ -34,7 +36,7 @@ export function tallyOf(all: readonly Labelled[]): string {
 }
 
 /** Since when it is known and how often it was seen; "" for a new one. */
-function historyOf({ state, seen, accepted, why, evidence }: TrackedFinding): string {
+function historyOf({ id, state, seen, accepted, why, evidence }: TrackedFinding): string {
   const { first, last, campaigns, trials } = seen;
   const lastSeen = campaigns === 0 ? [] : [`last seen ${day(last)}`];
   const parts = {
@@ -46,6 +48,7 @@ function historyOf({ state, seen, accepted, why, evidence }: TrackedFinding): st
     gone: [
       evidence === undefined ? "no run shows it any more" : evidenceInWords(evidence),
       ...lastSeen,
+      `only repro ${id} hunts for a partial fix`,
       ...(accepted === undefined ? [] : [`remove it from ${ACCEPTED}`]),
     ],
     unconfirmed: [
@@ -57,15 +60,15 @@ function historyOf({ state, seen, accepted, why, evidence }: TrackedFinding): st
   return parts[state].join("; ");
 }
 
-/** Why a finding is gone: "0 of 24 runs fail; at commit 4e1d2aa, 19 of 20 did". */
+/** Why a finding is passing: "0 of 24 runs fail; at commit 4e1d2aa, 19 of 20 did". */
 export function evidenceInWords({ counted: passes, rate, explored, neighbours }: Evidence): string {
   if (explored !== undefined)
     return `its script no longer applies, and none of the ${counted(explored, "case")} near it fails in that way`;
   return `0 of ${passes} runs fail${neighboursInWords(neighbours)}; ${rateInWords(rate)}`;
 }
 
-/** It continues "0 of 10 runs fail". */
-export function neighboursInWords({ tried, all }: Evidence["neighbours"] = { tried: 0, all: 0 }): string {
+/** For the stored results of release 0.6. It continues "0 of 10 runs fail". */
+function neighboursInWords({ tried, all }: Evidence["neighbours"] = { tried: 0, all: 0 }): string {
   const untried = all > tried ? ` (the limit left ${counted(all - tried, "similar plan")} untried)` : "";
   return `${tried > 0 ? `, and 0 of ${counted(tried, "similar plan")}` : ""}${untried}`;
 }
@@ -111,8 +114,8 @@ function returnOf({ regressed }: TrackedFinding): string[] {
   if (regressed === undefined) return [];
   const { gone, accepted } = regressed;
   return [
-    `was gone on ${day(gone)}, and is back`,
-    accepted === undefined ? "" : `its acceptance ("${accepted}") lapsed when it was gone`,
+    `was passing on ${day(gone)}, and is back`,
+    accepted === undefined ? "" : `its acceptance ("${accepted}") lapsed when it was passing`,
   ];
 }
 

@@ -12,6 +12,7 @@ import { count } from "../../core/runner/counts.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { TOO_LARGE } from "../../core/runtime/heap.ts";
 import { withTexts } from "../../core/secrets/secrets.ts";
+import { failureOf } from "../../core/shrink/failure.ts";
 import type { Explainer } from "../../reports/explain/explainer.ts";
 import { type Story, storyOf } from "../../reports/explain/story.ts";
 import { withNames } from "../../reports/names.ts";
@@ -222,6 +223,7 @@ function recordOf(directory: RunDirectory, { result, torn }: FinishedRun): RunRe
       summary: result.summary,
       traceHash: result.traceHash,
       outOfMemory: result.outOfMemory,
+      checker: failureOf(result)?.checker,
     },
   };
 }

@@ -24,8 +24,9 @@ export interface ScenarioOptions extends RunOptions {
 }
 
 /**
- * Runs a scenario file, or all in a folder, as `faultline repro` does. It rejects if a right form has a violation, if too
- * few of its runs pass, or if a broken form no longer fails. Without `config`, it loads faultline.config.ts if there is one.
+ * Runs a scenario file, or all in a folder, as `faultline repro --no-hunt` does. It rejects if a right form has a violation,
+ * if too few of its runs pass, or if a broken form no longer fails. Without `config`, it loads faultline.config.ts if there
+ * is one.
  *
  * @example
  * await assertScenario("scenarios/stale-read.yaml", { settings: { place: "docker" } });
@@ -53,7 +54,6 @@ export async function assertScenario(path: string, options: ScenarioOptions = {}
     const outcome = await runForm(scenario, form, plan, {
       run: (each) => (repeats ? runInMemory(each, project) : runAndStore(each, project, store)),
       most,
-      registry: project,
     });
     if (outcome.code === 0) continue;
     const run = repeats ? await runAndStore(outcome.plan, project, store) : (outcome.run as StoredRun);

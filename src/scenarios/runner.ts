@@ -1,26 +1,24 @@
-/** Runs one form of a scenario until its result is known. The command line, suites and tests all come here. */
+/** Runs one form of a scenario until its result is known. Suites and tests come here, and `repro` before its hunt. */
 
 import type { PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { neighboursOf } from "../findings/neighbours.ts";
-import { type Lab, type Presence, presenceOf, withNeighbours } from "../findings/presence.ts";
+import { type Lab, type Presence, presenceOf } from "../findings/presence.ts";
 import type { Rate } from "../findings/reproducer.ts";
 import { variationInWords } from "../findings/timings.ts";
 import { isNamed, type Violation, violationsOf } from "../findings/violation.ts";
-import { isDeterministic, type Registry } from "../registry.ts";
-import { resolve } from "../run/resolve.ts";
-import { type FormName, hasOwnTimings, type Scenario } from "./scenario.ts";
+import { isDeterministic } from "../registry.ts";
+import type { FormName, Scenario } from "./scenario.ts";
 
 type Checked = Pick<Run, "result" | "history">;
 
 interface Trials<R> extends Pick<Lab, "passing"> {
-  /** The project, without which no neighbours are tried. */
-  readonly registry?: Registry | undefined;
   /** Runs a plan. It gets the number of earlier runs. */
   run(plan: PlanInput, earlier: number): Promise<R>;
   /** The most runs. */
   readonly most?: number | undefined;
+  /** The seconds that are left of `--budget`. */
+  readonly secondsLeft?: (() => number) | undefined;
   /** The first variation after the plan itself. */
   readonly first?: number | undefined;
 }
@@ -63,45 +61,29 @@ export async function runRegression<R extends Run>(
   repetition: Repetition,
   trials: Trials<R>,
 ): Promise<Required<Outcome<R>>> {
-  const own = await search(plan, repetition, trials, ({ result }) => result.validity === "invalid");
-  const found = own.presence.state === "gone" ? await searchNear(plan, own, repetition, trials) : own;
+  const found = await search(plan, repetition, trials, ({ result }) => result.validity === "invalid");
   return { ...found, code: ({ gone: 0, there: 1, unknown: 2 } as const)[found.presence.state] };
 }
 
 type Found<R> = Omit<Required<Outcome<R>>, "code">;
 
-/** Only a saved finding has neighbours, and only its own anomaly counts in them. The timings that an author wrote stay. */
-async function searchNear<R extends Run>(
-  given: PlanInput,
-  passed: Found<R>,
-  { anomalies = [], rate, varyTimings }: Repetition,
-  trials: Trials<R>,
-): Promise<Found<R>> {
-  const { registry, first } = trials;
-  const mayVary = !hasOwnTimings({ varyTimings }, given);
-  if (!registry || !rate || !mayVary || anomalies.length === 0 || !isDeterministic(given)) return passed;
-  let { run } = passed;
-  const presence = await withNeighbours(passed.presence, neighboursOf(resolve(given, registry), first), {
-    ...counting(trials, passed.presence.runs),
-    shows(made) {
-      run = made as R;
-      return shownBy({ anomalies }, made) !== undefined;
-    },
-  });
-  const { failing: plan } = presence;
-  return plan
-    ? { run, plan, presence, variation: "a similar script, while the file's own plan passes" }
-    : { ...passed, presence };
-}
-
-/** Keeps runs within their limit, of which `earlier` ones have been made. */
-function counting<R extends Run>(
-  { run, passing, most = Infinity }: Trials<R>,
-  earlier = 0,
-): Pick<Lab, "limit" | "passing"> & { run(plan: PlanInput): Promise<R> } {
-  let runs = earlier;
+/** Keeps runs within their limits. The first run is always made, since an outcome needs one. */
+function counting<R extends Run>({
+  run,
+  passing,
+  most = Infinity,
+  secondsLeft = () => Infinity,
+}: Trials<R>): Pick<Lab, "limit" | "passing"> & { run(plan: PlanInput): Promise<R> } {
+  let runs = 0;
   return {
-    limit: () => (runs < most ? undefined : "it needs more trials"),
+    limit() {
+      if (runs === 0) return undefined;
+      return runs >= most
+        ? "it needs more trials"
+        : secondsLeft() <= 0
+          ? "it needs a larger --budget"
+          : undefined;
+    },
     run: (plan) => run(plan, runs++),
     async passing({ length, at }) {
       const passed = (await passing?.({ length: Math.min(length, most - runs), at })) ?? 0;

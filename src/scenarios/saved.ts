@@ -1,6 +1,7 @@
 /** A finding as the text of a scenario file, which has only what differs from the defaults. */
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { type FoundBy, withoutGroups } from "../findings/found-by.ts";
 import type { Pattern } from "../findings/pattern.ts";
 import { shortest, yamlOf } from "../findings/plan-text.ts";
 import type { Reproducer } from "../findings/reproducer.ts";
@@ -16,6 +17,7 @@ export interface SavedFinding {
   readonly isRun?: boolean;
   readonly headline: string;
   readonly patterns: readonly Pattern[];
+  readonly foundBy?: FoundBy | undefined;
   /** The best comes first. Their plans have passed the gate. */
   readonly reproducers: readonly Reproducer[];
 }
@@ -33,7 +35,7 @@ interface Saving {
  * Throws UsageError.
  */
 export function savedScenario(
-  { id, isRun, headline, patterns, reproducers: [best] }: SavedFinding,
+  { id, isRun, headline, patterns, foundBy, reproducers: [best] }: SavedFinding,
   { project, gate, path, schema }: Saving,
 ): { readonly text: string; readonly scenario: Scenario } {
   if (best === undefined)
@@ -46,6 +48,8 @@ export function savedScenario(
     );
   const bug = best.plan.bug || plantedBugOf(patterns, plan, project);
   const anomalies = [...new Set(patterns.map(({ signature }) => signature))];
+  // The plan has today's settings, which those of that search must not override.
+  const limits = withoutGroups(foundBy?.limits ?? {});
   const fields = {
     version: 1,
     summary: headline || undefined,
@@ -53,6 +57,7 @@ export function savedScenario(
     failed: best.failed > 0 ? `${best.failed} of ${best.runs}` : undefined,
     // Its rate was measured with them.
     varyTimings: plan.script && !best.keepsTimings,
+    foundBy: foundBy && !best.keepsTimings ? { ...foundBy, limits } : undefined,
     broken: bug ? { settings: { bug } } : undefined,
     ...plan,
   };
@@ -64,7 +69,10 @@ export function savedScenario(
   // The file will be trusted, so the gate sees what a reader makes of it.
   const scenario = parseScenario(Object(parseSettings(text, path)), path);
   gate.require(
-    formsOf(scenario).map((form) => planOf(scenario, form, project)),
+    [
+      ...formsOf(scenario).map((form) => planOf(scenario, form, project)),
+      { ...limits, system: best.plan.system },
+    ],
     id,
   );
   return { text, scenario };

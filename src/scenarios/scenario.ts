@@ -7,6 +7,7 @@ import { PlanFields, type PlanInput, parse, suggestion } from "../../core/plan.t
 import { playedFaults } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { FoundBy } from "../findings/found-by.ts";
 import type { Rate } from "../findings/reproducer.ts";
 import { builtins, type Registry } from "../registry.ts";
 import { withDefaults, withSystem } from "../run/resolve.ts";
@@ -51,6 +52,7 @@ export const ScenarioFields = z.object({
     .describe(
       "its waits and faults also run up to three times shorter and longer, within `maxFaultDuration`",
     ),
+  foundBy: FoundBy.optional().describe("the search that found the bug; `repro --save` writes it"),
   broken: Form.optional().describe("the form that must fail"),
   right: Form.extend({ none: text.optional().describe("why there is none, if no setting removes the bug") })
     .optional()
@@ -176,7 +178,7 @@ export function planOf(scenario: Scenario, form: FormName, project: Registry = b
   return withLimits(scenario, plan, complete);
 }
 
-/** Whether its author has chosen the faults and their timings, so that no similar plan may stand in for it. */
+/** Whether its author has chosen the faults and their timings, so that no other plan may stand in for it. */
 export function hasOwnTimings({ varyTimings }: Pick<Scenario, "varyTimings">, plan: PlanInput): boolean {
   return !(varyTimings ?? playedFaults(plan) === undefined);
 }

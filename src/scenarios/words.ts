@@ -3,7 +3,7 @@ import type { Run } from "../../core/runner/run.ts";
 import { counted } from "../../reports/html/format.ts";
 import type { Presence } from "../findings/presence.ts";
 import { violationsOf } from "../findings/violation.ts";
-import { neighboursInWords, passesInWords, rateInWords } from "../findings/words.ts";
+import { passesInWords, rateInWords } from "../findings/words.ts";
 import { type Outcome, shownBy } from "./runner.ts";
 import type { FormName, Scenario } from "./scenario.ts";
 
@@ -40,5 +40,5 @@ export function passedInWords(presence: Presence): string {
   const { state, counted: passes, rate, why } = presence;
   if (state !== "gone") return `${why}; ${passesInWords(presence)}`;
   const before = rate.failed > 0 ? `with the bug, ${rate.failed} of ${rate.runs} did` : rateInWords(rate);
-  return `0 of ${passes} runs fail${neighboursInWords(presence.neighbours)}; ${before}`;
+  return `0 of ${passes} runs fail; ${before}`;
 }

@@ -31,7 +31,7 @@ const SIGNS: { readonly [label in (typeof LABELS)[number]]: string } = {
   ongoing: "✕",
   accepted: "A",
   known: "k",
-  gone: "✓",
+  passing: "✓",
   unconfirmed: "?",
 };
 

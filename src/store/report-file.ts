@@ -25,7 +25,14 @@ const Outline = z.object({
   /** Missing if the run did not end. */
   platform: StoredPlatform.optional(),
   result: z
-    .object({ validity: z.string(), summary: z.string(), traceHash: z.string(), outOfMemory: OutOfMemory })
+    .object({
+      validity: z.string(),
+      summary: z.string(),
+      traceHash: z.string(),
+      outOfMemory: OutOfMemory,
+      /** The checker of the violation that the summary names. Missing in the reports of releases before 0.7. */
+      checker: z.string().optional(),
+    })
     .optional(),
 });
 

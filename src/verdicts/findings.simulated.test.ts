@@ -65,8 +65,11 @@ it("an explored finding is saved with its read, is there after a partial fix, an
   expect(printed).not.toContain("Suspect");
   const repro = `${findings[0].repro.replace("npx faultline ", "")} --jobs 1`;
   await json(project, `${repro} --save saved.yaml`);
-  const { version, summary, anomaly, failed, varyTimings, seed, ...plan } = parse(project.read("saved.yaml"));
+  const { version, summary, anomaly, failed, varyTimings, foundBy, seed, ...plan } = parse(
+    project.read("saved.yaml"),
+  );
   expect(Object.keys(plan)).toEqual(["system", "script"]);
+  expect(foundBy.cases).toBeGreaterThan(0);
   expect(plan.script).toMatchObject([
     { fault: "partition", target: "leader" },
     { f: "write" },
@@ -79,8 +82,27 @@ it("an explored finding is saved with its read, is there after a partial fix, an
     return edited(edits, copy);
   };
   const partly = changed(PARTIAL_FIXES["leader-reads"]["a check only for missing keys"]);
-  expect(await json(partly, repro)).toMatchObject({ presence: "there", counted: 10 });
-  expect(await json(changed([]), repro)).toMatchObject({ presence: "gone", neighbours: {} });
+  expect(await json(partly, repro)).toMatchObject({ presence: "there", counted: 10, foundIn: "this hunt" });
+  expect(await json(partly, repro)).toMatchObject({ presence: "there", foundIn: "an earlier hunt" });
+  expect(await json(partly, "repro saved.yaml --jobs 1")).toMatchObject({
+    code: 1,
+    forms: [{ foundIn: "this hunt" }],
+  });
+  expect(await json(changed([]), `${repro} --trials 25`)).toMatchObject({
+    presence: "gone",
+    hunt: { cutShort: { by: "--trials" } },
+  });
+});
+
+it("a failed run is gone only after a hunt", async () => {
+  const project = open().write("plan.json", { system: "raftkv", nodes: 3, timeout: 1, script: DEPOSED });
+  const broken = "--set bug=read-without-quorum --set raftkv.checkQuorum=false";
+  expect(await json(project, `run --plan plan.json --seed 1 ${broken}`)).toMatchObject({ code: 1 });
+  expect(await json(project, "repro latest --set bug=none --trials 70 --jobs 1")).toMatchObject({
+    code: 0,
+    presence: "gone",
+    hunt: { cases: 4 },
+  });
 });
 
 it("a saved random trial fails after its lease was only shortened", async () => {
@@ -187,7 +209,7 @@ it("a lost write is shown on the script's own key and read", async () => {
 });
 
 it("repro gives the same answer with worker threads, which make some of its runs", async () => {
-  const found = { anomaly: "linearizable: stale read", failed: "3 of 3" };
+  const found = { anomaly: "linearizable: stale read", failed: "2 of 5" };
   const project = open().write("saved.json", { ...found, system: "raftkv", nodes: 3, script: DEPOSED });
   // Runs seem so costly that threads pay for their start.
   project.write(
@@ -201,9 +223,9 @@ it("repro gives the same answer with worker threads, which make some of its runs
   );
   const answerOf = async (jobs) => {
     const node = [process.execPath, "--require", project.path("slow.cjs")];
-    const { out } = await project.run({ args: `repro saved.json --jobs ${jobs} --json`, node });
-    const [{ presence, runs, counted, neighbours }] = JSON.parse(out).forms;
-    return { presence, runs, counted, neighbours };
+    const { out } = await project.run({ args: `repro saved.json --jobs ${jobs} --no-hunt --json`, node });
+    const [{ presence, runs, counted }] = JSON.parse(out).forms;
+    return { presence, runs, counted };
   };
   expect(await answerOf(2)).toEqual({ ...(await answerOf(1)), presence: "gone" });
   expect(project.read("elsewhere").length).toBeGreaterThan(3);

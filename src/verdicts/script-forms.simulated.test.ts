@@ -91,7 +91,7 @@ describe("a pause of 3 s, under a watchdog of 5 s", () => {
     const args = "suite suite.json --config dog.config.mjs --jobs 1 --shrink-budget 1";
     expect((await project.write("server.mjs", right.replace("5000", "2000")).run({ args })).code).toBe(1);
     const { code, out } = await project.write("server.mjs", right).run({ args });
-    expect([code, out]).toEqual([0, expect.stringContaining("gone")]);
+    expect([code, out]).toEqual([0, expect.stringContaining("passing")]);
   });
 
   it.each([{}, { varyTimings: true, maxFaultDuration: 3 }])("passes as a scenario with %j", async (file) => {

@@ -91,6 +91,7 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
       ...scopeOf(systemOf(input, session.project).name, "simulated", input, origin),
       command: "explore",
       shrinks: true,
+      lengthOf: () => ({ cases: this.#explorer.finished.length, trials: 0 }),
       covers: ({ plans: [plan] }) =>
         plan?.exploredCase !== undefined &&
         input.faults === undefined &&

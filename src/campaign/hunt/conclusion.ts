@@ -62,7 +62,11 @@ export async function concludeHunt(
   const { reason: _, ...rest } = summary;
   const { pictures, findings, earlier } = await reviewFindings(
     hunter.ledger.sightings.all,
-    { ...scope, rateOf: ({ length }) => ({ failed: length, runs: hunter.ledger.total }) },
+    {
+      ...scope,
+      rateOf: ({ length }) => ({ failed: length, runs: hunter.ledger.total }),
+      lengthOf: () => ({ cases: hunter.ledger.explored?.cases ?? 0, trials: hunter.ledger.total }),
+    },
     session,
   );
   const fails = [...findings, ...earlier].some((finding) => finding.fails);

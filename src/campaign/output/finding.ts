@@ -13,7 +13,11 @@ export const PASTE =
 
 export function toneOfFinding(finding: Parameters<typeof labelOf>[0]): Validity {
   const label = labelOf(finding);
-  return label === "gone" ? "valid" : ["regressed", "new", "ongoing"].includes(label) ? "invalid" : "unknown";
+  return label === "passing"
+    ? "valid"
+    : ["regressed", "new", "ongoing"].includes(label)
+      ? "invalid"
+      : "unknown";
 }
 
 /** The lines under its headline. The first has its signature. */

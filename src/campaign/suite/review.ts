@@ -98,6 +98,14 @@ export async function reviewSuite(
         const isReal = home !== undefined && !isSimulated(home) && of > 0;
         return { failed: isReal ? times : own.length, runs: (isReal ? of : own.length) + passes };
       };
+      const lengthOf: Scope["lengthOf"] = (i) => {
+        // A trial that explores is a round of many cases.
+        const own = trials.filter(({ cell }) => cell === failing[i]?.cell);
+        return {
+          cases: own.reduce((sum, { runs = 0 }) => sum + runs, 0),
+          trials: own.filter(({ runs }) => runs === undefined).length,
+        };
+      };
       const set = overrides
         .map((flag) => split(flag))
         .flatMap(([flag, value = ""]) => (flag === "--set" ? value : []));
@@ -115,6 +123,7 @@ export async function reviewSuite(
           retest,
           covers,
           rateOf,
+          lengthOf,
           suiteOf,
           keepsTimings,
           isBorrowed,

@@ -1,11 +1,10 @@
-/** The trial of a scenario in a suite: as many runs of its right form as `faultline repro` makes. */
+/** The trial of a scenario in a suite: as many runs of its right form as `faultline repro` makes before its hunt. */
 
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { injectionsOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { Rate } from "../../findings/reproducer.ts";
-import type { Registry } from "../../registry.ts";
 import { type Repetition, runRegression } from "../../scenarios/runner.ts";
 import { passedInWords, withVariation } from "../../scenarios/words.ts";
 import type { TrialKind } from "../executor/executor.ts";
@@ -31,11 +30,9 @@ export async function tryScenario<R extends Run, Result extends Attempt>(
   { plan, seed, ...repetition }: ScenarioTask,
   run: (plan: PlanInput) => Promise<R>,
   resultOf: (run: R, plan: PlanInput) => Result,
-  registry?: Registry,
 ): Promise<Decided<Result>> {
   let [runs, injections, operations, virtualSeconds] = [0, 0, 0, 0];
   const outcome = await runRegression(plan, repetition, {
-    registry,
     first: VARIATIONS * (seed % SEEDS),
     async run(each) {
       const made = await run(each);
@@ -67,7 +64,7 @@ export const scenarioTrial: TrialKind<ScenarioTask, Decided<Attempt>> = {
       anomalies: z.array(z.string()).default([]),
       seed: z.int().min(0),
     }),
-  run: (task, context) => tryScenario(task, (plan) => runMetered(plan, context), attemptOf, context.project),
+  run: (task, context) => tryScenario(task, (plan) => runMetered(plan, context), attemptOf),
 };
 
 /** The same trial on a real cluster. */

@@ -46,7 +46,7 @@ systemTest(
     expect(findingsPage(store)?.text).toMatch(/>INVALID<.*1 new finding.*Not counted.*tiny.miscounts=false/s);
     expect(suitePage(store, "s")?.text.match(/<header/g)).toHaveLength(3);
     expect((await night(WRONG)).labels).toEqual(["ongoing"]);
-    expect((await night(RIGHT)).labels).toEqual(["gone"]);
+    expect((await night(RIGHT)).labels).toEqual(["passing"]);
   },
 );
 
@@ -64,7 +64,7 @@ systemTest(
     expect((await night(WRONG, usual)).labels).toEqual(["ongoing"]);
     expect((await night(WRONG, { ...usual, ...RIGHT })).labels).toEqual([]);
     expect(findingsPage(store)?.text).toMatch(/>INVALID<.*--set duration=3.*1 ongoing finding/s);
-    expect((await night(RIGHT, usual)).labels).toEqual(["gone"]);
+    expect((await night(RIGHT, usual)).labels).toEqual(["passing"]);
     expect((await night(WRONG, usual)).labels).toEqual(["regressed"]);
   },
 );

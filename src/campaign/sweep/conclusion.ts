@@ -181,7 +181,10 @@ async function review({ scope, results }: Swept, plan: Plan, session: Session): 
   }
   if (sightings.all.length === 0) return undefined;
   const rateOf: Scope["rateOf"] = ({ length }) => ({ failed: length, runs: results.length });
-  return bestEffort("the findings", () => reviewFindings(sightings.all, { ...scope, rateOf }, session));
+  const lengthOf: Scope["lengthOf"] = () => ({ cases: 0, trials: results.length });
+  return bestEffort("the findings", () =>
+    reviewFindings(sightings.all, { ...scope, rateOf, lengthOf }, session),
+  );
 }
 
 function coverageOf(

@@ -1,5 +1,21 @@
 /** Fixes of the test store's mistakes that leave a part of the bug. Each is an edit of the right store. */
-import type { Edit, MISTAKES } from "./styled.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { type Edit, MISTAKES } from "./styled.ts";
+
+type Fixes = { readonly [fix: string]: readonly Edit[] };
+
+/** A row of the bench `partial-fixes`. The mistake and each fix are edits of the right store. */
+export interface Subject {
+  readonly name: string;
+  /** The store's project: a folder of src/verdicts/testdata, or an absolute path. */
+  readonly folder: string;
+  /** What the hunt for the mistake is given. It names the system. */
+  readonly plan: PlanInput;
+  readonly mistake: readonly Edit[];
+  readonly partial: Fixes;
+  /** By default, the only full fix is the right store as it is. */
+  readonly full?: Fixes;
+}
 
 const RAFT = "src/raft.mjs";
 const LEADS = '  if (raft.role !== "leader")';
@@ -48,4 +64,12 @@ export const PARTIAL_FIXES = {
       "record.entries?.filter(({ term }) => term === 1)",
     ),
   },
-} satisfies { readonly [mistake in keyof typeof MISTAKES]?: { readonly [fix: string]: readonly Edit[] } };
+} satisfies { readonly [mistake in keyof typeof MISTAKES]?: Fixes };
+
+export const SUBJECTS: readonly Subject[] = Object.entries(PARTIAL_FIXES).map(([name, partial]) => ({
+  name,
+  folder: "styled",
+  plan: { system: "programs" },
+  mistake: MISTAKES[name as keyof typeof PARTIAL_FIXES],
+  partial,
+}));

@@ -36,6 +36,7 @@ interface Flags extends TrialFlags {
 
 const EXAMPLES = `
 It tests each commit in a temporary checkout, and leaves your files and refs as they are.
+It runs only the finding's own script there, without the hunt of repro.
 
 Examples:
   npx faultline bisect F-3fa9c1                  between the last green night and the red one
@@ -50,7 +51,7 @@ const LABELS = {
 };
 const STATES = {
   there: span("invalid", "there  "),
-  gone: span("valid", "gone   "),
+  gone: span("valid", "passes "),
   unknown: span("unknown", "skipped"),
 };
 /** How many files or commits the terminal lists. */
@@ -188,7 +189,9 @@ function absenceLines(steps: readonly Step[], { isDirty }: Repository): Text[] {
       ? "a checkout has only tracked files, their packages and .env; name a command that makes the rest with --build"
       : "name another commit that has it with --bad";
   return [
-    gone.length > 0 ? `does not show at ${gone.join(" or ")}` : "was not bisected: no commit could be tested",
+    gone.length > 0
+      ? `does not show in its script at ${gone.join(" or ")}`
+      : "was not bisected: no commit could be tested",
     ...skipped.map((step) => `at ${shortHash(step.commit)}, ${answerInWords(step)}`),
     ...(isDirty ? ["only commits are tested, and your working tree has uncommitted changes"] : []),
     advice,

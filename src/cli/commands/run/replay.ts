@@ -100,11 +100,12 @@ export function debuggingFlagOf(command: Command): string | undefined {
   return givenOptions(command).find(({ long }) => flags.includes(long))?.long;
 }
 
-/** Replays, prints the comparison and sets the exit code. With `--exec` there is no comparison. */
+/** Replays, prints the comparison and sets the exit code. With `--exec` there is no comparison. `json` gets it as data. */
 export async function printReplay(
   run: Replayable,
   flags: Flags,
   isStored = true,
+  json: (comparison: object) => void = printJson,
 ): Promise<Pick<Replay, "difference" | "result"> | undefined> {
   if (flags.exec !== undefined) return void (await execute(run, flags));
   const { otherBuild, otherNode } = run;
@@ -114,7 +115,7 @@ export async function printReplay(
     : run.replay());
   if (flags.coverage) printCoverage(coverage, result);
   const scope = result && scopeOfResult(result);
-  printJson({
+  json({
     identical: difference === undefined,
     events,
     difference,

@@ -4,47 +4,43 @@ import type { Command } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { type Block, scriptBlocks } from "../../../campaign/output/half-screen.ts";
-import { span } from "../../../campaign/output/summary.ts";
-import { rechecking } from "../../../campaign/recheck/rechecking.ts";
+import type { Block } from "../../../campaign/output/half-screen.ts";
+import { type Answer, isGone } from "../../../findings/gone.ts";
+import { huntJson } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
+import { type Question, questionOf } from "../../../findings/question.ts";
 import { type Rechecked, readPlan, recheck, reproducersIn } from "../../../findings/recheck.ts";
 import type { FindingRecord } from "../../../findings/records.ts";
-import { evidenceInWords, passesInWords, rateInWords } from "../../../findings/words.ts";
-import { jobsOf } from "../../../flags/limits.ts";
 import { type Located, locate } from "../../../flags/located.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { parseAllowance } from "../../../run/gate/allowance.ts";
 import { allowFlags, projectFlags, quote, setFlags } from "../../../run/repeat-line.ts";
-import type { Session } from "../../../run/session.ts";
 import { runAndStore, runAndStoreIf, type StoredRun } from "../../../run/stored-run.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
 import { warnIfGiven } from "../../options/options.ts";
-import { rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { printJson } from "../../output/output.ts";
 import { printReport } from "../../output/page.ts";
-import { headlineOf, scriptOf } from "../../output/print.ts";
+import { headlineOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
 import { painted } from "../../output/terminal.ts";
 import { printFitted } from "../../output/verdict.ts";
-import { context, gate, openProject, project, sources } from "../../project.ts";
+import { context, openProject, project } from "../../project.ts";
 import { confirmFaults } from "./attach.ts";
+import {
+  allowanceOf,
+  EXIT_CODES,
+  evidenceBlocks,
+  type GoneFlags,
+  labelOf,
+  OWN_TIMINGS,
+  reproSession,
+  whyNoHunt,
+} from "./repro-gone.ts";
 
-type Flags = TrialFlags & {
-  readonly store: string;
-  readonly only?: string;
-  readonly jobs?: string;
-  readonly allow?: readonly string[];
-};
+type Flags = GoneFlags & { readonly only?: string; readonly allow?: readonly string[] };
 
-const LABELS = {
-  there: span("invalid", "THERE"),
-  gone: span("valid", "GONE"),
-  unknown: span("unknown", "CANNOT TELL"),
-};
-const EXIT_CODES = { gone: 0, there: 1, unknown: 2 };
-/** CPU-seconds for all simulated runs, unless `--trials` limits them. */
+/** CPU-seconds for the simulated runs of the finding's script, unless `--trials` limits them. */
 const MOST_CPU_SECONDS = 600;
 /** How many runs are made on another backend than the finding's, where passes decide nothing. */
 const ELSEWHERE_TRIALS = 3;
@@ -52,20 +48,6 @@ const ELSEWHERE_TRIALS = 3;
 /** Also one that is cut short, so that its error names the store's findings. */
 export function isFindingId(text: string): boolean {
   return /^f-[0-9a-f]+$/i.test(text);
-}
-
-/** What the runs of `repro` need to use all cores. Throws UsageError. */
-export function reproSession(command: Command): Session {
-  const flags = command.opts<Flags>();
-  return {
-    project: project(),
-    sources: sources(),
-    gate: gate(),
-    store: flags.store,
-    jobs: jobsOf(flags),
-    rechecking,
-    notify() {},
-  };
 }
 
 /** Resolves to the exit code. It changes no record, so that it can run on any commit. */
@@ -76,8 +58,8 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   const { record, given } = located;
   const place = given.place ?? record.backend;
   const isElsewhere = place !== record.backend;
-  const { first: seed = 0, seeds } = rangeOf(command);
-  const trials = seeds ?? (isElsewhere ? ELSEWHERE_TRIALS : undefined);
+  const { trials = isElsewhere ? ELSEWHERE_TRIALS : undefined, ...rest } = allowanceOf(command);
+  const allowance = { ...rest, trials };
   const plans = reproducersIn(record).map(({ plan }) => readPlan(plan, located, context()));
   await confirmFaults(plans, project());
   let stored: StoredRun | undefined;
@@ -91,22 +73,26 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     return finished as Run;
   };
   const status = new Status();
-  const terms = {
-    ...located,
-    trials,
-    seed,
-    onRun: (runs: number) => status.update(() => `${record.id}  ${counted(runs, "run")}`),
-    ...(isDeterministic({ place }) ? !trials && { cpuSeconds: MOST_CPU_SECONDS } : { run: keep }),
+  const session = reproSession(command, status);
+  const question = questionFor(located, command);
+  const script = async (most: number | undefined): Promise<Rechecked> => {
+    const terms = {
+      ...located,
+      trials: most,
+      seed: allowance.seed ?? 0,
+      secondsLeft: allowance.secondsLeft,
+      isHunted: typeof question !== "string",
+      onRun: (runs: number) => status.update(() => `${record.id}  ${counted(runs, "run")}`),
+      ...(isDeterministic({ place }) ? !trials && { cpuSeconds: MOST_CPU_SECONDS } : { run: keep }),
+    };
+    const found = await recheck({ ...record, reproducers: withoutPasses(record) }, terms, session);
+    const why = `passes on ${place} do not count, since it was found on ${record.backend}`;
+    return isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
   };
-  const found = await recheck(
-    { ...record, reproducers: withoutPasses(record) },
-    terms,
-    reproSession(command),
-  );
-  status.clear();
-  const why = `passes on ${place} do not count, since it was found on ${record.backend}`;
-  const presence: Rechecked = isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
-  const shown = presence.failing && (stored ?? (await runAndStore(presence.failing, project(), store)));
+  const presence = await isGone(question, script, allowance, session).finally(() => status.clear());
+  const { failing, shrunk, foundIn } = presence;
+  const shown =
+    failing && (shrunk ?? (foundIn ? undefined : stored) ?? (await runAndStore(failing, project(), store)));
   printFitted(blocksOf(located, presence, shown, command));
   if (shown) await printReport(shown);
   const { id, headline } = record;
@@ -115,11 +101,26 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     headline,
     presence: presence.state,
     ...evidenceOf(presence),
+    ...huntJson(presence),
     why: presence.why,
     suite: located.suite,
     report: shown?.report,
   });
   return EXIT_CODES[presence.state];
+}
+
+/** What the hunt has to answer, or why none follows the finding's script. Throws UsageError. */
+function questionFor(located: Located, command: Command): Question | string {
+  const { record, given, suite } = located;
+  const { system, backend, plans, skipsHunt } = record;
+  if (skipsHunt || plans.length === 0) return "only its script is tested";
+  if (reproducersIn(record).some(({ keepsTimings }) => keepsTimings)) return OWN_TIMINGS;
+  const place = given.place ?? backend;
+  if (place !== backend) return `it was found on ${backend}`;
+  return (
+    whyNoHunt({ system, place }, backend, command) ??
+    questionOf(record, located, suite !== undefined, context())
+  );
 }
 
 /** Throws UsageError. */
@@ -137,7 +138,7 @@ function withoutPasses({ reproducers }: FindingRecord): FindingRecord["reproduce
 
 function blocksOf(
   { record, suite }: Located,
-  presence: Rechecked,
+  presence: Answer,
   shown: StoredRun | undefined,
   command: Command,
 ): Block<string>[] {
@@ -152,21 +153,16 @@ function blocksOf(
   ];
   const line = (words: string): string => ["npx faultline", words, ...flags].join(" ");
   const settings = patterns[0]?.settings ?? [];
-  const details = {
+  const { state, rate, foundIn } = presence;
+  const next = {
     there: [
-      presence.neighbours
-        ? `its script passed ${counted(presence.counted, "run")}, but a similar one fails`
-        : `run ${presence.runs} fails; ${rateInWords(presence.rate)}`,
       `report: ${shown?.report}`,
-      presence.rate.commit && !record.bisection && !presence.neighbours
+      rate.commit && !record.bisection && !foundIn
         ? `which commit: ${line(`bisect ${id}`)}`
         : `repeat: ${shown?.repeat}`,
     ],
-    gone: [
-      evidenceInWords(presence),
-      `keep it as a test: ${line(`repro ${id} --save scenarios/${id}.yaml`)}`,
-    ],
-    unknown: [presence.why ?? "", ...(presence.needed > 0 ? [passesInWords(presence)] : [])],
+    gone: [`keep it as a test: ${line(`repro ${id} --save scenarios/${id}.yaml`)}`],
+    unknown: [],
   };
   const origin =
     suite !== undefined
@@ -174,12 +170,12 @@ function blocksOf(
       : settings.length > 0
         ? [`it was seen with ${settings.join(", ")}; --set changes that`]
         : [];
-  const [evidence, ...next] = details[presence.state];
-  const title = [LABELS[presence.state], `  ${id} ${shown?.plan.scriptSteps ? headlineOf(shown) : headline}`];
+  const title = shown && (shown.plan.scriptSteps || foundIn) ? headlineOf(shown) : headline;
+  const [evidence, ...steps] = evidenceBlocks(presence, shown);
   return [
-    { lines: [title, ["  ", evidence]].map(painted) },
+    { lines: [painted([labelOf(presence), `  ${id} ${title}`]), ...(evidence?.lines ?? [])] },
     { lines: origin.map((text) => painted(["  ", text])), rank: 1 },
-    ...scriptBlocks(shown?.plan.scriptSteps ? scriptOf(shown) : [], "  "),
-    { lines: next.map((text) => painted(["  ", text])) },
+    ...steps,
+    { lines: next[state].map((text) => painted(["  ", text])) },
   ];
 }

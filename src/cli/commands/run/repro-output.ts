@@ -4,6 +4,8 @@ import pc from "picocolors";
 import { suggestion } from "../../../../core/plan.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import { assignmentOf, describeLoss, lostWritesOf } from "../../../../reports/explain/lost-writes.ts";
+import type { Answer } from "../../../findings/gone.ts";
+import { huntJson, huntSentences, passesSentence } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { setFlags } from "../../../run/repeat-line.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
@@ -11,7 +13,14 @@ import { type Outcome, shownBy } from "../../../scenarios/runner.ts";
 import { type FormName, formOf, type Scenario } from "../../../scenarios/scenario.ts";
 import { outcomeInWords } from "../../../scenarios/words.ts";
 import { isVerbose } from "../../output/output.ts";
-import { headlineOf, lastStageLines, omissionLines, runJson, scriptOf } from "../../output/print.ts";
+import {
+  explanationOf,
+  headlineOf,
+  lastStageLines,
+  omissionLines,
+  runJson,
+  scriptOf,
+} from "../../output/print.ts";
 import { printable, verdictLabel } from "../../output/terminal.ts";
 import { indented } from "../../output/verdict.ts";
 
@@ -25,6 +34,8 @@ export interface Shown extends Outcome<StoredRun> {
   readonly form: FormName;
   /** All stored runs of the form, in their order. */
   readonly attempts: readonly Attempt[];
+  /** For the right form of a saved bug: what its hunt has shown, or why none ran. */
+  readonly answer?: Answer;
 }
 
 const VERDICTS = ["valid", "invalid", "unknown"] as const;
@@ -92,13 +103,28 @@ function relatedLines({ related }: Scenario): string[] {
   return ["", related.why, ...indented(rows)];
 }
 
+/** The outcome of a form in one line. */
+function wordsOf(scenario: Scenario, shown: Shown): string {
+  const { form, answer } = shown;
+  if (answer?.foundIn !== undefined) return huntSentences(answer)[0] as string;
+  return answer?.explored === undefined ? outcomeInWords(scenario, form, shown) : passesSentence(answer);
+}
+
+/** What follows that line: the rest of what the hunt has shown, and the script that it has found. */
+function huntLines({ answer, run }: Shown): string[] {
+  if (answer === undefined) return [];
+  const sentences = huntSentences(answer).map(printable);
+  if (answer.foundIn === undefined) return sentences;
+  return [...sentences.slice(1), ...(explanationOf(run)?.flatMap(({ lines }) => lines) ?? scriptOf(run))];
+}
+
 function regressionLines(scenario: Scenario, shown: Shown): string[] {
   const { code, run } = shown;
-  const words = printable(outcomeInWords(scenario, "right", shown));
+  const words = printable(wordsOf(scenario, shown));
   const verdict = `${verdictLabel(VERDICTS[code])}  ${code === 1 ? printable(headlineOf(run)) : words}`;
   const lines = [
     ...(code === 1 ? [words, ...lastStageLines(run)] : []),
-    ...(code === 1 && shown.presence?.neighbours ? scriptOf(run) : []),
+    ...huntLines(shown),
     ...(code === 1 && shownBy(scenario, run) ? adviceOf(scenario) : []),
     ...omissionLines(run.result),
     ...remarksOn(scenario, run),
@@ -122,7 +148,7 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
     const { form, code, run, presence } = each;
     const isCounted = form === "right" && presence !== undefined && code !== 1;
     const label = verdictLabel(isCounted ? VERDICTS[code] : run.result.validity, 7);
-    const found = isCounted ? outcomeInWords(scenario, form, each) : headlineOf(run);
+    const found = isCounted ? wordsOf(scenario, each) : headlineOf(run);
     all.push(`${form.padEnd(6)}  ${wayOf(form).padEnd(width)}  ${label}  ${printable(found)}`);
   }
   if (scenario.right.none) all.push(`right   there is none: ${printable(scenario.right.none)}`);
@@ -142,9 +168,8 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
     all.push(`${form.padEnd(6)}  ${verdict}${failed.length > 0 ? ` in attempt ${number}` : ""}`);
     const isMissed = form === "broken" ? code !== 0 : code === 1 && presence !== undefined;
     const lines = [
-      ...(isMissed
-        ? [code === 2 && !presence ? advice : printable(outcomeInWords(scenario, form, each))]
-        : []),
+      ...(isMissed ? [code === 2 && !presence ? advice : printable(wordsOf(scenario, each))] : []),
+      ...huntLines(each),
       ...omissionLines(run.result, "the report", 8),
       ...(scenario.isDemonstration ? [] : remarksOn(scenario, run)),
       `report: ${run.report}`,
@@ -199,11 +224,12 @@ function paragraph(title: string, text: string | undefined): string[] {
 /** What `--json` has of one scenario. */
 export function scenarioJson(scenario: Scenario, shown: readonly Shown[]): { readonly scope: Scope } {
   const forms = shown.map((each) => {
-    const { form, code, run, presence, variation } = each;
+    const { form, code, run, presence, variation, answer } = each;
     return {
       form,
       expected: code === 0,
       ...(presence && { presence: presence.state, ...evidenceOf(presence), why: presence.why, variation }),
+      ...(answer && huntJson(answer)),
       ...runJson(run),
       failedAttempts: failedAttempts(scenario, each).map(({ number, run: { result, report } }) => ({
         attempt: number,

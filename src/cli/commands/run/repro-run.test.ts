@@ -46,10 +46,10 @@ it.each(["latest --store kept", "kept/latest", "kept/latest/plan.json", "sent"])
   },
 );
 
-it("makes a run anew if a flag changes it", async () => {
-  expect(await call('repro sent --set bug=""')).toMatchObject({
-    code: 0,
-    out: expect.stringMatching(/^VALID/),
+it("makes a run anew if a flag changes it, and then tests the fix", async () => {
+  expect(await call('repro sent --set bug="" --trials 2')).toMatchObject({
+    code: 2,
+    out: expect.stringMatching(/^VALID.*\nCANNOT TELL .*2 of the 66 passes/s),
   });
   expect(await call("repro sent --seed 2 --inspect")).toMatchObject({
     code: 254,
@@ -57,9 +57,12 @@ it("makes a run anew if a flag changes it", async () => {
   });
 });
 
-it("does not take a run that no longer fails for a fix, nor save it", async () => {
+it("does not take a few passes of a run for a fix, nor save it", async () => {
   forged("fixed", { bug: "" });
-  expect(await call("repro fixed")).toMatchObject({ code: 2, out: expect.stringMatching(/^DIFFERENT/) });
+  expect(await call("repro fixed --trials 2")).toMatchObject({
+    code: 2,
+    out: expect.stringMatching(/^DIFFERENT.*CANNOT TELL/s),
+  });
   expect(await call("repro fixed --save no.yaml")).toMatchObject({
     code: 254,
     err: expect.stringContaining("does not fail"),

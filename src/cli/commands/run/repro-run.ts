@@ -2,23 +2,49 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { History } from "../../../../core/history/history.ts";
+import type { PlanInput } from "../../../../core/plan.ts";
 import { exitCode } from "../../../../core/result.ts";
+import { failureOf } from "../../../../core/shrink/failure.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
+import { counted } from "../../../../reports/html/format.ts";
+import { Cores } from "../../../campaign/recheck/cores.ts";
+import { isGone } from "../../../findings/gone.ts";
+import { huntJson } from "../../../findings/gone-words.ts";
+import { evidenceOf } from "../../../findings/presence.ts";
+import type { Rechecked } from "../../../findings/recheck.ts";
+import { withoutSettings } from "../../../findings/settings.ts";
+import { signatureOf } from "../../../findings/violation.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { storedRun } from "../../../run/replay.ts";
-import { planOfStored } from "../../../store/open-run.ts";
+import { resolve } from "../../../run/resolve.ts";
+import { runInMemory } from "../../../run/stored-run.ts";
+import { runRegression } from "../../../scenarios/runner.ts";
+import { openRun, planOfStored } from "../../../store/open-run.ts";
 import { locateReport, readPage } from "../../../store/report-file.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { execute } from "../../execute.ts";
 import { givenOptions, warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
 import { printPage, printReport } from "../../output/page.ts";
-import { printResult, runJson } from "../../output/print.ts";
+import { headlineOf, printResult, runJson } from "../../output/print.ts";
+import { Status } from "../../output/status.ts";
 import { printLines } from "../../output/summary.ts";
+import { painted } from "../../output/terminal.ts";
+import { printFitted } from "../../output/verdict.ts";
 import { context, gate, openProject, project } from "../../project.ts";
 import { confirmFaults } from "./attach.ts";
 import { debuggingFlagOf, printReplay } from "./replay.ts";
+import {
+  allowanceOf,
+  EXIT_CODES,
+  evidenceBlocks,
+  labelOf,
+  questionOfPlan,
+  reproSession,
+  whyNoHunt,
+} from "./repro-gone.ts";
 
 /** The flags with which a run is no longer the stored one. */
 const CHANGING = ["seed", "set", "place", "hosts", "hostsFile", "endpoints", "attach"];
@@ -34,34 +60,108 @@ export function runNamed(name: string, store: string): string | undefined {
   return isReport || hasRecords || RunDirectory.isStoredPlan(name) ? name : undefined;
 }
 
-/** Replays a simulated run. Any other is made anew from its plan. Rejects with UsageError. */
-export async function reproduceRun(path: string, command: Command): Promise<void> {
-  await openProject(command);
-  const { trials, only, jobs, store } = command.opts();
-  warnIfGiven({ "--trials": trials, "--only": only, "--jobs": jobs }, "a run is repeated once");
-  const stored = planOfStored(path);
-  const isChanged = givenOptions(command).some((option) => CHANGING.includes(option.attributeName()));
-  if (isDeterministic(stored) && !isChanged) return replay(path, command);
-  refuseDebugging(command);
-  const input = planInput({ ...command.opts<PlanFlags>(), plan: path }, context(), stored);
-  await confirmFaults([input], project());
-  const run = await execute(input, store, printResult);
-  await printReport(run);
-  printJson(runJson(run));
-  process.exitCode = exitCode(run.result);
+/** The violation of a stored run. */
+interface Failed {
+  readonly summary: string;
+  /** The report of an earlier release names none. */
+  readonly signatures: readonly string[];
 }
 
-async function replay(path: string, command: Command): Promise<void> {
+/**
+ * Replays a simulated run. Any other is made anew from its plan. If a simulated run that had failed passes now, the rule
+ * of findings decides whether its bug is gone. Rejects with UsageError.
+ */
+export async function reproduceRun(path: string, command: Command): Promise<void> {
+  await openProject(command);
+  const { trials, budget, only, jobs, seed, store } = command.opts();
+  const stored = planOfStored(path);
+  const isQuestion = isDeterministic(stored) && seed === undefined && debuggingFlagOf(command) === undefined;
+  const failed = isQuestion ? failureIn(path) : undefined;
+  const limits = failed ? {} : { "--trials": trials, "--budget": budget, "--jobs": jobs };
+  warnIfGiven({ ...limits, "--only": only }, "a run is repeated once");
+  const isChanged = givenOptions(command).some((option) => CHANGING.includes(option.attributeName()));
+  if (isDeterministic(stored) && !isChanged) return replay(path, failed, command);
+  refuseDebugging(command);
+  const { budget: _, ...flags } = command.opts<PlanFlags>();
+  const input = planInput({ ...flags, plan: path }, context(), stored);
+  await confirmFaults([input], project());
+  const run = await execute(input, store, printResult);
+  process.exitCode = exitCode(run.result);
+  const mayBeFixed = failed !== undefined && isDeterministic(run.plan) && run.result.validity === "valid";
+  await printReport(run);
+  printJson({ ...runJson(run), ...(mayBeFixed && (await testFix(input, failed, command))) });
+}
+
+async function replay(path: string, failed: Failed | undefined, command: Command): Promise<void> {
   const run = storedRun(path, project(), gate());
-  const { difference, result } = (await printReplay(run, command.opts())) ?? {};
+  let json: object | undefined;
+  const keep = (comparison: object): void => {
+    json = comparison;
+  };
+  const { difference, result } = (await printReplay(run, command.opts(), true, keep)) ?? {};
   const report = run.directory?.file("report") ?? locateReport(path);
   if (existsSync(report)) printPage(() => readFileSync(report, "utf8"), report);
-  if (difference === undefined) return;
   const fails = result?.validity === "invalid";
+  if (difference !== undefined && failed !== undefined && !fails)
+    return printJson({ ...json, ...(await testFix(run.plan, failed, command)) });
+  if (json !== undefined) printJson(json);
+  if (difference === undefined) return;
   printLines([
     fails ? `It fails: ${result.summary}` : "It shows no violation, but one run cannot prove a fix.",
   ]);
   process.exitCode = fails ? 1 : 2;
+}
+
+/** Undefined unless the stored run is invalid. */
+function failureIn(path: string): Failed | undefined {
+  const run = openRun(locateReport(path));
+  if (!(run instanceof RunDirectory)) {
+    const { validity, summary = "", checker } = run.result ?? {};
+    return validity === "invalid"
+      ? { summary, signatures: checker === undefined ? [] : [checker] }
+      : undefined;
+  }
+  const { result } = run.read({ history: new History([]), trace: [], messages: [] });
+  const failure = result && failureOf(result);
+  return failure && { summary: result.summary, signatures: [signatureOf(failure)] };
+}
+
+/** Says whether the bug of a run is gone, and sets the exit code. Resolves to what `--json` has of that. */
+async function testFix(given: PlanInput, { summary, signatures }: Failed, command: Command): Promise<object> {
+  const [status, allowance, plan] = [new Status(), allowanceOf(command), resolve(given, project())];
+  const { secondsLeft = () => Infinity } = allowance;
+  const session = reproSession(command, status);
+  const cores = new Cores(session, signatures);
+  const script = async (most: number | undefined): Promise<Rechecked> => {
+    const { presence } = await runRegression(
+      plan,
+      { anomalies: signatures },
+      {
+        run(each, earlier) {
+          status.update(() => `with other seeds: ${counted(earlier, "run")}`);
+          return cores.timed(() => runInMemory(each, project()));
+        },
+        most,
+        secondsLeft,
+        passing: (plans) => cores.passing(plans, () => secondsLeft() <= 0),
+      },
+    ).finally(() => cores.close());
+    return presence;
+  };
+  // A stored plan spells out every default, and a hunt draws what nobody has set.
+  const stated = withoutSettings(plan, {}, project());
+  const question =
+    whyNoHunt(plan, "simulated", command) ?? questionOfPlan(summary, stated, signatures, undefined, command);
+  const answer = await isGone(question, script, allowance, session).finally(() => status.clear());
+  const shown = answer.failing && (answer.shrunk ?? (await execute(answer.failing, session.store)));
+  printFitted([
+    { lines: [painted([labelOf(answer), `  ${shown ? headlineOf(shown) : summary}`])] },
+    ...evidenceBlocks(answer, shown),
+    { lines: shown ? [painted(`  report: ${shown.report}`)] : [] },
+  ]);
+  process.exitCode = EXIT_CODES[answer.state];
+  const { state: presence, why } = answer;
+  return { presence, ...evidenceOf(answer), ...huntJson(answer), why, failingReport: shown?.report };
 }
 
 /** Throws UsageError if a flag needs a replay. */

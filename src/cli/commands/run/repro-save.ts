@@ -27,7 +27,8 @@ import { warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
 import { printable } from "../../output/terminal.ts";
 import { context, gate, openProject, project } from "../../project.ts";
-import { locatedBy, reproSession } from "./repro-finding.ts";
+import { locatedBy } from "./repro-finding.ts";
+import { reproSession } from "./repro-gone.ts";
 
 const SCHEMA = "node_modules/faultline/schemas/scenario.json";
 /** CPU-seconds of the search for a script, if the finding was never shrunk. */
@@ -35,16 +36,24 @@ const SEARCH_SECONDS = 30;
 
 /** Rejects with UsageError. */
 export async function saveFinding(name: string, path: string, command: Command): Promise<void> {
-  const { seed, trials, only } = command.opts();
-  warnIfGiven({ "--seed": seed, "--trials": trials, "--only": only }, "--save keeps the finding's own plan");
+  const { seed, trials, budget, only } = command.opts();
+  const idle = { "--seed": seed, "--trials": trials, "--budget": budget, "--only": only };
+  warnIfGiven(idle, "--save keeps the finding's own plan");
   const located = await locatedBy(name, command);
   save({ ...located.record, reproducers: await reproducersToSave(located) }, path, located.given);
 }
 
 /** Measures how often the run's plan fails, which says how many passes the scenario needs. Rejects with UsageError. */
 export async function saveRun(name: string, path: string, command: Command): Promise<void> {
-  const { seed, trials, only, set, place } = command.opts();
-  const idle = { "--seed": seed, "--trials": trials, "--only": only, "--set": set, "--place": place };
+  const { seed, trials, budget, only, set, place } = command.opts();
+  const idle = {
+    "--seed": seed,
+    "--trials": trials,
+    "--budget": budget,
+    "--only": only,
+    "--set": set,
+    "--place": place,
+  };
   warnIfGiven(idle, "--save keeps the run's own plan");
   await openProject(command);
   const stored = planOfStored(name);

@@ -10,6 +10,9 @@ import { mergeScopes } from "../../../../core/scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { Cores } from "../../../campaign/recheck/cores.ts";
+import { type Allowance, isGone } from "../../../findings/gone.ts";
+import type { Presence } from "../../../findings/presence.ts";
+import type { Question } from "../../../findings/question.ts";
 import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
 import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
@@ -20,11 +23,12 @@ import { setFlags } from "../../../run/repeat-line.ts";
 import { placeIn, requireRunnable } from "../../../run/resolve.ts";
 import { runInMemory, type StoredRun } from "../../../run/stored-run.ts";
 import { namedScenarios, parseBuiltin } from "../../../scenarios/builtin/index.ts";
-import { attemptsOf, departure, runForm } from "../../../scenarios/runner.ts";
+import { attemptsOf, departure, type Outcome, runForm } from "../../../scenarios/runner.ts";
 import {
   FORMS,
   type FormName,
   formsOf,
+  hasOwnTimings,
   parseScenario,
   planOf,
   type Scenario,
@@ -34,7 +38,14 @@ import { withOverrides } from "../../../settings/spellings.ts";
 import { readScenarioFile, scenarioFiles } from "../../../store/scenario-files.ts";
 import { execute } from "../../execute.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
-import { allowOption, configOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
+import {
+  allowOption,
+  configOption,
+  storeOption,
+  systemOption,
+  warnIfGiven,
+  warnOfAll,
+} from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
@@ -45,7 +56,15 @@ import { context, openProject, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { addDebuggingOptions } from "./replay.ts";
-import { isFindingId, reproduceFinding, reproSession } from "./repro-finding.ts";
+import { isFindingId, reproduceFinding } from "./repro-finding.ts";
+import {
+  allowanceOf,
+  EXIT_CODES,
+  OWN_TIMINGS,
+  questionOfPlan,
+  reproSession,
+  whyNoHunt,
+} from "./repro-gone.ts";
 import {
   type Attempt,
   attemptLine,
@@ -82,6 +101,9 @@ Examples:
   npx faultline repro F-3fa9c1 --save scenarios/stale-read.yaml
   npx faultline repro scenarios --place docker       every scenario file in that folder
 
+Once the script of a finding, a saved scenario or a failed run passes, a hunt of about two
+CPU-minutes tries to break the same guarantee in another way.
+
 Exit codes: 0 all behaved as expected, or the finding is gone; 1 an unexpected violation, or the
 finding is there; 2 it cannot tell, or a broken form did not fail. A run has that of its verdict.`;
 
@@ -89,6 +111,7 @@ export function reproCommand(): Command {
   const command = addTrialOptions(new Command("repro"), {
     seed: "default: the scenario's",
     trials: "at most; default: as many as it takes; of a built-in form, 1, or 3 on real clusters",
+    budget: "at most, for the script and the hunt together",
     set: "",
     place: "",
   });
@@ -98,6 +121,7 @@ export function reproCommand(): Command {
     .addArgument(new Argument("[what]", "a finding, a scenario's name, file or folder, a run, or a report"))
     .addOption(new Option("--only <form>", "run only this form").choices([...FORMS]))
     .option("--save <file>", "write the script of the finding or run to this new scenario file")
+    .option("--no-hunt", "run only the script, and do not hunt for a partial fix")
     .option("--jobs <count>", "worker threads for many simulated runs (default: one per core)")
     .addOption(systemOption())
     .addOption(allowOption())
@@ -139,7 +163,7 @@ function scenariosNamed(name: string): readonly Scenario[] {
 
 /** Resolves to the exit code of the form that is furthest from what is expected. */
 async function reproduce(name: string, command: Command): Promise<number> {
-  const { store, only, config, system = "", endpoints, attach } = command.opts<ReproFlags>();
+  const { store, only, budget, config, system = "", endpoints, attach } = command.opts<ReproFlags>();
   // A built-in scenario is about a built-in system, unless a flag asks for the project.
   if (isPath(name) || isFile(system) || (config ?? endpoints ?? attach) !== undefined)
     await openProject(command);
@@ -152,13 +176,16 @@ async function reproduce(name: string, command: Command): Promise<number> {
     all.flatMap(({ plans }) => plans.map(({ plan }) => plan)),
     project(),
   );
+  if (!isPath(name)) warnIfGiven({ "--budget": budget }, "a built-in scenario runs each of its forms whole");
+  const allowance = allowanceOf(command);
   const results: Result[] = [];
   let example: Shown | undefined;
   for (const { scenario, plans, changes } of all) {
     const heading = headingLines(scenario, changes);
     if (!isFolder) printFitted([{ lines: heading }]);
     const shown: Shown[] = [];
-    for (const { form, plan } of plans) shown.push(await runAndKeep(scenario, form, plan, command));
+    for (const { form, plan } of plans)
+      shown.push(await runAndKeep(scenario, form, plan, allowance, command));
     const forms = formLines(scenario, shown, changes);
     if (!isFolder) printFitted([{ lines: forms }]);
     results.push({
@@ -216,19 +243,32 @@ function prepared(scenario: Scenario, command: Command) {
   return { scenario, plans, changes: printable(changes.join(" ")) };
 }
 
+/** What the hunt has to answer after the right form has passed, or why none follows. Only a saved bug has one. */
+function questionFor(scenario: Scenario, plan: PlanInput, command: Command): Question | string {
+  const { name, anomalies, rate, foundBy, settings } = scenario;
+  if (foundBy === undefined && (hasOwnTimings(scenario, plan) || !rate || anomalies.length === 0))
+    return OWN_TIMINGS;
+  return (
+    whyNoHunt(plan, String(settings.place ?? "simulated"), command) ??
+    questionOfPlan(name, plan, anomalies, foundBy, command)
+  );
+}
+
 /** Of many simulated runs, only the one that is shown is stored. */
 async function runAndKeep(
   scenario: Scenario,
   form: FormName,
   plan: PlanInput,
+  allowance: Allowance,
   command: Command,
 ): Promise<Shown> {
   const { store } = command.opts<ReproFlags>();
   const storesAll = scenario.isDemonstration || !isDeterministic(plan);
   const status = new Status();
-  const cores = new Cores(reproSession(command), scenario.anomalies);
-  const most = rangeOf(command).seeds;
-  const limit = scenario.isDemonstration ? attemptsOf(plan, most) : undefined;
+  const session = reproSession(command, status);
+  const cores = new Cores(session, scenario.anomalies);
+  const { trials, secondsLeft = () => Infinity } = allowance;
+  const limit = scenario.isDemonstration ? attemptsOf(plan, trials) : undefined;
   const attempts: Attempt[] = [];
   const run = async (each: PlanInput, earlier: number): Promise<Run> => {
     const attempt = (): string => attemptLine(scenario, form, earlier + 1, limit, attempts.at(-1));
@@ -239,21 +279,34 @@ async function runAndKeep(
     attempts.push({ number: earlier + 1, run: stored, code: departure(scenario, form, stored) });
     return stored;
   };
-  const outcome = await runForm(scenario, form, plan, {
-    run,
-    most,
-    registry: project(),
-    passing: (plans) => cores.passing(plans),
-  }).finally(() => {
-    status.clear();
-    return cores.close();
-  });
-  return {
+  let own: Outcome<Run> | undefined;
+  const script = async (most: number | undefined): Promise<Outcome<Run>> => {
+    own = await runForm(scenario, form, plan, {
+      run,
+      most,
+      secondsLeft,
+      passing: (plans) => cores.passing(plans, () => secondsLeft() <= 0),
+    }).finally(() => {
+      status.clear();
+      return cores.close();
+    });
+    return own;
+  };
+  const shownOf = async (outcome: Outcome<Run>): Promise<Shown> => ({
     ...outcome,
     form,
     attempts,
     run: storesAll ? (outcome.run as StoredRun) : await execute(outcome.plan, store),
-  };
+  });
+  const question = form === "right" && !scenario.isDemonstration && questionFor(scenario, plan, command);
+  if (!question || question === OWN_TIMINGS) return shownOf(await script(trials));
+  const passes = async (most: number | undefined) => (await script(most)).presence as Presence;
+  const answer = await isGone(question, passes, allowance, session).finally(() => status.clear());
+  const code = EXIT_CODES[answer.state];
+  if (own !== undefined && answer.foundIn === undefined)
+    return { ...(await shownOf(own)), code, presence: answer, answer };
+  const failed = answer.shrunk ?? (await execute(answer.failing as PlanInput, store));
+  return { code, form, attempts, run: failed, plan: failed.plan, presence: answer, answer };
 }
 
 /** The run to look at, and to send on, is one that failed; best of all, one that should not have. */

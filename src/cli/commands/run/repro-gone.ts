@@ -1,0 +1,127 @@
+/** What `faultline repro` needs to ask whether a bug is gone, be it that of a finding, a saved scenario or a run. */
+
+import type { Command } from "commander";
+import { simulatedBackend } from "../../../../cluster/simulator/backend.ts";
+import type { PlanInput } from "../../../../core/plan.ts";
+import { hashLabel } from "../../../../core/runtime/random.ts";
+import { counted } from "../../../../reports/html/format.ts";
+import { type Block, scriptBlocks } from "../../../campaign/output/half-screen.ts";
+import { span } from "../../../campaign/output/summary.ts";
+import { rechecking } from "../../../campaign/recheck/rechecking.ts";
+import { assumedFor, type FoundBy } from "../../../findings/found-by.ts";
+import type { Allowance, Answer } from "../../../findings/gone.ts";
+import { huntSentences, passesSentence } from "../../../findings/gone-words.ts";
+import type { Question } from "../../../findings/question.ts";
+import { settingsIn } from "../../../findings/settings.ts";
+import { passesInWords, rateInWords } from "../../../findings/words.ts";
+import { jobsOf, timeBudget } from "../../../flags/limits.ts";
+import { overridesOf } from "../../../flags/overrides.ts";
+import { isDeterministic, lookUp, systemOf } from "../../../registry.ts";
+import { resolve } from "../../../run/resolve.ts";
+import type { CampaignEvent, Session } from "../../../run/session.ts";
+import type { StoredRun } from "../../../run/stored-run.ts";
+import { withOverrides } from "../../../settings/spellings.ts";
+import { rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
+import { explanationOf, scriptOf } from "../../output/print.ts";
+import { Status } from "../../output/status.ts";
+import { painted } from "../../output/terminal.ts";
+import { context, gate, project, sources } from "../../project.ts";
+import { shrinkingLine } from "./shrink.ts";
+
+export type GoneFlags = TrialFlags & {
+  readonly store: string;
+  readonly jobs?: string;
+  /** False with `--no-hunt`. */
+  readonly hunt?: boolean;
+};
+
+export const EXIT_CODES = { gone: 0, there: 1, unknown: 2 } as const;
+export const OWN_TIMINGS = "the scenario has the faults and timings that its author chose";
+
+/** What the runs of `repro` need to use all cores. The progress of a hunt goes to `status`. Throws UsageError. */
+export function reproSession(command: Command, status = new Status()): Session {
+  const flags = command.opts<GoneFlags>();
+  const notify = (event: CampaignEvent): void => {
+    if (event.kind === "stopped" || event.kind === "shrunk") status.clear();
+    else if (event.kind === "shrinking")
+      status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget));
+    else if (event.kind === "progress" && event.planned !== undefined) {
+      const runs = `${event.done} of at most ${counted(event.planned, "run")}`;
+      status.update(() => `hunting  ${runs}  ${Math.round(event.seconds)} s`);
+    }
+  };
+  return {
+    project: project(),
+    sources: sources(),
+    gate: gate(),
+    store: flags.store,
+    jobs: jobsOf(flags),
+    rechecking,
+    notify,
+  };
+}
+
+/** The budget begins with this call. Throws UsageError. */
+export function allowanceOf(command: Command): Allowance {
+  const { first: seed, seeds: trials } = rangeOf(command);
+  const [{ budget }, began] = [timeBudget(command.opts()), Date.now()];
+  const secondsLeft = budget === undefined ? undefined : () => budget - (Date.now() - began) / 1_000;
+  return { seed, trials, secondsLeft, cleanHunts: new Map() };
+}
+
+/** Why no hunt follows the passes of this plan, if so. The bug was found on the backend `foundOn`. */
+export function whyNoHunt(plan: PlanInput, foundOn: string, command: Command): string | undefined {
+  if (command.opts<GoneFlags>().hunt === false) return "--no-hunt was given";
+  if (isDeterministic(plan)) return undefined;
+  const [system, simulator] = [systemOf(plan, project()), lookUp("backend", "simulated", project().backends)];
+  const canSimulate =
+    simulatedBackend.runs(system) || (simulator.runs(system) && simulator.isOptional?.(system) !== true);
+  return plan.place === foundOn && foundOn !== "attached" && canSimulate
+    ? undefined
+    : `a hunt needs the simulator, and these runs were on the backend ${plan.place}`;
+}
+
+/** The question of a scenario or a run, whose plan is trusted. `name` tells it from others in the store. */
+export function questionOfPlan(
+  name: string,
+  stated: PlanInput,
+  signatures: readonly string[],
+  foundBy: FoundBy | undefined,
+  command: Command,
+): Question {
+  const plan = resolve(stated, project());
+  const { nodes: _, ...limits } = assumedFor(plan).limits;
+  const { set } = command.opts<GoneFlags>();
+  const own = { ...settingsIn(stated), ...limits, system: plan.system };
+  return {
+    key: `plan-${hashLabel(0, JSON.stringify([name, plan.system, plan.workload])).toString(16)}`,
+    signatures,
+    plan,
+    given: withOverrides(own, overridesOf({ set }, plan.system, context())),
+    foundBy: foundBy ?? assumedFor(plan),
+  };
+}
+
+/** A bug is GONE only after a hunt. Without one, its script PASSES. */
+export function labelOf({ state, hunt }: Answer): ReturnType<typeof span> {
+  if (state === "gone") return span("valid", hunt === undefined ? "PASSES" : "GONE");
+  return state === "there" ? span("invalid", "THERE") : span("unknown", "CANNOT TELL");
+}
+
+/** The lines that say what ran, and the script of the run that is `shown`. */
+export function evidenceBlocks(answer: Answer, shown: StoredRun | undefined): Block<string>[] {
+  const { state, foundIn, runs, rate, why = "", needed } = answer;
+  const ofScript = {
+    there: foundIn === undefined ? [`run ${runs} fails; ${rateInWords(rate)}`] : [],
+    gone: [passesSentence(answer)],
+    unknown: [why, ...(needed > 0 ? [passesInWords(answer)] : [])],
+  };
+  const lines = [...ofScript[state], ...huntSentences(answer)].map((text) => painted(["  ", text]));
+  return [{ lines }, ...(shown ? stepBlocks(shown, foundIn !== undefined) : [])];
+}
+
+/** A script by roles is always shown. Other steps are shown only if they are new to the user. */
+function stepBlocks(run: StoredRun, isNew: boolean): Block<string>[] {
+  if (run.plan.scriptSteps === undefined && !isNew) return [];
+  return explanationOf(run) ?? scriptBlocks(scriptOf(run), "  ");
+}

@@ -1,0 +1,124 @@
+/**
+ * Decides which violations count against a fix, and remembers the others so that they can be reported.
+ *
+ * A violation counts if it breaks the bug's guarantee, unless another finding explains it. That finding must be accepted,
+ * or its own script must not pass. Otherwise two findings with one partial fix could each be blamed for the other.
+ */
+import type { PlanInput } from "../../core/plan.ts";
+import { bestEffort } from "../run/best-effort.ts";
+import type { Session } from "../run/session.ts";
+import { recordOf } from "./accept.ts";
+import { readAccepted } from "./accepted.ts";
+import { isSameGuarantee } from "./guarantee.ts";
+import { explains, withQuote } from "./pattern.ts";
+import type { Question } from "./question.ts";
+import { recheck } from "./recheck.ts";
+import { type FindingRecord, FindingRecords } from "./records.ts";
+import { hasLapsed } from "./regression.ts";
+import { settingsOf } from "./settings.ts";
+import type { Sighting } from "./sightings.ts";
+import { kindOf } from "./violation.ts";
+
+/** A violation that does not count against the fix. */
+export interface Other {
+  readonly sighting: Sighting;
+  /** The finding that explains it. Without one, the violation is new. */
+  readonly finding?: string | undefined;
+}
+
+interface Known {
+  readonly record: FindingRecord;
+  readonly isAccepted: boolean;
+  /** Whether its script passes, once that has been tested. */
+  passes?: boolean;
+}
+
+/** The limit for testing the script of another finding. */
+const RECHECK_CPU_SECONDS = 15;
+
+export class Attribution {
+  readonly #question: Question;
+  readonly #given: PlanInput;
+  readonly #session: Session;
+  readonly #others = new Map<string, Other>();
+  #known: readonly Known[] | undefined;
+
+  /** `given` has the settings of the runs. */
+  constructor(question: Question, given: PlanInput, session: Session) {
+    this.#question = question;
+    this.#given = given;
+    this.#session = session;
+  }
+
+  /** One for each finding, and for each kind of violation that is new. */
+  get others(): readonly Other[] {
+    return [...this.#others.values()];
+  }
+
+  /** The first of the sightings that counts. This may run scripts, so no simulation may be under way in this thread. */
+  async firstCounting(sightings: readonly Sighting[]): Promise<Sighting | undefined> {
+    for (const sighting of sightings) {
+      const isSame = this.#isSame(sighting);
+      const finding = await this.#findingOf(sighting, isSame);
+      if (isSame && finding === undefined) return { ...sighting, given: this.#given };
+      const key = finding ?? kindOf(sighting.violation);
+      if (!this.#others.has(key)) this.#others.set(key, { sighting, finding });
+    }
+    return undefined;
+  }
+
+  /** Whether a sighting is known not to count, without running anything. */
+  isForeign(sighting: Sighting): boolean {
+    const isOpen = ({ isAccepted, passes }: Known): boolean => isAccepted || passes === false;
+    return !this.#isSame(sighting) || this.#explaining(sighting).some(isOpen);
+  }
+
+  #isSame({ violation }: Sighting): boolean {
+    const { signatures, plan } = this.#question;
+    const isBroken = (own: string): boolean =>
+      own === violation.failure.anomaly ||
+      isSameGuarantee(own, violation.signature, plan.workload, this.#session.project);
+    return signatures.length === 0 || signatures.some(isBroken);
+  }
+
+  async #findingOf(sighting: Sighting, isDecisive: boolean): Promise<string | undefined> {
+    for (const known of this.#explaining(sighting)) {
+      if (known.isAccepted || !isDecisive) return known.record.id;
+      const { record } = known;
+      const terms = { given: this.#given, source: record.id, cpuSeconds: RECHECK_CPU_SECONDS };
+      known.passes ??= (await recheck(record, terms, this.#session)).state === "gone";
+      if (!known.passes) return record.id;
+    }
+    return undefined;
+  }
+
+  #explaining(sighting: Sighting): Known[] {
+    this.#known ??= this.#read();
+    const seen = { ...sighting, settings: settingsOf(this.#given, sighting.plans[0]) };
+    return this.#known.filter(({ record: { patterns, headline } }) =>
+      patterns.some((pattern) => explains(withQuote(pattern, headline), seen)),
+    );
+  }
+
+  #read(): Known[] {
+    const { id, plan, signatures } = this.#question;
+    const records = new FindingRecords(this.#session.store);
+    const stored = (bestEffort("the other findings", () => records.ids()) ?? []).flatMap(
+      (each) => bestEffort(`the record of ${each}`, () => records.read(each)) ?? [],
+    );
+    const accepted = readAccepted().flatMap((entry) => {
+      const own = stored.find((each) => each.id === entry.id);
+      return own && hasLapsed(entry, own) ? [] : { record: recordOf(entry, own), isAccepted: true };
+    });
+    // A scenario or a run does not say which finding it came from, so that may be any finding with its signature.
+    const mayBeOwn = ({ patterns }: FindingRecord): boolean =>
+      id === undefined &&
+      (signatures.length === 0 || patterns.some(({ signature }) => signatures.includes(signature)));
+    const open = stored
+      .filter((record) => record.gone === undefined && record.plans.length > 0 && !mayBeOwn(record))
+      .map((record) => ({ record, isAccepted: false }));
+    return [...accepted, ...open].filter(
+      ({ record }) => record.id !== id && record.system === plan.system && record.backend === "simulated",
+    );
+  }
+}

@@ -1,0 +1,149 @@
+/** The whole rule, on a node that writes its elements as each version of its code does. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { z } from "zod";
+import { request, serve } from "../../cluster/simulator/models/rpc.ts";
+import { defineSystem } from "../../systems/define.ts";
+import { hunt } from "../campaign/from-code.ts";
+import { rechecking } from "../campaign/recheck/rechecking.ts";
+import { projectOf } from "../project/config.ts";
+import { Gate } from "../run/gate/gate.ts";
+import { isGone } from "./gone.ts";
+import { huntSentences } from "./gone-words.ts";
+import { questionOf } from "./question.ts";
+import { recheck } from "./recheck.ts";
+import { type FindingRecord, FindingRecords } from "./records.ts";
+
+type Code = "unwritten" | "unsynced" | "right" | "asserting";
+
+const systemWith = (code: Code, swarm: object) =>
+  defineSystem({
+    name: "journal",
+    options: z.object({}),
+    defaults: { nodes: 1 },
+    swarm,
+    node(runtime) {
+      const file = runtime.disk.open("log");
+      const text = Buffer.from(runtime.disk.read("log")).toString();
+      const elements = [...text.matchAll(/<(\d+)>/g)].map(([, each]) => Number(each));
+      const synced = () => new Promise<void>((resolve) => file.sync(() => resolve()));
+      const ready = new Promise((resolve) => runtime.disk.syncDirectory("", () => resolve(synced())));
+      runtime.always(
+        code !== "asserting" || elements.length < 2,
+        "the node does not restart with several elements",
+      );
+      serve(runtime, {
+        async insert(element: number) {
+          await ready;
+          if (code !== "unwritten") file.append(Buffer.from(`<${element}>`));
+          if (code !== "unsynced") await synced();
+          elements.push(element);
+        },
+        elements: () => ready.then(() => elements),
+      });
+    },
+    clients: {
+      set: (node) => ({
+        add: (element) => request(node, "insert", element),
+        read: () => request(node, "elements"),
+      }),
+    },
+  });
+
+const SCRIPT = [{ f: "add", value: 1 }, { fault: "kill", target: "all", duration: 0 }, { f: "read" }];
+const LOAD = { system: "journal", duration: 2, rate: 5, faultInterval: 0.5 };
+
+const home = mkdtempSync(join(tmpdir(), "faultline-gone-"));
+afterAll(() => rmSync(home, { recursive: true }));
+const TRIALS = 22;
+const BOTH = { faults: ["kill", "power"] };
+let first: Promise<FindingRecord> | undefined;
+
+/** Finds the unwritten journal with kills alone, and gives the means to ask about that finding in a new store. */
+async function found(swarm: object = BOTH) {
+  const store = mkdtempSync(join(home, "store-"));
+  const configOf = (code: Code) => ({ systems: [systemWith(code, swarm)] });
+  const find = async (code: Code, faults: string[]) => {
+    const options = { store, config: configOf(code), trials: 5, corpus: false, shrinkBudget: 0 };
+    return hunt({ ...LOAD, faults, seed: 1 }, options);
+  };
+  const records = new FindingRecords(store);
+  first ??= find("unwritten", ["kill"]).then(({ findings }) => records.read(findings[0]?.id ?? ""));
+  // Shrinking and measuring would take most of the time, so the record is given a script and a rate.
+  const [plan, original] = [{ system: "journal", workload: "set", script: SCRIPT }, await first];
+  const record = {
+    ...original,
+    plans: [{ ...plan, faults: ["kill"] }],
+    reproducers: [{ plan, failed: 9, runs: 9 }],
+  };
+  records.write(record);
+  const ask = (code: Code, trials = TRIALS) => {
+    const project = projectOf(configOf(code), "config", { attachments: [], isConfirmed: false });
+    const session = { project, gate: new Gate(project), store, rechecking, shrinkBudget: 0, notify() {} };
+    const terms = { given: { system: "journal" }, source: record.id, isHunted: true };
+    const script = (most: number | undefined) => recheck(record, { ...terms, trials: most }, session);
+    return isGone(questionOf(record, terms, false, session), script, { trials }, session);
+  };
+  return { record, find, ask };
+}
+
+describe("after a partial fix", () => {
+  it("the bug is there by another declared fault, and the new script comes first from then on", async () => {
+    const { record, find, ask } = await found();
+    expect(record.foundBy).toMatchObject({
+      trials: expect.any(Number),
+      limits: { faults: ["kill"], rate: 5 },
+    });
+    const answer = await ask("unsynced");
+    expect(answer).toMatchObject({
+      state: "there",
+      foundIn: "this hunt",
+      sighting: { traits: { faults: expect.arrayContaining(["power"]) } },
+    });
+    expect(answer.counted).toBe(answer.needed);
+    expect(await ask("unsynced")).toMatchObject({ state: "there", foundIn: "an earlier hunt", runs: 1 });
+    expect((await find("unsynced", ["kill"])).earlier).toMatchObject([{ id: record.id, state: "ongoing" }]);
+  });
+
+  it.each([
+    ["declares only kills", { faults: ["kill"] }, false],
+    ["declares nothing, and only kills were named", {}, true],
+  ])("a power loss does not count if the system %s", async (_, swarm, hasNamedFaults) => {
+    const { ask } = await found(swarm);
+    expect(await ask("unsynced")).toMatchObject({
+      state: "gone",
+      hunt: { faults: ["kill"], hasNamedFaults },
+    });
+  });
+
+  it("another finding that still fails is named, and does not count", async () => {
+    const { find, ask } = await found();
+    const [other] = (await find("unsynced", ["power"])).findings;
+    const answer = await ask("unsynced");
+    expect(answer).toMatchObject({ state: "gone", otherViolations: [{ finding: other?.id }] });
+    expect(huntSentences(answer).join()).toContain(other?.id);
+  });
+});
+
+describe("after the full fix", () => {
+  it("the hunt goes on long after the length of the first, until --trials cuts it short", async () => {
+    const { record, ask } = await found();
+    const { state, runs, hunt: ran } = await ask("right");
+    expect(record.foundBy?.trials).toBeLessThan(10);
+    expect([state, runs + (ran?.trials ?? 0), ran?.cutShort?.by]).toEqual(["gone", TRIALS, "--trials"]);
+    expect(await ask("right", runs)).toMatchObject({
+      state: "unknown",
+      why: expect.stringContaining("hunt"),
+    });
+  });
+
+  it("a violation of another guarantee is reported", async () => {
+    const answer = await (await found()).ask("asserting");
+    expect(answer).toMatchObject({
+      state: "gone",
+      otherViolations: [{ signature: expect.stringMatching(/^assertions/), report: expect.any(String) }],
+    });
+  });
+});

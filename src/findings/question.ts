@@ -1,0 +1,68 @@
+/** The question whether a bug is gone, in the same form for a finding, a saved scenario and a stored run. */
+import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
+import { settingsOf } from "../../core/search/hints.ts";
+import type { Project } from "../project/config.ts";
+import { systemOf } from "../registry.ts";
+import type { Session } from "../run/session.ts";
+import { assumedFor, type FoundBy, limitsOf, withoutGroups } from "./found-by.ts";
+import { readPlan, type Terms } from "./recheck.ts";
+import type { FindingRecord } from "./records.ts";
+import { withoutSettings, withSettings } from "./settings.ts";
+
+export interface Question {
+  /** The id of the finding. A scenario or a run has none. */
+  readonly id?: string | undefined;
+  /** Names the file in which `repro` keeps the scripts that its hunts have found. */
+  readonly key: string;
+  /** The violations that the bug showed as. Without any, every violation counts. */
+  readonly signatures: readonly string[];
+  /** The bug's own script, with today's settings. */
+  readonly plan: Plan;
+  /** The settings and limits that the user gives today. They override those of `foundBy`. */
+  readonly given: PlanInput;
+  /** Its limits have passed the gate. */
+  readonly foundBy: FoundBy;
+}
+
+/**
+ * The record must have a plan. If `given` `isWhole`, as the cell of a suite is, it replaces the recorded limits.
+ * Throws UsageError.
+ */
+export function questionOf(
+  { id, patterns, plans, foundBy: recorded }: FindingRecord,
+  terms: Pick<Terms, "given" | "source">,
+  isWhole: boolean,
+  session: Pick<Session, "gate" | "project">,
+): Question {
+  const plan = readPlan(plans[0], terms, session);
+  const { limits, ...length } = recorded ?? assumedFor(readPlan(plans.at(-1), terms, session));
+  const stated = { ...(isWhole ? {} : limits), system: plan.system };
+  return {
+    id,
+    key: id,
+    signatures: patterns.map(({ signature }) => signature),
+    plan,
+    given: terms.given,
+    foundBy: { ...length, limits: { ...parse(session.gate.schema(terms.source), stated, terms.source) } },
+  };
+}
+
+/**
+ * What all plans of the question's hunt have in common. Its `faults` are those that the user has named, if any.
+ *
+ * An option that a search has drawn for the bug's script stays too, if the system declares that it is correct with each
+ * value. Any other drawn setting may be safe only under the faults that it was drawn with, so it is drawn again.
+ */
+export function huntedPlanOf({ plan, given, foundBy }: Question, project: Project): PlanInput {
+  const { system, workload, client, bug } = plan;
+  const declared = systemOf(plan, project).swarm?.options ?? {};
+  const changed = settingsOf(withoutSettings(plan, {}, project), system);
+  const drawn = Object.entries(changed).filter(([option]) => option in declared);
+  const own = drawn.length > 0 ? { [system]: Object.fromEntries(drawn) } : {};
+  const stated = overlaid(overlaid(own, limitsOf(foundBy.limits)), limitsOf(given));
+  return { ...stated, system, workload, ...(client && { client }), ...(bug && { bug }), place: "simulated" };
+}
+
+function overlaid(below: PlanInput, above: PlanInput): PlanInput {
+  return withSettings({ ...below, ...withoutGroups(above) }, above);
+}
