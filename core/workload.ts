@@ -136,6 +136,12 @@ export interface Workload<S extends Signature, Api> {
   /** What the workload leaves out, for the scope of the verdict. It is called when the run has ended. */
   omissions?(): Omissions;
   /**
+   * Sentences that go with the verdict, such as a guess about the client that it rests on.
+   *
+   * @hidden
+   */
+  remarks?(history: History<S>): readonly string[];
+  /**
    * Whether its results have nearly used up their share of the heap, so that the load must end.
    *
    * @hidden

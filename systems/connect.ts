@@ -5,6 +5,7 @@ import { SECOND } from "../core/runtime/runtime.ts";
 import { SETUP_TIMEOUT, type ServiceContext } from "../core/system.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { httpClient } from "../workloads/http/client.ts";
+import { spelledAs } from "../workloads/repeats/parameters.ts";
 
 /** The fields with which a system connects to a node. */
 export interface Connecting<Options = unknown, Name extends string = string, Connection = unknown> {
@@ -173,7 +174,7 @@ function closingToo(client: { close?(): unknown }, after: () => void): object {
     {
       get(_, name) {
         const own: unknown = name === "close" ? close : Reflect.get(client, name);
-        return typeof own === "function" ? own.bind(client) : own;
+        return typeof own === "function" ? spelledAs(own, own.bind(client)) : own;
       },
     },
   );

@@ -5,9 +5,10 @@ import type { Handlers } from "../core/client.ts";
 import { namesDefect } from "../core/error-kinds.ts";
 import type { OpGenerator } from "../core/generator/generator.ts";
 import { empty } from "../core/generator/source.ts";
-import type { Process, Signature } from "../core/history/op.ts";
+import type { Call, Process, Signature } from "../core/history/op.ts";
 import type { Runtime } from "../core/runtime/runtime.ts";
 import type { Functions } from "../core/script/functions.ts";
+import { UsageError } from "../core/usage-error.ts";
 import { untyped, type Workload } from "../core/workload.ts";
 import type { Connection, SystemConnection } from "./connection.ts";
 
@@ -23,8 +24,12 @@ export interface ClientWorkload<S extends Signature, Client>
     | "settlesWithin"
     | "allowsStaleReads"
     | "hasStatelessClients"
+    | "omissions"
+    | "remarks"
   > {
   functions(): Functions<S>;
+  /** Completes a call before it is recorded, such as a step of a script that names no value. */
+  bind?(call: Call): Call;
   handlers(connection: Connection<Client>, process: Process, runtime: Runtime): Handlers<S>;
   /** With a system's client, before the first operation: calls its `setup`, and sees which optional methods it has. */
   setup(client: Client): unknown;
@@ -34,7 +39,7 @@ export interface ClientWorkload<S extends Signature, Client>
 export function overClient<S extends Signature, Client>(
   workload: ClientWorkload<S, Client>,
 ): Workload<Signature, SystemConnection<Client>> {
-  const { final, readBack, handlers, setup, ...load } = workload;
+  const { final, readBack, handlers, setup, bind, ...load } = workload;
   return untyped<S, SystemConnection<Client>>({
     ...load,
     ...(final !== undefined && { final: untilDefect(final) }),
@@ -47,6 +52,7 @@ export function overClient<S extends Signature, Client>(
     setup: (connection) => connection.setUp(setup),
     open: (connection, process, runtime) => ({
       invoke: handlers(connection, process, runtime),
+      ...(bind && { bind }),
       close: () => connection.close(),
     }),
   });
@@ -64,6 +70,13 @@ function untilDefect<S extends Signature>(generator: OpGenerator<S>): OpGenerato
         ? empty
         : untilDefect(generator.update(context, event)),
   };
+}
+
+/** The error for a step of a script that calls an optional method which the client does not have. */
+export function lacking(method: string): UsageError {
+  return new UsageError(
+    `script: the client has no method ${method}; add it to the client, or remove the step`,
+  );
 }
 
 /** For a method whose result means nothing. */

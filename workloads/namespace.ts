@@ -15,6 +15,7 @@ import type {
   TransactionClient,
   WatchClient,
 } from "./clients.ts";
+import { spelledAs } from "./repeats/parameters.ts";
 
 const LARGEST_KEY = 2_147_483_647;
 
@@ -24,11 +25,9 @@ export function inNamespace(kind: string, client: object, namespace: string): ob
   return new Proxy(changed, {
     get(_, name: string) {
       const own: unknown = Reflect.get(client, name);
-      return Object.hasOwn(changed, name)
-        ? changed[name]
-        : typeof own === "function"
-          ? own.bind(client)
-          : own;
+      const used = Object.hasOwn(changed, name) ? changed[name] : own;
+      if (typeof used !== "function") return used;
+      return spelledAs(own, used.bind(used === own ? client : changed));
     },
   });
 }
@@ -49,12 +48,13 @@ function changes(kind: string, given: object, namespace: string): object {
       const client = given as RegisterClient;
       if (client.singleKey ?? client.read.length === 0)
         return { singleKey: true, ...startingEmpty(async () => (await client.read("r0")) === null) };
-      const { cas } = client;
+      const { cas, delete: remove } = client;
       return {
         singleKey: false,
         read: (key) => client.read(prefix + key),
-        write: (key, value) => client.write(prefix + key, value),
-        ...(cas && { cas: (key, from, to) => cas.call(client, prefix + key, from, to) }),
+        write: (key, ...rest) => client.write(prefix + key, ...rest),
+        ...(cas && { cas: (key, ...rest) => cas.call(client, prefix + key, ...rest) }),
+        ...(remove && { delete: (key, ...rest) => remove.call(client, prefix + key, ...rest) }),
       } satisfies RegisterClient;
     }
     case "watch": {
@@ -79,7 +79,7 @@ function changes(kind: string, given: object, namespace: string): object {
       const named = (accounts: readonly string[]): string[] => accounts.map((name) => prefix + name);
       return {
         setup: (accounts, balance) => client.setup(named(accounts), balance),
-        transfer: (from, to, amount) => client.transfer(prefix + from, prefix + to, amount),
+        transfer: (from, to, ...rest) => client.transfer(prefix + from, prefix + to, ...rest),
         async read(accounts) {
           const found = await client.read(named(accounts));
           if (typeof found !== "object" || found === null || Array.isArray(found)) return found;

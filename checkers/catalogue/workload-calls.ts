@@ -13,6 +13,7 @@ const register = {
 /** The lock workload over a small client. */
 export const holdCalls = {
   acquire: "null -> {token: number | null, leaseMs: number | null}",
+  renew: "null -> boolean",
   release: "null -> any",
   try: "null -> {acquired: boolean, leaseMs: number | null}",
 } satisfies calls.Calls;

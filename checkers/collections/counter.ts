@@ -27,18 +27,25 @@ type Read = OperationOf<CounterSignature, "read"> & { readonly type: "ok" };
 export interface CounterCheckerOptions {
   /** False if reads may lag behind: then only the last read of each process counts, once all adds have ended. */
   readonly linearizable: boolean;
+  /** If true, every read must lie within its bounds although it is not linearizable. It may fall behind an earlier read. */
+  readonly regular?: boolean;
   /** If reads may lag, how long after the last add and the last fault they must have caught up. The default is 0. */
   readonly settle?: Nanos;
 }
 
-export function counterChecker({ linearizable, settle }: CounterCheckerOptions): Checker<CounterSignature> {
+export function counterChecker({
+  linearizable,
+  regular,
+  settle,
+}: CounterCheckerOptions): Checker<CounterSignature> {
+  const isFresh = linearizable || regular === true;
   return {
     name: "counter",
     check(history: History<CounterSignature>) {
       const findings = new Findings();
       // A failed add has no effect, and neither has an add of 0.
       const adds = history.byFunction("add").filter((add) => add.type !== "fail" && add.input !== 0);
-      const reads = linearizable
+      const reads = isFresh
         ? history.byFunction("read").filter((read) => read.type === "ok")
         : lastReads(history, settle);
       const widest = checkBounds(adds, reads, findings);
@@ -46,7 +53,7 @@ export function counterChecker({ linearizable, settle }: CounterCheckerOptions):
       if (linearizable && adds.every((add) => add.input > 0)) checkDirection(reads, 1, findings);
       else if (linearizable && adds.every((add) => add.input < 0)) checkDirection(reads, -1, findings);
       const acknowledged = adds.filter((add) => add.type === "ok").length;
-      return findings.verdict("counter", reads.length, linearizable ? "reads" : "last reads", {
+      return findings.verdict("counter", reads.length, isFresh ? "reads" : "last reads", {
         doubt: acknowledged === 0 ? "no add succeeded, so no read could miss one" : undefined,
         reads,
         evidence: { adds: acknowledged, unknown: adds.length - acknowledged, widestInterval: widest },

@@ -20,7 +20,8 @@ export function lastReads<Out extends Json>(
   if (history.columns.unfinished) return [];
   const last = new Map(history.client.map(({ process, invokeIndex }) => [process, invokeIndex]));
   let end = -1;
-  for (const { invokeIndex, completeIndex } of history.byFunction("add"))
+  const deletes = (history as unknown as History).byFunction("delete");
+  for (const { invokeIndex, completeIndex } of [...history.byFunction("add"), ...deletes])
     end = Math.max(end, Number.isFinite(completeIndex) ? completeIndex : invokeIndex);
   const from =
     settle === undefined ? 0 : settledAt(history as unknown as History, history.byFunction("add"), settle);

@@ -1,5 +1,5 @@
 /**
- * A set that only grows: elements are added, and reads return the whole set.
+ * A set to which elements are added, and whose reads return the whole set.
  *
  * An element is *known* from the moment its add was acknowledged, or a read that contained it completed. Every
  * read invoked later must contain it. It is *stable* if from some moment on all reads do, *lost* if from some moment
@@ -8,12 +8,18 @@
  *
  * Where reads may lag behind, everybody must have caught up in the end: an element is lost if anybody's last read
  * lacks it.
+ *
+ * A *regular* read, such as a scan of several shards, is no snapshot. It must contain the elements whose adds were
+ * acknowledged before it began, but not those that only another read has shown. It may return an element twice.
+ *
+ * Once a `delete` of an element has been invoked, no read has to contain the element. See deletes.ts for the rest.
  */
 import type { Anomaly, Checker, Facts } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { Delays } from "../delays.ts";
 import { Findings, lastRight, who } from "../findings.ts";
+import { checkDeleted, firstDeletes } from "./deletes.ts";
 import { lastReads } from "./last-reads.ts";
 
 export type SetSignature = {
@@ -25,6 +31,8 @@ export type SetSignature = {
 export interface SetCheckerOptions {
   /** False if reads may lag behind: a stale read is then counted, but is no anomaly unless it is a last one. */
   readonly linearizable: boolean;
+  /** If true, reads that are not linearizable must still be regular: they have all that was acknowledged before them. */
+  readonly regular?: boolean;
   /** If reads may lag, how long after the last add and the last fault they must have caught up. The default is 0. */
   readonly settle?: Nanos;
 }
@@ -41,6 +49,8 @@ interface Element {
   /** Completion of `add` or of `firstRead`, whichever came first; every read invoked later must have it. */
   knownAt: number;
   knownTime: Nanos;
+  /** The invocation of its first delete that did not fail. A read that completes later may lack it. */
+  deletedAt: number;
   /** Of the reads invoked after `knownAt`: the one with it that completed last. */
   present: Read | undefined;
   /** Of the same reads: the first and the last invoked that lack it. */
@@ -70,6 +80,7 @@ class Elements {
         firstRead: undefined,
         knownAt: Number.POSITIVE_INFINITY,
         knownTime: Number.POSITIVE_INFINITY,
+        deletedAt: Number.POSITIVE_INFINITY,
         present: undefined,
         firstAbsent: undefined,
         lastAbsent: undefined,
@@ -85,7 +96,9 @@ class Elements {
   }
 }
 
-export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker<SetSignature> {
+export function setChecker({ linearizable, regular, settle }: SetCheckerOptions): Checker<SetSignature> {
+  const isRegular = regular === true && !linearizable;
+  const isFresh = linearizable || isRegular;
   return {
     name: "set",
     check(history: History<SetSignature>) {
@@ -117,16 +130,19 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
         counts[add.type === "ok" ? "added" : add.type === "fail" ? "failed" : "unknown"]++;
       }
       const reads = history.byFunction("read").filter((read) => read.type === "ok");
-      for (const read of reads) noteSeen(read, elements, findings);
+      for (const read of reads) noteSeen(read, elements, isRegular ? undefined : findings);
+      for (const [value, { invokeIndex }] of firstDeletes(history))
+        elements.get(value).deletedAt = invokeIndex;
       for (const element of elements.all) {
         checkOrigin(element, findings);
         if (element.firstRead !== undefined && element.add?.type === "info") counts.recovered++;
       }
       noteAbsences(elements.all, reads);
-      const last = linearizable ? reads : lastReads(history, settle);
-      const missing = linearizable ? undefined : missingIn(last, elements.all);
+      const last = isFresh ? reads : lastReads(history, settle);
+      checkDeleted(history, last, isFresh, findings);
+      const missing = isFresh ? undefined : missingIn(last, elements.all);
 
-      const ends = linearizable ? [] : last.map((read) => [read, new Set(read.output)] as const);
+      const ends = isFresh ? [] : last.map((read) => [read, new Set(read.output)] as const);
 
       let checked = 0;
       const losses: Loss[] = [];
@@ -143,7 +159,7 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
           losses.push({ element, gone, kept: kept?.[0] });
         }
         const fate = gone !== undefined ? "lost" : element.firstAbsent === undefined ? "stable" : "stale";
-        if (fate === "stale" && linearizable) reportStale(element, findings);
+        if (fate === "stale" && isFresh) reportStale(element, findings, isRegular);
         counts[fate]++;
         const { knownTime, present, lastAbsent } = element;
         if (fate === "lost") untilLost.add(Math.max(0, (present?.completeTime ?? knownTime) - knownTime));
@@ -159,12 +175,12 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
       );
       for (const loss of losses)
         findings.addLazily("lost element", "set: nothing acknowledged is lost", () =>
-          lossOf(loss, linearizable ? reads : undefined, { affected: losses.length, outOf: checked }),
+          lossOf(loss, isFresh ? reads : undefined, { affected: losses.length, outOf: checked }),
         );
 
-      const when = linearizable ? "" : " after all adds had ended";
+      const when = isFresh ? "" : " after all adds had ended";
       const doubt = last.length === 0 ? `no read succeeded${when}, so no loss could show` : undefined;
-      return findings.verdict("set", checked, "elements", {
+      const verdict = findings.verdict("set", checked, "elements", {
         doubt,
         evidence: {
           ...counts,
@@ -175,15 +191,19 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
           ...(settle !== undefined && { stableLatencies: untilStable.at([0, 0.5, 0.95, 0.99, 1]) }),
         },
       });
+      if (!isRegular || reads.every(({ output }) => new Set(output).size === output.length)) return verdict;
+      const notCompared = [{ what: "elements that a scan returned twice", why: "consistency is regular" }];
+      return { ...verdict, notCompared };
     },
   };
 }
 
-function noteSeen(read: Answered, elements: Elements, findings: Findings): void {
+/** Without `findings`, the read is a regular one: it may repeat an element, and makes no element known. */
+function noteSeen(read: Answered, elements: Elements, findings: Findings | undefined): void {
   const seen = new Set<number>();
   for (const value of read.output) {
     if (seen.has(value))
-      findings.add(
+      findings?.add(
         "duplicated element",
         "set: each element once",
         [read.completeIndex],
@@ -192,7 +212,7 @@ function noteSeen(read: Answered, elements: Elements, findings: Findings): void 
       );
     seen.add(value);
     const element = elements.get(value);
-    if (read.completeIndex < element.knownAt) {
+    if (findings !== undefined && read.completeIndex < element.knownAt) {
       element.knownAt = read.completeIndex;
       element.knownTime = read.completeTime;
     }
@@ -241,7 +261,7 @@ function noteAbsences(elements: readonly Element[], reads: readonly Answered[]):
           element.present = read;
           element.firstGone = undefined;
         }
-      } else {
+      } else if (read.completeIndex < element.deletedAt) {
         if (read.invokeIndex > (element.present?.completeIndex ?? -1)) element.firstGone ??= read;
         element.firstAbsent ??= read;
         element.lastAbsent = read;
@@ -253,7 +273,7 @@ function noteAbsences(elements: readonly Element[], reads: readonly Answered[]):
 /** The elements that a last read lacks, with that read, of those known before the first of these reads began. */
 function missingIn(last: readonly Answered[], elements: readonly Element[]): ReadonlyMap<Element, Answered> {
   const calm = last[0]?.invokeIndex ?? 0;
-  const known = elements.filter(({ knownAt }) => knownAt < calm);
+  const known = elements.filter(({ knownAt, deletedAt }) => knownAt < calm && deletedAt === Infinity);
   const missing = new Map<Element, Answered>();
   for (const read of last) {
     const values = new Set(read.output);
@@ -293,12 +313,12 @@ function lossOf(
   };
 }
 
-function reportStale(element: Element, findings: Findings): void {
+function reportStale(element: Element, findings: Findings, isRegular: boolean): void {
   const { value, knownAt, present, firstAbsent } = element;
   if (firstAbsent === undefined || present === undefined) return;
   findings.add(
     "stale read",
-    "set: linearizability",
+    isRegular ? "set: regular reads" : "set: linearizability",
     [knownAt, firstAbsent.invokeIndex, firstAbsent.completeIndex],
     () =>
       `Element ${value} was ${origin(element)} before ${who(firstAbsent)} began a read that lacks it; ${who(present)} read it again later.`,

@@ -2,17 +2,22 @@
  * Mutual exclusion by any lock. A hold lasts from the completion of its acquire to the invocation of its release; with a
  * lease, at most until the lease may have expired, counted from the invocation of the acquire. No two holds overlap,
  * fencing tokens, if there are any, grow, and in the end a lock that nobody holds can be acquired.
+ *
+ * A renewal that succeeds says that the hold has lasted until then, and extends it by a lease from its own invocation.
+ * A renewal that is refused ends the hold, and so does one of unknown outcome, after which the client is closed.
  */
 import type { Checker } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
-import { begin, checkTokens, overlaps, seconds, type Tenure } from "./lease-lifetime.ts";
+import { type Act, begin, checkTokens, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 
 export type HoldsSignature = {
   /** Fails if the lock is taken. Null where the lock has no token, or does not expire. */
   acquire: { in: null; out: { readonly token: number | null; readonly leaseMs: number | null } };
+  /** Whether the client still held the lock. */
+  renew: { in: null; out: boolean };
   release: { in: null; out: null };
   /** After the healing: releases the lock if the client holds it, tries to acquire it, and releases it again. */
   try: {
@@ -36,19 +41,16 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
       const holds = holdsIn(history, clockDrift);
       // A lease that may have expired before the response arrived gave no hold.
       const certain = holds.filter(({ begun, guaranteedUntil }) => guaranteedUntil > begun.completeTime);
-      for (const { earlier, news: later } of overlaps(certain, certain, () => true).early)
-        findings.add(
-          "two holders at once",
-          "mutual exclusion",
-          [earlier.begun.invokeIndex, earlier.begun.completeIndex, later.begun.completeIndex],
-          () => {
-            const lease = Number.isFinite(earlier.guaranteedUntil)
-              ? ", and its lease cannot have expired"
-              : "";
-            return `${who(later.begun)} acquired the lock while ${who(earlier.begun)} held it: the holder had not invoked its release${lease}.`;
-          },
-          { processes: [earlier.begun.process, later.begun.process] },
-        );
+      for (const { earlier, news } of overlaps(certain, certain, () => true).early)
+        reportOverlap(earlier, news.begun, findings);
+      // Any other grant is too short to be a hold, but still contradicts a hold that began before it was requested.
+      const brief = [
+        ...holds.filter(({ begun, guaranteedUntil }) => guaranteedUntil <= begun.completeTime),
+        ...history.byFunction("try").flatMap((begun) => (begun.output?.acquired ? { begun } : [])),
+      ];
+      for (const { earlier, news } of overlaps(certain, brief, () => true).early)
+        if (earlier.begun.completeIndex < news.begun.invokeIndex)
+          reportOverlap(earlier, news.begun, findings);
       const fenced = holds.filter(({ token }) => token > 0);
       const tried = history.byFunction("try").flatMap((each) => {
         const token = each.output?.token;
@@ -67,6 +69,42 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
       });
     },
   };
+}
+
+interface Hold extends Tenure {
+  /** The lease, less the share that is not relied on. */
+  readonly lease: Nanos;
+  /** Those that succeeded. */
+  readonly renewals: Act[];
+}
+
+/** Names the request whose lease covers the moment at which the lock was given to the other client. */
+function reportOverlap({ begun, lease, renewals }: Hold, other: Act, findings: Findings): void {
+  const covers = ({ invokeTime }: Act): boolean => invokeTime + lease > other.completeTime;
+  const renewal = covers(begun) ? undefined : renewals.find(covers);
+  const processes = [begun.process, other.process];
+  if (renewal === undefined) {
+    const why = Number.isFinite(lease) ? ", and its lease cannot have expired" : "";
+    const text = `${who(other)} acquired the lock while ${who(begun)} held it: the holder had not invoked its release${why}.`;
+    const witness = [begun.invokeIndex, begun.completeIndex, other.completeIndex];
+    findings.add("two holders at once", "mutual exclusion", witness, () => text, { processes });
+  } else if (renewal.invokeIndex > other.completeIndex)
+    findings.add(
+      "lost lock renewed",
+      "mutual exclusion",
+      [begun.completeIndex, other.completeIndex, renewal.invokeIndex, renewal.completeIndex],
+      () => `${who(renewal)} renewed its lease after the lock had passed to ${who(other)}.`,
+      { process: begun.process, otherProcess: other.process, against: other.completeIndex },
+    );
+  else
+    findings.add(
+      "two holders at once",
+      "mutual exclusion",
+      [begun.completeIndex, renewal.invokeIndex, renewal.completeIndex, other.completeIndex],
+      () =>
+        `${who(other)} acquired the lock although the renewal by ${who(renewal)} was acknowledged, and had at least ${seconds(renewal.invokeTime + lease - other.completeTime)} left.`,
+      { processes, against: renewal.completeIndex },
+    );
 }
 
 /** How long a lock may be refused after its last holder has gone. A lease may last longer than it has to. */
@@ -107,23 +145,29 @@ function mayBeHeld(history: History<HoldsSignature>): boolean {
     if (f === "acquire" && type === "ok" && holders.has(process)) return true;
     if (f === "acquire" && type === "ok") holders.add(process);
     else if (f === "try" && type === "fail") return true;
-    else if (f !== "acquire" && type === "ok") holders.delete(process);
+    else if (f !== "acquire" && f !== "renew" && type === "ok") holders.delete(process);
   }
   return holders.size > 0;
 }
 
-function holdsIn(history: History<HoldsSignature>, clockDrift: number): Tenure[] {
-  const holds: Tenure[] = [];
-  const current = new Map<Process, Tenure>();
+function holdsIn(history: History<HoldsSignature>, clockDrift: number): Hold[] {
+  const holds: Hold[] = [];
+  const current = new Map<Process, Hold>();
   for (const operation of history.client) {
-    if (operation.f !== "acquire") {
+    if (operation.f === "renew" && operation.type === "fail") continue;
+    if (operation.f === "renew" && operation.output === true) {
+      const hold = current.get(operation.process);
+      hold?.renewals.push(operation);
+      if (hold !== undefined) renew(hold, operation, hold.lease / SECOND, 0);
+    } else if (operation.f !== "acquire") {
       const hold = current.get(operation.process);
       if (hold !== undefined) hold.endAsked = operation.invokeIndex;
       current.delete(operation.process);
     } else if (operation.type === "ok") {
       const { token, leaseMs } = operation.output;
       const ttl = leaseMs === null ? Number.POSITIVE_INFINITY : (leaseMs / 1000) * (1 - clockDrift);
-      const hold = begin(operation, { token: token ?? 0, ttl, renewed: 0 }, 0);
+      const tenure = begin(operation, { token: token ?? 0, ttl, renewed: 0 }, 0);
+      const hold: Hold = { ...tenure, lease: ttl * SECOND, renewals: [] };
       holds.push(hold);
       current.set(operation.process, hold);
     }

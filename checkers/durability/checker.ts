@@ -86,15 +86,19 @@ export function durability<S extends Signature>(
         const read = freshness === "eventual" ? last : first;
         const { key, value, by } = write;
         const on = key === "" ? "" : ` ${show(key)}`;
+        const wrote = `${isList ? "appended" : "wrote"} ${show(value)}${on && ` to${on}`}`;
+        const isDelete = by.f === "delete" && value === null;
+        const did = isDelete ? `deleted${on || " the value"}` : wrote;
         findings.add(
           name,
           DURABILITY,
           [by.completeIndex, read.by.invokeIndex, read.by.completeIndex],
           () =>
-            `${who(by)} ${isList ? "appended" : "wrote"} ${show(value)}${on && ` to${on}`}, which was ${verb}; afterwards ${who(read.by)} read ${show(read.value ?? null)}, and no later read has it.${isList ? ` ${proven.length} of ${acknowledged} committed appends are gone.` : ""}`,
+            `${who(by)} ${did}, which was ${verb}; afterwards ${who(read.by)} read ${show(read.value ?? null)}, and no later read has it.${isList ? ` ${proven.length} of ${acknowledged} committed appends are gone.` : ""}`,
           {
             ...(key !== "" && { key }),
             ...(isList ? { element: value } : { newerValue: value }),
+            ...(isDelete && { value: read.value }),
             // A register keeps one of its writes, so only those of lists can be counted.
             ...(isList && { affected: proven.length, outOf: acknowledged }),
           },

@@ -1,10 +1,14 @@
-/** The durability of a bank without revisions. A lost transfer keeps the total, so it shows only in the final balances. */
+/**
+ * The durability of a bank without revisions. A lost transfer keeps the total, so it shows only in the final balances. So
+ * does a transfer that was applied twice: if requests were repeated, final balances that fit no loss are a violation too.
+ */
 
 import type { Checker } from "../../core/checker.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { DURABILITY } from "../../core/shrink/failure.ts";
 import { Findings, who } from "../findings.ts";
+import { hasRepeats } from "../repeats/requests.ts";
 import { type BankSignature, balancesIn } from "../transactions/bank.ts";
 import { STALE } from "./checker.ts";
 import { lastHeal } from "./losses.ts";
@@ -71,7 +75,7 @@ export function transferDurability(accounts: readonly string[], balance: number)
     name: DURABILITY,
     isStale(history) {
       const read = mismatch(history);
-      return read !== undefined && lostIn(history, read).length > 0;
+      return read !== undefined && (hasRepeats(history) || lostIn(history, read).length > 0);
     },
     appliesTo: (history) =>
       finalReads(history).length > 0 && history.byFunction("transfer").some(({ type }) => type === "ok"),
@@ -82,7 +86,18 @@ export function transferDurability(accounts: readonly string[], balance: number)
       const read = mismatch(history);
       const lost = read === undefined ? [] : lostIn(history, read);
       const [newest] = lost;
-      if (read && newest && read.invokeTime - (lastHeal(history)?.time ?? 0) >= STALE)
+      const isSettled = read && read.invokeTime - (lastHeal(history)?.time ?? 0) >= STALE;
+      const isImpossible = read !== undefined && newest === undefined && hasRepeats(history);
+      if (isSettled && isImpossible)
+        findings.add(
+          "impossible balances",
+          "bank: each transfer is applied once",
+          [read.invokeIndex, read.completeIndex],
+          () =>
+            `The balances that ${who(read)} read in the end do not fit the ${acknowledged} acknowledged transfers, some of which were repeated with the same id.`,
+          { transfers: acknowledged, against: undefined },
+        );
+      else if (isSettled && newest)
         findings.add(
           "lost commit",
           DURABILITY,
@@ -91,7 +106,9 @@ export function transferDurability(accounts: readonly string[], balance: number)
             `The balances that ${who(read)} read in the end do not fit the ${acknowledged} acknowledged transfers. They fit without ${lost.length} of them, the last of which ${who(newest)} made.`,
           { transfers: lost.length },
         );
-      const doubt = newest && "the final balances lack transfers, but may still be stale";
+      const doubt = isImpossible
+        ? "the final balances do not fit the transfers, but may still be stale"
+        : newest && "the final balances lack transfers, but may still be stale";
       const why =
         read !== undefined && newest === undefined
           ? "not explained by the transfers, nor by a loss in a fault"
@@ -99,7 +116,7 @@ export function transferDurability(accounts: readonly string[], balance: number)
             "known only within the transfers of unknown outcome";
       return {
         ...findings.verdict(DURABILITY, acknowledged, "acknowledged transfers", { doubt }),
-        ...(why && { notCompared: [{ what: "the final balances", why }] }),
+        ...(why && !isImpossible && { notCompared: [{ what: "the final balances", why }] }),
       };
     },
   };

@@ -9,6 +9,7 @@
 import { Budget } from "../../core/checker.ts";
 import { claimedLinearization } from "./claimed-order.ts";
 import type { Member } from "./contradiction.ts";
+import { violationWithDeletes } from "./deletes.ts";
 import { isLinearization } from "./linearization.ts";
 import { type Action, type Model, PENDING } from "./model.ts";
 import { listed, type ObjectHistory } from "./object-history.ts";
@@ -56,6 +57,8 @@ export function decideObject<State, In, Out>(
     const byValues = decideByValues(object.accesses, model.blind !== undefined);
     if (byValues.kind === "linearizable") return { ...byValues, by: "values" };
     if (byValues.kind === "violation") return confirmed(model, object, byValues.core);
+    const core = model.init === null && model.blind ? violationWithDeletes(object.accesses) : undefined;
+    if (core !== undefined) return confirmed(model, object, core);
   }
   const actions = object.actions();
   const claimed = claimedLinearization(model, actions);

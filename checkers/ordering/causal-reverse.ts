@@ -8,6 +8,7 @@
  */
 import type { Checker } from "../../core/checker.ts";
 import type { OperationOf } from "../../core/history/history.ts";
+import { firstDeletes } from "../collections/deletes.ts";
 import type { SetSignature } from "../collections/set.ts";
 import { Findings, who } from "../findings.ts";
 
@@ -22,6 +23,7 @@ export const causalReverse: Checker<SetSignature> = {
     const acknowledged = [...adds.values()]
       .filter((add) => add.type === "ok")
       .sort((a, b) => a.completeIndex - b.completeIndex);
+    const deletes = firstDeletes(history);
     let checked = 0;
     for (const read of history.byFunction("read")) {
       if (read.type !== "ok") continue;
@@ -36,7 +38,8 @@ export const causalReverse: Checker<SetSignature> = {
       const late = latest;
       for (const early of acknowledged) {
         if (early.completeIndex > late.invokeIndex) break;
-        if (seen.has(early.input)) continue;
+        if (seen.has(early.input) || (deletes.get(early.input)?.invokeIndex ?? Infinity) < read.completeIndex)
+          continue;
         findings.add(
           "causal reverse",
           "strict serializability",

@@ -45,7 +45,7 @@ export const convergence: Checker = {
     const lags = lagsIn(history);
     const healed = lastHeal(history)?.time ?? 0;
     const inWords = ({ read, write }: Lag): string =>
-      `${seconds(read.invokeTime - healed)} after the faults, ${read.node} still returns ${JSON.stringify(read.output)} for ${read.key}, although the write of ${JSON.stringify(writtenBy(write))} was acknowledged and other nodes have it`;
+      `${seconds(read.invokeTime - healed)} after the faults, ${read.node} still returns ${JSON.stringify(read.output)} for ${read.key}, although ${write.f === "delete" ? "its delete" : `the write of ${JSON.stringify(writtenBy(write))}`} was acknowledged and other nodes have it`;
     for (const lag of lags.filter(({ read }) => read.invokeTime - healed >= STALE)) {
       const { read, write } = lag;
       const witness = [write.invokeIndex, write.completeIndex, read.invokeIndex, read.completeIndex];

@@ -1,4 +1,7 @@
-/** Checks the reads of registers that may be stale. Every value is written at most once, so a read names its write. */
+/**
+ * Checks the reads of registers that may be stale. Every value is written at most once, so a read names its write.
+ * Only null has several sources: the empty register of the beginning, and every delete.
+ */
 import type { Checker } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
@@ -7,11 +10,12 @@ import { Findings, who } from "../findings.ts";
 const WRITTEN = "reads return written values";
 const SEQUENTIAL = "sequential consistency";
 
-/** A value that a process has read or written. `write` is undefined for an empty register. */
+/** A value that a process has read or written. */
 interface Seen {
   readonly by: Operation;
   readonly value: Json;
-  readonly write: Operation | undefined;
+  /** The writes that it may come from. Undefined stands for the empty register of the beginning. */
+  readonly sources: readonly (Operation | undefined)[];
 }
 
 /**
@@ -40,12 +44,17 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
         if (isRead) reads++;
         if (isRead && value !== null && !isExplained(by, writers, findings)) continue;
         // A script may write a value twice, which then has no place in the order.
-        if (consistency === "eventual" || writers.length > (value === null ? 0 : 1)) continue;
-        const seen = { by, value, write: writers[0] };
+        if (consistency === "eventual" || (value !== null && writers.length > 1)) continue;
+        const possible = writers.filter((each) => mayHaveWorked(each) && each.invokeIndex < by.completeIndex);
+        const seen = {
+          by,
+          value,
+          sources: isRead ? [...(value === null ? [undefined] : []), ...possible] : [by],
+        };
         const session = sessions.get(`${by.process} ${by.key}`) ?? [];
         sessions.set(`${by.process} ${by.key}`, session);
         if (isRead) checkOrder(seen, session, findings);
-        if (session.at(-1)?.value !== value) session.push(seen);
+        if (session.at(-1)?.value !== value || !isRead) session.push(seen);
       }
       const why = `consistency is ${consistency}`;
       const acrossKeys = consistency === "sequential" ? [{ what: "their order across keys", why }] : [];
@@ -85,24 +94,30 @@ function isExplained(read: Operation, writers: readonly Operation[], findings: F
   return false;
 }
 
-/** A value is older than one that the process saw after it, and than one whose write began after its own had ended. */
-function checkOrder({ by: read, value, write }: Seen, session: readonly Seen[], findings: Findings): void {
-  const before = session.findIndex((each) => each.value === value);
+/**
+ * A value that has one source is older than any that the process saw after it. A value is also older than another if all
+ * of its sources had ended before any source of the other began.
+ */
+function checkOrder({ by: read, value, sources }: Seen, session: readonly Seen[], findings: Findings): void {
+  const before = value === null ? -1 : session.findIndex((each) => each.value === value);
+  const precedes = (own: Operation | undefined, other: Operation | undefined): boolean =>
+    other !== undefined &&
+    (own === undefined || (own.type === "ok" && own.completeIndex < other.invokeIndex));
   const newer = session.findLast(
     (each, i) =>
       each.value !== value &&
-      each.write !== undefined &&
-      (write === undefined ||
-        (before >= 0 && i > before) ||
-        (write.type === "ok" && write.completeIndex < each.write.invokeIndex)),
+      each.sources.some((source) => source !== undefined) &&
+      ((before >= 0 && i > before) ||
+        sources.every((own) => each.sources.every((other) => precedes(own, other)))),
   );
   if (newer === undefined) return;
   const verb = newer.by.f === "read" ? "read" : "written";
+  const did = newer.by.f === "delete" ? `deleted ${read.key}` : `${verb} ${newer.value} in ${read.key}`;
   findings.add(
     "stale read",
     SEQUENTIAL,
     [newer.by.invokeIndex, newer.by.completeIndex, read.invokeIndex, read.completeIndex],
-    () => `${who(read)} had ${verb} ${newer.value} in ${read.key}, and then read the older ${value}.`,
+    () => `${who(read)} had ${did}, and then read the older ${value}.`,
     { key: read.key, value, newerValue: newer.value },
   );
 }

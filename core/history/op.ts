@@ -50,7 +50,17 @@ export type FunctionName<S extends Signature> = keyof S & string;
 
 /** A request to run one function. `key` names the independent object it acts on, if the workload has several. */
 export type Call<S extends Signature = Signature> = {
-  readonly [F in FunctionName<S>]: { readonly f: F; readonly value: S[F]["in"]; readonly key?: string };
+  readonly [F in FunctionName<S>]: {
+    readonly f: F;
+    readonly value: S[F]["in"];
+    readonly key?: string;
+    /**
+     * Set if a step of a script states the call, unlike the writes with which a script waits. It is not recorded.
+     *
+     * @hidden
+     */
+    readonly isStep?: true;
+  };
 }[FunctionName<S>];
 
 /**

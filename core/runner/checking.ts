@@ -74,6 +74,7 @@ export function checkedRun<Api>(
     workload.operations && plan.script === undefined
       ? unsuccessfulIn(history, workload.operations())
       : undefined;
+  const remarks = [...(store?.remarks ?? []), ...(workload.remarks?.(history) ?? [])];
   const result: RunResult = {
     ...overall,
     scope: scopeOfRun({ verdicts, faults, standIns }, [
@@ -107,7 +108,7 @@ export function checkedRun<Api>(
     ...(observed.platform && { platform: observed.platform }),
     phases: phases.starts,
     notes: [],
-    ...(store && store.remarks.length > 0 && { remarks: store.remarks }),
+    ...(remarks.length > 0 && { remarks }),
     ...(standIns.length > 0 && { standIns }),
   };
   const { trace, files, firstReached, coverage = [] } = observed;

@@ -51,7 +51,7 @@ export class Calls {
       isRead,
       draw: (serial, random) => ({ value: form?.draw?.(serial, random) ?? null }),
     };
-    const drawn = this.drawn(probe, isValueExpected(form) ? undefined : value);
+    const drawn: Call = { ...this.drawn(probe, isValueExpected(form) ? undefined : value), isStep: true };
     if (
       probe.overwrites &&
       this.expectsResults &&

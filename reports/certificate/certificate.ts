@@ -114,8 +114,12 @@ function nameOf([, object, value]: Step): string {
 function registerSteps({ f, key = "", input, output, type }: Operation): readonly Step[] | undefined {
   const answer = isObject(output) ? output : {};
   switch (f) {
+    // A repetition has no effect beyond that of its request.
+    case "repeat":
     case "stale-read":
       return [];
+    case "delete":
+      return [["write", key, null]];
     case "read":
       return type === "ok" ? [["read", key, answer["value"]]] : [];
     case "write":
@@ -145,7 +149,9 @@ function appendSteps({ input, output, type }: Operation): readonly Step[] | unde
 }
 
 /** A read of nil proves nothing here, since only the checker knows what it means. */
-function setSteps({ f, key = "", input, output }: Operation): readonly Step[] {
+function setSteps({ f, key = "", input, output }: Operation): readonly Step[] | undefined {
+  if (f === "delete") return undefined;
+  if (f === "repeat") return [];
   if (f !== "read") return [["append", key, input]];
   return Array.isArray(output) ? [["members", key, output]] : [];
 }

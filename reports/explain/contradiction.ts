@@ -56,6 +56,8 @@ const EDGES: { readonly [standard: string]: readonly [kind: Edge["kind"], ...lab
   "divergent history": ["conflict", "differ at rev {revision}"],
   "revision did not grow": ["conflict", "rev {earlierRevision}, then {revision}"],
   "two holders at once": ["conflict", "both hold the lock"],
+  "lost lock renewed": ["conflict", "both hold the lock"],
+  "deleted element": ["missed", "misses the delete"],
   "early lease expiry": ["conflict", "{leftNs} left"],
 };
 
@@ -155,7 +157,10 @@ function edgeOf(
 ): Edge {
   const [kind, ...labels] = usual ?? [familyOf(anomaly.guarantee) === "liveness" ? "realtime" : "conflict"];
   const ends = linking(against, culprit);
-  const label = labels.flatMap((each) => filled(each, anomaly.facts ?? {}) ?? [])[0];
+  const isDelete = usual === MISSED && anomaly.facts?.newerValue === null;
+  const label = isDelete
+    ? "misses the delete"
+    : labels.flatMap((each) => filled(each, anomaly.facts ?? {}) ?? [])[0];
   if (kind !== "realtime") return { ...ends, kind, label: clipped(label ?? "contradiction", 24) };
   return precedes(against, culprit)
     ? { ...ends, kind, label: `${lasting(culprit.invokeTime - against.completeTime)} later` }

@@ -64,6 +64,10 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "{property} does not hold[ on {replica}] for the state {value}[ ({writes})]",
   ],
   "two holders at once": HOLDERS,
+  "lost lock renewed": [
+    "Lost lock renewed",
+    "process {process} renewed its lease after the lock had passed to process {otherProcess}",
+  ],
   "two holders at once, or a token that went back": [
     "Fenced lock violated",
     IN_STATE,
@@ -132,7 +136,12 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "a watch never received the {change} of {key} at revision {revision}",
     "a watch skipped changes of {key} before revision {upTo}",
   ],
+  "deleted element": ["Deleted element returned", "a read has {element} after its delete was acknowledged"],
   "wrong total": ["Wrong total", "the accounts sum to {value} instead of {expected}"],
+  "impossible balances": [
+    "Duplicate or lost transfer",
+    "the final balances do not fit the {transfers} acknowledged transfers, of which some were repeated",
+  ],
   "missing account": ["Missing account", "a read found no balance for {accounts}"],
   "negative balance": ["Negative balance", "account {key} holds {value}"],
   "cas that should have failed": [

@@ -40,6 +40,9 @@ const LONG = 150;
 const FIRST_WORDS = 12;
 const DIVERGED: readonly string[] = ["duplicate revision", "divergent history", "replica divergence"];
 const LOST: readonly string[] = ["lost write", "lost effect"];
+/** The anomalies in which a register has an older value, and their title if the newer write was a delete. */
+const RETURNING: readonly string[] = ["stale read", "lost write", "cas that should have failed"];
+const DELETED = "Deleted key returned";
 const MISSES: readonly string[] = ["stale read", "value below the bounds"];
 
 /** The system's words come first, then what the leaders show, then the narrative's, and last the checker's. */
@@ -51,12 +54,19 @@ export function headlineOf(
 ): Headline {
   const hasTwoSides = allRivals(incident).some((pair) => !pair.newer.isInferred && isSplit(incident, pair));
   const named = own.title ?? (hasTwoSides ? said.ofTwoLeaders : undefined) ?? narrative?.title;
-  const isLost = !narrative && MISSES.includes(said.standard ?? "") && isMissedToTheEnd(incident);
+  const isLost =
+    !narrative &&
+    said.title !== DELETED &&
+    MISSES.includes(said.standard ?? "") &&
+    isMissedToTheEnd(incident);
   const title = named ?? (isLost ? "Lost write" : said.title);
   const clause =
     narrative?.clause ?? leaderChange(incident, isLost ? "lost write" : said.standard) + said.clause;
   const after = afterLoss(lossBeforeCrash(incident));
-  return { title, headline: own.headline ?? `${title}: ${clause}${after}${inTerms(incident)}` };
+  // A checker may name a setting under which it would accept the history.
+  const { advice } = incident.anomaly.facts ?? {};
+  const remedy = typeof advice === "string" ? `; ${advice}` : "";
+  return { title, headline: own.headline ?? `${title}: ${clause}${after}${inTerms(incident)}${remedy}` };
 }
 
 /** It says how much is affected, and whether the checker only inferred what happened. */
@@ -117,6 +127,15 @@ function entryOf(
   if (facts?.keptBy !== undefined)
     return {
       wording: ["Replica divergence", "in the end, {keptBy} has element {element} and {lackedBy} does not"],
+      standard: classOf(name),
+    };
+  if (facts?.newerValue === null && (facts.value ?? null) !== null && RETURNING.includes(name))
+    return {
+      wording: [
+        DELETED,
+        "{key} had its old value {value} after it was deleted",
+        "{value} was back after a delete",
+      ],
       standard: classOf(name),
     };
   // etcd's checker calls every comparison that wrongly held a lost update, though no update need have been missed.

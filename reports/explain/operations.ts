@@ -1,5 +1,6 @@
 /** Labels for operations of any workload: the values that an anomaly is about come first, and the rest is cut. */
 import { withoutOrigins } from "../../checkers/properties/values.ts";
+import { REPEAT } from "../../checkers/repeats/requests.ts";
 import type { Facts } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
@@ -14,7 +15,7 @@ const BARE: readonly string[] = ["kind", "user", "key", "value"];
 /** Fields of requests in which 0 means that they are not set. */
 const UNSET: readonly string[] = ["revision", "limit", "ttl"];
 /** Functions for which null is no result. */
-const VOID: readonly string[] = ["acquire", "release", "lock", "unlock"];
+const VOID: readonly string[] = ["acquire", "release", "lock", "unlock", "delete"];
 /** Characters beyond which a value is shown only after the others. */
 const LONG = 14;
 
@@ -77,6 +78,11 @@ export function endOf({ invokeTime, completeTime }: Operation): Nanos {
 /** "write x 3", "r x [1], append y 2". `keys` are those that matter. */
 export function callOf(operation: Operation, keys: readonly Json[], length = CALL_LENGTH): string {
   const { f, key, input } = operation;
+  if (f === REPEAT && typeof fields(input).f === "string") {
+    const { f: first, value = null } = fields(input);
+    const request = callOf({ ...operation, f: String(first), input: value }, keys, length - f.length - 1);
+    return `${f} ${request}`;
+  }
   if (isTransaction(input)) return clipped(linesOf(operation, keys).join(", "), length);
   const head = key === undefined ? f : `${f} ${key}`;
   const values = input === null ? "" : summary(withoutOrigins(input), keys, length - head.length - 1, false);
@@ -159,7 +165,7 @@ function summary(value: Json, keys: readonly Json[], length: number, isResult: b
   for (const part of parts)
     if (text.length + separator.length + part.length <= length) text += separator + part;
     // Entries of a table, such as accounts, would look complete.
-    else if (scalars.every(([name]) => !Number.isNaN(Number(name)))) return `${text}…`;
+    else if (scalars.every(([name]) => /\d$/.test(name))) return `${text}…`;
   return text;
 }
 

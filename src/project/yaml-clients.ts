@@ -18,7 +18,7 @@ export const ClientFields = z.strictObject({
   command: z.array(Word).min(1).describe("the client program and its arguments"),
   env: z.record(z.string(), Word).optional().describe("its environment variables"),
   methods: z
-    .array(z.enum(["setup", "cas", "browse", "leads"]))
+    .array(z.enum(["setup", "cas", "delete", "browse", "renew", "leads"]))
     .default([])
     .describe("the optional methods that it implements"),
   singleKey: z.boolean().optional().describe("the system has one register, not one for each key"),
@@ -28,6 +28,10 @@ export const ClientFields = z.strictObject({
     .pipe(z.number().positive())
     .optional()
     .describe("how long a lock lasts without renewal"),
+  requestIds: z
+    .union([z.boolean(), z.array(z.string())])
+    .optional()
+    .describe("whether its writes take a request id as their last argument, or the methods that do"),
 });
 
 /** The part of a client's context that templates use. */

@@ -13,14 +13,15 @@ import type { SystemConnection } from "../connection.ts";
 import { finalReads, settled } from "../final-reads.ts";
 import { counterFunctions } from "../functions.ts";
 import { parseOptions, settlingMs } from "../options.ts";
-import { consistencyOptions } from "./consistency.ts";
+import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
+import { advisingRegular, consistencyOptions, eventualOmissions } from "./consistency.ts";
 
 export const counterOptions = {
   reads: share.default(0.4).describe("share of the operations that read"),
   most: int(1, 1_000_000).default(5).describe("greatest amount of one add"),
   negative: share.default(0).describe("share of the adds that subtract"),
 };
-const Options = z.strictObject({ ...counterOptions, ...consistencyOptions });
+const Options = z.strictObject({ ...counterOptions, ...consistencyOptions, ...repeatOptions });
 
 const READ: Call<CounterSignature> = { f: "read", value: null };
 
@@ -31,14 +32,22 @@ export const genericCounter: WorkloadFactory<SystemConnection<CounterClient>> = 
   probe: (connection) => connection.probe((client) => client.read()),
   swarm: { options: { reads: [0.2, 0.4, 0.7] } },
   create(run) {
-    const { consistency, settleMs, ...load } = parseOptions("counter", Options, run.options);
-    const workload = counterWorkload(load);
-    if (consistency === "linearizable") return overClient(workload);
-    return overClient<CounterSignature, CounterClient>({
-      ...workload,
-      final: settled(settlingMs(run, settleMs), finalReads(READ)),
-      checkers: [counterChecker({ linearizable: false })],
-    });
+    const options = parseOptions("counter", Options, run.options);
+    const regular = counterChecker({ linearizable: false, regular: true });
+    const level = {
+      linearizable: { checkers: [advisingRegular(counterChecker({ linearizable: true }), regular)] },
+      regular: { checkers: [regular] },
+      eventual: {
+        final: settled<CounterSignature>(settlingMs(run, options.settleMs), finalReads(READ)),
+        checkers: [counterChecker({ linearizable: false })],
+        omissions: () => eventualOmissions("reads"),
+      },
+    }[options.consistency];
+    const workload: ClientWorkload<CounterSignature, CounterClient> = {
+      ...counterWorkload(options),
+      ...level,
+    };
+    return overClient(withRequestIds(workload, run, { ...options, positions: { add: 1 } }));
   },
 };
 

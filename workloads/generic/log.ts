@@ -13,13 +13,14 @@ import type { Call, Process } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { type Expected, isInteger, returned } from "../client-errors.ts";
-import { overClient } from "../client-workload.ts";
+import { type ClientWorkload, overClient } from "../client-workload.ts";
 import type { LogClient } from "../clients.ts";
 import type { Connection, SystemConnection } from "../connection.ts";
 import { FINAL_ATTEMPTS, finalRead, settled } from "../final-reads.ts";
 import { consumerFunctions } from "../functions.ts";
 import { parseOptions, settlingMs } from "../options.ts";
 import { lastOffsets, POLL, untilDrained } from "../polls.ts";
+import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
 import { stateful } from "../stateful.ts";
 
 const Options = z.strictObject({
@@ -28,6 +29,7 @@ const Options = z.strictObject({
   settleMs: between(0, 600_000)
     .default(2_000)
     .describe("how long a poll may lag behind a send, and behind the last fault"),
+  ...repeatOptions,
 });
 
 type Entries = Messages[string];
@@ -55,7 +57,7 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
     const keys = Array.from({ length: options.keys }, (_, i) => `k${i}`);
     const assign: Call<ConsumerSignature> = { f: "assign", value: { keys, from: "beginning" } };
     const whole = concat<ConsumerSignature>(finalRead(assign), untilDrained(FINAL_ATTEMPTS));
-    return overClient<ConsumerSignature, LogClient>({
+    const workload: ClientWorkload<ConsumerSignature, LogClient> = {
       name: "log",
       functions: () => consumerFunctions("k0", z.enum(keys)),
       generator: sendsAndPolls(keys, options.sends, assign),
@@ -75,7 +77,8 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
           return () => clock.monotonic() < until;
         });
       },
-    });
+    };
+    return overClient(withRequestIds(workload, run, { ...options, positions: { send: 2 } }));
   },
 };
 

@@ -8,13 +8,14 @@ import { concurrencyLimit, phases } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { describeFailure, integerOrNull, returned, returnedIntegers } from "../client-errors.ts";
-import { type ClientWorkload, completed, overClient } from "../client-workload.ts";
+import { type ClientWorkload, completed, lacking, overClient } from "../client-workload.ts";
 import type { QueueClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { deferred } from "../deferred.ts";
 import { FINAL_ATTEMPTS, finalRead, onEachReplica, persisting } from "../final-reads.ts";
 import { NEW_NUMBER, whole } from "../functions.ts";
 import { parseOptions } from "../options.ts";
+import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
 import { stateful } from "../stateful.ts";
 
 export const queueOptions = {
@@ -23,6 +24,7 @@ export const queueOptions = {
 const Options = z.strictObject({
   ...queueOptions,
   fifo: z.boolean().default(true).describe("check the order, besides losses and duplicates"),
+  ...repeatOptions,
 });
 
 const BROWSE = { f: "browse", value: null } as const;
@@ -33,12 +35,15 @@ export const genericQueue: WorkloadFactory<SystemConnection<QueueClient>> = {
   client: "queue",
   probe: (connection) => connection.probe((client) => client.browse?.()),
   swarm: { options: { enqueues: [0.3, 0.5, 0.7] } },
-  create: ({ options, nodes }) =>
-    overClient(queueWorkload(parseOptions("queue", Options, options), nodes.length)),
+  create(run) {
+    const options = parseOptions("queue", Options, run.options);
+    const workload = queueWorkload(options, run.nodes.length);
+    return overClient(withRequestIds(workload, run, { ...options, positions: { enqueue: 1 } }));
+  },
 };
 
 export function queueWorkload(
-  { enqueues, fifo }: z.infer<typeof Options>,
+  { enqueues, fifo }: Pick<z.infer<typeof Options>, "enqueues" | "fifo">,
   replicas = 1,
 ): ClientWorkload<QueueSignature, QueueClient> {
   let browses = true;
@@ -78,7 +83,10 @@ export function queueWorkload(
       },
       dequeue: () => connection.write(dequeue),
       drain: () => connection.write((client) => drain(client, enqueued)),
-      browse: () => connection.read(async (client) => returnedIntegers("browse", await client.browse?.())),
+      async browse() {
+        if (!browses) throw lacking("browse");
+        return connection.read(async (client) => returnedIntegers("browse", await client.browse?.()));
+      },
     }),
   };
 }

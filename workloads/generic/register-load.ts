@@ -73,7 +73,10 @@ export const registerOptions = {
   cas: weight.default(3).describe("weight of compare-and-sets"),
 };
 
-type LoadOptions = { readonly [K in keyof typeof registerOptions]: number } & { readonly staleRead?: number };
+type LoadOptions = { readonly [K in keyof typeof registerOptions]: number } & {
+  readonly staleRead?: number;
+  readonly delete?: number;
+};
 
 /** Throws UsageError if none of the functions has a share. */
 export function requireWeight(options: LoadOptions): void {
@@ -119,7 +122,13 @@ export function registerLoad<S extends RegisterCalls = RegisterSignature>(
         };
       },
       learn(memory, event) {
-        if (event.type !== "ok" || event.f !== "read" || event.key === undefined) return memory;
+        if (event.type !== "ok" || event.key === undefined) return memory;
+        if (event.f === "delete") {
+          const latest = new Map(memory.latest);
+          latest.delete(event.key);
+          return { ...memory, latest };
+        }
+        if (event.f !== "read") return memory;
         const value = valueIn(event.value as S["read"]["out"]);
         if (typeof value !== "number" || memory.latest.get(event.key) === value) return memory;
         const latest = new Map(memory.latest).set(event.key, value);
@@ -136,14 +145,14 @@ export function registerLoad<S extends RegisterCalls = RegisterSignature>(
 }
 
 function drawCall(options: LoadOptions, memory: Memory, key: string, random: Random): Call {
-  const { read, write, cas, staleRead = 0 } = options;
-  let left = random.below(read + write + cas + staleRead) - read;
+  const { read, write, cas, staleRead = 0, delete: deletes = 0 } = options;
+  let left = random.below(read + write + cas + deletes + staleRead) - read;
   if (left < 0) return { f: "read", value: null, key };
   left -= write;
   if (left < 0) return { f: "write", value: memory.value, key };
   left -= cas;
   if (left < 0) return { f: "cas", value: [memory.latest.get(key) ?? null, memory.value], key };
-  return { f: "stale-read", value: null, key };
+  return { f: left < deletes ? "delete" : "stale-read", value: null, key };
 }
 
 /** A `read` of each key. */
@@ -163,12 +172,14 @@ export function registerCheckers<S extends RegisterCalls = RegisterSignature>(
   const called = (operation: Operation<S>): Called<RegisterCall, Json> | undefined => {
     const { f, input } = operation as Operation;
     if (f === "stale-read" || (f === "read" && freshness !== "fresh")) return undefined;
+    if (f === "delete") return { input: { f: "write", value: null }, output: null };
     return { input: { f, value: input } as RegisterCall, output: f === "write" ? null : resultOf(operation) };
   };
   const ledger = registerLedger<S>((operation) => {
     const { f, input } = operation as Operation;
     if (f === "cas") return swap(input as readonly [Json, Json], resultOf(operation) as boolean | undefined);
     if (f === "write") return { writes: input };
+    if (f === "delete") return { writes: null };
     return f === "read" ? { reads: resultOf(operation) } : {};
   });
   return [linearizable(register(), called, revisionOf), durability(ledger, freshness)];

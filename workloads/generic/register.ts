@@ -1,16 +1,19 @@
-/** Registers: read, write and compare-and-set of single keys, each of which must be linearizable. */
+/** Registers: read, write, compare-and-set and delete of single keys, each of which must be linearizable. */
 
 import { z } from "zod";
+import type { InvokeContext } from "../../core/client.ts";
 import type { Json } from "../../core/history/op.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { boolean, integerOrNull, returned } from "../client-errors.ts";
-import { completed, overClient } from "../client-workload.ts";
+import { type ClientWorkload, completed, lacking, overClient } from "../client-workload.ts";
 import type { RegisterClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { deferred } from "../deferred.ts";
 import { FINAL_ATTEMPTS, onEachReplica } from "../final-reads.ts";
+import { word } from "../functions.ts";
 import { parseOptions } from "../options.ts";
+import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
 import {
   FIRST_KEY,
   type RegisterSignature,
@@ -23,17 +26,20 @@ import {
   registerStandIns,
   requireWeight,
   SPARE_KEY,
+  weight,
 } from "./register-load.ts";
 import { withStaleReads } from "./register-stale.ts";
 
 const Options = z.strictObject({
   ...registerOptions,
+  delete: weight.default(1).describe("weight of deletes, if the client can delete"),
   consistency: z
     .enum(["linearizable", "sequential", "eventual"])
     .default("linearizable")
     .describe(
       "with `eventual`, reads may be stale until 30 s after the faults; with `sequential` too, but no client goes back in time",
     ),
+  ...repeatOptions,
 });
 
 export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> = {
@@ -48,6 +54,7 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
     const asked = parseOptions("register", Options, options);
     requireWeight(asked);
     let load = asked;
+    let able = { cas: true, delete: true, hasKeys: true };
     const used = new Set<string>();
     const keyOf = (key = FIRST_KEY): string => {
       used.add(key);
@@ -57,10 +64,10 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
     const refusals = run.isScripted ? 2 : FINAL_ATTEMPTS;
     const readAll = (keys: readonly Json[]) =>
       onEachReplica<RegisterSignature>(nodes.length, readsOf(keys), FINAL_ATTEMPTS, refusals);
-    return overClient<RegisterSignature, RegisterClient>({
+    const workload: ClientWorkload<RegisterSignature, RegisterClient> = {
       name: "register",
       hasStatelessClients: true,
-      functions: registerFunctions,
+      functions: () => ({ ...registerFunctions(), delete: { key: FIRST_KEY, keys: word } }),
       generator: deferred(() => registerLoad(load, run)),
       ...(asked.consistency === "linearizable"
         ? { final: deferred(() => readAll([...used])), checkers: registerCheckers() }
@@ -72,31 +79,52 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
         return registerProbes.filter(({ f }) => load[f] > 0).map((probe) => ({ ...probe, ...aside }));
       },
       setup(client) {
-        if (client.cas === undefined && options.cas !== undefined && asked.cas > 0)
-          throw new UsageError("the option cas requires a method cas, which it does not have");
+        for (const f of ["cas", "delete"] as const)
+          if (client[f] === undefined && options[f] !== undefined && asked[f] > 0)
+            throw new UsageError(`the option ${f} requires a method ${f}, which it does not have`);
+        able = {
+          cas: client.cas !== undefined,
+          delete: client.delete !== undefined,
+          hasKeys: hasKeys(client),
+        };
         load = fitted(asked, client);
         requireWeight(load);
         return client.setup?.();
       },
+      // A store with one register ignores keys, so all calls must name the same.
+      bind: (call) =>
+        call.f === "delete" && call.isStep && !able.hasKeys ? { ...call, key: FIRST_KEY } : call,
       handlers: (connection) => ({
         read: (_, { key }) =>
           connection.read(async (client) => returned("read", await client.read(keyOf(key)), integerOrNull)),
         write: (value, { key }) => connection.write((client) => completed(client.write(keyOf(key), value))),
-        cas: ([from, to], { key }) =>
-          connection.write(async (client) =>
+        async cas([from, to], { key }) {
+          if (!able.cas) throw lacking("cas");
+          return connection.write(async (client) =>
             returned("cas", await client.cas?.(keyOf(key), from, to), boolean),
-          ),
+          );
+        },
+        async delete(_: null, { key }: InvokeContext) {
+          if (!able.delete) throw lacking("delete");
+          return connection.write((client) => completed(client.delete?.(keyOf(key))));
+        },
       }),
-    });
+    };
+    const positions = { write: 2, delete: 1, cas: 3 };
+    return overClient(withRequestIds(workload, run, { ...asked, positions, unrepeated: ["cas"] }));
   },
 };
 
 /** Asks of a client only what it can do. */
 function fitted(options: z.infer<typeof Options>, client: RegisterClient): z.infer<typeof Options> {
-  const singleKey = client.singleKey ?? client.read.length === 0;
   return {
     ...options,
     ...(client.cas === undefined && { cas: 0 }),
-    ...(singleKey && { keys: 1, opsPerKey: Number.POSITIVE_INFINITY }),
+    ...(client.delete === undefined && { delete: 0 }),
+    ...(!hasKeys(client) && { keys: 1, opsPerKey: Number.POSITIVE_INFINITY }),
   };
+}
+
+function hasKeys(client: RegisterClient): boolean {
+  return !(client.singleKey ?? client.read.length === 0);
 }

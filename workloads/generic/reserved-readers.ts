@@ -2,6 +2,7 @@
  * Keeps a thread of each node for reads. A write to a node that is cut off hangs until its timeout, which may be longer
  * than the partition. Soon all of that node's threads would hang, and nobody would see what it still serves.
  */
+import { REPEAT } from "../../checkers/repeats/requests.ts";
 import type { Context, OpGenerator, Step } from "../../core/generator/generator.ts";
 import { Wrapper } from "../../core/generator/wrappers.ts";
 import type { Call, Nanos, Op, Signature } from "../../core/history/op.ts";
@@ -39,7 +40,8 @@ export function reservingReaders<S extends Signature>(
   return new ReservingReaders(load, clients.concurrency, { nodes, writeLatency: clients.timeout });
 }
 
-const isWrite = ({ f }: { readonly f: string }): boolean => f === "write" || f === "cas";
+const WRITES: readonly string[] = ["write", "cas", "delete", REPEAT];
+const isWrite = ({ f }: { readonly f: string }): boolean => WRITES.includes(f);
 
 /** Its setting is the number of threads. */
 class ReservingReaders<S extends Signature> extends Wrapper<S, number, Memory> {

@@ -15,13 +15,20 @@ import type { SystemConnection } from "../connection.ts";
 import { finalReads, settled } from "../final-reads.ts";
 import { setFunctions } from "../functions.ts";
 import { parseOptions, settlingMs } from "../options.ts";
+import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
 import { stateful } from "../stateful.ts";
-import { consistencyOptions } from "./consistency.ts";
+import { advisingRegular, consistencyOptions, eventualOmissions } from "./consistency.ts";
+import { withDeletes } from "./set-deletes.ts";
 
 export const setOptions = {
   reads: share.default(0.1).describe("share of the operations that read the whole set"),
 };
-const Options = z.strictObject({ ...setOptions, ...consistencyOptions });
+const Options = z.strictObject({
+  ...setOptions,
+  deletes: share.default(0.1).describe("share of the operations that delete an element, if the client can"),
+  ...consistencyOptions,
+  ...repeatOptions,
+});
 
 const READ: Call<SetSignature> = { f: "read", value: null };
 
@@ -32,14 +39,24 @@ export const genericSet: WorkloadFactory<SystemConnection<SetClient>> = {
   probe: (connection) => connection.probe((client) => client.read()),
   swarm: { options: { reads: [0.1, 0.3] } },
   create(run) {
-    const { reads, consistency, settleMs } = parseOptions("set", Options, run.options);
-    if (consistency === "linearizable")
-      return overClient(setWorkload(reads, [setChecker({ linearizable: true }), causalReverse]));
-    const workload = setWorkload(reads, [setChecker({ linearizable: false })]);
-    return overClient<SetSignature, SetClient>({
-      ...workload,
-      final: settled(settlingMs(run, settleMs), finalReads(READ)),
-    });
+    const options = parseOptions("set", Options, run.options);
+    const { reads, consistency, settleMs, deletes } = options;
+    const regular = setChecker({ linearizable: false, regular: true });
+    const snapshots = [setChecker({ linearizable: true }), causalReverse];
+    const workload = {
+      linearizable: setWorkload(
+        reads,
+        snapshots.map((checker) => advisingRegular(checker, regular)),
+      ),
+      regular: setWorkload(reads, [regular]),
+      eventual: {
+        ...setWorkload(reads, [setChecker({ linearizable: false })]),
+        final: settled<SetSignature>(settlingMs(run, settleMs), finalReads(READ)),
+        omissions: () => eventualOmissions("scans"),
+      },
+    }[consistency];
+    const deleting = withDeletes(workload, deletes, run.options.deletes !== undefined);
+    return overClient(withRequestIds(deleting, run, { ...options, positions: { add: 1, delete: 1 } }));
   },
 };
 

@@ -13,12 +13,14 @@ export interface ClientProgram {
   /** Its working directory; by default Faultline's. */
   readonly cwd?: string | undefined;
   readonly env?: { readonly [name: string]: string | number } | undefined;
-  /** The optional methods that it implements: `cas`, `browse`, `setup`. */
+  /** The optional methods that it implements: `cas`, `delete`, `browse`, `renew`, `setup`. */
   readonly methods?: readonly string[] | undefined;
   /** The field of that name in {@link RegisterClient}. */
   readonly singleKey?: boolean | undefined;
   /** The field of that name in {@link LockClient}. */
   readonly leaseMs?: number | undefined;
+  /** The field of that name in {@link RequestIdClient}. Without it, the program gets no request ids. */
+  readonly requestIds?: boolean | readonly string[] | undefined;
 }
 
 /** The program's own deadline comes before the operation's, since its error can quote the program's stderr. */
@@ -43,7 +45,7 @@ export function programClient<Kind extends string, Options>(
 /** Methods by name. */
 export async function openProgram(
   kind: string,
-  { command, cwd, env = {}, methods = [], singleKey = false, leaseMs }: ClientProgram,
+  { command, cwd, env = {}, methods = [], singleKey = false, leaseMs, requestIds }: ClientProgram,
   context: ClientContext,
 ): Promise<{ readonly [method: string]: unknown; close(): void }> {
   const start =
@@ -63,7 +65,7 @@ export async function openProgram(
     method,
     (...args: unknown[]) => session.call(method, args, timeout),
   ]);
-  return { ...Object.fromEntries(calls), singleKey, leaseMs, close: () => session.close() };
+  return { ...Object.fromEntries(calls), singleKey, leaseMs, requestIds, close: () => session.close() };
 }
 
 function target(client: string, context: ClientContext): unknown {

@@ -16,6 +16,7 @@ import { finalReads } from "../final-reads.ts";
 import { natural, whole } from "../functions.ts";
 import { parseOptions } from "../options.ts";
 import { again } from "../read-back.ts";
+import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
 
 const Options = z.strictObject({
   accounts: int(2, 1_000).default(8).describe("number of accounts"),
@@ -32,10 +33,15 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
   client: "bank",
   probe: (connection) => connection.probe((client) => client.read([accountName(0)])),
   swarm: { options: { accounts: [2, 8], maxTransfer: [5, 100] } },
-  create({ options }) {
-    const { accounts, balance, ...load } = bankLoad(options);
+  create(run) {
+    const { repeats, repeatWithinMs, ...own } = parseOptions(
+      "bank",
+      Options.extend(repeatOptions),
+      run.options,
+    );
+    const { accounts, balance, ...load } = loadOf(own);
     const durable = transferDurability(accounts, balance);
-    return overClient<BankSignature, BankClient>({
+    const workload: ClientWorkload<BankSignature, BankClient> = {
       ...load,
       readBack: (history, pass) =>
         durable.isStale(history) ? again(history, pass, finalReads(READ)) : undefined,
@@ -64,7 +70,8 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
           }),
         read: () => connection.read(async (client) => balancesIn(await client.read([...accounts]), accounts)),
       }),
-    });
+    };
+    return overClient(withRequestIds(workload, run, { repeats, repeatWithinMs, positions: { transfer: 3 } }));
   },
 };
 
@@ -80,7 +87,10 @@ interface BankLoad
 
 /** The whole workload except its client. Throws UsageError. */
 export function bankLoad(options: WorkloadOptions["options"]): BankLoad {
-  const { accounts: count, balance, maxTransfer, reads } = parseOptions("bank", Options, options);
+  return loadOf(parseOptions("bank", Options, options));
+}
+
+function loadOf({ accounts: count, balance, maxTransfer, reads }: z.infer<typeof Options>): BankLoad {
   const accounts = Array.from({ length: count }, (_, i) => accountName(i));
   return {
     accounts,

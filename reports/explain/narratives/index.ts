@@ -6,6 +6,7 @@ import { lockNeverReleased, lockOutlived } from "./lock.ts";
 import type { Narrative, Narrator } from "./narrative.ts";
 import { cachedRead, mixedBackup, mixedConfiguration } from "./reads.ts";
 import { lingeringEntry, vanishedEntry } from "./registry.ts";
+import { appliedTwice } from "./repetition.ts";
 import { interleaving } from "./statements.ts";
 import { lateWatch, skippedEvent, staleMirror } from "./watch.ts";
 
@@ -37,5 +38,5 @@ export function narrativeOf(incident: Incident<Recording>): Narrative | undefine
   const culprit = window.culprit ?? witness.at(-1);
   const narrators =
     NARRATORS.get(`${verdict.checker}: ${anomaly.name}`) ?? NARRATORS.get(verdict.checker) ?? [];
-  return culprit && narrators.flatMap((narrate) => narrate(incident, culprit) ?? [])[0];
+  return culprit && [appliedTwice, ...narrators].flatMap((narrate) => narrate(incident, culprit) ?? [])[0];
 }
