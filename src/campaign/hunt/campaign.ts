@@ -16,6 +16,7 @@ import { ScopeOutline } from "../../store/stored-json.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import { ExecutorError, OutOfTime } from "../executor/executor.ts";
 import { jobsIn } from "../executor/open.ts";
+import type { CaseResult } from "../explore/trial.ts";
 import { type CampaignKind, type Joint, type Origin, originOfAll, type Part } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import { type Sighted, sightedIn } from "../sighted.ts";
@@ -95,11 +96,12 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
     const scope = huntScope(settings, space, originOfAll(shards));
     const trials = new OpenTrials(hunter);
     return {
-      absorb: (entry) => trials.absorb(entry),
+      absorb: (entry) => ("case" in entry ? countCase(hunter, entry.outcome, session) : trials.absorb(entry)),
       // Only the first run of a finding is shown.
       runsOf(entry) {
-        if (!("result" in entry) || entry.result.validity === "broken") return [];
-        const { stored, violations } = entry.result;
+        const result = "case" in entry ? entry.outcome : "result" in entry ? entry.result : undefined;
+        if (result === undefined || result.validity === "broken") return [];
+        const { stored, violations } = result;
         const isNew = hunter.ledger.sightings.unseen(violations).length > 0;
         return stored !== undefined && isNew ? [{ path: stored.directory, repeat: stored.repeat }] : [];
       },
@@ -112,6 +114,19 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
     };
   },
 };
+
+/**
+ * A hunt in a single shard has cases too, and a merge counts each that failed as a trial. The journal has no plans of cases,
+ * and another release would draw other scripts, so the plan comes from the stored run.
+ */
+function countCase({ ledger }: Hunter, outcome: CaseResult, { gate }: Session): void {
+  if (outcome.validity !== "invalid") return;
+  ledger.trials.invalid++;
+  const { stored, violations } = outcome;
+  if (stored === undefined || ledger.sightings.unseen(violations).length === 0) return;
+  const plan = gate.admit(RunDirectory.open(stored.directory).plan(), stored.directory);
+  ledger.sightings.add(ledger.total, plan.workload, plan, outcome);
+}
 
 /** Pairs each result with its task. */
 class OpenTrials {
@@ -317,7 +332,8 @@ function spaceOfAll(input: PlanInput, spaces: readonly StoredSpace[], { project 
     workloads,
     faults,
     namedFaults: input.faults !== undefined,
-    nodes: [],
+    // A merge draws nothing, but its scope asks whether a cluster of the usual size would have had scripts.
+    nodes: [input.nodes ?? 3],
     leftOut: leftOut.filter(
       ({ kind, name }) => !(kind === "fault" ? faults : workloads).some((each) => each.name === name),
     ),
