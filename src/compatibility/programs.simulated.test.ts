@@ -66,3 +66,17 @@ describe("a program of 0.5.0", () => {
     expect(await call("run --system ./system.mjs -s 1 --rate 10")).toMatchObject({ status: 0 });
   });
 });
+
+describe("a program of 0.6.0", () => {
+  it("has its arguments accepted", () => {
+    const loaded = open("0.6.0/programs").evaluate(`await load("./arguments.ts").then(
+      ({ plan, system }) => [plan.scriptSteps[2].expect, Object.keys(system.admin)])`);
+    expect(loaded).toEqual([1, expect.arrayContaining(["snapshot", "transfer", "remove", "add"])]);
+  });
+
+  it("passes with a server that speaks only TLS", async () => {
+    expect(await open("0.6.0/programs/tls").call("run --system ./system.ts -s 1")).toMatchObject({
+      status: 0,
+    });
+  });
+});

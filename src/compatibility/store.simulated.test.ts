@@ -4,7 +4,18 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { expectPages, installed } from "./testing/package.ts";
-import { ANOMALY, EXPLORED, INVALID, KIOSK, KV, NIGHT, TUNING, VALID } from "./testing/stored.ts";
+import {
+  ANOMALY,
+  DRAWN,
+  EXPECTED,
+  EXPLORED,
+  INVALID,
+  KIOSK,
+  KV,
+  NIGHT,
+  TUNING,
+  VALID,
+} from "./testing/stored.ts";
 
 const REAL = "set/2025-01-31-030000-seed3";
 const SCHEDULED = "store/set/2026-12-30-104222-seed1";
@@ -25,6 +36,7 @@ describe("a run directory", () => {
     ["0.4.0/projects/cluster", SCHEDULED, 0, "raft-invariants", "faultSchedule"],
     ["0.4.0/projects/kiosk", "store/labels/2026-12-30-103912-seed0", 1, "the label is empty", "cbb66fc"],
     ["0.5.0/projects/kv", KV.run, 1, /stale read/i, "appendEntries"],
+    ["0.6.0/projects/scripts", EXPECTED.unmet, 1, /unexpected result/i, "expects 7"],
   ] as const)("of %s, %s, is checked and reported", async (folder, run, status, printed, reported) => {
     const { call, text } = open(folder);
     expect(await call(`check ${run}`)).toMatchObject({ status, stdout: expect.stringMatching(printed) });
@@ -63,6 +75,17 @@ it("a hunt of 0.1.0 is merged, with its finding", async () => {
     trials: { invalid: 3 },
     findings: [{ signature: `etcd: ${ANOMALY}`, trials: 3 }],
   });
+});
+
+it("a hunt of 0.6.0 is merged, with the finding of its drawn script", async () => {
+  const { call, json } = open("0.6.0/projects/kv");
+  const { trials, findings } = json(`store/${DRAWN.hunt}/summary.json`);
+  const { status, stdout } = await call("merge store --store merged --shrink-budget 0 --json");
+  expect(JSON.parse(stdout)).toMatchObject({
+    trials,
+    findings: [{ id: DRAWN.finding, plan: { scriptSteps: findings[0].plan.script } }],
+  });
+  expect(status).toBe(1);
 });
 
 it.each(EXPLORED)("the findings of $release are accepted from their records", async ({ release, ids }) => {

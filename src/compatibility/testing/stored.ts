@@ -40,3 +40,16 @@ export const KV = {
   exploration: "explorations/kv/2026-12-31-124214",
   night: "suites/regressions/2026-12-31-124229",
 } as const;
+
+/** In `projects/kv` of 0.6.0: a hunt whose second drawn script failed. */
+export const DRAWN = {
+  finding: "F-4a8f9c",
+  run: "store/register/2027-01-01-140616-seed567493834",
+  hunt: "hunts/kv/2027-01-01-140601",
+} as const;
+
+/** In `projects/scripts` of 0.6.0: the runs of two scripts with expected results. */
+export const EXPECTED = {
+  met: "store/register/2027-01-01-140632-seed1",
+  unmet: "store/register/2027-01-01-140635-seed2",
+} as const;
