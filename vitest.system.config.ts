@@ -56,7 +56,7 @@ export default defineConfig({
           execArgv: [...execArgv, ...THRIFTY],
           pool: poolOf(false),
           maxWorkers: "100%",
-          // In CI they get only the time that the real ones leave, and the pool ends those that hang.
+          // In CI the pool ends those that hang, by the CPU time that they use.
           ...(times !== undefined && { testTimeout: 0, hookTimeout: 0 }),
           sequence: { groupOrder: 1 },
         },

@@ -23,10 +23,17 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # The gate looks for what has changed since each check passed.
+          # The gate looks for what has changed since the merge base.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
+        env:
+          # A push to main is compared with the commit before the push, which a forced push may have removed.
+          # Without a base, the gate compares another branch with origin/main.
+          CI_BASE: >-
+            ${{ github.event.pull_request.base.sha
+            || (github.ref == 'refs/heads/main' && !github.event.forced && !github.event.created && github.event.before)
+            || '' }}
 
   macos:
     runs-on: macos-latest
@@ -60,6 +67,7 @@ jobs:
       - uses: actions/checkout@v6
       - run: npm audit --omit=dev
 
+  # Each shard is a result of its own for the commit, and "Re-run failed jobs" repeats only the shards that failed.
   full:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
@@ -67,7 +75,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1/5, 2/5, 3/5, 4/5, 5/5]
+        shard: [1/8, 2/8, 3/8, 4/8, 5/8, 6/8, 7/8, 8/8]
     container:
       image: node:20-bookworm
       options: --privileged --init --volume /tmp

@@ -3,9 +3,19 @@ import { readdirSync } from "node:fs";
 import { join, sep } from "node:path";
 
 export const TABLE = ".ci/costs.tsv";
-const HEADER = "check\ttier\tcpu\twall\tneeds\tpassed\tsees";
+const HEADER = "check\ttier\tcpu\twall\tneeds\tsees";
 const NONE = "-";
-const FOLDERS = ["checkers", "cluster", "core", "nemesis", "reports", "src", "systems", "workloads"];
+export const FOLDERS: readonly string[] = [
+  "checkers",
+  "cluster",
+  "core",
+  "nemesis",
+  "reports",
+  "src",
+  "systems",
+  "tools/ci",
+  "workloads",
+];
 
 /** The checks that are commands in `.ci/run`. Each other check is a file of system tests. */
 export const STEPS: readonly string[] = ["lint", "types", "unit", "zoo"];
@@ -31,9 +41,7 @@ export interface Check {
   readonly cpuSeconds: number;
   readonly wallSeconds: number;
   readonly needs: readonly string[];
-  /** The commit at which it passed with these costs. */
-  readonly passedAt: string | undefined;
-  /** The folders that it tests, besides its own. */
+  /** The folders and files that it tests, besides its own folder. */
   readonly sees?: readonly string[];
 }
 
@@ -43,30 +51,27 @@ export function parseCosts(text: string): Check[] {
 }
 
 function parseRow(row: string): Check {
-  const [name = "", tier, cpu, wall, listed = NONE, passed = NONE, folders] = row.trim().split(/\s+/);
+  const [name = "", tier, cpu, wall, listed = NONE, folders, ...rest] = row.trim().split(/\s+/);
   const needs = listed === NONE ? [] : listed.split(",");
   const wrong = (rule: string): Error => new Error(`${TABLE}: ${name}: ${rule}`);
   if (tier !== "gate" && tier !== "full") throw wrong("the tier must be gate or full");
   if (!/^\d+ \d+$/.test(`${cpu} ${wall}`)) throw wrong("cpu and wall must be whole seconds");
   if (!needs.every((need) => NEEDS.includes(need))) throw wrong(`it can need only ${NEEDS.join(", ")}`);
-  if (!/^(-|[\da-f]+)$/.test(passed)) throw wrong(`passed must be a commit's id, or ${NONE}`);
-  const passedAt = passed === NONE ? undefined : passed;
+  if (folders === NONE || rest.length > 0)
+    throw wrong("only sees may follow needs, as paths with commas between them");
   return {
     name,
     tier,
     cpuSeconds: Number(cpu),
     wallSeconds: Number(wall),
     needs,
-    passedAt,
     ...(folders && { sees: folders.split(",") }),
   };
 }
 
 export function formatCosts(checks: readonly Check[]): string {
-  const rows = checks.map(({ name, tier, cpuSeconds, wallSeconds, needs, passedAt, sees }) =>
-    [name, tier, cpuSeconds, wallSeconds, needs.join(",") || NONE, passedAt ?? NONE, sees]
-      .join("\t")
-      .trimEnd(),
+  const rows = checks.map(({ name, tier, cpuSeconds, wallSeconds, needs, sees }) =>
+    [name, tier, cpuSeconds, wallSeconds, needs.join(",") || NONE, sees].join("\t").trimEnd(),
   );
   return `${[HEADER, ...rows.sort()].join("\n")}\n`;
 }
@@ -84,7 +89,7 @@ export function checksIn(root: string): string[] {
 /** The check's row. One that has none yet belongs to the full tier. */
 export function rowOf(name: string, table: readonly Check[]): Check {
   const row = table.find((check) => check.name === name);
-  return row ?? { name, tier: "full", cpuSeconds: 0, wallSeconds: 0, needs: [], passedAt: undefined };
+  return row ?? { name, tier: "full", cpuSeconds: 0, wallSeconds: 0, needs: [] };
 }
 
 /** Where a check runs: as a step, or in that project of vitest.system.config.ts. */

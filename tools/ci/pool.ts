@@ -81,7 +81,7 @@ class TimedWorker implements PoolWorker {
     if (this.#home !== undefined) await rm(this.#home, { recursive: true, force: true, maxRetries: 10 });
   }
 
-  /** Time in which the file waits for a core does not count, since simulations run at a low priority. */
+  /** Time in which the file waits for a core does not count, so that a busy machine fails no test. */
   #look(): void {
     const tree = withDescendants([this.#child.pid as number]);
     const used = Math.max(0, cpuSeconds(tree) - this.#cpuSeconds);

@@ -5,12 +5,15 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { checksIn, DOWNLOADS, formatCosts, parseCosts, STEPS, TABLE } from "./costs.ts";
 import {
+  affected,
   cpuMinutes,
   gate,
+  isInRealTime,
   MAX_FULL_CPU_MINUTES,
   MAX_GATE_MINUTES,
   MAX_SHARD_MINUTES,
   minutes,
+  SHARDS,
   shards,
 } from "./tiers.ts";
 
@@ -43,13 +46,20 @@ describe(TABLE, () => {
 
   it("is run whole by the workflow's shards, each within its budget", () => {
     const listed = parse(read(".github/workflows/ci.yaml")).jobs.full.strategy.matrix.shard;
-    expect(listed).toEqual(listed.map((_, i) => `${i + 1}/${listed.length}`));
-    const parts = shards(checks, listed.length);
+    expect(listed).toEqual(listed.map((_, i) => `${i + 1}/${SHARDS}`));
+    expect(listed).toHaveLength(SHARDS);
+    const parts = shards(checks, SHARDS);
     expect(names(parts.flat())).toEqual(names(checks));
     expect(Math.max(...parts.map(minutes))).toBeLessThanOrEqual(MAX_SHARD_MINUTES);
   });
 
-  it("names only folders that exist", () => {
+  it.each([2, 3, SHARDS, 20])("has the tests in real time in shards of their own, of %i", (count) => {
+    const parts = shards(checks, count);
+    expect(parts.map((part) => new Set(part.map(isInRealTime)).size)).toEqual(Array(count).fill(1));
+    expect(names(parts.flat())).toEqual(names(checks));
+  });
+
+  it("names only folders and files that exist", () => {
     const folders = checks.flatMap(({ sees = [] }) => sees);
     expect(folders.filter((folder) => !existsSync(join(root, folder)))).toEqual([]);
   });
@@ -60,56 +70,71 @@ describe(TABLE, () => {
 });
 
 it.each([
-  ["a gaet 1 1 - -", /a: the tier/],
-  ["a gate 1 - -", /a: cpu and wall/],
-  ["a gate 1 1 etcd -", /a: it can need only/],
-  ["a gate 1 1 - --output=x", /a: passed/],
+  ["a gaet 1 1 -", /a: the tier/],
+  ["a gate 1 -", /a: cpu and wall/],
+  ["a gate 1 1 etcd", /a: it can need only/],
+  ["a gate 1 1 - -", /a: only sees/],
+  ["a gate 1 1 - core src", /a: only sees/],
 ])("refuses the row %s", (row, reason) => {
   expect(() => table(row)).toThrow(reason);
 });
 
-it.each([
-  ["steps share two cores", "lint gate 60 60\nunit gate 180 99", 2],
-  ["one file gets one core", "a.simulated.test.ts gate 240 999", 4],
-  [
-    "simulations fill the waits of real files",
-    "a.real.test.ts gate 6 120\na.simulated.test.ts gate 60 60",
-    2,
-  ],
-  ["three real files wait at once", "a.real.test.ts gate 1 60\n".repeat(6), 2],
-  ["a timed file runs alone", "a.real.test.ts gate 6 120 idle\na.simulated.test.ts gate 60 60", 3],
-])("estimates that %s", (_, rows, wanted) => {
-  expect(minutes(table(rows))).toBe(wanted);
+describe("the estimate", () => {
+  const added = (rows) => minutes(table(rows)) - minutes([]);
+  /** What a minute of computing on both cores takes. */
+  const busy = added("unit gate 120 60");
+
+  it.each([
+    ["steps share two cores", "lint gate 60 60\nunit gate 180 99", 2 * busy],
+    ["one file gets one core", "a.simulated.test.ts gate 240 999", 4 * busy],
+    [
+      "simulations wait for real files",
+      "a.real.test.ts gate 6 120\na.simulated.test.ts gate 60 60",
+      2 + busy,
+    ],
+    ["three real files wait at once", "a.real.test.ts gate 1 60\n".repeat(6), 2],
+    ["a timed file runs alone", "a.real.test.ts gate 6 120 idle\nb.real.test.ts gate 6 60", 3],
+  ])("knows that %s", (_, rows, wanted) => {
+    expect(added(rows)).toBeCloseTo(wanted);
+  });
 });
 
-describe("the gate adds", () => {
-  const checks = table(`unit gate 600 300 - aa
-    core/dear.simulated.test.ts full 120 120 - aa
-    core/medium.simulated.test.ts full 100 100 - aa
-    core/cheap.simulated.test.ts full 30 30 - aa
-    core/unmeasured.simulated.test.ts full 0 0 - -
-    core/fetched.simulated.test.ts full 1 1 nodes aa
-    src/later.simulated.test.ts full 1 1 - bb nemesis,core/raft`);
-  const added = (changes) =>
-    names(gate(checks, (commit) => changes[commit])).filter((name) => name !== "unit");
+describe("a change", () => {
+  const checks = table(`core/own.simulated.test.ts gate 600 600 -
+    core/thorough.simulated.test.ts full 1 1 -
+    core/script/beside.simulated.test.ts full 5 5 -
+    src/cheap.simulated.test.ts full 20 20 - core/script
+    src/dear.simulated.test.ts full 30 30 - nemesis,core/script
+    src/file.simulated.test.ts full 40 40 - core/script/cast.ts
+    src/raft.simulated.test.ts full 50 50 - core/raft`);
+  const short = ({ name }) => /(\w+)\.\w+\.test/.exec(name)[1];
+  const seeing = (paths, latest = []) => affected(checks, { base: "", paths, latest }).map(short);
 
-  it("nothing that has passed since its folder changed", () => {
-    expect(added({ aa: ["src/a.ts", "core.ts"], bb: [] })).toEqual([]);
+  it.each([
+    ["core/script/player.ts", ["cheap", "dear", "beside", "thorough"]],
+    ["core/script/cast.ts", ["file", "cheap", "dear", "beside", "thorough"]],
+    ["core/scripts/a.ts", ["thorough"]],
+    ["core.ts", []],
+    ["src/dear.simulated.test.ts", ["dear"]],
+    ["core/script/player.test.ts", ["thorough"]],
+  ])("of %s affects %j, in that order", (path, wanted) => {
+    expect(seeing([path])).toEqual(wanted);
   });
 
-  it("the cheapest files of a changed folder that fit, and need no download", () => {
-    expect(added({ aa: ["core/deep/a.ts"], bb: [] })).toEqual([
-      "core/cheap.simulated.test.ts",
-      "core/medium.simulated.test.ts",
-    ]);
+  it("prefers its latest part only among the tests that are equally near", () => {
+    const paths = ["core/script/player.ts", "core/raft/rules.ts"];
+    expect(seeing(paths)).toEqual(["cheap", "dear", "raft", "beside", "thorough"]);
+    expect(seeing(paths, paths.slice(1))).toEqual(["raft", "cheap", "dear", "beside", "thorough"]);
   });
+});
 
-  it("a file that names a changed folder", () => {
-    expect(added({ aa: [], bb: ["core/raft/rules.ts"] })).toEqual(["src/later.simulated.test.ts"]);
-    expect(added({ aa: [], bb: ["core/rafters/a.ts"] })).toEqual([]);
-  });
-
-  it("a file whose commit the clone lacks", () => {
-    expect(added({ aa: [] })).toEqual(["src/later.simulated.test.ts"]);
-  });
+it("the gate adds the wanted files in their order, if they fit and need no download", () => {
+  const [own, ...wanted] = table(`unit gate 100 100 -
+    huge.simulated.test.ts full 300 300 -
+    first.real.test.ts full 30 70 -
+    second.simulated.test.ts full 60 60 -
+    unmeasured.simulated.test.ts full 0 0 -
+    fetched.simulated.test.ts full 1 1 nodes
+    cheap.simulated.test.ts full 10 10 -`);
+  expect(gate([own, ...wanted], wanted)).toEqual([own, wanted[1], wanted[5]]);
 });
