@@ -230,6 +230,14 @@ export const PlanFields = z.strictObject({
   maxFaultDuration: positive(1_000_000)
     .optional()
     .describe("seconds that each fault lasts at most; with the same `faultDuration`, exactly"),
+  essentialNodes: inert(z.array(z.string()).max(500))
+    .optional()
+    .describe("nodes without which a store need not serve, such as its controller; hunts find them out"),
+  outageWait: positive(1_000_000)
+    .optional()
+    .describe(
+      "seconds for which a step of a script waits for service that the store does not owe, before the script goes on; hunts set it",
+    ),
   faultSchedule: inert(z.array(ScheduledFault).max(10_000))
     .optional()
     .describe("faults at fixed times of the load, in place of their random schedule"),

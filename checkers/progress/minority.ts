@@ -110,7 +110,7 @@ function checkStore(history: History, all: readonly MinorityStage[]): Verdict {
   const remedy = 'quorum: "majority" makes that a violation, and "all" allows it';
   if (undeclared === "followers" && served !== undefined)
     return findings.verdict(NAME, checked, "operations", {
-      doubt: `${lack}, but one did while ${outage(served)}. In the system, ${remedy}`,
+      doubt: `${lack}, but one did while ${outage(served)}. In the system, ${remedy}. If the store cannot do without ${stage.away.join(", ")}, set essentialNodes`,
     });
   const omission = { what: "serving without a minority", why: "it did not", detail: lack, remedy };
   return { ...undecided(lack), notCompared: [omission] };

@@ -136,6 +136,7 @@ export class MinorityStage {
     const fault = links === undefined || links.onlyClients ? "pause" : "partition";
     let [hasFailed, hasServed] = [false, false];
     for (const away of minoritiesOf(nodes, (await cluster.leaders())[0])) {
+      if (away.some((node) => this.#test.plan.essentialNodes?.includes(node))) continue;
       const isLeaderAway = (await cluster.leaders()).some((node) => away.includes(node));
       if (hasFailed && isLeaderAway) return false;
       const minority: Minority = {

@@ -78,7 +78,7 @@ export class Cast {
     const clients = this.#clients;
     if (!isCondition(condition)) return [await this.#awaitEvent(condition)];
     const probe = condition === "writable" ? clients.write : (clients.read ?? clients.write);
-    if (probe) await this.#awaitService(probe);
+    if (probe && !(await this.#awaitService(probe))) return [clients.outages.standIn];
     if (probe && condition.endsWith("able")) return clients.server === undefined ? [] : [clients.server];
     // A leader that was inferred stays so until another node has shown more.
     if (this.#scene.isLeaderInferred && clients.write && (await this.#told()) !== clients.server)
@@ -94,7 +94,10 @@ export class Cast {
     if (word !== "follower" && word !== "followers") return this.#names.get(word) ?? [word];
     const isVacant = this.#leader !== undefined && !this.#damage.rest.includes(this.#leader);
     const leader = await (isVacant ? this.#told() : this.#awaitLeader());
-    const followers = this.#damage.rest.filter((node) => node !== leader && !taken.has(node));
+    const others = this.#damage.rest.filter((node) => node !== leader && !taken.has(node));
+    // A controller is no follower. If the store needs every node, any of them may be one.
+    const replicas = others.filter((node) => !this.#scene.plan.essentialNodes?.includes(node));
+    const followers = replicas.length > 0 ? replicas : others;
     if (followers.length === 0) throw new NeverHeld(`no node was left for the role ${word}`);
     if (word === "followers") return followers;
     return followers.toSorted((a, b) => this.#hit.indexOf(a) - this.#hit.indexOf(b)).slice(0, 1);
@@ -110,12 +113,15 @@ export class Cast {
     const { now, bound, isLeaderInferred } = this.#scene;
     const clients = this.#clients;
     let leader = await this.#told(except);
-    if (leader === undefined && clients.write) await this.#awaitService(clients.write);
+    if (leader === undefined && clients.write && !(await this.#awaitService(clients.write)))
+      return clients.outages.standIn;
     const began = now();
     const limit = clients.write && except === undefined ? Math.min(SHOWING, bound) : bound;
     for (leader ??= await this.#told(except); leader === undefined; leader = await this.#told(except)) {
-      if (now() - began >= limit)
+      if (now() - began >= Math.min(limit, clients.outages.limit ?? limit)) {
+        if (clients.outages.excuse()) return clients.server ?? clients.outages.standIn;
         throw new NeverHeld(except ? `no node took over from ${except}` : NO_LEADER);
+      }
       await this.#sleep(Math.min(SECOND, Math.max(clients.patience, (now() - began) / 4)));
       if (isLeaderInferred && (await this.#told(except)) === undefined) await clients.writeEverywhere();
     }
@@ -123,8 +129,11 @@ export class Cast {
     return leader;
   }
 
-  async #awaitService(probe: Probe): Promise<void> {
-    if (!(await this.#clients.awaitService(probe))) throw new NeverHeld(probe);
+  /** Resolves to false if the script goes on without service. */
+  async #awaitService(probe: Probe): Promise<boolean> {
+    if (await this.#clients.awaitService(probe)) return true;
+    if (this.#clients.outages.excuse()) return false;
+    throw new NeverHeld(probe);
   }
 
   async #awaitEvent(kind: string): Promise<NodeId> {

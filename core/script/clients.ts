@@ -7,6 +7,7 @@ import type { Probe } from "../workload.ts";
 import type { Calls } from "./calls.ts";
 import type { Damage } from "./damage.ts";
 import type { Feed } from "./feed.ts";
+import { Outages } from "./outages.ts";
 import type { Scene } from "./scene.ts";
 import type { Step } from "./steps.ts";
 
@@ -25,6 +26,7 @@ export class Clients {
   readonly read: Probe | undefined;
   readonly write: Probe | undefined;
   readonly calls: Calls;
+  readonly outages: Outages;
   readonly #scene: Scene;
   readonly #feed: Feed;
   readonly #damage: Damage;
@@ -49,6 +51,7 @@ export class Clients {
     this.read = scene.probes.find(({ isRead }) => isRead);
     this.write = scene.probes.find(({ isRead, draw }) => !isRead && draw);
     this.calls = calls;
+    this.outages = new Outages(scene, damage, feed);
   }
 
   get patience(): Nanos {
@@ -84,7 +87,7 @@ export class Clients {
     if (!isRead && this.calls.expectsResults && this.write && this.write.spareKey === undefined)
       return this.#writeWithoutProbe(step);
     const probe = isRead ? this.read : this.write;
-    const deadline = now() + bound;
+    const began = now();
     for (;;) {
       if (!this.#damage.rest.some((node) => node === this.server)) this.server = undefined;
       if (this.server !== undefined && (await this.#mayLackLeader())) this.server = undefined;
@@ -94,7 +97,9 @@ export class Clients {
       // A given value may be written only once.
       const mayRepeat = isRead || step.value === undefined || outcomes.every(({ type }) => type === "fail");
       const isOver = (outcome: Op): boolean => !("error" in outcome) || namesDefect(outcome.error);
-      if (outcomes.every(isOver) || !probe || !mayRepeat || now() >= deadline) return undefined;
+      if (outcomes.every(isOver) || !probe || !mayRepeat) return undefined;
+      // A store with shards may serve the probe, but not the step's key.
+      if (now() - began >= (this.outages.limit ?? bound)) return void this.outages.excuse();
       this.server = undefined;
       await this.#sleep(this.patience);
     }
@@ -125,7 +130,7 @@ export class Clients {
     const { now, bound, cluster, runtime } = this.#scene;
     let heardAt: Nanos = cluster.onMessage === undefined || this.#damage.rest.length < 2 ? Infinity : -1;
     const poll = new Poll({
-      deadline: now() + bound,
+      deadline: now() + (this.outages.limit ?? bound),
       patience: this.patience,
       nodes: () =>
         this.#damage.rest.toSorted((a, b) => Number(b === this.server) - Number(a === this.server)),

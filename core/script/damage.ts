@@ -179,6 +179,7 @@ export class Damage {
     };
     return (
       servesByMajority &&
+      !this.lacksEssentialNode &&
       !this.#isUnsettled &&
       this.#doubtful.length === 0 &&
       2 * rest.length > this.#members.length &&
@@ -186,6 +187,12 @@ export class Damage {
       rest.every((a) => rest.every((b) => !this.#isCut(a, b))) &&
       rest.every((a) => others.every((b) => this.#isCut(a, b) && this.#isCut(b, a)))
     );
+  }
+
+  /** Whether one of the plan's `essentialNodes` is down, paused or cut off. */
+  get lacksEssentialNode(): boolean {
+    const { essentialNodes = [] } = this.#scene.plan;
+    return essentialNodes.some((node) => !this.rest.includes(node) || this.isAlone(node));
   }
 
   /** Whether a node runs, but does not reach the others. */

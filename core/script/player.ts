@@ -206,12 +206,18 @@ export class Player {
 
   async #call(step: Step): Promise<void> {
     const { on = "any", times = 1 } = step;
+    const { outages } = this.#clients;
     const nodes = on === "any" ? undefined : (await this.#cast.groupsOf(on)).flat();
     for (let i = 0; i < times; i++) {
       const unserved = await (nodes
         ? this.#clients.callOn(nodes, step, i === times - 1)
         : this.#clients.callAnywhere(step));
-      if (unserved) throw new NeverHeld(unserved);
+      if (unserved === undefined && (nodes || !outages.isUnserved)) continue;
+      if (unserved === undefined) break;
+      if (!outages.excuse()) throw new NeverHeld(unserved);
+      // The store may still take the call, which it may then never acknowledge.
+      await this.#clients.callOn([outages.standIn], step, true);
+      break;
     }
     // Reports order by time, and would show a fault of the same instant before the response.
     await this.#sleep(INSTANT);
@@ -247,9 +253,11 @@ export class Player {
   /** Whether the player finds the nodes of the target. The fault itself draws those of "one", "minority" and so on. */
   #hasRoles({ effect }: Fault, { target }: Step): boolean {
     if (target === undefined) return false;
-    const { cluster } = this.#scene;
+    const { cluster, plan } = this.#scene;
     const words = wordsOf(target);
     if (words.some((word) => ROLES.includes(word) || this.#cast.knows(word))) return true;
+    // The fault itself would take an essential node for a follower.
+    if (plan.essentialNodes !== undefined && words.includes("followers")) return true;
     const own = takesShape(effect) ? [...cluster.nodes, "followers", "all"] : cluster.nodes;
     return cluster.services === undefined && words.every((word) => own.includes(word));
   }

@@ -4,6 +4,8 @@ import type { Nanos } from "../history/op.ts";
 import type { RunResult } from "../result.ts";
 
 export const STEP_BEGINS = "phase-step";
+/** A step has gone on without the service that it waited for. */
+export const STEP_UNSERVED = "phase-step-unserved";
 
 interface Played {
   readonly trace: readonly ClusterEvent[];

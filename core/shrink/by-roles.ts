@@ -7,6 +7,7 @@ import { withFewerNodes } from "../regions.ts";
 import { withOptionalSteps } from "../script/outcomes.ts";
 import { stepAt } from "../script/position.ts";
 import { type Step, wordsOf } from "../script/steps.ts";
+import { nodeNames } from "../services.ts";
 import { ddmin } from "./ddmin.ts";
 import { endingFault, shownAt } from "./ending.ts";
 import { failuresOf, hasSymptom, isSeen, LIVENESS, proofOf } from "./failure.ts";
@@ -67,7 +68,7 @@ class Thinning {
     if (this.#isLong) return;
     await this.#remove(({ f, load }) => (f ?? load) !== undefined);
     await this.#remove(({ f, load, fault }) => (f ?? load ?? fault) === undefined, true);
-    for (const edit of [withKills, (plan: Plan) => withFewerNodes(plan, 3)]) await this.#apply([edit]);
+    for (const edit of [withKills, withThreeNodes]) await this.#apply([edit]);
     await this.#repeatLess();
     await this.#narrow();
     await this.#apply([
@@ -203,6 +204,12 @@ function failingStep(found: Found): number | undefined {
 
 function mapped(plan: Plan, change: (step: Step) => Step): Plan {
   return { ...plan, scriptSteps: plan.scriptSteps?.map(change) };
+}
+
+function withThreeNodes(plan: Plan): Plan {
+  const smaller = withFewerNodes(plan, 3);
+  const essentialNodes = plan.essentialNodes?.filter((node) => nodeNames(smaller.nodes).includes(node));
+  return essentialNodes === undefined ? smaller : { ...smaller, essentialNodes };
 }
 
 /** A power loss is also a kill, and the kill alone may be enough. */

@@ -16,10 +16,16 @@ const LONG_WRITES = { least: 4, most: 500 };
 const NO_FAILOVER: Failure = { checker: "conditions", anomaly: "no failover" };
 
 /** The guesses for a plan, the likeliest first. They also have the fault of the last stage, if its `run` failed there. */
-export function guessesFor(plan: Plan, style: StoreStyle = {}, run?: Run): Plan[] {
+export function guessesFor(plan: Plan, given: StoreStyle, run?: Run): Plan[] {
+  const successesOf = (name: string | undefined): number =>
+    run?.history.client.filter(({ f, type }) => f === name && type === "ok").length ?? 0;
+  const { operations } = given;
+  // The client may lack a function that the run has not called.
+  const further = operations?.further.filter((f) => successesOf(f) > 0) ?? [];
+  const style = { ...given, operations: operations && { ...operations, further } };
   const last = run && lastStageFault(run);
   if (last === undefined) {
-    const writes = run?.history.client.filter(({ f, type }) => f === "write" && type === "ok").length ?? 0;
+    const writes = successesOf(operations?.single?.write);
     const isLong = writes >= LONG_WRITES.least && writes <= LONG_WRITES.most;
     return [
       ...smallScripts(plan, style),

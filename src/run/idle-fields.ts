@@ -19,6 +19,7 @@ import { fieldsOfFault } from "../../nemesis/values.ts";
 /** Why a field of a valid plan has no effect beside its script, if so. */
 export function whyOverridden(field: string, plan: PlanInput): string | undefined {
   const play = playOf(plan);
+  if (field === "outageWait" && play.kind !== "steps") return "the plan has no script by roles";
   if (play.kind !== "steps" && play.kind !== "calls") return undefined;
   const steps = play.kind === "steps" ? play.steps : [];
   const faults = steps.filter(({ fault }) => fault !== undefined);

@@ -52,6 +52,9 @@ export function requireSteps(plan: Plan, table: FaultTable, requireTarget: (targ
     if (hasRole && !isCut && !takesNodes)
       throw new UsageError(`fault ${fault} takes no target; leave it out`);
   };
+  const stranger = plan.essentialNodes?.find((node) => !nodes.includes(node));
+  if (stranger !== undefined)
+    throw new UsageError(`essentialNodes: no node is called "${stranger}"; ${suggestion(stranger, nodes)}`);
   for (const { path, step } of statedSteps(plan)) {
     const { fault, target, on = "any", heal, as } = step;
     try {

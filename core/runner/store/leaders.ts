@@ -1,6 +1,7 @@
 /**
  * Infers who leads a store: the node that serves while the others refuse, or the one that sends the
- * heartbeats. The result aims faults and explains findings, and no checker convicts by it.
+ * heartbeats. A store whose nodes each own some keys has no leader. The result aims faults and explains findings, and no
+ * checker convicts by it.
  */
 import type { Cluster, ClusterEvent, Delivery } from "../../cluster.ts";
 import { isResponse } from "../../error-kinds.ts";
@@ -8,6 +9,7 @@ import { type Nanos, NEMESIS, type NodeId, type Op, type Process } from "../../h
 import type { Plan } from "../../plan.ts";
 import type { StoreTraits } from "../interfaces.ts";
 import { Heartbeats } from "./heartbeats.ts";
+import { Owners } from "./owners.ts";
 
 interface Leadership {
   readonly node: NodeId;
@@ -33,6 +35,8 @@ export class InferredLeaders {
   readonly #nodes: readonly NodeId[];
   readonly #sources: Sources;
   readonly #heartbeats: Heartbeats;
+  #hasHeartbeats = false;
+  readonly #owners = new Owners();
   readonly #leaderships: Leadership[] = [];
   /** For each process, its pending operation. */
   readonly #invoked = new Map<Process, Op>();
@@ -60,6 +64,7 @@ export class InferredLeaders {
 
   /** The last node that was seen to lead. */
   get leader(): NodeId | undefined {
+    if (this.#owners.areSeveral) return undefined;
     return this.#leaderships.at(-1)?.node ?? this.#sources.boot.server;
   }
 
@@ -72,6 +77,7 @@ export class InferredLeaders {
   hear(delivery: Delivery): void {
     const since = this.#heartbeats.hear(delivery);
     if (since === undefined) return;
+    this.#hasHeartbeats = true;
     this.#elect(delivery.from, since, delivery.sentAt);
     this.#stepDown(delivery.to);
   }
@@ -81,15 +87,18 @@ export class InferredLeaders {
     this.#update(time);
     // Nodes that fail because of a fault are no followers.
     if (process === NEMESIS) this.#writer = undefined;
+    if (process === NEMESIS) this.#owners.recordFault(event);
     if (node === undefined) return;
     if (type === "invoke") return void this.#invoked.set(process, event);
     const { node: asked = node, time: invoked } = this.#invoked.get(process) ?? event;
     this.#invoked.delete(process);
     if (asked !== node) this.#refuses(asked);
     if (type !== "ok" && isResponse(event)) this.#refuses(node, invoked);
-    if (type !== "ok") return;
+    if (type !== "ok") return void this.#owners.recordFailure();
     this.#serves(node, invoked, time);
-    if (isWrite) this.#acknowledges(node, invoked, time, asked !== node);
+    if (!isWrite) return;
+    this.#owners.recordWrite(asked, node, this.#hasHeartbeats);
+    this.#acknowledges(node, invoked, time, asked !== node);
   }
 
   /** The trace with the leaderships as changes of role, unless the logs or the nodes have told who leads. */
@@ -97,7 +106,7 @@ export class InferredLeaders {
     const isTold = trace.some(
       ({ kind, detail }) => kind === "role" || kind === "seen-leading" || detail.event === "become-leader",
     );
-    if (isTold || this.#leaderships.length === 0) return trace;
+    if (isTold || this.#owners.areSeveral || this.#leaderships.length === 0) return trace;
     const roles = this.#leaderships.flatMap(({ node, from, seenAt }, i) => {
       const next = this.#leaderships[i + 1];
       return [roleAt(from, node, true), ...(next ? [roleAt(Math.max(seenAt, next.from), node, false)] : [])];

@@ -32,6 +32,8 @@ export interface CaseSource {
   /** For a store: whether its likeliest scripts have run, and how many more will be drawn. */
   readonly isPastOpening?: boolean;
   readonly undrawn?: number;
+  /** For a store that serves without some of its nodes: those that it cannot do without. */
+  readonly essentialNodes?: readonly string[];
   /** Runs the next case, or waits for a running one that it depends on. `known` are the violations that have a stored run. */
   next(engine: Engine<CaseEntry>, known: readonly string[]): Promise<void> | undefined;
   /** Returns the case that the entry ends. */

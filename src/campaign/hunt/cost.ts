@@ -84,3 +84,14 @@ export async function play(
   const parts = { boot: scaled(load), load: scaled(end - load), end: scaled(own - end) };
   return { ...run, test, cost: { ...parts, restarts, isCold: false } };
 }
+
+/** The work of a simulated run in a unit that is the same on every machine. */
+export function workOf({
+  events,
+  operations,
+}: {
+  readonly events: number;
+  readonly operations: number;
+}): number {
+  return 2_000 + events + 70 * operations;
+}

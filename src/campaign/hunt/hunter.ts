@@ -4,7 +4,9 @@
  */
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import { nodeNames } from "../../../core/services.ts";
 import { Corpus } from "./corpus.ts";
+import { workOf } from "./cost.ts";
 import type { Draft } from "./draft.ts";
 import { Ledger } from "./ledger.ts";
 import { Scheduler } from "./scheduler.ts";
@@ -41,6 +43,8 @@ export class Hunter {
   readonly growth: { readonly trial: number; readonly features: number }[] = [];
   /** The guests' own code that no trial has run, in the files that some trial has loaded. */
   unreached: Unreached = {};
+  /** The nodes that the scripts have shown a store to need. Its trials do not expect service without them. */
+  essentialNodes: readonly string[] = [];
   /** For each workload, what its finished trials were charged, and how many are in progress. */
   readonly #spent = new Map<string, number>();
   readonly #running = new Map<string, number>();
@@ -88,7 +92,11 @@ export class Hunter {
     const { workload, outlasts } = trial.draft;
     if (outlasts === undefined) this.#running.set(workload, (this.#running.get(workload) ?? 0) + 1);
     else this.#outlasting++;
-    return { ...trial, known: signatures };
+    const essentialNodes = nodeNames(trial.plan.nodes ?? 0).filter((node) =>
+      this.essentialNodes.includes(node),
+    );
+    const plan = essentialNodes.length > 0 ? { essentialNodes, ...trial.plan } : trial.plan;
+    return { ...trial, plan, known: signatures };
   }
 
   absorb(task: HuntTask, result: HuntResult): void {
@@ -117,8 +125,8 @@ export class Hunter {
   }
 
   /** Stands in for CPU time in the simulator, so that the same seed gives the same hunt on every machine. */
-  costOf({ counts: { events, operations, virtualSeconds } }: Observation): number {
-    return this.space.deterministic ? 2_000 + events + 70 * operations : 5 + virtualSeconds;
+  costOf({ counts }: Observation): number {
+    return this.space.deterministic ? workOf(counts) : 5 + counts.virtualSeconds;
   }
 
   #meanCost(): number {

@@ -8,10 +8,11 @@ import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Engine } from "../engine.ts";
 import { ExecutorError, OutOfTime } from "../executor/executor.ts";
 import type { CaseEntry } from "../explore/explorer.ts";
+import { scriptsPerTrial } from "../explore/scripts/shares.ts";
 import { type CaseSource, explorerOf, type FinishedCase } from "../explore/source.ts";
 import { coverageLine } from "../explore/summary.ts";
 import type { Space } from "../hunt/space.ts";
-import { casesOfHunt, SCRIPTS_PER_WORKLOAD, withoutScripts } from "../hunt/strategies/exploring.ts";
+import { casesOfHunt, withoutScripts } from "../hunt/strategies/exploring.ts";
 import type { End } from "../scope.ts";
 import { sightedIn } from "../sighted.ts";
 import { sumOf } from "./figures.ts";
@@ -79,7 +80,7 @@ export class HuntScripts {
       explorer && {
         explorer,
         search,
-        most: HUNT_TURNS * Math.max(1, SCRIPTS_PER_WORKLOAD / workloads.length),
+        most: HUNT_TURNS * Math.max(1, scriptsPerTrial(workloads.length)),
       }
     );
   }

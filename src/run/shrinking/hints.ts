@@ -5,8 +5,10 @@ import { guessesFor } from "../../../core/shrink/guesses.ts";
 import type { ShrinkOptions } from "../../../core/shrink/shrink.ts";
 import type { Leadership } from "../../../reports/explain/leadership.ts";
 import { sceneOf } from "../../../reports/explain/scene.ts";
+import { ownRequestsOf } from "../../../systems/requests.ts";
 import { builtins } from "../../registry.ts";
 import type { Resolved } from "../assemble.ts";
+import { operationsFor } from "../operations.ts";
 import { resolve } from "../resolve.ts";
 
 /** `failed` is the plan's run, which shows whether the store has a leader. */
@@ -24,12 +26,18 @@ export function shrinkHintsOf(resolved: Resolved, failed?: Run): Omit<ShrinkOpti
     // A call may wait for the first election.
     return (time) => (leaderships.findLast(({ from }) => from <= time) ?? leaderships[0])?.node;
   };
+  const style = {
+    hasLeader,
+    failsOver: system.quorum !== "all",
+    operations: unlessThrown(() => operationsFor(resolved)),
+    requests: ownRequestsOf(system),
+  };
   return {
     system,
     workload,
     costly,
     faults: registry.faults,
-    guesses: guessesFor(plan, { hasLeader, failsOver: system.quorum !== "all" }, failed),
+    guesses: guessesFor(plan, style, failed),
     defaults: unlessThrown(() => resolve({ ...bare, swarm: false }, registry)),
     ...(hasRoles && { leadersIn }),
   };

@@ -1,16 +1,31 @@
-/** Lists the cases of a replicated store, the likeliest first. Some follow from the results of earlier ones. */
+/** Lists the cases of a replicated store under one workload, the likeliest first. Some follow from earlier results. */
 import type { PlanInput } from "../../../../core/plan.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
 import type { Step } from "../../../../core/script/steps.ts";
-import { isTelling, plainRounds, type Round, variedRounds } from "./rounds.ts";
-import { type ScriptResult, withEffect } from "./trial.ts";
-import { type CrashPoint, type Occasion, ScriptWriter, type Style } from "./writer.ts";
+import type { Operations } from "../../../../core/search/scripts/operations.ts";
+import {
+  isTelling,
+  plainRounds,
+  ROUNDS_OF_REQUESTS,
+  type Round,
+  roundsOfNode,
+  variedRounds,
+} from "../../../../core/search/scripts/rounds.ts";
+import {
+  type CrashPoint,
+  type Occasion,
+  ScriptWriter,
+  type Style,
+} from "../../../../core/search/scripts/writer.ts";
+import { nodeNames } from "../../../../core/services.ts";
+import { type ScriptObservation, withEffect } from "./trial.ts";
 
 /** The kinds of case, in their order. */
 export const KINDS = [
   "no fault",
   "failover",
   "one round",
+  "request",
   "election",
   "crash point",
   "long",
@@ -19,123 +34,131 @@ export const KINDS = [
 ] as const;
 export type Kind = (typeof KINDS)[number];
 
+/** A script with the calls of a register, before it is translated for its workload. */
 export interface Pending {
-  readonly workload: string;
   /** Undefined for a run that only finds out which cases there are. */
   readonly event?: Kind;
   readonly rank: number;
   readonly steps: readonly Step[];
+  /** Set if the steps have been translated already. */
+  readonly isTranslated?: boolean;
   readonly settings?: PlanInput;
   readonly round?: Round | undefined;
-  learn?(result: Exclude<ScriptResult, { readonly validity: "broken" }>): void;
+  learn?(result: ScriptObservation): void;
 }
 
-export const RANKS = { first: 0, telling: 1, crashPoint: 2, varied: 3, costly: 4, drawn: 5 };
+export const RANKS = { first: 0, telling: 1, crashPoint: 2, varied: 3, drawn: 5 };
 
-export const REGISTER = "register";
+/** A workload, with what its first cases have shown. */
+export interface Subject {
+  readonly workload: string;
+  style: Style;
+  operations: Operations;
+  /** The faults that its scripts may inject, and those among them that are an operator's own requests. */
+  readonly faults: readonly string[];
+  readonly requests: readonly string[];
+  /** Whether the first cases have shown the style. */
+  isStyled: boolean;
+}
+
 const OCCASIONS: readonly Occasion[] = ["follower's write", "leader's write", "election"];
 /** The most calls of one kind at which a node crashes on one occasion. A leader sends each message to two followers. */
 const MOST_NTH = 2;
 /** Long enough for a write to be acknowledged while a sync that nothing waits for is still under way. */
 const SLOW_DISKS: PlanInput = { disk: { syncMs: 50 } };
-const LOAD: PlanInput = { rate: 20 };
+/** A load with which rare functions occur within a second, and many calls are under way at once. */
+const DENSE_LOAD: PlanInput = { rate: 50, concurrency: 9 };
 
 export class StoreCases {
-  style: Style;
-  /** Whether the first cases have shown the style. */
-  isStyled = false;
-  readonly #workloads: readonly string[];
+  readonly #subject: Subject;
   readonly #add: (pending: Pending) => void;
 
-  constructor(workloads: readonly string[], style: Style, add: (pending: Pending) => void) {
-    this.style = style;
-    this.#workloads = workloads;
+  constructor(subject: Subject, add: (pending: Pending) => void) {
+    this.#subject = subject;
     this.#add = add;
   }
 
-  /** The first case has no fault, and is tried again until the style fits. */
-  begin(): void {
-    const [workload = REGISTER] = this.#workloads;
-    const writer = new ScriptWriter({ ...this.style, hasEnding: false });
-    const steps = workload === REGISTER ? writer.calm() : writer.underLoad();
-    const learn: Pending["learn"] = ({ validity, lack }) => {
-      const { hasLeader, readsFollowers } = this.style;
-      const isWrong = validity === "invalid" && workload === REGISTER && hasLeader && readsFollowers;
-      if (!isWrong && lack !== NO_LEADER)
-        return validity === "valid" ? this.#tryFailover(plainRounds(this.style.nodes)[0]) : undefined;
-      this.style = { ...this.style, ...(isWrong ? { readsFollowers: false } : { hasLeader: false }) };
-      this.begin();
+  /** The first cases have no fault, and are tried again until the style fits. Then `next` is called. */
+  begin(next: () => void): void {
+    const subject = this.#subject;
+    const writer = new ScriptWriter({ ...subject.style, hasEnding: false });
+    const again = (change: Partial<Style>): void => {
+      subject.style = { ...subject.style, ...change };
+      this.begin(next);
     };
-    this.#add({
-      workload,
-      event: "no fault",
-      rank: RANKS.first,
-      steps,
-      ...(workload !== REGISTER && { settings: LOAD }),
-      learn,
-    });
+    const surveyed: Pending["learn"] = ({ validity, lack, successes = {} }) => {
+      if (lack === NO_LEADER) return again({ hasLeader: false });
+      const { single, further } = subject.operations;
+      subject.operations = { ...subject.operations, further: further.filter((f) => successes[f]) };
+      if (single !== undefined || validity === "valid") next();
+    };
+    const first = { event: "no fault", rank: RANKS.first } as const;
+    const survey = { ...first, steps: writer.survey(), settings: DENSE_LOAD, learn: surveyed };
+    const learn: Pending["learn"] = ({ validity, lack }) => {
+      const { hasLeader, readsFollowers } = subject.style;
+      if (validity === "invalid" && hasLeader && readsFollowers) again({ readsFollowers: false });
+      else if (lack === NO_LEADER) again({ hasLeader: false });
+      else if (validity === "valid") this.#add(survey);
+    };
+    this.#add(subject.operations.single ? { ...first, steps: writer.calm(), learn } : survey);
   }
 
-  /** The plainest round comes before the ending alone, since a failure of that repeats on any backend. */
-  #tryFailover(round?: Round): void {
-    const writer = new ScriptWriter({ ...this.style, hasEnding: round === undefined });
-    const learn: Pending["learn"] = ({ validity, lack }) => {
-      const failsOver = lack === undefined;
-      this.style = { ...this.style, failsOver, hasEnding: round ? failsOver : validity === "valid" };
-      if (round && failsOver) this.#tryFailover();
-      else this.#addAll();
-    };
-    const steps = round ? writer.ofRound(round) : writer.calm();
-    if (!this.style.hasEnding || this.#workloads[0] !== REGISTER) this.#addAll();
-    else this.#add({ workload: REGISTER, event: "failover", rank: RANKS.first, steps, round, learn });
-  }
-
-  #addAll(): void {
-    this.isStyled = true;
-    const { nodes, hasLeader, failsOver } = this.style;
-    const writer = new ScriptWriter(this.style);
-    for (const workload of this.#workloads.filter((name) => name !== REGISTER))
-      for (const round of plainRounds(nodes))
-        this.#add({
-          workload,
-          event: "one round",
-          rank: RANKS.costly,
-          steps: writer.underLoad(round),
-          settings: LOAD,
-        });
-    if (!this.#workloads.includes(REGISTER)) return;
-    for (const round of [...plainRounds(nodes), ...variedRounds(nodes)])
-      this.#add({
-        workload: REGISTER,
-        event: "one round",
-        rank: isTelling(round) ? RANKS.telling : RANKS.varied,
-        round,
-        steps: writer.ofRound(round),
-        ...(round.variation === "slow disks" && { settings: SLOW_DISKS }),
-      });
-    if (!failsOver || nodes < 3) return;
-    if (hasLeader) {
-      this.#add({
-        workload: REGISTER,
-        event: "one round",
-        rank: RANKS.telling,
-        steps: writer.withoutMajority(),
-      });
-      for (const steps of writer.ofElections())
-        this.#add({ workload: REGISTER, event: "election", rank: RANKS.telling, steps });
+  /** The rounds with one plain fault, and the operator's own requests. */
+  addPlain(rankOf: (round?: Round) => number): void {
+    const { style, operations, requests } = this.#subject;
+    const writer = new ScriptWriter(style);
+    for (const round of plainRounds(style.nodes)) this.#addRound(round, rankOf(round));
+    for (const request of requests) {
+      const own = { event: "request", rank: rankOf() } as const;
+      for (const operation of operations.single ? [undefined, ...operations.further] : [])
+        this.#add({ ...own, steps: writer.ofRequest(request, operation) });
+      this.#add({ ...own, steps: writer.ofRequestUnderLoad(request), settings: DENSE_LOAD });
     }
-    for (const occasion of OCCASIONS.filter((each) => hasLeader || each !== "election")) {
+  }
+
+  /** With `namesEachNode`, every node gets rounds of its own, since the nodes may have different tasks. */
+  addAll(namesEachNode: boolean): void {
+    const { style, operations, requests } = this.#subject;
+    const { nodes, hasLeader, failsOver } = style;
+    const writer = new ScriptWriter(style);
+    const rankOf = (round?: Round): number => (round && !isTelling(round) ? RANKS.varied : RANKS.telling);
+    this.addPlain(rankOf);
+    for (const round of variedRounds(nodes)) this.#addRound(round, rankOf(round));
+    for (const operation of [undefined, ...operations.further]) {
+      for (const round of operation === undefined ? [] : plainRounds(nodes).filter(isTelling))
+        this.#addRound({ ...round, operation }, RANKS.crashPoint);
+      for (const request of requests)
+        for (const round of ROUNDS_OF_REQUESTS)
+          this.#addRound({ ...round, operation, request }, RANKS.crashPoint);
+    }
+    // Without a leader, the plain rounds have named the first two nodes.
+    for (const node of namesEachNode ? nodeNames(nodes).slice(hasLeader ? 0 : 2) : [])
+      for (const round of roundsOfNode(node)) this.#addRound(round, RANKS.crashPoint);
+    const hasMajority = failsOver && nodes > 2;
+    if (hasMajority && hasLeader) {
+      this.#add({ event: "one round", rank: RANKS.telling, steps: writer.withoutMajority() });
+      for (const steps of writer.ofElections()) this.#add({ event: "election", rank: RANKS.telling, steps });
+    }
+    const occasions = hasMajority
+      ? OCCASIONS.filter((each) => hasLeader || each !== "election")
+      : ["write" as const];
+    for (const occasion of [...requests.map((request) => ({ request })), ...occasions]) {
       const learn: Pending["learn"] = ({ calls = [] }) => {
         for (const point of crashPointsAt(withEffect(calls)))
           this.#add({
-            workload: REGISTER,
             event: "crash point",
             rank: point.power && point.nth === 1 ? RANKS.crashPoint : RANKS.varied,
             steps: writer.atCrashPoint(occasion, point),
           });
       };
-      this.#add({ workload: REGISTER, rank: RANKS.crashPoint, steps: writer.atCrashPoint(occasion), learn });
+      this.#add({ rank: RANKS.crashPoint, steps: writer.atCrashPoint(occasion), learn });
     }
+  }
+
+  #addRound(round: Round, rank: number): void {
+    const steps = new ScriptWriter(this.#subject.style).ofRound(round);
+    const settings = round.variation === "slow disks" && { settings: SLOW_DISKS };
+    this.#add({ event: "one round", rank, round, steps, ...settings });
   }
 }
 

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
+import { whyBeyondLimits } from "../../../../core/script/limits.ts";
 import type { Step } from "../../../../core/script/steps.ts";
 import { builtins } from "../../../registry.ts";
 import type { Engine } from "../../engine.ts";
@@ -15,22 +16,24 @@ const PASS = {
   summary: "",
   points: ["become-leader"],
   faults: [{ fault: "kill", starts: 1, bites: 1 }],
-  counts: { operations: 100 },
+  counts: { operations: 100, events: 1_000 },
+  successes: {},
   scope: { checked: [], notCompared: [], notTried: [] },
 };
 const CALLS = [{ name: "fsync", target: "log", count: 3 }];
 const space = spaceOf({ system: "raftkv", workload: "register" }, builtins);
 
 async function explored(
-  outcomeOf: (steps: readonly Step[]) => object = () => ({}),
+  outcomeOf: (steps: readonly Step[], plan: PlanInput) => object = () => ({}),
   most = Infinity,
   own = space,
+  isHunt = false,
 ) {
-  const explorer = new ScriptExplorer(own, 1);
+  const explorer = new ScriptExplorer(own, 1, isHunt);
   const run = async (_: unknown, { plan }: { plan: PlanInput }) => ({
     ...PASS,
     calls: CALLS,
-    ...outcomeOf(plan.script as Step[]),
+    ...outcomeOf(plan.script as Step[], plan),
   });
   const all: FinishedScript[] = [];
   const record = (entry: CaseEntry) => all.push(...[explorer.absorb(entry) ?? []].flat());
@@ -98,16 +101,82 @@ it("names nodes if no leader is known", async () => {
   expect(stepsOf(explorer).filter(({ target = "" }) => /leader|follower/.test(target))).toEqual([]);
   expect(explorer.doubt()).toBeUndefined();
   expect(explorer.coverage().events["crash point"]).toBe(8);
-  expect(explorer.scopeOfCases().notTried.map(({ why }) => why)).toContain("no node was known to lead");
 });
 
-it("asks for no successor of a leader if the store does not fail over", async () => {
-  const explorer = await explored((steps) =>
-    steps.some(({ as }) => as === "last") ? { validity: "unknown", lack: "no node served a write" } : {},
+it.each([
+  [undefined, false],
+  ["raft", true],
+])("advises a store with the protocol %s to declare its leader: %s", async (protocol, isAdvised) => {
+  const lack = (steps) =>
+    steps.some(({ until }) => until === "leader") ? { validity: "unknown", lack: NO_LEADER } : {};
+  const explorer = await explored(lack, 10, { ...space, system: { ...space.system, protocol } });
+  expect(JSON.stringify(explorer.scopeOfCases()).includes("`leads`")).toBe(isAdvised);
+});
+
+it("waits no more for a successor once the store has failed to elect one", async () => {
+  const explorer = await explored((steps, { essentialNodes }) =>
+    steps.some(({ as }) => as === "first") && !essentialNodes
+      ? { validity: "invalid", lack: "no node served a read" }
+      : {},
   );
-  const drawn = explorer.all.filter(({ job }) => job.event === "drawn").flatMap(({ job }) => job.steps);
-  expect([drawn.length > 0, drawn.filter(({ as }) => as?.startsWith("old"))]).toEqual([true, []]);
-  expect(explorer.doubt()).toBeUndefined();
+  expect(explorer.finished.filter(({ result }) => result.validity === "invalid")).toHaveLength(1);
+  expect(explorer.all.at(-1).plan).toMatchObject({
+    essentialNodes: expect.arrayContaining(["n1", "n2", "n3"]),
+  });
+});
+
+const undeclared = {
+  ...space,
+  system: { ...space.system, quorum: undefined },
+  fixed: { ...space.fixed, nodes: 4 },
+};
+const awayIn = (steps) => steps.flatMap(({ fault, target }) => (fault === "kill" ? target : [])).join();
+
+it.each([
+  ["at all", ["n3", "n3,leader"], ["n3"]],
+  ["for a failover", ["n1,leader"], ["n1"]],
+  ["only as a part of a majority", ["n1,leader", "n2,leader", "n3,leader", "n4,leader"], undefined],
+])("learns which nodes a store needs %s", async (_, outages, essentialNodes) => {
+  const outcomeOf = (steps) => ({ outages: Number(outages.includes(awayIn(steps))), longestWait: 4 });
+  const { plan } = (await explored(outcomeOf, 30, undeclared)).all.at(-1);
+  expect([plan.essentialNodes, plan.outageWait]).toEqual([essentialNodes, 12]);
+});
+
+it("lets a store that promises a failover wait for it", async () => {
+  const { all } = await explored(undefined, 100);
+  expect(all.filter(({ plan }) => plan.outageWait ?? plan.essentialNodes)).toEqual([]);
+});
+
+it.each([{ maxFaultDuration: 0.05 }, { target: "leaders" }, { target: "n2" }])(
+  "keeps the limit %j in every script of a hunt",
+  async (limit) => {
+    const own = spaceOf({ system: "raftkv", workload: "register", ...limit }, builtins);
+    const { all } = await explored(undefined, 150, own, true);
+    expect(all.flatMap(({ plan }) => whyBeyondLimits(plan.script, limit) ?? [])).toEqual([]);
+    if (limit.target !== "n2")
+      expect(all.filter(({ plan }) => plan.faults.length > 0).length).toBeGreaterThan(10);
+  },
+);
+
+it("calls a further function in its scripts only if the random load has shown that the client has it", async () => {
+  const functionsIn = (explorer) => [...new Set(stepsOf(explorer).flatMap(({ f }) => f ?? []))].sort();
+  expect(functionsIn(await explored(undefined, 150))).toEqual(["read", "write"]);
+  const explorer = await explored(() => ({ successes: { cas: 3 } }), 250);
+  const kinds = explorer.all.flatMap(({ job }) => (job.steps.some(({ f }) => f === "cas") ? job.event : []));
+  expect(kinds).toEqual(expect.arrayContaining(["one round", "drawn"]));
+});
+
+it("spreads a hunt over the workloads, after the likeliest scripts of the first", async () => {
+  const all = spaceOf({ system: "raftkv" }, builtins);
+  const workloads = all.workloads.filter(({ name }) => ["append", "register", "watch"].includes(name));
+  const names = (await explored(undefined, 200, { ...all, workloads }, true)).all.map(
+    ({ plan }) => plan.workload,
+  );
+  expect(new Set(names.slice(0, 15))).toEqual(new Set(["register"]));
+  const shares = ["register", "watch", "append"].map(
+    (each) => names.filter((name) => name === each).length / 200,
+  );
+  expect(shares).toEqual([0.4, 0.3, 0.3].map((share) => expect.closeTo(share, 1)));
 });
 
 it("reads only from the leader if followers fail without a fault", async () => {
@@ -130,7 +199,7 @@ it("has only the faults that were named", async () => {
 
 it("draws faults and requests beside the load of another workload", async () => {
   const own = spaceOf({ system: "raftkv", workload: "append" }, builtins);
-  const { all } = await explored(undefined, 60, own);
+  const { all } = await explored(undefined, 150, own);
   const plans = all.flatMap(({ job, plan }) => (job.event === "drawn" ? plan : []));
   expect(new Set(plans.map((plan) => whyRefused(own, plan) ?? plan.workload))).toEqual(new Set(["append"]));
   const steps = plans.flatMap(({ script }) => script as Step[]);
@@ -138,10 +207,4 @@ it("draws faults and requests beside the load of another workload", async () => 
   expect(steps.map(({ fault }) => fault)).toEqual(
     expect.arrayContaining(["membership", "snapshot", "transfer"]),
   );
-});
-
-it("says why another workload gets no drawn scripts", async () => {
-  const own = spaceOf({ system: "raftkv", workload: "append" }, builtins);
-  const explorer = await explored(undefined, 60, { ...own, system: { ...own.system, quorum: undefined } });
-  expect(omissions(explorer)).toContainEqual(expect.stringMatching(/^drawn scripts: .*quorum/));
 });

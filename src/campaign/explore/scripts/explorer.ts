@@ -1,23 +1,27 @@
 /** A source of trials: the listed and the drawn scripts of a replicated store. Its state is a fold over its journal's entries. */
 
-import { fields } from "../../../../core/history/fault-spans.ts";
+import { unlessThrown } from "../../../../core/attempt.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { hitsOf } from "../../../../core/result.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
-import { workloadsFor } from "../../../registry.ts";
+import { whyBeyondLimits } from "../../../../core/script/limits.ts";
+import { contains, type Round } from "../../../../core/search/scripts/rounds.ts";
+import type { Style } from "../../../../core/search/scripts/writer.ts";
+import { operationsFor } from "../../../run/operations.ts";
+import { resolveAll } from "../../../run/resolve.ts";
 import type { Engine } from "../../engine.ts";
 import { ExecutorError } from "../../executor/executor.ts";
+import { workOf } from "../../hunt/cost.ts";
 import { applies, type Space, whyRefused } from "../../hunt/space.ts";
 import type { End } from "../../scope.ts";
 import { breakdown } from "../../trial.ts";
 import type { CaseEntry } from "../explorer.ts";
 import type { CaseSource } from "../source.ts";
 import type { ExploreCoverage } from "../summary.ts";
-import { type Pending, RANKS, REGISTER, StoreCases } from "./cases.ts";
-import { DrawnSearch, SEEDS } from "./drawn/search.ts";
-import { LOAD_RATE, underLoad } from "./drawn/under-load.ts";
-import { contains, type Round } from "./rounds.ts";
+import { type Pending, RANKS, StoreCases, type Subject } from "./cases.ts";
+import { DrawnSearch } from "./drawn/search.ts";
+import { effectsOf, planOf, stepsOf } from "./plans.ts";
 import {
   coverageOfScripts,
   doubtOfScripts,
@@ -26,11 +30,12 @@ import {
   scopeOfRuns,
   scopeOfScripts,
 } from "./scope.ts";
+import { hasFewWorkloads, shareOfWorkload } from "./shares.ts";
+import { Tolerance } from "./tolerance.ts";
 import { planOfFinding, type ScriptResult, scriptTrial } from "./trial.ts";
-import type { Style } from "./writer.ts";
 
-interface Job extends Pending {
-  readonly subject: { readonly workload: string };
+export interface Job extends Pending {
+  readonly subject: Subject;
   readonly plan: PlanInput;
   /** Whether the journal has begun this very script. Another release may number its cases otherwise. */
   isBegun?: boolean;
@@ -42,14 +47,14 @@ export interface FinishedScript {
   readonly result: ScriptResult;
 }
 
-/** Those that are explored unless the user names another. */
-const WORKLOADS = ["register", "watch"];
-/** Seconds. Such a call should still wait when its leader comes back. */
-const TIMEOUT = 10;
+/** The workloads that come first. An exploration of a store with many workloads takes only these. */
+const USUAL_WORKLOADS = ["register", "watch"];
 /** How many scripts an exploration draws. A hunt draws as long as it lasts. */
 const MOST_DRAWN = 300;
-/** After a hunt's opening, one in so many of its scripts is a listed one. */
+/** After a hunt's opening, one in so many of a workload's scripts is a listed one. */
 const TURNS_PER_LISTED = 5;
+/** A workload gets no further drawn scripts once so many in a row were beyond the plan's limits. */
+const MOST_EXCLUDED = 50;
 
 export class ScriptExplorer implements CaseSource {
   readonly workloads: readonly string[];
@@ -62,72 +67,64 @@ export class ScriptExplorer implements CaseSource {
   readonly seesWatches = false;
   quickest = Number.POSITIVE_INFINITY;
   readonly drawn: DrawnSearch;
+  readonly tolerance: Tolerance;
   /** What the drawn scripts that passed have checked. A long hunt could not keep each of them whole. */
   scopeOfPasses: Scope = mergeScopes([]);
   readonly #isHunt: boolean;
-  /** The workload of the drawn scripts, if there are any. */
-  readonly #drawnFor: string | undefined;
-  readonly #failing: Round[] = [];
-  #begun = 0;
+  /** The scripts of the first one show the store's style, and the others begin after them. */
+  readonly #subjects: readonly Subject[];
+  /** For each workload, how many of its scripts have begun, and the work of those that have ended. */
+  readonly #accounts = new Map<Subject, { begun: number; work: number }>();
+  readonly #undrawable = new Set<Subject>();
+  readonly #failing: Job[] = [];
   readonly #space: Space;
   readonly #seed: number;
-  readonly #cases: StoreCases;
   readonly #running = new Map<number, Promise<void>>();
   #count = 0;
 
   constructor(space: Space, seed: number, isHunt = false) {
     const { system, fixed } = space;
     const nodes = fixed.nodes ?? (space.nodes.includes(3) ? 3 : Math.min(...space.nodes));
-    const names = space.workloads.map(({ name }) => name);
-    const usual = WORKLOADS.slice(0, isHunt ? 1 : undefined).filter((name) => names.includes(name));
-    // Only the cases of a register find out whether a store fails over.
-    const drawsForAny = system.quorum === "majority";
-    const hasRegister = workloadsFor(system, space.registry).some(({ name }) => name === REGISTER);
-    const takesAny = !isHunt || (drawsForAny && !hasRegister);
-    this.workloads = nodes < 2 ? [] : usual.length > 0 || !takesAny ? usual : names.slice(0, 1);
-    const [first = REGISTER] = this.workloads;
-    this.#drawnFor = first === REGISTER || drawsForAny ? first : undefined;
-    if (this.#drawnFor === undefined)
-      this.spared.set("drawn scripts", `for the workload ${first}, they need quorum: "majority"`);
     this.#space = space;
     this.#seed = seed;
     this.#isHunt = isHunt;
-    const faults = space.faults.filter((fault) => first === REGISTER || applies(space, fault, first));
-    this.drawn = new DrawnSearch({ ...space, faults }, seed, isHunt);
+    this.drawn = new DrawnSearch(space, seed, isHunt);
+    this.tolerance = new Tolerance(system, nodes, fixed.essentialNodes);
     const failsOver = nodes > 2 && system.quorum !== "all";
-    const style: Style = {
-      nodes,
-      hasLeader: true,
-      failsOver,
-      readsFollowers: true,
-      hasEnding: failsOver && this.#allows("partition"),
-    };
-    this.#cases = new StoreCases(this.workloads, style, (pending) => this.#add(pending));
+    const style: Style = { nodes, hasLeader: true, failsOver, readsFollowers: true, hasEnding: true };
+    const names = nodes < 2 ? [] : workloadsToTry(space, isHunt);
+    this.#subjects = names.flatMap((workload) => unlessThrown(() => subjectOf(workload, style, space)) ?? []);
+    this.workloads = this.#subjects.map(({ workload }) => workload);
+    for (const subject of this.#subjects) this.#accounts.set(subject, { begun: 0, work: 0 });
     for (const request of failsOver ? ["membership", "transfer"] : []) this.#allows(request);
-    if (this.workloads.length > 0) this.#cases.begin();
+    const [first] = this.#subjects;
+    if (first === undefined) return;
+    const add = (pending: Pending): boolean => this.#add(pending, first);
+    new StoreCases(first, add).begin(() => this.tolerance.learn(first, add, () => this.#listAll(first)));
   }
 
   get style(): Style {
-    return this.#cases.style;
+    return (this.#subjects[0] as Subject).style;
+  }
+
+  get essentialNodes(): readonly string[] {
+    return this.tolerance.needsAll ? [] : this.tolerance.essentialNodes;
   }
 
   get isPastOpening(): boolean {
-    return this.drawn.count > 0 && [...this.open.values()].every(({ rank }) => rank > RANKS.telling);
+    const isOfOpening = ({ subject, rank }: Job): boolean =>
+      subject === this.#subjects[0] && rank <= RANKS.telling;
+    return this.drawn.count > 0 && ![...this.open.values()].some(isOfOpening);
   }
 
   /** How many scripts an exploration has yet to draw. */
   get undrawn(): number {
-    return this.#isHunt || !this.#canDraw ? 0 : MOST_DRAWN - this.drawn.count;
+    const canDraw = this.#subjects.some((subject) => this.#canDraw(subject));
+    return this.#isHunt || !canDraw ? 0 : Math.max(0, MOST_DRAWN - this.drawn.count);
   }
 
   next(engine: Engine<CaseEntry>, known: readonly string[]): Promise<void> | undefined {
-    const prefersDrawn = this.#isHunt && this.#begun % TURNS_PER_LISTED !== 0;
-    const rankOf = ({ rank }: Job): number =>
-      prefersDrawn && rank === RANKS.drawn ? RANKS.telling + 0.5 : rank;
-    let best: readonly [number, Job] | undefined;
-    for (const each of this.open)
-      if (!this.#running.has(each[0]) && (best === undefined || rankOf(each[1]) < rankOf(best[1])))
-        best = each;
+    const best = this.#likeliest();
     if (best === undefined) return this.#running.size > 0 ? Promise.race(this.#running.values()) : undefined;
     const [number, { plan, rank, event }] = best;
     const reached = rank !== RANKS.drawn ? undefined : event === "long" ? [] : this.drawn.known;
@@ -152,7 +149,7 @@ export class ScriptExplorer implements CaseSource {
     const job = this.open.get("begun" in entry ? entry.begun : entry.case);
     if (job !== undefined && "begun" in entry) {
       job.isBegun = entry.digest === digestOf(job.plan);
-      this.#begun++;
+      this.#accountOf(job.subject).begun++;
       this.#draw();
     }
     if ("begun" in entry || job?.isBegun !== true) return undefined;
@@ -161,12 +158,13 @@ export class ScriptExplorer implements CaseSource {
     const finished = { job, plan: planOfFinding(job.plan, result), result };
     this.finished.push(this.#kept(finished));
     if (result.validity !== "broken") {
+      this.#accountOf(job.subject).work += workOf(result.counts);
       this.drawn.absorb(job, result);
       job.learn?.(result);
     }
-    if (result.validity === "invalid" && job.round) this.#failing.push(job.round);
+    if (result.validity === "invalid" && job.round) this.#failing.push(job);
     for (const [number, other] of this.open)
-      if (!other.isBegun && this.#failing.some((round) => other.round && contains(other.round, round))) {
+      if (!other.isBegun && this.#failing.some((failing) => repeats(other, failing))) {
         this.open.delete(number);
         this.superseded.push(other);
       }
@@ -175,9 +173,10 @@ export class ScriptExplorer implements CaseSource {
   }
 
   scopeOfCases(): Scope {
-    const missing = this.#canDraw ? this.drawn.missing(this.style) : [];
+    const [first] = this.#subjects;
+    const missing = first && this.#canDraw(first) ? this.drawn.missing(first) : [];
     return mergeScopes([
-      { notTried: [...ruledOutBy(this.style), ...missing] },
+      { notTried: [...ruledOutBy(this, this.#space.system), ...missing] },
       scopeOfRuns(this.finished),
       this.scopeOfPasses,
     ]);
@@ -195,22 +194,66 @@ export class ScriptExplorer implements CaseSource {
     return doubtOfScripts(this, limit);
   }
 
-  get #canDraw(): boolean {
-    return this.#cases.isStyled && this.#drawnFor !== undefined && this.#space.faults.length > 0;
+  /** Lists the scripts of the first workload, and begins the others with the style that it has shown. */
+  #listAll(first: Subject): void {
+    for (const subject of this.#subjects) {
+      const cases = new StoreCases(subject, (pending) => this.#add(pending, subject));
+      const list = (): void => {
+        subject.isStyled = true;
+        // An exploration has to run all that it lists, so its further workloads get the other scripts only by drawing.
+        if (subject === first || this.#isHunt)
+          cases.addAll(!this.tolerance.isOwed || !subject.style.hasLeader);
+        else cases.addPlain(() => RANKS.varied);
+      };
+      subject.style = first.style;
+      if (subject === first) list();
+      else cases.begin(list);
+    }
   }
 
-  /** Keeps one drawn script ready, so that each is drawn with all that is known by then. */
+  /**
+   * An exploration goes by rank. A hunt first chooses a workload, which is the first one during its opening, and then the
+   * one that has had the least of its share.
+   */
+  #likeliest(): readonly [number, Job] | undefined {
+    const waiting = [...this.open].filter(([number]) => !this.#running.has(number));
+    const accounts = [...this.#accounts.values()];
+    const mean = accounts.reduce((sum, { work }) => sum + work, 1) / (this.finished.length + 1);
+    const chargeOf = (subject: Subject): number =>
+      (this.#accountOf(subject).work + mean) /
+      shareOfWorkload(this.#subjects.indexOf(subject), this.#subjects.length);
+    const isOpening = !this.isPastOpening;
+    const orderOf = ({ subject, rank }: Job): readonly [number, number] => {
+      if (!this.#isHunt) return [rank, chargeOf(subject)];
+      const prefersDrawn = this.#accountOf(subject).begun % TURNS_PER_LISTED !== 0;
+      const own = prefersDrawn && rank === RANKS.drawn ? RANKS.telling + 0.5 : rank;
+      return [
+        isOpening && subject === this.#subjects[0] && rank <= RANKS.telling ? 0 : chargeOf(subject),
+        own,
+      ];
+    };
+    const ordered = waiting.map((entry) => ({ entry, order: orderOf(entry[1]) }));
+    return ordered.sort(({ order: a }, { order: b }) => a[0] - b[0] || a[1] - b[1])[0]?.entry;
+  }
+
+  #accountOf(subject: Subject): { begun: number; work: number } {
+    return this.#accounts.get(subject) as { begun: number; work: number };
+  }
+
+  #canDraw(subject: Subject): boolean {
+    return subject.isStyled && subject.faults.length > 0 && !this.#undrawable.has(subject);
+  }
+
+  /** Keeps one drawn script of each workload ready, so that each is drawn with all that is known by then. */
   #draw(): void {
-    const isReady = [...this.open.values()].some(({ rank, isBegun }) => rank === RANKS.drawn && !isBegun);
-    if (!isReady && (this.#isHunt ? this.#canDraw : this.undrawn > 0)) this.#add(this.#nextDrawn());
-  }
-
-  /** Another workload gets no long script, since the writes of a random load cannot be counted. */
-  #nextDrawn(): Pending {
-    const [script, workload = REGISTER] = [this.drawn.next(this.style), this.#drawnFor];
-    if (workload === REGISTER) return script;
-    if (script.event === "long") return this.#nextDrawn();
-    return { ...script, workload, settings: { ...script.settings, rate: LOAD_RATE } };
+    const ready = [...this.open.values()].filter(({ rank, isBegun }) => rank === RANKS.drawn && !isBegun);
+    for (const subject of this.#subjects) {
+      if (!this.#canDraw(subject) || ready.some((job) => job.subject === subject)) continue;
+      for (let excluded = 0; this.#isHunt || this.undrawn > 0; excluded++) {
+        if (excluded === MOST_EXCLUDED) this.#undrawable.add(subject);
+        if (excluded === MOST_EXCLUDED || this.#add(this.drawn.next(subject, this.tolerance), subject)) break;
+      }
+    }
   }
 
   #kept(finished: FinishedScript): FinishedScript {
@@ -235,40 +278,27 @@ export class ScriptExplorer implements CaseSource {
     };
   }
 
-  #add(pending: Pending): void {
-    const { workload, steps, settings } = pending;
-    const faults = [...new Set(steps.flatMap(({ fault }) => fault ?? []))];
-    const effects = steps.flatMap(({ fault, value = null }) =>
-      fault === "restart" ? (fields(value).power ? "power" : "kill") : (fault ?? []),
-    );
-    if (!effects.map((effect) => this.#allows(effect)).every(Boolean)) return;
-    const { fixed, workloads, system } = this.#space;
-    const nodes = settings?.nodes ?? this.style.nodes;
-    const options: unknown = Object(settings)[system.name];
-    const plan: PlanInput = {
-      ...settings,
-      ...fixed,
-      ...(options !== undefined && { [system.name]: options }),
-      workload,
-      workloadOptions: workloads.find(({ name }) => name === workload)?.fixed,
-      nodes,
-      ...(settings?.rate === undefined && { concurrency: nodes }),
-      timeout: Math.max(TIMEOUT, fixed.timeout ?? 0),
-      // The ending of a script takes the place of that stage.
-      availability: { ...fixed.availability, minority: false },
-      seed: settings?.seed ?? hashLabel(this.#seed, JSON.stringify([workload, steps])) % SEEDS,
-      faults,
-      script: pending.rank === RANKS.drawn && workload !== REGISTER ? underLoad(steps) : [...steps],
-    };
+  /** Returns whether the search may run the script. */
+  #add(given: Pending, subject: Subject): boolean {
+    const space = this.#space;
+    const pending = { ...given, steps: stepsOf(given, subject, space), isTranslated: true };
+    const isAllowed = (effect: string): boolean => this.#allows(effect) && subject.faults.includes(effect);
+    if (!effectsOf(pending.steps).map(isAllowed).every(Boolean)) return false;
+    const plan = planOf(pending, subject, space, this.tolerance, this.#seed);
+    if (whyBeyondLimits(pending.steps, plan) !== undefined) {
+      const limits = (["target", "maxFaultDuration"] as const).filter((field) => plan[field] !== undefined);
+      this.spared.set("scripts with other faults", `they would exceed the plan's ${limits.join(" or ")}`);
+      return false;
+    }
     // Only these wait for an event, which the system may not report.
     const hasReported = ({ result }: FinishedScript): boolean =>
       "points" in result && result.points.includes("become-leader");
-    if (pending.event === "election" && (!this.finished.some(hasReported) || whyRefused(this.#space, plan)))
-      return void this.spared.set(
-        "faults at the moment of an election",
-        "the system reports no become-leader",
-      );
-    this.open.set(this.#count++, { ...pending, subject: { workload }, plan });
+    if (pending.event === "election" && (!this.finished.some(hasReported) || whyRefused(space, plan))) {
+      this.spared.set("faults at the moment of an election", "the system reports no become-leader");
+      return false;
+    }
+    this.open.set(this.#count++, { ...pending, subject, plan });
+    return true;
   }
 
   #allows(fault: string): boolean {
@@ -279,6 +309,33 @@ export class ScriptExplorer implements CaseSource {
     this.spared.set(fault, reason);
     return false;
   }
+}
+
+function workloadsToTry({ workloads }: Space, isHunt: boolean): string[] {
+  const names = workloads.map(({ name }) => name);
+  const usual = USUAL_WORKLOADS.filter((name) => names.includes(name));
+  const all = [...new Set([...usual, ...names])];
+  return isHunt || hasFewWorkloads(all.length) ? all : all.slice(0, Math.max(1, usual.length));
+}
+
+/** Throws UsageError if the workload cannot run on so many nodes. */
+function subjectOf(workload: string, style: Style, space: Space): Subject {
+  const workloadOptions = space.workloads.find(({ name }) => name === workload)?.fixed;
+  const plan = { ...space.fixed, workload, workloadOptions, nodes: style.nodes, faults: [] };
+  const faults = space.faults.filter((fault) => workload === "register" || applies(space, fault, workload));
+  return {
+    workload,
+    style,
+    operations: operationsFor(resolveAll(plan, space.registry)),
+    faults: faults.map(({ name }) => name),
+    requests: faults.flatMap(({ name, needs }) => (needs.includes("requests") ? name : [])),
+    isStyled: false,
+  };
+}
+
+/** Whether a script has the round of one that failed. */
+function repeats({ subject, round }: Job, failing: Job): boolean {
+  return subject === failing.subject && round !== undefined && contains(round, failing.round as Round);
 }
 
 function digestOf({ workload, script }: PlanInput): string {

@@ -2,16 +2,17 @@
 import { groupBy } from "../../../../core/history/group.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../../../../core/scope.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
+import type { SystemDefinition } from "../../../../systems/define.ts";
 import { amount, cutShort, type End, omitted, scopeOfTrial, undecided } from "../../scope.ts";
 import { type ExploreCoverage, leftOutOf } from "../summary.ts";
 import { KINDS, type Kind, RANKS } from "./cases.ts";
 import type { FinishedScript, ScriptExplorer } from "./explorer.ts";
-import type { Style } from "./writer.ts";
 
 const WORDS: { readonly [kind in Kind]: readonly [one: string, several: string] } = {
   "no fault": ["script without a fault", "scripts without a fault"],
   failover: ["failover", "failovers"],
   "one round": ["script of one round", "scripts of one round"],
+  request: ["script of an operator's request", "scripts of an operator's requests"],
   election: ["race of an election", "races of an election"],
   "crash point": ["crash point", "crash points"],
   long: ["script of many writes", "scripts of many writes"],
@@ -33,11 +34,15 @@ function isChecked({ job, result }: FinishedScript): boolean {
 
 /** The cases without a verdict. One that has made the style change does not count, since it was tried again. */
 function undecidedAmong(finished: readonly FinishedScript[]): FinishedScript[] {
-  const calm = finished.findLast(({ job }) => job.event === "no fault");
+  const calm = new Map(
+    finished.flatMap((each) => (each.job.event === "no fault" ? [[each.job.subject, each]] : [])),
+  );
   return finished.filter((each) => {
     const { job, result } = each;
     const isOpen =
-      job.event === "no fault" ? each === calm : job.event !== undefined && job.event !== "failover";
+      job.event === "no fault"
+        ? each === calm.get(job.subject)
+        : job.event !== undefined && job.event !== "failover";
     return result.validity === "broken" || (result.validity === "unknown" && isOpen);
   });
 }
@@ -70,17 +75,20 @@ export function scopeOfRun(result: FinishedScript["result"]): Partial<Scope> {
 
 const unless = (holds: boolean, omission: Omission): Omission[] => (holds ? [] : [omission]);
 
-/** The scripts that a store's style rules out, in a hunt too. */
-export function ruledOutBy({ hasLeader, failsOver }: Style): Omission[] {
+/** The scripts that a store's style rules out, in a hunt too. Only a definition that speaks of a leader gets advice on one. */
+export function ruledOutBy(
+  { style, essentialNodes }: ScriptExplorer,
+  { protocol, admin }: SystemDefinition,
+): Omission[] {
   return [
-    ...unless(hasLeader, {
+    ...unless(style.hasLeader || (protocol ?? admin?.transfer) === undefined, {
       what: "faults on a leader",
       why: "no node was known to lead",
-      remedy: "if the store has a leader, declare `leads` in the system",
+      remedy: "declare `leads` in the system",
     }),
-    ...unless(failsOver, {
-      what: "a crash after each kind of system call",
-      why: "the store does not fail over",
+    ...unless(essentialNodes.length === 0, {
+      what: `serving without ${essentialNodes.join(" or ")}`,
+      why: "the first scripts showed that the store needs every node named here",
     }),
   ];
 }
@@ -105,7 +113,7 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
     }),
     ...unless(style.hasEnding || !style.failsOver, {
       what: "serving without a minority",
-      why: "that fails by itself, or needs partitions",
+      why: "that fails by itself, or needs partitions that take effect",
     }),
     ...unless(style.readsFollowers, {
       what: "reads of followers under faults",

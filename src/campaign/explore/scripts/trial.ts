@@ -4,13 +4,14 @@ import { z } from "zod";
 import { onlyWatching } from "../../../../core/activity.ts";
 import type { SystemCall } from "../../../../core/cluster.ts";
 import { fields } from "../../../../core/history/fault-spans.ts";
-import type { Op } from "../../../../core/history/op.ts";
+import { NEMESIS, type Op } from "../../../../core/history/op.ts";
 import { unmetIn } from "../../../../core/history/unmet.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { MissedStep } from "../../../../core/result.ts";
 import type { Run, Sink } from "../../../../core/runner/run.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { withOptionalSteps } from "../../../../core/script/outcomes.ts";
+import { STEP_UNSERVED } from "../../../../core/script/position.ts";
 import type { Step } from "../../../../core/script/steps.ts";
 import { kindOf as kindOfAct } from "../../../../nemesis/aimed/system-calls.ts";
 import { locationOf } from "../../../findings/sightings.ts";
@@ -44,6 +45,9 @@ export interface ScriptObservation extends Observation {
   readonly calls?: z.infer<typeof Calls> | undefined;
   /** The seconds for which it waited for a successor of a leader. */
   readonly failovers?: readonly number[];
+  /** How often it went on without service, and the most seconds that one of its steps waited for service. */
+  readonly outages?: number;
+  readonly longestWait?: number;
   /** All kinds of act of its nodes, and the situations that were new. */
   readonly acts?: readonly string[];
   readonly situations?: readonly Situation[];
@@ -82,6 +86,8 @@ async function runScript(
     lack: unmetIn(run.history)?.lack,
     calls: callsIn(run),
     failovers: failoversIn(steps, run),
+    outages: run.trace.filter(({ kind }) => kind === STEP_UNSERVED).length,
+    longestWait: longestWaitIn(steps, run),
     ...(situations && {
       acts: [...new Set(situations.map(kindOfAct))],
       situations: situations.filter((each) => !old.has(keyOf(each))),
@@ -110,8 +116,8 @@ class Watcher {
   #nodes: readonly string[] = [];
   #writes = 0;
 
-  readonly record = ({ f, type }: Op): void => {
-    if (f === "write" && type === "ok") this.#writes++;
+  readonly record = ({ f, type, process }: Op): void => {
+    if (type === "ok" && process !== NEMESIS && f !== "read") this.#writes++;
   };
 
   readonly attach: NonNullable<Sink["onStage"]> = ({ cluster, runtime }) => {
@@ -150,6 +156,14 @@ function failoversIn(steps: readonly Step[], { trace }: Pick<Run, "trace">): num
     const [from, to] = [times[i + 1], times[wait + 1]];
     return as && target?.startsWith("leader") && from && to && to > from ? (to - from) / SECOND : [];
   });
+}
+
+function longestWaitIn(steps: readonly Step[], { trace }: Pick<Run, "trace">): number {
+  const times = timesOfSteps(trace);
+  const waits = steps.map(({ until, f, on }, i) =>
+    i > 0 && (until ?? (on ? undefined : f)) ? (times[i + 1] ?? 0) - (times[i] ?? Infinity) : 0,
+  );
+  return Math.max(0, ...waits.slice(0, -1)) / SECOND;
 }
 
 function callsIn({ history }: Pick<Run, "history">): ScriptObservation["calls"] {

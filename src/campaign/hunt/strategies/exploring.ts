@@ -8,6 +8,7 @@ import { mergeScopes, type Omission } from "../../../../core/scope.ts";
 import { kindOf } from "../../../findings/violation.ts";
 import type { Engine } from "../../engine.ts";
 import { CaseEntry } from "../../explore/explorer.ts";
+import { scriptsPerTrial } from "../../explore/scripts/shares.ts";
 import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
 import { amount, MORE_TIME, omitted } from "../../scope.ts";
 import type { Hunter } from "../hunter.ts";
@@ -23,17 +24,15 @@ export { CaseEntry };
 const LEAST = { runs: 10, trials: 100 };
 /** At most so many trials of a program with watches come before exploring. */
 const OPENING = 4;
-/** The work of a store's scripts for each unit that the trials of one of its workloads get. */
-export const SCRIPTS_PER_WORKLOAD = 4;
 
 /** Undefined if there are none, or if they would go beyond what the settings allow. */
 export function casesOfHunt(space: Space, seed: number): CaseSource | undefined {
   return isNarrowed(space) || space.faults.length === 0 ? undefined : caseSourceOf(space, seed, true);
 }
 
+/** The scripts of a store keep a `target` by themselves, but the cases of a service do not. */
 function isNarrowed({ fixed, system }: Space): boolean {
-  const limitsScripts = fixed.maxFaultDuration !== undefined && !system.services;
-  return fixed.target !== undefined || fixed.concurrency === 1 || limitsScripts;
+  return (fixed.target !== undefined && system.services !== undefined) || fixed.concurrency === 1;
 }
 
 /** The scripts that the search draws, as a scope calls them. */
@@ -83,7 +82,7 @@ export class Exploring {
     const known = (): string[] => ledger.sightings.all.map(({ violation }) => kindOf(violation));
     let began = 0;
     const isBehind = (): boolean =>
-      this.#cost * this.#hunter.space.workloads.length <= SCRIPTS_PER_WORKLOAD * this.#hunter.cost;
+      this.#cost <= scriptsPerTrial(this.#hunter.space.workloads.length) * this.#hunter.cost;
     return {
       applies(turn) {
         const hasWatchesDue = turn.number <= OPENING && scheduler.strategies.get("watches")?.applies?.(turn);
@@ -112,6 +111,7 @@ export class Exploring {
     const { job, plan, result } = (isLater(entry) ? this.#later : this.#explorer)?.absorb(entry) ?? {};
     if (result && result.validity !== "broken" && !isLater(entry)) this.#cost += this.#hunter.costOf(result);
     if (result && result.validity !== "broken") this.#cover(result);
+    this.#hunter.essentialNodes = this.#explorer?.essentialNodes ?? [];
     if (!job || !plan || result?.validity !== "invalid") return;
     const { ledger } = this.#hunter;
     ledger.trials.invalid++;

@@ -94,6 +94,42 @@ function race(sketch: Sketch): void {
   sketch.add({ heal: as }, { wait: length }, { until: "writable" });
 }
 
+/** Makes one of an operator's own requests, which may meet clients, slow links, a crash or a partition. */
+function makeRequest(sketch: Sketch): void {
+  const { requests, calls, callsOfRequests } = sketch.store;
+  const trouble = sketch.pick(
+    "none",
+    "none",
+    "none",
+    "crash at a call",
+    "crash at a call",
+    "restart",
+    "outage",
+  );
+  const crashes = trouble === "crash at a call" && calls.length > 0 && sketch.fault("kill", "power");
+  const as = sketch.name("crash");
+  const isBusy = !sketch.isLoading && sketch.chance(0.4);
+  if (isBusy) sketch.add({ load: true }, { wait: sketch.seconds(0.05, 0.2) });
+  if (sketch.chance(0.3)) slowLinks(sketch, sketch.seconds(0.5, 1));
+  if (crashes) {
+    const call = sketch.pick(...(callsOfRequests.length > 0 && sketch.chance(0.7) ? callsOfRequests : calls));
+    sketch.add({ ...sketch.crashAt(call, "all", { nth: sketch.pick(1, 1, 2) }), as });
+  }
+  // Every node may have a part in the request, as when each compacts its own data.
+  const target = sketch.pick("", "", "rest");
+  sketch.add({ fault: sketch.pick(...requests), ...(target && { target }), duration: 0 });
+  if (trouble === "restart" || trouble === "outage") sketch.add({ wait: sketch.seconds(0.002, 0.3) });
+  const victim = sketch.pick("leader", "follower", "follower");
+  const fault = sketch.fault("partition", "pause", "kill");
+  if (trouble === "restart") sketch.restart(sketch.pick(victim, "rest"));
+  else if (trouble === "outage" && fault !== undefined && sketch.away === undefined)
+    sketch.add({ fault, target: victim, duration: sketch.seconds(0.2, 3) });
+  if (!isBusy && sketch.chance(0.4)) sketch.write();
+  sketch.add({ wait: sketch.seconds(0.1, isBusy ? 0.5 : 2) });
+  if (crashes) sketch.add({ heal: as });
+  if (isBusy) sketch.add({ load: false });
+}
+
 /** At one moment, moves are made in this order: a snapshot covers a change of members, and a restart reads it. */
 export const MOVES = {
   election: {
@@ -227,6 +263,13 @@ export const MOVES = {
       if (moment !== "before" && on === "leader" && sketch.chance(0.5)) sketch.write();
     },
   },
+  requests: {
+    weight: (store) => (store.requests.length > 0 ? 12 : 0),
+    chances: { before: 0.5, early: 0.2, late: 0.7, back: 0.6 },
+    make(sketch) {
+      for (let left = sketch.pick(1, 1, 2, 3); left > 0; left--) makeRequest(sketch);
+    },
+  },
   clock: {
     weight: withAny(0.5, "clock"),
     chances: { before: 0.3, early: 0.8 },
@@ -290,7 +333,8 @@ export const MOVES = {
     },
   },
   clients: {
-    weight: () => 1.5,
+    // Without a leader to put operations in order, concurrent clients find more.
+    weight: (store) => (store.hasLeader ? 1.5 : 4),
     chances: { before: 0.7, late: 0.5 },
     make(sketch) {
       sketch.add({ load: true });

@@ -10,7 +10,7 @@ import { MORE_TIME } from "../../../scope.ts";
 import type { ScriptObservation } from "../trial.ts";
 import type { MoveKind } from "./moves.ts";
 import { EVENT, keyOf, type Situation, type State } from "./situations.ts";
-import { KEYS, type Knowledge, PARTIAL_WRITE } from "./sketch.ts";
+import { type Knowledge, PARTIAL_WRITE } from "./sketch.ts";
 
 /** An important situation that no script has reached, with the moves that lead there. */
 interface Missing extends Omission {
@@ -37,12 +37,16 @@ export class Reached {
   readonly #counts = new Map<string, number>();
   /** The acts that came only with a request for a snapshot, or with many writes. */
   readonly #ofSnapshots = new Set<string>();
+  /** The acts that were first seen during an operator's own request. */
+  readonly #ofRequests = new Set<string>();
   /** The acts that come with the first election and the first write. */
   readonly #usual = new Set<string>();
   /** For each fault that was tried, whether it has taken effect. */
   readonly #faults = new Map<string, boolean>();
 
-  absorb(steps: readonly Step[], { situations = [], acts = [], faults = [] }: ScriptObservation): void {
+  absorb(steps: readonly Step[], result: ScriptObservation, requests: readonly string[] = []): void {
+    const { situations = [], acts = [], faults = [] } = result;
+    const isRequest = (step: number): boolean => requests.includes(steps[step]?.fault ?? "");
     this.#scripts++;
     for (const each of faults)
       this.#faults.set(each.fault, hitsOf(each) > 0 || this.#faults.get(each.fault) === true);
@@ -51,13 +55,15 @@ export class Reached {
       if (each.step <= FIRST_WRITE || each.name === PARTIAL_WRITE) this.#usual.add(kindOf(each));
       if (steps[each.step]?.fault === "snapshot" && isOnFile(each) && !this.#usual.has(kindOf(each)))
         this.#ofSnapshots.add(kindOf(each));
+      if ((isRequest(each.step) || isRequest(each.step - 1)) && !this.#usual.has(kindOf(each)))
+        this.#ofRequests.add(kindOf(each));
       if (!this.situations.has(keyOf(each))) this.situations.set(keyOf(each), each);
     }
   }
 
   /** Gets all situations of a long script. A snapshot shows as an event, or as a call on a file that the first writes did not make. */
   measure(steps: readonly Step[], { situations = [] }: ScriptObservation): void {
-    const bulk = steps.findIndex(({ key }) => key === KEYS.bulk);
+    const bulk = steps.findIndex(({ times }) => times !== undefined);
     const writes = steps[bulk]?.times ?? 0;
     if (situations.some(({ step }) => step > bulk)) this.mostWrites = Math.max(this.mostWrites, writes);
     // The follower that is cut off may write its term, and the others do nothing but store entries.
@@ -94,6 +100,10 @@ export class Reached {
 
   get callsOfSnapshots(): Knowledge["calls"] {
     return this.calls.filter((call) => this.#ofSnapshots.has(kindOf(call)));
+  }
+
+  get callsOfRequests(): Knowledge["calls"] {
+    return this.calls.filter((call) => this.#ofRequests.has(kindOf(call)));
   }
 
   get usualSync(): Knowledge["usualSync"] {

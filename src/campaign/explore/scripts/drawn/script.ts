@@ -5,12 +5,22 @@
 import type { Random } from "../../../../../core/runtime/random.ts";
 import { SETTLING_SECONDS } from "../../../../../core/script/damage.ts";
 import type { Step } from "../../../../../core/script/steps.ts";
-import { withoutRoles } from "../writer.ts";
+import { withAnyNodes, withoutRoles } from "../../../../../core/search/scripts/roles.ts";
 import { type MoveKind, makeMoves } from "./moves.ts";
 import { KEYS, type Knowledge, Sketch } from "./sketch.ts";
 
-export function drawScript(store: Knowledge, kinds: readonly MoveKind[], random: Random): Step[] {
+/** `operation` is a function such as `delete`, which then takes the place of many writes. */
+export function drawScript(
+  store: Knowledge,
+  kinds: readonly MoveKind[],
+  random: Random,
+  operation?: string,
+): Step[] {
   const sketch = opening(store, random);
+  // A delete needs a key that all nodes have, and every shard that a request may move needs a key.
+  if (operation !== undefined || store.requests.length > 0)
+    for (const key of [KEYS.bulk, KEYS.stranded, ...KEYS.rounds]) sketch.write(1, key);
+  const firstOfRounds = sketch.steps.length;
   // A snapshot has to replace the values that its recipient has, and not only add keys.
   if (kinds.includes("snapshot")) sketch.write(1, KEYS.rounds[0]);
   // etcd refuses a change of members until they have been connected for a while.
@@ -24,15 +34,37 @@ export function drawScript(store: Knowledge, kinds: readonly MoveKind[], random:
   if (sketch.change !== undefined) settle(sketch);
   // What is wrong on a disk shows only after a restart, and what is wrong in memory only without one.
   if (sketch.away === undefined && sketch.chance(0.3)) sketch.restart(sketch.pick("rest", sketch.returned));
+  const rounds = sketch.steps.splice(firstOfRounds);
+  sketch.add(...(operation === undefined ? rounds : withOperation(rounds, operation, random)));
   addTour(sketch);
-  return withoutRoles(sketch.steps, store);
+  return castFor(store, sketch.steps, random);
+}
+
+/** Calls the operation in place of about half of the writes, and now and then after a restart, a request or a heal. */
+function withOperation(steps: readonly Step[], f: string, random: Random): Step[] {
+  let key: string | undefined = KEYS.rounds[0];
+  return steps.flatMap((step): Step[] => {
+    if (step.f === "write") key = step.key;
+    if (step.f === "write" && step.times === undefined) return [random.chance(0.6) ? { ...step, f } : step];
+    const isTurningPoint = step.duration === 0 || step.heal !== undefined;
+    return isTurningPoint && random.chance(0.15) ? [step, { f, key }] : [step];
+  });
+}
+
+function castFor(
+  { hasLeader, isSymmetric, nodes }: Knowledge,
+  steps: readonly Step[],
+  random: Random,
+): Step[] {
+  if (!hasLeader) return withoutRoles(steps, nodes, random.below(nodes));
+  return isSymmetric || random.chance(0.6) ? [...steps] : withAnyNodes(steps, nodes, random);
 }
 
 /** A script in which a follower misses so many writes. It shows whether they bring a snapshot about. */
 export function longScript(store: Knowledge, writes: number, random: Random): Step[] {
   const sketch = opening(store, random);
   sketch.write(1, KEYS.rounds[0]);
-  if (store.hasEnding) sketch.takeAway({ fault: "partition", target: "follower" }, false);
+  if (store.hasEnding && store.failsOver) sketch.takeAway({ fault: "partition", target: "follower" }, false);
   sketch.write(1, KEYS.rounds[0]);
   sketch.write(writes, KEYS.bulk);
   sketch.bringBack();
@@ -41,7 +73,7 @@ export function longScript(store: Knowledge, writes: number, random: Random): St
   addTour(sketch, true);
   sketch.restart("all");
   addTour(sketch);
-  return withoutRoles(sketch.steps, store);
+  return store.hasLeader ? sketch.steps : withoutRoles(sketch.steps, store.nodes);
 }
 
 function opening(store: Knowledge, random: Random): Sketch {
@@ -81,10 +113,12 @@ function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
 }
 
 function addFault(sketch: Sketch, kinds: readonly MoveKind[]): void {
-  const { failsOver, hasLeader, joins } = sketch.store;
-  const fault = sketch.fault("partition", "partition", "partition", "partition", "kill", "pause");
-  if (fault === undefined || !failsOver) return;
-  if (sketch.spare === 0) {
+  const { nodes, hasLeader, hasEnding, joins } = sketch.store;
+  // A store has no ending if partitions find nothing to cut, as between shards.
+  const partitions = Array<string>(hasEnding ? 4 : 1).fill("partition");
+  const fault = sketch.fault(...partitions, "kill", "pause");
+  if (fault === undefined) return;
+  if (sketch.spare === 0 && nodes > 2) {
     // A follower can miss an addition only if the new member takes its place in the majority.
     if (joins === "before its addition" && sketch.chance(0.7))
       sketch.takeAway({ fault, target: "follower" }, false);
@@ -131,8 +165,8 @@ function settle(sketch: Sketch): void {
  * off as the last one returns. That one has missed a write, so the third has to win.
  */
 function addTour(sketch: Sketch, strands = sketch.chance(0.3)): void {
-  const { nodes, hasEnding, hasLeader } = sketch.store;
-  const canCut = hasEnding && sketch.spare > 0;
+  const { nodes, hasEnding, hasLeader, failsOver } = sketch.store;
+  const canCut = hasEnding && failsOver && sketch.spare > 0;
   const isCalm = (sketch.away ?? sketch.change) === undefined && !strands;
   if (hasLeader && sketch.allows("transfer") && (!canCut || (isCalm && sketch.chance(0.4)))) {
     sketch.bringBack();

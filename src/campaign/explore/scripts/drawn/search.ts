@@ -7,11 +7,14 @@ import { settingsOf } from "../../../../../core/search/hints.ts";
 import { drawOptions } from "../../../../../core/search/swarm.ts";
 import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
 import type { Space } from "../../../hunt/space.ts";
-import { type Pending, RANKS, REGISTER } from "../cases.ts";
+import { type Pending, RANKS, type Subject } from "../cases.ts";
+import type { Job } from "../explorer.ts";
+import { SEEDS } from "../plans.ts";
+import type { Tolerance } from "../tolerance.ts";
 import type { ScriptObservation } from "../trial.ts";
-import type { Style } from "../writer.ts";
 import { aimedAt, canAim } from "./aim.ts";
 import { CHEAP_WRITES, MOVE_KINDS, MOVES, type MoveKind } from "./moves.ts";
+import { Pairs } from "./pairs.ts";
 import { isOnFile, Reached } from "./reached.ts";
 import { drawScript, longScript } from "./script.ts";
 import { keyOf, type Situation } from "./situations.ts";
@@ -29,12 +32,11 @@ const STEERED_SHARE = 0.2;
 const MOST_SITUATIONS = 2_000;
 const FAILOVER_SECONDS = { least: 0.2, usual: 1.5, most: 8 };
 const OPERATIONS_PER_FAILOVER = 100;
-export const SEEDS = 1_000_000_000;
 
 /** A situation, with a script that reaches it. */
 interface Aim {
   readonly situation: Situation;
-  readonly script: Pending;
+  readonly script: Job;
 }
 
 export class DrawnSearch {
@@ -48,6 +50,7 @@ export class DrawnSearch {
   readonly #aims = new Map<string, Aim>();
   /** How often each situation, and each kind of act, has been aimed at. */
   readonly #tries = new Map<string, number>();
+  readonly #pairs = new Pairs();
   readonly #failovers: number[] = [];
   #longWrites = LONG_WRITES[0];
   #operations = 0;
@@ -64,15 +67,16 @@ export class DrawnSearch {
   }
 
   /** Gets the listed scripts too. */
-  absorb(script: Pending, result: ScriptObservation): void {
+  absorb(script: Job, result: ScriptObservation): void {
     const isFull = this.reached.situations.size >= MOST_SITUATIONS;
     const situations = (result.situations ?? []).filter(
       (each) => !isFull || this.reached.situations.has(keyOf(each)),
     );
+    this.#pairs.absorb(script.subject, result);
     this.#operations += result.counts.operations;
     if (script.round) this.#failovers.push(...(result.failovers ?? []));
     if (result.acts === undefined) return;
-    this.reached.absorb(script.steps, { ...result, situations });
+    this.reached.absorb(script.steps, { ...result, situations }, script.subject.requests);
     const isShort = script.steps.every(({ times = 1 }) => times <= CHEAP_WRITES);
     const isRepeatable = script.event === "drawn" || (script.event === "long" && isShort);
     for (const situation of situations.filter(({ name }) => name !== LOG_LINE)) {
@@ -83,25 +87,27 @@ export class DrawnSearch {
     }
   }
 
-  next(style: Style): Pending {
+  /** A workload without single calls gets no long script, since the writes of a random load cannot be counted. */
+  next(subject: Subject, { isOwed }: Tolerance): Pending {
     const random = this.#random.fork(this.count++);
-    const store = this.#knowledge(style);
-    return this.#long(store, random) ?? this.#aimed(store, random) ?? this.#fresh(store, random);
+    const store = this.#knowledge(subject, isOwed);
+    const long = subject.operations.single && this.#long(store, random);
+    return long ?? this.#aimed(subject, store, random) ?? this.#fresh(subject, store, random);
   }
 
-  missing(style: Style): Omission[] {
-    return this.reached.missing(this.#knowledge(style)).map(({ moves: _, ...omission }) => omission);
+  missing(subject: Subject): Omission[] {
+    return this.reached.missing(this.#knowledge(subject)).map(({ moves: _, ...omission }) => omission);
   }
 
-  #knowledge(style: Style): Knowledge {
-    const { calls, callsOfSnapshots, usualSync, events, writesPerSnapshot } = this.reached;
+  #knowledge({ style, faults, requests }: Subject, isSymmetric = true): Knowledge {
+    const { calls, callsOfSnapshots, callsOfRequests, usualSync, events, writesPerSnapshot } = this.reached;
     const { admin } = this.#space.system;
     const { least, usual, most } = FAILOVER_SECONDS;
     const median = this.#failovers.toSorted((a, b) => a - b)[this.#failovers.length >> 1] ?? usual;
     return {
       ...style,
-      ...{ calls, callsOfSnapshots, usualSync, events, writesPerSnapshot },
-      faults: this.#space.faults.map(({ name }) => name),
+      ...{ calls, callsOfSnapshots, callsOfRequests, usualSync, events, writesPerSnapshot },
+      ...{ faults, requests, isSymmetric },
       failoverSeconds: Math.min(most, Math.max(least, median)),
       joins:
         admin === undefined || admin.members
@@ -126,7 +132,6 @@ export class DrawnSearch {
         this.#longWrites = LONG_WRITES.find((more) => more > writes);
     };
     return {
-      workload: REGISTER,
       event: "long",
       rank: RANKS.drawn,
       steps,
@@ -138,8 +143,8 @@ export class DrawnSearch {
     };
   }
 
-  #aimed(store: Knowledge, random: Random): Pending | undefined {
-    const aims = [...this.#aims.values()];
+  #aimed(subject: Subject, store: Knowledge, random: Random): Pending | undefined {
+    const aims = [...this.#aims.values()].filter(({ script }) => script.subject === subject);
     const untried = aims.filter(
       ({ situation }) => this.reached.isRareOnFile(situation) && !this.#tries.has(kindOf(situation)),
     );
@@ -155,15 +160,20 @@ export class DrawnSearch {
     if (aim === undefined) return undefined;
     for (const key of keysOf(aim)) this.#tries.set(key, (this.#tries.get(key) ?? 0) + 1);
     this.#aims.delete(keyOf(aim.situation));
-    const { workload, rank, settings = {}, steps } = aim.script;
-    return { workload, rank, settings, event: "aimed", steps: aimedAt(steps, aim.situation, store, random) };
+    const { rank, settings = {}, steps } = aim.script;
+    const aimed = aimedAt(steps, aim.situation, store, random);
+    return { rank, settings, event: "aimed", steps: aimed, isTranslated: true };
   }
 
-  #fresh(store: Knowledge, random: Random): Pending {
+  #fresh(subject: Subject, store: Knowledge, random: Random): Pending {
     const weightOf = (kind: MoveKind): number => MOVES[kind].weight(store);
     const missing = this.reached.missing(store);
     const steered = missing.length > 0 && random.chance(STEERED_SHARE) ? random.pick(missing).moves : [];
-    const kinds = steered.filter((kind) => weightOf(kind) > 0);
+    const injectable = store.faults.filter((fault) => movesWith(fault, store).length > 0);
+    const pairing = random.fork("pair");
+    const { operation, fault } = this.#pairs.next(subject, injectable, pairing);
+    const paired = fault === undefined ? [] : [pairing.pick(movesWith(fault, store))];
+    const kinds = [...new Set([...steered, ...paired])].filter((kind) => weightOf(kind) > 0);
     for (let more = random.pick([1, 2, 2, 3, 3]) - kinds.length; more > 0; more--)
       kinds.push(
         weighted(random, MOVE_KINDS, (kind) => (kinds.includes(kind) ? 0 : weightOf(kind))) ?? "clients",
@@ -173,7 +183,7 @@ export class DrawnSearch {
     const larger = this.#space.nodes.filter((size) => size > store.nodes && size <= 5);
     const isLarger = larger.length > 0 && random.chance(kinds.includes("members") ? 0.5 : 0.1);
     const nodes = isLarger ? random.pick(larger) : store.nodes;
-    const steps = drawScript({ ...store, nodes }, kinds, random);
+    const steps = drawScript({ ...store, nodes }, kinds, random, operation);
     const faults = steps.flatMap(({ fault }) => fault ?? []);
     const rate = Math.ceil(OPERATIONS_PER_FAILOVER / store.failoverSeconds);
     const settings: PlanInput = {
@@ -183,7 +193,7 @@ export class DrawnSearch {
       ...(random.chance(0.2) && { disk: { syncMs: random.pick([5, 20]) } }),
       ...this.#options({ faults }, (_, values) => random.pick(values)),
     };
-    return { workload: REGISTER, event: "drawn", rank: RANKS.drawn, steps, settings };
+    return { event: "drawn", rank: RANKS.drawn, steps, settings };
   }
 
   /** The system's own settings, as a hunt draws them. */
@@ -197,6 +207,17 @@ export class DrawnSearch {
     const drawn = drawOptions(system.swarm ?? {}, { pick, given, faults, network, input: fixed });
     return Object.keys(drawn).length === 0 ? {} : { [system.name]: { ...drawn, ...given } };
   }
+}
+
+/** The kinds of move that inject a fault: those that the store would allow with this fault, but not without any. */
+function movesWith(fault: string, store: Knowledge): MoveKind[] {
+  const weightWith = (kind: MoveKind, faults: readonly string[]): number =>
+    MOVES[kind].weight({
+      ...store,
+      faults,
+      requests: store.requests.filter((each) => faults.includes(each)),
+    });
+  return MOVE_KINDS.filter((kind) => weightWith(kind, [fault]) > weightWith(kind, []));
 }
 
 /** Undefined if no item has any weight. */

@@ -4,11 +4,15 @@ import type { SystemCall } from "../../../../../core/cluster.ts";
 import type { Fields } from "../../../../../core/history/fault-spans.ts";
 import type { Random } from "../../../../../core/runtime/random.ts";
 import type { Step } from "../../../../../core/script/steps.ts";
-import type { Style } from "../writer.ts";
+import type { Style } from "../../../../../core/search/scripts/writer.ts";
 
 /** What a search knows of a store when it draws a script. */
 export interface Knowledge extends Style {
   readonly faults: readonly string[];
+  /** Those of the faults that are an operator's own requests. */
+  readonly requests: readonly string[];
+  /** Whether all nodes that do not lead have the same task, as far as the definition says. */
+  readonly isSymmetric: boolean;
   /** How long a failover has taken. Waits and delays are multiples of it. */
   readonly failoverSeconds: number;
   /** After how many writes a node has taken a snapshot by itself, if one has. */
@@ -17,6 +21,8 @@ export interface Knowledge extends Style {
   readonly calls: readonly Omit<SystemCall, "node">[];
   /** Those of the calls that come with snapshots, and the sync that comes with each entry or vote. */
   readonly callsOfSnapshots: Knowledge["calls"];
+  /** Those of the calls that come with an operator's own requests. */
+  readonly callsOfRequests: Knowledge["calls"];
   readonly usualSync: Omit<SystemCall, "node"> | undefined;
   readonly events: readonly string[];
   /** Whether a removed node comes back, and whether it runs in time to help to commit its own addition. */

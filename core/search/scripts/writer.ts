@@ -1,13 +1,17 @@
-/** Writes the steps of the small scripts, in the style that the first cases have shown a store to allow. */
-import type { SystemCall } from "../../../../core/cluster.ts";
-import type { Step } from "../../../../core/script/steps.ts";
+/**
+ * Writes the steps of the small scripts, in the style that a store is known to allow. The calls are those of a register,
+ * and `operations.ts` translates them for other workloads.
+ */
+import type { SystemCall } from "../../cluster.ts";
+import type { Step } from "../../script/steps.ts";
+import { withoutRoles } from "./roles.ts";
 import { type Round, strandsLeader } from "./rounds.ts";
 
 export interface Style {
   readonly nodes: number;
   /** Without a leader, nodes are named instead of roles. */
   readonly hasLeader: boolean;
-  /** Whether the others serve while a minority is away. If not, scripts wait for a while instead. */
+  /** Whether the others serve while the leader is away, or in a store without a leader, while any one node is. */
   readonly failsOver: boolean;
   /** False once the reads of followers have failed without a fault, which would hide all other failures. */
   readonly readsFollowers: boolean;
@@ -15,8 +19,16 @@ export interface Style {
   readonly hasEnding: boolean;
 }
 
-/** Where nodes crash at a call: while a bare majority replicates a write, or during an election. */
-export type Occasion = "leader's write" | "follower's write" | "election";
+/**
+ * Where nodes crash at a call: while a bare majority replicates a write, during an election, during a write for which
+ * all nodes are present, or during an operator's own request.
+ */
+export type Occasion =
+  | "leader's write"
+  | "follower's write"
+  | "election"
+  | "write"
+  | { readonly request: string };
 
 export interface CrashPoint extends Omit<SystemCall, "node"> {
   readonly nth: number;
@@ -30,11 +42,17 @@ interface Ending {
   readonly keepsLeader?: boolean | undefined;
   /** For each turn, whether a write comes right before it. */
   readonly writes?: readonly boolean[];
+  /** The write that it makes. */
+  readonly write?: Step;
 }
 
 const WRITE: Step = { f: "write" };
 /** The key of the writes that a stranded leader gets. Those of `WRITE` must not hide them. */
 const STRANDED_KEY = "r1";
+/** Writes to enough keys that every shard of a small store is likely to get one. */
+const SPREAD: readonly Step[] = [1, 2, 3, 4, 5, 6].map((i) => ({ ...WRITE, key: `r${i}` }));
+/** The seconds that an operator's request gets to do its work. */
+const REQUEST_SECONDS = 2;
 /** More than the entries that its successors add, so that its log is the longer one. */
 const STRANDED_WRITES = 16;
 /** Seconds that outlast the usual election timeouts and leases. */
@@ -56,14 +74,104 @@ export class ScriptWriter {
     return this.#script([this.#read("all")]);
   }
 
+  /** The random load shows which functions the client has, and many keys show whether one node leads or each owns some. */
+  survey(): Step[] {
+    const load: Step[] = [{ load: true }, { wait: 1.5 }, { load: false }];
+    return this.#cast([this.#settled, WRITE, ...load, ...SPREAD, this.#settled]);
+  }
+
+  /**
+   * Shows whether the store serves all keys when these nodes go away one after the other. It waits after each, so that the
+   * leases which that node has granted can end.
+   */
+  withoutNodes(targets: readonly string[], fault: string): Step[] {
+    const away = targets.flatMap((target): Step[] => [
+      { fault, target },
+      { wait: OUTAGE_SECONDS },
+      { until: "writable" },
+    ]);
+    return this.#cast([this.#settled, WRITE, ...away, ...SPREAD, { f: "read" }, { heal: "all" }]);
+  }
+
   /** The fault comes right after an acknowledged write, of whose commit the followers have yet to hear. */
   ofRound(round: Round): Step[] {
+    const { operation, request, lasts, keepsLeader, variation } = round;
     const injection = injectionOf(round, FIRST_FAULT);
     const active = injection.flatMap(({ as }) => as ?? []);
-    const hasWrite = round.variation !== "no write";
+    const hasWrite = variation !== "no write";
     const stranded = strandsLeader(round) && hasWrite ? [strandedWrites(FIRST_FAULT)] : [];
-    const steps = [...injection, ...stranded, ...this.#activity(round, active.length > 0)];
-    return this.#script(steps, { active, keepsLeader: round.keepsLeader, writes: [hasWrite, true] });
+    const requested = request === undefined ? [] : requestOf(request);
+    const before = [
+      ...(request === undefined ? [] : SPREAD),
+      ...(operation === undefined || lasts ? [] : [{ f: operation }]),
+      ...(lasts ? [] : requested),
+    ];
+    const steps = [
+      ...before,
+      ...injection,
+      ...stranded,
+      ...this.#activity(round),
+      ...(lasts ? requested : []),
+    ];
+    // A later write to the same key would hide that a deleted key has returned.
+    const write = operation === undefined ? WRITE : { ...WRITE, key: STRANDED_KEY };
+    return this.#script(steps, { active, keepsLeader, writes: [hasWrite, true], write });
+  }
+
+  /**
+   * The round with as few steps as may show a failure, and no ending. There are several such scripts for some rounds.
+   * They need no waiting for a store that does not fail over.
+   */
+  briefly({ fault, target, lasts, operation }: Round): Step[][] {
+    const { failsOver } = this.#style;
+    const read = (on: string): Step => ({ f: "read", on });
+    if (!lasts) {
+      const hit: Step = { fault, target, duration: 0, as: "restarted" };
+      const call = { f: operation };
+      const bodies = operation === undefined ? [[hit]] : [[call, hit] as Step[], [hit, call]];
+      return bodies.map((body) => this.#cast([WRITE, ...body, { f: "read" }, read("restarted")]));
+    }
+    const as = target === "leader" ? "old" : "behind";
+    const opening = [WRITE, { fault, target, as }];
+    const where = failsOver ? {} : { on: "rest" };
+    // Code often has one path for a key that it knows, and one for a new key.
+    const writes = [{ f: operation ?? "write" }, { ...WRITE, key: STRANDED_KEY }];
+    const missed = [
+      ...opening,
+      ...writes.map((step) => ({ ...step, ...where })),
+      read(as),
+      { heal: as },
+      read(as),
+    ];
+    // The first reads of a successor are stale only until it has written.
+    const hasSuccessor = failsOver && target === "leader" && fault !== "pause" && operation === undefined;
+    return (hasSuccessor ? [missed, [...opening, { f: "read" }]] : [missed]).map((steps) =>
+      this.#cast(steps),
+    );
+  }
+
+  /** The round after or during many writes, for a failure that needs a snapshot or a long log. */
+  withManyWrites({ fault, target, lasts }: Round, writes: number): Step[] {
+    const many: Step = { ...WRITE, key: STRANDED_KEY, times: writes };
+    const as = lasts ? "behind" : "restarted";
+    const body = lasts
+      ? [{ fault, target, as }, many, { heal: as }]
+      : [many, { fault, target, duration: 0, as }];
+    return this.#cast([WRITE, ...body, { f: "read" }, { f: "read", on: as }]);
+  }
+
+  /** An operator's own request without any fault. The `operation` comes before and after it. */
+  ofRequest(request: string, operation?: string): Step[] {
+    const call = operation === undefined ? [] : [{ f: operation }];
+    const read = this.#read("all");
+    return this.#cast([WRITE, ...SPREAD, ...call, ...requestOf(request), read, ...call, WRITE, read]);
+  }
+
+  /** The same request several times, while the random load meets it. */
+  ofRequestUnderLoad(request: string): Step[] {
+    const requests = [1, 2, 3].flatMap((): Step[] => [{ fault: request, duration: 0 }, { wait: 0.5 }]);
+    const load: Step[] = [{ load: true }, { wait: 0.3 }, ...requests, { load: false }];
+    return this.#cast([this.#settled, WRITE, ...load, this.#read("all")]);
   }
 
   /** No majority is left for a while. The old leader then comes back first, with the writes that it has stranded. */
@@ -74,17 +182,9 @@ export class ScriptWriter {
       strandedWrites("old"),
       { wait: OUTAGE_SECONDS },
       { heal: "old" },
-      ...this.#activity({}, true),
+      ...this.#activity({}),
     ];
     return this.#script(steps, { active: ["others"] });
-  }
-
-  /** The same faults under a workload's random load, for one that has no single writes and reads. */
-  underLoad(round?: Round): Step[] {
-    const { failsOver, hasLeader } = this.#style;
-    const outage: Step = round?.lasts && !(failsOver && hasLeader) ? { wait: OUTAGE_SECONDS } : this.#settled;
-    const fault = round ? [...injectionOf(round, FIRST_FAULT), outage, { wait: 1 }, { heal: "all" }] : [];
-    return this.#cast([this.#settled, { load: true }, { wait: 1 }, ...fault, { wait: 1 }]);
   }
 
   /** Without a `point`, it only lists the calls that the nodes make on this occasion. */
@@ -92,6 +192,12 @@ export class ScriptWriter {
     const { name = "none", target = "", nth = 1, power = false } = point ?? {};
     const value = { afterSystemCall: { name, target }, nth, power };
     const crash = (nodes: string): Step => ({ fault: "restart", target: nodes, value });
+    if (occasion === "write" || typeof occasion === "object") {
+      const [before, during] = occasion === "write" ? [[], [WRITE]] : [SPREAD, requestOf(occasion.request)];
+      const crashed = [...before, crash("all"), ...during, { heal: "restart" }];
+      if (point === undefined) return this.#cast([this.#settled, WRITE, ...crashed]);
+      return this.#script([...crashed, { until: "readable" }, this.#read("all")]);
+    }
     const { hasLeader, nodes } = this.#style;
     const isLeaders = occasion === "leader's write";
     // Without a leader, the node that gets the write stands for one.
@@ -154,7 +260,7 @@ export class ScriptWriter {
             { heal: "old" },
             ...restart,
             strandedWrites("winner"),
-            ...this.#activity({}, true),
+            ...this.#activity({}),
           ],
           { active: ["away"] },
         ),
@@ -166,9 +272,10 @@ export class ScriptWriter {
     return { until: this.#style.hasLeader ? "leader" : "writable" };
   }
 
-  #script(body: readonly Step[], { active = [], keepsLeader, writes = [true, true] }: Ending = {}): Step[] {
+  #script(body: readonly Step[], given: Ending = {}): Step[] {
+    const { active = [], keepsLeader, writes = [true, true], write = WRITE } = given;
     const ending = TURNS.slice(0, writes.length).flatMap((name, i): Step[] => [
-      ...(writes[i] ? [WRITE] : []),
+      ...(writes[i] ? [write] : []),
       {
         fault: "partition",
         target: this.#minority(keepsLeader && i === 0 ? "follower" : "leader"),
@@ -179,7 +286,7 @@ export class ScriptWriter {
       this.#read("rest"),
     ]);
     const healing = [{ heal: "all" }, this.#read("all"), { until: "readable" }, this.#read("all")];
-    const last = this.#style.hasEnding ? [...ending, WRITE] : active.length > 0 ? healing : [];
+    const last = this.#style.hasEnding ? [...ending, write] : active.length > 0 ? healing : [];
     return this.#cast([this.#settled, WRITE, ...body, ...last]);
   }
 
@@ -190,18 +297,14 @@ export class ScriptWriter {
   }
 
   /** A successor is awaited by reads, since a write would hide a stale state. */
-  #activity({ variation }: Pick<Round, "variation">, isBroken: boolean): Step[] {
-    const write = this.#write(isBroken);
+  #activity({ variation, operation = "write" }: Pick<Round, "variation" | "operation">): Step[] {
+    const write = { f: operation };
     return [
-      isBroken && !this.#style.failsOver ? { wait: OUTAGE_SECONDS } : { until: "readable" },
+      { until: "readable" },
       this.#read("all"),
       ...(variation === "no write" ? [] : [write, this.#read("all")]),
       ...(variation === "long" ? [{ wait: OUTAGE_SECONDS }, write, this.#read("all")] : []),
     ];
-  }
-
-  #write(isBroken = false): Step {
-    return isBroken && !this.#style.failsOver ? { ...WRITE, on: "rest" } : WRITE;
   }
 
   #read(on: "all" | "rest"): Step {
@@ -209,24 +312,13 @@ export class ScriptWriter {
   }
 
   #cast(steps: readonly Step[]): Step[] {
-    return withoutRoles(steps, this.#style);
+    const { hasLeader, nodes } = this.#style;
+    return hasLeader ? [...steps] : withoutRoles(steps, nodes);
   }
 }
 
-/** The steps with nodes in place of roles, if the store has no leader. Each fault on the "leader" takes the next node. */
-export function withoutRoles(steps: readonly Step[], { hasLeader, nodes }: Style): Step[] {
-  if (hasLeader) return [...steps];
-  let turn = 0;
-  const named = (text: string): string => {
-    const [leader, ...followers] = Array.from({ length: nodes }, (_, i) => `n${((turn + i) % nodes) + 1}`);
-    const roles = text.replace("followers", followers.join(",")).replace("leader", leader as string);
-    return roles.replace(/follower/g, () => followers.shift() as string);
-  };
-  return steps.map(({ target, on, ...step }) => {
-    const own = { ...step, ...(target && { target: named(target) }), ...(on && { on: named(on) }) };
-    if (step.as && target?.startsWith("leader")) turn++;
-    return own;
-  });
+function requestOf(request: string): Step[] {
+  return [{ fault: request, duration: 0 }, { wait: REQUEST_SECONDS }];
 }
 
 function injectionOf({ fault, target, lasts, variation }: Round, name: string): Step[] {

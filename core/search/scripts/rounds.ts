@@ -1,4 +1,7 @@
-/** The rounds of the listed scripts: each injects one fault, and then lets clients work. */
+/**
+ * The one list of small scripts, which the search runs first and the shrinker tries in place of a failing run. Each has
+ * one round: it injects a fault, and then lets clients work. `writer.ts` turns a round into steps.
+ */
 
 /** What a round injects. One that lasts takes its nodes away, and the others end at once. */
 interface Hit {
@@ -12,6 +15,10 @@ export interface Round extends Hit {
   readonly variation?: "no write" | "long" | "slow disks" | "clock back" | "clock forward";
   /** Whether the ending begins by cutting off another follower, and not the leader. */
   readonly keepsLeader?: boolean;
+  /** A function such as `delete` that the round calls in place of its write. */
+  readonly operation?: string | undefined;
+  /** An operator's own request, which is made while the fault lasts, or just before a restart. */
+  readonly request?: string | undefined;
 }
 
 const lasting = (fault: Hit["fault"], target: string): Hit => ({ fault, target, lasts: true });
@@ -33,6 +40,14 @@ export function plainRounds(nodes: number): Round[] {
     ...restarts(["all", "followers", "leader", "follower"]),
   ];
 }
+
+/** The rounds that hit one named node, for a store whose nodes have different tasks. */
+export function roundsOfNode(node: string): Round[] {
+  return [lasting("partition", node), lasting("kill", node), { fault: "power", target: node, lasts: false }];
+}
+
+/** The rounds in which a node misses something, or all nodes have only their disks. Requests are tried in these. */
+export const ROUNDS_OF_REQUESTS: readonly Round[] = [lasting("partition", "follower"), ...restarts(["all"])];
 
 /** Whether the node that it takes away may go on believing that it leads. */
 export function strandsLeader({ fault, target, lasts }: Hit): boolean {
@@ -70,6 +85,8 @@ export function contains(own: Round, other: Round): boolean {
     own.fault === other.fault &&
     own.target === other.target &&
     own.lasts === other.lasts &&
+    own.operation === other.operation &&
+    own.request === other.request &&
     (!other.keepsLeader || own.keepsLeader === true) &&
     (other.variation === undefined ? own.variation !== "no write" : own.variation === other.variation)
   );

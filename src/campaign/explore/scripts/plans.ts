@@ -1,0 +1,62 @@
+/** Makes the plan of a script: under its workload, and within the limits that the user has put on faults. */
+import { fields } from "../../../../core/history/fault-spans.ts";
+import type { PlanInput } from "../../../../core/plan.ts";
+import { hashLabel } from "../../../../core/runtime/random.ts";
+import type { Step } from "../../../../core/script/steps.ts";
+import { LOAD_RATE, underWorkload } from "../../../../core/search/scripts/operations.ts";
+import type { Space } from "../../hunt/space.ts";
+import type { Pending, Subject } from "./cases.ts";
+import type { Tolerance } from "./tolerance.ts";
+
+export const SEEDS = 1_000_000_000;
+/** Seconds. Such a call should still wait when its leader comes back. */
+const TIMEOUT = 10;
+
+/** The steps as they are played. Under `maxFaultDuration`, each fault ends by itself after that time at the latest. */
+export function stepsOf({ steps, isTranslated }: Pending, subject: Subject, { fixed }: Space): Step[] {
+  if (isTranslated) return [...steps];
+  const { maxFaultDuration: most } = fixed;
+  // A crash that waits for a call does no harm until the call comes.
+  const limited = (step: Step): Step =>
+    most === undefined || step.fault === undefined || step.fault === "restart"
+      ? step
+      : { ...step, duration: Math.min(most, step.duration ?? most) };
+  return underWorkload(steps.map(limited), subject.operations, subject.style.hasLeader);
+}
+
+/** The faults that a user has to allow for these steps. A crash at a call counts as a kill or a power loss. */
+export function effectsOf(steps: readonly Step[]): string[] {
+  return steps.flatMap(({ fault, value = null }) =>
+    fault === "restart" ? (fields(value).power ? "power" : "kill") : (fault ?? []),
+  );
+}
+
+/** `pending` has its translated steps, and `seed` is that of the search. */
+export function planOf(
+  { steps, settings = {} }: Pending,
+  { workload, style, operations }: Subject,
+  { fixed, workloads, system }: Space,
+  tolerance: Tolerance,
+  seed: number,
+): PlanInput {
+  const nodes = settings.nodes ?? style.nodes;
+  const options: unknown = Object(settings)[system.name];
+  const rate = operations.single ? settings.rate : Math.min(settings.rate ?? LOAD_RATE, 2 * LOAD_RATE);
+  return {
+    ...tolerance.settings(nodes),
+    ...settings,
+    ...(rate !== undefined && { rate }),
+    ...fixed,
+    ...(options !== undefined && { [system.name]: options }),
+    workload,
+    workloadOptions: workloads.find(({ name }) => name === workload)?.fixed,
+    nodes,
+    ...(rate === undefined && { concurrency: nodes }),
+    timeout: Math.max(TIMEOUT, fixed.timeout ?? 0),
+    // The ending of a script takes the place of that stage.
+    availability: { ...fixed.availability, minority: false },
+    seed: settings.seed ?? hashLabel(seed, JSON.stringify([workload, steps])) % SEEDS,
+    faults: [...new Set(steps.flatMap(({ fault }) => fault ?? []))],
+    script: [...steps],
+  };
+}
