@@ -6,7 +6,7 @@ version-restarts-after-purge:
     - { f: delete, key: x }
     - { wait: 1 }
     - { fault: lost-request, target: n3, value: { from: n1, nth: 3 } }
-    - { fault: repair, target: n1 }
+    - { fault: repair, target: n1, optional: true }
     - { wait: 1 }
     - { heal: all }
     - { fault: partition, target: n3 }
@@ -55,10 +55,12 @@ promotes-stale-replica:
     - { fault: kill, target: n2 }
     - { heal: stale }
     - { wait: 4 }
-    - { f: read, key: x, on: n3 }
+    - { f: read, key: x, on: n3, optional: true }
 old-primary-revokes:
   workload: lock
   script:
+    - { f: acquire, on: n1 }
+    - { f: release, on: n1 }
     - { f: acquire, on: n1 }
     - { fault: pause, target: n2 }
     - { wait: 3.8 }

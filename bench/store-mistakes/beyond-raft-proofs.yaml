@@ -5,7 +5,7 @@ purges-without-a-replica:
     - { f: write, key: x }
     - { fault: partition, target: n3 }
     - { f: delete, key: x, on: n1 }
-    - { fault: repair, target: n1 }
+    - { fault: repair, target: n1, optional: true } # The correct store refuses.
     - { wait: 2 }
     - { heal: all }
     - { f: read, key: x, on: n3 }

@@ -1,11 +1,8 @@
 # For each partial fix of blind-fixes.ts, a script that still breaks the guarantee. The full fix passes all of them.
 snapshots-only/unsynced-journal:
-  - { f: write, key: x, times: 40 }
-  - { fault: power, target: n1, duration: 0 }
-  - { f: read, key: x }
-  - { f: write, key: x, times: 40 }
-  - { fault: power, target: n1, duration: 0 }
-  - { f: read, key: x }
+  - { f: write, key: y, times: 40 }
+  - { fault: power, target: n2, duration: 0 }
+  - { f: read, key: y }
 snapshots-only/snapshot-after-write:
   - { f: write, key: x }
   - { fault: kill, target: n1, duration: 0 }

@@ -19,6 +19,7 @@ const casRegister = ({ http }) => ({
 });
 const set = ({ http }) => ({
   add: (element) => send(http, "write", { key: `set/${element}`, value: element }),
+  delete: (element) => send(http, "delete", { key: `set/${element}` }),
   read: () => send(http, "scan", { prefix: "set/" }),
 });
 const counter = ({ http }) => ({
