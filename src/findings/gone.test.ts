@@ -31,7 +31,7 @@ const systemWith = (code: Code, swarm: object) =>
       const synced = () => new Promise<void>((resolve) => file.sync(() => resolve()));
       const ready = new Promise((resolve) => runtime.disk.syncDirectory("", () => resolve(synced())));
       runtime.always(
-        code !== "asserting" || elements.length < 2,
+        code !== "asserting" || elements.length < 7,
         "the node does not restart with several elements",
       );
       serve(runtime, {
@@ -86,7 +86,7 @@ async function found(swarm: object = BOTH) {
     const script = (most: number | undefined) => recheck(record, { ...terms, trials: most }, session);
     return isGone(questionOf(record, terms, false, session), script, { trials }, session);
   };
-  return { record, find, ask };
+  return { record, records, find, ask };
 }
 
 describe("after a partial fix", () => {
@@ -118,12 +118,28 @@ describe("after a partial fix", () => {
     });
   });
 
-  it("another finding that still fails is named, and does not count", async () => {
-    const { find, ask } = await found();
-    const [other] = (await find("unsynced", ["power"])).findings;
-    const answer = await ask("unsynced");
-    expect(answer).toMatchObject({ state: "gone", otherViolations: [{ finding: other?.id }] });
-    expect(huntSentences(answer).join()).toContain(other?.id);
+  it.each([
+    [
+      "fails is named, and does not count",
+      "power",
+      { state: "gone", otherViolations: [{ finding: "F-000001" }] },
+    ],
+    ["passes explains nothing", "kill", { state: "there", otherViolations: [] }],
+  ])("another finding whose script %s", async (_, fault, answer) => {
+    const { record, records, ask } = await found();
+    const plan = {
+      ...record.reproducers[0]?.plan,
+      script: SCRIPT.with(1, { fault, target: "all", duration: 0 }),
+    };
+    const patterns = record.patterns.map((each) => ({ ...each, faults: ["kill", "power"] }));
+    records.write({
+      ...record,
+      id: "F-000001",
+      patterns,
+      plans: [plan],
+      reproducers: [{ plan, failed: 9, runs: 9 }],
+    });
+    expect(await ask("unsynced")).toMatchObject(answer);
   });
 });
 
@@ -141,6 +157,7 @@ describe("after the full fix", () => {
 
   it("a violation of another guarantee is reported", async () => {
     const answer = await (await found()).ask("asserting");
+    expect(huntSentences(answer).at(-1)).toContain(answer.otherViolations?.[0]?.report);
     expect(answer).toMatchObject({
       state: "gone",
       otherViolations: [{ signature: expect.stringMatching(/^assertions/), report: expect.any(String) }],

@@ -2,48 +2,41 @@
  * The scripts by which the hunts of `repro` have broken a bug's guarantee after a partial fix. They are kept in
  * `STORE/findings/later/KEY.json`, apart from the finding's record, since `bisect` asks about the original script.
  */
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { z } from "zod";
-import { type PlanInput, parse } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import type { Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
-import { LIMITS, requireBounded } from "../settings/limits.ts";
-import { makeDirectory } from "../store/run-directory.ts";
-import { readPart, writeWhole } from "../store/run-files.ts";
-import { parseJson } from "../store/stored-json.ts";
 import type { Attribution } from "./attribution.ts";
 import { withoutGroups } from "./found-by.ts";
 import { readPlan } from "./recheck.ts";
-import { FindingRecords } from "./records.ts";
+import { FindingRecords, type LaterScript } from "./records.ts";
 import { withoutSettings } from "./settings.ts";
 import { type Sighting, seenIn, sightingsOf } from "./sightings.ts";
 import { variationOf } from "./timings.ts";
-
-const Stored = z.object({
-  version: z.literal(1),
-  /** The newest first. `limits` is a hash of the limits of its hunt, and `plan` has not passed the gate. */
-  scripts: z.array(z.object({ limits: z.number(), plan: z.record(z.string(), z.unknown()) })),
-});
 
 /** How many scripts are kept, and how many seeds and timings each of them gets. */
 const MOST_SCRIPTS = 3;
 const VARIATIONS = 4;
 
 export class LaterScripts {
-  readonly #file: string;
+  readonly #key: string;
   readonly #session: Session;
+  readonly #records: FindingRecords;
+  readonly #file: string;
+  readonly #scripts: readonly LaterScript[];
 
   constructor(key: string, session: Session) {
-    this.#file = join(new FindingRecords(session.store).path, "later", `${key}.json`);
+    this.#key = key;
     this.#session = session;
+    this.#records = new FindingRecords(session.store);
+    this.#file = this.#records.laterFileOf(key);
+    this.#scripts = bestEffort(`the scripts of ${this.#file}`, () => this.#records.readLater(key)) ?? [];
   }
 
   get exist(): boolean {
-    return existsSync(this.#file);
+    return this.#scripts.length > 0;
   }
 
   /** `hunted` is what all plans of the hunt had in common. Returns whether the script could be written. */
@@ -53,9 +46,7 @@ export class LaterScripts {
     const plan = withoutSettings(withoutSettings(script, hunted, project), {}, project);
     const added = { limits: hashOf(hunted), plan };
     const written = bestEffort("the new script", () => {
-      const scripts = [added, ...this.#read()].slice(0, MOST_SCRIPTS);
-      makeDirectory(dirname(this.#file));
-      writeWhole(this.#file, `${JSON.stringify({ version: 1, scripts })}\n`);
+      this.#records.writeLater(this.#key, [added, ...this.#scripts].slice(0, MOST_SCRIPTS));
       return true;
     });
     return written === true;
@@ -68,7 +59,7 @@ export class LaterScripts {
     mayRun: (runs: number) => boolean,
   ): Promise<{ readonly runs: number; readonly sighting?: Sighting; readonly run?: Run }> {
     let runs = 0;
-    for (const { plan: stored } of this.#read().filter(({ limits }) => limits === hashOf(hunted))) {
+    for (const { plan: stored } of this.#scripts.filter(({ limits }) => limits === hashOf(hunted))) {
       const failed = await bestEffort(`a script of ${this.#file}`, async () => {
         const plan = readPlan(stored, { given: hunted, source: this.#file }, this.#session);
         for (let i = 0; i < VARIATIONS && mayRun(runs); i++) {
@@ -83,16 +74,6 @@ export class LaterScripts {
       if (failed !== undefined) return { runs, ...failed };
     }
     return { runs };
-  }
-
-  #read(): z.infer<typeof Stored>["scripts"] {
-    if (!this.exist) return [];
-    const stored = bestEffort(`the scripts of ${this.#file}`, () => {
-      const value = parseJson(readPart(this.#file, 0, LIMITS.jsonBytes)?.toString() ?? "", this.#file);
-      requireBounded(value, this.#file);
-      return parse(Stored, value, `${this.#file}: is damaged`);
-    });
-    return stored?.scripts ?? [];
   }
 }
 

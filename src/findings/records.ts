@@ -3,7 +3,7 @@
  * campaigns can share the directory, and a damaged file loses one record.
  */
 import { existsSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { z } from "zod";
 import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
@@ -80,6 +80,14 @@ const FindingRecord = z.object({
 });
 export type FindingRecord = z.infer<typeof FindingRecord>;
 
+/** The scripts that `repro` has found after partial fixes, the newest first. */
+const Later = z.object({
+  version: z.literal(1),
+  /** `limits` is a hash of the limits of the hunt, and `plan` has not passed the gate. */
+  scripts: z.array(z.object({ limits: z.number(), plan: z.record(z.string(), z.unknown()) })),
+});
+export type LaterScript = z.infer<typeof Later>["scripts"][number];
+
 export class FindingRecords {
   readonly path: string;
 
@@ -102,11 +110,7 @@ export class FindingRecords {
   /** Throws UsageError. */
   read(id: string): FindingRecord {
     const file = this.fileOf(id);
-    const text = readPart(file, 0, LIMITS.jsonBytes)?.toString();
-    if (text === undefined) throw new UsageError(`${file}: is not a regular file`);
-    const value = parseJson(text, file);
-    requireBounded(value, file);
-    return { ...parse(FindingRecord, value, `${file}: is damaged`), id };
+    return { ...parse(FindingRecord, jsonIn(file), `${file}: is damaged`), id };
   }
 
   write(record: FindingRecord): void {
@@ -115,6 +119,31 @@ export class FindingRecords {
   }
 
   remove(id: string): void {
-    rmSync(this.fileOf(id), { force: true });
+    for (const file of [this.fileOf(id), this.laterFileOf(id)]) rmSync(file, { force: true });
   }
+
+  /** `key` is the id of a finding, or stands for a scenario or a run. */
+  laterFileOf(key: string): string {
+    return join(this.path, "later", `${key}.json`);
+  }
+
+  /** Throws UsageError. */
+  readLater(key: string): LaterScript[] {
+    const file = this.laterFileOf(key);
+    return existsSync(file) ? parse(Later, jsonIn(file), `${file}: is damaged`).scripts : [];
+  }
+
+  writeLater(key: string, scripts: readonly LaterScript[]): void {
+    makeDirectory(dirname(this.laterFileOf(key)));
+    writeWhole(this.laterFileOf(key), `${JSON.stringify({ version: 1, scripts })}\n`);
+  }
+}
+
+/** Throws UsageError. */
+function jsonIn(file: string): unknown {
+  const text = readPart(file, 0, LIMITS.jsonBytes)?.toString();
+  if (text === undefined) throw new UsageError(`${file}: is not a regular file`);
+  const value = parseJson(text, file);
+  requireBounded(value, file);
+  return value;
 }

@@ -122,7 +122,8 @@ class Search implements Campaign<HuntEntry, Searched> {
       keepGoing: true,
       corpus: false,
     };
-    const origin = { started: new Date().toISOString(), shard: WHOLE };
+    // Only the hunt's own conclusion would need the time of its start.
+    const origin = { started: "", shard: WHOLE };
     this.#hunt = hasOnlyCases
       ? undefined
       : new Hunt(settings, { ...session, notify() {} }, this.#space, origin);
