@@ -1,7 +1,16 @@
 /** `COPY` and `ADD`, from the build's context or from a stage. */
 import { dirname, posix } from "node:path";
 import { UsageError } from "../../../core/usage-error.ts";
-import { find, type ImageEntry, withCopy, withModes } from "../../services/image/tree.ts";
+import {
+  find,
+  folderOf,
+  type ImageEntry,
+  type ImageFolder,
+  walk,
+  withCopy,
+  withModes,
+} from "../../services/image/tree.ts";
+import { isListed, mayHoldException, type PathPattern, patternOf } from "../images/patterns.ts";
 import { isPattern, matching, modeChange } from "./file-commands.ts";
 import { type ImageModel, originOf, type Skipped } from "./image.ts";
 import { localEntry } from "./local-files.ts";
@@ -11,7 +20,7 @@ import { expanded, type Instruction, substituted, type Variables, wordsOf } from
 export type CopySource = Pick<ImageModel, "files" | "origins" | "skipped">;
 
 /** Those that are imitated, or change no contents. */
-const FLAGS = ["from", "chmod", "chown", "link", "checksum", "keep-git-dir"];
+const FLAGS = ["from", "chmod", "chown", "link", "checksum", "keep-git-dir", "parents", "exclude"];
 const REMOTE = /^(\w+:\/\/|git@)/;
 const ARCHIVE = /\.(tar(\.\w+)?|t[gx]z|tbz2?)$/;
 
@@ -33,13 +42,21 @@ export function copy(
   if (words.length === 0) throw new UsageError(`${name} needs a source and a destination; give both`);
   const to = posix.resolve(image.workdir, destination);
   const isIntoFolder = /(^|\/)\.?$/.test(destination) || find(image.files, to).entry?.kind === "directory";
-  const put = (from: string, entry: ImageEntry): void => {
-    const path = isIntoFolder && entry.kind !== "directory" ? posix.join(to, posix.basename(from)) : to;
+  const keepsParents = (flags.get("parents") ?? "false") !== "false";
+  const excluded = (flags.get("exclude")?.split(",") ?? []).map((word) =>
+    patternOf(expanded(word, variables)),
+  );
+  /** With `--parents`, the path below `base` is kept. */
+  const put = (from: string, whole: ImageEntry, base?: string): void => {
+    const isFolder = whole.kind === "directory";
+    const below = base === undefined ? (isFolder ? "" : posix.basename(from)) : posix.relative(base, from);
+    const entry = without(whole, excluded, below);
+    if (entry === undefined) return;
+    const path = isIntoFolder || base !== undefined ? posix.join(to, below) : to;
     const own = modeOf ? withModes(entry, modeOf) : entry;
     // Of a folder, only the entries are copied.
     image.files = withCopy(image.files, path, own.kind === "directory" ? { ...own, mode: 0o755 } : own);
-    if (source !== undefined && from[0] === "/")
-      noteOrigins(image, source, from, path, entry.kind === "directory");
+    if (source !== undefined && from[0] === "/") noteOrigins(image, source, from, path, isFolder);
   };
   image.skipped = [...new Set([...(source?.skipped ?? []), ...image.skipped])];
   for (const word of words) {
@@ -54,7 +71,13 @@ export function copy(
       put(delimiter, { kind: "file", mode: 0o644, source: Buffer.from(contents) });
     } else if (source === undefined || REMOTE.test(word)) skip("foreign");
     else {
-      const paths = matching(source.files, posix.resolve("/", word), true);
+      const pattern = posix.resolve("/", word);
+      // In a/./b/c, only the parents after the dot are kept.
+      const base = keepsParents ? posix.resolve("/", /^(.*?)\/\.\//.exec(word)?.[1] ?? "") : undefined;
+      const paths =
+        keepsParents && word.includes("**")
+          ? matchingDeeply(source.files, pattern)
+          : matching(source.files, pattern, true);
       if (paths.length === 0 && isPattern(word) && source.skipped.length > 0) skip("missing");
       for (const path of paths) {
         if (name === "ADD" && ARCHIVE.test(path))
@@ -63,14 +86,39 @@ export function copy(
         const output = source.skipped.length > 0 ? originOf(source, path) : undefined;
         const entry =
           find(source.files, path).entry ?? (output === undefined ? undefined : localEntry(output));
-        if (entry !== undefined) put(path, entry);
+        if (entry !== undefined) put(path, entry, base);
         else {
           skip("missing");
-          if (!isIntoFolder) noteOrigins(image, source, path, to, true);
+          if (!isIntoFolder && !keepsParents) noteOrigins(image, source, path, to, true);
         }
       }
     }
   }
+}
+
+/** Only with `--parents` does `**` match any number of folders. */
+function matchingDeeply(root: ImageFolder, pattern: string): string[] {
+  const { rule } = patternOf(pattern);
+  const matches = (path: string): boolean => path !== "/" && rule.test(path.slice(1));
+  return Array.from(walk(root), ([path]) => path).filter(
+    (path) => matches(path) && !matches(posix.dirname(path)),
+  );
+}
+
+/** What is left of the entry at the relative `path`. Installed packages stay or go as a whole. */
+function without(entry: ImageEntry, excluded: readonly PathPattern[], path: string): ImageEntry | undefined {
+  const isExcluded = path !== "" && isListed(excluded, path);
+  if (excluded.length === 0 || entry.kind !== "directory" || entry.installed)
+    return isExcluded ? undefined : entry;
+  const rest = folderOf(
+    () =>
+      [...entry.entries()].flatMap(([name, inner]) => {
+        const kept = without(inner, excluded, posix.join(path, name));
+        return kept === undefined ? [] : [[name, kept] as const];
+      }),
+    entry.mode,
+  );
+  return !isExcluded || (mayHoldException(excluded, path) && rest.entries().size > 0) ? rest : undefined;
 }
 
 /** A folder of the image may be filled at once, or entry by entry. */

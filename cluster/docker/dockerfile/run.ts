@@ -2,14 +2,15 @@
  * `RUN`, without running anything. Commands that arrange files are imitated. For the others, the project's installed
  * packages and its last build stand in, and the image lists them as skipped.
  */
-import { basename, join, posix } from "node:path";
+import { join, posix } from "node:path";
 import { unlessThrown } from "../../../core/attempt.ts";
-import { isFile, namesIn, textOf } from "../../files.ts";
+import { textOf } from "../../files.ts";
 import { find, withEntry } from "../../services/image/tree.ts";
 import { upwards } from "../../services/start/packages.ts";
 import { afterCommand, afterWrite } from "./file-commands.ts";
 import { type ImageModel, originOf, type Skipped } from "./image.ts";
-import { hasCode, isPackages, localEntry, withLocal } from "./local-files.ts";
+import { isPackages, localEntry, withLocal } from "./local-files.ts";
+import { outputFilter } from "./outputs.ts";
 import { expanded, type Variables, wordsOf } from "./syntax.ts";
 
 const TOKEN = /(?<!\S)#.*|&&|\|\||[;|\n]|(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|>&|&>|[^\s;|&])+|&/g;
@@ -24,9 +25,9 @@ const INSTALLING =
 /** These prepare the system, and write no code of the project. */
 const OF_SYSTEM =
   /^(apt(-get)?|apk|yum|dnf|add(user|group)|(user|group)add|chown|chmod|sed|corepack|npm (cache|prune|config))\b/;
-const USUAL_OUTPUT = /^(dist|build|lib|out|bin|target|gen|generated|\.next|\.output)$/;
-/** The files that may name another folder for a build's output. */
-const BUILD_SETTINGS = /^(package\.json|tsconfig.*\.json|Makefile|go\.mod)$/;
+/** These only look at the project. */
+const LOOKING =
+  /^(ls|pwd|test|which|find|du|\S+ (--check|--version|-v|version)|(npm|pnpm|yarn)( run)? (lint|audit|ls))(\s[^>]*)?$/;
 
 export interface RunContext {
   readonly variables: Variables;
@@ -106,7 +107,8 @@ function imitated(
 function standIn(image: ImageModel, cwd: string, command: string, context: RunContext): Skipped {
   const text = `RUN ${command}`;
   const folder = originOf(image, cwd) ?? context.mounted;
-  if (folder === undefined || OF_SYSTEM.test(command)) return { text, why: "unknown" };
+  if (folder === undefined || OF_SYSTEM.test(command) || LOOKING.test(command))
+    return { text, why: "unknown" };
   const add = (isWanted: (path: string) => boolean): void => {
     const { entry, path } = find(image.files, cwd);
     if (entry?.kind === "directory")
@@ -138,16 +140,4 @@ function standIn(image: ImageModel, cwd: string, command: string, context: RunCo
       return name;
     });
   return { text, why: "build", local: { line, folder } };
-}
-
-/** Tells what a build may have written: code under a usual name, under one that the build names, or beside its source. */
-function outputFilter(folder: string, dockerfile: string): (path: string) => boolean {
-  const settings = namesIn(folder).filter((name) => BUILD_SETTINGS.test(name));
-  const texts = [dockerfile, ...settings.map((name) => textOf(join(folder, name)))];
-  const named = new Set(texts.join(" ").match(/[\w.-]+/g));
-  return (path) => {
-    const name = basename(path);
-    const isGenerated = /_pb2?[._]/.test(name) || (name.endsWith("js") && isFile(path.replace(/js$/, "ts")));
-    return (USUAL_OUTPUT.test(name) || named.has(name) || isGenerated) && !isPackages(path) && hasCode(path);
-  };
 }

@@ -7,9 +7,13 @@ import { folderWith } from "../../services/start/testing/folder.ts";
 import { readDockerfile } from "./stages.ts";
 
 const context = folderWith({
-  ".dockerignore": "node_modules\ncompiled\ndata\n.env",
+  ".dockerignore": "node_modules\ncompiled\ndata\n.env\nconfig",
   ".env": "",
-  "package.json": { scripts: { clean: "rm -r data .env" } },
+  "package.json": { scripts: { clean: "rm -r data .env" }, dependencies: { config: "3" } },
+  "config/index.js": "",
+  "src/a.js": "",
+  "src/a.md": "",
+  "src/deep/b.js": "",
   "tsconfig.json": { compilerOptions: { outDir: "compiled" } },
   "compiled/main.js": "",
   "data/saved.json": "",
@@ -31,6 +35,41 @@ function read(lines: string) {
 it("takes the project's packages and build for those of the image, but not its ignored data", () => {
   expect(read("RUN npm ci")).toEqual([["node_modules"], ["install RUN npm ci"]]);
   expect(read("RUN npm run build")).toEqual([["compiled", "compiled/main.js"], ["build RUN npm run build"]]);
+});
+
+it.each(["npm run build", "./prepare.sh"])(
+  "does not take a folder that is only mentioned for the output of %s",
+  (line) =>
+    expect(read(`VOLUME /app/config\nRUN ${line}\nCMD node compiled/main.js config`)[0]).toEqual([
+      "config",
+      "compiled",
+      "compiled/main.js",
+    ]),
+);
+
+it.each([
+  "CMD node --enable-source-maps config/index.js",
+  'CMD ["node", "config"]',
+  "RUN babel src -d config",
+])("takes an ignored folder for an output after %s", (line) =>
+  expect(read(`RUN ./prepare.sh\n${line}`)[0]).toContain("config/index.js"),
+);
+
+it("takes no output from a command that only looks", () =>
+  expect(read("RUN node --check a.js")[0]).toEqual([]));
+
+it.each([
+  ["--parents src/*.js a.tgz to", "a.tgz src/a.js"],
+  ["--parents src/./deep/b.js to/", "deep/b.js"],
+  ["--parents **/*.js to/", "src/a.js src/deep/b.js"],
+  ["--parents --exclude=src/deep src to/", "src/a.js src/a.md"],
+  ["--parents=false src/deep/b.js to/", "b.js"],
+  ["--exclude=*.js src to", "a.md deep/b.js"],
+  ["--exclude=*.md --exclude=deep src to", "a.js"],
+  ["--exclude=*.md src/a.* to/", "a.js"],
+])("follows COPY %s", (line, files) => {
+  const copied = read(`COPY ${line}`)[0].filter((path) => path.includes("."));
+  expect(copied.sort()).toEqual(files.split(" ").map((file) => `to/${file}`));
 });
 
 it.each([
@@ -56,10 +95,14 @@ it.each([
   ["ADD https://example.com/a /a", "foreign ADD https://example.com/a"],
 ])("names %s", (line, skipped) => expect(read(line)).toEqual([[], [skipped]]));
 
-it.each(["ADD a.tgz .", "COPY --parents a.tgz .", "COPY --chmod=9 a.tgz .", "COPY a.tgz", "CPOY a b"])(
-  "refuses %s with its line",
-  (line) => expect(() => read(line)).toThrow(/Dockerfile:4: .*--place docker/),
-);
+it.each([
+  "ADD a.tgz .",
+  "ADD --unpack a.tgz .",
+  "COPY --exclude=[ src .",
+  "COPY --chmod=9 a.tgz .",
+  "COPY a.tgz",
+  "CPOY a b",
+])("refuses %s with its line", (line) => expect(() => read(line)).toThrow(/Dockerfile:4: .*--place docker/));
 
 it("reads Windows' line ends, and a last line that is continued", () => {
   expect(read("RUN mkdir a \\\r\n\r\n  b \\")).toEqual([["a", "b"], []]);
