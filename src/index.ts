@@ -10,6 +10,7 @@ export type { Compose, ContainerSystem, Image } from "../cluster/docker/definiti
 export { dockerPlace } from "../cluster/docker/place.ts";
 export { processPlace } from "../cluster/processes/place.ts";
 export type { Control, Invocation, MemberSpec, Membership, Peer, System } from "../cluster/real/system.ts";
+export { readEnvFile } from "../cluster/services/env-file.ts";
 export { digestOfInputs } from "../cluster/services/prepared/inputs.ts";
 export { replies } from "../cluster/services/probes.ts";
 export type {

@@ -4,8 +4,9 @@ import type { Program } from "../../../cluster/services/program.ts";
 import { packageAt, scriptsOf } from "../../../cluster/services/start/packages.ts";
 import { ASSIGNMENT } from "../../../cluster/services/start/shell.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
-import { UsageError } from "../../../core/usage-error.ts";
+import type { Note } from "../application/server.ts";
 import type { Tree } from "../application/tree.ts";
+import { type GoRun, goRunIn } from "./go-run.ts";
 
 interface FoundNode {
   /** What starts it, as the project has it. */
@@ -28,8 +29,12 @@ export interface FoundCluster {
     readonly nodes?: readonly string[];
   };
   readonly build: readonly string[] | undefined;
-  /** The names in the Procfile that were not taken for nodes. */
-  readonly omitted?: readonly string[];
+  /** The files of variables that all nodes get. The definition reads them, since they may hold secrets. */
+  readonly envFiles?: readonly string[];
+  /** What those files hold now. */
+  readonly variables?: { readonly [name: string]: string };
+  /** What the output says about the source, such as the lines that were not taken for nodes. */
+  readonly notes?: readonly Note[];
   /** Whether the commands were typed, so that no file has them. */
   readonly isTyped?: boolean;
 }
@@ -39,14 +44,11 @@ const STARTER =
   /^(node|npm|npx|pnpm|yarn|tsx|ts-node|python[\d.]*|go|java|ruby|(\.|bin|build|target)\/[\w./-]+)$/;
 /** Such as `$ `, `> ` and `(venv) me@laptop:~/kv$ `. */
 const PROMPT = /^\s*(?:\(\S+\) )?(?:\[[^\]]*\]|[\w.-]+@\S+ ?\S*? ?|\S*?)[$%>❯➜] +/;
-const PROCFILE_ENTRY = /^([\p{L}\p{M}\d_.-]+)\s*:\s*(.*\S)/u;
 const NOT_A_NODE = /test|lint|build|example|demo|bench|client|curl|kill|stop|clean|logs?\b/i;
 /** Scripts of these names start one server in several ways. */
 const OF_STAGE = /prod|stag|debug|preview/i;
 const BUILT = /\b(dist|build|lib|out)\b/;
 export const FEWEST_NODES = 3;
-/** Foreman gives the lines of a Procfile these values of PORT. */
-const [FIRST_PORT, PORT_STEP] = [5_000, 100];
 
 /** The numbers of a text that may be ports. */
 export function portsIn(text: string): number[] {
@@ -56,62 +58,24 @@ export function portsIn(text: string): number[] {
 
 /** A node for each line, in any language. `document` is a text that may say how the program is compiled. */
 export function clusterOf(tree: Tree, source: string, lines: readonly string[], document = ""): FoundCluster {
-  const programs = lines.map(programIn);
-  const mains = programs.map(goPackageOf);
-  const outputs = [...new Set(mains.filter((main) => main.length > 0).map((main) => main.join(" ")))];
-  const nameOf = (main: string): string => `faultline-app${outputs.indexOf(main) || ""}`;
+  const runs = lines.map((line) => goRunIn(wordsIn(line)));
+  const buildOf = ({ before, main }: GoRun, output: string): string =>
+    [...before.filter((word) => /^(GO|CGO_)/.test(word)), "go build -o", output, ...main].join(" ");
+  const distinct = [...new Map(runs.flatMap((run) => (run ? [[buildOf(run, ""), run] as const] : [])))];
+  const nameOf = (run: GoRun): string =>
+    `faultline-app${distinct.findIndex(([key]) => key === buildOf(run, "")) || ""}`;
+  const programs = runs.map((run, i) =>
+    programIn(run ? [...run.before, `./${nameOf(run)}`, ...run.rest].join(" ") : (lines[i] as string)),
+  );
   const compiling =
-    outputs.length > 0
-      ? outputs.map((main) => `go build -o ${nameOf(main)} ${main}`).join(" && ")
+    distinct.length > 0
+      ? distinct.map(([, run]) => buildOf(run, nameOf(run))).join(" && ")
       : linesOf(document).find((line) => /^(go|cargo) build\b[^$|;&<`]*$/.test(line));
   const scripts = programs.flatMap(({ command }) => command.map((word) => scriptsIn(tree).get(word)));
   return {
     source,
-    nodes: programs.map((program, i) => {
-      const main = mains[i] ?? [];
-      const compiled = [`./${nameOf(main.join(" "))}`, ...program.command.slice(2 + main.length)];
-      return nodeOf(lines[i] as string, main.length > 0 ? { ...program, command: compiled } : program, i);
-    }),
+    nodes: programs.map((program, i) => nodeOf(lines[i] as string, program, i)),
     build: compiling ? commandOf(compiling) : buildFor(tree, [...lines, ...scripts].join(" ")),
-  };
-}
-
-/** The lines of a Procfile that are alike, or all of them if the project `isStore`. Throws UsageError. */
-export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefined {
-  const rows = joinContinued(tree.text("Procfile").replace(/^\s*#.*/gm, "")).match(/\S.*/g) ?? [];
-  const entries = rows.flatMap((row) => {
-    const [, name, line] = PROCFILE_ENTRY.exec(row) ?? [];
-    return name && line ? { name, line } : [];
-  });
-  const alike = [
-    ...groups(entries, ({ name }) => withoutNumbers(name)),
-    ...groups(entries, ({ line }) => stemOf(line)),
-  ];
-  // A service has its `web` beside workers, which listen nowhere.
-  const isService = entries.some(({ name }) => name === "web");
-  const found = alike
-    .sort((a, b) => b.length - a.length)
-    .find(
-      (group) =>
-        group.length >= FEWEST_NODES && (!isService || group.every(({ line }) => portsIn(line).length > 0)),
-    );
-  const nodes = isStore && !isService && entries.length > 1 ? entries : (found ?? []);
-  const unread = rows.find((row) => !PROCFILE_ENTRY.test(row));
-  if (unread !== undefined && (isStore || nodes.length > 0))
-    throw new UsageError(
-      `the Procfile's line ${JSON.stringify(unread)} cannot be read; give it a name, a colon and a command, as in "n1: ./server --id 1"`,
-    );
-  if (nodes.length === 0) return undefined;
-  const lines = nodes.map((entry) => {
-    const port = FIRST_PORT + PORT_STEP * entries.indexOf(entry);
-    const isSame = nodes.some((other) => other !== entry && other.line === entry.line);
-    const line = entry.line.replace(/\$(PORT\b|\{PORT\})/g, String(port));
-    return (isSame || line !== entry.line) && !/\bPORT=/.test(line) ? `PORT=${port} ${line}` : line;
-  });
-  const source = `${nodes.map(({ name }) => name).join(", ")} of the Procfile`;
-  return {
-    ...clusterOf(tree, source, lines, tree.text("README.md")),
-    omitted: entries.filter((entry) => !nodes.includes(entry)).map(({ name }) => name),
   };
 }
 
@@ -163,7 +127,7 @@ export function inLines(tree: Tree, isStore: boolean): FoundCluster | undefined 
 }
 
 /** Joins each line that ends in a backslash with the next. */
-function joinContinued(text: string): string {
+export function joinContinued(text: string): string {
   return text.replace(/\\[ \t]*\n/g, " ");
 }
 
@@ -207,8 +171,8 @@ type PlainProgram = Pick<Program, "env"> & { readonly command: readonly string[]
 
 /** A line with more than words and assignments goes to a shell. */
 function programIn(given: string): PlainProgram {
-  const line = given.replace(/\s+#[^"']*$/, "").replace(/\s+&$/, "");
-  const needsShell = /[$`|;&<>*]/.test(line.replace(/'[^']*'|"[^"$`]*"/g, ""));
+  const line = wordsIn(given).join(" ").replace(/\s+&$/, "");
+  const needsShell = /[$`|;&<>*(]|(^|[\s=])~/.test(line.replace(/'[^']*'|"[^"$`]*"/g, ""));
   const words = unlessThrown(() => split(line.replace(/^(cross-env|env|nohup|exec) /, "")), []);
   const start = words.findIndex((word) => !ASSIGNMENT.test(word));
   if (needsShell || start < 0) return { command: ["sh", "-c", line] };
@@ -216,16 +180,17 @@ function programIn(given: string): PlainProgram {
   return { command: words.slice(start), ...(start > 0 && { env }) };
 }
 
-/** The flags and the package or files of `go run`, which would compile at each start. */
-function goPackageOf({ command: [program, verb, ...words] }: PlainProgram): string[] {
-  if (program !== "go" || verb !== "run") return [];
-  const start = words.findIndex((word) => !word.startsWith("-"));
-  const end = [...words, ""].findIndex((word, i) => i >= start && !word.endsWith(".go"));
-  return words.slice(0, Math.max(start + 1, end));
+/** The words of a shell's line before its comment, with their quotes. */
+function wordsIn(line: string): string[] {
+  const words = line.match(/(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|\S)+/g) ?? [];
+  return words.slice(
+    0,
+    [...words, "#"].findIndex((word) => word.startsWith("#")),
+  );
 }
 
 /** What the lines of equal nodes have in common: the program and its script, without numbers. */
-function stemOf(line: string): string {
+export function stemOf(line: string): string {
   const words = line
     .split(/\s+/)
     .filter((word) => !ASSIGNMENT.test(word) && !/^(cross-env|env|nohup)$/.test(word));

@@ -41,7 +41,7 @@ export async function replicatedStore(
       tree.files.filter((file) => pattern.test(file) && !/lock/.test(file)),
     );
   const [documents, code] = [textOf(/\.(md|sh)$/i), codeIn(tree, tree.files.filter(isSource))];
-  const { build, source, nodes, omitted = [] } = cluster;
+  const { build, source, nodes } = cluster;
   const settings = textOf(/\.(json|ya?ml|toml|conf|cfg|ini)$/);
   const proto = tree.files.filter(
     (file) => file.endsWith(".proto") && /\bmessage\s+\w+\s*\{[^}]*term\b/i.test(tree.text(file)),
@@ -72,12 +72,7 @@ export async function replicatedStore(
   const notes: Note[] = [
     ["nodes", ports.some(Boolean) ? `${source}, at port ${[...new Set(ports)].join(", ")}` : source],
     ...(build ? [["build", build.join(" ")] as const] : []),
-    ...omitted.map(
-      (entry): Note => [
-        "unsure",
-        `${entry} of the Procfile is not started; if it is a node, add it to nodes`,
-      ],
-    ),
+    ...(cluster.notes ?? []),
     ...failureOf(trial),
     ...(ports.includes(0) ? [["to do", "give the nodes their ports: none was found"] as const] : []),
     ...(isStartable ? [] : [["to do", "say what a node runs: the first line marked FILL IN"] as const]),
@@ -110,9 +105,9 @@ function toolchainOf(tree: Tree, { build }: FoundCluster): Toolchain {
 }
 
 /** A program may compute its port from one that is written somewhere, and from its number. */
-function possiblePorts({ nodes }: FoundCluster, texts: readonly string[]): number[] {
-  const given = nodes.flatMap(({ ports, text }) => [...ports, ...portsIn(text)]);
-  const written = [...given, ...texts.flatMap(portsIn)];
+function possiblePorts({ nodes, variables = {} }: FoundCluster, texts: readonly string[]): number[] {
+  const given = nodes.flatMap((node) => [...node.ports, ...portsOf(node)]);
+  const written = [...given, ...[...Object.values(variables), ...texts].flatMap(portsIn)];
   const near = (offsets: readonly number[], ports: readonly number[]): number[] =>
     ports.flatMap((port) => offsets.map((offset) => port + offset));
   const all = [
@@ -121,6 +116,11 @@ function possiblePorts({ nodes }: FoundCluster, texts: readonly string[]): numbe
     ...near([0, ...nodes.map((_, i) => i + 1)], written),
   ];
   return [...new Set(all)].filter((port) => port > 0 && port < 2 ** 16).slice(0, MOST_PORTS);
+}
+
+/** The numbers in a node's command that may be ports, and then its variable PORT. */
+function portsOf({ text, program }: FoundCluster["nodes"][number]): number[] {
+  return portsIn(`${text} ${program?.env?.PORT ?? ""}`);
 }
 
 function failureOf({ failure, routes }: Trial): Note[] {
@@ -141,10 +141,10 @@ async function withoutRoutes(
   const offered = grpcClientIn(tree);
   // Its peers may speak gRPC, and its clients HTTP.
   const grpc = offered?.isUnfinished && trial.ports.some(({ http }) => http.length > 0) ? undefined : offered;
-  const lists = nodes.map(({ ports, text }, i) => {
+  const lists = nodes.map((node, i) => {
     const { open = [], http = [] } = trial.ports[i] ?? {};
     const fitting = grpc ? open.filter((port) => !http.includes(port)) : http;
-    return [fitting, open, ports, portsIn(text).slice(0, 1)].find(({ length }) => length > 0) ?? [];
+    return [fitting, open, node.ports, portsOf(node).slice(0, 1)].find(({ length }) => length > 0) ?? [];
   });
   const columns = columnsOf(lists);
   const [ports = nodes.map(() => 0)] = columns;
@@ -205,7 +205,8 @@ function config(
   trial: Trial,
   protocol?: string,
 ): string {
-  const { compose, nodes, build } = cluster;
+  const { compose, nodes, build, envFiles = [] } = cluster;
+  const read = envFiles.map((file) => `readEnvFile(new URL(${literal(file)}, import.meta.url))`);
   const rows = nodes.flatMap(({ program }, i) => {
     if (program === undefined) return [];
     const { command = [], env, startsAfter } = program;
@@ -216,7 +217,10 @@ function config(
         ? [
             [
               "env",
-              objectOf(Object.entries(env).map(([key, value]) => [key, literal(String(value))])),
+              objectOf(Object.entries(env).map(([key, value]) => [key, literal(String(value))])).replace(
+                "{",
+                read.length > 0 ? "{ ...variables," : "{",
+              ),
             ] as const,
           ]
         : []),
@@ -244,11 +248,19 @@ function config(
         ["program", `({ id }) => ({ ...${program}, exposesLocalhost: true, worksIn: "project" })`],
       ];
   const isUnfinished = client.isUnfinished || !isStartable;
-  const imported = ["defineConfig", "defineSystem", ...(isUnfinished ? ["UsageError"] : [])];
+  const imported = [
+    "defineConfig",
+    "defineSystem",
+    ...(read.length > 0 ? ["readEnvFile"] : []),
+    ...(isUnfinished ? ["UsageError"] : []),
+  ];
   return [
     [...(client.imports ?? []), `import { ${imported.join(", ")} } from "faultline";`].join("\n"),
     ...(isUnfinished ? [FILL_IN] : []),
     ...(isStartable ? [] : [UNKNOWN_NODES]),
+    ...(read.length > 0
+      ? [`const variables = ${read.length > 1 ? `{ ...${read.join(", ...")} }` : read[0]};`]
+      : []),
     ...(rows.length > 0 ? [`const nodes = [\n${rows.join("")}];`] : []),
     ...client.helpers,
     [

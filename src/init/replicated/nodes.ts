@@ -16,11 +16,11 @@ import {
   type FoundCluster,
   groups,
   inLines,
-  inProcfile,
   inScripts,
   scriptsIn,
   withoutNumbers,
 } from "./commands.ts";
+import { inProcfile } from "./procfile.ts";
 
 const COMPOSE_FILE = /(^|\/)(docker-)?compose([.-][\w.-]+)?\.ya?ml$/;
 

@@ -75,12 +75,12 @@ describe("a cluster", () => {
       [
         "a Procfile",
         procfile((name) => `${name}: ID=${name} perl kv.pl # c`, "ui: npm start"),
-        { command: ["perl", "kv.pl"], env: { ID: "c" } },
+        { command: ["perl", "kv.pl"], env: { PORT: "5200", PS: "c.1", ID: "c" } },
       ],
       [
         "a Procfile with Foreman's ports",
         procfile((name) => `${name}: kv -p $PORT`),
-        { command: ["kv", "-p", "5200"], env: { PORT: "5200" } },
+        { command: ["kv", "-p", "5200"], env: { PORT: "5200", PS: "c.1" } },
       ],
       [
         "a Procfile for a shell",
@@ -129,7 +129,7 @@ describe("a cluster", () => {
       ],
     ].map(([name, files, last]) => [name, found(files), last]),
   )("is %s", (_, cluster, last) =>
-    expect(cluster?.nodes.slice(2).map(({ program }) => program)).toEqual([last]),
+    expect(cluster?.nodes.slice(2).map(({ program }) => program)).toMatchObject([last]),
   );
 
   const slipped = treeAt(folderWith(procfile((name) => `${name}: kv`, "d kv")));

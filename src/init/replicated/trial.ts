@@ -96,12 +96,13 @@ export async function tryCluster(
 }
 
 function systemOf(
-  { compose, nodes, build }: FoundCluster,
+  { compose, nodes, build, variables }: FoundCluster,
   ports: readonly number[],
   setup: (context: ClientContext) => Promise<void>,
 ): SystemDefinition {
   const program: SystemDefinition["program"] = ({ id }) => ({
     ...nodes[id - 1]?.program,
+    env: { ...variables, ...nodes[id - 1]?.program?.env },
     ports,
     exposesLocalhost: true,
     worksIn: "project",

@@ -1,0 +1,136 @@
+/** A cluster from a Procfile, with the variables that Foreman and Goreman give to its lines. */
+import { join } from "node:path";
+import { parse } from "yaml";
+import { isFile } from "../../../cluster/files.ts";
+import { readEnvFile } from "../../../cluster/services/env-file.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { type Part, partOf } from "../../../workloads/openapi/parts.ts";
+import type { Note } from "../application/server.ts";
+import type { Tree } from "../application/tree.ts";
+import {
+  clusterOf,
+  FEWEST_NODES,
+  type FoundCluster,
+  groups,
+  joinContinued,
+  portsIn,
+  stemOf,
+  withoutNumbers,
+} from "./commands.ts";
+
+interface Entry {
+  readonly name: string;
+  readonly line: string;
+}
+
+const ENTRY = /^([\p{L}\p{M}\d_.-]+)\s*:\s*(.*\S)/u;
+/** Both tools give the lines of a Procfile these values of PORT, unless they are told another first one. */
+const [FIRST_PORT, PORT_STEP] = [5_000, 100];
+/** The line that a platform runs once before each deployment. */
+const RELEASE = "release";
+/** The options of `.foreman` and `.goreman` that are followed, or change nothing for a node. */
+const KNOWN_OPTION = /^(procfile|env|port|baseport|timeout|color|timestamp|exit_on_error)$/;
+
+/** The lines of a Procfile that are alike, or all of them if the project `isStore`. Throws UsageError. */
+export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefined {
+  const [foreman, goreman] = [".foreman", ".goreman"].map((file) =>
+    partOf(unlessThrown(() => parse(tree.text(file)))),
+  ) as [Part, Part];
+  const file = String(foreman.procfile ?? goreman.procfile ?? "Procfile");
+  const rows = joinContinued(tree.text(file).replace(/^\s*#.*/gm, "")).match(/\S.*/g) ?? [];
+  const entries = rows.flatMap((row) => {
+    const [, name, line] = ENTRY.exec(row) ?? [];
+    return name && line ? { name, line } : [];
+  });
+  const nodes = nodesAmong(
+    entries.filter(({ name }) => name !== RELEASE),
+    isStore,
+  );
+  const unread = rows.find((row) => !ENTRY.test(row));
+  if (unread !== undefined && (isStore || nodes.length > 0))
+    throw new UsageError(
+      `the Procfile's line ${JSON.stringify(unread)} cannot be read; give it a name, a colon and a command, as in "n1: ./server --id 1"`,
+    );
+  if (nodes.length === 0) return undefined;
+  const usual = isFile(join(tree.root, ".env")) ? [".env"] : [];
+  const envFiles = foreman.env === undefined ? usual : String(foreman.env).split(",");
+  const variables = Object.assign({}, ...envFiles.map((each) => readEnvFile(join(tree.root, each))));
+  const readme = tree.text("README.md");
+  // Only Foreman takes the first port from the variables.
+  const usesGoreman =
+    Object.keys(goreman).length > 0 || (/goreman/i.test(readme) && !/foreman/i.test(readme));
+  const first = Number(usesGoreman ? goreman.baseport : (foreman.port ?? variables.PORT)) || FIRST_PORT;
+  const ports = nodes.map((entry) => String(first + PORT_STEP * entries.indexOf(entry)));
+  const lines = nodes.map(({ line }, i) => line.replace(/\$(PORT\b|\{PORT\})/g, ports[i] as string));
+  const cluster = clusterOf(
+    tree,
+    `${nodes.map(({ name }) => name).join(", ")} of the Procfile`,
+    lines,
+    readme,
+  );
+  return {
+    ...cluster,
+    nodes: cluster.nodes.map((node, i) => {
+      // Foreman also tells each process its name.
+      const own = { PORT: ports[i] as string, ...(!usesGoreman && { PS: `${nodes[i]?.name}.1` }) };
+      return { ...node, program: { ...node.program, env: { ...own, ...node.program?.env } } };
+    }),
+    envFiles,
+    variables,
+    notes: [
+      ...envFiles.flatMap((each) => notesOn(tree, each, usesGoreman)),
+      ...entries.filter((entry) => !nodes.includes(entry)).map(omitted),
+      ...Object.keys({ ...foreman, ...goreman })
+        .filter((option) => !KNOWN_OPTION.test(option))
+        .map(
+          (option): Note => [
+            "unsure",
+            `${option} of .${option in foreman ? "foreman" : "goreman"} is not followed`,
+          ],
+        ),
+    ],
+  };
+}
+
+function nodesAmong(entries: readonly Entry[], isStore: boolean): readonly Entry[] {
+  // A service has its `web` beside workers, which listen nowhere.
+  const isService = entries.some(({ name }) => name === "web");
+  if (isStore && !isService && entries.length > 1) return entries;
+  const alike = [
+    ...groups(entries, ({ name }) => withoutNumbers(name)),
+    ...groups(entries, ({ line }) => stemOf(line)),
+  ];
+  const mayBeNodes = (group: readonly Entry[]): boolean =>
+    group.length >= FEWEST_NODES && (!isService || group.every(({ line }) => portsIn(line).length > 0));
+  return alike.sort((a, b) => b.length - a.length).find(mayBeNodes) ?? [];
+}
+
+function omitted({ name }: Entry): Note {
+  const remedy =
+    name === RELEASE
+      ? "if the nodes need it, make it the system's build"
+      : "if it is a node, add it to nodes";
+  return ["unsure", `${name} of the Procfile is not started; ${remedy}`];
+}
+
+/** Foreman reads only lines of the form NAME=value, and knows neither comments after a value nor variables in it. */
+function notesOn(tree: Tree, file: string, usesGoreman: boolean): Note[] {
+  const plain = new Map(
+    Array.from(
+      tree.text(file).matchAll(/^(\w+)=(?:'(.*)'|"(.*)"|(.*))$/gm),
+      ([, name, single, double, bare]) => [
+        name,
+        single ?? double?.replace(/\\(.)/g, (_, sign) => (sign === "n" ? "\n" : sign)) ?? bare,
+      ],
+    ),
+  );
+  const differing = Object.entries(readEnvFile(join(tree.root, file)))
+    .filter(([name, value]) => !usesGoreman && plain.get(name) !== value)
+    .map(([name]) => name);
+  const doubt = `${differing.join(", ")} of ${file}: read as Goreman does, which differs from Foreman here`;
+  return [
+    ["settings", `each run reads ${file}, so CI needs that file too`],
+    ...(differing.length > 0 ? [["unsure", doubt] as const] : []),
+  ];
+}
