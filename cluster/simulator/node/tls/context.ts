@@ -2,7 +2,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { wrap } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
-import { internalBinding } from "../internals.ts";
+import { internalBinding, internalModule } from "../internals.ts";
 
 export interface NativeContext {
   getCertificate(): Buffer | null;
@@ -25,6 +25,8 @@ export interface Credentials {
   readonly suites: readonly string[];
   /** Which of the simulated ciphers below TLS 1.3 its list names. */
   readonly ciphers: readonly string[];
+  /** OpenSSL's security level, from 0 to 5, which says how strong keys and signatures have to be. */
+  readonly securityLevel: number;
   readonly hasRevocations: boolean;
 }
 
@@ -70,10 +72,17 @@ export function credentialsOf(loop: EventLoop, context: NativeContext): Credenti
   return credentials;
 }
 
+/** Older versions of Node do not tell their level. They have OpenSSL's own, which rose with its version 3.2. */
+function usualSecurityLevel(): number {
+  const { getOpenSSLSecLevel } = internalModule<{ getOpenSSLSecLevel?(): number }>("internal/crypto/util");
+  return getOpenSSLSecLevel?.() ?? (/^3\.[01]\./.test(process.versions.openssl) ? 1 : 2);
+}
+
 export function recordContexts(): void {
   const { prototype } = internalBinding<{ readonly SecureContext: { readonly prototype: NativeContext } }>(
     "crypto",
   ).SecureContext;
+  const usualLevel = usualSecurityLevel();
   const after = (
     name: string,
     change: (
@@ -96,6 +105,7 @@ export function recordContexts(): void {
             allowsPartialChain: false,
             suites: SUITES,
             ciphers: [],
+            securityLevel: usualLevel,
             hasRevocations: false,
           };
           recorded.set(this, { ...own, ...change(own, args[0], this, args[1]) });
@@ -109,7 +119,8 @@ export function recordContexts(): void {
   after("addRootCerts", () => ({ trustsDefaults: true }));
   after("setAllowPartialTrustChain", () => ({ allowsPartialChain: true }));
   after("setCipherSuites", (_, list) => (list ? { suites: String(list).split(":") } : {}));
-  after("setCiphers", (_, list) => ({
+  after("setCiphers", ({ securityLevel }, list) => ({
+    securityLevel: Number(/.*@SECLEVEL=(\d)/.exec(String(list))?.[1] ?? securityLevel),
     ciphers: String(list).match(/(?<![^:, ])ECDHE-(RSA|ECDSA)-AES(128-GCM-SHA256|256-GCM-SHA384)/g) ?? [],
   }));
   after("addCRL", () => ({ hasRevocations: true }));

@@ -11,6 +11,7 @@ import { ClientBridge } from "./bridge/client.ts";
 import { Channel, TLS_ELSEWHERE } from "./channel.ts";
 import { type Credentials, certificateOf, credentialsOf, type NativeContext } from "./context.ts";
 import { type ClientHello, type ServerHello, TLS_1_3 } from "./messages.ts";
+import { allows, KeyUsage } from "./usage.ts";
 import { isSelfSigned, type Verification, verify } from "./verification.ts";
 
 const VERSIONS = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
@@ -66,7 +67,10 @@ export class TlsHandle extends Channel {
       version === TLS_1_3
         ? suites.find((each) => hello.suites.includes(each))
         : `ECDHE-${signature}-AES128-GCM-SHA256`;
-    if (suite === undefined || chain.length === 0)
+    // Below TLS 1.3, OpenSSL does not offer an ECDSA key that may not sign.
+    const isUsable =
+      chain[0] && (version === TLS_1_3 || signature === "RSA" || allows(chain[0], KeyUsage.signing));
+    if (suite === undefined || !isUsable)
       return void this.fail("no shared cipher", "sslv3 alert handshake failure");
     if (version < TLS_1_3 && !(ciphers.includes(suite) && hello.ciphers.includes(suite)))
       this.loop.refuse(`ciphers without ${suite} below TLS 1.3`, "add that one, or allow TLS 1.3");

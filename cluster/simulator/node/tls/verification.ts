@@ -7,6 +7,18 @@ import { WALL_EPOCH } from "../../world/world.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { Guest } from "../guest.ts";
 import { type Credentials, certificateOf, certificatesIn } from "./context.ts";
+import { violation } from "./name-constraints.ts";
+import {
+  allows,
+  hasUnknownCriticalExtension,
+  hasWeakKey,
+  hasWeakSignature,
+  isAuthority,
+  KeyUsage,
+  pathLengthOf,
+  type Role,
+  suits,
+} from "./usage.ts";
 
 const MESSAGES = {
   CERT_HAS_EXPIRED: "certificate has expired",
@@ -17,20 +29,18 @@ const MESSAGES = {
   UNABLE_TO_GET_ISSUER_CERT: "unable to get issuer certificate",
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "unable to get local issuer certificate",
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: "unable to verify the first certificate",
+  INVALID_CA: "invalid CA certificate",
   INVALID_PURPOSE: "unsupported certificate purpose",
   PATH_LENGTH_EXCEEDED: "path length constraint exceeded",
 } as const;
-/** Extensions that Node does not show, in DER as hexadecimal text: the identifier, perhaps "critical", and the value. */
-const NAME_CONSTRAINTS = /^(?:..)*?0603551d1e(?:0101ff)?04/;
-const PATH_LENGTH = /^(?:..)*?0603551d13(?:0101ff)?040830060101ff0201(..)/;
-/** Extended key usages. */
-const PURPOSES = { server: "1.3.6.1.5.5.7.3.1", client: "1.3.6.1.5.5.7.3.2" } as const;
 const DAY_MS = 86_400_000;
 const EPOCH_MS = WALL_EPOCH / MILLISECOND;
 /** By the real clock. */
 const TODAY_MS = performance.timeOrigin;
 
 type Code = keyof typeof MESSAGES;
+/** A code, or OpenSSL's words for an error that Node has no code for. */
+type Problem = string;
 
 export interface Verification {
   /** From the peer's certificate up, as far as issuers are known. */
@@ -51,7 +61,7 @@ export function verify(
   loop: EventLoop,
   own: Credentials,
   presented: readonly X509Certificate[],
-  role: "server" | "client",
+  role: Role,
 ): Verification {
   // Certificates are made for the usual date, whichever one the run begins on.
   const now = loop.wallMs() - (loop.surroundings.epoch - WALL_EPOCH) / MILLISECOND;
@@ -65,43 +75,79 @@ export function verify(
   while (!isSelfSigned(top) && !(own.allowsPartialChain && isTrusted(top))) {
     const subject: X509Certificate = top;
     const issuers = [...trusted, ...presented].filter(
-      (each) => !chain.includes(each) && subject.checkIssued(each),
+      (each) => !chain.includes(each) && mayHaveIssued(each, subject),
     );
     const issuer = issuers.find((each) => validity(each, now) === undefined) ?? issuers[0];
     if (issuer === undefined) break;
     chain.push(issuer);
     top = issuer;
   }
-  const codes: (Code | undefined)[] = [];
+  const problems: (Problem | undefined)[] = [];
   if (isSelfSigned(top)) {
     if (!isTrusted(top))
-      codes.push(chain.length === 1 ? "DEPTH_ZERO_SELF_SIGNED_CERT" : "SELF_SIGNED_CERT_IN_CHAIN");
+      problems.push(chain.length === 1 ? "DEPTH_ZERO_SELF_SIGNED_CERT" : "SELF_SIGNED_CERT_IN_CHAIN");
   } else if (chain.length > 1 && isTrusted(top)) {
-    if (!own.allowsPartialChain) codes.push("UNABLE_TO_GET_ISSUER_CERT");
+    if (!own.allowsPartialChain) problems.push("UNABLE_TO_GET_ISSUER_CERT");
   } else if (!(own.allowsPartialChain && isTrusted(top))) {
-    codes.push(chain.length === 1 ? "UNABLE_TO_VERIFY_LEAF_SIGNATURE" : "UNABLE_TO_GET_ISSUER_CERT_LOCALLY");
+    problems.push(
+      chain.length === 1 ? "UNABLE_TO_VERIFY_LEAF_SIGNATURE" : "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
+    );
   }
-  const misused = (each: X509Certificate, depth: number): boolean =>
-    each.keyUsage?.includes(PURPOSES[role]) === false || (depth > 0 && !each.ca && !isSelfSigned(each));
-  if (chain.some(misused)) codes.push("INVALID_PURPOSE");
-  for (const [intermediates, { raw }] of chain.slice(1).entries()) {
-    const der = raw.toString("hex");
-    if (NAME_CONSTRAINTS.test(der)) loop.refuse("an authority with name constraints", "use one without");
-    if (intermediates > Number.parseInt(PATH_LENGTH.exec(der)?.[1] ?? "ff", 16))
-      codes.push("PATH_LENGTH_EXCEEDED");
-  }
+  problems.push(...misuses(chain, role), ...weaknesses(chain, own.securityLevel));
   for (const [depth, certificate] of [...chain.entries()].reverse()) {
     const issuer = chain[depth + 1];
-    if (issuer !== undefined && !certificate.verify(issuer.publicKey)) codes.push("CERT_SIGNATURE_FAILURE");
-    codes.push(validity(certificate, now));
+    if (issuer !== undefined && !allows(issuer, KeyUsage.certificates))
+      problems.push("key usage does not include certificate signing");
+    if (issuer !== undefined && !certificate.verify(issuer.publicKey))
+      problems.push("CERT_SIGNATURE_FAILURE");
+    problems.push(validity(certificate, now));
   }
+  for (const [depth, certificate] of [...chain.entries()].reverse())
+    if (depth === 0 || !isSelfIssued(certificate))
+      for (const authority of chain.slice(depth + 1).reverse())
+        problems.push(violation(certificate, authority, depth === 0));
   // Node lets OpenSSL go on after an error, and reports the last.
-  const code = codes.findLast((each) => each !== undefined);
-  return { chain, error: code === undefined ? null : failure(code) };
+  const last = problems.findLast((each) => each !== undefined);
+  return { chain, error: last === undefined ? null : failure(last) };
+}
+
+/** What the extensions forbid, from the peer's certificate up. */
+function* misuses(chain: readonly X509Certificate[], role: Role): Generator<Problem> {
+  let intermediates = 0;
+  for (const [depth, certificate] of chain.entries()) {
+    if (hasUnknownCriticalExtension(certificate)) yield "unhandled critical extension";
+    if (depth > 0 && !isAuthority(certificate, depth === chain.length - 1)) yield "INVALID_CA";
+    if (!suits(certificate, role, depth === 0)) yield "INVALID_PURPOSE";
+    if (intermediates > pathLengthOf(certificate)) yield "PATH_LENGTH_EXCEEDED";
+    if (depth > 0 && !isSelfIssued(certificate)) intermediates++;
+  }
+}
+
+/** The signature of the last certificate does not count, since trust in it does not rest on that. */
+function* weaknesses(chain: readonly X509Certificate[], level: number): Generator<Problem> {
+  for (const [depth, certificate] of chain.entries()) {
+    if (hasWeakKey(certificate, level)) yield `${depth === 0 ? "EE" : "CA"} certificate key too weak`;
+    if (depth < chain.length - 1 && hasWeakSignature(certificate, level))
+      yield "CA signature digest algorithm too weak";
+  }
+}
+
+/** Node's `checkIssued` also asks whether the issuer may sign certificates, which OpenSSL does only later. */
+function mayHaveIssued(issuer: X509Certificate, subject: X509Certificate): boolean {
+  if (subject.checkIssued(issuer)) return true;
+  return (
+    subject.issuer === issuer.subject &&
+    !allows(issuer, KeyUsage.certificates) &&
+    subject.verify(issuer.publicKey)
+  );
+}
+
+function isSelfIssued({ subject, issuer }: X509Certificate): boolean {
+  return subject === issuer;
 }
 
 export function isSelfSigned(certificate: X509Certificate): boolean {
-  return certificate.subject === certificate.issuer && certificate.verify(certificate.publicKey);
+  return isSelfIssued(certificate) && certificate.verify(certificate.publicKey);
 }
 
 /**
@@ -118,6 +164,8 @@ function validity({ validFrom, validTo }: X509Certificate, nowMs: number): Code 
   return now >= to ? "CERT_HAS_EXPIRED" : undefined;
 }
 
-function failure(code: Code): Error {
-  return Object.assign(new Error(MESSAGES[code]), { code });
+function failure(problem: Problem): Error {
+  const [code, message] =
+    problem in MESSAGES ? [problem, MESSAGES[problem as Code]] : ["UNSPECIFIED", problem];
+  return Object.assign(new Error(message), { code });
 }
