@@ -23,7 +23,7 @@ export interface NodeCommand {
 
 /** Options that tune the engine or its diagnostics, or switch on what guests always have: see flags.ts. */
 const FLAG =
-  /^--(max[-_]|stack[-_]|no-warnings|(no|throw)-deprecation|disable-warning|trace-|enable-source-maps|expose[-_]gc|unhandled-rejections|(no-)?experimental-((strip|transform)-types|require-module|detect-module|fetch|vm-modules|json-modules|modules|specifier-resolution|import-meta-resolve)|optimize[-_]for|gc[-_]interval|heapsnapshot-|report-|pending-deprecation|no-node-snapshot|use-(openssl|system|bundled)-ca|dns-result-order|input-type)/;
+  /^--(max[-_]|stack[-_]|no-warnings|(no-)?strip-types|(no|throw)-deprecation|disable-warning|trace-|enable-source-maps|expose[-_]gc|unhandled-rejections|(no-)?experimental-((strip|transform)-types|require-module|detect-module|fetch|vm-modules|json-modules|modules|specifier-resolution|import-meta-resolve)|optimize[-_]for|gc[-_]interval|heapsnapshot-|report-|pending-deprecation|no-node-snapshot|use-(openssl|system|bundled)-ca|dns-result-order|input-type)/;
 /** Flags whose value may be the next word. */
 const VALUED_FLAG =
   /^--(max-http-header-size|disable-warning|unhandled-rejections|dns-result-order|input-type|trace-event-(categories|file-pattern))$/;

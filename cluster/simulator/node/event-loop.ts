@@ -1,6 +1,6 @@
 /** What libuv is to a Node process, in virtual time. Each guest has one, and the workload's clients share one. */
 
-import { AsyncResource } from "node:async_hooks";
+import { AsyncResource, executionAsyncResource } from "node:async_hooks";
 import { Agent } from "node:http";
 import type { Script } from "node:vm";
 import seedrandom from "seedrandom";
@@ -52,6 +52,9 @@ export interface Surroundings extends Wire {
   recorder?: GuestRecorder;
 }
 
+/** Runs a function with the stores of AsyncLocalStorage that were kept earlier. */
+export type Within = (body: () => void) => void;
+
 export interface LoopRuntime extends Runtime {
   readonly node: string;
   readonly network: Network;
@@ -87,6 +90,8 @@ export class EventLoop {
   /** Its timers, if its process may have other threads. */
   agenda: Agenda | undefined;
   alive = true;
+  /** The latest error that a callback threw, and the context of that callback. */
+  protected thrown: { readonly error: unknown; readonly resource: AsyncResource } | undefined;
   protected readonly phases = new Phases();
   readonly #seeds: Random;
   #seeded: Seeded;
@@ -255,9 +260,40 @@ export class EventLoop {
     if (this.storages.size === 0) return body;
     // `AsyncResource.bind` defines deprecated properties on each function, which costs more than the call.
     const resource = new AsyncResource("Guest");
+    const loop = this;
     return function (this: unknown, ...args) {
-      resource.runInAsyncScope(body, this, ...args);
+      loop.#runIn(resource, body, this, args);
     };
+  }
+
+  /**
+   * Keeps the present stores of AsyncLocalStorage for the callbacks of a handle, as Node does when it makes the handle.
+   * A recorder still attributes each callback to the event that caused it.
+   */
+  keepContext(): Within {
+    const resource = new AsyncResource("Guest");
+    const continued = (cause: object, body: () => void): void => {
+      this.surroundings.recorder?.calls.continues(cause);
+      body();
+    };
+    return (body) =>
+      this.storages.size === 0
+        ? body()
+        : this.#runIn(resource, continued, undefined, [executionAsyncResource(), body]);
+  }
+
+  #runIn<Args extends unknown[]>(
+    resource: AsyncResource,
+    body: (...args: Args) => void,
+    self: unknown,
+    args: Args,
+  ): void {
+    try {
+      resource.runInAsyncScope(body, self, ...args);
+    } catch (error) {
+      if (this.thrown?.error !== error) this.thrown = { error, resource };
+      throw error;
+    }
   }
 
   /** Keeps the process alive until the function returned is called, which runs `body` as a callback. */

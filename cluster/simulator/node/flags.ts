@@ -3,9 +3,9 @@ import type { NodeCommand } from "../../services/command.ts";
 import type { Guest } from "./guest.ts";
 import { warningsOf } from "./warnings.ts";
 
-/** They switch on what guests always have, or choose among addresses where each name has one. */
+/** The loader follows them, or they switch on what guests always have, or choose among addresses where each name has one. */
 const IN_EFFECT =
-  /^(experimental-((strip|transform)-types|require-module|detect-module|fetch)|dns-result-order|input-type)$/;
+  /^((no-)?(experimental-)?(strip|transform)-types|experimental-(require-module|detect-module|fetch)|dns-result-order|input-type)$/;
 const MEMORY = /^max-.*(space|heap)-size/;
 /** What V8 adds to the old space for the young generation. */
 const YOUNG_MB = 48;

@@ -16,7 +16,7 @@ import { builtinOf, defineGlobals } from "./builtins.ts";
 import { joinParent } from "./children/modules.ts";
 import { PipeHandle } from "./children/pipe.ts";
 import { type Parentage, type ProcessTable, terminates } from "./children/table.ts";
-import { EventLoop, type LoopRuntime, type Surroundings } from "./event-loop.ts";
+import { EventLoop, type LoopRuntime, type Surroundings, type Within } from "./event-loop.ts";
 import { ASSERTION_DIRECTORY } from "./fs/devices.ts";
 import { fileSystemOf } from "./fs/system.ts";
 import { ImageSources } from "./modules/image-sources.ts";
@@ -115,6 +115,8 @@ export class Guest extends EventLoop {
     end: (): void => this.queue("poll", () => this.process.stdin.push(null)),
   };
   readonly #outputs = [1, 2].map(() => ({ decoder: new StringDecoder(), partial: "" }));
+  /** For each signal, the context in which its first listener was added. */
+  readonly #signalContexts = new Map<string, Within>();
   #loading = true;
   #exiting = false;
 
@@ -160,6 +162,10 @@ export class Guest extends EventLoop {
       colorMode: false,
     });
     defineGlobals(this);
+    this.process.on("newListener", (name: unknown) => {
+      if (typeof name === "string" && name.startsWith("SIG") && this.process.listenerCount(name) === 0)
+        this.#signalContexts.set(name, this.keepContext());
+    });
     this.queue("present", () => {
       if (this.parentage !== undefined) joinParent(this);
       this.loader.runMain(() => {
@@ -208,9 +214,10 @@ export class Guest extends EventLoop {
 
   /** Delivers a signal, such as "SIGTERM". */
   signal(name: string): void {
-    this.queue("poll", () => {
+    const deliver = (): void => {
       if (!this.process.emit(name, name) && terminates(name)) this.terminate(name);
-    });
+    };
+    this.queue("poll", () => (this.#signalContexts.get(name) ?? this.keepContext())(deliver));
   }
 
   /** Writes to the standard output (1) or the standard error (2). */
@@ -240,7 +247,15 @@ export class Guest extends EventLoop {
     this.#finish({ code: null, signal, crash: undefined });
   }
 
+  /** The program's handlers get the error in the context of the callback that threw it. */
   override uncaught(error: unknown, origin = "uncaughtException"): void {
+    const { thrown } = this;
+    this.thrown = undefined;
+    if (thrown === undefined || thrown.error !== error) this.#handle(error, origin);
+    else thrown.resource.runInAsyncScope(() => this.#handle(error, origin));
+  }
+
+  #handle(error: unknown, origin: string): void {
     if (!this.alive) return;
     let fatal = error;
     try {

@@ -7,6 +7,7 @@ import { wait } from "../../../core/runtime/wait.ts";
 import { completePlan } from "../../../core/system.ts";
 import { parseCommand } from "../../services/command.ts";
 import { simulatedBackend } from "../backend.ts";
+import { bindingsOf } from "./children/modules.ts";
 import { describeBytes } from "./describe.ts";
 import { Guests } from "./guests.ts";
 
@@ -54,6 +55,47 @@ it("draws other random numbers from the moment of a plan's future on", async () 
   const [usual, other] = [await play(source), await play(source, { plan: { future: { at: 2, seed: 7 } } })];
   expect(other.lines[0]).toBe(usual.lines[0]);
   expect(other.lines[1]).not.toBe(usual.lines[1]);
+});
+
+it("hands a guest's own variables to newer versions of Node, for its children", async () => {
+  let pairs: string[] = [];
+  await play("process.env.ADDED = 'a=b'; setInterval(() => {}, 1e6)", {
+    async during({ guests }) {
+      pairs = Object(bindingsOf(guests.get("n1")).process_wrap).getEnvPairs();
+    },
+  });
+  expect(pairs).toEqual(expect.arrayContaining(["NODE=n1", "ADDED=a=b"]));
+});
+
+// The full tier compares all that these programs print with plain Node.
+it.each([
+  ["context", ["http body=handler data=send read=send request=listen response=send"]],
+  ["disposables", ["undefined -1"]],
+  [
+    "certificates",
+    [
+      "key usage 2: INVALID_PURPOSE, INVALID_PURPOSE",
+      "permitted 0 0: accepted, accepted",
+      "excluded 0 0: excluded subtree violation, excluded subtree violation",
+    ],
+  ],
+])("behaves as Node does in %s.mjs", async (name, expected) => {
+  const { lines } = await play(`import("${new URL(`testdata/conformance/${name}.mjs`, import.meta.url)}")`);
+  expect(lines).toEqual(expect.arrayContaining(expected.map((line) => `n1 ${line}`)));
+});
+
+it("lets a program dispose of a directory", async () => {
+  const { lines } = await play(`const folder = require("fs").opendirSync(".");
+    folder[Symbol.asyncDispose]().then(() => folder.read()).catch(({ code }) => console.log(code));`);
+  expect(lines).toEqual(["n1 ERR_DIR_CLOSED"]);
+});
+
+it("loads a TypeScript module whose import is not used", async () => {
+  const files = {
+    "a.mts": 'import { b } from "./b.mts";',
+    "b.mts": "export const b: void = console.log(1);",
+  };
+  expect((await play('import("./a.mts")', { files })).lines).toEqual(["n1 1"]);
 });
 
 describe("time", () => {
@@ -683,11 +725,11 @@ describe("what is not simulated", () => {
     ],
     ...(
       [
-        ["ca: constrained", /uses an authority with name constraints/],
+        ["requestOCSP: true", /uses the option requestOCSP/],
         ['maxVersion: "TLSv1.2", ciphers: "AES256-GCM-SHA384"', /uses ciphers without ECDHE-ECDSA-AES128/],
       ] as const
     ).map(([options, message]): [string, RegExp] => [
-      `const { key, server, constrained } = require(${JSON.stringify(pems)});
+      `const { key, server } = require(${JSON.stringify(pems)});
        require("tls").createServer({ key, cert: server }).listen(443);
        require("tls").connect(443, "n1", { ${options} })`,
       message,

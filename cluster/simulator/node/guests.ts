@@ -26,6 +26,7 @@ import type { GuestRecorder } from "./recording/recorder.ts";
 import { Scheduler } from "./scheduler.ts";
 import { placeOf, programFrames } from "./stack.ts";
 import { Thread } from "./threads/thread.ts";
+import { untestedNode } from "./versions.ts";
 
 /** What a node that is a single program tells. */
 export interface GuestOutput extends Pick<GuestHandlers, "stdout" | "stderr"> {
@@ -78,6 +79,7 @@ export class Guests {
     this.#sources = new Sources(plan, new Counters((block) => world.reach(block)));
     simulation.frequent.add(SENT);
     const remarks = new Remarks();
+    for (const omission of untestedNode(process.versions.node)) remarks.omit(omission);
     const nameOf = (node: string): string =>
       nodes.includes(node) ? simulation.service(node).name : "the clients";
     this.#surroundings = {

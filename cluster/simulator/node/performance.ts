@@ -121,5 +121,10 @@ function delayMonitor(guest: Guest, { resolution = 10 } = {}): object {
     timer = isOn ? setInterval(record, resolution).unref() : undefined;
     return true;
   };
-  return Object.assign(histogram, { enable: () => turn(true), disable: () => turn(false) });
+  const disable = (): boolean => turn(false);
+  return Object.assign(histogram, {
+    enable: () => turn(true),
+    disable,
+    [Symbol.dispose]: () => void disable(),
+  });
 }

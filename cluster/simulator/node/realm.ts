@@ -120,6 +120,10 @@ export class Realm {
     for (const name of BINARY) this.define(name, Reflect.get(globalThis, name));
     for (const name of SHARED)
       this.defineLazily(name, () => noteShared(Reflect.get(globalThis, name), this.shared));
+    // Before the language had these symbols, Node defined them, but only in its main realm.
+    for (const name of ["dispose", "asyncDispose"])
+      if (name in Symbol && !(name in globals.Symbol))
+        Object.defineProperty(globals.Symbol, name, { value: Reflect.get(Symbol, name) });
     this.define("global", globals);
     if (debugging.active) this.define("faultline", debugging.active.view);
     this.define("WeakRef", StrongRef);

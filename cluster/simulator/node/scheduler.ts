@@ -268,9 +268,9 @@ export class Scheduler {
       runMicrotasks();
       if (this.#reportInterruption()) break;
       if (loop.ticks.length > 0 || rejections.size === 0) continue;
-      for (const [promise, reason] of rejections) {
+      for (const [promise, [reason, within]] of rejections) {
         rejections.delete(promise);
-        loop.rejected(reason, promise);
+        within(() => loop.rejected(reason, promise));
       }
       runMicrotasks();
     } while (!this.#reportInterruption() && (loop.ticks.length > 0 || rejections.size > 0));

@@ -97,7 +97,8 @@ function modulesOf(guest: Guest): <Exports>(id: string) => Exports {
   return load;
 }
 
-function bindingsOf(guest: Guest): { readonly [name: string]: object } {
+/** The native bindings under the guest's copy of `child_process`. */
+export function bindingsOf(guest: Guest): { readonly [name: string]: object } {
   class Process extends ProcessHandle {
     constructor() {
       super(guest);
@@ -131,9 +132,10 @@ function bindingsOf(guest: Guest): { readonly [name: string]: object } {
     [Symbol.hasInstance]: (value: unknown) => value instanceof Handoff || value instanceof NetworkHandle,
   };
   const constantsOf = (name: string): unknown => Reflect.get(internalBinding<object>(name), "constants");
+  // Newer versions of Node ask native code for the variables that a child inherits.
+  const getEnvPairs = (): string[] => Object.entries(guest.process.env).map((pair) => pair.join("="));
   return {
-    // Without pairs from native code, Node reads `process.env`.
-    process_wrap: { Process, constants: constantsOf("process_wrap"), getEnvPairs: () => undefined },
+    process_wrap: { Process, constants: constantsOf("process_wrap"), getEnvPairs },
     uv: uvOnLinux(),
     spawn_sync: { spawn: (options: SpawnOptions) => spawnSync(guest, options) },
     pipe_wrap: { Pipe, constants: constantsOf("pipe_wrap") },

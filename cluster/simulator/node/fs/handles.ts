@@ -21,7 +21,6 @@ const PLAIN = {
   utimes: "futimes",
   writeFile: "writeFile",
 };
-const DISPOSE = (Symbol as { readonly asyncDispose?: symbol }).asyncDispose ?? Symbol("asyncDispose");
 
 /** The arguments of `read` with the buffer first: it may be among the options, or be left out. */
 export function withBuffer(given: readonly unknown[]): unknown[] {
@@ -54,7 +53,7 @@ export function fileHandle(fd: number, perform: Perform, streams: Streams): obje
   const handle: EventEmitter & { fd: number } = Object.assign(new EventEmitter(), {
     fd,
     close,
-    [DISPOSE]: close,
+    [Symbol.asyncDispose]: close,
     ...Object.fromEntries(
       Object.entries(PLAIN).map(([method, name]) => [method, (...given: unknown[]) => use(name, ...given)]),
     ),
@@ -83,12 +82,13 @@ export function fileHandle(fd: number, perform: Perform, streams: Streams): obje
   return handle;
 }
 
-type Callback<T> = (error: null, value: T) => void;
+type Callback<T> = (error: Error | null, value?: T) => void;
 
 /** Holds the entries as they were when it was opened. */
 export class Dir {
   readonly path: string;
-  readonly #entries: Dirent[];
+  /** Undefined once it is closed. */
+  #entries: Dirent[] | undefined;
 
   constructor(path: string, entries: Dirent[]) {
     this.path = path;
@@ -96,28 +96,56 @@ export class Dir {
   }
 
   readSync(): Dirent | null {
-    return this.#entries.shift() ?? null;
+    return this.#unread().shift() ?? null;
   }
 
   read(callback?: Callback<Dirent | null>): Promise<Dirent | null> | undefined {
-    return answer(this.readSync(), callback);
+    if (callback !== undefined) this.#unread();
+    return answer(() => this.readSync(), callback);
   }
 
   closeSync(): void {
-    this.#entries.length = 0;
+    this.#unread();
+    this.#entries = undefined;
   }
 
   close(callback?: Callback<void>): Promise<void> | undefined {
-    return answer(this.closeSync(), callback);
+    return answer(() => this.closeSync(), callback);
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<Dirent> {
-    yield* this.#entries.splice(0);
+  /** The end of the loop closes the directory. */
+  async *entries(): AsyncGenerator<Dirent> {
+    try {
+      for (let entry = this.readSync(); entry !== null; entry = this.readSync()) yield entry;
+    } finally {
+      this.closeSync();
+    }
+  }
+
+  [Symbol.asyncIterator](): AsyncGenerator<Dirent> {
+    return this.entries();
+  }
+
+  [Symbol.dispose](): void {
+    this.#entries = undefined;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#entries = undefined;
+  }
+
+  #unread(): Dirent[] {
+    if (this.#entries !== undefined) return this.#entries;
+    throw Object.assign(new Error("Directory handle was closed"), { code: "ERR_DIR_CLOSED" });
   }
 }
 
-function answer<T>(value: T, callback: Callback<T> | undefined): Promise<T> | undefined {
-  if (callback === undefined) return Promise.resolve(value);
-  process.nextTick(callback, null, value);
+function answer<T>(compute: () => T, callback: Callback<T> | undefined): Promise<T> | undefined {
+  if (callback === undefined) return new Promise((resolve) => resolve(compute()));
+  try {
+    process.nextTick(callback, null, compute());
+  } catch (error) {
+    process.nextTick(callback, error);
+  }
   return undefined;
 }

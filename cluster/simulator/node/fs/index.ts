@@ -100,6 +100,20 @@ export function modulesOn(
   promises.open = async (...given: unknown[]) =>
     fileHandle((await perform("open", ...given)) as number, perform, streams);
 
+  /** What `mkdtempDisposable` returns. A later `chdir` does not change what it removes. */
+  function temporary(path: unknown, dispose: symbol, run: typeof now): object {
+    const whole = posix.resolve(guest.cwd, String(path));
+    const remove = (): unknown => run("rm", [whole, { recursive: true, force: true }]);
+    return guest.adopt({ path, remove, [dispose]: remove });
+  }
+  if ("mkdtempDisposableSync" in real) {
+    fs.mkdtempDisposableSync = (...given: unknown[]) => temporary(now("mkdtemp", given), Symbol.dispose, now);
+    promises.mkdtempDisposable = async (...given: unknown[]) =>
+      temporary(await perform("mkdtemp", ...given), Symbol.asyncDispose, (name, rest) =>
+        perform(name, ...rest),
+      );
+  }
+
   function existsSync(path: unknown): boolean {
     try {
       now("access", [path]);

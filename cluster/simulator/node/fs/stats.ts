@@ -2,6 +2,7 @@
 import fs from "node:fs";
 import { fsConstants } from "../../files/constants.ts";
 import type { Kind, Vnode, Volume } from "../../files/volume.ts";
+import { current } from "../current.ts";
 
 const { S_IFREG, S_IFDIR, S_IFCHR, S_IFLNK, S_IFSOCK, S_IFMT } = fsConstants;
 const FORMATS = { file: S_IFREG, directory: S_IFDIR, symlink: S_IFLNK, socket: S_IFSOCK, device: S_IFCHR };
@@ -9,6 +10,20 @@ const FORMATS = { file: S_IFREG, directory: S_IFDIR, symlink: S_IFLNK, socket: S
 const ENTRY_TYPES = { file: 1, directory: 2, symlink: 3, socket: 5, device: 6 };
 const BLOCK = 4_096;
 export const OWNER = 1000;
+
+/** Since Node 26 each time is also a `Temporal.Instant`. Node's own getters read fields that only its constructor sets. */
+const PROTOTYPE: object = Object.create(fs.Stats.prototype);
+for (const name of ["atime", "mtime", "ctime", "birthtime"].filter((each) => `${each}Instant` in PROTOTYPE))
+  Object.defineProperty(PROTOTYPE, `${name}Instant`, {
+    get() {
+      const { Instant } = Reflect.get(current.loop?.globals ?? globalThis, "Temporal");
+      return new Instant(this[`${name}Ns`] ?? nanosecondsOf(this[`${name}Ms`]));
+    },
+  });
+
+function nanosecondsOf(ms: number): bigint {
+  return BigInt(Math.round(ms * 1_000)) * 1_000n;
+}
 
 export function sizeOf({ kind, inode, origin, target }: Vnode): number {
   if (kind === "directory") return BLOCK;
@@ -38,9 +53,9 @@ export function statsOf(volume: Volume, node: Vnode | undefined, bigint = false)
   for (const [name, ms] of Object.entries(times)) {
     fields[`${name}Ms`] = number(ms);
     fields[name] = new Date(Math.round(ms));
-    if (bigint) fields[`${name}Ns`] = BigInt(Math.round(ms * 1_000)) * 1_000n;
+    if (bigint) fields[`${name}Ns`] = nanosecondsOf(ms);
   }
-  return Object.create(fs.Stats.prototype, {
+  return Object.create(PROTOTYPE, {
     ...Object.getOwnPropertyDescriptors(fields),
     _checkModeProperty: { value: (format: number) => (mode & S_IFMT) === format },
   });

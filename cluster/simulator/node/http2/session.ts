@@ -43,11 +43,12 @@ export class Session {
     callbacks: readonly Method[],
   ) {
     this.fields = new Uint8Array(binding.kSessionUint8FieldCount);
+    const within = loop.keepContext();
     const connection = new Connection(loop, isServer, {
       binding,
       options,
       notify: (callback, stream, ...args) =>
-        callbacks[CALLBACKS.indexOf(callback)]?.apply(stream ?? this, args),
+        (stream?.within ?? within)(() => callbacks[CALLBACKS.indexOf(callback)]?.apply(stream ?? this, args)),
       receiveNext: () => this.#receiveNext(),
       settled: () => this.#settled(),
     });

@@ -3,6 +3,7 @@ import { ErrorCode, Flag, FrameType } from "../../../../core/http2/frames.ts";
 import { encodeFields, type Field } from "../../../../core/http2/hpack.ts";
 import { noteSetting } from "../../../../core/secrets/secrets.ts";
 import { errno } from "../../files/constants.ts";
+import type { Within } from "../event-loop.ts";
 import { StreamHandle, type StreamRequest, UV_EOF } from "../stream-handle.ts";
 import type { Connection } from "./connection.ts";
 import { Failure, fieldsOf, type HeaderList, StreamOption } from "./native.ts";
@@ -19,6 +20,8 @@ interface Write {
 
 export class Stream extends StreamHandle {
   readonly number: number;
+  /** The context of the stream's callbacks. */
+  readonly within: Within;
   /** Whether the peer knows of the stream. A request may have to wait until others have ended. */
   opened = false;
   localEnded = false;
@@ -49,6 +52,7 @@ export class Stream extends StreamHandle {
     super();
     this.#connection = connection;
     this.number = number;
+    this.within = connection.loop.keepContext();
   }
 
   id(): number {
@@ -140,7 +144,7 @@ export class Stream extends StreamHandle {
     this.#unread += size;
     this.#connection.callBack(() => {
       if (this.#destroyed) return;
-      this.emitRead(read);
+      this.within(() => this.emitRead(read));
       if (this.#reading) this.#acknowledge();
     });
   }

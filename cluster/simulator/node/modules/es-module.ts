@@ -17,6 +17,8 @@ export interface ModuleContext {
   readonly meta: object;
   /** The function of the rewritten module. */
   readonly instantiate: Method;
+  /** Whether it is TypeScript whose imports of types are not removed unless they say `type`. */
+  readonly keepsImports: boolean;
   dependency(specifier: string): ImportedModule;
   dynamicImport(specifier: unknown): Promise<object>;
   /** Runs the module's body, up to its first `await`. */
@@ -50,6 +52,8 @@ export class EsModule implements ImportedModule {
   #dependencies: readonly ImportedModule[] = [];
   #steps: Steps | undefined;
   #during: ModuleContext["during"] | undefined;
+  #keepsImports = false;
+  #isStatic = false;
   #started = false;
   #pending: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -59,21 +63,15 @@ export class EsModule implements ImportedModule {
   }
 
   get isStatic(): boolean {
-    return this.#steps !== undefined && this.#code.stars.length === 0;
+    return this.#isStatic;
   }
 
   /** Loads what it imports and declares its exports. A cycle finds it before it is linked. */
-  link({ meta, instantiate, dependency, dynamicImport, during }: ModuleContext): void {
+  link({ meta, instantiate, dependency, dynamicImport, during, keepsImports }: ModuleContext): void {
     this.#during = during;
-    const { requests, names } = this.#code;
-    this.#dependencies = requests.map(dependency);
-    for (const [i, { isStatic, namespace }] of this.#dependencies.entries()) {
-      const missing = isStatic ? names[i]?.find((name) => !(name in namespace)) : undefined;
-      if (missing !== undefined)
-        throw new SyntaxError(
-          `The requested module '${requests[i]}' does not provide an export named '${missing}'`,
-        );
-    }
+    this.#keepsImports = keepsImports;
+    this.#dependencies = this.#code.requests.map(dependency);
+    this.#requireExports(({ isStatic, namespace }, name) => !isStatic || name in namespace);
     const link: Link = {
       meta,
       unbound: (value) => value,
@@ -89,6 +87,18 @@ export class EsModule implements ImportedModule {
     ) as Steps;
     void this.#steps.next();
     this.#exposeStars();
+    this.#isStatic = this.#code.stars.every((position) => this.#dependencies[position]?.isStatic);
+  }
+
+  #requireExports(provides: (module: ImportedModule, name: string) => boolean): void {
+    const { requests, names } = this.#code;
+    for (const [i, module] of this.#dependencies.entries()) {
+      const missing = names[i]?.find((name) => !provides(module, name));
+      if (missing === undefined) continue;
+      const hint = this.#keepsImports ? "; if it is a type, import it with `import type`" : "";
+      const message = `The requested module '${requests[i]}' does not provide an export named '${missing}'${hint}`;
+      throw Object.defineProperty(new SyntaxError(message), "isLoadFailure", { value: true });
+    }
   }
 
   evaluate(): Promise<void> | undefined {
@@ -107,6 +117,14 @@ export class EsModule implements ImportedModule {
 
   #run(): Promise<void> | undefined {
     this.#exposeStars();
+    // The exports of CommonJS and of Node's modules are known only now.
+    if (this.#keepsImports)
+      this.#requireExports(
+        (module, name) =>
+          !(module instanceof ForeignModule) ||
+          name in module.namespace ||
+          name in Object(Reflect.get(module.namespace, "default")),
+      );
     let step: unknown;
     this.#during?.(() => {
       step = this.#steps?.next();

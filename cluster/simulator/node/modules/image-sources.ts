@@ -13,7 +13,7 @@ import { guestPath } from "../../files/host-paths.ts";
 import { fileURLToPath } from "../paths.ts";
 import type { How } from "./linker.ts";
 import { type Compiled, PLAIN, type Sources } from "./sources.ts";
-import { type Dialect, isTypeScript, runnerCandidates } from "./typescript.ts";
+import { type Dialect, prefersTypeScript, runnerCandidates } from "./typescript.ts";
 
 export type ModuleSources = Pick<Sources, keyof Sources> & {
   /** The file of this machine behind a module. */
@@ -63,9 +63,9 @@ export class ImageSources implements ModuleSources {
     if (this.#packaged.has(path)) return path;
     const isWithinPackage = name[0] === "." && this.#packaged.has(parent);
     const packaged = isWithinPackage ? unlessThrown(() => from(this.local(parent))) : undefined;
-    const isTyped = dialect.runner !== undefined || isTypeScript(parent);
-    const file =
-      packaged ?? this.#fileAt(name.endsWith("/") ? `${path}/` : path, how, isTyped, isTypeScript(parent));
+    const prefersTypes = prefersTypeScript(parent, dialect);
+    const isTyped = dialect.runner !== undefined || prefersTypes;
+    const file = packaged ?? this.#fileAt(name.endsWith("/") ? `${path}/` : path, how, isTyped, prefersTypes);
     if (file !== undefined) return file;
     if (find(this.#image, path).isOfBase) return from(parent);
     throw Object.assign(new Error(`Cannot find module '${specifier}' from ${dirname(parent)} of the image`), {

@@ -45,6 +45,11 @@ export abstract class Linker {
   /** `module.register`. */
   protected abstract register(specifier: string): void;
 
+  /** Whether the file is TypeScript that imports a type as if it were a value, unless it says `import type`. */
+  protected keepsImports(_file: string): boolean {
+    return false;
+  }
+
   protected required(file: string, text: string): ReturnType<Steps["compile"]> {
     const code = this.compile(file, text);
     return code.format === "module"
@@ -107,6 +112,7 @@ export abstract class Linker {
             specifier.startsWith(".") ? new URL(specifier, urlOf(file)).href : urlOf(find(specifier)),
         },
         instantiate: this.instantiate(code),
+        keepsImports: this.keepsImports(file),
         dependency: (specifier) => this.import(find(specifier)),
         dynamicImport: this.importFrom(file),
         during: (body) => this.during(file, body),

@@ -18,7 +18,7 @@ import { isolatePrototypes, notePrototypes } from "./prototypes.ts";
 import { IMPORT } from "./rewrite.ts";
 import { mappedStack } from "./source-maps.ts";
 import type { Compiled } from "./sources.ts";
-import { type Dialect, isTypeScript } from "./typescript.ts";
+import { type Dialect, isNative, isTypeScript, strippingOf } from "./typescript.ts";
 
 /** Stands for the hooks of a runner, which the loader has built in. */
 const RUNNER = "node:[runner]";
@@ -31,6 +31,8 @@ export class Loader extends Linker {
   readonly #sources: ModuleSources;
   readonly #makeBuiltin: (name: string) => unknown;
   readonly #builtins = new Map<string, unknown>();
+  /** The files that the plan puts in the place of modules, and what they import. */
+  readonly #replacements = new Set<string>();
   readonly #unhooked: readonly unknown[];
   #dialect: Dialect = { runner: undefined, tsconfig: undefined };
   /** Code that may instrument Node's classes has run in this callback. */
@@ -63,7 +65,7 @@ export class Loader extends Linker {
       applyFlags(guest, flags);
       const origin = join(guest.cwd, "source" in main && main.isModule ? "[eval].mjs" : "[eval]");
       const named = tsconfig ?? guest.process.env.TSX_TSCONFIG_PATH ?? guest.process.env.TS_NODE_PROJECT;
-      this.#dialect = { runner, tsconfig: named && resolve(guest.cwd, named) };
+      this.#dialect = { runner, tsconfig: named && resolve(guest.cwd, named), stripping: strippingOf(flags) };
       this.main = "file" in main ? this.#locate(resolve(guest.cwd, main.file), origin, "require") : origin;
       if (runner !== undefined) this.#announce(runner);
       else if (isTypeScript(this.main)) this.mapStacks();
@@ -177,8 +179,23 @@ export class Loader extends Linker {
       this.#guest.surroundings.scheduler.abort(error);
     }
     // A replacement may wrap the module that it replaces.
-    if (replacement !== undefined && replacement !== parent) return replacement;
-    return specifier[0] !== "." && this.#useRunner(specifier) ? RUNNER : this.#locate(specifier, parent, how);
+    if (replacement !== undefined && replacement !== parent) {
+      this.#replacements.add(replacement);
+      return replacement;
+    }
+    if (specifier[0] !== "." && this.#useRunner(specifier)) return RUNNER;
+    const file = this.#locate(specifier, parent, how);
+    if (this.#replacements.has(parent)) this.#replacements.add(file);
+    return file;
+  }
+
+  /** A real Node never loads a replacement, so its rules for TypeScript do not hold there. */
+  #dialectOf(file: string): Dialect {
+    return this.#replacements.has(file) ? { ...this.#dialect, stripping: "lenient" } : this.#dialect;
+  }
+
+  protected override keepsImports(file: string): boolean {
+    return isTypeScript(file) && isNative(this.#dialectOf(file));
   }
 
   /** Modules on the simulated disk are found by their paths only. */
@@ -193,7 +210,7 @@ export class Loader extends Linker {
         .find((file) => this.#written(file));
     };
     try {
-      return this.#sources.resolve(specifier, parent, how, this.#dialect);
+      return this.#sources.resolve(specifier, parent, how, this.#dialectOf(parent));
     } catch (error) {
       const file = onDisk();
       if (file === undefined) throw error;
@@ -227,7 +244,7 @@ export class Loader extends Linker {
     programWork.characters += text.length;
     this.#hasLoaded = true;
     try {
-      return this.#sources.compile(file, text, this.#dialect);
+      return this.#sources.compile(file, text, this.#dialectOf(file));
     } catch (error) {
       if (error instanceof UsageError) this.#guest.surroundings.scheduler.abort(error);
       throw error instanceof SyntaxError

@@ -20,7 +20,14 @@ import { Edited } from "./edited.ts";
 import { COUNTS, FIRST, type Instrumented, instrument, isUsers } from "./instrument.ts";
 import { IMPORT, type RewrittenModule, rewriteModule, rewriteScript } from "./rewrite.ts";
 import { noteEdits, noteSourceMap } from "./source-maps.ts";
-import { type Dialect, isTypeScript, resolveAsRunner, resolveInPackage, transpile } from "./typescript.ts";
+import {
+  type Dialect,
+  isTypeScript,
+  prefersTypeScript,
+  resolveAsRunner,
+  resolveInPackage,
+  transpile,
+} from "./typescript.ts";
 
 interface Code {
   readonly script: Script;
@@ -115,8 +122,8 @@ export class Sources {
   }
 }
 
-function keyOf({ runner, tsconfig }: Dialect): string {
-  return runner === undefined ? "" : `\0${runner}\0${tsconfig}`;
+function keyOf({ runner, tsconfig, stripping = "" }: Dialect): string {
+  return runner === undefined ? `\0${stripping}` : `\0${runner}\0${tsconfig}`;
 }
 
 function findOnHost(specifier: string, parent: string, how: "require" | "import", dialect: Dialect): string {
@@ -129,12 +136,12 @@ function findOnHost(specifier: string, parent: string, how: "require" | "import"
 
 /** TypeScript prefers TypeScript; other files of a runner's program fall back on it. */
 function find(specifier: string, parent: string, how: "require" | "import", dialect: Dialect): string {
-  const typed = isTypeScript(parent) ? resolveAsRunner(specifier, parent, dialect) : undefined;
+  const typed = prefersTypeScript(parent, dialect) ? resolveAsRunner(specifier, parent, dialect) : undefined;
   if (typed !== undefined) return realpathSync(typed);
   try {
     return how === "require" ? createRequire(parent).resolve(specifier) : imported(specifier, parent);
   } catch (error) {
-    const isLenient = dialect.runner !== undefined || isTypeScript(parent);
+    const isLenient = dialect.runner !== undefined || prefersTypeScript(parent, dialect);
     const file = isLenient
       ? (resolveAsRunner(specifier, parent, dialect) ?? resolveInPackage(specifier, parent, error))
       : undefined;

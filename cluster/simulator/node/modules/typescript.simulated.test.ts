@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { asGuest, NODES } from "../testing/conformance.ts";
+import { asGuest, NODES, plain } from "../testing/conformance.ts";
 
 const REPORT = `function report(body: () => void): void {
   try {
@@ -43,9 +43,39 @@ const shape: Shape = { sides: Colour.Red };
 console.log(shape.sides, again.Pen === Pen, typeof __dirname);
 report(() => new Pen("dry").fail());
 ${REPORT}`,
-  "plain.mts": `import { Pen } from "./lib/index.ts";
+  "lib/plain.ts": `export interface Shape {}
+console.log("loaded");
+export class Pen {
+  fail(ink: string): never {
+    throw new Error(ink);
+  }
+}`,
+  "lib/all.ts": 'export * from "./plain.ts";',
+  "lib/common.cjs": "exports.value = 1;",
+  "unused.mts": 'import { Pen } from "./lib/plain.ts";',
+  "enum.mts": "enum Colour { Red } console.log(Colour.Red);",
+  "cases/only-a-type.mts": 'import type { Shape } from "../lib/plain.ts";',
+  "cases/marked-type.mts": 'import { type Shape } from "../lib/all.ts";',
+  "cases/type-as-value.mts": 'import { Shape } from "../lib/plain.ts";',
+  "cases/type-through-star.mts": 'import { Shape } from "../lib/all.ts";',
+  "cases/type-exported.mts": 'export { Shape } from "../lib/plain.ts";',
+  "cases/type-of-node.mts": 'import { RequestListener } from "node:http";',
+  "cases/type-of-commonjs.mts": 'import { Shape } from "../lib/common.cjs";',
+  "cases/values.mts": 'import { value } from "../lib/common.cjs"; import { Server } from "node:http";',
+  "cases/no-ending.mts": 'import "../lib/plain";',
+  "cases/other-ending.mts": 'import "../lib/plain.js";',
+  "cases/required.cts": 'require("../lib/plain");',
+  "cases/import-in-commonjs.cts": 'import "node:http";',
+  "cases/package.mts": 'import "ids/counter.ts";',
+  "cases/enum.mts": 'import "../enum.mts";',
+  "cases/property.mts": "class A { constructor(private a: number) {} }",
+  "cases/decorator.mts": "const d = () => {}; @d class A {}",
+  "cases.mjs": `import fs from "node:fs";
+for (const name of fs.readdirSync(new URL("cases", import.meta.url)).sort())
+  console.log(name, await import(\`./cases/\${name}\`).then(() => "runs", () => "is refused"));`,
+  "plain.mts": `import { Pen } from "./lib/plain.ts";
 console.log(await Promise.resolve(typeof __dirname));
-report(() => new Pen("dry").fail());
+report(() => new Pen().fail("dry"));
 ${REPORT}`,
 };
 
@@ -58,7 +88,25 @@ for (const [name, text] of Object.entries(FILES)) {
 
 describe.each(NODES)("%s", (node) => {
   it("runs a file as Node would, with the lines of its source in stacks", async () => {
-    expect(await asGuest(node, [join(home, "plain.mts")])).toBe("undefined\nindex.ts:9:11\n");
+    expect(await asGuest(node, [join(home, "plain.mts")])).toBe("loaded\nundefined\nplain.ts:5:11\n");
+  });
+
+  it("loads a module whose import is not used", async () => {
+    expect(await asGuest(node, [join(home, "unused.mts")])).toBe("loaded\n");
+  });
+
+  it("refuses what this Node refuses, if it strips types itself", async () => {
+    const strips = (await plain(node, ["-p", "process.features.typescript"])) === "strip\n";
+    if (!strips) return expect(await asGuest(node, [join(home, "enum.mts")])).toBe("0\n");
+    const outcome = (run: Promise<string>): Promise<string> => run.catch(() => "does not start");
+    for (const [flag, file] of [
+      ["--no-warnings", "cases.mjs"],
+      ["--no-experimental-strip-types", "unused.mts"],
+      ["--experimental-transform-types", "cases.mjs"],
+    ] as const) {
+      const words = ["--no-warnings", flag, join(home, file)];
+      expect(await outcome(asGuest(node, words)), flag).toBe(await outcome(plain(node, words)));
+    }
   });
 
   it("runs a file as tsx would", async () => {

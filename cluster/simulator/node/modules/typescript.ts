@@ -10,14 +10,25 @@ import { UsageError } from "../../../../core/usage-error.ts";
 import { isFile } from "../../../files.ts";
 import type { NodeCommand } from "../../../services/command.ts";
 import { guestPath, hostPath } from "../../files/host-paths.ts";
+import { internalModule } from "../internals.ts";
 import { pathToFileURL } from "../paths.ts";
 import { cached } from "./cache.ts";
 
-/** Without a runner it is Node's own, which reads no tsconfig.json. */
+/**
+ * What Node itself does with a TypeScript file: it removes the types, also compiles enums and the like, or does nothing.
+ * A Node without type stripping cannot say what it would refuse, so there the simulator is "lenient".
+ */
+export type Stripping = "strip" | "transform" | "off" | "lenient";
+
+/** Without a runner, no tsconfig.json is read. */
 export type Dialect = Pick<NodeCommand, "runner" | "tsconfig"> & {
+  /** It counts only without a runner. Undefined for the files that Node never loads, such as those of clients. */
+  readonly stripping?: Stripping;
   /** The path of the file in an image, and the `type` of its package there. */
   readonly inImage?: { readonly path: string; readonly type: string };
 };
+
+type CompilerOptions = NonNullable<TsConfigResult["config"]["compilerOptions"]>;
 
 /** What is used of the package `typescript`. */
 interface Tsc {
@@ -32,10 +43,69 @@ export function isTypeScript(file: string): boolean {
   return /\.([cm]?ts|[jt]sx)$/.test(file);
 }
 
-/** JavaScript with an inline source map. Without `format`, imports stay as they are. Throws SyntaxError. */
+/** What a Node with these flags does. Throws UsageError. */
+export function strippingOf(flags: NodeCommand["flags"]): Stripping {
+  if (!Reflect.get(process.features, "typescript")) return "lenient";
+  const last = (pattern: RegExp): string => flags.findLast(([name]) => pattern.test(name))?.[0] ?? "";
+  if (!last(/transform-types$/).startsWith("experimental"))
+    return last(/strip-types$/).startsWith("no-") ? "off" : "strip";
+  if (process.allowedNodeEnvironmentFlags.has("--experimental-transform-types")) return "transform";
+  throw new UsageError(
+    `Node ${process.versions.node} has no option --experimental-transform-types; start the program with tsx, or use Node 24`,
+  );
+}
+
+/** Whether Node's own rules for TypeScript hold: each import stays, and names its file exactly. */
+export function isNative({ runner, stripping = "lenient" }: Dialect): boolean {
+  return runner === undefined && stripping !== "lenient";
+}
+
+/** Whether the imports of `parent` are found as a runner finds them. */
+export function prefersTypeScript(parent: string, dialect: Dialect): boolean {
+  return isTypeScript(parent) && !isNative(dialect);
+}
+
+/** JavaScript, with an inline source map if positions have changed. Without `format`, imports stay. Throws SyntaxError. */
 export function transpile(file: string, source: string, dialect: Dialect, format?: "cjs"): string {
+  if (!isNative(dialect)) {
+    const loadsAll = dialect.runner === undefined && dialect.stripping !== undefined;
+    return compiled(file, source, dialect, loadsAll ? { importsNotUsedAsValues: "preserve" } : {}, format);
+  }
+  if (dialect.stripping === "off" || file.endsWith("x")) return source;
+  // Node refuses the files of packages in either mode.
+  return dialect.stripping === "strip" || file.includes("/node_modules/")
+    ? stripped(file, source)
+    : compiled(file, source, dialect, { verbatimModuleSyntax: true });
+}
+
+/** By Node's own code, which puts blanks in the place of types. */
+function stripped(file: string, source: string): string {
+  const { stripTypeScriptModuleTypes: strip } = internalModule<{
+    stripTypeScriptModuleTypes(source: string, file: string): string;
+  }>("internal/modules/typescript");
+  try {
+    return cached(["strip", file, source], () => strip(source, file).replace(/\n\n\/\/# sourceURL=.*$/, ""));
+  } catch (error) {
+    const { message, stack, code } = Object(error);
+    const line = /^.*(:\d+)\n/.exec(String(stack))?.[1] ?? "";
+    const remedy =
+      code === "ERR_INVALID_TYPESCRIPT_SYNTAX"
+        ? ""
+        : "; start the program with tsx, or compile it beforehand";
+    throw Object.assign(new SyntaxError(`${file}${line}: ${message}${remedy}`), { code });
+  }
+}
+
+/** By esbuild or the project's compiler. `defaults` are the compiler's options if there is no tsconfig.json. */
+function compiled(
+  file: string,
+  source: string,
+  dialect: Dialect,
+  defaults: CompilerOptions,
+  format?: "cjs",
+): string {
   const config = tsconfigOf(file, dialect)?.config;
-  const compilerOptions = config?.compilerOptions ?? {};
+  const compilerOptions = config?.compilerOptions ?? defaults;
   const needsTsc = (): boolean =>
     compilerOptions.emitDecoratorMetadata === true ||
     (format === "cjs" && config !== undefined && importsExports(file, source, config));

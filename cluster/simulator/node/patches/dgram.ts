@@ -35,6 +35,7 @@ class UdpHandle extends NetworkHandle {
   #port: DatagramPort<Datagram> | undefined;
   #names: readonly string[] = [];
   readonly #inbox: (() => void)[] = [];
+  readonly #within = this.loop.keepContext();
   #burst = { phase: -1, reads: 0 };
 
   bind(address: string, wanted: number | undefined, flags = 0): number {
@@ -52,12 +53,13 @@ class UdpHandle extends NetworkHandle {
     this.#names = names;
     addresses.opened(runtime.node, "udp", port);
     this.loop.handles.add(this);
-    const receive = this.loop.bound(({ data, from, refused }: Datagram) => {
+    const receive = ({ data, from, refused }: Datagram): void => {
       const { remote } = this;
-      if (this.#port === undefined || (remote !== undefined && !isSame(remote, from))) return refused?.(0);
+      if (this.#port === undefined || (remote !== undefined && !isSame(remote, from)))
+        return void refused?.(0);
       const sender = { address: from.address, family: `IPv${isIP(from.address)}`, port: from.port };
-      this.onmessage?.(data.length, this, Buffer.from(data), this.loop.adopt(sender));
-    });
+      this.#within(() => this.onmessage?.(data.length, this, Buffer.from(data), this.loop.adopt(sender)));
+    };
     for (const name of names)
       this.#port = runtime.network.bind(name, UDP, (_, datagram) => {
         if (this.#inbox.push(() => receive(datagram)) === 1) this.#wake(this.loop.ahead > 0);
@@ -114,7 +116,7 @@ class UdpHandle extends NetworkHandle {
   }
 
   #refusal(): (after: Nanos) => void {
-    const report = this.loop.bound(() => this.#port && this.onmessage?.(-errno.ECONNREFUSED, this));
+    const report = (): void => this.#within(() => this.#port && this.onmessage?.(-errno.ECONNREFUSED, this));
     return (after) => this.loop.timer(after, () => this.loop.run(report));
   }
 

@@ -18,6 +18,7 @@ export class ServerHandle extends NetworkHandle {
   #path: string | undefined;
   readonly #backlog: Client[] = [];
   #backlogLimit = Infinity;
+  readonly #within = this.loop.keepContext();
 
   /** `port` is -1 for a Unix socket, whose path is `address`. */
   open(address: string | null, port: number, ipv6Only: boolean): Code | undefined {
@@ -47,7 +48,7 @@ export class ServerHandle extends NetworkHandle {
     const client = this.#backlog.shift() as Client;
     if (this.#backlog.length > 0) this.loop.queue("poll", this.#accept);
     if (this.#ports.length === 0) client.close();
-    else this.onconnection?.(0, client);
+    else this.#within(() => this.onconnection?.(0, client));
   };
 
   #bindPort(address: string, port: number, ipv6Only: boolean): string[] | Code {

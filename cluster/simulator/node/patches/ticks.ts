@@ -1,9 +1,10 @@
 /** `process.nextTick`, microtasks, rejections and the context of AsyncLocalStorage belong to the current event loop. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { current, intercept, type Method, wrap } from "../current.ts";
+import type { Within } from "../event-loop.ts";
 
-/** Reasons by promise. Node reports them before our ticks have run, which may still handle them. */
-export const rejections = new Map<unknown, unknown>();
+/** Reasons and contexts by promise. Node reports them before our ticks have run, which may still handle them. */
+export const rejections = new Map<unknown, readonly [reason: unknown, within: Within]>();
 /** Node gives its other warnings once for the process, so a log with them would depend on the runs before. */
 const REPEATED_WARNINGS = ["MaxListenersExceededWarning", "TimeoutOverflowWarning"];
 const settled = Promise.resolve();
@@ -26,7 +27,7 @@ export function patchTicks(): void {
       function (...args) {
         const [event, first, second] = args;
         if (current.loop === undefined) return real.apply(this, args);
-        if (event === "unhandledRejection") rejections.set(second, first);
+        if (event === "unhandledRejection") rejections.set(second, [first, current.loop.keepContext()]);
         else if (event === "rejectionHandled") rejections.delete(first);
         else return real.apply(this, args);
         return true;

@@ -127,6 +127,15 @@ export class CallTracker {
     this.#causes.delete(executionAsyncResource());
   }
 
+  /** The present context has the request and the call of `resource`, whose callback has just entered it. */
+  continues(resource: object): void {
+    const own = executionAsyncResource();
+    const call = this.#causes.get(resource);
+    this.#servings.set(own, this.#serving(resource));
+    if (call === undefined) this.#causes.delete(own);
+    else this.#causes.set(own, call);
+  }
+
   /** Undefined unless a guest that is followed is running. */
   evidence(): Evidence | undefined {
     const calls = current.loop && this.#waiting.get(current.loop);
@@ -138,8 +147,7 @@ export class CallTracker {
     return { order: this.#order++, cause, isOnStack: stack.site !== undefined, waiting };
   }
 
-  #serving(): Serving {
-    const resource = executionAsyncResource();
+  #serving(resource: object = executionAsyncResource()): Serving {
     if (this.#parsers.has(resource)) return this.#input;
     return this.#servings.has(resource) ? this.#servings.get(resource) : null;
   }

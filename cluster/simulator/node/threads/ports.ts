@@ -123,7 +123,9 @@ export function portsOf(thread: EventLoop): Ports {
       if (args.length === 0) throw nodeError("ERR_MISSING_ARGS", "name");
       super();
       this.#name = `${args[0]}`;
-      const received = (message: Message): void => void this.dispatchEvent(messageEvent(open(message), []));
+      const within = thread.keepContext();
+      const received = (message: Message): void =>
+        within(() => this.dispatchEvent(messageEvent(open(message), [])));
       this.#endpoint.attach({ thread, port: this, received, closed() {} });
       this.#endpoint.setStarted(true);
       this.ref();
@@ -168,12 +170,13 @@ export function portsOf(thread: EventLoop): Ports {
     isMaking = true;
     const port = new MessagePort();
     isMaking = false;
+    const within = thread.keepContext();
     const received = (message: Message): void => {
       arrived = message.endpoints.map(portFor);
-      port.emit("message", unpack(thread, message, arrived));
+      within(() => port.emit("message", unpack(thread, message, arrived)));
     };
     registerPort(port, endpoint);
-    endpoint.attach({ thread, port, received, closed: () => port.emit("close") });
+    endpoint.attach({ thread, port, received, closed: () => within(() => port.emit("close")) });
     return port;
   }
 

@@ -38,6 +38,7 @@ export function workerClassOf(parent: Guest, environmentData: ReadonlyMap<unknow
     readonly #handle: Handle = { holds: () => this.#isHeld, release: () => this.#thread.end() };
     /** What the thread has to tell, in order. */
     readonly #news: (() => void)[] = [];
+    readonly #within = parent.keepContext();
     #isHeld = true;
     #isOnline = false;
     #hasExited = false;
@@ -141,7 +142,7 @@ export function workerClassOf(parent: Guest, environmentData: ReadonlyMap<unknow
     }
 
     #tell(news: () => void): void {
-      this.#news.push(news);
+      this.#news.push(() => this.#within(news));
       threads.wake(this.#thread.alive ? this.#thread : parent, parent, () => this.#news.shift()?.());
     }
 

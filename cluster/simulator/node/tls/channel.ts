@@ -3,7 +3,7 @@ import type { KeyObject } from "node:crypto";
 import type { NetConnectOpts } from "node:net";
 import { errno } from "../../files/constants.ts";
 import type { Translator } from "../../network/stream.ts";
-import type { EventLoop } from "../event-loop.ts";
+import type { EventLoop, Within } from "../event-loop.ts";
 import { TcpHandle } from "../patches/tcp.ts";
 import {
   type Carrier,
@@ -33,6 +33,7 @@ export abstract class Channel extends StreamHandle {
   onerror: ((error: Error) => void) | undefined;
   readonly loop: EventLoop;
   readonly socket: Carrier;
+  readonly #within: Within;
   readonly #reader = new RecordReader();
   #records: Buffer[] = [];
   /** Data that waits for the handshake, or for the socket. */
@@ -56,6 +57,7 @@ export abstract class Channel extends StreamHandle {
     this.loop = loop;
     this.socket = socket;
     this.#writing = busy;
+    this.#within = loop.keepContext();
     divertReads(socket, (read) => this.receive(read));
   }
 
@@ -210,7 +212,7 @@ export abstract class Channel extends StreamHandle {
     this.loop.after(0, () => {
       this.#scheduled = false;
       this.#flush();
-      this.#read();
+      this.#within(() => this.#read());
     });
   }
 

@@ -57,3 +57,9 @@ console.log(await text(createReadStream("t")), failure((await once(createReadStr
 for await (const line of createInterface({ input: createReadStream("s") })) console.log(line);
 await rm("d", { recursive: true });
 console.log(await readdir("."));
+
+// A directory that is closed, or has been iterated, refuses further calls.
+const [closed, iterated] = [await opendir("."), await opendir(".")];
+await closed.close();
+for await (const _ of iterated.entries()) break;
+for (const each of [closed, iterated]) console.log(await each.close().catch(failure), await new Promise((done) => each.close((error) => done(error.code))));

@@ -73,3 +73,11 @@ show("temporary", () => fs.readdirSync(temporary));
 fs.rmSync(temporary, { recursive: true });
 show("devices", () => [fs.writeFileSync("/dev/null", "x"), fs.readSync(fs.openSync("/dev/urandom"), buffer)]);
 fs.writeSync(1, "by descriptor\n");
+
+// Since Node 26 the times of a file are also instants.
+fs.writeFileSync("timed", "");
+fs.utimesSync("timed", 1, 2.5);
+for (const bigint of [false, true]) {
+  const { atimeInstant, mtimeInstant } = fs.statSync("timed", { bigint });
+  console.log(String(atimeInstant), String(mtimeInstant), mtimeInstant && mtimeInstant instanceof Temporal.Instant);
+}
