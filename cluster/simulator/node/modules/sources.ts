@@ -122,7 +122,7 @@ export class Sources {
   }
 }
 
-function keyOf({ runner, tsconfig, stripping = "" }: Dialect): string {
+function keyOf({ runner, tsconfig, stripping }: Dialect): string {
   return runner === undefined ? `\0${stripping}` : `\0${runner}\0${tsconfig}`;
 }
 

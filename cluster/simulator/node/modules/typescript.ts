@@ -124,6 +124,8 @@ function compiled(
     sourcefile: file,
     sourcemap: "inline",
     sourcesContent: false,
+    // Node leaves decorators to its engine, which refuses them.
+    ...(isNative(dialect) && { supported: { decorators: true } }),
     tsconfigRaw: JSON.stringify({ compilerOptions }),
     ...(format && { format, define: Object.fromEntries(define) }),
   };
