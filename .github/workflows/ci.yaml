@@ -68,6 +68,24 @@ jobs:
       - run: npm audit --omit=dev
 
   # Each shard is a result of its own for the commit, and "Re-run failed jobs" repeats only the shards that failed.
+  # A patch of Node can change what guests rely on, and reaches Debian and conda-forge only later.
+  latest-node:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 22, 24, 26]
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+          check-latest: true
+      - run: npm ci
+      - run: OTHER_NODES=$(command -v node) npm run test:system -- node/conformance node/modules node/phases
+
   full:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
