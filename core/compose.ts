@@ -36,7 +36,7 @@ export function checkAll<S extends Signature>(
   history: History<S>,
   budget: Budget,
 ): readonly Verdict[] {
-  const applying = checkers.filter((checker) => checker.appliesTo?.(history) ?? true);
+  const applying = checkers.flatMap((checker) => ifApplying(checker, history));
   return applying.map((checker, i) => {
     const share = new Budget(Math.floor(budget.left / (applying.length - i)));
     const verdict = guarded(checker, history, share);
@@ -73,6 +73,18 @@ function combine(name: string, verdicts: readonly Verdict[]): Verdict {
  */
 export function compose<S extends Signature>(name: string, checkers: readonly Checker<S>[]): Checker<S> {
   return { name, check: (history, budget) => combine(name, checkAll(checkers, history, budget)) };
+}
+
+/** A checker whose `appliesTo` throws is treated like one whose `check` does. */
+function ifApplying<S extends Signature>(checker: Checker<S>, history: History<S>): Checker<S>[] {
+  try {
+    return (checker.appliesTo?.(history) ?? true) ? [checker] : [];
+  } catch (error) {
+    const check = (): never => {
+      throw error;
+    };
+    return [{ name: checker.name, check }];
+  }
 }
 
 function guarded<S extends Signature>(checker: Checker<S>, history: History<S>, budget: Budget): Verdict {

@@ -20,6 +20,7 @@ import { withOwnRequests } from "../systems/requests.ts";
 import { zookeeper } from "../systems/zookeeper/system.ts";
 import { zookeeperWorkloads } from "../systems/zookeeper/workloads/index.ts";
 import { connector, OWN_CLIENT } from "../workloads/clients.ts";
+import type { ClientObserver } from "../workloads/connection.ts";
 import {
   genericWorkloads,
   replaceableWorkloads,
@@ -131,9 +132,10 @@ export function clientOf({ client }: { readonly client?: string | undefined }): 
 export function connectorOf(
   system: SystemDefinition,
   workload: WorkloadFactory<unknown>,
+  observer?: ClientObserver,
 ): ReturnType<typeof connector> {
   const isTaken = replaceableWorkloads.some((each) => each !== workload && each.client === workload.client);
-  return workload.connect ?? connector(system.clients, clientOf(workload), isTaken);
+  return workload.connect ?? connector(system.clients, clientOf(workload), isTaken, observer);
 }
 
 /** The workloads that a plan of this system can name: its own first, and none that only another system has. */

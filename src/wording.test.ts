@@ -95,7 +95,7 @@ const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [
   [/^spoil$/, /^core\/(abilities|cluster)\.ts$|^nemesis\/network\/partition\.test\.ts$/],
   [
     /^bites$/,
-    /\.test\.ts$|\/(fault|result|injectors|fault-spans|spans|span-schedule|upgrade|within|fault-effects|stored-json|run-page)\.ts$/,
+    /\.test\.ts$|\/(fault|result|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|declarations\/calls|fault-effects|stored-json|run-page)\.ts$/,
   ],
 ];
 

@@ -6,6 +6,7 @@ import { SETUP_TIMEOUT, type ServiceContext } from "../core/system.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { httpClient } from "../workloads/http/client.ts";
 import { spelledAs } from "../workloads/repeats/parameters.ts";
+import { ADMIN_HOOKS } from "./hooks/catalogue.ts";
 
 /** The fields with which a system connects to a node. */
 export interface Connecting<Options = unknown, Name extends string = string, Connection = unknown> {
@@ -30,11 +31,6 @@ type Hook = (this: unknown, context: ServiceContext, ...rest: unknown[]) => unkn
 type Wrapper = (use: Hook, name: string) => Hook;
 
 const HOOKS = ["setup", "ready", "leads"];
-/** The functions of `admin` that Faultline knows. Any other is an operator's own request. */
-export const ADMIN_HOOKS: readonly string[] = [
-  ...["snapshot", "transfer", "add", "remove"],
-  ...["state", "keys", "progress", "keptEntries", "compact", "defragment"],
-];
 /** The groups of functions in `admin` whose functions all take a context. */
 const ADMIN_GROUPS: { readonly [group: string]: readonly string[] } = {
   members: ["list", "add", "promote", "remove", "transferLeader"],
@@ -111,19 +107,20 @@ export function withConnections<System extends { readonly name: string; readonly
         `system ${given.name}: ${field} is not a function; write connect: ({ address }) => …, disconnect: (connection) => …`,
       );
 
-  async function open(context: ServiceContext): Promise<Connected<unknown> & { close(): void }> {
+  async function open(context: ServiceContext): Promise<Connected<unknown> & { close(): Promise<unknown> }> {
     const connection: unknown = await connect(context);
     if (disconnect === undefined && typeof Object(connection).close !== "function")
       throw new UsageError(
         `system ${given.name}: what connect returns has no method close; add disconnect: (connection) => …`,
       );
-    let isClosed = false;
+    let closing: Promise<unknown> | undefined;
     const end = async (): Promise<unknown> =>
       disconnect ? disconnect(connection) : Object(connection).close();
-    const close = (): void => {
+    const close = (): Promise<unknown> => {
+      closing ??= end();
       // Nobody waits for it, since the node may be cut off.
-      if (!isClosed) end().catch(() => {});
-      isClosed = true;
+      closing.catch(() => {});
+      return closing;
     };
     return { connection, close };
   }
@@ -138,7 +135,7 @@ export function withConnections<System extends { readonly name: string; readonly
         return await use.call(this, { ...context, connection } as ServiceContext, ...rest);
       } finally {
         timer.cancel();
-        close();
+        void close();
       }
     };
 
@@ -147,7 +144,7 @@ export function withConnections<System extends { readonly name: string; readonly
     try {
       return closingToo(Object(await use({ ...context, connection })), close);
     } catch (error) {
-      close();
+      void close();
       throw error;
     }
   };
@@ -161,15 +158,15 @@ export function withConnections<System extends { readonly name: string; readonly
 }
 
 /** The client, which may be an instance of a class, with a `close` that also calls `after`. */
-function closingToo(client: { close?(): unknown }, after: () => void): object {
-  const close = (): unknown => {
-    try {
-      return client.close?.();
-    } finally {
-      after();
-    }
+function closingToo(client: { close?(): unknown }, after: () => Promise<unknown>): object {
+  const closeOwn = async (): Promise<unknown> => client.close?.();
+  const close = (): Promise<unknown> => {
+    const closing = Promise.all([closeOwn(), after()]);
+    // The workload of a project's own kind of client need not wait for it.
+    closing.catch(() => {});
+    return closing;
   };
-  return new Proxy(
+  const wrapper = new Proxy(
     {},
     {
       get(_, name) {
@@ -178,4 +175,13 @@ function closingToo(client: { close?(): unknown }, after: () => void): object {
       },
     },
   );
+  unwrapped.set(wrapper, client);
+  return wrapper;
+}
+
+const unwrapped = new WeakMap<object, object>();
+
+/** The object that the user's function has returned for this client. */
+export function unwrappedClient(client: object): object {
+  return unwrapped.get(client) ?? client;
 }

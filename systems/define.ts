@@ -23,6 +23,7 @@ import type { Clients } from "../workloads/clients.ts";
 import type { HttpContext } from "../workloads/connection.ts";
 import { withComposeServices } from "./compose.ts";
 import { type Connected, type Connecting, withConnections, withHttp } from "./connect.ts";
+import { withNamedErrors } from "./hooks/settings.ts";
 
 /** A system under test, as {@link defineSystem} returns it. */
 export interface SystemDefinition<Options = unknown>
@@ -162,7 +163,7 @@ export function defineSystem(given: object): SystemDefinition {
     ...(isObject(services) && { services: Object.fromEntries(named) }),
     clients: clients ?? {},
   };
-  return withComposeServices(withConnections(withHttp(whole)));
+  return withComposeServices(withConnections(withHttp(withNamedErrors(whole))));
 }
 
 const SWITCHES: readonly string[] = ["restart", "syncsDirectories", "durable"];

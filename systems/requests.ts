@@ -4,8 +4,8 @@ import type { Fault } from "../core/fault.ts";
 import { publicMethodsOf } from "../core/runtime/methods.ts";
 import { type OwnRequest, ownRequest } from "../nemesis/consensus/own-request.ts";
 import { faults as builtins } from "../nemesis/index.ts";
-import { ADMIN_HOOKS } from "./connect.ts";
 import type { SystemDefinition } from "./define.ts";
+import { ADMIN_HOOKS } from "./hooks/catalogue.ts";
 
 type System = Pick<SystemDefinition, "admin" | "services" | "clients">;
 

@@ -3,7 +3,7 @@
  * retries. A method that throws or times out has an unknown outcome, unless it only reads or throws `DefiniteError`.
  */
 import type { ClientContext } from "../core/system.ts";
-import { connection, type HttpContext } from "./connection.ts";
+import { type ClientObserver, connection, type HttpContext } from "./connection.ts";
 import type { KvApi } from "./etcd/client/api.ts";
 import { withinNamespace } from "./etcd/client/namespace.ts";
 import { httpClient } from "./http/client.ts";
@@ -293,6 +293,19 @@ export const requiredMethods: { readonly [kind: string]: readonly string[] } = {
   outbox: ["write", "read"],
 };
 
+/** The methods that a client of a built-in kind may have too, beside `setup` and `close`. */
+const optionalMethods: { readonly [kind: string]: readonly string[] } = {
+  register: ["cas", "delete"],
+  queue: ["browse"],
+  lock: ["renew"],
+};
+
+/** All methods that the built-in workloads call on a client of this kind. A run names any other as unused. */
+export function knownMethods(kind: string): string[] {
+  if (!Object.hasOwn(requiredMethods, kind)) return [];
+  return [...new Set([...(requiredMethods[kind] ?? []), ...(optionalMethods[kind] ?? []), "setup", "close"])];
+}
+
 /**
  * How to make what a workload gets for a client of this kind; undefined if the system has none. That is a `SystemConnection`
  * for the kinds above, and for any other, or if it is `bare`, whatever the system's function returns. Use one connector for one run.
@@ -301,6 +314,7 @@ export function connector(
   clients: Clients,
   kind: string,
   bare = false,
+  observer?: ClientObserver,
 ): ((context: ClientContext) => unknown) | undefined {
   if (kind === "none") return () => undefined;
   const factory = Object.hasOwn(clients, kind) ? clients[kind] : undefined;
@@ -314,6 +328,6 @@ export function connector(
       return namespace === undefined ? client : withinNamespace(client as KvApi, namespace, leases);
     };
   }
-  const source = { kind, methods, factory, setUp: false };
+  const source = { kind, methods, factory, setUp: false, observer };
   return (context) => connection(source, context);
 }

@@ -42,6 +42,12 @@ export interface SystemConnection<Client> extends Connection<Client> {
   probe(request: Request<Client, unknown>): Promise<void>;
 }
 
+/** Sees the clients of a run, to report what is wrong with them but shows in no operation. */
+export interface ClientObserver {
+  opened(client: object): void;
+  closed(done: Promise<unknown>): void;
+}
+
 /** What the connections of one run share. */
 export interface ClientSource {
   readonly kind: string;
@@ -49,6 +55,7 @@ export interface ClientSource {
   factory(context: HttpContext): unknown;
   /** Whether the workload's setup has run. */
   setUp: boolean;
+  readonly observer?: ClientObserver | undefined;
 }
 
 type Methods = { readonly [name: string]: unknown };
@@ -129,7 +136,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
   close(): void {
     this.#generation++;
     this.#http.close();
-    if (this.#client !== undefined) dispose(this.#client);
+    if (this.#client !== undefined) dispose(this.#client, this.#source.observer);
     this.#client = undefined;
   }
 
@@ -193,6 +200,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
     const client = await factory(methods.length > 0 ? this.#taken.watch(given) : given);
     const missing = methods.filter((name) => typeof (Object(client) as Methods)[name] !== "function");
     if (missing.length === 0 && generation === this.#generation) {
+      this.#source.observer?.opened(client as object);
       // A workload that requires no methods opens a client of its own.
       const endpoint = methods.length > 0 ? this.#context.endpoint : undefined;
       this.#client = (endpoint ? inNamespace(kind, client as object, endpoint.namespace) : client) as Client;
@@ -218,8 +226,10 @@ function isHopeless(error: unknown): boolean {
   return isDefect(error) || error instanceof UsageError;
 }
 
-/** Errors in closing are ignored, since they say nothing about an operation. */
-function dispose(client: unknown): void {
+/** Errors in closing say nothing about an operation, so only the `observer` learns of them. */
+function dispose(client: unknown, observer?: ClientObserver): void {
   const close = async (): Promise<unknown> => (Object(client) as { close?(): unknown }).close?.();
-  close().catch(() => {});
+  const done = close();
+  done.catch(() => {});
+  observer?.closed(done);
 }

@@ -163,8 +163,9 @@ export function launchOf(
   try {
     program = definition.program?.(context) ?? {};
   } catch (error) {
+    if (error instanceof UsageError) throw error;
     // Such as the URL of a service whose name is misspelt.
-    throw error instanceof TypeError ? new UsageError(`${what}: ${error.message}`, { cause: error }) : error;
+    throw new UsageError(`${what}: ${Object(error).message ?? error}`, { cause: error });
   }
   const { command, commands, prepare, init, ...others } = parse(ProgramFields, program, what);
   const ports = [...portsAt(service, spec.name)];

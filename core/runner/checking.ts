@@ -5,13 +5,14 @@ import { Budget, type Verdict } from "../checker.ts";
 import { checkAll } from "../compose.ts";
 import { faultStarts } from "../error-kinds.ts";
 import { History } from "../history/history.ts";
+import { type Json, NEMESIS, type Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import { statedSteps } from "../plan.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { mergeScopes } from "../scope.ts";
 import { unsuccessfulIn } from "../unsuccessful.ts";
-import type { Run, Sink, Test } from "./interfaces.ts";
+import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
 import { scopeOfMinorities } from "./minority.ts";
@@ -58,7 +59,8 @@ export function checkedRun<Api>(
   if (workload.lacksWrites && faultStarts(history).length > 0) found.push(ONLY_READS);
   const { summaries } = assertions;
   if (stuck !== undefined) found.push(cutShort(stuck, events.length));
-  const verdicts = withLostHost(found, observed.trace);
+  const declared = withoutSecrets(test.reportDeclarations?.(found), stage);
+  const verdicts = withLostHost([...(declared?.verdicts ?? []), ...found], observed.trace);
   const faults = withEffective(recording.faults(), history);
   const nodeEnds = observed.nodeEnds.map(withSignature);
   const standIns = (stage.cluster.services ?? []).flatMap(({ name, standIn }) =>
@@ -74,10 +76,15 @@ export function checkedRun<Api>(
     workload.operations && plan.script === undefined
       ? unsuccessfulIn(history, workload.operations())
       : undefined;
-  const remarks = [...(store?.remarks ?? []), ...(workload.remarks?.(history) ?? [])];
+  const remarks = [
+    ...(declared?.remarks ?? []),
+    ...(store?.remarks ?? []),
+    ...(workload.remarks?.(history) ?? []),
+  ];
   const result: RunResult = {
     ...overall,
     scope: scopeOfRun({ verdicts, faults, standIns }, [
+      declared?.omissions,
       store?.omissions(history),
       scopeOfOperations(history),
       scopeOfUnsuccessful(unsuccessful),
@@ -126,6 +133,13 @@ export function checkedRun<Api>(
   };
 }
 
+/** The report quotes the errors of the user's functions, which may hold a password. */
+function withoutSecrets<Report>(report: Report, { redact }: Pick<Stage<unknown>, "redact">): Report {
+  if (redact === undefined || report === undefined) return report;
+  const event: Op = { index: 0, time: 0, process: NEMESIS, type: "ok", f: "", value: report as Json };
+  return redact(event).value as Report;
+}
+
 /** A case has few operations, so most properties have nothing to check in it. Exploring demands that some case checks each. */
 export async function concludedCase<Api>(
   finished: Run,
@@ -136,7 +150,9 @@ export async function concludedCase<Api>(
   const { result } = finished;
   if (result.validity === "invalid") return finished;
   const compared = test.compare === undefined ? [] : [await test.compare(course, sink)];
-  const own = result.verdicts.filter(({ validity }) => validity !== "unknown");
+  const own = result.verdicts.filter(
+    ({ checker, validity }) => validity !== "unknown" || checker === DEFINITION,
+  );
   const hasProperty = own.some(({ checker }) => test.workload.checkers.some(({ name }) => name === checker));
   // A property decides alone if all results were masked.
   const decided = [

@@ -30,6 +30,21 @@ export interface StoreTraits {
   readonly boot: { server?: NodeId };
 }
 
+/** The checker in whose name a defect in a function of a definition is reported. */
+export const DEFINITION = "definition";
+
+/**
+ * What became of the functions of a user's definition in one run.
+ *
+ * @hidden
+ */
+export interface DeclarationsReport {
+  /** An unknown one for each function that has a defect, or without which a check did not happen. */
+  readonly verdicts: readonly Verdict[];
+  readonly omissions: Omissions;
+  readonly remarks: readonly string[];
+}
+
 /** Everything that a run needs, as {@link assemble} returns it. */
 export interface Test<Api> {
   readonly plan: Plan;
@@ -43,6 +58,12 @@ export interface Test<Api> {
   readonly nodeNames?: RunResult["nodeNames"];
   /** What the verdict will not cover, whatever happens in the run. */
   readonly omissions?: Omissions;
+  /**
+   * Is called once the run's other verdicts have been `found`.
+   *
+   * @hidden
+   */
+  reportDeclarations?(found: readonly Verdict[]): DeclarationsReport;
   /**
    * Set if the system is a user's replicated store.
    *

@@ -80,6 +80,8 @@ export class Outcomes {
     const spared =
       did.effects === undefined ? [] : named.filter((node) => !strings(did.nodes).includes(node));
     if (spared.length > 0) return `its ${fault} found ${spared.join(", ")} down or paused already`;
+    // An operator's request that was under way may end during a later span. Its fault says whether any request succeeded.
+    if (did.outcome === "pending") return undefined;
     if (span.hits() > 0 || !(isOver || isHealed)) return undefined;
     if (did.awaits !== undefined) return `its ${fault} waited for a call that never came`;
     const { unknown } = fields(did.removed ?? did.added ?? null);

@@ -11,6 +11,7 @@ import { isReportedByRun } from "../../core/assertions/stray.ts";
 import { assertionMessage } from "../../core/assertions/thrown.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { Interrupted } from "../campaign/progress.ts";
+import { thrownByProject } from "../project/thrown.ts";
 import { reportOmissionsTo } from "../run/best-effort.ts";
 import { renderHeldReports } from "../run/held-reports.ts";
 import { fileProblem } from "../store/file-errors.ts";
@@ -84,7 +85,10 @@ function failed(error: unknown): number {
     stderr.write(`${error.message}\n`);
     return Number(error.cause);
   }
-  const message = error instanceof UsageError ? error.message : (fileProblem(error) ?? strayAssertion(error));
+  const message =
+    error instanceof UsageError
+      ? error.message
+      : (fileProblem(error) ?? strayAssertion(error) ?? thrownByProject(error));
   if (message === undefined) return broken(error);
   const short = message.length > 2 * KEPT ? `${message.slice(0, KEPT)} … ${message.slice(-KEPT)}` : message;
   stderr.write(`${pc.red("faultline:")} ${short.split("\n").map(printable).join("\n")}\n`);

@@ -14,7 +14,7 @@ import { untilRollback } from "../../checkers/properties/rollbacks.ts";
 import { entryOf, type Service, servicesOf } from "../../cluster/services/services.ts";
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { isFaultlessRace } from "../../core/case.ts";
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Verdict } from "../../core/checker.ts";
 import type { Signature } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { concludes, type Plan } from "../../core/plan.ts";
@@ -33,6 +33,7 @@ import { withinService } from "../../nemesis/dependency/within.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { retrying } from "../../systems/etcd/retrying.ts";
 import { OWN_CLIENT } from "../../workloads/clients.ts";
+import type { ClientObserver } from "../../workloads/connection.ts";
 import type { KvApi } from "../../workloads/etcd/client/api.ts";
 import { nodeNamesOf } from "../project/node-names.ts";
 import {
@@ -48,6 +49,7 @@ import {
   workloadsFor,
 } from "../registry.ts";
 import { requireCalls } from "./call-guards.ts";
+import { Declarations } from "./declarations/declarations.ts";
 import { withEndState } from "./end-state.ts";
 import { requireSchedule } from "./fault-schedule.ts";
 import { FaultTable } from "./fault-table.ts";
@@ -107,7 +109,8 @@ export async function freshTest(resolved: Resolved): Promise<Test<unknown>> {
 export function testOf(resolved: Resolved, project = resolved.registry): Test<unknown> {
   const { plan, registry, system, services, workload: factory } = resolved;
   const store = storeOf(system, factory, plan);
-  const place = placeOf(resolved, store);
+  const declarations = new Declarations(resolved);
+  const place = placeOf({ ...resolved, system: declarations.system }, store, declarations.clients);
   // Mistakes in the plan are reported before what the machine lacks.
   const known = faultsFor(system, registry);
   const asked = plan.faults.map((name) => lookUp("fault", name, known));
@@ -140,7 +143,9 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     plan,
     place,
     workload,
-    faults: faults.map((fault) => withinService(fault, table.services, plan.target)),
+    faults: faults.map((fault) =>
+      withinService(declarations.watchedFault(fault), table.services, plan.target),
+    ),
     checkers: checkersFor(plan, registry, workload),
     isServingAgain,
     nodeNames: nodeNamesOf(system, plan),
@@ -151,6 +156,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     },
     servesByMajority: system.services === undefined && system.quorum === "majority",
     store,
+    reportDeclarations: (found: readonly Verdict[]) => declarations.report(found),
     omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfStore(system, plan) },
   };
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
@@ -224,8 +230,9 @@ export function resolveNames(plan: Plan, registry = builtins): Resolved {
 export function placeOf(
   { system, backend, workload: factory, plan }: Resolved,
   store = storeOf(system, factory, plan),
+  observer?: ClientObserver,
 ): Place<unknown> {
-  const connect = connectorOf(system, factory);
+  const connect = connectorOf(system, factory, observer);
   if (connect === undefined)
     throw new UsageError(
       `client: system ${system.name} has no client ${clientOf(factory)}; add it to its clients`,

@@ -13,7 +13,7 @@ export type Peers = Partial<Pick<ServiceContext, "node" | "service" | "services"
  * leads anywhere else, or if the request says what its status means.
  */
 export function redirectOf(
-  { status, headers: { location } }: HttpResponse,
+  { status, headers: { location } }: Pick<HttpResponse, "status" | "headers">,
   { results = {}, fail = [], unknown = [] }: HttpOptions,
   { service = "", services, plan }: Peers,
   visited: readonly (NodeId | undefined)[],

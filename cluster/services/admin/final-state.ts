@@ -10,6 +10,8 @@ const CHECKER = "final-state";
 /** A node may be amid an entry, or amid work in the background: only a difference that stays for so many looks counts. */
 const STEADY_LOOKS = 5;
 const MOST_LOOKS = 20;
+/** A request may fail by chance, as on a busy machine. */
+const MOST_FAILURES = 3;
 /** Characters of a part that an explanation shows. */
 const SHOWN = 120;
 
@@ -24,14 +26,15 @@ export async function compareStates(
   const members = nodes.names.filter((node) => !nodes.get(node).vacant);
   if (members.length < 2) return undefined;
   let last = { seen: "", looks: 0 };
+  let failures = 0;
   for (let look = 0; look < MOST_LOOKS; look++) {
     const asked = members.map(async (node) => [node, await requests.send(node, state)] as const);
     const states: States | undefined = await Promise.all(asked).then(
       (answers) => new Map(answers),
       () => undefined,
     );
-    if (states === undefined) return undefined;
-    if (new Set([...states.values()].map(({ position }) => position)).size === 1) {
+    if (states === undefined && ++failures === MOST_FAILURES) return undefined;
+    if (states !== undefined && new Set([...states.values()].map(({ position }) => position)).size === 1) {
       const verdict = verdictOn(states);
       const seen = JSON.stringify([...states]);
       last = { seen, looks: seen === last.seen ? last.looks + 1 : 1 };

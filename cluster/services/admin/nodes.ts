@@ -12,7 +12,7 @@ import type { LoggedEvents, Trace } from "./events.ts";
 
 /** The evidence of a fault whose target is a node of the core. */
 export const SPARED = "skipped: the node belongs to the quorum whose recovery is being tested";
-const FAILOVER_MS = 2_000;
+export const FAILOVER_MS = 2_000;
 
 export interface ManagedNode {
   readonly service: Service<RealSystem>;

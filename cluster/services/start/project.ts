@@ -1,7 +1,8 @@
 /** Fits a launch to the project in Faultline's working directory: its scripts, programs and files. */
 
-import { join, relative } from "node:path";
+import { join, relative, resolve } from "node:path";
 import type { Plan } from "../../../core/plan.ts";
+import { isFile } from "../../files.ts";
 import { quoted } from "../../shell.ts";
 import { isNodeCommand, programOf } from "../command.ts";
 import type { ImageFolder } from "../image/tree.ts";
@@ -12,6 +13,8 @@ import { seenFrom } from "./files.ts";
 import { type Job, lineOf, mapSteps, NOTHING, type Step, stepsOf, wordsOf } from "./job.ts";
 import { binFolders } from "./packages.ts";
 import { skippedIn } from "./skipped.ts";
+
+const INTERPRETER = /(?:^|\/)(?:node|python|pypy|ruby|perl|php|sh|bash)[\d.]*$/;
 
 /** A folder that a node works in. What it changes there goes to its own directory. */
 export interface Project {
@@ -95,9 +98,9 @@ export function inProject(
       hasShell: hasShell || needsShell,
       depth: 0,
     });
-    // A system without services gives absolute paths, unless it starts a script or a program of a package.
+    // In a system without services, only the program and its script may be files of the project.
     const isDirect = "command" in whole && (whole.command[0] === command[0] || command[0]?.includes("/"));
-    if (plan.services === undefined && isDirect && !isOfImage) return command;
+    if (plan.services === undefined && isDirect && !isOfImage) return withProgram(command, launch, here);
     const skipped = skippedIn(whole, isMigrated);
     for (const why of new Set(skipped.values()))
       remarks.add(
@@ -130,6 +133,30 @@ export function inProject(
     jobs,
     remarks: [...remarks],
   };
+}
+
+/**
+ * The command with an absolute path for its program, or for the script of an interpreter, if that is a file of the
+ * project. Any other relative path, such as that of a data file, stays in the node's directory.
+ */
+function withProgram(command: readonly string[], { worksIn, files, init }: Launch, here: string): string[] {
+  const [program = ""] = command;
+  const position = INTERPRETER.test(program)
+    ? command.findIndex((word, i) => i > 0 && !word.startsWith("-"))
+    : program.includes("/")
+      ? 0
+      : -1;
+  const word = command[position];
+  if (word === undefined || worksIn !== undefined || !isFile(resolve(here, word))) return [...command];
+  // The node may have a file of the same name, among its `files` or from an earlier command.
+  const earlier = init.slice(
+    0,
+    init.includes(command as string[]) ? init.indexOf(command as string[]) : undefined,
+  );
+  const isOwn = [...Object.keys(files), ...earlier.flatMap((each) => each.slice(1))].some((text) =>
+    text.split(/[\s=]/).some((part) => join(part) === join(word)),
+  );
+  return isOwn ? [...command] : command.with(position, resolve(here, word));
 }
 
 /** A folder is inside itself. */

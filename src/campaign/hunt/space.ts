@@ -14,6 +14,7 @@ import { nodeNames } from "../../../core/services.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
+import { HookError } from "../../../systems/hooks/settings.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { ownRequestsOf } from "../../../systems/requests.ts";
 import { OWN_CLIENT } from "../../../workloads/clients.ts";
@@ -291,7 +292,7 @@ function refusalOf(attempt: () => unknown): string | undefined {
     attempt();
     return undefined;
   } catch (error) {
-    if (error instanceof UsageError) return error.message;
+    if (error instanceof UsageError && !(error instanceof HookError)) return error.message;
     throw error;
   }
 }

@@ -2,6 +2,7 @@
 
 import { describeUnmet, unmetAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
+import { DEFINITION } from "../../../core/runner/interfaces.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import type { Scope } from "../../../core/scope.ts";
 import type { SwarmHints } from "../../../core/search/hints.ts";
@@ -143,6 +144,11 @@ function whyTooShort({ space, ledger }: Hunter, budget: number | undefined): str
 
 function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCoverage): string | undefined {
   if (ledger.total === 0) return "no trial was finished; raise --budget";
+  // The trials that do not call a defective function pass, and say nothing about what that function was to test.
+  const defect = [...ledger.workloads.values()]
+    .flatMap(({ scope }) => scope.notCompared)
+    .find(({ kind, what }) => kind === "checker" && what === DEFINITION);
+  if (defect !== undefined) return defect.detail;
   const decided = ledger.trials.valid + ledger.trials.invalid;
   if (decided === 0) return `no trial could be decided: ${undecided[0]?.reason}`;
   if (isMostlyUnknown(ledger.trials.unknown, ledger.total))

@@ -6,6 +6,8 @@ import { DefiniteError } from "../../../core/client.ts";
 import { httpOptionsOf, tlsOf } from "../../../core/endpoint.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { ClientError, shortened } from "../../client-errors.ts";
+import { HttpError } from "../../http/protocol.ts";
+import { redirectOf } from "../../http/redirects.ts";
 import { withSecureContext } from "../../http/tls.ts";
 
 const LONGEST_LINE = 1 << 20;
@@ -22,8 +24,11 @@ export async function* linesOf(
     throw new ClientError(`lines got ${shortened(path)}, but needs a path that begins with /`);
   const response = await responseTo(context, path, signal);
   const { statusCode: status = 0 } = response;
-  if (status < 200 || status >= 300)
-    throw new DefiniteError(`GET ${path}: HTTP ${status} ${shortened(await text(response))}`.trimEnd());
+  if (status < 200 || status >= 300) {
+    const message = `GET ${path}: HTTP ${status} ${shortened(await text(response))}`.trimEnd();
+    // The client has not declared a redirect that leads out of the cluster, or in a circle.
+    throw status < 400 ? new HttpError(message, { definite: true }) : new DefiniteError(message);
+  }
   const decoder = new TextDecoder();
   let rest = "";
   for await (const chunk of response) {
@@ -35,15 +40,26 @@ export async function* linesOf(
   if (rest !== "") yield rest;
 }
 
-function responseTo(context: ServiceContext, path: string, signal: AbortSignal): Promise<IncomingMessage> {
+/** Follows a redirect to another node of the cluster, as `http` does. */
+async function responseTo(
+  context: ServiceContext,
+  path: string,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
   const { address, port, endpoint } = context;
   const tls = withSecureContext(tlsOf(context));
   const origin = `${tls ? "https" : "http"}://${address.includes(":") ? `[${address}]` : address}:${port}`;
   const options = { ...tls, ...httpOptionsOf(endpoint, HEADERS), agent: false, signal };
-  return new Promise((resolve, reject) => {
-    (tls ? getSecurely : get)(`${origin}${endpoint?.path ?? ""}${path}`, options, resolve).on(
-      "error",
-      reject,
-    );
-  });
+  const visited = [context.node];
+  for (let url = new URL(`${origin}${endpoint?.path ?? ""}${path}`); ; ) {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      (url.protocol === "https:" ? getSecurely : get)(url, options, resolve).on("error", reject);
+    });
+    const head = { status: response.statusCode ?? 0, headers: { location: response.headers.location } };
+    const next = endpoint === undefined ? redirectOf(head, {}, context, visited) : undefined;
+    if (next === undefined) return response;
+    response.on("error", () => {}).destroy();
+    visited.push(next.node);
+    url = next.url;
+  }
 }

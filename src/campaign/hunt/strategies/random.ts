@@ -84,7 +84,7 @@ function possible(size: Size | undefined, space: Space, { workload }: Turn): Siz
 }
 
 /** Prefers faults that the workload has not met yet, and those that take effect under it more than under others. */
-function faultWeight(hunter: Hunter, { workload, weight }: Turn, { name }: Fault): number {
+function faultWeight(hunter: Hunter, { workload, weight }: Turn, { name, needs }: Fault): number {
   const { space, ordinary, outlaster } = hunter;
   const here = ordinary.workloads.get(workload.name)?.faults.get(name) ?? { drawn: 0, effective: 0 };
   let [drawn, effective] = [0, 0];
@@ -96,8 +96,12 @@ function faultWeight(hunter: Hunter, { workload, weight }: Turn, { name }: Fault
   const rate = (here.effective + 1) / (here.drawn + 1);
   const affinity = space.system.swarm?.onlyFor?.[name] === undefined ? rate / Math.sqrt(usual) : 3 * rate;
   // A hunt of services has few trials, so each fault gets its first one early.
-  const untried = space.system.services === undefined ? 4 : 50;
+  // So does an operator's own request, which the user has declared for the sake of the hunt.
+  const isRequest = needs.includes("requests");
+  const untried = space.system.services === undefined && !isRequest ? 4 : 50;
   const unmet = drawn === 0 ? untried : here.drawn === 0 ? 1.5 : 1;
   const outlastsLeases = outlaster.clocks.leases.size > 0 && name === "long-pause" ? 5 : 1;
-  return (weight?.(faultKey(name)) ?? 1) * Math.min(3, affinity) * unmet * outlastsLeases;
+  return (
+    (weight?.(faultKey(name)) ?? 1) * Math.min(3, affinity) * unmet * outlastsLeases * (isRequest ? 2 : 1)
+  );
 }
