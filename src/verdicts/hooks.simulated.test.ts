@@ -1,5 +1,6 @@
 /** An operator's own requests, and the parts of a definition that would otherwise be ignored in silence. */
 import { it } from "vitest";
+import { blocks, read } from "../docs/testing/pages.ts";
 import { projectsOf, testCases } from "./testing/cases.ts";
 
 const open = projectsOf("hooks");
@@ -33,6 +34,32 @@ it.each([
   await open()
     .write("plan.json", plan)
     .check({ args: `run --system moving --plan plan.json ${QUICK}`, code: 0 });
+});
+
+const example = (page: string, info: RegExp): string =>
+  blocks(read(`docs/guides/${page}`), info)[0]?.body ?? "";
+
+it("runs the requests of the guide on stores", async () => {
+  const imports = 'import { defineSystem } from "faultline"; import { store } from "./store.mjs";';
+  const admin = example("stores.md", /^js requests$/);
+  await open()
+    .write("guide.mjs", `${imports} export default defineSystem({ ...store, ${admin} });`)
+    .write("plan.yaml", example("stores.md", /^yaml requests$/))
+    .check({ args: `run --system ./guide.mjs --plan plan.yaml ${QUICK}`, code: 0, prints: ["moveShard x1"] });
+});
+
+it("runs the requests of the guide on YAML", async () => {
+  const admin = example("yaml-systems.md", /^yaml requests$/);
+  await open()
+    .write("plan.json", {
+      script: [{ f: "write" }, { fault: "repair" }, { fault: "moveShard" }, { f: "read" }],
+    })
+    .check({
+      edits: [["moving.yaml", "admin:\n  move: POST /move/{{ value }}\n", `${admin.trimEnd()}\n`]],
+      args: `run --system ./moving.yaml --plan plan.json ${QUICK}`,
+      code: 0,
+      prints: ["repair x1", "moveShard x1"],
+    });
 });
 
 testCases(open, {

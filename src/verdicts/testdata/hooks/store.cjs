@@ -21,6 +21,7 @@ const routes = {
     for (const watch of watches) if (watch.key === key) watch.response.write(`${value}\n`);
     return null;
   },
+  repair: () => null,
   async move(key) {
     if (MISTAKE === "forgetful-move") save([...data].filter(([each]) => each !== key));
     await new Promise((resolve) => setTimeout(resolve, 300));

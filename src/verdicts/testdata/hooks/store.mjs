@@ -14,7 +14,7 @@ export const store = {
   quorum: "all",
   program: ({ id, nodes, options }) => ({
     command: ["node", "store.cjs"],
-    env: { ID: id, MISTAKE: options.mistake, PRIMARY: `${nodes[0].address}:7000` },
+    env: { ID: id, VERSION: options.version, MISTAKE: options.mistake, PRIMARY: `${nodes[0].address}:7000` },
   }),
   clients: { register },
 };
