@@ -152,6 +152,7 @@ const real = [
   "cluster/real/",
   ...[
     "command",
+    "env-file",
     "launch",
     "node-paths",
     ...["inputs", "results", "store"].map((file) => `prepared/${file}`),

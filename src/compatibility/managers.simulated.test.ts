@@ -24,7 +24,7 @@ const FILES = {
       name: "ids",
       defaults: { place: "simulated", nodes: 1, faults: [], duration: 1, rate: 10 },
       ports: [8080],
-      program: () => ({ command: ["node", resolve("server.ts")] }),
+      program: () => ({ command: ["node", "--import", "tsx", resolve("server.ts")] }),
       clients: { "unique-ids": ({ http }) => ({ generate: () => http.get("/") }) },
     });`,
 };
