@@ -100,7 +100,7 @@ export class ScriptWriter {
     const active = injection.flatMap(({ as }) => as ?? []);
     const hasWrite = variation !== "no write";
     const stranded = strandsLeader(round) && hasWrite ? [strandedWrites(FIRST_FAULT)] : [];
-    const requested = request === undefined ? [] : requestOf(request);
+    const requested = request === undefined ? [] : requestOf(request, "rest");
     const before = [
       ...(request === undefined ? [] : SPREAD),
       ...(operation === undefined || lasts ? [] : [{ f: operation }]),
@@ -317,8 +317,8 @@ export class ScriptWriter {
   }
 }
 
-function requestOf(request: string): Step[] {
-  return [{ fault: request, duration: 0 }, { wait: REQUEST_SECONDS }];
+function requestOf(request: string, target?: string): Step[] {
+  return [{ fault: request, ...(target && { target }), duration: 0 }, { wait: REQUEST_SECONDS }];
 }
 
 function injectionOf({ fault, target, lasts, variation }: Round, name: string): Step[] {

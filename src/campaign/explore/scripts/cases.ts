@@ -4,6 +4,7 @@ import { NO_LEADER } from "../../../../core/script/cast.ts";
 import type { Step } from "../../../../core/script/steps.ts";
 import type { Operations } from "../../../../core/search/scripts/operations.ts";
 import {
+  contains,
   isTelling,
   plainRounds,
   ROUNDS_OF_REQUESTS,
@@ -122,14 +123,17 @@ export class StoreCases {
     const { nodes, hasLeader, failsOver } = style;
     const writer = new ScriptWriter(style);
     const rankOf = (round?: Round): number => (round && !isTelling(round) ? RANKS.varied : RANKS.telling);
+    // Most mistakes of an operation or a request show when a node has missed it, or when all nodes restart.
+    const rankBeside = (round: Round): number =>
+      isTelling(round) && ROUNDS_OF_REQUESTS.some((each) => contains(round, each)) ? RANKS.telling : RANKS.crashPoint;
     this.addPlain(rankOf);
     for (const round of variedRounds(nodes)) this.#addRound(round, rankOf(round));
     for (const operation of [undefined, ...operations.further]) {
       for (const round of operation === undefined ? [] : plainRounds(nodes).filter(isTelling))
-        this.#addRound({ ...round, operation }, RANKS.crashPoint);
+        this.#addRound({ ...round, operation }, rankBeside(round));
       for (const request of requests)
         for (const round of ROUNDS_OF_REQUESTS)
-          this.#addRound({ ...round, operation, request }, RANKS.crashPoint);
+          this.#addRound({ ...round, operation, request }, rankBeside(round));
     }
     // Without a leader, the plain rounds have named the first two nodes.
     for (const node of namesEachNode ? nodeNames(nodes).slice(hasLeader ? 0 : 2) : [])

@@ -94,6 +94,11 @@ function race(sketch: Sketch): void {
   sketch.add({ heal: as }, { wait: length }, { until: "writable" });
 }
 
+/** The calls by which a node sends something to its peers in ordinary work. */
+function sendings({ usualCalls }: Knowledge): Knowledge["calls"] {
+  return usualCalls.filter(({ name }) => name === "request" || name === "send");
+}
+
 /** Makes one of an operator's own requests, which may meet clients, slow links, a crash or a partition. */
 function makeRequest(sketch: Sketch): void {
   const { requests, calls, callsOfRequests } = sketch.store;
@@ -210,6 +215,24 @@ export const MOVES = {
       const nth = sketch.pick(1, 1, 2);
       sketch.add(sketch.crashAt(sketch.pick(...sketch.store.calls), someone(sketch, moment), { nth }));
       if (moment !== "early") sketch.write();
+    },
+  },
+  // A write that reaches only some replicas. No later write to its key makes them agree, so the store has to.
+  interruption: {
+    weight: (store) =>
+      // In a Raft group, the listed crash points do this.
+      !(store.hasLeader && store.isSymmetric) && sendings(store).length > 0 ? withAny(4, "kill", "power")(store) : 0,
+    chances: { before: 0.9 },
+    make(sketch) {
+      const [{ hasLeader, nodes }, as] = [sketch.store, sketch.name("crash")];
+      const writer = hasLeader ? sketch.name("writer") : `n${sketch.random.between(1, nodes)}`;
+      const more = { nth: sketch.random.between(1, nodes - 1), downMs: sketch.milliseconds(0.1, 4) };
+      sketch.write(1, KEYS.interrupted);
+      if (hasLeader) sketch.add({ until: "leader", as: writer });
+      sketch.add({ ...sketch.crashAt(sketch.pick(...sendings(sketch.store)), writer, more), as });
+      sketch.write(1, KEYS.interrupted, writer);
+      sketch.read();
+      sketch.add({ heal: as }, { wait: sketch.seconds(0.2, 2) });
     },
   },
   disk: {
@@ -337,6 +360,8 @@ export const MOVES = {
     weight: (store) => (store.hasLeader ? 1.5 : 4),
     chances: { before: 0.7, late: 0.5 },
     make(sketch) {
+      // On slow links, each read meets writes that have reached only some replicas.
+      if (!sketch.store.hasLeader && sketch.chance(0.6)) slowLinks(sketch, sketch.seconds(1, 2));
       sketch.add({ load: true });
       if (sketch.allows("loss") && sketch.chance(0.7))
         for (const among of [10, 40]) hitMessages(sketch, "all", among);

@@ -175,8 +175,14 @@ function addTour(sketch: Sketch, strands = sketch.chance(0.3)): void {
       sketch.add({ fault: "transfer", target: "follower", duration: 0 }, { wait: sketch.seconds(0.1, 0.1) });
     }
   } else if (canCut) {
+    // A store with a controller may promote only a replica that has had time to catch up.
+    const isPatient = !sketch.store.isSymmetric && sketch.chance(0.6);
     for (let turn = 0; turn < (sketch.change === "stranded" ? 4 : 3); turn++) {
       const role = turn === 0 && sketch.away && sketch.chance(0.35) ? "follower" : "leader";
+      if (isPatient && sketch.away !== undefined) {
+        sketch.bringBack();
+        sketch.add({ wait: sketch.seconds(1, 2) });
+      }
       sketch.takeAway({ fault: "partition", target: sketch.minority(role) }, role === "leader");
       if (strands && sketch.stranded) sketch.write(2, KEYS.stranded, sketch.stranded);
       sketch.read();

@@ -100,13 +100,13 @@ export class DrawnSearch {
   }
 
   #knowledge({ style, faults, requests }: Subject, isSymmetric = true): Knowledge {
-    const { calls, callsOfSnapshots, callsOfRequests, usualSync, events, writesPerSnapshot } = this.reached;
+    const { calls, callsOfSnapshots, callsOfRequests, usualCalls, usualSync, events, writesPerSnapshot } = this.reached;
     const { admin } = this.#space.system;
     const { least, usual, most } = FAILOVER_SECONDS;
     const median = this.#failovers.toSorted((a, b) => a - b)[this.#failovers.length >> 1] ?? usual;
     return {
       ...style,
-      ...{ calls, callsOfSnapshots, callsOfRequests, usualSync, events, writesPerSnapshot },
+      ...{ calls, callsOfSnapshots, callsOfRequests, usualCalls, usualSync, events, writesPerSnapshot },
       ...{ faults, requests, isSymmetric },
       failoverSeconds: Math.min(most, Math.max(least, median)),
       joins:

@@ -21,6 +21,8 @@ export interface Knowledge extends Style {
   readonly calls: readonly Omit<SystemCall, "node">[];
   /** Those of the calls that come with snapshots, and the sync that comes with each entry or vote. */
   readonly callsOfSnapshots: Knowledge["calls"];
+  /** Those of the calls that come with the first election and the first write. */
+  readonly usualCalls: Knowledge["calls"];
   /** Those of the calls that come with an operator's own requests. */
   readonly callsOfRequests: Knowledge["calls"];
   readonly usualSync: Omit<SystemCall, "node"> | undefined;
@@ -39,7 +41,7 @@ interface Away {
 }
 
 /** Keys that no random load reaches. A lost write shows only as long as no later one has its key. */
-export const KEYS = { first: "r1000", stranded: "r1001", bulk: "r1002", rounds: ["r1003", "r1004"] } as const;
+export const KEYS = { first: "r1000", stranded: "r1001", bulk: "r1002", interrupted: "r1005", rounds: ["r1003", "r1004"] } as const;
 
 /** Any write is reported as this too, if it happens to cross the end of a page. */
 export const PARTIAL_WRITE = "partial write";
