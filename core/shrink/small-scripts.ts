@@ -13,7 +13,7 @@ export interface StoreStyle {
   readonly hasLeader: boolean;
   /** Whether the others may be expected to serve while one node is away. */
   readonly failsOver: boolean;
-  /** Undefined for a workload whose calls may refer to each other, which steps cannot. */
+  /** Undefined if the plan cannot be assembled. */
   readonly operations: Operations | undefined;
   /** The operator's own requests. */
   readonly requests: readonly string[];

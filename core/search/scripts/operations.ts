@@ -27,7 +27,9 @@ const UNSEEN_FAILOVER_SECONDS = 3;
 /** How long the load runs before the first fault and after the last step, so that watches and locks are in use. */
 const MARGIN: Step = { wait: 1 };
 
-export function operationsOf(workload: Workload<Signature, unknown>): Operations {
+/** The calls of a project's own workload may refer to each other, which steps cannot, so it gets no single calls. */
+export function operationsOf(workload: Workload<Signature, unknown>, isBuiltIn = true): Operations {
+  if (!isBuiltIn) return { further: [], keyed: [], hasProbe: workload.probes !== undefined };
   const probes = workload.singleCalls ?? workload.probes?.() ?? [];
   const forms = Object.entries(workload.functions?.() ?? {});
   const write = probes.find(({ isRead, draw }) => !isRead && draw)?.f;

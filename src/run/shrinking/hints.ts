@@ -1,14 +1,14 @@
 /** What the shrinker knows about a plan's system. */
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { operationsOf } from "../../../core/search/scripts/operations.ts";
 import { guessesFor } from "../../../core/shrink/guesses.ts";
 import type { ShrinkOptions } from "../../../core/shrink/shrink.ts";
 import type { Leadership } from "../../../reports/explain/leadership.ts";
 import { sceneOf } from "../../../reports/explain/scene.ts";
 import { ownRequestsOf } from "../../../systems/requests.ts";
 import { builtins } from "../../registry.ts";
-import type { Resolved } from "../assemble.ts";
-import { operationsFor } from "../operations.ts";
+import { type Resolved, testOf } from "../assemble.ts";
 import { resolve } from "../resolve.ts";
 
 /** `failed` is the plan's run, which shows whether the store has a leader. */
@@ -29,7 +29,7 @@ export function shrinkHintsOf(resolved: Resolved, failed?: Run): Omit<ShrinkOpti
   const style = {
     hasLeader,
     failsOver: system.quorum !== "all",
-    operations: unlessThrown(() => operationsFor(resolved)),
+    operations: unlessThrown(() => operationsOf(testOf(resolved).workload, isOfStore)),
     requests: ownRequestsOf(system),
   };
   return {

@@ -125,7 +125,9 @@ export class StoreCases {
     const rankOf = (round?: Round): number => (round && !isTelling(round) ? RANKS.varied : RANKS.telling);
     // Most mistakes of an operation or a request show when a node has missed it, or when all nodes restart.
     const rankBeside = (round: Round): number =>
-      isTelling(round) && ROUNDS_OF_REQUESTS.some((each) => contains(round, each)) ? RANKS.telling : RANKS.crashPoint;
+      isTelling(round) && ROUNDS_OF_REQUESTS.some((each) => contains(round, each))
+        ? RANKS.telling
+        : RANKS.crashPoint;
     this.addPlain(rankOf);
     for (const round of variedRounds(nodes)) this.#addRound(round, rankOf(round));
     for (const operation of [undefined, ...operations.further]) {

@@ -6,9 +6,11 @@ import { hitsOf } from "../../../../core/result.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import { whyBeyondLimits } from "../../../../core/script/limits.ts";
+import { operationsOf } from "../../../../core/search/scripts/operations.ts";
 import { contains, type Round } from "../../../../core/search/scripts/rounds.ts";
 import type { Style } from "../../../../core/search/scripts/writer.ts";
-import { operationsFor } from "../../../run/operations.ts";
+import { builtins } from "../../../registry.ts";
+import { testOf } from "../../../run/assemble.ts";
 import { resolveAll } from "../../../run/resolve.ts";
 import type { Engine } from "../../engine.ts";
 import { ExecutorError } from "../../executor/executor.ts";
@@ -322,11 +324,12 @@ function workloadsToTry({ workloads }: Space, isHunt: boolean): string[] {
 function subjectOf(workload: string, style: Style, space: Space): Subject {
   const workloadOptions = space.workloads.find(({ name }) => name === workload)?.fixed;
   const plan = { ...space.fixed, workload, workloadOptions, nodes: style.nodes, faults: [] };
+  const resolved = resolveAll(plan, space.registry);
   const faults = space.faults.filter((fault) => workload === "register" || applies(space, fault, workload));
   return {
     workload,
     style,
-    operations: operationsFor(resolveAll(plan, space.registry)),
+    operations: operationsOf(testOf(resolved).workload, builtins.workloads.includes(resolved.workload)),
     faults: faults.map(({ name }) => name),
     requests: faults.flatMap(({ name, needs }) => (needs.includes("requests") ? name : [])),
     isStyled: false,

@@ -221,7 +221,9 @@ export const MOVES = {
   interruption: {
     weight: (store) =>
       // In a Raft group, the listed crash points do this.
-      !(store.hasLeader && store.isSymmetric) && sendings(store).length > 0 ? withAny(4, "kill", "power")(store) : 0,
+      !(store.hasLeader && store.isSymmetric) && sendings(store).length > 0
+        ? withAny(4, "kill", "power")(store)
+        : 0,
     chances: { before: 0.9 },
     make(sketch) {
       const [{ hasLeader, nodes }, as] = [sketch.store, sketch.name("crash")];

@@ -12,7 +12,12 @@ const STORE: Knowledge = {
   ...{ nodes: 3, hasLeader: true, failsOver: true, readsFollowers: true, hasEnding: true },
   ...{ calls: [SYNC], callsOfSnapshots: [SYNC], usualSync: SYNC, events: ["become-leader"] },
   faults: builtins.faults.map(({ name }) => name),
-  ...{ requests: ["snapshot"], callsOfRequests: [], usualCalls: [{ name: "send", target: "n1" }], isSymmetric: true },
+  ...{
+    requests: ["snapshot"],
+    callsOfRequests: [],
+    usualCalls: [{ name: "send", target: "n1" }],
+    isSymmetric: true,
+  },
   failoverSeconds: 1.5,
   writesPerSnapshot: 20,
   joins: "before its addition",

@@ -100,7 +100,8 @@ export class DrawnSearch {
   }
 
   #knowledge({ style, faults, requests }: Subject, isSymmetric = true): Knowledge {
-    const { calls, callsOfSnapshots, callsOfRequests, usualCalls, usualSync, events, writesPerSnapshot } = this.reached;
+    const { calls, callsOfSnapshots, callsOfRequests, usualCalls, usualSync, events, writesPerSnapshot } =
+      this.reached;
     const { admin } = this.#space.system;
     const { least, usual, most } = FAILOVER_SECONDS;
     const median = this.#failovers.toSorted((a, b) => a - b)[this.#failovers.length >> 1] ?? usual;

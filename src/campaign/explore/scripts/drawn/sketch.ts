@@ -41,7 +41,13 @@ interface Away {
 }
 
 /** Keys that no random load reaches. A lost write shows only as long as no later one has its key. */
-export const KEYS = { first: "r1000", stranded: "r1001", bulk: "r1002", interrupted: "r1005", rounds: ["r1003", "r1004"] } as const;
+export const KEYS = {
+  first: "r1000",
+  stranded: "r1001",
+  bulk: "r1002",
+  interrupted: "r1005",
+  rounds: ["r1003", "r1004"],
+} as const;
 
 /** Any write is reported as this too, if it happens to cross the end of a page. */
 export const PARTIAL_WRITE = "partial write";
