@@ -112,9 +112,10 @@ class Search implements Campaign<HuntEntry, Searched> {
     this.budget = budget;
     this.#request = request;
     this.#space = spaceFor(request, session.project);
-    // Whoever allows only one client has ruled out the races among the cases.
-    this.#cases = input.concurrency === 1 && !hasOnlyCases ? undefined : caseSourceOf(this.#space, seed);
-    // Its cases must differ from the listed ones before it, at least in their seeds.
+    // The listed cases have races, and those of a service hit any of its programs.
+    const isNarrowed = input.concurrency === 1 || (input.target !== undefined && this.#space.system.services);
+    this.#cases = isNarrowed && !hasOnlyCases ? undefined : caseSourceOf(this.#space, seed);
+    // The hunt repeats some listed scripts, so it gets another seed.
     const settings = {
       input,
       seed: seed + 1,
