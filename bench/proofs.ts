@@ -21,6 +21,8 @@ interface Proof {
   /** The project in src/verdicts/testdata. */
   readonly folder: string;
   readonly edits: readonly Edit[];
+  /** The edits of each store that must pass the plan. By default that is the store without edits. */
+  readonly passing?: readonly (readonly Edit[])[];
   readonly plan: PlanInput;
 }
 
@@ -48,8 +50,15 @@ const proofs: readonly Proof[] = [
         plan: { system, ...(nodes && { nodes }), ...plans[name] },
       })),
   ),
-  ...blindFixes.flatMap(({ name, folder, system, workload, edits, fixes }) =>
-    fixes
+  ...blindFixes.flatMap(({ name, folder, system, workload, edits, fixes }) => [
+    {
+      name: `symptom/${name}`,
+      folder,
+      edits,
+      passing: fixes.map((fix) => [...edits, ...fix.edits]),
+      plan: { system, workload, script: scripts[name] },
+    },
+    ...fixes
       .filter(({ isFull }) => !isFull)
       .map((fix) => ({
         name: `partial/${name}/${fix.name}`,
@@ -57,15 +66,17 @@ const proofs: readonly Proof[] = [
         edits: [...edits, ...fix.edits],
         plan: { system, workload, script: scripts[`${name}/${fix.name}`] },
       })),
-  ),
+  ]),
 ];
 
-async function validityOf({ folder, edits, plan }: Proof): Promise<string> {
+async function validityOf({ folder, plan }: Proof, edits: readonly Edit[]): Promise<string> {
   return (await runInMemory({ seed: 1, ...plan }, await copiedProject(folder, edits))).result.validity;
 }
 
 for (const proof of proofs.filter(({ name }) => name.match(process.argv[2] ?? ""))) {
-  const [planted, right] = [await validityOf(proof), await validityOf({ ...proof, edits: [] })];
-  console.log(`${proof.name}: ${planted}, and ${right} without it`);
-  if (planted !== "invalid" || right !== "valid") process.exitCode = 1;
+  const planted = await validityOf(proof, proof.edits);
+  const others: string[] = [];
+  for (const edits of proof.passing ?? [[]]) others.push(await validityOf(proof, edits));
+  console.log(`${proof.name}: ${planted}, and ${others.join(", ")} without it`);
+  if (planted !== "invalid" || others.some((each) => each !== "valid")) process.exitCode = 1;
 }

@@ -78,3 +78,27 @@ ignores-ids/ids-not-transferred:
   - { wait: 4 }
   - { f: repeat }
   - { f: read }
+
+# For each bug, its plainest symptom. Every fix of that bug passes this script, also a partial one.
+snapshots-only:
+  - { f: write, key: x }
+  - { wait: 1 }
+  - { fault: kill, target: n1, duration: 0 }
+  - { f: read, key: x }
+degraded-reads:
+  - { f: write, key: x, value: 1, on: n1 }
+  - { wait: 1 }
+  - { fault: partition, target: n3 }
+  - { f: write, key: x, value: 2, on: n1 }
+  - { f: read, key: x, on: n3 }
+  - { wait: 2 }
+unconfirmed-removal:
+  - { f: write, key: x, value: 1 }
+  - { fault: partition, target: n2 }
+  - { f: write, key: x, value: 2, on: n2 }
+  - { wait: 6 }
+  - { f: read, key: x, on: n1 }
+ignores-ids:
+  - { f: add, value: 1 }
+  - { f: repeat }
+  - { f: read }

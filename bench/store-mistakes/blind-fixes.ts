@@ -163,8 +163,10 @@ export const blindFixes: readonly FixedBug[] = [
       ["writes-only", "Writes fail, but reads still succeed.", failsIf("change")],
       [
         "recent-heartbeat",
-        "The request fails only if the controller has been silent for 1.5 s, since no failover comes sooner.",
-        failsIf("performance.now() - controllerHeardAt > 1500"),
+        "The request fails only after a new epoch or 1.5 s without the controller, since no failover comes sooner.",
+        failsIf(
+          "(view.epoch !== epoch || state.epoch !== epoch || performance.now() - controllerHeardAt > 1500)",
+        ),
         [REPLICA, "let confirmedEpoch;", "let confirmedEpoch;\nlet controllerHeardAt = 0;"],
         [
           REPLICA,
