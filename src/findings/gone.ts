@@ -147,6 +147,8 @@ class Inquiry {
       const why = hunt.cutShort && runs === 0 ? `raise ${hunt.cutShort.by}` : hunt.lastProblem;
       return { ...unknown(own, `too few runs of the hunt were valid${why ? `: ${why}` : ""}`), hunt };
     }
+    if (hunt.cutShort && hunt.faults.length === 0 && this.#question.plan.faults.length > 0)
+      return { ...unknown(own, `${hunt.cutShort.by} ended the hunt before its first fault; raise it`), hunt };
     // A fix may remove the very call that a script aims at. The listed cases then stand in for the script.
     const { exploredCase, scriptSteps } = this.#question.plan;
     const isListed = (exploredCase ?? scriptSteps) !== undefined && hunt.doubt === undefined;

@@ -80,7 +80,7 @@ it("a suite's cell fails with a finding, which is saved as a test that needs no 
   rmSync(project.path("store"), { recursive: true });
   // Without a budget for shrinking, its rate rests on one run.
   project.write("saved/a.yaml", project.read("saved/a.yaml").replace("failed: 1 of 1", "failed: 20 of 20"));
-  const saved = await repro(project, "saved --trials 12 --jobs 1");
+  const saved = await repro(project, "saved --trials 14 --jobs 1");
   expect([saved.code, ...saved.forms.map(({ presence }) => presence)]).toEqual([0, "there", "gone"]);
   expect(saved.anomalies).toContain(STALE_INDEX);
 });

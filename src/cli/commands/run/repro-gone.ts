@@ -47,7 +47,7 @@ export function reproSession(command: Command, status = new Status()): Session {
       status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget));
     else if (event.kind === "progress" && event.planned !== undefined) {
       const runs = `${event.done} of at most ${counted(event.planned, "run")}`;
-      status.update(() => `hunting  ${runs}  ${Math.round(event.seconds)} s`);
+      status.update((takeTask) => `${takeTask() ?? "hunting"}  ${runs}  ${Math.round(event.seconds)} s`);
     }
   };
   return {
