@@ -101,9 +101,7 @@ Examples:
   npx faultline repro F-3fa9c1 --save scenarios/stale-read.yaml
   npx faultline repro scenarios --place docker       every scenario file in that folder
 
-Once the script of a finding, a saved scenario or a failed run passes, a hunt of about two
-CPU-minutes tries to break the same guarantee in another way.
-
+A bug whose script passes is gone only after a hunt, which takes about two CPU-minutes.
 Exit codes: 0 all behaved as expected, or the finding is gone; 1 an unexpected violation, or the
 finding is there; 2 it cannot tell, or a broken form did not fail. A run has that of its verdict.`;
 
