@@ -15,6 +15,7 @@ import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
 import { visitPrecedents } from "../precedence.ts";
+import { type Baseline, type Torn, tornTransfer } from "./torn-transfer.ts";
 
 /** What the store says of one account. */
 export type Account = {
@@ -49,6 +50,8 @@ export interface BankCheckerOptions {
   readonly overdrafts?: boolean;
   /** Sum of all balances. */
   readonly total: number;
+  /** The balance of each account at the start, if it is known. It helps to name a transfer that was torn. */
+  readonly balance?: number;
 }
 
 type AnyRead = OperationOf<BankSignature, "read"> & { readonly type: "ok" };
@@ -67,7 +70,11 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
       const transferred = history.byFunction("transfer").filter((transfer) => transfer.type === "ok");
       const reads = history.byFunction("read").filter((read) => read.type === "ok");
       let farthest = 0;
-      for (const read of reads) farthest = Math.max(farthest, checkBalances(read, options, findings));
+      for (const read of reads) {
+        // Later totals may be wrong for the same reason.
+        const tornIn = () => (farthest === 0 ? tornBefore(read, history, options) : undefined);
+        farthest = Math.max(farthest, checkBalances(read, options, findings, tornIn));
+      }
 
       const transfers = transferred.filter(
         (transfer): transfer is Transfer =>
@@ -94,7 +101,12 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
 }
 
 /** Returns by how much the total is wrong; 0 if an account has no balance. */
-function checkBalances(read: AnyRead, options: BankCheckerOptions, findings: Findings): number {
+function checkBalances(
+  read: AnyRead,
+  options: BankCheckerOptions,
+  findings: Findings,
+  tornIn: () => Torn | undefined,
+): number {
   const { accounts, others = [], total, overdrafts } = options;
   const balances = balancesIn(read.output);
   const at = "revision" in read.output ? ` at revision ${read.output.revision}` : "";
@@ -149,14 +161,50 @@ function checkBalances(read: AnyRead, options: BankCheckerOptions, findings: Fin
       );
   }
   if (missing || sum === total) return 0;
+  const torn = at === "" ? tornIn() : undefined;
+  const { from, to, amount } = torn?.transfer.input ?? {};
+  const why = torn
+    ? ` That fits if it saw only the ${torn.half} of the transfer of ${amount} from ${from} to ${to} by ${who(torn.transfer)}.`
+    : "";
   findings.add(
     "wrong total",
     "bank: money is neither made nor lost",
-    [read.completeIndex],
-    () => `${who(read)} read accounts that sum up to ${sum} instead of ${total}${at}.`,
-    { value: sum, expected: total },
+    [...(torn ? [torn.transfer.invokeIndex] : []), read.completeIndex],
+    () => `${who(read)} read accounts that sum up to ${sum} instead of ${total}${at}.${why}`,
+    {
+      value: sum,
+      expected: total,
+      ...(torn && { half: torn.half, amount, from, to, keys: [`${from}`, `${to}`] }),
+    },
   );
   return Math.abs(sum - total);
+}
+
+/** Compares the read with the last one before it that had the right total, or else with the balances of the beginning. */
+function tornBefore(
+  read: AnyRead,
+  history: History<BankSignature>,
+  options: BankCheckerOptions,
+): Torn | undefined {
+  const { accounts, balance, total } = options;
+  const sumOf = (balances: Balances): number =>
+    Object.values(balances).reduce<number>((sum, each) => sum + (each ?? 0), 0);
+  const right = history
+    .byFunction("read")
+    .findLast(
+      (each): each is AnyRead =>
+        each.type === "ok" &&
+        each.completeIndex < read.invokeIndex &&
+        sumOf(balancesIn(each.output)) === total,
+    );
+  const baselines: Baseline[] = [
+    ...(right ? [{ balances: balancesIn(right.output), read: right }] : []),
+    ...(balance === undefined
+      ? []
+      : [{ balances: Object.fromEntries(accounts.map((name) => [name, balance])) }]),
+  ];
+  const transfers = history.byFunction("transfer");
+  return baselines.flatMap((each) => tornTransfer(transfers, each, read, balancesIn(read.output)) ?? [])[0];
 }
 
 /** What a read says of each account, with revisions or without. */

@@ -39,6 +39,34 @@ it("takes out the writes after the one that the final state lacks, in one run", 
   expect(shrinking.runs.count).toBe(2);
 });
 
+it("finds the moment at which a fault must hit an operation, once the earlier calls are gone", async () => {
+  const transfers = Array.from({ length: 20 }, (_, at) => ({ at, thread: 0, f: "transfer", value: at }));
+  const kill = { at: 19.01, f: "start-kill", value: {} };
+  const plan = parsePlan({ script: [...transfers, kill, { at: 20, thread: 0, f: "read", value: null }] });
+  const failure = { checker: "bank", anomaly: "wrong total" };
+  // A transfer takes 20 ms. The moment at which it can be torn depends on the calls before it.
+  const run = async ({ script }) => {
+    const events = script.flatMap(({ at, thread: process = NEMESIS, f, value }) => [
+      { time: at * SECOND, process, type: "invoke", f, value },
+      { time: (process === NEMESIS ? at : at + 0.02) * SECOND, process, type: "ok", f, value },
+    ]);
+    const history = new History(events.map((event, index) => ({ ...event, index })));
+    const [all, [read]] = [history.byFunction("transfer"), history.byFunction("read")];
+    const moment = all.length === 20 ? 0.01 : 0.004;
+    const torn = all.find(({ invokeTime }) => Math.abs(kill.at - invokeTime / SECOND - moment) < 0.001);
+    const anomalies = torn
+      ? [{ name: failure.anomaly, witness: [torn.invokeIndex, read.completeIndex] }]
+      : [];
+    const validity = torn ? "invalid" : "valid";
+    const verdicts = [{ checker: "bank", validity, anomalies }];
+    return { history, result: { validity, counts: { events: 1 }, nodeEnds: [], verdicts } };
+  };
+  const first = { plan, failure, run: await run(plan) };
+  const shrinking = new Shrinking({ run, spent: () => 0, costly: true }, [failure], first);
+  await focus(shrinking);
+  expect(shrinking.plan.script.map(({ f }) => f)).toEqual(["transfer", "start-kill", "read"]);
+});
+
 it("shrinks a crash of a costly run without repeating the operations long before it", async () => {
   const events = Array.from({ length: 50 }, (_, value) => [
     { process: 0, type: "invoke", f: "add", value },

@@ -18,6 +18,9 @@ const CLOSEST = 2;
 /** With fewer operations before it, a fault that counts requests or calls has to hit an earlier one. */
 const EARLY_HITS = [1, 2, 3, 4];
 
+/** How many moments of an operation a fault is aimed at. */
+const SWEPT = 31;
+
 interface Parts {
   readonly spans: readonly Unit[];
   readonly operations: readonly ScriptedCall[];
@@ -64,6 +67,9 @@ export async function focus(shrinking: Shrinking): Promise<void> {
   };
   // A fault that is not aimed hits the right moment with some seeds only.
   if (await fails([last], SEEDS)) return;
+  const swept = sweep(shrinking.best);
+  for (const script of swept) if (await shrinking.acceptSeeds(script, 1)) return;
+  if (swept.length > 0) shrinking.renewPatience();
   // A race needs operations far from any fault. If all spans together do not fail, no subset is worth a run.
   if (spans.length > 1 && (await fails(spans, 2))) await ddmin(spans, fails);
 }
@@ -112,6 +118,55 @@ function closeUps(found: Found, span: Unit): ScriptedCall[][] {
   return aimsOf(fields(start.value), outcome.evidence).map((value) =>
     joined([before, [{ ...start, value }, ...heal], after, ending]),
   );
+}
+
+/**
+ * A fault may have to hit one moment of an operation, such as that between the debit and the credit of a transfer.
+ * Removing any earlier call then changes the timing, so that no call seems removable. These scripts have only the fault
+ * and the witness, and move the operation that the fault has hit in ever finer steps, until the fault hits that moment.
+ */
+function sweep(found: Found): ScriptedCall[][] {
+  const { plan, run } = found;
+  const { spans, ending } = partsOf(found);
+  const became = operationsOf(plan, run.history);
+  const calls = ending.filter(({ thread }) => thread !== undefined).slice(0, -1);
+  for (const call of calls.toReversed()) {
+    const { f, invokeTime = 0, completeTime = 0 } = became[plan.script?.indexOf(call) ?? -1] ?? {};
+    const momentOf = ([start]: Unit): number => outcomeOf(found, start as ScriptedCall).at;
+    const during = spans.filter(
+      (span) => momentOf(span) * SECOND <= completeTime && invokeTime <= (span[1]?.at ?? Infinity) * SECOND,
+    );
+    const hitting = during.find((span) => momentOf(span) * SECOND >= invokeTime);
+    const span = hitting ?? during.at(-1);
+    const latencies = run.history.client.flatMap((op) =>
+      op.f === f && op.type === "ok" ? (op.completeTime - op.invokeTime) / SECOND : [],
+    );
+    // Under faults, most operations have also waited for others.
+    const usual = latencies.sort((a, b) => a - b)[latencies.length >> 3];
+    if (span === undefined || usual === undefined) continue;
+    // An operation that began during the fault has met some later moment of it, such as the end of a migration.
+    const latest = hitting ? momentOf(span) : call.at + usual;
+    // The call that shows the failure has to follow the moved one.
+    const last = ending.findLast(({ thread }) => thread !== undefined);
+    const shown = (became[plan.script?.indexOf(last ?? call) ?? -1]?.completeTime ?? 0) / SECOND;
+    const others = ending.flatMap((each) =>
+      each === call
+        ? []
+        : each === last && each.at <= latest
+          ? { ...each, at: Math.max(shown, latest + usual) }
+          : each,
+    );
+    return Array.from({ length: SWEPT }, (_, i) => {
+      const at = Math.max(0, latest - 2 * usual * fractionAt(i + 1));
+      return joined([span, [{ ...call, at }], others]);
+    });
+  }
+  return [];
+}
+
+/** 1/2, 1/4, 3/4, 1/8, …: the van der Corput sequence. */
+function fractionAt(position: number): number {
+  return position === 0 ? 0 : ((position & 1) + fractionAt(position >> 1)) / 2;
 }
 
 /** When the start of a fault completed, in seconds, and what it reported. */

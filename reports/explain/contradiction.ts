@@ -57,6 +57,7 @@ const EDGES: { readonly [standard: string]: readonly [kind: Edge["kind"], ...lab
   "revision did not grow": ["conflict", "rev {earlierRevision}, then {revision}"],
   "two holders at once": ["conflict", "both hold the lock"],
   "lost lock renewed": ["conflict", "both hold the lock"],
+  "wrong total": ["wr", "only the {half}"],
   "deleted element": ["missed", "misses the delete"],
   "early lease expiry": ["conflict", "{leftNs} left"],
 };

@@ -137,7 +137,11 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "a watch skipped changes of {key} before revision {upTo}",
   ],
   "deleted element": ["Deleted element returned", "a read has {element} after its delete was acknowledged"],
-  "wrong total": ["Wrong total", "the accounts sum to {value} instead of {expected}"],
+  "wrong total": [
+    "Wrong total",
+    "the accounts sum to {value} instead of {expected}, as if the transfer of {amount} from {from} to {to} were torn: only its {half} shows",
+    "the accounts sum to {value} instead of {expected}",
+  ],
   "impossible balances": [
     "Duplicate or lost transfer",
     "the final balances do not fit the {transfers} acknowledged transfers, of which some were repeated",

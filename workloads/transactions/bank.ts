@@ -124,7 +124,7 @@ function loadOf({ accounts: count, balance, maxTransfer, reads }: z.infer<typeof
       return { f: "transfer", value: { from: accountName(from), to: accountName(to), amount } };
     }),
     final: finalReads(READ),
-    checkers: [bankChecker({ accounts, total: count * balance })],
+    checkers: [bankChecker({ accounts, total: count * balance, balance })],
   };
 }
 
