@@ -43,7 +43,8 @@ export function grpcClientIn(tree: Tree): Client | undefined {
       ({ name, request }) => /put|set|write/i.test(name) && named(request, /^val(ue)?$/i),
     );
     const read = keyed.find(({ name, response }) => /get|read/i.test(name) && named(response, /^val(ue)?$/i));
-    if (write && read) return clientOf(service, write, read);
+    const remove = keyed.find(({ name }) => /^(del|delete|remove)(key|value)?$/i.test(name));
+    if (write && read) return clientOf(service, write, read, remove);
   }
   for (const service of services) {
     const [first, ...rest] = service.methods.filter(
@@ -107,7 +108,7 @@ function refusalOf({ response }: Method, isRead: boolean): string {
   return conditions.join(" || ");
 }
 
-function clientOf(service: Service, write: Method, read: Method): Client {
+function clientOf(service: Service, write: Method, read: Method, remove: Method | undefined): Client {
   const requestOf = ({ request }: Method): string => {
     const fields = [named(request, /^key$/i), named(request, /^val(ue)?$/i)].flatMap((field, i) => {
       const argument = i === 0 ? "key" : "value";
@@ -136,8 +137,22 @@ function clientOf(service: Service, write: Method, read: Method): Client {
       ...check(refusalOf(read, true)),
       `      return ${found ? `reply.${found.name}` : `/^\\d+$/.test(${value})`} ? Number(${value}) : null;`,
       "    },",
+      ...(remove
+        ? [
+            "    async delete(key) {",
+            `      const reply = await call(${literal(remove.name)}, ${requestOf({ ...remove, request: remove.request.filter(({ name }) => /^key$/i.test(name)) })});`,
+            ...check(refusalOf(remove, false)),
+            "    },",
+          ]
+        : []),
     ]),
-    notes: [["client", `${write.name} and ${read.name} of ${service.name} in ${service.file}`], BY_NAMES],
+    notes: [
+      [
+        "client",
+        `${write.name}${remove ? `, ${remove.name}` : ""} and ${read.name} of ${service.name} in ${service.file}`,
+      ],
+      BY_NAMES,
+    ],
   };
 }
 

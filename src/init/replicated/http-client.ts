@@ -44,12 +44,13 @@ const numberIn = (value) => ([undefined, null, ""].includes(value) ? null : Numb
 };
 
 export function httpClientOf(routes: Routes): Client {
-  const { write, read, valueAt, acknowledgement, missing, refusedWrites, refusedReads } = routes;
+  const { write, read, valueAt, acknowledgement, missing, refusedWrites, refusedReads, deletion } = routes;
   const bodiesOf = (responses: readonly HttpResponse[]): unknown[] =>
     responses.filter(isSuccess).map(({ body }) => body);
   const isAbsent = missing?.status === 404;
   const absent = isAbsent ? likeBody(null) : isSuccess(missing) ? likeMissing(missing?.body, valueAt) : [];
   const acknowledged = likeAcknowledgement(acknowledgement.body, bodiesOf(refusedWrites).length > 0);
+  const deleted = likeAcknowledgement(deletion?.acknowledgement.body, bodiesOf(refusedWrites).length > 0);
   const isTaken = (conditions: readonly Condition[]) => (body: unknown) =>
     conditions.every(([, holds]) => holds(body));
   const codeOf = (conditions: readonly Condition[]): string => conditions.map(([code]) => code).join(" && ");
@@ -63,6 +64,13 @@ export function httpClientOf(routes: Routes): Client {
     ),
   ];
   const unsure = (isSo: boolean, text: string): Note[] => (isSo ? [["unsure", text]] : []);
+  const checking = (name: string, f: string, conditions: readonly Condition[]): string[] =>
+    conditions.length === 0
+      ? []
+      : [
+          `// After any other response, the outcome of a ${f} is unknown.\nfunction ${name}(body) {\n  if (!(${codeOf(conditions)})) throw new Error(JSON.stringify(body));\n}`,
+        ];
+  const deleting = deletion && callOf(deletion.request);
   const reading = callOf(read, isAbsent ? "{ results: { 404: null } }" : undefined);
   return {
     helpers: [
@@ -74,20 +82,25 @@ export function httpClientOf(routes: Routes): Client {
         "  throw new Error(JSON.stringify(body));",
         "}",
       ].join("\n"),
-      ...(acknowledged.length === 0
-        ? []
-        : [
-            `// After any other response, the outcome of a write is unknown.\nfunction acknowledged(body) {\n  if (!(${codeOf(acknowledged)})) throw new Error(JSON.stringify(body));\n}`,
-          ]),
+      ...checking("acknowledged", "write", acknowledged),
+      ...checking("deleted", "delete", deleted),
     ],
     lines: [
       "({ http }) => ({",
       `  write: ${acknowledged.length === 0 ? `(key, value) => ${callOf(write)}` : `async (key, value) => acknowledged(await ${callOf(write)})`},`,
       `  read: async (key) => numberIn(await ${reading}${parameters}),`,
+      ...(deleting
+        ? [
+            `  delete: ${deleted.length === 0 ? `(key) => ${deleting}` : `async (key) => deleted(await ${deleting})`},`,
+          ]
+        : []),
       "})",
     ],
     notes: [
-      ["client", `${write.method} ${write.path} wrote a value, and ${read.method} ${read.path} returned it`],
+      [
+        "client",
+        `${write.method} ${write.path} wrote a value, and ${read.method} ${read.path} returned it${deletion ? `; ${deletion.request.method} ${deletion.request.path} deleted it` : ""}`,
+      ],
       ...(statuses.length > 0
         ? [
             [

@@ -68,6 +68,10 @@ describe("init", () => {
     );
 
   it("takes the services of a Compose file, and the requests of the README", async () => {
+    // A DELETE has no value, so it leaves none.
+    edit(composed, "server.mjs", (text) =>
+      text.replace('(method === "PUT") store', '(method !== "GET") store'),
+    );
     await expectEnd(
       composed,
       "init",
@@ -75,8 +79,10 @@ describe("init", () => {
       /wrote suite\.yaml/,
       /wrote .*faultline\.yml/,
       /PUT \/kv\/<key> wrote/,
+      /DELETE\s+\/kv\/<key>\s+deleted/,
     );
     await expectValid(composed);
+    expect(composed.latest("history.jsonl")).toContain('"delete"');
     expect(JSON.parse(composed.latest("plan.json"))).toMatchObject({ nodes: 3, workload: "register" });
   });
 

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { folderWith } from "../../../cluster/services/start/testing/folder.ts";
 import { treeAt } from "../application/tree.ts";
+import { deletesFor } from "./deletes.ts";
 import { grpcClientIn } from "./grpc-client.ts";
 import { clusterIn } from "./nodes.ts";
-import { candidatesIn } from "./requests.ts";
+import { candidatesIn, type Request } from "./requests.ts";
 import { columnsOf } from "./trial.ts";
 
 const found = (files: Parameters<typeof folderWith>[0]) => clusterIn(treeAt(folderWith(files)));
@@ -208,6 +209,23 @@ it("takes no request that deletes for a read", () => {
   expect(candidatesIn(lines.map((line) => `curl ${line}`).join("\n"), "").reads).toEqual([
     { method: "GET", path: "/kv/<key>" },
   ]);
+});
+
+it.each([
+  ["-X PUT h:1/kv/a -d 1", "h:1/kv/a", "", "DELETE /kv/<key>"],
+  ["-X POST h:1/set?key=a&value=1", "h:1/get?key=a", "", "POST /del?key=<key>"],
+  [`h:1/do -d '{"op":"set","key":"a","value":1}'`, "h:1/a", "", 'POST /do {"op":"delete","key":"<key>"}'],
+  [`h:1/run -d 'SET x 1'`, "h:1/a", "", 'POST /run "DEL <key>"'],
+  ["-X PUT h:1/kv/a -d 1", "h:1/kv/a", "-X POST h:1/v2/remove/a", "POST /v2/remove/<key>"],
+])("tries a delete beside curl %s", (writing, reading, deleting, expected) => {
+  const lines = [writing, reading, deleting, "-X DELETE h:1/members/n2", "-X POST h:1/remove"];
+  const candidates = candidatesIn(lines.map((line) => `curl ${line}`).join("\n"), "");
+  const [write, read] = [candidates.writes[0], candidates.reads[0]] as [Request, Request];
+  const tried = deletesFor(write, read, candidates).map(({ method, path, body }) =>
+    `${method} ${path} ${JSON.stringify(body) ?? ""}`.trim(),
+  );
+  expect(tried).toContain(expected);
+  expect(tried.join()).not.toMatch(/members|<value>/);
 });
 
 describe("a gRPC service without methods for keys", () => {

@@ -1,4 +1,4 @@
-/** The requests that may write or read a key: those of the project's documents, and usual ones at the paths in its source. */
+/** The requests that may write, read or delete a key: those of the project's documents, and usual ones at the paths in its source. */
 import { split } from "shlex";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { isObject } from "../../../core/history/json.ts";
@@ -9,7 +9,7 @@ export const VALUE = "<value>";
 
 /** Its texts have KEY and VALUE in place of the arguments. A body that is a string is sent as it is, and any other as JSON. */
 export interface Request {
-  readonly method: "GET" | "POST" | "PUT" | "PATCH";
+  readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly path: string;
   readonly body?: unknown;
   /** Whether the value is sent as a JSON number. */
@@ -19,24 +19,35 @@ export interface Request {
 export interface Candidates {
   readonly writes: readonly Request[];
   readonly reads: readonly Request[];
+  /** Only those of the documents. See deletes.ts for the others. */
+  readonly deletes: readonly Request[];
 }
 
 const OF_KEY = /^(key|k|name)$/i;
 const OF_VALUE = /^(value|val|v|data)$/i;
 const STEM = /\/(kv\w*|keys?|store|data|db|values?|entries|items?|records?|set|put|write|get|read)$/i;
-const DESTRUCTIVE = /\b(del|delete|remove|cas|join|leave|shutdown|kill|crash)\b/i;
+const DELETING = /\b(del|delete|remove)\b/i;
+const DESTRUCTIVE = /\b(cas|join|leave|shutdown|kill|crash)\b/i;
+/** A request that deletes one of these is an operator's. */
+const OF_CLUSTER = /node|member|peer|server|cluster|admin/i;
 const MOST_STEMS = 10;
 
 /** Those of the documents come first. */
 export function candidatesIn(documents: string, code: string): Candidates {
   const lines = allIn(documents.replaceAll("\\\n", " "), /\bcurl(?:\.exe)? (.*)/g);
-  const all = [...lines.flatMap((line) => curlRequest(line) ?? []), ...stemsIn(code).flatMap(usualRequests)];
+  const documented = lines.flatMap((line) => curlRequest(line) ?? []);
+  const deletes = documented.filter(isDelete).filter((each) => !OF_CLUSTER.test(JSON.stringify(each)));
+  const all = [...documented.filter((each) => !isDelete(each)), ...stemsIn(code).flatMap(usualRequests)];
   const distinct = [...new Map(all.map((request) => [JSON.stringify(request), request]))];
   const having = (hasValue: boolean): Request[] =>
     distinct.flatMap(([text, request]) =>
       text.includes(KEY) && text.includes(VALUE) === hasValue ? request : [],
     );
-  return { writes: having(true), reads: having(false) };
+  return { writes: having(true), reads: having(false), deletes };
+}
+
+function isDelete({ method, path, body }: Request): boolean {
+  return DELETING.test(`${method} ${path} ${JSON.stringify(body)}`);
 }
 
 /** The path and the body for one key and value. */
@@ -59,7 +70,7 @@ function curlRequest(line: string): Request | undefined {
   const data = option(/^(-d|--data(-raw|-binary)?|--json)$/);
   const named =
     option(/^(-\w*X|--request)$/) ?? words.map((word) => /^-\w*X([A-Z]+)$/.exec(word)?.[1]).find(Boolean);
-  const method = (["GET", "POST", "PUT", "PATCH"] as const).find(
+  const method = (["GET", "POST", "PUT", "PATCH", "DELETE"] as const).find(
     (each) => each === (named ?? (data === undefined ? "GET" : "POST")),
   );
   const [, target] =
@@ -76,9 +87,12 @@ function curlRequest(line: string): Request | undefined {
     placeholderOf(name) ? `${name}=${placeholderOf(name)}` : pair,
   );
   const has = (placeholder: string): boolean => JSON.stringify([body, search]).includes(placeholder);
-  const missing = [KEY, ...(method === "GET" || has(KEY) ? [] : [VALUE])].filter((each) => !has(each));
+  const hasNoValue = method === "GET" || DELETING.test(`${method} ${target} ${data}`);
+  const missing = [KEY, ...(hasNoValue || has(KEY) ? [] : [VALUE])].filter((each) => !has(each));
   const segments = folders.split("/");
   const path = [...segments.slice(0, Math.max(1, segments.length - missing.length)), ...missing].join("/");
+  // A path such as /remove has no key that could be replaced.
+  if (DELETING.test(`${target}`) && !DELETING.test(`${path}?${search}`)) return undefined;
   const isNumeric = /"(value|val|v|data)": *\d/i.test(data ?? "");
   return { method, path: search ? `${path}?${search}` : path, body, ...(isNumeric && { isNumeric }) };
 }
@@ -89,7 +103,7 @@ function placeholderOf(name: string): string | undefined {
 
 /** For a command such as "SET x 1". */
 function inCommand(text: string): string | undefined {
-  const [, verb, separator] = /^(set|put|get) \w+(?:([ =])\S+)?$/i.exec(text) ?? [];
+  const [, verb, separator] = /^(set|put|get|del|delete) \w+(?:([ =])\S+)?$/i.exec(text) ?? [];
   return verb && `${verb} ${KEY}${separator ? separator + VALUE : ""}`;
 }
 

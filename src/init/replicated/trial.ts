@@ -1,4 +1,7 @@
-/** Boots a cluster in the simulator, sees which ports its nodes open, and tries requests until a read returns what was written. */
+/**
+ * Boots a cluster in the simulator, sees which ports its nodes open, and tries requests
+ * until a read returns what was written. It then tries to delete a key.
+ */
 
 import { accepts } from "../../../cluster/services/probes.ts";
 import { isObject } from "../../../core/history/json.ts";
@@ -14,6 +17,7 @@ import type { HttpResponse } from "../../../workloads/http/protocol.ts";
 import { projectOf } from "../../project/config.ts";
 import { runInMemory } from "../../run/stored-run.ts";
 import type { FoundCluster } from "./commands.ts";
+import { deletesFor } from "./deletes.ts";
 import { type Candidates, filled, KEY, type Request } from "./requests.ts";
 
 /** A write and a read that belong together, and what the nodes responded. */
@@ -30,6 +34,8 @@ export interface Routes {
   /** The responses of nodes to a write that had no effect, and to a read that did not return the value. */
   readonly refusedWrites: readonly HttpResponse[];
   readonly refusedReads: readonly HttpResponse[];
+  /** A request after which a written key was read as a missing one, and the response to that request. */
+  readonly deletion?: { readonly request: Request; readonly acknowledgement: HttpResponse };
 }
 
 export interface Trial {
@@ -60,13 +66,20 @@ export async function tryCluster(
 ): Promise<Trial> {
   const trial: Trial = { ports: [] };
   const harmful = new Set<Request>();
+  let hasTriedDeletes = false;
   for (let boot = 0; boot < BOOTS; boot++) {
     let explorer: Explorer | undefined;
     const system = systemOf(cluster, ports, async (context) => {
       explorer = new Explorer(context, harmful);
       trial.ports = await explorer.ports(ports);
       const routes = await explorer.routes(trial.ports, candidates);
-      if (routes !== undefined) trial.routes = routes;
+      if (routes === undefined) return;
+      trial.routes = routes;
+      if (hasTriedDeletes) return;
+      // A node may crash over one of them. The next boot then tries none.
+      hasTriedDeletes = true;
+      const deletion = await explorer.deletion(routes, deletesFor(routes.write, routes.read, candidates));
+      if (deletion !== undefined) trial.routes = { ...routes, deletion };
     });
     try {
       const plan = {
@@ -207,6 +220,37 @@ class Explorer {
         };
       }
     return "no effect";
+  }
+
+  /** Writes a key through each node, and tries the requests on it until a read responds as it does for a missing key. */
+  async deletion(
+    { write, read, ports, missing }: Routes,
+    requests: readonly Request[],
+  ): Promise<Routes["deletion"]> {
+    const readOf = (at: number, value: number) => this.#send(at, ports, read, keyOf(value));
+    const written = [];
+    for (const each of await this.#writeToAll(write, ports))
+      if (isSuccess(each.response) && pathTo(each.value, (await readOf(each.at, each.value))?.body))
+        written.push(each);
+    const [{ at, value } = { at: -1, value: 0 }] = written;
+    const textOf = (response: HttpResponse | undefined, key: string): string =>
+      // A response may have a number that changes, such as an index.
+      JSON.stringify([
+        `${response?.status}`,
+        JSON.stringify(response?.body)?.replaceAll(key, KEY).replace(/\d+/g, "0"),
+      ]);
+    for (const request of at < 0 || missing === undefined ? [] : requests) {
+      const acknowledgement = await this.#send(at, ports, request, keyOf(value));
+      if (acknowledgement === undefined || !isSuccess(acknowledgement)) continue;
+      await wait(this.#context.runtime, TIMEOUT);
+      const after = await readOf(at, value);
+      if (pathTo(value, after?.body)) continue;
+      // Any other change was a write, and the key no longer serves for a further request.
+      return textOf(after, keyOf(value)) === textOf(missing, UNWRITTEN)
+        ? { request, acknowledgement }
+        : undefined;
+    }
+    return undefined;
   }
 
   /** Each node gets a key and a value of its own. */
