@@ -296,6 +296,7 @@ export const requiredMethods: { readonly [kind: string]: readonly string[] } = {
 /** The methods that a client of a built-in kind may have too, beside `setup` and `close`. */
 const optionalMethods: { readonly [kind: string]: readonly string[] } = {
   register: ["cas", "delete"],
+  set: ["delete"],
   queue: ["browse"],
   lock: ["renew"],
 };

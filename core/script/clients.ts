@@ -7,6 +7,7 @@ import type { Probe } from "../workload.ts";
 import type { Calls } from "./calls.ts";
 import type { Damage } from "./damage.ts";
 import type { Feed } from "./feed.ts";
+import { formOf } from "./functions.ts";
 import { Outages } from "./outages.ts";
 import type { Scene } from "./scene.ts";
 import type { Step } from "./steps.ts";
@@ -32,6 +33,8 @@ export class Clients {
   readonly #damage: Damage;
   readonly #sleep: (time: Nanos) => Promise<void>;
   #acknowledgedKey: string | undefined;
+  /** The node whose client has last opened a session. */
+  #inSession: NodeId | undefined;
   readonly #pending = new Map<NodeId, number>();
   /** The index of the event at which `server` last served. */
   #lastServed = -1;
@@ -84,6 +87,10 @@ export class Clients {
   async callAnywhere(step: Step): Promise<Probe | undefined> {
     const { now, bound } = this.#scene;
     const isRead = this.calls.isRead(step.f);
+    const { session } = formOf(this.#scene.functions, step.f) ?? {};
+    if (session === "continues" && this.#inSession !== undefined)
+      return void (await this.#outcomesOn(this.#inSession, step));
+    if (session === "opens" || session === "apart") return this.#writeWithoutProbe(step);
     if (!isRead && this.calls.expectsResults && this.write && this.write.spareKey === undefined)
       return this.#writeWithoutProbe(step);
     const probe = isRead ? this.read : this.write;
@@ -216,12 +223,15 @@ export class Clients {
     const began = this.#scene.now();
     const [threads, pending] = [this.#threadsOf(node), this.#pending.get(node) ?? 0];
     this.#pending.set(node, pending + 1);
+    const { session } = formOf(this.#scene.functions, call.f) ?? {};
     const completion = await (pending < mostPending || threads.length === 0
-      ? (this.#feed.performNow(threads, call) ?? this.#scene.invokeAside(node, call))
+      ? (this.#feed.performNow(session === "apart" ? [] : threads, call) ??
+        this.#scene.invokeAside(node, call))
       : this.#feed.perform(threads, call));
     this.#pending.set(node, (this.#pending.get(node) ?? 1) - 1);
     if (completion.type !== "ok") return completion;
     this.hasServed = true;
+    if (session === "opens") this.#inSession = node;
     const server = completion.node ?? node;
     if (this.#damage.rest.includes(server)) [this.server, this.#lastServed] = [server, completion.index];
     if (call.f !== this.write?.f || call.key === undefined || !this.calls.keys.has(call.key))

@@ -26,6 +26,14 @@ export interface FunctionForm<In extends Json = Json, Out extends Json = Json> {
   readonly result?: z.ZodType;
   /** The part of its output that is compared with `expect`; all of it by default. */
   resultOf?(output: Out): Json;
+  /**
+   * For clients that hold something, such as a lock: which client makes a step that has no `on`. One that "opens" a
+   * session tries the nodes in turn until it succeeds, and that client also makes each step that "continues" it. A step
+   * "apart" tries the nodes in turn too, and always by a new client, also with `on`.
+   *
+   * @hidden
+   */
+  readonly session?: "opens" | "continues" | "apart";
   /** The values by which the checkers tell writes apart. If a script repeats one, their anomalies count as unknown. */
   unique?(value: In, key: string | undefined): readonly Json[];
 }

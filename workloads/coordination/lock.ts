@@ -60,7 +60,12 @@ export const genericLock: WorkloadFactory<SystemConnection<LockClient>> = {
     const lock: Lock = { leaseMs: null, uncertain: false, canRenew: false, holds: 0 };
     return overClient<HoldsSignature, LockClient>({
       name: "lock",
-      functions: () => ({ acquire: {}, renew: { result: z.boolean() }, release: {}, try: {} }),
+      functions: () => ({
+        acquire: { session: "opens" },
+        renew: { session: "continues", result: z.boolean() },
+        release: { session: "continues" },
+        try: { session: "apart" },
+      }),
       generator: eachThread(stateful(IDLE, turns(Math.round(holdMs * MILLISECOND), renewals, lock))),
       // Without a lease, a lock may rightly be lost for good, and a client that waits for it would look like an outage.
       final: deferred(() => (lock.uncertain && lock.leaseMs === null ? concat() : tries(lock.leaseMs))),

@@ -158,14 +158,15 @@ describe("a renewal", () => {
     expect(names(await play("lock", { mistake, duration: 10, workloadOptions: { renewals: 1 } }))).toContain(
       name,
     );
-    const [holder, rival] = [{ on: "n1" }, { f: "try", on: "n2" }];
+    // The rival is a client of its own, although there is only one node.
+    const rival = { f: "try" };
     const middle: Step[] =
       mistake === "ignores-renewals"
-        ? [{ wait: 0.25 }, { f: "renew", ...holder }, { wait: 0.2 }, rival]
-        : [{ wait: 0.5 }, rival, { f: "renew", ...holder }];
-    const steps = scripted({ f: "acquire", ...holder }, ...middle, { f: "release", ...holder });
-    expect(names(await play("lock", { ...steps, nodes: 2 }))).toEqual([]);
-    expect(names(await play("lock", { ...steps, nodes: 2, mistake }))).toEqual([name]);
+        ? [{ wait: 0.25 }, { f: "renew" }, { wait: 0.2 }, rival]
+        : [{ wait: 0.5 }, rival, { f: "renew" }];
+    const steps = scripted({ f: "acquire" }, ...middle, { f: "release" });
+    expect(names(await play("lock", steps))).toEqual([]);
+    expect(names(await play("lock", { ...steps, mistake }))).toEqual([name]);
   });
 });
 

@@ -24,7 +24,10 @@ export function withDeletes(
   const added: Json[] = [];
   return {
     ...workload,
-    functions: () => ({ ...workload.functions(), delete: { argument: whole.nullable(), example: 1 } }),
+    functions: () => ({
+      ...workload.functions(),
+      delete: { argument: whole.nullable(), example: 1, draw: () => null },
+    }),
     generator: deferred(() =>
       canDelete && share > 0
         ? new Deleting(workload.generator, share, { adding: new Map(), candidates: [] })

@@ -193,7 +193,7 @@ function withRepeat(functions: Functions, repeatable: readonly string[]): Functi
   const expected = `expected no value, or the f and the value of an earlier ${repeatable.join(" or ")}`;
   return {
     ...functions,
-    [REPEAT]: { argument: z.union([z.null(), ...forms], expected), ...(keys && { keys }) },
+    [REPEAT]: { argument: z.union([z.null(), ...forms], expected), draw: () => null, ...(keys && { keys }) },
   };
 }
 
