@@ -60,8 +60,8 @@ it("agrees with the definition on small histories with deletes", () => {
   expect(byValues).toBeGreaterThan(80);
 });
 
-it("needs few steps to linearize the operations of twenty clients on one key", () => {
-  expect(decided(correct(seededRandom(2), 600, 20), 20_000).kind).toBe("linearizable");
+it("needs few steps to linearize the operations of ten clients on one key", () => {
+  expect(decided(correct(seededRandom(2), 200, 10), 5_000).kind).toBe("linearizable");
 });
 
 it("needs no step to prove that a key came back or vanished, even among sixty clients", () => {

@@ -78,15 +78,18 @@ export function endOf({ invokeTime, completeTime }: Operation): Nanos {
 /** "write x 3", "r x [1], append y 2". `keys` are those that matter. */
 export function callOf(operation: Operation, keys: readonly Json[], length = CALL_LENGTH): string {
   const { f, key, input } = operation;
-  if (f === REPEAT && typeof fields(input).f === "string") {
-    const { f: first, value = null } = fields(input);
-    const request = callOf({ ...operation, f: String(first), input: value }, keys, length - f.length - 1);
-    return `${f} ${request}`;
-  }
+  const first = firstAttemptOf(operation);
+  if (first !== operation) return `${f} ${callOf(first, keys, length - f.length - 1)}`;
   if (isTransaction(input)) return clipped(linesOf(operation, keys).join(", "), length);
   const head = key === undefined ? f : `${f} ${key}`;
   const values = input === null ? "" : summary(withoutOrigins(input), keys, length - head.length - 1, false);
   return clipped(`${head} ${values}`.trimEnd(), length);
+}
+
+/** A repetition with the function and the value of its request. Any other operation stays as it is. */
+export function firstAttemptOf(operation: Operation): Operation {
+  const { f, value = null } = fields(operation.input);
+  return operation.f === REPEAT && typeof f === "string" ? { ...operation, f, input: value } : operation;
 }
 
 /** The steps of a transaction that are on `keys` or on ranges, else all: "append x 3", "r y → [1 2]". */
@@ -165,7 +168,7 @@ function summary(value: Json, keys: readonly Json[], length: number, isResult: b
   for (const part of parts)
     if (text.length + separator.length + part.length <= length) text += separator + part;
     // Entries of a table, such as accounts, would look complete.
-    else if (scalars.every(([name]) => /\d$/.test(name))) return `${text}…`;
+    else if (scalars.every(([name]) => !Number.isNaN(Number(name.slice(-1))))) return `${text}…`;
   return text;
 }
 

@@ -110,8 +110,8 @@ class Repeating extends Wrapper<Signature, RepeatSettings, Memory> {
 /** Short and long delays are equally likely: from 0.1 s to 1 s as likely as from 1 s to 10 s. */
 function delayUpTo(longest: Nanos, random: Random): Nanos {
   if (random.chance(SHARE_AT_ONCE) || longest <= SHORTEST_DELAY) return 0;
-  let doublings = 0;
-  while (SHORTEST_DELAY * 2 ** (doublings + 1) < longest) doublings++;
-  const from = SHORTEST_DELAY * 2 ** random.between(0, doublings);
+  const doublings: Nanos[] = [];
+  for (let delay = SHORTEST_DELAY; delay < longest; delay *= 2) doublings.push(delay);
+  const from = random.pick(doublings);
   return Math.floor(from + random.next() * (Math.min(2 * from, longest) - from));
 }

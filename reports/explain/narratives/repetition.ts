@@ -1,7 +1,7 @@
 /** A request that was sent again with the same id, and whose second application explains a wrong result. */
 import type { Operation } from "../../../core/history/history.ts";
 import { lasting } from "../../html/format.ts";
-import { labelOf } from "../operations.ts";
+import { callOf, firstAttemptOf, labelOf } from "../operations.ts";
 import { type Narrator, operationStep } from "./narrative.ts";
 
 const STEP_LENGTH = 44;
@@ -24,7 +24,7 @@ export const appliedTwice: Narrator = ({ run, anomaly, window }, culprit) => {
   };
   const overwritten =
     window.against && ![first, again, culprit].includes(window.against) ? [window.against] : [];
-  const request = labelOf(again, facts, undefined, STEP_LENGTH).call.replace(/^repeat /, "");
+  const request = callOf(firstAttemptOf(again), [], STEP_LENGTH);
   const delay = lasting(again.invokeTime - first.invokeTime);
   return {
     title: "Request applied twice",
