@@ -20,7 +20,7 @@ import type { Sighting } from "./sightings.ts";
 import { kindOf } from "./violation.ts";
 
 /** A violation that does not count against the fix. */
-export interface Other {
+interface Other {
   readonly sighting: Sighting;
   /** The finding that explains it. Without one, the violation is new. */
   readonly finding?: string | undefined;

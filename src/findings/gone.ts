@@ -53,7 +53,7 @@ export interface Answer extends Rechecked {
   readonly otherViolations?: readonly OtherViolation[];
 }
 
-export interface OtherViolation {
+interface OtherViolation {
   readonly signature: string;
   readonly summary: string;
   /** The finding that explains it. A new violation has the report of a run instead. */

@@ -19,7 +19,7 @@ import { type Space, spaceOf } from "../hunt/space.ts";
 import type { HuntResult } from "../hunt/trial.ts";
 import type { Tally } from "../progress.ts";
 
-export interface SearchRequest {
+interface SearchRequest {
   /** What all plans have in common. Its `faults` are those that the user has named, if any. */
   readonly input: PlanInput;
   /** Those of the named faults that the bug needs. */
