@@ -98,14 +98,14 @@ interface Lock {
 }
 
 const TRY: Call<HoldsSignature> = { f: "try", value: null };
-/** Tries that may fail before the last ones are given up. */
-const FAILURES = 2;
+/** How long the last tries may go on failing. No probe has shown that the store serves again, so it may still be electing. */
+const LONGEST_FAILING: Nanos = 20 * SECOND;
 /** A lease that needs more is not waited for. */
 const LONGEST_WAIT: Nanos = 300 * SECOND;
 
 interface Tries {
   readonly done: boolean;
-  readonly failures: number;
+  readonly failingSince: Nanos | undefined;
   readonly due: Nanos;
   readonly refusedSince: Nanos | undefined;
 }
@@ -113,18 +113,20 @@ interface Tries {
 /** Every client lets go; then one at a time tries, each second, until the lock is acquired or overdue. */
 function tries(leaseMs: number | null): OpGenerator<HoldsSignature> {
   const within = freedWithin(leaseMs);
-  const start: Tries = { done: within > LONGEST_WAIT, failures: 0, due: 0, refusedSince: undefined };
+  const start: Tries = { done: within > LONGEST_WAIT, failingSince: undefined, due: 0, refusedSince: undefined };
   const untilAcquired = stateful<HoldsSignature, Tries>(start, {
     draw(memory, _thread, _random, { time }) {
-      if (memory.done || memory.failures >= FAILURES) return undefined;
+      if (memory.done) return undefined;
       return time < memory.due ? { until: memory.due } : { call: TRY, memory };
     },
     learn(memory, event, { time }) {
       if (event.type === "invoke" || event.f !== "try") return memory;
-      if (event.type !== "ok") return { ...memory, failures: memory.failures + 1, refusedSince: undefined };
-      const { refusedSince = time } = memory;
+      const { refusedSince = time, failingSince = time } = memory;
+      const due = time + SECOND;
+      if (event.type !== "ok")
+        return { done: time - failingSince >= LONGEST_FAILING, failingSince, due, refusedSince: undefined };
       const done = event.value.acquired || time - refusedSince > within + 2 * SECOND;
-      return { ...memory, done, refusedSince, due: time + SECOND };
+      return { ...memory, done, refusedSince, due };
     },
   });
   return concat(eachThread(once(TRY)), synchronize(concurrencyLimit(1, untilAcquired)));

@@ -80,6 +80,8 @@ const REAL: Load = {
 
 /** A request without a response for this long hangs, unless the user sets a timeout. */
 const HANG_SECONDS = 5;
+/** The simulated network now and then delays a message by dozens of latencies, which is no hang of the system. */
+const LATENCIES_OF_HANG = 400;
 
 export function loadOf({ deterministic, system }: Space): Load {
   if (!deterministic) return REAL;
@@ -148,7 +150,9 @@ function failingOnErrors(drawn: PlanInput, fixed: PlanInput): PlanInput {
   const plan = drawn.faults?.length === 0 ? { ...drawn, timeout, ...network } : drawn;
   const kinds = fixed.failOn ?? MALFUNCTIONS;
   if (plan.network?.loss) return fixed.failOn === undefined ? plan : { ...plan, failOn: [] };
-  return { ...plan, failOn: kinds.filter((kind) => kind !== "timeout" || plan.timeout === timeout) };
+  const isQuick = (plan.network?.latencyMs ?? 0) * LATENCIES_OF_HANG <= timeout * 1_000;
+  const showsHangs = plan.timeout === timeout && isQuick;
+  return { ...plan, failOn: kinds.filter((kind) => kind !== "timeout" || showsHangs) };
 }
 
 /**

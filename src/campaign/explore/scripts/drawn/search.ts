@@ -31,6 +31,8 @@ const STEERED_SHARE = 0.2;
 /** The limit on remembered situations, since a store may name its files or routes anew forever. */
 const MOST_SITUATIONS = 2_000;
 const FAILOVER_SECONDS = { least: 0.2, usual: 1.5, most: 8 };
+/** How long a random load runs before and after a script's faults. A lock is renewed only once it has been held for long. */
+const SECONDS_OF_SESSIONS = [0.1, 0.1, 3, 8];
 const OPERATIONS_PER_FAILOVER = 100;
 
 /** A situation, with a script that reaches it. */
@@ -185,6 +187,11 @@ export class DrawnSearch {
     const isLarger = larger.length > 0 && random.chance(kinds.includes("members") ? 0.5 : 0.1);
     const nodes = isLarger ? random.pick(larger) : store.nodes;
     const steps = drawScript({ ...store, nodes }, kinds, random, operation);
+    if (subject.operations.single === undefined) {
+      const wait = random.pick(SECONDS_OF_SESSIONS);
+      steps.splice(2, 0, { wait });
+      steps.push({ wait });
+    }
     const faults = steps.flatMap(({ fault }) => fault ?? []);
     const rate = Math.ceil(OPERATIONS_PER_FAILOVER / store.failoverSeconds);
     const settings: PlanInput = {
