@@ -1,14 +1,12 @@
 /**
  * Whether `repro` tells a partial fix from a full one:
  *
- *   npm run bench -- partial-fixes [PATTERN] [--table FILE]
+ *   npm run bench -- partial-fixes [PATTERN]
  *
- * It finds each mistake of a table, and asks `repro` about each of its fixes. No partial fix may be gone, and every full
- * fix must be. PATTERN chooses among the names "MISTAKE: FIX". FILE is a module that exports another table as `SUBJECTS`.
+ * It finds each mistake, and asks `repro` about each of its fixes. No partial fix may be gone, and every full
+ * fix must be. PATTERN chooses among the names "MISTAKE: FIX". The names that begin with "blind/" belong to
+ * fixes whose author did not know the rule.
  */
-import { resolve } from "node:path";
-import { pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
 import { cpuClock } from "../cluster/cpu-time.ts";
 import { median } from "../core/statistics.ts";
 import { hunt } from "../src/campaign/from-code.ts";
@@ -22,15 +20,28 @@ import { systemOf } from "../src/registry.ts";
 import { Gate } from "../src/run/gate/gate.ts";
 import { SUBJECTS, type Subject } from "../src/verdicts/testing/partial-fixes.ts";
 import { copiedProject, scratchFolder } from "./copied-project.ts";
+import { blindFixes, type FixedBug } from "./store-mistakes/blind-fixes.ts";
 
 /** The most cases, and the most trials, of the hunt that has to find a mistake. */
 const MOST_TRIALS = 1_000;
 
-const { values, positionals } = parseArgs({ options: { table: { type: "string" } }, allowPositionals: true });
-const subjects: readonly Subject[] = values.table
-  ? (await import(pathToFileURL(resolve(values.table)).href)).SUBJECTS
-  : SUBJECTS;
-const pattern = new RegExp(positionals[0] ?? "");
+function subjectOf({ name, folder, system, workload, edits, fixes }: FixedBug): Subject {
+  const editsOf = (isFull: boolean): Subject["partial"] =>
+    Object.fromEntries(
+      fixes.flatMap((fix) => (fix.isFull === isFull ? [[fix.name, [...edits, ...fix.edits]]] : [])),
+    );
+  return {
+    name: `blind/${name}`,
+    folder,
+    plan: { system, workload },
+    mistake: edits,
+    partial: editsOf(false),
+    full: editsOf(true),
+  };
+}
+
+const subjects = [...SUBJECTS, ...blindFixes.map(subjectOf)];
+const pattern = new RegExp(process.argv[2] ?? "");
 const results: { readonly isFull: boolean; readonly state: string; readonly seconds: number }[] = [];
 
 for (const { name, folder, plan, mistake, partial, full = { "the full fix": [] } } of subjects) {

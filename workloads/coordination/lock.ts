@@ -113,7 +113,12 @@ interface Tries {
 /** Every client lets go; then one at a time tries, each second, until the lock is acquired or overdue. */
 function tries(leaseMs: number | null): OpGenerator<HoldsSignature> {
   const within = freedWithin(leaseMs);
-  const start: Tries = { done: within > LONGEST_WAIT, failingSince: undefined, due: 0, refusedSince: undefined };
+  const start: Tries = {
+    done: within > LONGEST_WAIT,
+    failingSince: undefined,
+    due: 0,
+    refusedSince: undefined,
+  };
   const untilAcquired = stateful<HoldsSignature, Tries>(start, {
     draw(memory, _thread, _random, { time }) {
       if (memory.done) return undefined;
