@@ -15,7 +15,7 @@ export interface FixedBug {
   readonly fixes: readonly Fix[];
 }
 
-export interface Fix {
+interface Fix {
   readonly name: string;
   readonly summary: string;
   readonly isFull: boolean;

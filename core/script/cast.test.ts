@@ -31,7 +31,12 @@ function invented(size = 3, leaders = ["n2"]) {
     time += nanos;
   };
   const damage = new Damage(scene as never, feed as never);
-  const cast = new Cast(scene as never, damage, { patience: SECOND } as never, sleep);
+  const cast = new Cast(
+    scene as never,
+    damage,
+    { patience: SECOND, outages: { excuse: () => false } } as never,
+    sleep,
+  );
   const cut = (node: string, others = nodes.filter((each) => each !== node)) =>
     damage.inject(
       "partition",

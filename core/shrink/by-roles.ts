@@ -5,7 +5,7 @@ import { unmetIn } from "../history/unmet.ts";
 import type { Plan } from "../plan.ts";
 import { withFewerNodes } from "../regions.ts";
 import { withOptionalSteps } from "../script/outcomes.ts";
-import { stepAt } from "../script/position.ts";
+import { STEP_UNSERVED, stepAt } from "../script/position.ts";
 import { type Step, wordsOf } from "../script/steps.ts";
 import { nodeNames } from "../services.ts";
 import { ddmin } from "./ddmin.ts";
@@ -32,6 +32,11 @@ const INCIDENTAL = [
   ] as const),
   ...(["bootSeed", "concurrency", "timeout"] as const),
 ];
+
+/** A script in which every step was served need not say how long a step waits in vain. */
+const WITHOUT_OUTAGES: readonly Edit[] = ["outageWait", "essentialNodes"].map(
+  (field) => (plan) => withValue(plan, field, undefined),
+);
 
 /** A script that needs more calls is not thinned further, since each further step would cost seconds to remove. */
 const MOST_THINNED_CALLS = 500;
@@ -75,6 +80,8 @@ class Thinning {
       withoutUnusedNames,
       ...(shrinking.plan.workload === "register" ? [withOneKey, withValues] : []),
     ]);
+    if (shrinking.best.run.trace.every(({ kind }) => kind !== STEP_UNSERVED))
+      await this.#apply(WITHOUT_OUTAGES);
     // A default may be weaker than what was tested, so no search follows.
     await this.#apply(changedSettings(shrinking.plan, defaults).map(({ reset }) => reset));
   }

@@ -36,7 +36,7 @@ export function parameterOf(method: unknown, position: number): Parameter | unde
   return name === undefined ? undefined : { name, initial };
 }
 
-export function isRequestId({ name, initial }: Parameter): boolean {
+function isRequestId({ name, initial }: Parameter): boolean {
   // A bundler numbers a name that shadows another, as in id2.
   const isNamed = ID.test(name.toLowerCase().replace(/[_$]|\d+$/g, ""));
   return initial === undefined ? isNamed : FRESH.test(initial) || (isNamed && /\w\(/.test(initial));

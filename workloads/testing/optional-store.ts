@@ -9,7 +9,7 @@ import type { ClientContext } from "../../core/system.ts";
 import { projectOf } from "../../src/project/config.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 
-export type Mistake =
+type Mistake =
   /** An id is forgotten after a second. */
   | "forgets-ids"
   /** A deleted key or element comes back after 100 ms. */

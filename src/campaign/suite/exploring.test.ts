@@ -14,7 +14,7 @@ const PASS = {
   isHit: true,
   summary: "",
   ...{ points: [], acts: [], violations: [] },
-  counts: { operations: 1, virtualSeconds: 1 },
+  counts: { operations: 1, events: 1, virtualSeconds: 1 },
   scope: { checked: [], notCompared: [], notTried: [] },
 };
 const hitting = (fault) => ({ faults: [{ fault, starts: 1, bites: 1 }] });
@@ -38,7 +38,7 @@ async function night(...rounds) {
 
 it("goes on with one search, and counts each script once", async () => {
   const { trials, checked } = await night(hitting("kill"), hitting("kill"));
-  expect(checked.find(({ what }) => what === "no fault").count).toBe(1);
+  expect(checked.find(({ what }) => what === "failover").count).toBe(2);
   expect(trials.map(({ operations }) => operations)).toEqual([100, 100]);
 });
 

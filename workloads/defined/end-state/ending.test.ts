@@ -190,7 +190,7 @@ describe("an old replica", () => {
         { ...restore, index: 0, type: "invoke", value: null },
         { ...restore, index: 1, type: "ok", value: { service: "store", ageMs: 0, unaffected: [] } },
       ]);
-      await drive(async (scene) => Object.assign(scene, { history }));
+      await drive(async (scene) => Object.assign(scene, { history, faults: [] }));
       const { play } = ending;
       ending.play = (scene, probe) =>
         play(scene, () => {
