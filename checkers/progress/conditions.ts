@@ -3,6 +3,7 @@ import type { Checker } from "../../core/checker.ts";
 import { namesDefect } from "../../core/error-kinds.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { unmetIn } from "../../core/history/unmet.ts";
+import { NO_LEADER } from "../../core/script/cast.ts";
 import { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
 import { lastRefusals } from "./unserved.ts";
@@ -35,7 +36,9 @@ export const conditions: Checker = {
       last.length === nodes.length &&
       !last.some(({ operation: { error = "" } }) => namesDefect(error));
     if (telling === undefined || !isProved) {
-      const reason = `the script ended at step ${step + 1} (script.${step}): ${what}${telling ? ` (${telling.error})` : ""}`;
+      const advice =
+        lack === NO_LEADER ? "; a system's `leads` has to return true, or a term, on its leader" : "";
+      const reason = `the script ended at step ${step + 1} (script.${step}): ${what}${telling ? ` (${telling.error})` : ""}${advice}`;
       return { checker: NAME, validity: "unknown", reason, checked: 0, anomalies: [] };
     }
     const { error } = telling;

@@ -14,6 +14,7 @@ import {
   type MinorityStage,
   minorityStagesIn,
 } from "../../core/history/minority.ts";
+import { unservedWords } from "../../core/history/unmet.ts";
 import type { Omission } from "../../core/scope.ts";
 import { Findings } from "../findings.ts";
 import { FINAL, seconds } from "../properties/settling.ts";
@@ -95,7 +96,7 @@ function checkStore(history: History, all: readonly MinorityStage[]): Verdict {
   }
   const { operation: telling, error } = refusals[0];
   const { f, askedNode: node } = telling;
-  const lack = `no node served a ${f} for ${seconds(bound)} while ${outage(stage)}`;
+  const lack = `${unservedWords(f)} for ${seconds(bound)} while ${outage(stage)}`;
   if (undeclared === undefined) {
     findings.add(
       "no failover",

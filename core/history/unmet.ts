@@ -35,3 +35,8 @@ export function unmetIn({ nemesis }: Pick<History, "nemesis">): (Unmet & { reado
     isOwed: isOwed === true,
   };
 }
+
+/** Says that no node served the function, as in "no node served an add". */
+export function unservedWords(f: string | undefined): string {
+  return `no node served ${/^[aeio]/.test(f ?? "") ? "an" : "a"} ${f}`;
+}

@@ -102,7 +102,9 @@ function summarise(
   faults: readonly FaultSummary[],
   missing: readonly string[],
 ): string {
-  const checked = verdicts.map((verdict) => verdict.checker).join(", ");
+  // A checker that has compared nothing, and says why, has not looked for a violation.
+  const decided = verdicts.filter(({ checked, notCompared = [] }) => checked > 0 || notCompared.length === 0);
+  const checked = (decided.length > 0 ? decided : verdicts).map((verdict) => verdict.checker).join(", ");
   if (crashed[0] !== undefined) return `Node ${crashed[0].node} crashed: ${crashed[0].reason}`;
   if (validity === "invalid") {
     const broken = verdicts.filter((verdict) => verdict.validity === "invalid");

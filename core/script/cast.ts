@@ -1,5 +1,6 @@
 /** Who has which role, and the conditions that a script waits for. */
 import type { Nanos, NodeId } from "../history/op.ts";
+import { unservedWords } from "../history/unmet.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { Probe } from "../workload.ts";
 import type { Clients } from "./clients.ts";
@@ -12,7 +13,7 @@ export class NeverHeld extends Error {
   readonly probe: Probe | undefined;
 
   constructor(what: string | Probe) {
-    super(typeof what === "string" ? what : `no node served a ${what.f}`);
+    super(typeof what === "string" ? what : unservedWords(what.f));
     this.probe = typeof what === "string" ? undefined : what;
   }
 }

@@ -56,7 +56,10 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   const byRoles = await search(shrinking);
   const { plan: smallest, failure: left, run } = shrinking.best;
   const size = smallest.scriptSteps
-    ? sizeOfSteps(smallest.scriptSteps)
+    ? {
+        ...sizeOfSteps(smallest.scriptSteps),
+        ...(smallest.scriptSteps.some(({ load }) => load) && { operations: run.history.client.length }),
+      }
     : sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
   const { runs, isCutShort } = shrinking;
   return { plan: smallest, failure: left, size, runs: runs.count, isCutShort, byRoles };

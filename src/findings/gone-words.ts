@@ -36,7 +36,7 @@ export function huntSentences(answer: Answer): string[] {
 }
 
 function ofCleanHunt(hunt: HuntEvidence, isGone: boolean): string[] {
-  const { cases, trials, valid, invalid, workload, faults, hasNamedFaults, cutShort } = hunt;
+  const { cases, trials, valid, invalid, workload, faults, untriedFaults, hasNamedFaults, cutShort } = hunt;
   const undecided = cases + trials - valid - invalid;
   const rest = faults.length - MOST_NAMED.faults;
   const named = rest > 1 ? [...faults.slice(0, MOST_NAMED.faults), `${rest} more`] : faults;
@@ -44,10 +44,11 @@ function ofCleanHunt(hunt: HuntEvidence, isGone: boolean): string[] {
     `A hunt of ${sizeOf(hunt)} with the workload ${workload} did not break the same guarantee${isGone ? " either" : ""}.`,
     [
       faults.length === 0 ? "No fault took effect in that hunt." : `Its faults were ${listed(named)}.`,
+      ...(untriedFaults.length > 0 ? [`It did not test ${listed(untriedFaults)}.`] : []),
       ...(undecided > 0 ? [`${counted(undecided, "run")} had no verdict.`] : []),
     ].join(" "),
     ...(hasNamedFaults
-      ? ["It had only the faults that you named, since the system does not declare swarm.faults."]
+      ? ["It could draw only the faults that you named, since the system does not declare swarm.faults."]
       : []),
     ...(cutShort
       ? [

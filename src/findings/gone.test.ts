@@ -155,6 +155,16 @@ describe("after the full fix", () => {
     });
   });
 
+  it("a hunt that is cut short before a declared fault cannot tell", async () => {
+    const { ask } = await found({
+      faults: ["kill", "power", "pause", "clock", "disk-slow", "stop", "disk-full", "reset", "long-pause"],
+    });
+    expect(await ask("right", 11)).toMatchObject({
+      state: "unknown",
+      why: expect.stringMatching(/before it injected/),
+    });
+  });
+
   it("a violation of another guarantee is reported", async () => {
     const answer = await (await found()).ask("asserting");
     expect(huntSentences(answer).at(-1)).toContain(answer.otherViolations?.[0]?.report);

@@ -15,7 +15,7 @@ import { reasonOf } from "../run/best-effort.ts";
 import type { Session } from "../run/session.ts";
 import { runInMemory, type StoredRun } from "../run/stored-run.ts";
 import { Attribution } from "./attribution.ts";
-import { shareOfHunt, usualRunsFor } from "./hunt-length.ts";
+import { FLOOR, shareOfHunt, usualRunsFor } from "./hunt-length.ts";
 import { LaterScripts } from "./later-scripts.ts";
 import { isEqual } from "./pattern.ts";
 import { NO_PLAN } from "./presence.ts";
@@ -149,6 +149,10 @@ class Inquiry {
     }
     if (hunt.cutShort && hunt.faults.length === 0 && this.#question.plan.faults.length > 0)
       return { ...unknown(own, `${hunt.cutShort.by} ended the hunt before its first fault; raise it`), hunt };
+    if (hunt.cutShort && hunt.untriedFaults.length > 0 && runs < FLOOR.least) {
+      const why = `${hunt.cutShort.by} ended the hunt before it injected ${hunt.untriedFaults.join(", ")}; raise it`;
+      return { ...unknown(own, why), hunt };
+    }
     // A fix may remove the very call that a script aims at. The listed cases then stand in for the script.
     const { exploredCase, scriptSteps } = this.#question.plan;
     const isListed = (exploredCase ?? scriptSteps) !== undefined && hunt.doubt === undefined;

@@ -7,7 +7,7 @@
 import type { FoundBy } from "./found-by.ts";
 
 /** A hunt has the `usual` number of runs. For a costly system it ends after `cpuSeconds`, but not before the `least` runs. */
-const FLOOR = { least: 100, usual: 1_000, cpuSeconds: 130 };
+export const FLOOR = { least: 100, usual: 1_000, cpuSeconds: 130 };
 /** The CPU-seconds in which each further thread loads the project and compiles its hot code. */
 const WARM_UP_SECONDS = 5;
 

@@ -7,10 +7,11 @@ function areSeveral(events: string, hasHeartbeats = false): boolean {
   for (const event of events.split(" ")) {
     const [asked, server = asked] = event.split(">");
     if (event === "failure") owners.recordFailure();
+    else if (event === "heal") owners.recordFault({ f: "heal-fault", type: "ok", value: null });
     else if (event === "fault" || event === "request") {
-      owners.recordFault({ f: "start-x", type: "invoke", value: null });
+      owners.recordFault({ f: `start-${event}`, type: "invoke", value: null });
       owners.recordFault({
-        f: "start-x",
+        f: `start-${event}`,
         type: "ok",
         value: event === "request" ? { outcome: "succeeded" } : {},
       });
@@ -23,6 +24,8 @@ it.each([
   ["keys with different owners", "n1 n1>n2 n1>n3", true],
   ["a shard that has moved", "n1>n2 request failure n2>n3", true],
   ["owners that redirect to each other under a fault", "fault n1 n1>n2 n2>n1 n1>n2", true],
+  ["keys with different owners after a fault", "n3>n1 fault heal n2>n1 n1>n3 n1>n2", true],
+  ["an election after a heal", "n3>n1 fault heal n2>n1 n1>n3", false],
   ["one leader", "n1>n2 n3>n2 n2", false],
   ["elections after faults", "n1>n2 fault n1>n3 fault n3>n1", false],
   ["elections that make requests fail", "n1>n2 failure n1>n3 failure n3>n1", false],

@@ -50,6 +50,8 @@ export interface Searched {
   readonly cpuSeconds: number;
   /** The faults that took effect in a valid run. */
   readonly faults: readonly string[];
+  /** The faults that the system lists in `swarm.faults`, or that the user has named, and that took effect in no valid run. */
+  readonly untriedFaults: readonly string[];
   /** True if only the named faults were drawn, because the system does not declare which faults it survives. */
   readonly hasNamedFaults: boolean;
   /** The summary of the last run that was not valid. */
@@ -160,9 +162,12 @@ class Search implements Campaign<HuntEntry, Searched> {
   async conclude({ cpuSeconds }: Spent): Promise<Searched> {
     const { cases, trials, valid, invalid, broken } = this.#counts;
     if (this.#refusal !== undefined && broken === cases + trials) throw new UsageError(this.#refusal);
+    const { faults, namedFaults, system } = this.#space;
+    const listed = namedFaults || system.swarm?.faults !== undefined ? faults : [];
     return {
       ...{ cases, trials, valid, invalid, cpuSeconds },
       faults: [...this.#faults].sort(),
+      untriedFaults: listed.flatMap(({ name }) => (this.#faults.has(name) ? [] : name)),
       hasNamedFaults: this.#space.namedFaults,
       lastProblem: this.#lastProblem,
       doubt: this.#cases ? this.#cases.doubt() : "the system has no listed cases",

@@ -128,7 +128,7 @@ function notesOn(tree: Tree, file: string, usesGoreman: boolean): Note[] {
   const differing = Object.entries(readEnvFile(join(tree.root, file)))
     .filter(([name, value]) => !usesGoreman && plain.get(name) !== value)
     .map(([name]) => name);
-  const doubt = `${differing.join(", ")} of ${file}: read as Goreman does, which differs from Foreman here`;
+  const doubt = `${differing.join(", ")} of ${file}: Faultline reads export, comments and $NAME as Goreman does, and Foreman would give another value`;
   return [
     ["settings", `each run reads ${file}, so CI needs that file too`],
     ...(differing.length > 0 ? [["unsure", doubt] as const] : []),

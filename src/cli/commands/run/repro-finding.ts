@@ -16,6 +16,7 @@ import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { parseAllowance } from "../../../run/gate/allowance.ts";
 import { allowFlags, projectFlags, quote, setFlags } from "../../../run/repeat-line.ts";
+import { resolve } from "../../../run/resolve.ts";
 import { runAndStore, runAndStoreIf, type StoredRun } from "../../../run/stored-run.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
 import { warnIfGiven } from "../../options/options.ts";
@@ -61,6 +62,8 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   const { trials = isElsewhere ? ELSEWHERE_TRIALS : undefined, ...rest } = allowanceOf(command);
   const allowance = { ...rest, trials };
   const plans = reproducersIn(record).map(({ plan }) => readPlan(plan, located, context()));
+  // A finding's plans take only some of the settings, so a misspelt one would go unnoticed.
+  for (const plan of plans.slice(0, 1)) resolve({ ...plan, ...given }, project());
   await confirmFaults(plans, project());
   let stored: StoredRun | undefined;
   // A real run cannot be made again, so it is stored at once.
