@@ -59,6 +59,8 @@ const STRANDED_WRITES = 16;
 const OUTAGE_SECONDS = 5;
 /** Shorter than the bound of a condition, so that a timer on the wall clock still fires within that. */
 const JUMP_MS = 20_000;
+/** Longer than a client waits for a write and then for a read. */
+const LATE_MS = 25_000;
 const FIRST_FAULT = "first";
 const TURNS = ["next", "last"] as const;
 
@@ -185,6 +187,38 @@ export class ScriptWriter {
       ...this.#activity({}),
     ];
     return this.#script(steps, { active: ["others"] });
+  }
+
+  /** A node that has missed a write comes back while all others are down, and gets a read and a write. */
+  withOneStaleNode(): Step[] {
+    const read: Step = { f: "read", on: "stale" };
+    return this.#cast([
+      ...[this.#settled, WRITE, { fault: "kill", target: "follower", as: "stale" }, WRITE],
+      ...[{ fault: "kill", target: "rest", as: "others" }, { heal: "stale" }, { wait: OUTAGE_SECONDS }],
+      ...[read, { ...WRITE, key: STRANDED_KEY, on: "stale" }, read],
+      ...[{ heal: "others" }, { until: "readable" }, this.#read("all")],
+    ]);
+  }
+
+  /**
+   * For a store without a leader, whose requests mostly have two phases. In a write and a read, the first node sends the
+   * messages of the first phase, and those of the second come too late. A phase has `size` messages.
+   */
+  withoutSecondPhase(size: number): Step[] {
+    const nth = Array.from({ length: 4 * size }, (_, i) => i + 1).filter(
+      (n) => Math.ceil(n / size) % 2 === 0,
+    );
+    const late: Step = {
+      fault: "loss",
+      target: "n1",
+      value: { at: "request", nth, delayMs: LATE_MS },
+      as: "late",
+    };
+    const calls = [
+      { ...WRITE, on: "n1" },
+      { f: "read", on: "n1" },
+    ];
+    return this.#script([{ wait: 1 }, late, ...calls], { active: ["late"], writes: [false, false] });
   }
 
   /** Without a `point`, it only lists the calls that the nodes make on this occasion. */

@@ -145,6 +145,11 @@ export class StoreCases {
       this.#add({ event: "one round", rank: RANKS.telling, steps: writer.withoutMajority() });
       for (const steps of writer.ofElections()) this.#add({ event: "election", rank: RANKS.telling, steps });
     }
+    const rare = [
+      writer.withOneStaleNode(),
+      ...(hasMajority && !hasLeader ? [1, nodes - 1].map((size) => writer.withoutSecondPhase(size)) : []),
+    ];
+    for (const steps of rare) this.#add({ event: "one round", rank: RANKS.crashPoint, steps });
     const occasions = hasMajority
       ? OCCASIONS.filter((each) => hasLeader || each !== "election")
       : ["write" as const];

@@ -48,7 +48,7 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
 
 it("gives its summary when it is interrupted", async () => {
   const words =
-    "hunt --system raftkv --bug txn-sees-own-puts -w bank -s 1 --keep-going --budget 1h --jobs 1 --store cut";
+    "hunt --system raftkv --bug txn-sees-own-puts -w bank -s 1 --keep-going --budget 1h --trials 99 --jobs 1 --store cut";
   const child = started(words.split(" "), home);
   let out = "";
   child.stdout?.on("data", (piece) => {
