@@ -86,7 +86,7 @@ it("an explored finding is saved with its read, is there after a partial fix, an
   expect(await json(partly, repro)).toMatchObject({ presence: "there", foundIn: "an earlier hunt" });
   expect(await json(partly, "repro saved.yaml --jobs 1")).toMatchObject({
     code: 1,
-    forms: [{ foundIn: "this hunt" }],
+    forms: [{ presence: "there" }],
   });
   expect(await json(changed([]), `${repro} --trials 25`)).toMatchObject({
     presence: "gone",
@@ -98,10 +98,10 @@ it("a failed run is gone only after a hunt", async () => {
   const project = open().write("plan.json", { system: "raftkv", nodes: 3, timeout: 1, script: DEPOSED });
   const broken = "--set bug=read-without-quorum --set raftkv.checkQuorum=false";
   expect(await json(project, `run --plan plan.json --seed 1 ${broken}`)).toMatchObject({ code: 1 });
-  expect(await json(project, "repro latest --set bug=none --trials 70 --jobs 1")).toMatchObject({
+  expect(await json(project, "repro latest --set bug=none --trials 76 --jobs 1")).toMatchObject({
     code: 0,
     presence: "gone",
-    hunt: { cases: 4 },
+    hunt: { cases: 10 },
   });
 });
 
