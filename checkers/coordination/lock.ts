@@ -64,7 +64,9 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
       checkFreed(history, findings);
       return findings.verdict("lock", certain.length, "holds of the lock", {
         doubt:
-          certain.length === 1 ? "the lock was held only once, so no two holds could overlap" : undefined,
+          certain.length === 1 && !wasContested(certain[0] as Hold, history)
+            ? "the lock was held only once, and no other client was refused meanwhile; raise --duration"
+            : undefined,
         evidence: { holds: holds.length, withToken: fenced.length },
       });
     },
@@ -76,6 +78,19 @@ interface Hold extends Tenure {
   readonly lease: Nanos;
   /** Those that succeeded. */
   readonly renewals: Act[];
+}
+
+/** The error of an acquire that the store has refused because another client holds the lock. */
+export const TAKEN = "the lock is taken";
+
+/** Whether the store refused the lock to another client during the hold, which tests mutual exclusion too. */
+function wasContested({ begun, guaranteedUntil }: Hold, history: History<HoldsSignature>): boolean {
+  return history
+    .byFunction("acquire")
+    .some(
+      ({ error, invokeTime, completeTime }) =>
+        error?.endsWith(TAKEN) && invokeTime > begun.completeTime && completeTime < guaranteedUntil,
+    );
 }
 
 /** Names the request whose lease covers the moment at which the lock was given to the other client. */

@@ -4,7 +4,7 @@
  */
 
 import { z } from "zod";
-import { freedWithin, type HoldsSignature, lockChecker } from "../../checkers/coordination/lock.ts";
+import { freedWithin, type HoldsSignature, lockChecker, TAKEN } from "../../checkers/coordination/lock.ts";
 import { between, share } from "../../core/bounds.ts";
 import { DefiniteError, type Handlers } from "../../core/client.ts";
 import { concat, concurrencyLimit, once, synchronize } from "../../core/generator/combinators.ts";
@@ -200,7 +200,7 @@ function handlers(connection: Connection<LockClient>, lock: Lock): Handlers<Hold
       if (state === "held") return { type: "fail", error: "already holding the lock" };
       const outcome = await connection.write(async (client) => {
         const result = returned("acquire", await client.acquire(), acquired);
-        if (result === false) throw new DefiniteError("the lock is taken");
+        if (result === false) throw new DefiniteError(TAKEN);
         return { token: result === true ? null : result, leaseMs: client.leaseMs ?? null };
       });
       state = outcome.type === "ok" ? "held" : "free";
