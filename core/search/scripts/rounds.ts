@@ -27,6 +27,8 @@ const restarts = (targets: readonly string[]): Hit[] =>
 
 /** A cut link takes a node from the leader, but not from the others. */
 const CUT_LINK = "follower|leader";
+/** The number of splits doubles with each node, so any further nodes stay with the first. */
+const MOST_SPLIT_NODES = 5;
 
 export function plainRounds(nodes: number): Round[] {
   return [
@@ -44,6 +46,17 @@ export function plainRounds(nodes: number): Round[] {
 /** The rounds that hit one named node, for a store whose nodes have different tasks. */
 export function roundsOfNode(node: string): Round[] {
   return [lasting("partition", node), lasting("kill", node), { fault: "power", target: node, lasts: false }];
+}
+
+/**
+ * Each way to split the nodes into two sides of at least two nodes, for long enough that a side can replace its leader.
+ * In a store with a controller, it matters on which side that node is.
+ */
+export function splittingRounds(nodes: readonly string[]): Round[] {
+  const [, ...others] = nodes.slice(0, MOST_SPLIT_NODES);
+  return Array.from({ length: 1 << others.length }, (_, bits) => others.filter((_, i) => bits & (1 << i)))
+    .filter(({ length }) => length > 1 && length < nodes.length - 1)
+    .map((side) => ({ ...lasting("partition", side.join()), variation: "long" }));
 }
 
 /** The rounds in which a node misses something, or all nodes have only their disks. Requests are tried in these. */

@@ -10,6 +10,8 @@ import {
   ROUNDS_OF_REQUESTS,
   type Round,
   roundsOfNode,
+  splittingRounds,
+  strandsLeader,
   variedRounds,
 } from "../../../../core/search/scripts/rounds.ts";
 import {
@@ -117,8 +119,8 @@ export class StoreCases {
     }
   }
 
-  /** With `namesEachNode`, every node gets rounds of its own, since the nodes may have different tasks. */
-  addAll(namesEachNode: boolean): void {
+  /** Unless the store `isOwed` service by any majority, its nodes may have different tasks, and scripts name each. */
+  addAll(isOwed: boolean): void {
     const { style, operations, requests } = this.#subject;
     const { nodes, hasLeader, failsOver } = style;
     const writer = new ScriptWriter(style);
@@ -129,6 +131,13 @@ export class StoreCases {
         ? RANKS.telling
         : RANKS.crashPoint;
     this.addPlain(rankOf);
+    // Any earlier request may tell a leader that it was replaced, so in these scripts a read is its first.
+    for (const [steps = []] of plainRounds(nodes)
+      .filter(strandsLeader)
+      .map((round) => writer.briefly(round)))
+      this.#add({ event: "one round", rank: RANKS.crashPoint, steps });
+    for (const round of isOwed ? [] : splittingRounds(nodeNames(nodes)))
+      this.#addRound(round, RANKS.crashPoint);
     for (const round of variedRounds(nodes)) this.#addRound(round, rankOf(round));
     for (const operation of [undefined, ...operations.further]) {
       for (const round of operation === undefined ? [] : plainRounds(nodes).filter(isTelling))
@@ -138,7 +147,7 @@ export class StoreCases {
           this.#addRound({ ...round, operation, request }, rankBeside(round));
     }
     // Without a leader, the plain rounds have named the first two nodes.
-    for (const node of namesEachNode ? nodeNames(nodes).slice(hasLeader ? 0 : 2) : [])
+    for (const node of !isOwed || !hasLeader ? nodeNames(nodes).slice(hasLeader ? 0 : 2) : [])
       for (const round of roundsOfNode(node)) this.#addRound(round, RANKS.crashPoint);
     const hasMajority = failsOver && nodes > 2;
     if (hasMajority && hasLeader) {

@@ -203,8 +203,7 @@ export class ScriptExplorer implements CaseSource {
       const list = (): void => {
         subject.isStyled = true;
         // An exploration has to run all that it lists, so its further workloads get the other scripts only by drawing.
-        if (subject === first || this.#isHunt)
-          cases.addAll(!this.tolerance.isOwed || !subject.style.hasLeader);
+        if (subject === first || this.#isHunt) cases.addAll(this.tolerance.isOwed);
         else cases.addPlain(() => RANKS.varied);
       };
       subject.style = first.style;
