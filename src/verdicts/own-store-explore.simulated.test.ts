@@ -26,12 +26,12 @@ testCases(projectsOf("styled"), {
     reason: "did not run",
   },
   "a store without a leader reads a write that a crash has left on one node": {
-    args: `${LEADERLESS} --bug no-write-back --faults partition,kill,power --trials 34`,
+    args: `${LEADERLESS} --bug no-write-back --faults partition,kill,power --trials 38`,
     code: 1,
     anomaly: "linearizable: stale read",
   },
   "the correct one has no finding in the same scripts": {
-    args: `${LEADERLESS} --faults partition,kill,power --trials 34`,
+    args: `${LEADERLESS} --faults partition,kill,power --trials 38`,
     code: 2,
     reason: "did not run",
   },

@@ -49,14 +49,14 @@ export function roundsOfNode(node: string): Round[] {
 }
 
 /**
- * Each way to split the nodes into two sides of at least two nodes, for long enough that a side can replace its leader.
- * In a store with a controller, it matters on which side that node is.
+ * One side of each way to split the nodes into two sides of at least two nodes. In a store with a controller, it matters
+ * on which side that node is.
  */
-export function splittingRounds(nodes: readonly string[]): Round[] {
+export function sidesOfSplits(nodes: readonly string[]): string[] {
   const [, ...others] = nodes.slice(0, MOST_SPLIT_NODES);
   return Array.from({ length: 1 << others.length }, (_, bits) => others.filter((_, i) => bits & (1 << i)))
     .filter(({ length }) => length > 1 && length < nodes.length - 1)
-    .map((side) => ({ ...lasting("partition", side.join()), variation: "long" }));
+    .map((side) => side.join());
 }
 
 /** The rounds in which a node misses something, or all nodes have only their disks. Requests are tried in these. */

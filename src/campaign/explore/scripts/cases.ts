@@ -10,8 +10,7 @@ import {
   ROUNDS_OF_REQUESTS,
   type Round,
   roundsOfNode,
-  splittingRounds,
-  strandsLeader,
+  sidesOfSplits,
   variedRounds,
 } from "../../../../core/search/scripts/rounds.ts";
 import {
@@ -131,13 +130,14 @@ export class StoreCases {
         ? RANKS.telling
         : RANKS.crashPoint;
     this.addPlain(rankOf);
-    // Any earlier request may tell a leader that it was replaced, so in these scripts a read is its first.
-    for (const [steps = []] of plainRounds(nodes)
-      .filter(strandsLeader)
-      .map((round) => writer.briefly(round)))
-      this.#add({ event: "one round", rank: RANKS.crashPoint, steps });
-    for (const round of isOwed ? [] : splittingRounds(nodeNames(nodes)))
-      this.#addRound(round, RANKS.crashPoint);
+    // Reads of followers that fail without any fault would hide what these scripts look for.
+    const sides = style.readsFollowers ? ["leader", ...(isOwed ? [] : sidesOfSplits(nodeNames(nodes)))] : [];
+    const writers = isOwed && hasLeader ? [] : nodeNames(nodes);
+    const outnumbered = [
+      ...sides.flatMap((side) => writer.ofFirstRequests(side)),
+      ...(style.readsFollowers ? writers.map((node) => writer.withLoneWriter(node)) : []),
+    ];
+    for (const steps of outnumbered) this.#add({ event: "one round", rank: RANKS.crashPoint, steps });
     for (const round of variedRounds(nodes)) this.#addRound(round, rankOf(round));
     for (const operation of [undefined, ...operations.further]) {
       for (const round of operation === undefined ? [] : plainRounds(nodes).filter(isTelling))
@@ -155,7 +155,7 @@ export class StoreCases {
       for (const steps of writer.ofElections()) this.#add({ event: "election", rank: RANKS.telling, steps });
     }
     const rare = [
-      writer.withOneStaleNode(),
+      ...(style.readsFollowers ? [writer.withOneStaleNode()] : []),
       ...(hasMajority && !hasLeader ? [1, nodes - 1].map((size) => writer.withoutSecondPhase(size)) : []),
     ];
     for (const steps of rare) this.#add({ event: "one round", rank: RANKS.crashPoint, steps });
