@@ -1,7 +1,7 @@
 /** The one file of a red night in a real browser, far from its store and without a network. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { launchBrowser } from "../../reports/pages/testing/browser.ts";
@@ -26,7 +26,9 @@ it("leads from a red night to its reports and back", async () => {
   const elsewhere = mkdtempSync(join(tmpdir(), "faultline-received-"));
   onTestFinished(() => rmSync(elsewhere, { recursive: true, force: true }));
   const file = join(elsewhere, "night.html");
-  const [printed] = /(?<=npx faultline )report .*/.exec(night.stdout);
+  // In CI, a failing night prints only the path of its page, and not the command that packs it.
+  const [, pageOfNight] = /^page: (.*)/m.exec(night.stdout);
+  const printed = `report ${dirname(pageOfNight)}`;
   expect(await cli(`${printed} --page ${file}`)).toMatchObject({ status: 0, stdout: `${file}\n` });
   rmSync(join(home, "store"), { recursive: true });
 
