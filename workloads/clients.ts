@@ -24,7 +24,7 @@ export interface BaseClient {
  * The id of a request, which is a string in the form of a UUID. Its type is wider, because a method that takes no id may
  * have an optional parameter of any other type in that position.
  */
-// biome-ignore lint/suspicious/noExplicitAny: see above
+// biome-ignore lint/suspicious/noExplicitAny: a narrower type would reject clients with another parameter here.
 export type RequestId = any;
 
 /**

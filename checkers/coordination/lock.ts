@@ -76,7 +76,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
 interface Hold extends Tenure {
   /** The lease, less the share that is not relied on. */
   readonly lease: Nanos;
-  /** Those that succeeded. */
+  /** The renewals that succeeded. */
   readonly renewals: Act[];
 }
 

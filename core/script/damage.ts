@@ -146,7 +146,7 @@ export class Damage {
     return groups.find(({ length }) => length > 0) ?? running;
   }
 
-  /** The time since which the system has owed service without a break. Undefined if it owes none now. */
+  /** The time since which the system has had to serve without a break. Undefined if it need not serve now. */
   get tolerableSince(): Nanos | undefined {
     this.#update();
     return this.#tolerableSince;
