@@ -3,6 +3,7 @@
 import { CLIENTS } from "../../cluster/simulator/network/network.ts";
 import type { Stop } from "../../cluster/simulator/node/debugger.ts";
 import { kindOf } from "../../cluster/simulator/programs/launch.ts";
+import { unlessThrown } from "../../core/attempt.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { victimsOf } from "../../reports/explain/fault-effects.ts";
@@ -23,7 +24,7 @@ export function guestsOf({ services }: Resolved): NodeId[] {
 
 /** Empty if the run has no finding. A step on a node that is not a guest stops on any node. */
 export function stepsOf(run: FinishedRun, resolved: Resolved): StepStop[] {
-  const story = storyOf(run, resolved.system.explain);
+  const story = unlessThrown(() => storyOf(run, resolved.system.explain)) ?? storyOf(run);
   const guests = guestsOf(resolved);
   return (story?.steps ?? []).map((step) => {
     const { time, nodes } = stopAt(step, story as Story);

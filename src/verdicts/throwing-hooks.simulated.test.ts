@@ -59,6 +59,7 @@ const FLAGS: { readonly [hook: string]: string } = {
   "services.db.simulatedAs": "",
   "services.db.admin.own": "--faults own",
   "workload.connect": OWN,
+  "workload.close": OWN,
   "workload.setup": OWN,
   "workload.login": OWN,
   "workload.operations": OWN,
@@ -79,7 +80,8 @@ const FLAGS: { readonly [hook: string]: string } = {
 /** The functions that no run of this store calls, by the reason. `src/run/declarations` has a unit test of each. */
 const OUT_OF_REACH: { readonly [why: string]: readonly string[] } = {
   "needs Docker, ssh or a real server": [
-    ...["image", "compose", "lockstep", "hasPeers", "tenancy", "versions.command", "versions.options"],
+    ...["image", "compose", "lockstep", "hasPeers", "versions.command", "versions.options"],
+    ...["tenancy.setup", "tenancy.ready", "tenancy.leads", "tenancy.remove"],
     ...["admin.backup.save", "admin.backup.restore", "admin.keys"],
   ],
   "needs nodes that replicate a log": [
@@ -89,7 +91,8 @@ const OUT_OF_REACH: { readonly [why: string]: readonly string[] } = {
   "needs nodes that are written for the simulator": [
     ...["simulation.describe", "simulation.fields", "simulation.correlate", "simulation.isRequest"],
   ],
-  "is called only after a failure": ["logs.expectedExit", "explain", "shrinking.faults", "clientDefaults"],
+  "is called only after a failure": ["logs.expectedExit", "shrinking.faults", "clientDefaults"],
+  "has a test of its own, below": ["explain"],
   "has the rows of its parts": ["clients", "workloads", "places"],
 };
 
@@ -113,3 +116,15 @@ it.each([
   expect(output).toContain("planted");
   expect(output).not.toMatch(/^ +at /m);
 });
+
+it.each(["violation", "leaders", "lastProgress"])(
+  "still reports a violation if explain.%s throws",
+  async (hook) => {
+    const config = `import { throwing } from "./throwing.mjs"; export default throwing("explain.${hook}", TypeError);`;
+    const project = open().write("faultline.config.mjs", config);
+    const { code, out, err } = await project.run({ args: "run --seed 1 --shrink-budget 0" });
+    expect(code, out + err).toBe(1);
+    expect(out + err).not.toMatch(/^ +at /m);
+    expect(project.read("store/latest/report.html")).toMatch(/what the explainer of \S+ adds.*planted/);
+  },
+);

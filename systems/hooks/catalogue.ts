@@ -2,6 +2,7 @@
  * Every field that a definition can have, and for each function what it means if that function throws. The compiler
  * refuses this file if a field of the types is missing in it.
  */
+import type { Tenancy } from "../../cluster/attached/definition.ts";
 import type {
   AdminOperations,
   BackupCommands,
@@ -147,7 +148,18 @@ export const OF_SYSTEM: Group = {
   places: "elsewhere",
   explain: "elsewhere",
   loadDrivers: "elsewhere",
-  tenancy: "elsewhere",
+  tenancy: {
+    name: "data",
+    schemes: "data",
+    port: "data",
+    holds: "data",
+    prefixes: "data",
+    clientOptions: "data",
+    setup: "probe",
+    ready: "probe",
+    leads: "probe",
+    remove: "request",
+  } satisfies Fields<Tenancy>,
   workloadDefaults: "setting",
   nodeNames: "setting",
   protocol: {

@@ -154,7 +154,8 @@ export class Caller {
         user: 0,
         effects: (name) => readEffects(given, name),
       },
-      close: () => (methods.close ?? methods.end)?.call(client),
+      close: () =>
+        this.guarded("closing the result of connect", () => (methods.close ?? methods.end)?.call(client)),
     };
   }
 }

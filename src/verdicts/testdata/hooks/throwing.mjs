@@ -24,6 +24,8 @@ const NEIGHBOURS = {
     leads: async ({ node }) => node === "n1",
     admin: { quota: { limit: async () => ({}), clear: async () => true } },
   },
+  // An explainer is called only after a violation, which this client's invented value is.
+  explain: { clients: { register: (context) => ({ ...register(context), read: async () => 999_999 }) } },
   disconnect: { connect: () => ({}) },
   protocol: { quorum: "all", protocol: { name: "raft" } },
 };
@@ -43,6 +45,7 @@ function workloadWith(path, fail) {
     model: { init: 0, step: { put: (state) => ({ state }) } },
   };
   const usual = { name: "own", operations: operations({}), ...(field in own && { [field]: own[field] }) };
+  if (field === "close") return defineWorkload({ ...usual, connect: () => ({ close: fail }) });
   return defineWorkload(
     field === "operation" ? { ...usual, operations: operations({ [path[1]]: fail }) } : withField(usual, path, fail),
   );
