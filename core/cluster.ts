@@ -5,6 +5,7 @@ import type { Regions } from "./regions.ts";
 import type { ServiceNodes } from "./services.ts";
 import type { ServiceContext } from "./system.ts";
 import type { Traffic } from "./wire/traffic.ts";
+import type { Stalls } from "./stalls.ts";
 
 /** The running nodes of a system, as workloads and faults see them. */
 export interface Cluster<Api> {
@@ -99,6 +100,8 @@ export interface Abilities {
   readonly systemCalls?: SystemCalls;
   /** Reports messages, syncs and new log lines, as far as the backend sees them. */
   readonly activity?: SystemCalls;
+  /** @hidden */
+  readonly stalls?: Stalls;
   readonly recovery?: Recovery;
   readonly commands?: Commands;
   /** @hidden */
