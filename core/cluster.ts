@@ -2,10 +2,10 @@
 
 import type { Json, Nanos, NodeId, Process } from "./history/op.ts";
 import type { Regions } from "./regions.ts";
+import type { Stalls } from "./runtime/stalls.ts";
 import type { ServiceNodes } from "./services.ts";
 import type { ServiceContext } from "./system.ts";
 import type { Traffic } from "./wire/traffic.ts";
-import type { Stalls } from "./stalls.ts";
 
 /** The running nodes of a system, as workloads and faults see them. */
 export interface Cluster<Api> {

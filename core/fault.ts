@@ -70,8 +70,10 @@ export interface FaultOptions {
  *   such as `"n1|n2,n3"`, in place of a `target`.
  * - `"flapping"`: the same, but those links work from time to time.
  * - `"degraded"`: nodes and links go on working, though some calls are slow or fail.
+ * - `"stalled"`: a part of a node stands still. That node may go on sending heartbeats while it serves nothing, so the
+ *   system need not serve until the heal.
  */
-export type FaultEffect = "down" | "paused" | "cut" | "flapping" | "degraded";
+export type FaultEffect = "down" | "paused" | "cut" | "flapping" | "degraded" | "stalled";
 
 /** The effect that the fault of this name declares, if it is among `faults`. */
 export function effectOf(

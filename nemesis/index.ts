@@ -17,6 +17,7 @@ import { packetFaults } from "./network/packet.ts";
 import { flapping, oneWay, outrun, partition } from "./network/partition.ts";
 import { regionFaults } from "./network/region.ts";
 import { compactKill, kill, pause, power, restart, rollingRestart, stop } from "./process/lifecycle.ts";
+import { stall } from "./process/stall.ts";
 import { upgrade } from "./process/upgrade.ts";
 
 /**
@@ -56,4 +57,5 @@ export const faults: readonly Fault[] = [
   quota,
   upgrade,
   atCall,
+  stall,
 ];

@@ -40,7 +40,8 @@ const delay = number("a number of milliseconds", (ms) => ms >= 0);
 const period = number("a number of milliseconds above 0", (ms) => ms > 0);
 const probability = number("a probability from 0 to 1", (chance) => chance >= 0 && chance <= 1);
 const flag = rule("true or false", (value) => typeof value === "boolean");
-const text = rule("a name", (value) => typeof value === "string");
+const isText = (value: unknown): boolean => typeof value === "string";
+const text = rule("a name", isText);
 
 function targetsOf({ nodes, services, regions }: Names): string[] {
   return [...targets, ...nodes, ...regions, ...services.map(({ name }) => name)];
@@ -76,6 +77,8 @@ const RULES = {
   file: text,
   event: text,
   f: text,
+  call: rule("a call, such as fsync; a stall without a value lists the points", isText),
+  in: rule("a function, such as main.save; a stall without a value lists the points", isText),
   action: oneOf(CallFault.shape.action.exclude(["error"]).options),
   afterSystemCall: rule(
     'a name and a target, as in {"name": "send", "target": "db-1"}',
@@ -123,6 +126,7 @@ type Taken = Field | `${Field}!`;
 const ENDS: readonly Taken[] = ["target", "from"];
 const ABRUPT: readonly Taken[] = ["target!", "aimMs", "atStartup", "afterSystemCall", "nth"];
 const AT_CRASH_POINT: readonly Taken[] = ["target!", "afterSystemCall", "nth", "downMs", "power"];
+const AT_STALL_POINT: readonly Taken[] = ["target!", "call!", "in!", "nth"];
 const PACKETS: readonly Taken[] = ["target!", "oneWay"];
 const AT_EVENTS: readonly Taken[] = ["chance!", "holdMs", "lagMs", "event"];
 
@@ -136,6 +140,7 @@ function takenBy(fault: string, value: Fields): readonly Taken[] {
     [/^compact-kill$/, ["target!", "afterMs!"]],
     [/^(stop|pause|disk-full|sync-error|lying-sync|disk-loss)$/, ["target!"]],
     [/^restart$/, value.afterSystemCall ? AT_CRASH_POINT : ["target!", "downMs!", "everyMs!", "power"]],
+    [/^stall$/, (value.call ?? value.in ?? value.nth) === undefined ? ["target!", "chance"] : AT_STALL_POINT],
     [/^rolling-restart$/, ["target", "downMs!"]],
     [/^clock$/, ["target!", "kind!", "rate", "byMs", value.kind === "drift" ? "rate!" : "byMs!"]],
     [/^region-/, ["target"]],
@@ -182,7 +187,7 @@ function namesOf(taken: readonly Taken[]): Field[] {
 
 /** The fields that the value of a built-in fault may have, for the reference. */
 export function fieldsOfFault(fault: string): string[] {
-  return namesOf([...takenBy(fault, {}), ...takenBy(fault, { calls: [], afterSystemCall: {} })]);
+  return namesOf([...takenBy(fault, {}), ...takenBy(fault, { calls: [], afterSystemCall: {}, in: "" })]);
 }
 
 function complaint(field: string, value: Json | undefined, wanted: string): string {

@@ -32,7 +32,7 @@ class Injector {
   abilities(): Abilities {
     const { hooks, system, regions, links, plan } = this.#machines;
     const { services } = plan;
-    const { members, admin, maintenance, snapshots, logs, systemCalls, events } = hooks;
+    const { members, admin, maintenance, snapshots, logs, systemCalls, stalls, events } = hooks;
     const hasCore = hooks.startCore !== undefined || system.simulation?.quorum !== undefined;
     return {
       ...this.#hardware(this.#machines),
@@ -44,6 +44,7 @@ class Injector {
       ...(snapshots && { snapshots }),
       ...(logs && { logs }),
       ...(systemCalls && { systemCalls }),
+      ...(stalls && { stalls }),
       ...(events && { events }),
       ...(system.simulation?.events && {
         events: {

@@ -196,6 +196,12 @@ export interface SimulationHooks
    * @hidden
    */
   readonly events?: Abilities["events"];
+  /**
+   * For programs: holds single threads.
+   *
+   * @hidden
+   */
+  readonly stalls?: Abilities["stalls"];
   /** For programs: returns their administration, given the simulator's abilities and the contexts of probes. */
   operate?(
     can: Abilities,

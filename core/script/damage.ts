@@ -7,6 +7,7 @@
  * fault declares one of these effects. It is never so after a destructive fault, or while a fault whose start or heal has
  * failed may be partly in force. A script convicts the system only if no node served for a whole bound, and the damage was
  * tolerable for all of that bound. A crash at a call starts the bound again, since nothing says how long its node was down.
+ * A stall is never tolerable, since a leader with one thread held may keep its followers from electing another.
  */
 
 import { effectOf, haltsNodes } from "../fault.ts";

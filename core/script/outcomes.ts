@@ -9,6 +9,7 @@
 import { fields, strings } from "../history/fault-spans.ts";
 import type { NodeId } from "../history/op.ts";
 import type { MissedStep } from "../result.ts";
+import { STALL } from "../runtime/stalls.ts";
 import type { Span } from "./damage.ts";
 import type { Scene } from "./scene.ts";
 import type { Step } from "./steps.ts";
@@ -84,6 +85,8 @@ export class Outcomes {
     if (did.outcome === "pending") return undefined;
     if (span.hits() > 0 || !(isOver || isHealed)) return undefined;
     if (did.awaits !== undefined) return `its ${fault} waited for a call that never came`;
+    if (fault === STALL)
+      return `${did.point === undefined ? "its stall held no thread" : "no thread came to the point of its stall"}; heal-stall in the history lists the points`;
     const { unknown } = fields(did.removed ?? did.added ?? null);
     return unknown === undefined
       ? `its ${fault} had no effect`

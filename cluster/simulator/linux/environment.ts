@@ -66,7 +66,7 @@ function pathFor(command: readonly string[]): string {
 }
 
 /** Empty unless the file is a script. Of one that is not for a shell, only the line that names its interpreter. */
-function scriptAt(file: string): string {
+export function scriptAt(file: string): string {
   const text = (statsOf(file)?.size ?? 0) < LONGEST_SCRIPT ? (textOf(file) ?? "") : "";
   const [interpreter = ""] = /^#!.*/.exec(text) ?? [];
   return file.endsWith(".sh") || /sh\b/.test(interpreter) ? text : interpreter;

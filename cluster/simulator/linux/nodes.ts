@@ -6,6 +6,7 @@ import type { Child, ChildHandlers, ChildSettings } from "../../../core/child.ts
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Platform } from "../../../core/result.ts";
 import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
+import type { StallWatcher } from "../../../core/runtime/stalls.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { sourceOf } from "../../services/image/tree.ts";
 import type { Launch } from "../../services/launch.ts";
@@ -15,11 +16,13 @@ import { directoryOf } from "../network/addresses.ts";
 import { CLIENTS } from "../network/network.ts";
 import { explained, LinuxComputer, type Neighbourhood, run, signalGroup } from "./computer.ts";
 import { pathInImage } from "./environment.ts";
+import { runsGo } from "./go/detect.ts";
 import { SIG } from "./kernel/abi.ts";
 import { Output } from "./kernel/files/devices.ts";
 import { Kernel, type KernelRuntime } from "./kernel/kernel.ts";
 import type { Process } from "./kernel/process.ts";
 import type { Executable } from "./kernel/spawn.ts";
+import { StallWatches } from "./kernel/stalls.ts";
 import { mappedBy, namedBy, platformOf } from "./platform.ts";
 import { preparedBy } from "./prepared.ts";
 import { lacksSupervisor } from "./supervisor/sandbox.ts";
@@ -29,6 +32,9 @@ import { runTool, startTool } from "./tool.ts";
 export const BACKUP = "/dev/shm/backup";
 /** Arguments: the node's directory unless it has `files` to keep, and the command. */
 const RESTORE = ["sh", "-c", 'cd / && rm -rf "$0" && "$@" && sync'];
+
+/** A thread that is held at a clock read keeps its processor, so the other goroutines need a second one. */
+const SECOND_PROCESSOR: Executable["env"] = { GOMAXPROCS: "2" };
 
 interface Restoration {
   readonly bytes: Buffer;
@@ -53,8 +59,16 @@ export class LinuxNodes implements Launcher {
   readonly #restorations = new Map<NodeId, Restoration | undefined>();
   /** The files of the programs' code. */
   readonly #code = new Set<string>();
+  readonly #watches = new Map<NodeId, StallWatches>();
+  readonly stalls: StallWatcher = {
+    covers: (node) => this.#watches.has(node),
+    watch: (node, holds) => (this.#watches.get(node) as StallWatches).add(holds),
+  };
 
-  constructor(around: Neighbourhood, launches: ReadonlyMap<NodeId, Launch>) {
+  /** `mayStall` says whether the run has a fault that holds threads. */
+  constructor(around: Neighbourhood, launches: ReadonlyMap<NodeId, Launch>, mayStall = false) {
+    for (const [node, launch] of mayStall ? launches : [])
+      if (runsGo(launch)) this.#watches.set(node, new StallWatches());
     this.#around = around;
     this.#launches = launches;
     around.machines.onEvent(({ node, kind }) => {
@@ -164,7 +178,8 @@ export class LinuxNodes implements Launcher {
   }
 
   #executable(node: NodeId, command: readonly string[]): Executable {
-    const { env, createDirectory, project } = this.#launches.get(node) as Launch;
+    const { env: own, createDirectory, project } = this.#launches.get(node) as Launch;
+    const env = this.#watches.has(node) ? { ...SECOND_PROCESSOR, ...own } : own;
     for (const file of namedBy(command)) this.#noteCode(node, file);
     if (project?.image)
       return {
@@ -184,7 +199,8 @@ export class LinuxNodes implements Launcher {
     const project = this.#launches.get(runtime.node)?.project;
     const { computer = new LinuxComputer(runtime.node, this.#around, project), isInitialised = false } =
       this.#nodes.get(runtime.node) ?? {};
-    const own = { computer, isInitialised, kernel: new Kernel(runtime, computer), programs: [] };
+    const kernel = new Kernel(runtime, computer, this.#watches.get(runtime.node));
+    const own = { computer, isInitialised, kernel, programs: [] };
     this.#nodes.set(runtime.node, own);
     return own;
   }

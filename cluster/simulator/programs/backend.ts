@@ -13,11 +13,13 @@ import { simulatedBackend, simulatedPlace } from "../backend.ts";
 import { checkLockstep, LOCKSTEP_LACKS } from "../lockstep/check.ts";
 import {
   canSimulate,
+  canStall,
   hasGuestEvents,
   hasOnlyNodePrograms,
   isOperated,
   kindOf,
   launchesOf,
+  NO_STALLS,
   type System,
   specOf,
   whyNotSimulated,
@@ -55,6 +57,7 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
     ...(events.length > 0 && { events }),
     lacks(ability) {
       if (ability === "events" && events.length === 0) return "the system has to declare logs.events";
+      if (ability === "stalls") return NO_STALLS;
       if (ability === "recovery") return 'the system has to say quorum: "majority"';
       const [name] = Object.entries(system.services ?? {}).find(([, { admin }]) => admin?.backup) ?? [];
       return ability === "backups" && name
@@ -81,8 +84,9 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
         checkLockstep(definition, optionsOf(definition, own), own);
       const lacking = system.services === undefined && servers.length > 0 ? LOCKSTEP_LACKS : {};
       const logged = hasGuestEvents(system, launches) ? (["events"] as const) : [];
+      const stalls = [...launches.values()].some(canStall) ? (["stalls"] as const) : [];
       return new Set(
-        [...idle.abilities(plan), ...admin, ...logged].filter((ability) => !(ability in lacking)),
+        [...idle.abilities(plan), ...admin, ...logged, ...stalls].filter((ability) => !(ability in lacking)),
       );
     },
     async boot(plan, watching, needs) {

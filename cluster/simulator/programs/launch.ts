@@ -15,6 +15,7 @@ import { withServices } from "../../services/settings.ts";
 import { stepsOf } from "../../services/start/job.ts";
 import { jobOf } from "../../services/start/project.ts";
 import type { SimulatedSystem } from "../definition.ts";
+import { runsGo } from "../linux/go/detect.ts";
 import { lacksSupervisor } from "../linux/supervisor/sandbox.ts";
 import { LOCKSTEP_LACKS } from "../lockstep/check.ts";
 import type { LockstepSystem } from "../lockstep/definition.ts";
@@ -57,6 +58,14 @@ export function needsOperator(system: System, plan: Plan, needs: ReadonlySet<Abi
   return providedBy(servicesOf(system, plan), [...needs, ...(awaitsEvent ? ["events"] : [])]).length > 0;
 }
 
+/** Why the fault `stall` is refused for any other node. */
+export const NO_STALLS = "only a Go program or a Node guest can be stalled";
+
+/** Whether single threads of a node can be held, as far as can be told before it runs. */
+export function canStall(launch: SimulatedLaunch): boolean {
+  return launch.isLinux && runsGo(launch);
+}
+
 /** `service` with what it lacks in the simulator. */
 export function withLimits(system: System, plan: Plan, service: Service<System>): Service<System> {
   const { name, nodes, abilities = [], lacks } = service;
@@ -65,11 +74,14 @@ export function withLimits(system: System, plan: Plan, service: Service<System>)
   const isGuest = (): boolean =>
     !plan.linuxPrograms?.includes(name) &&
     obstaclesOf(unchecked(system, plan, nodes[0] as NodeId)).length === 0;
+  const isStallable = (): boolean =>
+    kind === "guest" && canStall({ ...unchecked(system, plan, nodes[0] as NodeId), isLinux: !isGuest() });
   const beyond = abilities.filter((ability) => kind !== "guest" || (ability === "backups" && isGuest()));
   const why = `it is not simulated as a Linux program; add --set linuxPrograms=${name}`;
   const limits = {
     ...Object.fromEntries(beyond.map((ability) => [ability, why])),
     ...(kind === "lockstep" && LOCKSTEP_LACKS),
+    ...(system.services !== undefined && !isStallable() && { stalls: NO_STALLS }),
   };
   return Object.keys(limits).length === 0 ? service : { ...service, lacks: { ...limits, ...lacks } };
 }

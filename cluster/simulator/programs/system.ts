@@ -38,6 +38,7 @@ import {
 import { eventsOfGuests } from "./logged-events.ts";
 import { SimulatedNodes } from "./managed.ts";
 import { operatorHooks } from "./operator.ts";
+import { stallsOf } from "./stalls.ts";
 import { interiors } from "./visit/interior.ts";
 
 const SETUP_TIMEOUT = 30 * SECOND;
@@ -81,7 +82,7 @@ export async function guestSystem(
         const launches = launchesOf(system, simulation.plan);
         guests = new GuestNodes(simulation, system, launches);
         const ofLinux = new Map<string, Launch>([...launches].filter(([, { isLinux }]) => isLinux));
-        linux = new LinuxNodes(neighbourhoodOf(guests.guests), ofLinux);
+        linux = new LinuxNodes(neighbourhoodOf(guests.guests), ofLinux, needs.has("stalls"));
         const isAdministered = needsOperator(system, plan, needs) || isOperated(system, launches);
         const watched = [...(isAdministered ? launches : ofLinux).keys()];
         managed =
@@ -116,6 +117,8 @@ export async function guestSystem(
             ...(reported && { report: (event, at) => reported.report(context.node, event, at) }),
           }),
           systemCalls: guests.guests.hooks.systemCalls,
+          // Each kind of node whose threads can be held has a watcher here, and a case in `canStall`.
+          stalls: stallsOf(machines, [linux.stalls]),
           coverage: guests.guests.hooks.coverage,
           remarks: guests.guests.hooks.remarks,
           omissions: guests.guests.hooks.omissions,

@@ -33,28 +33,20 @@ const Field = { name: 4, size: 16, file: 20, line: 24, tables: 28, unit: 32 };
 const [INLINED_INDEX, INLINED_TREE] = [2, 3];
 const MOST_INLINED = 20;
 
-export class GoBinary {
-  /** The address of the slice of all goroutines. */
-  readonly goroutines: number;
+export class GoTables {
   readonly #text: number;
   readonly #table: Buffer;
   readonly #data: Buffer;
   readonly #layout: Layout;
   readonly #frames = new Map<number, Frame | undefined>();
 
-  /** Throws unless the file is a Go program with symbols, at a fixed address. */
-  constructor(file: Buffer) {
-    const symbols = symbolsOf(file, "executable", /^(?:runtime\.(?:allgs|text|pclntab)|go[.:]func\.\*)$/);
-    const [goroutines, text, table] = ["allgs", "text", "pclntab"].map((name) =>
-      symbols.get(`runtime.${name}`),
-    );
-    const data = symbols.get("go:func.*") ?? symbols.get("go.func.*");
-    const layout = table && LAYOUTS[table.bytes.toString("hex", 0, 4)];
-    if (!goroutines || !text || !table || !data || !layout) throw new Error("it has no tables of Go");
-    this.goroutines = goroutines.address;
-    this.#text = text.address;
-    this.#table = table.bytes;
-    this.#data = data.bytes;
+  /** `text` is the address of the code, `table` is `runtime.pclntab`, and `data` is `go:func.*`. */
+  constructor(text: number, table: Buffer, data: Buffer) {
+    const layout = LAYOUTS[table.toString("hex", 0, 4)];
+    if (layout === undefined) throw new Error("it has no tables of Go");
+    this.#text = text;
+    this.#table = table;
+    this.#data = data;
     this.#layout = layout;
   }
 
@@ -117,5 +109,22 @@ export class GoBinary {
 
   #part(field: number): Buffer {
     return this.#table.subarray(long(this.#table, field));
+  }
+}
+
+export class GoBinary extends GoTables {
+  /** The address of the slice of all goroutines. */
+  readonly goroutines: number;
+
+  /** Throws unless the file is a Go program with symbols, at a fixed address. */
+  constructor(file: Buffer) {
+    const symbols = symbolsOf(file, "executable", /^(?:runtime\.(?:allgs|text|pclntab)|go[.:]func\.\*)$/);
+    const [goroutines, text, table] = ["allgs", "text", "pclntab"].map((name) =>
+      symbols.get(`runtime.${name}`),
+    );
+    const data = symbols.get("go:func.*") ?? symbols.get("go.func.*");
+    if (!goroutines || !text || !table || !data) throw new Error("it has no tables of Go");
+    super(text.address, table.bytes, data.bytes);
+    this.goroutines = goroutines.address;
   }
 }

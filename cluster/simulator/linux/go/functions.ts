@@ -2,6 +2,7 @@
 import { long, textAt } from "../../../elf.ts";
 import type { Task } from "../kernel/machine.ts";
 import { mappingsOf } from "../kernel/mappings.ts";
+import { GoTables } from "./binary.ts";
 
 export interface GoFunction {
   readonly name: string;
@@ -11,6 +12,8 @@ export interface GoFunction {
 
 /** Offsets in the runtime's `moduledata`, which begins with the address of the tables' header. */
 const Module = { names: 8, records: 104, entries: 128, count: 136, text: 176, bytes: 184 };
+/** Where it has the address of `go:func.*`, in Go 1.18 and since 1.20. */
+const [OLD_DATA, NEW_DATA] = [304, 320];
 const HEADER = /^f[01]ffffff00000108$/;
 /** The names follow the header. */
 const MAX_HEADER_BYTES = 128;
@@ -38,6 +41,22 @@ export function* functionsOf(task: Task): Generator<GoFunction> {
       end: field("text") + entry.readUInt32LE(8),
     };
   }
+}
+
+/** Copies the tables of lines out of the program's memory. Any other program has none. */
+export function tablesOf(task: Task): GoTables | undefined {
+  const module = moduleOf(task);
+  if (module === undefined) return undefined;
+  const header = long(module, 0);
+  const table = bytesAt(
+    task,
+    header,
+    long(module, Module.records) + long(module, Module.records + 8) - header,
+  );
+  const data = long(module, table[0] === 0xf0 ? OLD_DATA : NEW_DATA);
+  const { end = data } = mappingsOf(task).find(({ start, end }) => start <= data && data < end) ?? {};
+  const length = (data < header ? Math.min(header, end) : end) - data;
+  return new GoTables(long(module, Module.text), table, bytesAt(task, data, length));
 }
 
 /** The innermost functions of a stack, by its frame pointers. A loop is mostly stopped within something that it calls. */

@@ -12,6 +12,7 @@ export function resume(thread: Thread, result: number | undefined): void {
   const epoll = thread.file(likelyEpoll);
   const isPlain = file instanceof TcpSocket && !file.blocks && (file.poll() | IN) === (IN | OUT);
   const bytes = isPlain ? file.waiting : undefined;
+  const stopsAtClock = kernel.stalls?.isLooking === true;
   const isKnown = bytes !== undefined && bytes.length <= PAGE / 2;
   const hasRead = task.resume(result, kernel, {
     socket: isKnown ? likelyRead : -1,
@@ -21,6 +22,7 @@ export function resume(thread: Thread, result: number | undefined): void {
     until: kernel.turnEnd,
     cost: CALL_COST,
     sure: process.sure.bytes,
+    stopsAtClock,
   });
   if (hasRead && isKnown) file?.read(bytes.length, { thread });
 }

@@ -19,6 +19,7 @@ import { Pace } from "./pace.ts";
 import type { Process } from "./process.ts";
 import type { InternetSocket } from "./sockets/internet.ts";
 import type { UnixSocket } from "./sockets/unix.ts";
+import type { StallWatches } from "./stalls.ts";
 import type { Storage } from "./storage.ts";
 import { EARLY_CALLS } from "./sure.ts";
 import { type Blocking, type Deadline, PASS, type Result, type Thread, type Wait } from "./thread.ts";
@@ -91,6 +92,8 @@ export class Kernel implements Time {
   readonly pipes = new Map<string, Pipe>();
   readonly tcpRandom: Random;
   readonly choices: Choices;
+  /** Only in a run that may hold threads. */
+  readonly stalls: StallWatches | undefined;
   readonly #entropy: Random;
   readonly #ready: Thread[] = [];
   #timer: Timer | undefined;
@@ -98,7 +101,8 @@ export class Kernel implements Time {
   #turnAt: Nanos = Infinity;
   readonly #pace = new Pace();
 
-  constructor(runtime: KernelRuntime, computer: Computer) {
+  constructor(runtime: KernelRuntime, computer: Computer, stalls?: StallWatches) {
+    this.stalls = stalls;
     this.runtime = runtime;
     this.computer = computer;
     this.machine = computer.machine;
@@ -139,6 +143,7 @@ export class Kernel implements Time {
     const { computer } = this;
     // These act at a call, or look at the thread that makes it.
     if (computer.isAimedAt() || computer.beforeCall || computer.wire.recorder) return 0;
+    if (this.stalls?.isLooking) return 0;
     if (computer.storage.mirror.disk.faulty || computer.isPaused()) return 0;
     if (this.preferred.size > 0 || !this.#pace.isQuickFor(EARLY_CALLS)) return 0;
     return this.choices.misses(PREEMPTION, EARLY_CALLS);
@@ -262,15 +267,8 @@ export class Kernel implements Time {
       if (handler === undefined || wait === undefined) {
         this.computer.beforeCall?.(thread);
         this.#pace.examine(thread);
-        const result = handlerOf(task.number)(
-          thread,
-          task.argument(0),
-          task.argument(1),
-          task.argument(2),
-          task.argument(3),
-          task.argument(4),
-          task.argument(5),
-        );
+        const stall = this.stalls?.isLooking ? this.stalls.before(thread) : undefined;
+        const result = stall === undefined ? begin(thread) : beginAfter(stall, thread);
         return typeof result === "object" ? follow(thread, result, result.next()) : result;
       }
       const holds = wait.until?.() ?? false;
@@ -283,6 +281,26 @@ export class Kernel implements Time {
       throw error;
     }
   }
+}
+
+/** Hands the thread's call to its handler. */
+function begin(thread: Thread): Result | Blocking {
+  const { task } = thread;
+  return handlerOf(task.number)(
+    thread,
+    task.argument(0),
+    task.argument(1),
+    task.argument(2),
+    task.argument(3),
+    task.argument(4),
+    task.argument(5),
+  );
+}
+
+function* beginAfter(stall: Wait, thread: Thread): Blocking {
+  yield stall;
+  const result = begin(thread);
+  return typeof result === "object" ? yield* result : result;
 }
 
 function follow(thread: Thread, handler: Blocking, step: IteratorResult<Wait, Result>): Result | undefined {

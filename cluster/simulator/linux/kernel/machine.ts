@@ -34,6 +34,8 @@ export interface Foresight {
   readonly until: Nanos;
   readonly cost: Nanos;
   readonly sure: Uint8Array;
+  /** Whether each read of the clock has to stop. */
+  readonly stopsAtClock?: boolean;
 }
 
 /** A real thread, stopped at a system call. Errors are negative results. */
@@ -44,6 +46,7 @@ export interface Task {
   readonly proc: string;
   /** The base of its thread-local storage, which is also its `pthread_t`. */
   readonly threadPointer: number;
+  readonly framePointer: number;
   /** Sets of signals. */
   readonly pending: bigint;
   readonly blocked: bigint;

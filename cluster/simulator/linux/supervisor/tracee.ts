@@ -130,6 +130,11 @@ export class Tracee implements Task {
     return get(this.#registers, FS_BASE);
   }
 
+  get framePointer(): number {
+    this.#unpark();
+    return get(this.#registers, RBP);
+  }
+
   get isAhead(): boolean {
     return this.#early.isPresent;
   }
@@ -179,7 +184,7 @@ export class Tracee implements Task {
     }
     clock[NOW] = time.now;
     clock[WALL_OFFSET] = time.wallOffset;
-    counts[FREE_READS] = READS_PER_STOP;
+    counts[FREE_READS] = foresight.stopsAtClock ? 0 : READS_PER_STOP;
     counts[SHARED.operations / 4] = OPERATIONS_PER_STOP;
     counts[SOCKET] = socket;
     counts[EPOLL] = epoll;
