@@ -31,6 +31,7 @@ export const DOWNLOADS: readonly string[] = [
   "managers",
   "kubernetes",
   "nodes",
+  "raftlibraries",
 ];
 /** Besides those, a file may need idle cores, because it measures time. */
 const NEEDS = [...DOWNLOADS, "idle"];
