@@ -1,9 +1,10 @@
 /** Edited copies of the projects in src/verdicts/testdata. They are removed when the process ends, unless `KEEP` is set. */
-import { chmodSync, cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Project } from "../src/project/config.ts";
 import { loadProject } from "../src/project/load.ts";
+import { buildGo } from "../src/project/testing/languages.ts";
 import { type Edit, plant } from "../src/verdicts/testing/styled.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
@@ -24,5 +25,6 @@ export function copiedProject(name: string, edits: readonly Edit[] = []): Promis
   const folder = scratchFolder();
   cpSync(resolve("src/verdicts/testdata", name), folder, { recursive: true });
   plant(folder, edits);
+  if (existsSync(join(folder, "go.mod"))) buildGo(folder, "server");
   return loadProject({ configFile: join(folder, "faultline.config.mjs") });
 }

@@ -25,12 +25,13 @@ import type { HuntTask } from "../src/campaign/hunt/trial.ts";
 import type { Project } from "../src/project/config.ts";
 import { buildGo } from "../src/project/testing/languages.ts";
 import { edit, FIX, MISTAKES as GATEWAY, REPLICAS } from "../src/verdicts/testing/gateway.ts";
-import { plant, MISTAKES as SIMPLE } from "../src/verdicts/testing/styled.ts";
+import { type Edit, plant, MISTAKES as SIMPLE } from "../src/verdicts/testing/styled.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 import { type BeyondRaftMistake, beyondRaft } from "./store-mistakes/beyond-raft.ts";
 import { beyondRaftHeldOut } from "./store-mistakes/beyond-raft-held-out.ts";
 import { heldOut } from "./store-mistakes/held-out.ts";
 import { mutantsOf } from "./store-mistakes/mutants.ts";
+import { races } from "./store-mistakes/races.ts";
 import { type ReportedMistake, reported } from "./store-mistakes/reported.ts";
 
 interface Mistake {
@@ -84,6 +85,16 @@ const beyond = (group: string, { name, system, nodes, edits }: BeyondRaftMistake
   prepare: () => plant(".", edits),
 });
 
+const edited = (name: string, folder: string, system: string, edits: readonly Edit[]): Mistake => ({
+  name,
+  folder: `${VERDICTS}/${folder}`,
+  input: { system },
+  prepare() {
+    plant(".", edits);
+    if (existsSync("go.mod")) buildGo(".", "server");
+  },
+});
+
 const MISTAKES: readonly Mistake[] = [
   ...plantedBugs.map(({ name: bug }) => ({ name: `planted/${bug}`, input: { bug } })),
   // Like most users' systems, these have one workload.
@@ -102,6 +113,11 @@ const MISTAKES: readonly Mistake[] = [
   ...heldOut.map((mistake) => styled(`held-out/${mistake.name}`, mistake)),
   ...beyondRaft.map((mistake) => beyond("beyond", mistake)),
   ...beyondRaftHeldOut.map((mistake) => beyond("beyond-held-out", mistake)),
+  ...races.map(({ name, folder, system, groundwork, mistake }) =>
+    edited(`races/${name}`, folder, system, [...groundwork, ...mistake]),
+  ),
+  // This store has no mistake, so any finding is a false alarm.
+  edited("correct/go-store", "go-store", "go-store", []),
   ...mutantsOf(STYLED, ["src/raft.mjs", "src/storage.mjs"], 60).map(({ name, edit }, i) =>
     styled(`mutant/${i + 1} ${name}`, { system: "operated-raft", edits: [edit] }),
   ),

@@ -14,6 +14,7 @@ import { beyondRaft } from "./store-mistakes/beyond-raft.ts";
 import { beyondRaftHeldOut } from "./store-mistakes/beyond-raft-held-out.ts";
 import { blindFixes } from "./store-mistakes/blind-fixes.ts";
 import { heldOut } from "./store-mistakes/held-out.ts";
+import { races } from "./store-mistakes/races.ts";
 import { reported } from "./store-mistakes/reported.ts";
 
 interface Proof {
@@ -32,7 +33,11 @@ const scripts = {
   ...read<PlanInput["script"]>("proofs"),
   ...read<PlanInput["script"]>("blind-fixes-proofs"),
 };
-const plans = { ...read<PlanInput>("beyond-raft-proofs"), ...read<PlanInput>("beyond-raft-held-out-proofs") };
+const plans = {
+  ...read<PlanInput>("races-proofs"),
+  ...read<PlanInput>("beyond-raft-proofs"),
+  ...read<PlanInput>("beyond-raft-held-out-proofs"),
+};
 
 const proofs: readonly Proof[] = [
   ...[...reported, ...heldOut].map(({ name, system, options, nodes = 3, edits }) => ({
@@ -50,6 +55,13 @@ const proofs: readonly Proof[] = [
         plan: { system, ...(nodes && { nodes }), ...plans[name] },
       })),
   ),
+  ...races.map(({ name, folder, system, groundwork, mistake, delay }) => ({
+    name: `races/${name}`,
+    folder,
+    edits: [...groundwork, ...mistake, delay],
+    passing: [[...groundwork, delay]],
+    plan: { system, ...plans[name] },
+  })),
   ...blindFixes.flatMap(({ name, folder, system, workload, edits, fixes }) => [
     {
       name: `symptom/${name}`,

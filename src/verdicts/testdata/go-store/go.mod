@@ -1,0 +1,3 @@
+module example.com/go-store
+
+go 1.19
