@@ -22,6 +22,8 @@ import type { Remarks } from "../world/remarks.ts";
 import { type Phase, Phases } from "./phases.ts";
 import type { GuestRecorder } from "./recording/recorder.ts";
 import type { Scheduler } from "./scheduler.ts";
+import type { StallPoints } from "./stalls/points.ts";
+import type { Watches } from "./stalls/watches.ts";
 import type { Agenda } from "./threads/agenda.ts";
 
 /** A timer, a socket or a request that is open. */
@@ -48,6 +50,8 @@ export interface Surroundings extends Wire {
   waits(node: string, time: Nanos): void;
   /** Faults that wait for a system call. */
   readonly callListeners: Set<(call: SystemCall) => void>;
+  /** Faults that wait for a stall point. */
+  readonly watches: Watches;
   /** Only in a run that records call sites. */
   recorder?: GuestRecorder;
 }
@@ -89,6 +93,8 @@ export class EventLoop {
   readonly mainThread: EventLoop = this;
   /** Its timers, if its process may have other threads. */
   agenda: Agenda | undefined;
+  /** Only the main thread of a guest has stall points. */
+  stalls: StallPoints | undefined;
   alive = true;
   /** The latest error that a callback threw, and the context of that callback. */
   protected thrown: { readonly error: unknown; readonly resource: AsyncResource } | undefined;
@@ -97,6 +103,7 @@ export class EventLoop {
   #seeded: Seeded;
   readonly #locals = new Map<unknown, unknown>();
   #windingDown = false;
+  #isFrozen = false;
   #reads = 0;
   /** Monotonic time until which the process is blocked. */
   #busyUntil: Nanos = 0;
@@ -134,6 +141,7 @@ export class EventLoop {
   /** Runs `body` as the callback of a timer. `due` is a time as `now` gives it. */
   timeout(due: Nanos, body: () => void): Timer {
     this.surroundings.waits(this.runtime.node, due - this.now);
+    this.stalls?.acted();
     return this.timer(due - this.now, () => {
       if (this.phases.present !== "timers" || due > this.#phaseBegan) this.#arrive("timers", body);
       else if (this.phases.isOver && this.#canEnter) this.enter(body);
@@ -147,7 +155,13 @@ export class EventLoop {
   }
 
   get #canEnter(): boolean {
-    return this.alive && this.surroundings.scheduler.free && this.ahead === 0;
+    return this.alive && this.surroundings.scheduler.free && this.ahead === 0 && !this.#isFrozen;
+  }
+
+  /** While the loop is frozen, its callbacks wait in their phases. */
+  freeze(isFrozen: boolean): void {
+    this.#isFrozen = isFrozen;
+    if (this.phases.size > 0) this.#schedule();
   }
 
   #arrive(phase: Phase, body: () => void): void {
@@ -171,7 +185,7 @@ export class EventLoop {
 
   readonly #resume = (): void => {
     this.#wake = undefined;
-    if (!this.alive) return;
+    if (!this.alive || this.#isFrozen) return;
     if (this.ahead === 0 || this.surroundings.scheduler.isNested) {
       if (this.phases.isOver) {
         this.#phaseBegan = this.now;
@@ -221,6 +235,7 @@ export class EventLoop {
   /** A system call has had an effect outside the process. A fault may end the process here, before its next call. */
   called(name: string, target: string, renamedFrom?: string): void {
     const { callListeners, recorder } = this.surroundings;
+    this.stalls?.acted();
     recorder?.called(this.runtime.node, name, target, renamedFrom);
     if (callListeners.size === 0 || !this.alive) return;
     for (const listener of callListeners) listener({ node: this.runtime.node, name, target });
@@ -314,6 +329,11 @@ export class EventLoop {
     else this.timer(delay, this.callback(body));
   }
 
+  /** As `after`, for a job of the thread pool, which a stall at `call` makes late. */
+  pooled(call: string, delay: Nanos, body: () => void): void {
+    this.after(delay, this.stalls?.late(call, body) ?? body);
+  }
+
   /** As `queue`, with the present stores of AsyncLocalStorage. */
   soon(phase: Phase | "present", body: () => void): void {
     this.queue(phase, this.bound(body));
@@ -351,6 +371,7 @@ export class EventLoop {
 
   /** The program reads the monotonic clock. */
   monotonic(): Nanos {
+    this.stalls?.acted();
     if (++this.#reads > FREE_READS) this.block(MICROSECOND);
     const { readTime } = this.surroundings;
     if (readTime > 0 && this.#reads > 1 && this.#reads <= SLOW_READS && this.runtime.node !== CLIENTS)

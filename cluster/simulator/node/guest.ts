@@ -27,6 +27,7 @@ import type { Domains } from "./patches/async-hooks.ts";
 import { createProcess, type GuestProcess } from "./process.ts";
 import { Realm } from "./realm.ts";
 import { crashOf, placeOf } from "./stack.ts";
+import { StallPoints } from "./stalls/points.ts";
 import type { Thread } from "./threads/thread.ts";
 import { warningsOf } from "./warnings.ts";
 
@@ -130,6 +131,7 @@ export class Guest extends EventLoop {
   ) {
     super(surroundings, host.runtime, host.runtime.random);
     this.realm = new Realm(() => this.random(), isWorker);
+    this.stalls = isWorker ? undefined : new StallPoints(this);
     this.host = host;
     this.disk = host.disk;
     this.directory = host.directory;
@@ -334,6 +336,7 @@ export class Guest extends EventLoop {
         for (const handle of [...this.handles]) handle.finish?.();
         this.#exit(this.#loading ? (this.process.exitCode ?? UNSETTLED) : undefined);
       });
+    this.stalls?.callbackEnded();
   }
 
   #exit(code: number | string | undefined, crash?: ProgramCrash): void {

@@ -25,6 +25,7 @@ import { patchNode } from "./patches/index.ts";
 import type { GuestRecorder } from "./recording/recorder.ts";
 import { Scheduler } from "./scheduler.ts";
 import { placeOf, programFrames } from "./stack.ts";
+import { Watches } from "./stalls/watches.ts";
 import { Thread } from "./threads/thread.ts";
 import { untestedNode } from "./versions.ts";
 
@@ -91,6 +92,7 @@ export class Guests {
       readTime: (plan.simulatedClock?.readMs ?? 0) * MILLISECOND,
       waits: (node, time) => simulation.waits(node, time),
       callListeners: new Set(),
+      watches: new Watches(),
       ignored: (node, setting) =>
         remarks.omit({
           what: `${setting} in ${nameOf(node)}`,

@@ -74,7 +74,10 @@ export class ProcessHandle extends HeldHandle {
     }
     const { command, cwd, env } = step;
     const [, stdout, stderr] = destinations.map((each) => (typeof each === "function" ? each : () => {}));
-    const exited = parent.bound((end: GuestEnd) => this.#exited(end));
+    const asker = parent.stalls?.asker();
+    const exited = parent.bound(
+      (end: GuestEnd) => parent.stalls?.holds("child's exit", asker, () => this.#exited(end)) || this.#exited(end),
+    );
     const { tsconfig } = parent.command;
     const child = parent.processes.spawn(
       {

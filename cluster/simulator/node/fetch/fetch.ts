@@ -5,6 +5,7 @@
  */
 import { addAbortListener } from "node:events";
 import type { EventLoop } from "../event-loop.ts";
+import { noteFetch } from "../stalls/requests.ts";
 import { dispatchOptions, type SimpleRequest, simpleRequest } from "./request.ts";
 import { bufferedResponse, type Head } from "./response.ts";
 import { type Dispatcher, type Handler, type Parts, type Undici, undiciOf } from "./undici.ts";
@@ -15,6 +16,7 @@ const settled = Promise.resolve();
 
 export function fetchOn(loop: EventLoop, args: readonly unknown[]): unknown {
   const { exports, parts, agent } = undiciOf(loop);
+  noteFetch(loop, args[0]);
   if (agent === undefined || parts?.getGlobalDispatcher() !== agent || parts.getGlobalOrigin() !== undefined)
     return exports.fetch(...args);
   const request = simpleRequest(args[0], args[1]);

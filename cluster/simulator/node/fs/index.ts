@@ -22,7 +22,7 @@ const TRANSFERS: { readonly [name: string]: readonly [count: string, data: strin
   writev: ["bytesWritten", "buffers"],
 };
 
-type User = Pick<FsProcess, "globals" | "cwd" | "adopt" | "after" | "refuse">;
+type User = Pick<FsProcess, "globals" | "cwd" | "adopt" | "after" | "refuse" | "stalls">;
 
 export interface FsModules {
   readonly fs: Exports;
@@ -55,12 +55,14 @@ export function modulesOn(
     Dir,
     promises,
   };
-  const streams: Streams = streamsOn(fs);
+  const streams: Streams = streamsOn(fs, guest.stalls);
   const stepsOf = (name: string, given: unknown[]) => (operations[name] as Operations[string])(...given);
+  const start = (name: string, given: unknown[], done: Callback): void =>
+    runLater(stepsOf(name, given), scheduler, done, guest.stalls?.gate(name));
 
   const perform: Perform = (name, ...given) =>
     new (guest.globals ?? globalThis).Promise((resolve, reject) =>
-      runLater(stepsOf(name, given), scheduler, (error, result) =>
+      start(name, given, (error, result) =>
         error === null ? resolve(guest.adopt(result)) : reject(guest.adopt(error)),
       ),
     );
@@ -77,7 +79,7 @@ export function modulesOn(
     const callback = (typeof given.at(-1) === "function" ? given.pop() : undefined) as Callback | undefined;
     if (callback === undefined && name !== "close") throw invalid("cb", "of type function");
     const all = name === "read" ? [given[0], ...withBuffer(given.slice(1))] : given;
-    runLater(stepsOf(name, all), scheduler, (error, result) => {
+    start(name, all, (error, result) => {
       if (name in TRANSFERS) callback?.(guest.adopt(error), result ?? 0, all[1]);
       else if (result === undefined) callback?.(guest.adopt(error));
       else callback?.(null, guest.adopt(result));

@@ -24,6 +24,14 @@ export interface Scheduler {
   after(delay: Nanos, body: () => void): void;
 }
 
+/**
+ * Calls `proceed`, at once or after a stall. An operation passes it before its first system call ("start"), before each
+ * further one ("middle"), and between its last one and its callback ("end").
+ */
+export type Gate = (stage: "start" | "middle" | "end", proceed: () => void) => void;
+
+const OPEN: Gate = (_, proceed) => proceed();
+
 export function runNow<T>(steps: Steps<T>, { alive }: Scheduler): T {
   let failure: unknown;
   for (;;) {
@@ -49,22 +57,25 @@ export function runLater<T>(
   steps: Steps<T>,
   scheduler: Scheduler,
   done: (error: unknown, result?: T) => void,
+  gate: Gate = OPEN,
 ): void {
+  let calls = 0;
   const resume = (error: unknown, value?: unknown): void => {
     if (!scheduler.alive()) return;
     let next: ReturnType<Steps<T>["next"]>;
     try {
       next = error === undefined ? steps.next(value) : steps.throw(error);
     } catch (failure) {
-      done(failure);
+      gate("end", () => done(failure));
       return;
     }
     if (!scheduler.alive()) return;
-    if (next.done === true) done(null, next.value);
+    if (next.done === true) gate("end", () => done(null, next.value));
     else wait(next.value);
   };
   const wait = (step: Barrier | Promise<unknown> | undefined): void => {
-    if (step === undefined) scheduler.after(scheduler.latency(), () => resume(undefined));
+    if (step === undefined)
+      scheduler.after(scheduler.latency(), () => gate(calls++ === 0 ? "start" : "middle", () => resume(undefined)));
     else if (step instanceof Promise) step.then((value) => resume(undefined, value), resume);
     else step.later(resume);
   };

@@ -9,6 +9,7 @@ import { type SocketFiles, socketFiles } from "../../files/sockets.ts";
 import { type Caller, FileTree } from "../../files/tree.ts";
 import { Volume } from "../../files/volume.ts";
 import type { Actor } from "../../world/world.ts";
+import type { StallPoints } from "../stalls/points.ts";
 import { type Path, pathOf } from "./arguments.ts";
 import { devicesOf, type Outside } from "./devices.ts";
 import { call } from "./errors.ts";
@@ -34,6 +35,7 @@ export interface FsProcess extends Outside, Caller, Watching {
   readonly ahead: Nanos;
   /** Whether it runs while another of its threads blocks, and so gets no events of the disk. */
   readonly isNested?: boolean;
+  readonly stalls?: StallPoints | undefined;
   readonly openFiles?: Map<number, OpenFile>;
   readonly globals?: { readonly Promise: PromiseConstructor };
   /** The one value that `make` gives for this process. */

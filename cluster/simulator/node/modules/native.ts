@@ -82,7 +82,7 @@ function awaitWork(loop: EventLoop, what: string): (delivery: () => void) => voi
     new UsageError(`${what} ${how}, so it does more than compute; use --place processes`);
   let deliver: (() => void) | undefined;
   let done: () => void;
-  loop.after(WORK, () => deliver?.());
+  loop.pooled("addon", WORK, () => deliver?.());
   const work = new Promise<void>((resolve) => {
     done = resolve;
   });

@@ -1,7 +1,8 @@
 /** What Node leaves to other threads, compression and the compiler of WebAssembly, is done at once. */
 import { types } from "node:util";
 import zlib from "node:zlib";
-import { intercept, type Method, wrap } from "../current.ts";
+import { current, intercept, type Method, wrap } from "../current.ts";
+import type { Asker } from "../stalls/askers.ts";
 import { unwatched } from "../watchdog.ts";
 import { bytesOf, POOL_TIME } from "./crypto.ts";
 import { OWNER } from "./tcp.ts";
@@ -21,6 +22,8 @@ const STREAMS = ["Gzip", "BrotliCompress", "BrotliDecompress", "ZstdCompress", "
 
 export function patchCompute(): void {
   const callbacks = new WeakMap<object, Method>();
+  /** The code that has made each stream. Node itself writes most chunks. */
+  const makers = new WeakMap<object, Asker | undefined>();
   for (const name of STREAMS.filter((each) => each in zlib)) {
     const sample = new (Reflect.get(zlib, name))() as zlib.Gzip & { readonly _handle: object };
     const prototype = Object.getPrototypeOf(sample._handle) as CompressionHandle;
@@ -32,6 +35,7 @@ export function patchCompute(): void {
       (real) =>
         function (...args) {
           callbacks.set(this, args.find((arg) => typeof arg === "function") as Method);
+          makers.set(this, current.loop?.stalls?.asker());
           return real.apply(this, args);
         },
     );
@@ -44,7 +48,7 @@ export function patchCompute(): void {
       };
       this.writeSync(...args);
       this.onerror = onerror;
-      loop.after(POOL_TIME, report);
+      loop.after(POOL_TIME, () => loop.stalls?.holds("zlib", makers.get(this), report) || report());
     });
   }
   const wasm = Reflect.get(globalThis, "WebAssembly") as Wasm;

@@ -41,7 +41,7 @@ function pooled(name: string, twin: string): void {
     const callback = args.at(-1);
     if (typeof callback !== "function") return real.apply(crypto, args);
     const result: unknown = Reflect.get(crypto, twin)(...args.slice(0, -1));
-    loop.after(POOL_TIME, () => callback(name === "randomInt" ? undefined : null, result));
+    loop.pooled(name, POOL_TIME, () => callback(name === "randomInt" ? undefined : null, result));
     return undefined;
   });
 }
@@ -97,7 +97,7 @@ function patchKeys(): void {
   intercept(crypto, "generateKeyPairSync", keyPair);
   intercept(crypto, "generateKeyPair", (loop, args) => {
     const { publicKey, privateKey } = keyPair(loop, args.slice(0, -1));
-    loop.after(POOL_TIME, () => (args.at(-1) as Method)(null, publicKey, privateKey));
+    loop.pooled("generateKeyPair", POOL_TIME, () => (args.at(-1) as Method)(null, publicKey, privateKey));
   });
   for (const name of ["generatePrime", "generatePrimeSync"])
     intercept(crypto, name, (loop) => loop.refuse(`crypto.${name}`, "pass a fixed prime to the program"));

@@ -68,7 +68,7 @@ function answer(loop: EventLoop, query: Query, args: unknown[], callback: Method
     results = [error];
   }
   const respond = (): unknown => callback(...loop.adopt(results));
-  if (isIP(String(args[0])) === 0) loop.after(LOOKUP_TIME, respond);
+  if (isIP(String(args[0])) === 0) loop.pooled("lookup", LOOKUP_TIME, respond);
   else process.nextTick(respond);
 }
 

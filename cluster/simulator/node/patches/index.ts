@@ -2,6 +2,7 @@
 import { syncBuiltinESMExports } from "node:module";
 import { patchCluster } from "../children/modules.ts";
 import { interceptInput } from "../current.ts";
+import { patchRequests } from "../stalls/requests.ts";
 import { patchChannels } from "./channels.ts";
 import { patchClocks } from "./clocks.ts";
 import { patchCompute } from "./compute.ts";
@@ -39,6 +40,7 @@ export function patchNode(): void {
   patchDgram();
   patchCluster();
   patchHttp();
+  patchRequests();
   patchHttp2();
   patchTls();
   patchRefusals();

@@ -4,6 +4,7 @@ import tls from "node:tls";
 import { getSystemErrorMap } from "node:util";
 import { SUBNET } from "../../network/addresses.ts";
 import { current, intercept, wrap } from "../current.ts";
+import type { Asker } from "../stalls/askers.ts";
 import { ServerHandle } from "./server.ts";
 import { OWNER, systemError, TcpHandle } from "./tcp.ts";
 
@@ -35,6 +36,9 @@ type Listening = [
 const IPV6_ONLY = 1;
 const REUSE_PORT = 2;
 
+/** For the socket under a TLS socket, the code that has connected the latter. */
+const openers = new WeakMap<object, Asker | undefined>();
+
 const normalize = Reflect.get(net, "_normalizeArgs") as (args: unknown[]) => Normalized;
 
 export function patchNet(): void {
@@ -54,8 +58,9 @@ export function patchNet(): void {
         if (this.destroyed) this._undestroy();
         this._sockname = this._peername = null;
         // The handle of a TLS socket connects a socket of its own.
-        if (!(this instanceof tls.TLSSocket))
-          this._handle = Object.assign(new TcpHandle(loop), { [OWNER]: this });
+        const opener = openers.get(this) ?? loop.stalls?.asker();
+        if (this instanceof tls.TLSSocket) openers.set(Object(Object(this._handle).socket), opener);
+        else this._handle = Object.assign(new TcpHandle(loop).openedBy(opener), { [OWNER]: this });
         const standIn = loop.surroundings.addresses.standInFor(String(options.host), loop.runtime.node);
         // Trying several addresses would make real handles.
         normalized[0] = { ...options, ...standIn, autoSelectFamily: false };

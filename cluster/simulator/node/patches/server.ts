@@ -11,13 +11,14 @@ export class ServerHandle extends NetworkHandle {
   /** Set by Node. */
   onconnection: ((error: number, client: Client) => void) | undefined;
   /** The primary of a cluster replaces it. */
-  admit = (loop: EventLoop, socket: StreamSocket): Client => new TcpHandle(loop, socket);
+  admit = (loop: EventLoop, socket: StreamSocket): Client => new TcpHandle(loop, socket).openedBy(this.#listener);
   /** Empty unless it is open. */
   #ports: readonly string[] = [];
   /** The path, if it is a Unix socket. */
   #path: string | undefined;
   readonly #backlog: Client[] = [];
   #backlogLimit = Infinity;
+  readonly #listener = this.loop.stalls?.asker();
   readonly #within = this.loop.keepContext();
 
   /** `port` is -1 for a Unix socket, whose path is `address`. */

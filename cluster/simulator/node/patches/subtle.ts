@@ -104,7 +104,7 @@ function immediate(real: Binding, name: string): object {
     run(): unknown {
       const outcome = this.#job.run();
       if (this.ondone === undefined && !this.#promises) return outcome;
-      current.loop?.after(POOL_TIME, () => this.ondone?.(...outcome));
+      current.loop?.pooled("crypto.subtle", POOL_TIME, () => this.ondone?.(...outcome));
       if (!this.#promises) return undefined;
       return new Promise((resolve, reject) => {
         this.ondone = (cause, result) =>

@@ -7,6 +7,8 @@ import { type Code, type Name, StreamSocket } from "../../network/socket.ts";
 import { symbolOf } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 import { HeldHandle } from "../held-handle.ts";
+import type { Asker } from "../stalls/askers.ts";
+import { ConnectionPoints } from "../stalls/connection.ts";
 import { deliver, readSizeOf } from "./reads.ts";
 import { unixPort } from "./unix.ts";
 
@@ -76,6 +78,8 @@ export class TcpHandle extends NetworkHandle {
   /** When the first bytes came that have not been answered. */
   unansweredSince: Nanos | undefined;
   readonly kernel: StreamSocket;
+  /** Only in a run with stalls. */
+  points: ConnectionPoints | undefined;
   #connecting: ConnectRequest | undefined;
   readonly #writes: Write[] = [];
   readonly #onReady = this.loop.bound(() => this.#serve());
@@ -84,7 +88,9 @@ export class TcpHandle extends NetworkHandle {
 
   constructor(loop: EventLoop, kernel = new StreamSocket(loop)) {
     super(loop);
-    const connected = loop.bound((code?: Code) => this.#connected(code));
+    const connected = loop.bound((code?: Code) => {
+      if (code !== undefined || !this.points?.holdsConnect(() => this.#connected(code))) this.#connected(code);
+    });
     this.names = this.kernel = kernel;
     kernel.process = loop;
     kernel.events = {
@@ -93,6 +99,12 @@ export class TcpHandle extends NetworkHandle {
       drained: () => this.#canWrite && this.#wake("poll"),
     };
     loop.handles.add(this);
+  }
+
+  openedBy(asker: Asker | undefined): this {
+    const { stalls } = this.loop;
+    this.points = asker && stalls && new ConnectionPoints(stalls, this.kernel, asker);
+    return this;
   }
 
   get socket(): Socket | undefined {
@@ -130,6 +142,7 @@ export class TcpHandle extends NetworkHandle {
     if (typeof taken === "string") return void done(this.loop.adopt(systemError(taken, "write")));
     this.bytesWritten += bytes.length;
     this.unansweredSince = undefined;
+    this.points?.wrote();
     if (end !== undefined) this.loop.called("send", end.peer);
     if (taken === bytes.length) done();
     else this.#writes.push({ rest: bytes.subarray(taken), done: this.loop.bound(done) });
@@ -156,6 +169,7 @@ export class TcpHandle extends NetworkHandle {
 
   /** It stays among the loop's handles until Node has heard of it, and has freed the socket's parser. */
   close(done?: () => void): void {
+    this.loop.stalls?.acted();
     this.kernel.close(false);
     this.loop.soon("close", () => {
       this.loop.handles.delete(this);
@@ -226,6 +240,9 @@ export class TcpHandle extends NetworkHandle {
 
   /** One read a callback, as in Node. libuv reads on in the same turn only if it has filled its buffer. */
   #serve(): void {
+    // A stall leaves `#isWaking` set, so nothing else serves the socket until the stall ends.
+    if (this.#canRead && this.points?.holdsRead(this.#onReady)) return;
+    if (this.#canWrite && this.points?.holdsWrite(this.#onReady)) return;
     let isFull = false;
     try {
       isFull = this.#canRead && this.#read();

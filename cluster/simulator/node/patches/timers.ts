@@ -61,6 +61,11 @@ class VirtualTimeout implements Handle {
     this.#fire = loop.bound(() => this.#expire());
     this.arm();
     attached.push(() => this.#detach());
+    if (this.isHeld && !timeout._repeat) loop.stalls?.timerSet(this, timeout._idleTimeout);
+  }
+
+  get isPending(): boolean {
+    return this.#timer !== undefined;
   }
 
   /** What `+timeout` gives, and `clearTimeout` takes. */
