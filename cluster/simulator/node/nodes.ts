@@ -3,6 +3,7 @@ import { dirname, normalize } from "node:path/posix";
 import type { DiskFault } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
+import type { StallWatcher } from "../../../core/runtime/stalls.ts";
 import type { UsageError } from "../../../core/usage-error.ts";
 import { isLasting } from "../../disk/faults.ts";
 import { bootFailure, directoryAdvice } from "../../services/boot.ts";
@@ -45,6 +46,7 @@ export class GuestNodes {
   readonly logs: NodeLogs;
   /** For each service of guests. */
   readonly hooks: SimulationHooks;
+  readonly stalls: StallWatcher;
   /** Runs the nodes that are no guests. */
   launcher: Launcher | undefined;
   readonly #system: RealSystem;
@@ -55,7 +57,12 @@ export class GuestNodes {
   /** Whether all faults are healed, and all nodes have served since. */
   #hasRecovered = false;
 
-  constructor(simulation: Simulation, system: RealSystem, launches: ReadonlyMap<NodeId, Launch>) {
+  constructor(
+    simulation: Simulation,
+    system: RealSystem,
+    launches: ReadonlyMap<NodeId, Launch>,
+    mayStall: boolean,
+  ) {
     const services = servicesOf(system, simulation.plan);
     const patterns = [...launches.keys()].map(
       (node) => [node, serviceAt(services, node).definition.logs ?? {}] as const,
@@ -76,7 +83,12 @@ export class GuestNodes {
         stopped: undefined,
         disk: "sound",
       });
-    const { addresses } = this.guests.surroundings;
+    const { addresses, watches } = this.guests.surroundings;
+    watches.isExpected = mayStall;
+    this.stalls = {
+      covers: (node) => this.#nodes.has(node) && !this.launcher?.runs(node),
+      watch: (node, holds) => watches.watch(node, holds),
+    };
     for (const [node, { hosts = {}, exposesLocalhost, ports = [], aliases = [] }] of launches) {
       addresses.redirect(node, hosts);
       addresses.alias(node, aliases);

@@ -63,7 +63,7 @@ export const NO_STALLS = "only a Go program or a Node guest can be stalled";
 
 /** Whether single threads of a node can be held, as far as can be told before it runs. */
 export function canStall(launch: SimulatedLaunch): boolean {
-  return launch.isLinux && runsGo(launch);
+  return !launch.isLinux || runsGo(launch);
 }
 
 /** `service` with what it lacks in the simulator. */

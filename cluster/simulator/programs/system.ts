@@ -80,7 +80,7 @@ export async function guestSystem(
       describe: (message, protocol) => describeBytes(message, protocol, system.simulation?.describe),
       attach(simulation) {
         const launches = launchesOf(system, simulation.plan);
-        guests = new GuestNodes(simulation, system, launches);
+        guests = new GuestNodes(simulation, system, launches, needs.has("stalls"));
         const ofLinux = new Map<string, Launch>([...launches].filter(([, { isLinux }]) => isLinux));
         linux = new LinuxNodes(neighbourhoodOf(guests.guests), ofLinux, needs.has("stalls"));
         const isAdministered = needsOperator(system, plan, needs) || isOperated(system, launches);
@@ -118,7 +118,7 @@ export async function guestSystem(
           }),
           systemCalls: guests.guests.hooks.systemCalls,
           // Each kind of node whose threads can be held has a watcher here, and a case in `canStall`.
-          stalls: stallsOf(machines, [linux.stalls]),
+          stalls: stallsOf(machines, [linux.stalls, guests.stalls]),
           coverage: guests.guests.hooks.coverage,
           remarks: guests.guests.hooks.remarks,
           omissions: guests.guests.hooks.omissions,

@@ -76,7 +76,8 @@ export class ProcessHandle extends HeldHandle {
     const [, stdout, stderr] = destinations.map((each) => (typeof each === "function" ? each : () => {}));
     const asker = parent.stalls?.asker();
     const exited = parent.bound(
-      (end: GuestEnd) => parent.stalls?.holds("child's exit", asker, () => this.#exited(end)) || this.#exited(end),
+      (end: GuestEnd) =>
+        parent.stalls?.holds("child's exit", asker, () => this.#exited(end)) || this.#exited(end),
     );
     const { tsconfig } = parent.command;
     const child = parent.processes.spawn(

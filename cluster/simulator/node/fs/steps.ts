@@ -75,7 +75,9 @@ export function runLater<T>(
   };
   const wait = (step: Barrier | Promise<unknown> | undefined): void => {
     if (step === undefined)
-      scheduler.after(scheduler.latency(), () => gate(calls++ === 0 ? "start" : "middle", () => resume(undefined)));
+      scheduler.after(scheduler.latency(), () =>
+        gate(calls++ === 0 ? "start" : "middle", () => resume(undefined)),
+      );
     else if (step instanceof Promise) step.then((value) => resume(undefined, value), resume);
     else step.later(resume);
   };

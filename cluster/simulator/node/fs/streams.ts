@@ -27,7 +27,10 @@ export function streamsOn(fs: object, stalls: StallPoints | undefined): Streams 
 function forCaller(fs: object, stalls: StallPoints | undefined): object {
   const asker = stalls?.asker();
   if (stalls === undefined || asker === undefined) return fs;
-  const lent = (name: string) => (...args: unknown[]) => stalls.onBehalfOf(asker, () => Reflect.get(fs, name)(...args));
+  const lent =
+    (name: string) =>
+    (...args: unknown[]) =>
+      stalls.onBehalfOf(asker, () => Reflect.get(fs, name)(...args));
   return Object.fromEntries(CALLS.map((name) => [name, lent(name)]));
 }
 

@@ -11,7 +11,8 @@ export class ServerHandle extends NetworkHandle {
   /** Set by Node. */
   onconnection: ((error: number, client: Client) => void) | undefined;
   /** The primary of a cluster replaces it. */
-  admit = (loop: EventLoop, socket: StreamSocket): Client => new TcpHandle(loop, socket).openedBy(this.#listener);
+  admit = (loop: EventLoop, socket: StreamSocket): Client =>
+    new TcpHandle(loop, socket).openedBy(this.#listener);
   /** Empty unless it is open. */
   #ports: readonly string[] = [];
   /** The path, if it is a Unix socket. */

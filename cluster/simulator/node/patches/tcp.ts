@@ -89,7 +89,8 @@ export class TcpHandle extends NetworkHandle {
   constructor(loop: EventLoop, kernel = new StreamSocket(loop)) {
     super(loop);
     const connected = loop.bound((code?: Code) => {
-      if (code !== undefined || !this.points?.holdsConnect(() => this.#connected(code))) this.#connected(code);
+      if (code !== undefined || !this.points?.holdsConnect(() => this.#connected(code)))
+        this.#connected(code);
     });
     this.names = this.kernel = kernel;
     kernel.process = loop;

@@ -50,7 +50,9 @@ function frameOf(site: NodeJS.CallSite): Frame | undefined {
   if (!file || !isLoaded(file) || file.startsWith(INSTALLATION)) return undefined;
   const [line, column] = [site.getLineNumber() ?? 1, (site.getColumnNumber() ?? 1) - 1];
   const at = writtenAt(unedited({ file, line, column }));
-  return at && { name: site.getFunctionName(), file: basename(at.file), line: at.line, isUsers: isUsers(at.file) };
+  return (
+    at && { name: site.getFunctionName(), file: basename(at.file), line: at.line, isUsers: isUsers(at.file) }
+  );
 }
 
 function originOf(all: readonly Frame[]): Origin | undefined {

@@ -24,7 +24,11 @@ const nameOf = ({ call, in: inside }: StallPoint): string => `${call} in ${insid
  * Runs `source` on n1, whose function `main` is called after 2 s. A watch from `from` to 5 s holds the point named `held`.
  * Each line of the output begins with the whole seconds that have passed.
  */
-async function play(source: string, held?: string, { from = 1, file = "main.js", killsAt = 0, watches = true } = {}) {
+async function play(
+  source: string,
+  held?: string,
+  { from = 1, file = "main.js", killsAt = 0, watches = true } = {},
+) {
   const lines: string[] = [];
   const points: StallPoint[] = [];
   const n1 = `${source}
@@ -35,7 +39,8 @@ async function play(source: string, held?: string, { from = 1, file = "main.js",
     guests = new Guests(simulation);
     guests.surroundings.watches.isExpected = watches;
     const node = (runtime) => {
-      if (!runtime.disk.exists(file)) runtime.disk.open(file).append(Buffer.from(runtime.node === "n1" ? n1 : PEER));
+      if (!runtime.disk.exists(file))
+        runtime.disk.open(file).append(Buffer.from(runtime.node === "n1" ? n1 : PEER));
       const print = (line) => lines.push(`${Math.floor(simulation.world.now / SECOND)} ${line}`);
       guests.start(runtime, { command: ["node", file], env: { TLS } }, { stdout: print, stderr: print });
     };
@@ -81,7 +86,10 @@ describe.each([
   ["connect in main", `require("tls").connect(443, "n2", ${INSECURE}, done)`],
   ["receive in main", `net.createServer((socket) => socket.once("data", done)).listen(80)`],
   ["drain in main", `net.connect(9, "n2").write(Buffer.alloc(1e6), done)`],
-  ["response in ask < main", `const socket = net.connect(7, "n2").on("data", done); await once(socket, "connect"); (function ask() { socket.write("x"); })()`],
+  [
+    "response in ask < main",
+    `const socket = net.connect(7, "n2").on("data", done); await once(socket, "connect"); (function ask() { socket.write("x"); })()`,
+  ],
   ...[
     `await once((await once(require("http").get("http://n2"), "response"))[0].resume(), "close")`,
     `await once((await once(require("https").get("https://n2", ${INSECURE}), "response"))[0].resume(), "close")`,
@@ -163,7 +171,9 @@ describe("a timer", () => {
   it.each(["Date.now()", "console.log()", "setTimeout(() => {}, 1000)", "clearTimeout(timer)"])(
     "is no point if %s follows it",
     async (act) => {
-      expect((await play(`function main() { const timer = setTimeout(() => {}, 1); ${act}; }`)).names).toEqual([]);
+      expect(
+        (await play(`function main() { const timer = setTimeout(() => {}, 1); ${act}; }`)).names,
+      ).toEqual([]);
     },
   );
 
@@ -193,7 +203,9 @@ describe("the name of a point", () => {
     }`;
 
   it("has the callers of a wrapper, the file of an anonymous function, and the line of the source", async () => {
-    const points = (await play(source, undefined, { file: "main.mts" })).points.filter(({ call }) => call === "appendFile");
+    const points = (await play(source, undefined, { file: "main.mts" })).points.filter(
+      ({ call }) => call === "appendFile",
+    );
     expect(points.map((point) => [point.in, point.source])).toEqual([
       ["append < vote < main", "main.mts:6"],
       ["append < main", "main.mts:6"],
@@ -221,7 +233,10 @@ describe("a run", () => {
   });
 
   it("repeats its stall from its seed", async () => {
-    const [first, second] = [await play(source, "writeFile in main"), await play(source, "writeFile in main")];
+    const [first, second] = [
+      await play(source, "writeFile in main"),
+      await play(source, "writeFile in main"),
+    ];
     expect(second).toEqual(first);
     expect(first.traceHash).not.toBe((await play(source)).traceHash);
   });
