@@ -1,7 +1,7 @@
 /**
  * Names the code that has asked for a completion, as in `append < save < onRequestVote`. The innermost function comes
- * first and its callers follow, so that a wrapper which many functions share does not hide them. A function without a
- * name is left out if it has a named caller, and is otherwise named after its file.
+ * first and its callers follow, so that a wrapper which many functions share does not hide them. Anonymous functions
+ * are left out. If all functions are anonymous, the name is that of the innermost one's file.
  */
 import { basename } from "node:path/posix";
 import { fileURLToPath } from "node:url";
@@ -60,13 +60,12 @@ function originOf(all: readonly Frame[]): Origin | undefined {
   if (innermost === undefined) return undefined;
   const hasUsers = all.some((frame) => frame.isUsers);
   const frames = all.filter((frame, i) => i < PACKAGE_FRAMES || frame.isUsers || !hasUsers);
-  const afterNamed = frames.findLastIndex(({ name }) => name) + 1;
-  const names = frames.flatMap(({ name, file }, i) => name || (i === afterNamed ? file : []));
+  const names = frames.flatMap(({ name }) => name || []);
   const lineOf = ({ file, line }: Frame): string => `${file}:${line}`;
   // A recursion is the same point at all depths.
   const first = (count: number, items: readonly string[]): string[] => [...new Set(items)].slice(0, count);
   return {
-    in: first(NAMED_FRAMES, names).join(" < "),
+    in: first(NAMED_FRAMES, names).join(" < ") || innermost.file,
     source: lineOf(innermost),
     callers: first(CALLER_FRAMES, all.map(lineOf)).join(" "),
     isLibrary: !innermost.isUsers,
