@@ -1,6 +1,7 @@
 /** A cluster under test: its nodes, how to connect to one, and which faults can be injected. */
 
 import type { Json, Nanos, NodeId, Process } from "./history/op.ts";
+import type { Tally } from "./livelock/tally.ts";
 import type { Regions } from "./regions.ts";
 import type { Stalls } from "./runtime/stalls.ts";
 import type { ServiceNodes } from "./services.ts";
@@ -51,6 +52,12 @@ export interface Cluster<Api> {
    * @hidden
    */
   onMessage?(listener: (delivery: Delivery) => void): void;
+  /**
+   * What the nodes have logged, called and sent so far, as far as the backend sees it.
+   *
+   * @hidden
+   */
+  readonly tally?: Tally;
 }
 
 /**

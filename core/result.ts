@@ -4,6 +4,7 @@ import type { CallSite } from "./call-site.ts";
 import type { Cause } from "./cause.ts";
 import type { Validity, Verdict } from "./checker.ts";
 import type { Json, Nanos, Process } from "./history/op.ts";
+import type { Livelock } from "./livelock/livelock.ts";
 import type { Plan, PlanInput } from "./plan.ts";
 import type { AssertionSummary } from "./runtime/assertions.ts";
 import type { Scope } from "./scope.ts";
@@ -134,6 +135,8 @@ export interface RunResult {
   /** The steps that did not happen, also the optional ones; missing if all did. */
   readonly missedSteps?: readonly MissedStep[];
   readonly nodeEnds: readonly NodeEnd[];
+  /** What nodes only repeated while the store did not serve or catch up, the most telling first; missing if none did. */
+  readonly livelocks?: readonly Livelock[];
   /** Coverage points and protocol events, with how often they were reached. */
   readonly reached: { readonly [site: string]: number };
   /** What the nodes asserted; missing if they asserted nothing. */

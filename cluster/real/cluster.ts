@@ -3,6 +3,7 @@
 import type { Verdict } from "../../core/checker.ts";
 import type { Abilities, Ability, Cluster } from "../../core/cluster.ts";
 import type { NodeId, Process } from "../../core/history/op.ts";
+import type { Tally } from "../../core/livelock/tally.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { ServiceNodes } from "../../core/services.ts";
 import type { ClientContext } from "../../core/system.ts";
@@ -70,6 +71,10 @@ export class RealCluster<Api> implements Cluster<Api> {
     };
     // Clients belong to the system, whichever service they talk to.
     return this.#connect(this.services === undefined ? context : { ...context, plan, options });
+  }
+
+  get tally(): Tally {
+    return this.#nodes.events.tally;
   }
 
   get search(): LeaderSearch {

@@ -3,6 +3,7 @@
 import type { Abilities, Cluster, NodeRequests } from "../../core/cluster.ts";
 import { FOUND_LEADING } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
+import type { Tally } from "../../core/livelock/tally.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import type { ServiceAddresses, ServiceNodes } from "../../core/services.ts";
@@ -34,6 +35,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   readonly can: Abilities;
   readonly operator: ReturnType<Required<SimulationHooks>["operate"]> | undefined;
   readonly search: LeaderSearch = new LeaderSearch();
+  readonly tally: Tally;
   readonly #machines: Machines;
   readonly #connect: (context: ClientContext) => Api;
   /** Each node has one context for all its probes, so that they can share a connection. */
@@ -50,6 +52,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   constructor(machines: Machines, connect: (context: ClientContext) => Api) {
     this.#machines = machines;
     this.#connect = connect;
+    this.tally = machines.tally;
     this.#bootTimeout = bootTimeoutOf(machines.system, machines.services) * MILLISECOND;
     if (this.#bootTimeout < USUAL_BOOT)
       machines.onEvent(({ kind, time }) => {
@@ -227,6 +230,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     const { world } = this.#machines;
     for (let timeout = 0; ; ) {
       const began = world.now;
+      this.tally.probes.count(began, true);
       try {
         if (this.operator !== undefined) await this.operator.help(node);
         await this.#attempt(node, action, timeout);

@@ -1,9 +1,10 @@
 /** The machines of one simulated cluster, with its system on them and what was observed there. */
 
-import { NewLogLines } from "../../core/activity.ts";
+import { NewLogLines, onlyWatching } from "../../core/activity.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { Tally } from "../../core/livelock/tally.ts";
 import type { Plan } from "../../core/plan.ts";
 import { type Regions, regionsOf } from "../../core/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
@@ -17,6 +18,7 @@ import type { SimulatedSystem, Simulation, SimulationHooks } from "./definition.
 import type { SimulatedDisk } from "./files/disk.ts";
 import { MessageLog } from "./message-log.ts";
 import { crash } from "./models/async-nodes.ts";
+import { Brake } from "./network/brake.ts";
 import { CLIENTS, SimulatedNetwork } from "./network/network.ts";
 import { SimulatedRaft } from "./raft.ts";
 import { attachService, type SimulatedService } from "./services.ts";
@@ -61,12 +63,16 @@ export class Machines implements Simulation {
   readonly raft: SimulatedRaft | undefined;
   readonly calm: CalmTracker;
   readonly newLogLines = new NewLogLines();
+  readonly tally = new Tally();
+  readonly brake = new Brake(this.tally, () => this.calm.since > this.#calmAtLoad);
   readonly clockLog = new ClockLog();
   /** The nodes whose clocks count: not those of a built-in server, which has a name of its own. */
   readonly #programs: ReadonlySet<NodeId>;
   readonly #machines = new Map<NodeId, Machine>();
   readonly #reached = new Map<string, number>();
   readonly #violations = new Map<string, Anomaly>();
+  /** The last disturbance of the boot, once the load has begun. */
+  #calmAtLoad: Nanos = Number.POSITIVE_INFINITY;
 
   constructor(
     world: World,
@@ -98,6 +104,10 @@ export class Machines implements Simulation {
       codec: plan.network.codec || settings.immutableMessages !== true,
       reached: (point) => this.reach(point),
       late,
+      delivered: (link, message) => {
+        const { from, to } = link;
+        if (from !== to && from !== CLIENTS && to !== CLIENTS) this.brake.delivered(world.now, link, message);
+      },
     });
     const syncLatency = Math.round(plan.disk.syncMs * MILLISECOND);
     const cost = Math.round(plan.processor.requestMs * MILLISECOND);
@@ -113,8 +123,10 @@ export class Machines implements Simulation {
     this.frequent = new Set(kinds.filter((kind) => kind.frequent).map(({ name }) => name));
     world.onTrace((event) => {
       this.reach(event.kind);
-      if (event.kind === "phase-load")
+      if (event.kind === "phase-load") {
+        this.#calmAtLoad = this.calm.since;
         for (const node of durablyBooted(services)) this.disk(node).writeBack();
+      }
       if (DISTURBANCES.has(event.kind)) this.calm.disturb();
       if (!this.frequent.has(event.kind)) appendTo(this.trace, event);
     });
@@ -122,6 +134,9 @@ export class Machines implements Simulation {
     this.hooks = settings.attach?.(this) ?? {};
     this.services = services.map((service) =>
       attachService(service, this, service.definition === system ? this.hooks : undefined),
+    );
+    this.hooks.systemCalls?.subscribe(
+      onlyWatching(({ node, name, target }) => this.tally.called(world.now, node, name, target)),
     );
     this.raft = system.protocol && this.nodes.length > 1 ? new SimulatedRaft(this) : undefined;
   }

@@ -149,7 +149,8 @@ export class SimulatedStage<Api> implements Stage<Api> {
   }
 
   remarks(): readonly string[] {
-    return this.#machines.hooks.remarks?.() ?? [];
+    const { hooks, brake } = this.#machines;
+    return [...(hooks.remarks?.() ?? []), ...brake.remarks()];
   }
 }
 

@@ -6,6 +6,7 @@ import { checkAll } from "../compose.ts";
 import { faultStarts } from "../error-kinds.ts";
 import { History } from "../history/history.ts";
 import { type Json, NEMESIS, type Op } from "../history/op.ts";
+import { livelocksIn } from "../livelock/find.ts";
 import type { Stage } from "../place.ts";
 import { statedSteps } from "../plan.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
@@ -63,6 +64,7 @@ export function checkedRun<Api>(
   const verdicts = withLostHost([...(declared?.verdicts ?? []), ...found], observed.trace);
   const faults = withEffective(recording.faults(), history);
   const nodeEnds = observed.nodeEnds.map(withSignature);
+  const livelocks = livelocksIn(verdicts, history, observed, stage.cluster, recording.now());
   const standIns = (stage.cluster.services ?? []).flatMap(({ name, standIn }) =>
     standIn === undefined ? [] : [{ service: name, ...standIn }],
   );
@@ -99,6 +101,7 @@ export function checkedRun<Api>(
     faults,
     ...(missedSteps.length > 0 && { missedSteps }),
     nodeEnds,
+    ...(livelocks.length > 0 && { livelocks: withoutSecrets(livelocks, stage) }),
     reached: { ...observed.reached, ...assertionPoints(assertions) },
     ...(summaries.length > 0 && { assertions: summaries }),
     counts: {

@@ -20,7 +20,7 @@ export interface Recording
   extends Pick<FinishedRun, "history" | "trace">,
     Partial<Pick<FinishedRun, "plan" | "messages" | "files" | "logs">> {
   readonly result:
-    | (Pick<RunResult, "verdicts" | "nodeEnds" | "cause"> & Partial<Pick<RunResult, "phases">>)
+    | (Pick<RunResult, "verdicts" | "nodeEnds" | "cause"> & Partial<Pick<RunResult, "phases" | "livelocks">>)
     | undefined;
 }
 

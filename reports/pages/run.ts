@@ -5,6 +5,7 @@ import type { Checker } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { describeLivelock } from "../../core/livelock/livelock.ts";
 import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import { PLOT_STYLE } from "../charts/style.ts";
 import type { Explainer } from "../explain/explainer.ts";
@@ -115,7 +116,11 @@ function scopePanel({ result, history }: FinishedRun): Panel | undefined {
 /** The first screen of a failure has no room for its omissions. */
 function notesOn({ result }: FinishedRun): string[] {
   const { lines } = briefLines(result?.validity === "invalid" ? omissionsBeside(result) : {});
-  return [...lines.map(({ label, text }) => `${capital(label)}: ${text}.`), ...(result?.remarks ?? [])];
+  return [
+    ...(result?.livelocks ?? []).map((each) => `Livelock: ${describeLivelock(each)}.`),
+    ...lines.map(({ label, text }) => `${capital(label)}: ${text}.`),
+    ...(result?.remarks ?? []),
+  ];
 }
 
 interface Details {

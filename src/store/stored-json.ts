@@ -76,6 +76,7 @@ const ResultOutline = z.object({
   }),
   faults,
   nodeEnds: list({ node: text, reason: text }),
+  livelocks: list({ node: text, kind: text, what: text, count, from: count, until: count }).optional(),
   reached: z.record(text, count),
   counts: z.object({ operations: count }),
   phases: z.record(text, count),

@@ -3,6 +3,7 @@ import fs from "node:fs";
 import { NewLogLines } from "../../../core/activity.ts";
 import type { ClusterEvent, SystemCalls } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { Tally } from "../../../core/livelock/tally.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { LoggedEvents } from "../../services/admin/events.ts";
 import type { RealSystem } from "../../services/program.ts";
@@ -13,9 +14,10 @@ import type { NodeLog } from "./node-log.ts";
 const POLL: Nanos = 100 * MILLISECOND;
 
 export class NodeEvents extends LoggedEvents {
+  tally = new Tally();
   readonly #runtime: RealRuntime;
   readonly #logs = new Map<NodeId, NodeLog>();
-  readonly #unread = new Map<NodeId, NodeLog>();
+  readonly #unwatched = new Map<NodeId, NodeLog>();
   readonly #newLogLines = new NewLogLines();
   readonly #watchers: fs.FSWatcher[] = [];
 
@@ -24,29 +26,11 @@ export class NodeEvents extends LoggedEvents {
     this.#runtime = runtime;
   }
 
-  /** A log without patterns is read only once a fault waits for new lines. */
+  /** A log without patterns is only polled, until a fault waits for new lines. */
   add(node: NodeId, log: NodeLog, hasPatterns: boolean): void {
-    if (hasPatterns) this.#follow(node, log);
-    else this.#unread.set(node, log);
-  }
-
-  readonly activity: SystemCalls = {
-    subscribe: (listener) => {
-      for (const [node, log] of this.#unread) this.#follow(node, log);
-      this.#unread.clear();
-      this.#catchUp();
-      return this.#newLogLines.subscribe(listener);
-    },
-  };
-
-  #follow(node: NodeId, log: NodeLog): void {
     this.#logs.set(node, log);
-    fs.appendFileSync(log.file, "");
-    try {
-      this.#watchers.push(fs.watch(log.file, { persistent: false }, () => this.#read(node, log)));
-    } catch {
-      // The machine has run out of file watches, so only polling is left.
-    }
+    if (hasPatterns) this.#watch(node, log);
+    else this.#unwatched.set(node, log);
     const poll = (): void => {
       this.#read(node, log);
       this.#runtime.timer(POLL, poll);
@@ -54,10 +38,29 @@ export class NodeEvents extends LoggedEvents {
     poll();
   }
 
+  readonly activity: SystemCalls = {
+    subscribe: (listener) => {
+      for (const [node, log] of this.#unwatched) this.#watch(node, log);
+      this.#unwatched.clear();
+      this.#catchUp();
+      return this.#newLogLines.subscribe(listener);
+    },
+  };
+
+  #watch(node: NodeId, log: NodeLog): void {
+    fs.appendFileSync(log.file, "");
+    try {
+      this.#watchers.push(fs.watch(log.file, { persistent: false }, () => this.#read(node, log)));
+    } catch {
+      // The machine has run out of file watches, so only polling is left.
+    }
+  }
+
   /** Starts the run's clock and trace. Of the boot's log lines, only the current roles are kept. */
   begin(): void {
     this.#catchUp();
     this.counts = {};
+    this.tally = new Tally();
     this.#runtime.begin();
   }
 
@@ -78,6 +81,7 @@ export class NodeEvents extends LoggedEvents {
   #read(node: NodeId, log: NodeLog): void {
     const lines = log.newLines();
     for (const line of lines) this.#newLogLines.add(node, line);
+    for (const line of lines) this.tally.logged(this.#runtime.clock.monotonic(), node, line);
     for (const line of lines) this.logged(node, line, log.patterns);
   }
 }

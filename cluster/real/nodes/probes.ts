@@ -78,6 +78,8 @@ export class Probes extends Requests {
   /** Keeps trying as long as it takes, and calls `help` before each attempt. */
   async ready(node: NodeId, help: () => Promise<void>): Promise<void> {
     for (;;) {
+      const { events, runtime } = this.#nodes;
+      events.tally.probes.count(runtime.clock.monotonic(), true);
       try {
         await help();
         return await this.serves(node);

@@ -59,6 +59,8 @@ export class Link<Q extends Queue = Queue> {
   blocked = false;
   /** Nothing gets through, and the ends may notice. */
   cut = false;
+  /** What the brake adds to the latency while the two ends only repeat themselves. */
+  drag: Nanos = 0;
   /** Directions of connections that go this way, oldest first. */
   readonly pipes = new Set<Q>();
   readonly #conditions: NetworkConditions;
@@ -121,7 +123,8 @@ export class Link<Q extends Queue = Queue> {
       latency += random.exponential(tail);
       this.#conditions.late?.(Math.ceil(latency));
     }
-    return Math.ceil(latency);
+    if (this.drag > 0) this.#conditions.late?.(Math.ceil(latency) + this.drag);
+    return Math.ceil(latency) + this.drag;
   }
 
   /** When a segment of a stream that is sent now arrives. It always does: loss is delay. */

@@ -46,6 +46,8 @@ export interface NetworkOptions {
   readonly reached: (site: LinkSite | "held-released" | "connection-reset" | "connection-gave-up") => void;
   /** Called for each tail of a latency. */
   readonly late?: (delay: Nanos) => void;
+  /** Called with each message that arrives, as it has travelled. */
+  readonly delivered?: (link: Link<Pipe>, message: unknown) => void;
 }
 
 const DEFAULTS: NetworkOptions = {
@@ -418,6 +420,7 @@ class Datagram {
     if (network.tapped)
       network.tap(link, this.#protocol, this.#payload, this.#sentAt, receiver !== undefined);
     if (receiver === undefined) return;
+    network.options.delivered?.(link, this.#payload);
     const { codec } = network.options;
     receiver.actor.run(() =>
       receiver.receive(

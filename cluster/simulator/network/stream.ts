@@ -575,6 +575,7 @@ export class Pipe {
   }
 
   #tap(message: unknown, sentAt: Nanos, arrived: boolean): void {
+    if (arrived) this.#network.options.delivered?.(this.link, message);
     if (this.#network.tapped && typeof message !== "symbol")
       this.#network.tap(this.link, this.source.protocol, message, sentAt, arrived, this.source);
   }

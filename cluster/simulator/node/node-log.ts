@@ -88,6 +88,7 @@ export class NodeLogs {
     this.#machines.world.trace(node, LOG, { line });
     if (line === "") return;
     this.#machines.newLogLines.add(node, line);
+    this.#machines.tally.logged(this.#machines.world.now, node, line);
     life.lines++;
     if (life.tail.push(line.slice(0, QUOTED)) > SHOWN) life.tail.shift();
     if (life.recent.push({ time: this.#machines.world.now, line }) > SEARCHED_LINES) life.recent.shift();

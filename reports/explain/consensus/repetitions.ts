@@ -2,6 +2,7 @@
 import { familyOf } from "../../../core/checker.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { Nanos } from "../../../core/history/op.ts";
+import { describeLivelock } from "../../../core/livelock/livelock.ts";
 import type { MessageRecord } from "../../../core/result.ts";
 import { type Gist, gistOf } from "../../../core/wire/gist.ts";
 import { at, listed } from "../../html/format.ts";
@@ -29,7 +30,17 @@ export function repetitionSteps(incident: Incident<Recording>): Row[] {
     ...elections(incident),
     ...(exchanges.length > 0 ? exchanges : snapshots(incident)),
   ];
+  rows.unshift(...livelock(incident, rows.length > 0));
   return (rows.length > 0 ? rows : silence(incident)).slice(0, MOST_ROWS);
+}
+
+/** The other rows say more about crashes, elections and messages, if there are any. */
+function livelock({ run }: Incident<Recording>, hasOthers: boolean): Row[] {
+  const [first] = run.result?.livelocks ?? [];
+  if (first === undefined) return [];
+  const { kind, what, node, from, count } = first;
+  const isCovered = kind === "end" || kind === "message" || /^become-|^snapshot-sent$/.test(what);
+  return hasOthers && isCovered ? [] : [row(`${describeLivelock(first)}.`, node, from, `repeats ×${count}`)];
 }
 
 function row(text: string, node: string | undefined, time: Nanos, label: string): Row {

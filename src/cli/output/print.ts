@@ -6,6 +6,7 @@ import pc from "picocolors";
 import { failedWithoutFault } from "../../../checkers/progress/errors.ts";
 import { commonestError } from "../../../checkers/progress/stats.ts";
 import type { Verdict } from "../../../core/checker.ts";
+import { describeLivelock } from "../../../core/livelock/livelock.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { injectionsOf, type RunResult } from "../../../core/result.ts";
 import { scopeOfResult } from "../../../core/runner/run-scope.ts";
@@ -157,11 +158,16 @@ export function printResult(
   const remarks = (result.remarks ?? [])
     .slice(0, isBrief ? 1 : undefined)
     .map((note) => pc.dim(printable(note)));
+  const livelocks = (result.livelocks ?? []).map((each) =>
+    printable(`livelock: ${describeLivelock({ ...each, node: named(each.node, result) })}`),
+  );
   const isRepeated = (result.validity !== "valid" || result.vacuous) && (!isShrunkNext || isVerbose());
   printFitted([
     { lines: [`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}`] },
     ...(isExplainedLater ? [] : (explanation ?? [])),
     always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
+    always(livelocks.slice(0, 1)),
+    ...ranked(2, indented(livelocks.slice(1))),
     ...ranked(3, indented(isPreface ? frames.slice(0, SHOWN) : isBrief ? [] : frames)),
     ...ranked(2, indented(isPreface ? failedLine(result.verdicts) : isBrief ? [] : symptoms)),
     always(isPreface ? [] : lastStageLines(run)),

@@ -1,0 +1,115 @@
+/**
+ * Slows down two nodes that keep sending each other the same bytes as fast as the network allows. Simulating a minute of
+ * such a loop would cost about a minute of CPU time.
+ *
+ * The delay is the latency of a link between two cities, and it ends with the first message that says something new. A
+ * node that catches up receives new entries, so it is never slowed. A transfer that is made once more is slowed for a
+ * few seconds at most, since older messages are forgotten.
+ */
+import { crc32 } from "node:zlib";
+import type { Nanos } from "../../../core/history/op.ts";
+import type { Series, Tally } from "../../../core/livelock/tally.ts";
+import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import type { Link } from "./link.ts";
+
+export const DELAY: Nanos = 25 * MILLISECOND;
+/** A conversation only repeats once so many messages in a row, in both directions, were sent before. */
+const STREAK = 16;
+/** A message is remembered for one to two times as long. */
+const MEMORY: Nanos = 2 * SECOND;
+/** It takes so many repeated messages within one period, and so many times as many as before the first fault. */
+const SPIN = { period: 500 * MILLISECOND, messages: 150, timesHealthy: 3 };
+/** After this time, the nodes have to spin at full speed again to be slowed again. */
+const LASTS: Nanos = 20 * SECOND;
+
+type Direction = Pick<Link, "from" | "to" | "drag">;
+
+interface Conversation {
+  readonly directions: Map<Direction, Series>;
+  seen: Set<number>;
+  seenBefore: Set<number>;
+  forgetsAt: Nanos;
+  streak: number;
+  /** The repeated messages of the period that ends then. */
+  repeats: number;
+  periodEnd: Nanos;
+  slowUntil: Nanos;
+}
+
+export class Brake {
+  /** The pairs of nodes that were slowed, as "n1 and n2". */
+  readonly #slowed = new Set<string>();
+  readonly #tally: Tally;
+  readonly #byNodes = new Map<string, Conversation>();
+  readonly #byDirection = new Map<Direction, Conversation>();
+  readonly #hasHadFault: () => boolean;
+  #healthyRepeats = 0;
+
+  /** Until the cluster has had a fault, whatever its nodes do counts as healthy. */
+  constructor(tally: Tally, hasHadFault: () => boolean) {
+    this.#tally = tally;
+    this.#hasHadFault = hasHadFault;
+  }
+
+  /** A message between two nodes has arrived. One that a model passes by reference has no bytes to compare. */
+  delivered(now: Nanos, link: Direction, message: unknown): void {
+    const bytes = message instanceof Uint8Array ? message : (message as { data?: unknown } | null)?.data;
+    if (!(bytes instanceof Uint8Array)) return;
+    const checksum = crc32(bytes);
+    const talk = this.#byDirection.get(link) ?? this.#open(link);
+    if (now >= talk.forgetsAt) {
+      talk.seenBefore = now < talk.forgetsAt + MEMORY ? talk.seen : new Set();
+      talk.seen = new Set();
+      talk.forgetsAt = now + MEMORY;
+    }
+    talk.streak = talk.seen.has(checksum) || talk.seenBefore.has(checksum) ? talk.streak + 1 : 0;
+    talk.seen.add(checksum);
+    const onlyRepeats = talk.streak >= STREAK;
+    talk.directions.get(link)?.count(now, onlyRepeats);
+    if (link.drag > 0) this.#tally.of(link.from, "slowed", link.to).count(now, true);
+    if (onlyRepeats) this.#repeated(now, link, talk);
+    const drag = onlyRepeats && now < talk.slowUntil ? DELAY : 0;
+    if (drag !== link.drag) for (const direction of talk.directions.keys()) direction.drag = drag;
+  }
+
+  /** What goes with the verdict. */
+  remarks(): string[] {
+    if (this.#slowed.size === 0) return [];
+    const pairs = [...this.#slowed].join(", and between ");
+    return [`While the messages between ${pairs} only repeated, each took ${DELAY / MILLISECOND} ms longer.`];
+  }
+
+  #repeated(now: Nanos, link: Direction, talk: Conversation): void {
+    if (now >= talk.periodEnd) {
+      talk.periodEnd = now + SPIN.period;
+      talk.repeats = 0;
+    }
+    talk.repeats++;
+    if (!this.#hasHadFault()) this.#healthyRepeats = Math.max(this.#healthyRepeats, talk.repeats);
+    else if (talk.repeats === Math.max(SPIN.messages, SPIN.timesHealthy * this.#healthyRepeats)) {
+      talk.slowUntil = now + LASTS;
+      this.#slowed.add(pairOf(link));
+    }
+  }
+
+  #open(link: Direction): Conversation {
+    const talk = this.#byNodes.get(pairOf(link)) ?? {
+      directions: new Map(),
+      seen: new Set(),
+      seenBefore: new Set(),
+      forgetsAt: 0,
+      streak: 0,
+      repeats: 0,
+      periodEnd: 0,
+      slowUntil: 0,
+    };
+    talk.directions.set(link, this.#tally.of(link.from, "message", link.to));
+    this.#byNodes.set(pairOf(link), talk);
+    this.#byDirection.set(link, talk);
+    return talk;
+  }
+}
+
+function pairOf({ from, to }: Direction): string {
+  return [from, to].sort().join(" and ");
+}
