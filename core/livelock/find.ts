@@ -126,7 +126,7 @@ function steadyIn({ from, until, healthy }: Outage, series: Series, all: readonl
     : usual("all");
   // The first second of service often has the first election. Other things need a healthy time to be compared with.
   const isUnusual =
-    isElection(series) ||
+    (isElection(series) && usualRate <= 1) ||
     ((healthy.length > 0 || series.kind === "event") &&
       counts.all >= (UNUSUAL.healthy * usualRate * (until - from)) / SECOND);
   return [{ ...counts, series, usualRate: isMessage ? usual("repeated") : usualRate, isUnusual }];

@@ -9,7 +9,7 @@ const PORT = /(\.\d+|\]|localhost):\d{4,5}\b/g;
 const LONGEST = 1_000;
 
 const ELECTION =
-  /\b(?:start|begin|enter|bec[oa]m|now|new|call)\w*\b.{0,20}?\b(?:pre-?)?(?:candidate|election|campaign|leader)/i;
+  /\b(?:start|begin|enter|bec[oa]m|now|new|call)\w*\b.{0,20}?\b(?:pre-?)?(?:candidate|election|campaign)|\b(?:bec[oa]m\w*|now|entering) (?:the )?leader/i;
 const SNAPSHOT = /\b(?:install|restor|appl)\w*\b.{0,20}?\bsnapshot(?!.*(?:chunk|offset))/i;
 const COMPLAINT = /fail|error|reject|refus|mis-?match|conflict|time[d ]*out|warn|not (?:the |a )?leader/i;
 const UNREACHABLE =

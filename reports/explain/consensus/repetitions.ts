@@ -15,6 +15,7 @@ const MOST_ROWS = 2;
 const MOST_FIELDS = 3;
 /** How many one-way requests of a kind may wait for their replies. */
 const MOST_OPEN = 16;
+const COVERED_EVENTS: readonly string[] = ["become-candidate", "become-leader", "snapshot-sent"];
 
 export function isOutage({ anomaly, run }: Incident<Recording>): boolean {
   return (
@@ -39,7 +40,7 @@ function livelock({ run }: Incident<Recording>, hasOthers: boolean): Row[] {
   const [first] = run.result?.livelocks ?? [];
   if (first === undefined) return [];
   const { kind, what, node, from, count } = first;
-  const isCovered = kind === "end" || kind === "message" || /^become-|^snapshot-sent$/.test(what);
+  const isCovered = kind === "end" || kind === "message" || COVERED_EVENTS.includes(what);
   return hasOthers && isCovered ? [] : [row(`${describeLivelock(first)}.`, node, from, `repeats ×${count}`)];
 }
 
