@@ -15,7 +15,7 @@ import type { Step } from "./steps.ts";
 /** A call that may hang is waited for so many usual latencies. */
 const LATENCIES_OF_PATIENCE = 4;
 /** The most calls of steps that are pending on one node. Further ones wait for a thread. */
-const MOST_PENDING = 100;
+const MOST_PENDING = 1_000;
 /** The most messages between nodes that prompt reads in one wait. */
 const MOST_PROMPTS = 12;
 

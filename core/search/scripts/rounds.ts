@@ -11,8 +11,11 @@ interface Hit {
 }
 
 export interface Round extends Hit {
-  /** What differs from the usual round, which has one write. */
-  readonly variation?: "no write" | "long" | "slow disks" | "clock back" | "clock forward";
+  /**
+   * What differs from the usual round, which has one write. An idle round has no reads either, since a read may add an
+   * entry to the log. The nodes that it takes away are then as up to date as the others, and can win an election.
+   */
+  readonly variation?: "no write" | "idle" | "long" | "slow disks" | "clock back" | "clock forward";
   /** Whether the ending begins by cutting off another follower, and not the leader. */
   readonly keepsLeader?: boolean;
   /** A function such as `delete` that the round calls in place of its write. */
@@ -70,7 +73,12 @@ export function strandsLeader({ fault, target, lasts }: Hit): boolean {
 /** Whether it says the most among the rounds like it: a partition leaves a node running, and a power loss is a kill too. */
 export function isTelling({ fault, target, lasts, variation, keepsLeader }: Round): boolean {
   if (variation === undefined && !keepsLeader) return lasts || fault === "power" || target === "all";
+  if (variation === "idle") return target === CUT_LINK;
   return fault === "partition" && target !== CUT_LINK && variation === (keepsLeader ? "long" : "clock back");
+}
+
+export function isWithoutWrite({ variation }: Round): boolean {
+  return variation === "no write" || variation === "idle";
 }
 
 export function variedRounds(nodes: number): Round[] {
@@ -78,6 +86,7 @@ export function variedRounds(nodes: number): Round[] {
   const varied = (variation: NonNullable<Round["variation"]>, suits: (hit: Hit) => boolean): Round[] =>
     hits.filter(suits).map((hit) => ({ ...hit, variation }));
   return [
+    ...varied("idle", ({ fault }) => fault === "partition"),
     ...varied("clock back", strandsLeader),
     ...varied("clock forward", strandsLeader),
     ...varied("slow disks", ({ fault }) => fault === "power"),
@@ -101,6 +110,6 @@ export function contains(own: Round, other: Round): boolean {
     own.operation === other.operation &&
     own.request === other.request &&
     (!other.keepsLeader || own.keepsLeader === true) &&
-    (other.variation === undefined ? own.variation !== "no write" : own.variation === other.variation)
+    (other.variation === undefined ? !isWithoutWrite(own) : own.variation === other.variation)
   );
 }

@@ -6,7 +6,7 @@ import type { SystemCall } from "../../cluster.ts";
 import type { Step } from "../../script/steps.ts";
 import { nodeNames } from "../../services.ts";
 import { withoutRoles } from "./roles.ts";
-import { type Round, strandsLeader } from "./rounds.ts";
+import { isWithoutWrite, type Round, strandsLeader } from "./rounds.ts";
 
 export interface Style {
   readonly nodes: number;
@@ -54,8 +54,11 @@ const STRANDED_KEY = "r1";
 const SPREAD: readonly Step[] = [1, 2, 3, 4, 5, 6].map((i) => ({ ...WRITE, key: `r${i}` }));
 /** The seconds that an operator's request gets to do its work. */
 const REQUEST_SECONDS = 2;
-/** More than the entries that its successors add, so that its log is the longer one. */
-const STRANDED_WRITES = 16;
+/**
+ * A leader that is cut off gets so many writes more than its successors do, so that its log is the longer one. Their
+ * elections, and reads that go through the log, add fewer entries than that.
+ */
+export const SURPLUS_WRITES = 16;
 /** Seconds that outlast the usual election timeouts and leases. */
 const OUTAGE_SECONDS = 5;
 /** Shorter than the bound of a condition, so that a timer on the wall clock still fires within that. */
@@ -98,10 +101,10 @@ export class ScriptWriter {
 
   /** The fault comes right after an acknowledged write, of whose commit the followers have yet to hear. */
   ofRound(round: Round): Step[] {
-    const { operation, request, lasts, keepsLeader, variation } = round;
+    const { operation, request, lasts, keepsLeader } = round;
     const injection = injectionOf(round, FIRST_FAULT);
     const active = injection.flatMap(({ as }) => as ?? []);
-    const hasWrite = variation !== "no write";
+    const hasWrite = !isWithoutWrite(round);
     const stranded = strandsLeader(round) && hasWrite ? [strandedWrites(FIRST_FAULT)] : [];
     const requested = request === undefined ? [] : requestOf(request, "rest");
     const before = [
@@ -365,6 +368,7 @@ export class ScriptWriter {
 
   /** A successor is awaited by reads, since a write would hide a stale state. */
   #activity({ variation, operation = "write" }: Pick<Round, "variation" | "operation">): Step[] {
+    if (variation === "idle") return [{ wait: OUTAGE_SECONDS }];
     const write = { f: operation };
     return [
       { until: "readable" },
@@ -404,5 +408,5 @@ function injectionOf({ fault, target, lasts, variation }: Round, name: string): 
 }
 
 function strandedWrites(on: string): Step {
-  return { ...WRITE, key: STRANDED_KEY, on, times: STRANDED_WRITES };
+  return { ...WRITE, key: STRANDED_KEY, on, times: SURPLUS_WRITES };
 }

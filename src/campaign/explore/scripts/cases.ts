@@ -31,6 +31,7 @@ export const KINDS = [
   "election",
   "crash point",
   "long",
+  "recovery",
   "drawn",
   "aimed",
 ] as const;

@@ -129,7 +129,8 @@ export class ScriptExplorer implements CaseSource {
     const best = this.#likeliest();
     if (best === undefined) return this.#running.size > 0 ? Promise.race(this.#running.values()) : undefined;
     const [number, { plan, rank, event }] = best;
-    const reached = rank !== RANKS.drawn ? undefined : event === "long" ? [] : this.drawn.known;
+    const measures = event === "long" || event === "recovery";
+    const reached = rank !== RANKS.drawn ? undefined : measures ? [] : this.drawn.known;
     engine.record({ begun: number, digest: digestOf(plan) });
     const began = engine.spent().seconds;
     const running = engine.executor

@@ -16,6 +16,7 @@ const WORDS: { readonly [kind in Kind]: readonly [one: string, several: string] 
   election: ["race of an election", "races of an election"],
   "crash point": ["crash point", "crash points"],
   long: ["script of many writes", "scripts of many writes"],
+  recovery: ["script of a recovery", "scripts of recoveries"],
   drawn: ["drawn script", "drawn scripts"],
   aimed: ["script aimed at a situation", "scripts aimed at situations"],
 };

@@ -1,4 +1,5 @@
 /** The kinds of move from which scripts are drawn. A move adds a few steps that suit what is broken at that moment. */
+import { CHEAP_WRITES, writesOn } from "./sizes.ts";
 import { KEYS, type Knowledge, type Sketch } from "./sketch.ts";
 
 /** The moments of a round: before its fault, right after it, once the others have gone on, and right after its heal. */
@@ -12,8 +13,6 @@ interface Move {
   make(sketch: Sketch, moment: Moment): void;
 }
 
-/** So many writes cost about as much as the rest of a script. */
-export const CHEAP_WRITES = 150;
 const UNTIL_HEALED_MS = 3_600_000;
 
 const withAny =
@@ -92,6 +91,13 @@ function race(sketch: Sketch): void {
   };
   if (sketch.allows("loss")) sketch.add({ fault: "loss", target: "all", value, duration: length });
   sketch.add({ heal: as }, { wait: length }, { until: "writable" });
+}
+
+/** A number of writes near the lag at which a node needs a snapshot. Undefined if that lag is unknown or costly. */
+function nearLag(sketch: Sketch): number | undefined {
+  const { lagForSnapshot: lag } = sketch.store;
+  if (lag === undefined || lag.above > CHEAP_WRITES) return undefined;
+  return writesOn(sketch.pick("below", "at", "above", "above"), lag);
 }
 
 /** The calls by which a node sends something to its peers in ordinary work. */
@@ -265,11 +271,14 @@ export const MOVES = {
       if (calls.length > 0 && sketch.fault("kill", "power") && sketch.chance(0.3))
         sketch.add(sketch.crashAt(sketch.pick(...calls), sketch.pick("rest", sketch.away?.first)));
       if (!sketch.allows("snapshot") || (writes < CHEAP_WRITES && sketch.chance(0.25))) {
+        // With a few writes less than a snapshot takes, it comes during the steps that follow.
+        const [less, more] = [Math.ceil(0.9 * writes), Math.ceil(1.1 * writes)];
         if (moment === "late" || writes < CHEAP_WRITES / 3)
-          sketch.write(Math.ceil(writes * sketch.pick(1.1, 1.1, 2.1)), KEYS.bulk);
+          sketch.write(sketch.pick(less, more, more, nearLag(sketch)), KEYS.bulk);
         return;
       }
-      if (moment === "late" && sketch.chance(0.5)) sketch.write(sketch.pick(1, 2, 4, 20), KEYS.bulk);
+      if (moment === "late" && sketch.chance(0.5))
+        sketch.write(sketch.pick(1, 2, 4, nearLag(sketch)), KEYS.bulk);
       // Followers hear of the last commit with the next heartbeat.
       if (moment !== "early" && sketch.chance(0.5)) sketch.add({ wait: sketch.seconds(0.2, 0.4) });
       const target =

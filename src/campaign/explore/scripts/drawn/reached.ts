@@ -9,7 +9,8 @@ import { counted } from "../../../../../reports/html/format.ts";
 import { MORE_TIME } from "../../../scope.ts";
 import type { ScriptObservation } from "../trial.ts";
 import type { MoveKind } from "./moves.ts";
-import { EVENT, keyOf, type Situation, type State } from "./situations.ts";
+import { EVENT, isOnFile, keyOf, type Situation, type State } from "./situations.ts";
+import { Bisection } from "./sizes.ts";
 import { type Knowledge, PARTIAL_WRITE } from "./sketch.ts";
 
 /** An important situation that no script has reached, with the moves that lead there. */
@@ -17,7 +18,7 @@ interface Missing extends Omission {
   readonly moves: readonly MoveKind[];
 }
 
-const MESSAGES = ["request", "reply", "send", "receive"];
+const RESTORED = "snapshot-restored";
 /** The position of the write with which each drawn script opens. */
 const FIRST_WRITE = 1;
 const RECIPIENTS: readonly (readonly [State, string])[] = [
@@ -32,7 +33,10 @@ export class Reached {
   writesPerSnapshot: number | undefined;
   /** The most writes in a row that a script has made. */
   mostWrites = 0;
-  #scripts = 0;
+  /** How many scripts have been watched. */
+  scripts = 0;
+  readonly #logsRestores: boolean;
+  readonly #lag = new Bisection();
   /** How many scripts have had each kind of act. */
   readonly #counts = new Map<string, number>();
   /** The acts that came only with a request for a snapshot, or with many writes. */
@@ -44,10 +48,15 @@ export class Reached {
   /** For each fault that was tried, whether it has taken effect. */
   readonly #faults = new Map<string, boolean>();
 
+  /** `loggedEvents` are the kinds of event that the definition declares in `logs.events`. */
+  constructor(loggedEvents: readonly string[] = []) {
+    this.#logsRestores = loggedEvents.includes(RESTORED);
+  }
+
   absorb(steps: readonly Step[], result: ScriptObservation, requests: readonly string[] = []): void {
     const { situations = [], acts = [], faults = [] } = result;
     const isRequest = (step: number): boolean => requests.includes(steps[step]?.fault ?? "");
-    this.#scripts++;
+    this.scripts++;
     for (const each of faults)
       this.#faults.set(each.fault, hitsOf(each) > 0 || this.#faults.get(each.fault) === true);
     for (const act of acts) this.#counts.set(act, (this.#counts.get(act) ?? 0) + 1);
@@ -65,10 +74,14 @@ export class Reached {
   measure(steps: readonly Step[], { situations = [] }: ScriptObservation): void {
     const bulk = steps.findIndex(({ times }) => times !== undefined);
     const writes = steps[bulk]?.times ?? 0;
+    const request = steps.findIndex(({ fault }) => fault === "snapshot");
+    const firstRequest = request < 0 ? Infinity : request;
     if (situations.some(({ step }) => step > bulk)) this.mostWrites = Math.max(this.mostWrites, writes);
-    // The follower that is cut off may write its term, and the others do nothing but store entries.
+    // The node that is cut off may write its term, and the others do nothing but store entries.
     const ofAbsent = new Set(
-      situations.filter(({ step, state }) => step === bulk && state === "cut off").map(kindOf),
+      situations
+        .filter(({ step, state }) => step === bulk && (state === "cut off" || state === "deposed"))
+        .map(kindOf),
     );
     const signs = situations.filter(
       (each) =>
@@ -78,7 +91,34 @@ export class Reached {
     );
     for (const each of signs) this.#ofSnapshots.add(kindOf(each));
     if (signs.length > 0) this.writesPerSnapshot = signs.find((each) => each.writes)?.writes ?? writes;
-    else if (situations.some(isSnapshotEvent)) this.writesPerSnapshot = writes;
+    else if (situations.some((each) => isSnapshotEvent(each) && each.step < firstRequest))
+      this.writesPerSnapshot = writes;
+  }
+
+  /**
+   * Gets all situations of a script in which a node has missed a series of writes, and notes whether that node then got a
+   * snapshot. Without an event for that, the calls of a snapshot on that node have to do, though it may have taken its own.
+   */
+  measureLag(steps: readonly Step[], { situations = [], validity }: ScriptObservation): void {
+    const back = steps.findIndex(({ heal }) => heal !== undefined);
+    const missed = steps.findLast(({ times, on }, i) => i < back && times !== undefined && !on)?.times;
+    if (missed === undefined || !situations.some(({ step }) => step > back)) return;
+    // A node that starts restores its own snapshot.
+    const restart = steps.findIndex(({ fault }) => fault === "kill" || fault === "power");
+    const since = situations.filter(({ step }) => step >= back && (restart < 0 || step < restart));
+    const hasEvents = this.#logsRestores || this.events.includes("snapshot-sent");
+    const isSent = since.some(
+      (each) =>
+        (each.name === EVENT && each.target === RESTORED) ||
+        (!hasEvents &&
+          this.#ofSnapshots.has(kindOf(each)) &&
+          RECIPIENTS.some(([state]) => state === each.state)),
+    );
+    if (isSent || validity === "valid") this.#lag.note(missed, isSent);
+  }
+
+  get lagForSnapshot(): Knowledge["lagForSnapshot"] {
+    return this.#lag.threshold;
   }
 
   /** Whether it is a call on a file that the listed crash points, those of an election and a write, do not cover. */
@@ -87,8 +127,8 @@ export class Reached {
   }
 
   /** The share of the scripts that have had an act of this kind. */
-  frequency(situation: Situation): number {
-    return (this.#counts.get(kindOf(situation)) ?? 1) / this.#scripts;
+  frequency(act: Pick<Situation, "name" | "target">): number {
+    return (this.#counts.get(kindOf(act)) ?? 1) / this.scripts;
   }
 
   get calls(): Knowledge["calls"] {
@@ -149,7 +189,7 @@ export class Reached {
         remedy: "lower the store's snapshot threshold, or declare `admin.snapshot`",
       });
     const hasChanges = this.#faults.get("membership") === true;
-    const restored = snapshots.filter(({ target }) => target === "snapshot-restored");
+    const restored = snapshots.filter(({ target }) => target === RESTORED);
     // Where events tell of snapshots, one that a node has taken by itself is not mistaken for one that it got.
     const received =
       snapshots.some(isSnapshotEvent) && this.events.includes("snapshot-sent")
@@ -177,10 +217,6 @@ export class Reached {
       missing.push(never("a log truncated over a change of members", "members"));
     return missing;
   }
-}
-
-export function isOnFile({ name }: Situation): boolean {
-  return ![EVENT, LOG_LINE, ...MESSAGES].includes(name);
 }
 
 function isSnapshotEvent({ name, target }: Situation): boolean {

@@ -6,8 +6,20 @@ import type { Random } from "../../../../../core/runtime/random.ts";
 import { SETTLING_SECONDS } from "../../../../../core/script/damage.ts";
 import type { Step } from "../../../../../core/script/steps.ts";
 import { withAnyNodes, withoutRoles } from "../../../../../core/search/scripts/roles.ts";
-import { type MoveKind, makeMoves } from "./moves.ts";
+import { MOVES, type MoveKind, makeMoves } from "./moves.ts";
+import { type Side, servedWritesIn, strandedWrites } from "./sizes.ts";
 import { KEYS, type Knowledge, Sketch } from "./sketch.ts";
+
+/** One node is cut off while the others go on. The numbers count writes, and a snapshot is requested after each series. */
+export interface Absence {
+  /** The writes before the node is cut off, which make every node compact its log. */
+  readonly earlier: number;
+  readonly missed: number;
+  /** If this is set, the node is the leader, and gets so many writes that it cannot commit. */
+  readonly stranded?: number | undefined;
+  /** Whether that leader is also asked to remove a member. */
+  readonly changesMembers?: boolean;
+}
 
 /** `operation` is a function such as `delete`, which then takes the place of many writes. */
 export function drawScript(
@@ -60,20 +72,62 @@ function castFor(
   return isSymmetric || random.chance(0.6) ? [...steps] : withAnyNodes(steps, nodes, random);
 }
 
-/** A script in which a follower misses so many writes. It shows whether they bring a snapshot about. */
+/**
+ * A script in which a node misses so many writes. It shows whether they bring a snapshot about, and whether that node needs
+ * one. In a Raft group the node is the leader, since the entries for a follower may just wait in its connection.
+ */
 export function longScript(store: Knowledge, writes: number, random: Random): Step[] {
-  const sketch = opening(store, random);
-  sketch.write(1, KEYS.rounds[0]);
-  if (store.hasEnding && store.failsOver) sketch.takeAway({ fault: "partition", target: "follower" }, false);
-  sketch.write(1, KEYS.rounds[0]);
-  sketch.write(writes, KEYS.bulk);
-  sketch.bringBack();
-  sketch.add({ wait: sketch.seconds(2, 2) });
+  const cutsLeader = store.hasLeader && store.isSymmetric && store.hasEnding && store.failsOver;
+  const sketch = withAbsence(
+    store,
+    { earlier: 0, missed: writes, ...(cutsLeader && { stranded: 1 }) },
+    random,
+  );
   // The writes were costly, so they get a tour with their memory and one from their disks.
   addTour(sketch, true);
   sketch.restart("all");
   addTour(sketch);
   return store.hasLeader ? sketch.steps : withoutRoles(sketch.steps, store.nodes);
+}
+
+/** A script in which a node comes back from an absence, and then has to lead. */
+export function recoveryScript(store: Knowledge, absence: Absence, random: Random): Step[] {
+  const sketch = withAbsence(store, absence, random);
+  if (sketch.change !== undefined) settle(sketch);
+  if (sketch.chance(0.3)) sketch.restart(sketch.pick("rest", sketch.returned));
+  addTour(sketch, false);
+  return store.hasLeader ? sketch.steps : withoutRoles(sketch.steps, store.nodes);
+}
+
+function withAbsence(
+  store: Knowledge,
+  { earlier, missed, stranded, changesMembers }: Absence,
+  random: Random,
+): Sketch {
+  const sketch = opening(store, random);
+  const addSeries = (writes: number): void => {
+    if (writes === 0) return;
+    // Even a series of one write has `times`, by which `Reached` finds it.
+    sketch.add({ f: "write", key: KEYS.bulk, times: writes });
+    // A store may look only now and then whether a snapshot is due, and followers hear of the last commit late.
+    if (!sketch.allows("snapshot")) sketch.add({ wait: sketch.seconds(1, 1) });
+    else sketch.add({ wait: sketch.seconds(0.2, 0.2) }, { fault: "snapshot", target: "rest", duration: 0 });
+  };
+  sketch.write(1, KEYS.rounds[0]);
+  addSeries(earlier);
+  if (changesMembers && store.joins === "after its addition") sketch.add({ wait: SETTLING_SECONDS });
+  const hasLed = stranded !== undefined;
+  if (store.hasEnding && store.failsOver)
+    sketch.takeAway({ fault: "partition", target: hasLed ? "leader" : "follower" }, hasLed);
+  // The writes come first, since the leader may have stepped down by the time that it responds to the request.
+  if (hasLed) sketch.write(stranded, KEYS.stranded, sketch.stranded);
+  if (changesMembers) MOVES.members.make(sketch, "early");
+  if (hasLed) sketch.add({ until: "readable" });
+  sketch.write(1, KEYS.rounds[0]);
+  addSeries(missed);
+  sketch.bringBack();
+  sketch.add({ wait: sketch.seconds(2, 2) });
+  return sketch;
 }
 
 function opening(store: Knowledge, random: Random): Sketch {
@@ -87,8 +141,9 @@ function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
   if (sketch.away === undefined) makeMoves(sketch, kinds, "before");
   addFault(sketch, kinds);
   sketch.endLoad();
-  if (sketch.stranded && sketch.chance(0.8))
-    sketch.write(sketch.pick(1, 4, 16, 16), KEYS.stranded, sketch.stranded);
+  const [position, { stranded }] = [sketch.steps.length, sketch];
+  const side = stranded && sketch.chance(0.8) && sketch.pick<Side>("below", "at", "above", "above");
+  if (side) sketch.write(1, KEYS.stranded, stranded);
   // It then has those entries, but no longer takes itself for the leader.
   if (sketch.stranded && !kinds.includes("members") && sketch.chance(0.1)) sketch.restart(sketch.stranded);
   makeMoves(sketch, kinds, "early");
@@ -100,6 +155,9 @@ function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
       sketch.add({ f: "read", key: sketch.key, on: sketch.away.name });
     makeMoves(sketch, kinds, "late");
   }
+  // Only now is it known how many writes the leader misses.
+  const times = side ? strandedWrites(side, servedWritesIn(sketch.steps.slice(position))) : 1;
+  if (times > 1) sketch.steps[position] = { ...sketch.steps[position], times };
   // Otherwise the next fault comes at the instant of the heal, and the stalest node is needed at once.
   if (sketch.change === undefined && !sketch.isLoading && (sketch.straggler || sketch.chance(0.45))) return;
   const former = sketch.away?.hasLed ? sketch.away.first : undefined;

@@ -1,4 +1,4 @@
-/** Chooses the next drawn script: a long one that looks for a snapshot, one that aims at a rare situation, or a new one. */
+/** Chooses the next drawn script: a recovery, one that aims at a rare situation or repeats one, or a new one. */
 import { LOG_LINE } from "../../../../../core/activity.ts";
 import { NetworkOptions, type PlanInput } from "../../../../../core/plan.ts";
 import { type Random, seededRandom } from "../../../../../core/runtime/random.ts";
@@ -13,19 +13,23 @@ import { SEEDS } from "../plans.ts";
 import type { Tolerance } from "../tolerance.ts";
 import type { ScriptObservation } from "../trial.ts";
 import { aimedAt, canAim } from "./aim.ts";
-import { CHEAP_WRITES, MOVE_KINDS, MOVES, type MoveKind } from "./moves.ts";
+import { MOVE_KINDS, MOVES, type MoveKind } from "./moves.ts";
 import { Pairs } from "./pairs.ts";
-import { isOnFile, Reached } from "./reached.ts";
-import { drawScript, longScript } from "./script.ts";
-import { keyOf, type Situation } from "./situations.ts";
+import { Reached } from "./reached.ts";
+import { Recoveries } from "./recoveries.ts";
+import { Repeats } from "./repeats.ts";
+import { drawScript } from "./script.ts";
+import { EVENT, isOfRecovery, isOnFile, keyOf, type Situation } from "./situations.ts";
+import { Allowance, costlyWritesIn } from "./sizes.ts";
 import type { Knowledge } from "./sketch.ts";
 
-/** The writes of the long scripts. Each is a little above some usual thresholds of snapshots. */
-const LONG_WRITES = [70, 270, 1_100, 4_200];
-/** A search without an end makes a long script once its other scripts have had so many times as many operations. */
-const OPERATIONS_PER_LONG_WRITE = 6;
-/** The share of the aimed scripts: usually, and while a rare kind of call on a file has never been a crash point. */
-const AIMED_SHARE = { usual: 0.12, untried: 0.4 };
+/**
+ * The share of the aimed scripts: usually, while a call of a recovery has never been a crash point, and while a rare kind
+ * of call on a file has never been one.
+ */
+const AIMED_SHARE = { usual: 0.12, recovery: 0.2, untried: 0.4 };
+/** A situation is rare if none of so many scripts has reached it. */
+const SCRIPTS_BEFORE_RARE = 20;
 /** The share of the new scripts whose moves lead to a missing situation. */
 const STEERED_SHARE = 0.2;
 /** The limit on remembered situations, since a store may name its files or routes anew forever. */
@@ -42,7 +46,7 @@ interface Aim {
 }
 
 export class DrawnSearch {
-  readonly reached = new Reached();
+  readonly reached: Reached;
   /** How many scripts it has made. */
   count = 0;
   readonly #space: Space;
@@ -54,13 +58,16 @@ export class DrawnSearch {
   readonly #tries = new Map<string, number>();
   readonly #pairs = new Pairs();
   readonly #failovers: number[] = [];
-  #longWrites = LONG_WRITES[0];
-  #operations = 0;
+  readonly #allowance = new Allowance();
+  readonly #recoveries: Recoveries;
+  readonly #repeats = new Repeats();
 
   constructor(space: Space, seed: number, isEndless: boolean) {
     this.#space = space;
     this.#random = seededRandom(seed).fork("drawn");
     this.#isEndless = isEndless;
+    this.reached = new Reached(Object.keys(space.system.logs?.events ?? {}));
+    this.#recoveries = new Recoveries(this.reached, this.#allowance);
   }
 
   /** The situations that a trial need not report. */
@@ -75,26 +82,38 @@ export class DrawnSearch {
       (each) => !isFull || this.reached.situations.has(keyOf(each)),
     );
     this.#pairs.absorb(script.subject, result);
-    this.#operations += result.counts.operations;
+    this.#allowance.operations += result.counts.operations;
     if (script.round) this.#failovers.push(...(result.failovers ?? []));
     if (result.acts === undefined) return;
+    const isRepeatable = result.validity === "valid" && script.event !== "aimed";
+    const telling = situations.filter(({ name }) => name !== LOG_LINE);
+    const isRare =
+      this.reached.scripts >= SCRIPTS_BEFORE_RARE &&
+      telling.some((each) => !this.reached.situations.has(keyOf(each)));
+    const cost = costlyWritesIn(script.steps);
+    if (isRare && isRepeatable && cost === 0) this.#repeats.add(script);
     this.reached.absorb(script.steps, { ...result, situations }, script.subject.requests);
-    const isShort = script.steps.every(({ times = 1 }) => times <= CHEAP_WRITES);
-    const isRepeatable = script.event === "drawn" || (script.event === "long" && isShort);
-    for (const situation of situations.filter(({ name }) => name !== LOG_LINE)) {
+    for (const situation of telling) {
       const key = keyOf(situation);
       this.#tries.set(key, this.#tries.get(key) ?? 0);
-      if (result.validity === "valid" && isRepeatable && canAim(script.steps, situation))
+      // A script with many writes is worth running again only for a recovery that no cheaper script has shown.
+      const rival = this.#aims.get(key)?.script.steps;
+      const isWorthIt = cost === 0 || (isOfRecovery(situation) && (!rival || cost < costlyWritesIn(rival)));
+      if (isRepeatable && isWorthIt && canAim(script.steps, situation))
         this.#aims.set(key, { situation, script });
     }
   }
 
-  /** A workload without single calls gets no long script, since the writes of a random load cannot be counted. */
   next(subject: Subject, { isOwed }: Tolerance): Pending {
     const random = this.#random.fork(this.count++);
     const store = this.#knowledge(subject, isOwed);
-    const long = subject.operations.single && this.#long(store, random);
-    return long ?? this.#aimed(subject, store, random) ?? this.#fresh(subject, store, random);
+    const next =
+      this.#recovery(subject, store, random.fork("recovery")) ??
+      this.#aimed(subject, store, random) ??
+      this.#repeats.next(subject, random.fork("repeat")) ??
+      this.#fresh(subject, store, random);
+    if (next.event !== "long") this.#allowance.spend(next.steps);
+    return next;
   }
 
   missing(subject: Subject): Omission[] {
@@ -111,6 +130,7 @@ export class DrawnSearch {
       ...style,
       ...{ calls, callsOfSnapshots, callsOfRequests, usualCalls, usualSync, events, writesPerSnapshot },
       ...{ faults, requests, isSymmetric },
+      lagForSnapshot: this.reached.lagForSnapshot,
       failoverSeconds: Math.min(most, Math.max(least, median)),
       joins:
         admin === undefined || admin.members
@@ -121,48 +141,42 @@ export class DrawnSearch {
     };
   }
 
-  #long(store: Knowledge, random: Random): Pending | undefined {
-    const writes = this.#longWrites;
-    const isEarly =
-      (writes ?? 0) * OPERATIONS_PER_LONG_WRITE * (store.faults.includes("snapshot") ? 3 : 1) >
-      this.#operations;
-    if (writes === undefined || (isEarly && (this.#isEndless || this.count % 2 === 1))) return undefined;
-    this.#longWrites = undefined;
-    const steps = longScript(store, writes, random);
-    const learn: Pending["learn"] = (result) => {
-      this.reached.measure(steps, result);
-      if (this.reached.writesPerSnapshot === undefined)
-        this.#longWrites = LONG_WRITES.find((more) => more > writes);
-    };
-    return {
-      event: "long",
-      rank: RANKS.drawn,
-      steps,
-      learn,
-      settings: {
-        seed: random.below(SEEDS),
-        ...this.#options({ faults: [] }, (_, [first]) => first as never),
-      },
-    };
+  /** A workload without single calls gets none, since the writes of a random load cannot be counted. */
+  #recovery({ operations }: Subject, store: Knowledge, random: Random): Pending | undefined {
+    if (operations.single === undefined) return undefined;
+    const script =
+      this.#recoveries.long(store, random, !this.#isEndless && this.count % 2 === 0) ??
+      this.#recoveries.next(store, random);
+    if (script === undefined) return undefined;
+    // The thresholds hold only for the settings with which they were measured.
+    const options = this.#options({ faults: [] }, (_, [first]) => first as never);
+    return { ...script, rank: RANKS.drawn, settings: { seed: random.below(SEEDS), ...options } };
   }
 
   #aimed(subject: Subject, store: Knowledge, random: Random): Pending | undefined {
-    const aims = [...this.#aims.values()].filter(({ script }) => script.subject === subject);
+    const aims = [...this.#aims.values()].filter(
+      ({ script }) => script.subject === subject && this.#allowance.allows(script.steps),
+    );
+    const triesOf = (key: string): number => this.#tries.get(key) ?? 0;
     const untried = aims.filter(
       ({ situation }) => this.reached.isRareOnFile(situation) && !this.#tries.has(kindOf(situation)),
     );
-    const share = untried.length > 0 ? AIMED_SHARE.untried : AIMED_SHARE.usual;
+    const isDue = ({ situation }: Aim): boolean => isOfRecovery(situation) && triesOf(keyOf(situation)) === 0;
+    const share = AIMED_SHARE[untried.length > 0 ? "untried" : aims.some(isDue) ? "recovery" : "usual"];
     if (MOVES.restart.weight(store) === 0 || !random.chance(share)) return undefined;
     const keysOf = ({ situation }: Aim): string[] => [keyOf(situation), kindOf(situation)];
-    const aim = weighted(random, untried.length > 0 ? untried : aims, (each) =>
-      keysOf(each).reduce(
-        (weight, key) => weight / (1 + (this.#tries.get(key) ?? 0)),
-        (isOnFile(each.situation) ? 3 : 1) / Math.max(0.1, this.reached.frequency(each.situation)),
-      ),
-    );
+    const aim = weighted(random, untried.length > 0 ? untried : aims, (each) => {
+      const { situation } = each;
+      // An everyday call, such as a sync of the log, is as rare in a phase as the event of that phase is.
+      const act = situation.phase === undefined ? situation : { name: EVENT, target: situation.phase };
+      const weight = (isOnFile(situation) ? 3 : 1) / Math.max(0.1, this.reached.frequency(act));
+      return isDue(each) ? 3 * weight : keysOf(each).reduce((left, key) => left / (1 + triesOf(key)), weight);
+    });
     if (aim === undefined) return undefined;
-    for (const key of keysOf(aim)) this.#tries.set(key, (this.#tries.get(key) ?? 0) + 1);
-    this.#aims.delete(keyOf(aim.situation));
+    // One call may be several situations, which one crash covers.
+    const twins = aims.filter((each) => isSameAct(each, aim));
+    for (const key of new Set(twins.flatMap(keysOf))) this.#tries.set(key, triesOf(key) + 1);
+    for (const { situation } of twins) this.#aims.delete(keyOf(situation));
     const { rank, settings = {}, steps } = aim.script;
     const aimed = aimedAt(steps, aim.situation, store, random);
     return { rank, settings, event: "aimed", steps: aimed, isTranslated: true };
@@ -215,6 +229,12 @@ export class DrawnSearch {
     const drawn = drawOptions(system.swarm ?? {}, { pick, given, faults, network, input: fixed });
     return Object.keys(drawn).length === 0 ? {} : { [system.name]: { ...drawn, ...given } };
   }
+}
+
+function isSameAct(one: Aim, other: Aim): boolean {
+  const placeOf = ({ situation }: Aim): string =>
+    [kindOf(situation), situation.step, situation.nodes, situation.nth].join();
+  return one.script === other.script && placeOf(one) === placeOf(other);
 }
 
 /** The kinds of move that inject a fault: those that the store would allow with this fault, but not without any. */

@@ -6,7 +6,7 @@ import { STEP_BEGINS } from "../../../../../core/script/position.ts";
 import type { Step } from "../../../../../core/script/steps.ts";
 import { aimedAt } from "./aim.ts";
 import { Reached } from "./reached.ts";
-import { situationsOf } from "./situations.ts";
+import { EVENT, isOfRecovery, situationsOf } from "./situations.ts";
 import { KEYS } from "./sketch.ts";
 
 const STEPS: Step[] = [
@@ -67,3 +67,38 @@ it("aims a crash at a situation by the name of its node", () => {
     { wait: 1 },
   ]);
 });
+
+it("lists the calls around an event as crash points of their own, though every write makes such calls", () => {
+  const sync = (moment: number) => act(5 + moment, "n3", "fsync", "log");
+  const truncation = { ...sync(0.025), name: EVENT, target: "log-truncated" };
+  const { situations } = observed(
+    sync(0),
+    sync(0.01),
+    sync(0.02),
+    truncation,
+    sync(0.03),
+    sync(0.04),
+    sync(0.05),
+  );
+  expect(situations.filter(isOfRecovery).map(({ state, nodes, nth }) => [state, nodes, nth])).toEqual([
+    ["lagging", "behind", 1],
+    ["catching up", "behind", 2],
+    ["just before log-truncated", "behind", 3],
+    ["just after log-truncated", "behind", 4],
+    ["after log-truncated", "behind", 5],
+  ]);
+});
+
+it.each([
+  [[], { below: 0, above: 1_100 }],
+  [["snapshot-restored"], undefined],
+])(
+  "takes the calls of a snapshot on a lagging node for a sent one, unless the events %j would show that",
+  (events, lag) => {
+    const { situations } = observed(act(3, "n1", "rename", "base", 500), act(5, "n3", "rename", "base"));
+    const [reached, result] = [new Reached(events), { situations, validity: "valid" } as never];
+    reached.measure(STEPS, result);
+    reached.measureLag(STEPS, result);
+    expect(reached.lagForSnapshot).toEqual(lag);
+  },
+);

@@ -1,6 +1,8 @@
 /** A situation is something that a node did, as seen from outside, together with the state that the script had put it in. */
+import { LOG_LINE } from "../../../../../core/activity.ts";
 import type { ClusterEvent, SystemCall } from "../../../../../core/cluster.ts";
 import { fields, strings } from "../../../../../core/history/fault-spans.ts";
+import { groupBy } from "../../../../../core/history/group.ts";
 import type { Nanos, NodeId, Op } from "../../../../../core/history/op.ts";
 import { isInferred } from "../../../../../core/runner/store/leaders.ts";
 import { SECOND } from "../../../../../core/runtime/runtime.ts";
@@ -29,11 +31,15 @@ export type State =
   | "removed"
   | "joined"
   | "faulty disk"
-  | "changing members";
+  | "changing members"
+  | "catching up"
+  | `${"just before" | "just after" | "after"} ${string}`;
 
 /** The first time that a run was in a situation. */
 export interface Situation extends Pick<Act, "name" | "target" | "writes"> {
   readonly state: State;
+  /** The event that the state names, if the act is a call next to one. */
+  readonly phase?: string;
   /** The position of the step that was playing. */
   readonly step: number;
   /** What the script can call the node there, and which such act of those nodes it was within the step. */
@@ -53,6 +59,28 @@ interface Period {
 
 /** How long a node counts as just returned, restarted or joined. */
 const AFTERMATH: Nanos = 4 * SECOND;
+
+/** The most time between an event and the calls that belong to it. */
+const PHASE: Nanos = SECOND / 2;
+const MESSAGES = ["request", "reply", "send", "receive"];
+/** The states of a node that has to catch up with the others. */
+const RETURNED: readonly State[] = ["lagging", "former leader", "joined"];
+/** These events mark a phase in every state of a node. Other events do so while it catches up. */
+const EVENTS_OF_LOG = /^(log|snapshot)-/;
+/** The listed crash points cover elections, and faults cause the other events. */
+const EVENTS_WITHOUT_PHASE = /^(become|vote|step|process|power)-/;
+
+type Phase = Pick<Situation, "state" | "phase">;
+
+export function isOnFile({ name }: Pick<Act, "name">): boolean {
+  return ![EVENT, LOG_LINE, ...MESSAGES].includes(name);
+}
+
+/** Whether it is a call on a file that a node makes as it catches up, or next to an event such as `log-truncated`. */
+export function isOfRecovery(situation: Situation): boolean {
+  const { state, phase } = situation;
+  return isOnFile(situation) && (phase !== undefined || state === "catching up" || RETURNED.includes(state));
+}
 
 export function keyOf(situation: Situation): string {
   return `${kindOf(situation)}: ${situation.state}`;
@@ -77,8 +105,15 @@ export function situationsOf(
   const found = new Map<string, Situation>();
   const counts = new Map<string, number>();
   const count = (key: string): number => counts.set(key, (counts.get(key) ?? 0) + 1).get(key) as number;
+  const returnOf = ({ node, time }: Act): Period | undefined =>
+    periods.find(
+      (each) =>
+        RETURNED.includes(each.state) && each.from < time && time <= each.until && each.nodes.includes(node),
+    );
+  const phases = phasesOf(acts, returnOf);
   let step = -1;
-  for (const { node, time, name, target, writes } of acts) {
+  for (const act of acts) {
+    const { node, time, name, target, writes } = act;
     // At the instant at which a step begins, a crash has to be armed before it, and an event may be its effect.
     for (; time + Number(name === EVENT) > (times[step + 1] ?? Infinity); step++) counts.clear();
     if (step < 0 || step === times.length - 1) continue;
@@ -89,21 +124,52 @@ export function situationsOf(
     );
     const named = own.find((each) => each.name && each.step < step && each.nodes.length === 1)?.name;
     const leads = elections.findLast((each) => each.time <= time)?.node === node;
-    for (const state of [leads ? "leading" : "following", ...own.map((each) => each.state)] as const) {
-      const key = `${kind} ${state}`;
-      if (!found.has(key))
-        found.set(key, {
-          name,
-          target,
-          writes,
-          state,
-          step,
-          nodes: named ?? "all",
-          nth: named ? ofNode : ofAll,
-        });
+    const states: State[] = [leads ? "leading" : "following", ...own.map((each) => each.state)];
+    const place = { step, nodes: named ?? "all", nth: named ? ofNode : ofAll };
+    for (const each of [...states.map((state) => ({ state })), ...(phases.get(act) ?? [])]) {
+      const key = `${kind} ${each.state}`;
+      if (!found.has(key)) found.set(key, { name, target, writes, ...each, ...place });
     }
   }
   return [...found.values()];
+}
+
+/**
+ * Marks the calls on files that surround a node's events. A program may log an event before or after its work, and may sync
+ * twice for one change. So of each kind of call, the last one before the event counts, and the first two after it. After a
+ * node's return, its first call of a kind is a situation already, and the second one is marked.
+ */
+function phasesOf(acts: readonly Act[], returnOf: (act: Act) => Period | undefined): Map<Act, Phase[]> {
+  const phases = new Map<Act, Phase[]>();
+  const mark = (act: Act | undefined, phase: Phase): void =>
+    void (act && phases.set(act, [...(phases.get(act) ?? []), phase]));
+  const calls = acts.filter(isOnFile);
+  const byKind = (some: readonly Act[]): Act[][] => [
+    ...groupBy(some, (call) => `${call.node} ${kindOf(call)}`).values(),
+  ];
+  for (const own of byKind(calls.filter(returnOf))) mark(own[1], { state: "catching up" });
+  const events = acts.filter(
+    (act) =>
+      act.name === EVENT &&
+      !EVENTS_WITHOUT_PHASE.test(act.target) &&
+      (EVENTS_OF_LOG.test(act.target) || returnOf(act)),
+  );
+  // Only the first instance of a situation counts.
+  for (const [phase, [event]] of groupBy(events, ({ target }) => target)) {
+    const { node, time } = event as Act;
+    for (const own of byKind(
+      calls.filter((call) => call.node === node && Math.abs(call.time - time) <= PHASE),
+    )) {
+      const [before, [first, second]] = [
+        own.findLast((call) => call.time < time),
+        own.filter((call) => call.time >= time),
+      ];
+      mark(before, { state: `just before ${phase}`, phase });
+      mark(first, { state: `just after ${phase}`, phase });
+      mark(second, { state: `after ${phase}`, phase });
+    }
+  }
+  return phases;
 }
 
 function isElection(event: ClusterEvent): boolean {

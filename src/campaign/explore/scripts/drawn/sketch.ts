@@ -5,6 +5,7 @@ import type { Fields } from "../../../../../core/history/fault-spans.ts";
 import type { Random } from "../../../../../core/runtime/random.ts";
 import type { Step } from "../../../../../core/script/steps.ts";
 import type { Style } from "../../../../../core/search/scripts/writer.ts";
+import type { Threshold } from "./sizes.ts";
 
 /** What a search knows of a store when it draws a script. */
 export interface Knowledge extends Style {
@@ -17,6 +18,8 @@ export interface Knowledge extends Style {
   readonly failoverSeconds: number;
   /** After how many writes a node has taken a snapshot by itself, if one has. */
   readonly writesPerSnapshot: number | undefined;
+  /** How many writes a node has to miss to get a snapshot in place of entries, if a node has got one. */
+  readonly lagForSnapshot?: Threshold | undefined;
   /** The calls that nodes have made, and the events that they have reported. */
   readonly calls: readonly Omit<SystemCall, "node">[];
   /** Those of the calls that come with snapshots, and the sync that comes with each entry or vote. */
