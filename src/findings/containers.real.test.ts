@@ -9,20 +9,22 @@ const CELL = { place: "docker", workload: "register", nodes: 1, duration: 1, rat
 
 it("is unconfirmed after a few passes, and gone after as many as its rate needs", async () => {
   const folder = folderWith();
-  async function night(seeds: number, bug?: string) {
+  // The bug may show as several findings, in an order that differs between nights.
+  async function night(seeds: number, { bug, id }: { bug?: string; id?: string }) {
     const matrices = [{ name: "one", seeds, base: { ...CELL, bug } }];
     writeFileSync(join(folder, "suite.json"), JSON.stringify({ name: "containers", matrices }));
     const { status, stdout } = await background(["suite", "suite.json", "--json"], folder).ended;
-    return { status, ...JSON.parse(stdout).tracked[0] };
+    const { tracked } = JSON.parse(stdout);
+    return { status, ...tracked.find((finding) => id === undefined || finding.id === id) };
   }
-  const { id, ...found } = await night(4, "txn-sees-own-puts");
+  const { id, ...found } = await night(4, { bug: "txn-sees-own-puts" });
   expect(found).toMatchObject({ status: 1, state: "new" });
 
-  const early = await night(2);
+  const early = await night(2, { id });
   expect(early).toMatchObject({ id, state: "unconfirmed", evidence: { counted: 2 } });
 
   const { needed } = early.evidence;
-  expect(await night(needed - 2)).toMatchObject({
+  expect(await night(needed - 2, { id })).toMatchObject({
     id,
     status: 0,
     state: "gone",
