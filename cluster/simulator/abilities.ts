@@ -4,6 +4,7 @@ import type { Abilities, ClusterEvent, LinkFault, LinkHandle, Recovery } from ".
 import { CLOCK_RESET, CLOCK_SET } from "../../core/history/node-state.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import type { Stalls } from "../../core/runtime/stalls.ts";
 import { SPARED } from "../services/admin/nodes.ts";
 import { activityOf } from "./activity.ts";
 import type { Machines } from "./machines.ts";
@@ -22,6 +23,8 @@ class Injector {
   readonly #injections = new Set<Injection>();
   /** Nodes that no fault may touch: those that have to recover. */
   readonly #core = new Set<NodeId>();
+  /** The functions that end the stalls which are active, each with its node. */
+  readonly #stalls = new Map<() => void, NodeId>();
   /** Isolates the core from the others. */
   #isolation: Injection | undefined;
 
@@ -44,7 +47,7 @@ class Injector {
       ...(snapshots && { snapshots }),
       ...(logs && { logs }),
       ...(systemCalls && { systemCalls }),
-      ...(stalls && { stalls }),
+      ...(stalls && { stalls: this.#sparingCore(stalls) }),
       ...(events && { events }),
       ...(system.simulation?.events && {
         events: {
@@ -143,6 +146,18 @@ class Injector {
     };
   }
 
+  #sparingCore(stalls: Stalls): Stalls {
+    return {
+      covers: (node) => stalls.covers(node),
+      watch: (node, holds, ended) => {
+        if (this.#core.has(node)) return () => {};
+        const release = stalls.watch(node, holds, ended);
+        this.#stalls.set(release, node);
+        return () => this.#stalls.delete(release) && release();
+      },
+    };
+  }
+
   #subscribe(kinds: readonly string[], listener: (event: ClusterEvent) => void): () => void {
     const wanted = new Set(kinds);
     return this.#machines.world.onTrace((event) => {
@@ -205,6 +220,8 @@ class Injector {
           host.resume();
           this.#core.add(node);
         }
+        for (const [release, node] of this.#stalls)
+          if (core.includes(node) && this.#stalls.delete(release)) release();
         const inside = new Set<string>([...core, CLIENTS]);
         for (const injection of this.#injections) injection.heal(inside);
         const outside = machines.nodes.filter((node) => !inside.has(node));

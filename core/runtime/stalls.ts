@@ -3,7 +3,7 @@ import type { NodeId } from "../history/op.ts";
 
 /** The name of the fault. */
 export const STALL = "stall";
-/** The events of the trace between which a thread stands still. The first has the `call`, `in` and `source` of its point. */
+/** The events of the trace between which a thread stands still. Both have one number `hold`, and the first has its point. */
 export const [THREAD_HELD, THREAD_RELEASED] = ["thread-held", "thread-released"];
 
 /** A point in a program at which one of its threads can be held. */
@@ -25,6 +25,8 @@ export interface StallPoint {
 
 /** What one kind of node provides so that its threads can be held. */
 export interface StallWatcher {
+  /** True if it holds a thread before a call. Otherwise it holds a callback after the call that it has waited for. */
+  readonly holdsThreads?: boolean;
   /** Whether the threads of this node can be held. */
   covers(node: NodeId): boolean;
   /**

@@ -61,14 +61,18 @@ export class Clients {
     return Math.min(PATIENCE.most, Math.max(PATIENCE.least, LATENCIES_OF_PATIENCE * this.#latency));
   }
 
-  /** Makes the step's calls on each node. It waits only briefly for a node that a fault holds, and only the last time. */
+  /**
+   * Makes the step's calls on each node. It waits only briefly for a node that a fault holds, and only the last time.
+   * During a stall it waits briefly for every node, so that later calls can overtake this one.
+   */
   async callOn(nodes: readonly NodeId[], step: Step, isLast: boolean): Promise<void> {
     const { rest } = this.#damage;
     const calls = nodes.flatMap((node) =>
       this.calls.of(step).map((call) => {
         const isHeld = !rest.includes(node) || this.#damage.isAlone(node);
         const completion = this.calls.noted(step, this.#invoke(node, call), isHeld ? node : undefined);
-        if (!isHeld) return completion;
+        if (!isHeld)
+          return this.#damage.hasStall ? Promise.race([completion, this.#sleep(this.patience)]) : completion;
         this.#stranded.push({ node, completion });
         return isLast ? Promise.race([completion, this.#sleep(this.patience)]) : undefined;
       }),

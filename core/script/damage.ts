@@ -196,6 +196,11 @@ export class Damage {
     return essentialNodes.some((node) => !this.rest.includes(node) || this.isAlone(node));
   }
 
+  /** Whether a stall lasts. Any call may then hang, since its node may wait for the node whose thread is held. */
+  get hasStall(): boolean {
+    return this.#spans.some(({ fault }) => effectOf(fault, this.#scene.faults) === "stalled");
+  }
+
   /** Whether a node runs, but does not reach the others. */
   isCutOff(node: NodeId): boolean {
     return this.#running.includes(node) && (!this.rest.includes(node) || this.isAlone(node));

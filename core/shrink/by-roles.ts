@@ -1,9 +1,11 @@
 /** Shrinks a script by roles. It stays one, since roles and conditions hold with other seeds and on other backends. */
 
+import { type Fields, faultSpans, fields } from "../history/fault-spans.ts";
 import type { Operation } from "../history/history.ts";
 import { unmetIn } from "../history/unmet.ts";
 import type { Plan } from "../plan.ts";
 import { withFewerNodes } from "../regions.ts";
+import { STALL } from "../runtime/stalls.ts";
 import { withOptionalSteps } from "../script/outcomes.ts";
 import { STEP_UNSERVED, stepAt } from "../script/position.ts";
 import { type Step, wordsOf } from "../script/steps.ts";
@@ -68,6 +70,7 @@ class Thinning {
     await this.#spellOut();
     await this.#keepProof();
     await this.#apply(INCIDENTAL.map((field) => (plan) => withValue(plan, field, defaults[field])));
+    await this.#simplifyStalls();
     await this.#remove(({ fault }) => fault !== undefined);
     if (this.#isLong) await this.#repeatLess();
     if (this.#isLong) return;
@@ -113,6 +116,31 @@ class Thinning {
         : [[...this.#steps.slice(0, position), ...calls()]];
     for (const steps of scripts)
       if (await this.#accept(playing(best.plan, [...steps, ...calls("all")]), { isSpelled: true })) return;
+  }
+
+  /**
+   * A random stall gets the point that it has hit. The count of arrivals changes whenever a step goes, so each stall then
+   * holds the first thread at its point, if that fails too.
+   */
+  async #simplifyStalls(): Promise<void> {
+    for (const [i, step] of this.#steps.entries()) {
+      if (step.fault !== STALL) continue;
+      const { best } = this.#shrinking;
+      const own = faultSpans(best.run.history).find(
+        ({ fault, from }) => fault === STALL && stepAt(best.run, from) === i,
+      );
+      const { call, in: inside, nth = 1 } = fields(fields(own?.healed ?? null).held ?? step.value ?? null);
+      if (call === undefined || inside === undefined) continue;
+      const { chance: _, nth: __, ...rest } = fields(step.value ?? null);
+      const at =
+        (value: Fields): Edit =>
+        (plan) => ({
+          ...plan,
+          scriptSteps: plan.scriptSteps?.with(i, { ...step, value: { ...rest, call, in: inside, ...value } }),
+        });
+      if (nth === 1 && fields(step.value ?? null).chance === undefined) continue;
+      if (!(await this.#accept(at({})(best.plan)))) await this.#apply([at({ nth })]);
+    }
   }
 
   /** Ends the script at its failure, if possible with only the calls that prove it. */

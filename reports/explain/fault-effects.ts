@@ -3,6 +3,7 @@
 import { AT_CALL } from "../../core/case.ts";
 import { type FaultSpan, type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
+import { STALL } from "../../core/runtime/stalls.ts";
 import { lasting } from "../html/format.ts";
 import { isCausedBy } from "./fault-outages.ts";
 import type { Outage } from "./outages.ts";
@@ -71,6 +72,9 @@ export function faultLabel(span: FaultSpan, nodes: readonly NodeId[]): string {
   if (cut.length > 0) return `${fault} ${cutLabel(cut, nodes)}`;
   if (fault === AT_CALL) return [...new Set(callsOf(span).map(callLabel))].join(", ") || fault;
   const { kind, victim = null, to } = fields(did);
+  const held = fields(fields(span.healed).held ?? null);
+  if (fault === STALL && held.node !== undefined)
+    return `stall on ${held.node} at ${held.call} in ${held.in}${held.source === undefined ? "" : `, ${held.source}`}`;
   const plainName = PLAIN_NAMES.get(fault) ?? fault;
   const size = fault === "clock" ? skewOf(fields(did)) : "";
   const name = typeof kind === "string" ? `${plainName} (${kind}${size})` : plainName;

@@ -3,7 +3,7 @@
  *
  * A history only bounds these times: a fault takes effect somewhere between the invocation of its start and the
  * completion, and so does its heal. The trace has the moments themselves, at which a node went down or came back, and
- * at which links broke or worked again, a clock moved, or a call was hit.
+ * at which links broke or worked again, a clock moved, a call was hit, or a thread was held.
  * Where it has none, the bounds stay.
  */
 
@@ -20,9 +20,11 @@ import {
 } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { STALL } from "../../core/runtime/stalls.ts";
 import { type ClockChange, clockChanges, isReset } from "./clocks.ts";
 import { isCausedBy, narrowed } from "./fault-outages.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";
+import { whileHeld } from "./stalls.ts";
 
 /** These take effect with their signal: a node may turn clients away long before it has shut down. */
 const GRACEFUL: ReadonlySet<string> = new Set(["stop", "upgrade"]);
@@ -40,6 +42,7 @@ export function faultsInForce(
   const timed = (span: FaultSpan): FaultSpan => {
     if (span.fault === "clock") return byClocks(span, clocks);
     if (span.fault === AT_CALL) return byCalls(span, calls);
+    if (span.fault === STALL) return whileHeld(span, trace);
     const own = outages.filter(({ node, from }) => span.nodes.includes(node) && isCausedBy(span, node, from));
     return own.length > 0 ? byOutages(span, own) : byLinks(span, links, history);
   };

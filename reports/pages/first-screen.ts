@@ -5,6 +5,7 @@ import { accountTable } from "../account/table.ts";
 import { disagree } from "../explain/consensus/logs.ts";
 import { isOutage } from "../explain/consensus/repetitions.ts";
 import { describeSender, sendersOf } from "../explain/sender.ts";
+import { describeStalls } from "../explain/stalls.ts";
 import type { Story } from "../explain/story.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { wordsIn } from "../html/section.ts";
@@ -69,7 +70,7 @@ export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: stri
 ${verdictLine("invalid", "invalid", run, origin, content.isTerse.origin)}
 <h1><b>${shortened(bold, 80)}</b>${shortened(firstWords(headline.slice(bold.length), 2 * content.words), LONGEST_HEADLINE)}</h1>
 ${settings}${evidenceOf(content.story, colourOf, content)}
-${senders.map((each) => html`<p class="muted">${shortened(describeSender(each), LONGEST_STEP)}</p>`)}${repeatBox(origin, content.isTerse.commands)}
+${[...describeStalls(run.trace), ...senders.map(describeSender)].map((each) => html`<p class="muted">${shortened(each, LONGEST_STEP)}</p>`)}${repeatBox(origin, content.isTerse.commands)}
 </header>`;
   let content: Content = {
     story: withOneContradiction(whole),

@@ -6,6 +6,7 @@ import { lastStepIn, stepAt } from "../../core/script/position.ts";
 import { NOT_REACHED } from "../../core/script/steps.ts";
 import { culpritsOfKey } from "../../reports/explain/incident.ts";
 import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
+import { describeStalls } from "../../reports/explain/stalls.ts";
 import type { Story } from "../../reports/explain/story.ts";
 
 const LONGEST_RESULT = 40;
@@ -16,19 +17,21 @@ export interface ScriptNotes {
   /** How many of the last steps the run did not reach. */
   readonly unreached?: number;
   readonly comments: readonly string[];
+  /** Where threads stood still, and for how long. */
+  readonly stalls?: readonly string[];
 }
 
 /** The `lines` end with the steps of the run that the notes are of. The notes become comments of YAML. */
 export function withNotes(
   lines: readonly string[],
-  { step, unreached, comments }: ScriptNotes = { comments: [] },
+  { step, unreached, comments, stalls = [] }: ScriptNotes = { comments: [] },
 ): string[] {
   return [
     ...lines.map((line, i) => {
       if (lines.length - i === unreached) return `${line}  ${NOT_REACHED}`;
       return lines.length - 1 - i === step?.later ? `${line}  # ${step.comment}` : line;
     }),
-    ...comments.map((comment) => `# ${comment}`),
+    ...[...stalls, ...comments].map((comment) => `# ${comment}`),
   ];
 }
 
@@ -48,7 +51,9 @@ export function notesOn(story: Story): ScriptNotes {
   const returned = shown.length > LONGEST_RESULT ? "the wrong result" : shown;
   const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
   const unreached = steps.length - 1 - (lastStepIn(trace) ?? Infinity);
+  const stalls = describeStalls(trace);
   return {
+    ...(stalls.length > 0 && { stalls }),
     ...(unreached > 0 && { unreached }),
     ...(wrong && { step: { later: steps.length - 1 - positionOf(wrong), comment } }),
     comments: senders.filter((each) => each !== reply).map(describeSender),

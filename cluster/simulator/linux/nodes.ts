@@ -61,6 +61,7 @@ export class LinuxNodes implements Launcher {
   readonly #code = new Set<string>();
   readonly #watches = new Map<NodeId, StallWatches>();
   readonly stalls: StallWatcher = {
+    holdsThreads: true,
     covers: (node) => this.#watches.has(node),
     watch: (node, holds) => (this.#watches.get(node) as StallWatches).add(holds),
   };

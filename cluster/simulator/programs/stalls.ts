@@ -12,20 +12,23 @@ import type { Machines } from "../machines.ts";
 export function stallsOf(machines: Machines, watchers: readonly StallWatcher[]): Stalls {
   const { world } = machines;
   const watcherOf = (node: NodeId): StallWatcher | undefined => watchers.find((each) => each.covers(node));
+  let count = 0;
   return {
     covers: (node) => watcherOf(node) !== undefined,
     watch(node, holds, ended) {
+      const [watcher, hold] = [watcherOf(node), count++];
       let unsubscribe: (() => void) | undefined;
       const end = (): void => {
         if (unsubscribe === undefined) return;
         unsubscribe();
         unsubscribe = undefined;
-        machines.note({ time: world.now, node, kind: THREAD_RELEASED, detail: {} });
+        machines.note({ time: world.now, node, kind: THREAD_RELEASED, detail: { hold } });
         ended?.();
       };
-      const release = watcherOf(node)?.watch(node, (point) => {
+      const release = watcher?.watch(node, (point) => {
         if (!holds(point)) return false;
-        const detail = { call: point.call, in: point.in, ...(point.source && { source: point.source }) };
+        const place = { call: point.call, in: point.in, ...(point.source && { source: point.source }) };
+        const detail = { hold, ...place, ...(!watcher.holdsThreads && { isCallback: true }) };
         machines.note({ time: world.now, node, kind: THREAD_HELD, detail });
         unsubscribe = world.onTrace((event) => {
           if (event.node === node && (event.kind === "process-ended" || event.kind === "power-lost")) end();

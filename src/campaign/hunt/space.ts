@@ -7,6 +7,7 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { sizesFor } from "../../../core/regions.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import { STALL } from "../../../core/runtime/stalls.ts";
 import { suits } from "../../../core/search/hints.ts";
 import { OF_SERVICES, REGIONAL, survivedFaults, USUAL } from "../../../core/search/swarm.ts";
 import { SLOW_FAULTS } from "../../../core/search/waits.ts";
@@ -42,6 +43,8 @@ export interface Space {
   readonly fixed: PlanInput;
   readonly workloads: readonly WorkloadChoice[];
   readonly faults: readonly Fault[];
+  /** Whether a store's scripts may hold single threads, although `faults` has only `pause`. Random trials do not. */
+  readonly mayStall?: boolean;
   /** Whether the user named the faults. */
   readonly namedFaults: boolean;
   /** Sizes of the cluster. */
@@ -120,7 +123,18 @@ export function spaceOf(input: PlanInput, registry: Registry): Space {
     ),
     leftOut: [],
   };
-  return withFaults(withRunnableWorkloads(open), input.faults);
+  return withStalls(withFaults(withRunnableWorkloads(open), input.faults));
+}
+
+/** A stall is a pause of one thread, so whoever allows `pause` allows it, unless `swarm.allFaultsExcept` names it. */
+function withStalls(space: Space): Space {
+  const { system, faults, registry, leftOut, workloads } = space;
+  const has = (fault: string): boolean => faults.some(({ name }) => name === fault);
+  if (system.services || !space.deterministic || !has("pause") || has(STALL)) return space;
+  if (system.swarm?.allFaultsExcept?.includes(STALL)) return space;
+  const plan = { ...space.fixed, workload: workloads[0]?.name, faults: [] };
+  if (!resolveAll(plan, registry).faultTable().can.includes(STALL)) return space;
+  return { ...space, mayStall: true, leftOut: leftOut.filter(({ name }) => name !== STALL) };
 }
 
 function defined(input: PlanInput): PlanInput {

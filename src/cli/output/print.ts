@@ -172,6 +172,7 @@ export function printResult(
     ...ranked(2, indented(isPreface ? failedLine(result.verdicts) : isBrief ? [] : symptoms)),
     always(isPreface ? [] : lastStageLines(run)),
     always(isPreface ? [] : (explain(run)?.senders ?? []).map(printable)),
+    always(isPreface ? [] : (explain(run)?.notes.stalls ?? []).map(printable)),
     always([...omissionLines(result), ...remarks.slice(0, 1)]),
     ...ranked(1, indented(remarks.slice(1))),
     always((result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line)))),

@@ -30,6 +30,7 @@ export const KINDS = [
   "request",
   "election",
   "crash point",
+  "stall point",
   "long",
   "recovery",
   "drawn",
@@ -50,7 +51,7 @@ export interface Pending {
   learn?(result: ScriptObservation): void;
 }
 
-export const RANKS = { first: 0, telling: 1, crashPoint: 2, varied: 3, drawn: 5 };
+export const RANKS = { first: 0, telling: 1, crashPoint: 2, varied: 3, stall: 4, drawn: 5 };
 
 /** A workload, with what its first cases have shown. */
 export interface Subject {

@@ -1,9 +1,11 @@
 /** A source of trials: the listed and the drawn scripts of a replicated store. Its state is a fold over its journal's entries. */
 
+import { NO_STALLS } from "../../../../cluster/simulator/programs/launch.ts";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { hitsOf } from "../../../../core/result.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
+import { STALL } from "../../../../core/runtime/stalls.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import { whyBeyondLimits } from "../../../../core/script/limits.ts";
 import { operationsOf } from "../../../../core/search/scripts/operations.ts";
@@ -33,6 +35,7 @@ import {
   scopeOfScripts,
 } from "./scope.ts";
 import { hasFewWorkloads, shareOfWorkload } from "./shares.ts";
+import { StallSearch, type Store } from "./stall-search.ts";
 import { Tolerance } from "./tolerance.ts";
 import { planOfFinding, type ScriptResult, scriptTrial } from "./trial.ts";
 
@@ -77,6 +80,7 @@ export class ScriptExplorer implements CaseSource {
   readonly #subjects: readonly Subject[];
   /** For each workload, how many of its scripts have begun, and the work of those that have ended. */
   readonly #accounts = new Map<Subject, { begun: number; work: number }>();
+  readonly #stalls = new Map<Subject, StallSearch>();
   readonly #undrawable = new Set<Subject>();
   readonly #failing: Job[] = [];
   readonly #space: Space;
@@ -99,6 +103,7 @@ export class ScriptExplorer implements CaseSource {
     this.workloads = this.#subjects.map(({ workload }) => workload);
     for (const subject of this.#subjects) this.#accounts.set(subject, { begun: 0, work: 0 });
     for (const request of failsOver ? ["membership", "transfer"] : []) this.#allows(request);
+    for (const subject of this.#subjects.slice(0, isHunt ? undefined : 1)) this.#prepareStalls(subject);
     const [first] = this.#subjects;
     if (first === undefined) return;
     const add = (pending: Pending): boolean => this.#add(pending, first);
@@ -152,7 +157,7 @@ export class ScriptExplorer implements CaseSource {
     const job = this.open.get("begun" in entry ? entry.begun : entry.case);
     if (job !== undefined && "begun" in entry) {
       job.isBegun = entry.digest === digestOf(job.plan);
-      this.#accountOf(job.subject).begun++;
+      if (job.rank !== RANKS.stall) this.#accountOf(job.subject).begun++;
       this.#draw();
     }
     if ("begun" in entry || job?.isBegun !== true) return undefined;
@@ -163,6 +168,7 @@ export class ScriptExplorer implements CaseSource {
     if (result.validity !== "broken") {
       this.#accountOf(job.subject).work += workOf(result.counts);
       this.drawn.absorb(job, result);
+      this.#stalls.get(job.subject)?.absorb(job, result, this.isPastOpening ? workOf(result.counts) : 0);
       job.learn?.(result);
     }
     if (result.validity === "invalid" && job.round) this.#failing.push(job);
@@ -178,8 +184,9 @@ export class ScriptExplorer implements CaseSource {
   scopeOfCases(): Scope {
     const [first] = this.#subjects;
     const missing = first && this.#canDraw(first) ? this.drawn.missing(first) : [];
+    const unstalled = StallSearch.notTried([...this.#stalls.values()], this.#isHunt);
     return mergeScopes([
-      { notTried: [...ruledOutBy(this, this.#space.system), ...missing] },
+      { notTried: [...ruledOutBy(this, this.#space.system), ...missing, ...unstalled] },
       scopeOfRuns(this.finished),
       this.scopeOfPasses,
     ]);
@@ -227,6 +234,8 @@ export class ScriptExplorer implements CaseSource {
     const isOpening = !this.isPastOpening;
     const orderOf = ({ subject, rank }: Job): readonly [number, number] => {
       if (!this.#isHunt) return [rank, chargeOf(subject)];
+      if (rank === RANKS.stall)
+        return [chargeOf(subject), this.#stalls.get(subject)?.isDue ? RANKS.telling + 0.25 : RANKS.drawn + 1];
       const prefersDrawn = this.#accountOf(subject).begun % TURNS_PER_LISTED !== 0;
       const own = prefersDrawn && rank === RANKS.drawn ? RANKS.telling + 0.5 : rank;
       return [
@@ -248,6 +257,7 @@ export class ScriptExplorer implements CaseSource {
 
   /** Keeps one drawn script of each workload ready, so that each is drawn with all that is known by then. */
   #draw(): void {
+    this.#offerStalls();
     const ready = [...this.open.values()].filter(({ rank, isBegun }) => rank === RANKS.drawn && !isBegun);
     for (const subject of this.#subjects) {
       if (!this.#canDraw(subject) || ready.some((job) => job.subject === subject)) continue;
@@ -256,6 +266,31 @@ export class ScriptExplorer implements CaseSource {
         if (excluded === MOST_EXCLUDED || this.#add(this.drawn.next(subject, this.tolerance), subject)) break;
       }
     }
+  }
+
+  #prepareStalls(subject: Subject): void {
+    const lack = this.#space.leftOut.find(({ name }) => name === STALL)?.reason;
+    // The nodes of a model have no threads, so nothing of theirs is left out.
+    if (lack === NO_STALLS) this.spared.set(STALL, lack);
+    if (!subject.faults.includes(STALL)) return;
+    const { admin } = this.#space.system;
+    const canRejoin = admin === undefined || (admin.members ?? admin.add) !== undefined;
+    const store = (): Store => ({
+      ...subject.style,
+      faults: subject.faults.filter((fault) => fault !== "membership" || canRejoin),
+      requests: subject.requests,
+      further: subject.operations.further,
+      writesPerSnapshot: this.drawn.reached.writesPerSnapshot,
+    });
+    this.#stalls.set(subject, new StallSearch(store, this.#seed, this.#isHunt));
+  }
+
+  /** Keeps one script with a stall ready for each workload. */
+  #offerStalls(): void {
+    const ready = [...this.open.values()].filter(({ rank, isBegun }) => rank === RANKS.stall && !isBegun);
+    for (const [subject, search] of this.#stalls)
+      if (this.#canDraw(subject) && !ready.some((job) => job.subject === subject))
+        search.offer((pending) => this.#add(pending, subject));
   }
 
   #kept(finished: FinishedScript): FinishedScript {
@@ -305,6 +340,7 @@ export class ScriptExplorer implements CaseSource {
 
   #allows(fault: string): boolean {
     const { faults, leftOut } = this.#space;
+    if (fault === STALL && this.#space.mayStall) return true;
     if (faults.some(({ name }) => name === fault)) return true;
     const { reason = "not among the faults that were named" } =
       leftOut.find(({ name }) => name === fault) ?? {};
@@ -326,11 +362,12 @@ function subjectOf(workload: string, style: Style, space: Space): Subject {
   const plan = { ...space.fixed, workload, workloadOptions, nodes: style.nodes, faults: [] };
   const resolved = resolveAll(plan, space.registry);
   const faults = space.faults.filter((fault) => workload === "register" || applies(space, fault, workload));
+  const names = faults.map(({ name }) => name);
   return {
     workload,
     style,
     operations: operationsOf(testOf(resolved).workload, builtins.workloads.includes(resolved.workload)),
-    faults: faults.map(({ name }) => name),
+    faults: space.mayStall && names.includes("pause") ? [...names, STALL] : names,
     requests: faults.flatMap(({ name, needs }) => (needs.includes("requests") ? name : [])),
     isStyled: false,
   };

@@ -15,6 +15,7 @@ const WORDS: { readonly [kind in Kind]: readonly [one: string, several: string] 
   request: ["script of an operator's request", "scripts of an operator's requests"],
   election: ["race of an election", "races of an election"],
   "crash point": ["crash point", "crash points"],
+  "stall point": ["stall point", "stall points"],
   long: ["script of many writes", "scripts of many writes"],
   recovery: ["script of a recovery", "scripts of recoveries"],
   drawn: ["drawn script", "drawn scripts"],
@@ -98,7 +99,7 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
   const { open, superseded, spared, style, undrawn } = explorer;
   const left = [
     ...groupBy([...open.values()], ({ event = "crash point", rank }) =>
-      rank === RANKS.drawn ? "drawn" : event,
+      rank === RANKS.drawn ? "drawn" : rank === RANKS.stall ? "stall point" : event,
     ),
   ];
   const notTried: Omission[] = [
@@ -154,13 +155,13 @@ export function coverageOfScripts(
   };
 }
 
-/** A pass needs all listed scripts. A drawn one may ask for more than the store owes, and then ends without a verdict. */
+/** A pass needs all listed scripts. A drawn one, or one with a stall, may ask for more than the store owes, and then ends without a verdict. */
 export function doubtOfScripts(
   { finished, open }: ScriptExplorer,
   limit: "budget" | "trials",
 ): string | undefined {
   const [first] = undecidedAmong(finished).filter(
-    ({ job, result }) => job.rank !== RANKS.drawn || result.validity === "broken",
+    ({ job, result }) => job.rank < RANKS.stall || result.validity === "broken",
   );
   if (first !== undefined) return `a script has no verdict: ${first.result.summary}`;
   const due = [...open.values()].filter(({ rank }) => rank !== RANKS.drawn);

@@ -10,6 +10,7 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import type { MissedStep } from "../../../../core/result.ts";
 import type { Run, Sink } from "../../../../core/runner/run.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
+import { type SeenPoint, STALL } from "../../../../core/runtime/stalls.ts";
 import { withOptionalSteps } from "../../../../core/script/outcomes.ts";
 import { STEP_UNSERVED } from "../../../../core/script/position.ts";
 import type { Step } from "../../../../core/script/steps.ts";
@@ -43,6 +44,8 @@ export interface ScriptObservation extends Observation {
   readonly lack?: string | undefined;
   /** The kinds of call that the nodes made while a restart waited for another. */
   readonly calls?: z.infer<typeof Calls> | undefined;
+  /** The points that the nodes passed while a stall held no thread. */
+  readonly stallPoints?: readonly SeenPoint[] | undefined;
   /** The seconds for which it waited for a successor of a leader. */
   readonly failovers?: readonly number[];
   /** How often it went on without service, and the most seconds that one of its steps waited for service. */
@@ -85,6 +88,7 @@ async function runScript(
     ...(run.result.validity === "invalid" && { missedSteps: run.result.missedSteps }),
     lack: unmetIn(run.history)?.lack,
     calls: callsIn(run),
+    stallPoints: stallPointsIn(run),
     failovers: failoversIn(steps, run),
     outages: run.trace.filter(({ kind }) => kind === STEP_UNSERVED).length,
     longestWait: longestWaitIn(steps, run),
@@ -169,4 +173,9 @@ function longestWaitIn(steps: readonly Step[], { trace }: Pick<Run, "trace">): n
 function callsIn({ history }: Pick<Run, "history">): ScriptObservation["calls"] {
   const heal = history.nemesis.find(({ f, type }) => f === "heal-restart" && type === "ok");
   return Calls.safeParse(fields(heal?.value ?? null).seen).data;
+}
+
+function stallPointsIn({ history }: Pick<Run, "history">): ScriptObservation["stallPoints"] {
+  const heal = history.nemesis.find(({ f, type }) => f === `heal-${STALL}` && type === "ok");
+  return fields(heal?.value ?? null).points as SeenPoint[] | undefined;
 }

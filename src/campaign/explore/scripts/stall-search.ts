@@ -1,0 +1,155 @@
+/** Chooses the next script that holds a thread, under one workload. It lists a scenario's points, and then tries them in turn. */
+import type { PlanInput } from "../../../../core/plan.ts";
+import { hashLabel } from "../../../../core/runtime/random.ts";
+import type { Omission } from "../../../../core/scope.ts";
+import { type Stallable, type StallScenario, StallWriter } from "../../../../core/search/scripts/stalls.ts";
+import { amount, MORE_TIME, omitted } from "../../scope.ts";
+import { type Pending, RANKS } from "./cases.ts";
+import { SEEDS } from "./plans.ts";
+import { inOrder, isOnDisk, keyOfPoint } from "./stall-order.ts";
+import type { ScriptObservation } from "./trial.ts";
+
+/** The part of the work of a hunt's scripts that holds threads, once its opening is over. */
+const SHARE = 1 / 3;
+/** How many such scripts an exploration runs, since it has to run all that it lists. */
+const MOST_EXPLORED = 24;
+/** The turns by which each scenario begins later than the one before, and by which a point waits for each penalty. */
+const TURNS = { scenario: 1, penalty: 3 };
+/** A point is tried again with the other ending after so many times its first turn. */
+const SECOND_PASS = 4;
+/** A load with which many calls are under way at once. */
+const LOAD: PlanInput = { rate: 60, concurrency: 9 };
+const FAILOVER_SECONDS = { least: 0.5, usual: 2, most: 8 };
+
+export type Store = Omit<Stallable, "failoverSeconds">;
+
+interface Queued {
+  readonly turn: number;
+  readonly pending: Pending;
+  readonly isFirstTry: boolean;
+}
+
+export class StallSearch {
+  readonly #store: () => Store;
+  readonly #seed: number;
+  readonly #isHunt: boolean;
+  #queue: Queued[] = [];
+  /** The names of the scenarios that have been begun, and of those whose script without a point did not pass. */
+  readonly #begun = new Set<string>();
+  readonly #unlisted = new Set<string>();
+  /** The points of the scenarios without a disturbance of their own. */
+  readonly #ordinary = new Set<string>();
+  readonly #work = { own: 0, all: 0 };
+  /** The points that are listed, and have no result. */
+  #untried = 0;
+  #count = 0;
+  #slowestFailover: number | undefined;
+
+  /** `store` returns what is known by now, which may allow further scenarios. */
+  constructor(store: () => Store, seed: number, isHunt: boolean) {
+    this.#store = store;
+    this.#seed = seed;
+    this.#isHunt = isHunt;
+  }
+
+  /** Whether these scripts have had less than their share of a hunt. */
+  get isDue(): boolean {
+    return this.#work.own <= SHARE * this.#work.all;
+  }
+
+  /** Gets every script of its workload. `work` is 0 for those of a hunt's opening. */
+  absorb({ rank, round }: Pending, { failovers = [] }: ScriptObservation, work: number): void {
+    this.#work.all += work;
+    if (rank === RANKS.stall) this.#work.own += work;
+    if (round && failovers.length > 0)
+      this.#slowestFailover = Math.max(this.#slowestFailover ?? 0, ...failovers);
+  }
+
+  /** Offers scripts to `add` until it takes one. */
+  offer(add: (pending: Pending) => boolean): void {
+    while (this.#isHunt || this.#count < MOST_EXPLORED) {
+      const pending = this.#next();
+      if (pending === undefined) return;
+      if (add(pending)) return void this.#count++;
+    }
+  }
+
+  /** What the searches of all workloads have left out. */
+  static notTried(searches: readonly StallSearch[], isHunt: boolean): Omission[] {
+    const sum = (count: (search: StallSearch) => number): number =>
+      searches.reduce((total, search) => total + count(search), 0);
+    const ofScenarios = (count: number, noun: string): string[] =>
+      amount(count, noun).map((scenarios) => `the stall points of ${scenarios}`);
+    const unbegun = sum(
+      (each) => each.#writer.scenarios().filter(({ name }) => !each.#begun.has(name)).length,
+    );
+    const left = [
+      ...amount(
+        sum((each) => each.#untried),
+        "stall point",
+      ),
+      ...ofScenarios(unbegun, "further scenario"),
+    ];
+    return [
+      ...(isHunt
+        ? omitted(left, "a hunt spends only a part of its time on them", MORE_TIME)
+        : omitted(left, "beyond exploring", "faultline hunt")),
+      ...omitted(
+        ofScenarios(
+          sum((each) => each.#unlisted.size),
+          "scenario",
+        ),
+        "the script that lists them did not pass, or saw none",
+      ),
+    ];
+  }
+
+  get #writer(): StallWriter {
+    const { least, usual, most } = FAILOVER_SECONDS;
+    const seconds = Math.min(most, Math.max(least, this.#slowestFailover ?? usual));
+    return new StallWriter({ ...this.#store(), failoverSeconds: Math.ceil(10 * seconds) / 10 });
+  }
+
+  #next(): Pending | undefined {
+    const writer = this.#writer;
+    const scenario = writer.scenarios().find(({ name }) => !this.#begun.has(name));
+    const turn = this.#begun.size * TURNS.scenario;
+    if (scenario === undefined || (this.#queue[0]?.turn ?? Infinity) <= turn) {
+      const { pending, isFirstTry } = this.#queue.shift() ?? {};
+      const learn = (): void => void (this.#untried -= Number(isFirstTry));
+      return pending && { ...pending, learn };
+    }
+    this.#begun.add(scenario.name);
+    const isLoaded = scenario.steps.some(({ load }) => load);
+    const settings = { seed: hashLabel(this.#seed, scenario.name) % SEEDS, ...(isLoaded && LOAD) };
+    const learn: Pending["learn"] = (result) => this.#list(writer, scenario, settings, turn, result);
+    return { rank: RANKS.stall, steps: writer.survey(scenario), settings, learn };
+  }
+
+  #list(
+    writer: StallWriter,
+    scenario: StallScenario,
+    settings: PlanInput,
+    from: number,
+    { validity, stallPoints = [] }: ScriptObservation,
+  ): void {
+    // Whatever has kept that script from passing would meet each of its points again.
+    if (validity !== "valid" || stallPoints.length === 0) return void this.#unlisted.add(scenario.name);
+    const ranked = inOrder(stallPoints, scenario.hasOwnPoints ? this.#ordinary : new Set());
+    if (!scenario.hasOwnPoints) for (const point of stallPoints) this.#ordinary.add(keyOfPoint(point));
+    const queued = ranked.flatMap(({ point, penalty }, i) =>
+      [true, false].map((isFirstTry): Queued => {
+        const restarts = (scenario.needsRestart === true || isOnDisk(point)) === isFirstTry;
+        const turn = from + (i + TURNS.penalty * penalty) / scenario.weight;
+        const steps = writer.atPoint(scenario, point, restarts);
+        return {
+          turn: isFirstTry ? turn : SECOND_PASS * (turn + TURNS.penalty),
+          pending: { event: "stall point", rank: RANKS.stall, steps, settings },
+          isFirstTry,
+        };
+      }),
+    );
+    this.#untried += ranked.length;
+    this.#queue = [...this.#queue, ...queued].sort((a, b) => a.turn - b.turn);
+  }
+}
