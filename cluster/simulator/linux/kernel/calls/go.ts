@@ -7,6 +7,7 @@ import { MICROSECOND, MILLISECOND } from "../../../../../core/runtime/runtime.ts
 import { E } from "../abi.ts";
 import type { Kernel } from "../kernel.ts";
 import { SYS } from "../numbers.ts";
+import type { Process } from "../process.ts";
 import { type Blocked, type Blocking, type Handlers, PASS, type Thread } from "../thread.ts";
 
 const FIRST_NAP: Nanos = 20 * MICROSECOND;
@@ -19,6 +20,15 @@ const LOOKS = 2;
 const FUTEX_WAIT_PRIVATE = 128;
 
 const monitors = new WeakSet<Thread>();
+const monitored = new WeakSet<Process>();
+
+/**
+ * The milliseconds for which `epoll_pwait` waits. Go rounds the time until its next timer down, wakes too early, and then
+ * waits for one more millisecond. One wait in place of those two spares a stop, and the timer fires at the same time.
+ */
+export function pollTimeoutOf({ process }: Thread, timeout: number): number {
+  return timeout > 1 && monitored.has(process) ? timeout + 1 : timeout;
+}
 
 /** Whether it waits in Go's scheduler, and so keeps no goroutine from running. */
 function isIdle({ task }: Thread): boolean {
@@ -56,7 +66,10 @@ export const go: Handlers = {
   nanosleep(thread, address, remainder) {
     const length = thread.time(address);
     // glibc sleeps by another call, and musl's usleep asks for the remainder.
-    if (length === FIRST_NAP && remainder === 0 && thread !== thread.process.first) monitors.add(thread);
+    if (length === FIRST_NAP && remainder === 0 && thread !== thread.process.first) {
+      monitors.add(thread);
+      monitored.add(thread.process);
+    }
     return monitors.has(thread) ? nap(thread, length) : PASS;
   },
 };

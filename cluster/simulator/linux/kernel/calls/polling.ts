@@ -4,6 +4,7 @@ import { MICROSECOND, MILLISECOND } from "../../../../../core/runtime/runtime.ts
 import { E, ERR, fail, HUP, IN, longAt, OUT, timeBytes } from "../abi.ts";
 import { Epoll, withSynonyms } from "../files/epoll.ts";
 import type { Blocking, Handlers, Thread } from "../thread.ts";
+import { pollTimeoutOf } from "./go.ts";
 
 const [NVAL, EVENT_BYTES] = [0x20, 12];
 /** The events that count for each set of select. */
@@ -113,7 +114,7 @@ export const polling: Handlers = {
   },
   epoll_wait: (thread, fd, out, most, timeout) => epollWait(thread, fd, out, most, milliseconds(timeout), 0),
   epoll_pwait: (thread, fd, out, most, timeout, mask) =>
-    epollWait(thread, fd, out, most, milliseconds(timeout), mask),
+    epollWait(thread, fd, out, most, milliseconds(pollTimeoutOf(thread, timeout | 0)), mask),
   epoll_pwait2: (thread, fd, out, most, timeout, mask) =>
     epollWait(thread, fd, out, most, thread.time(timeout), mask),
   poll: (thread, table, count, timeout) => poll(thread, table, count, milliseconds(timeout), 0),
