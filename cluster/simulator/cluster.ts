@@ -24,6 +24,8 @@ import type { SimulatedService } from "./services.ts";
 const PAUSE: Nanos = 100 * MILLISECOND;
 /** The same in the script of a store, since its nodes refuse every read during an election. */
 const ELECTION_PAUSE: Nanos = 500 * MILLISECOND;
+/** Linux programs get that longer pause too once the boot has taken this long, since a follower may never serve a read. */
+const SLOW_BOOT: Nanos = 2 * SECOND;
 /** The most that an attempt may take during the boot. */
 const LONGEST_ATTEMPT: Nanos = 30 * SECOND;
 const USUAL_BOOT: Nanos = BOOT_MS * MILLISECOND;
@@ -241,11 +243,16 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
         if (this.#readyAt === undefined)
           timeout = Math.min(Math.max(timeout, 2 * (world.now - began)), LONGEST_ATTEMPT);
         this.#failing.set(node, error instanceof Stuck ? error : new Stuck([node], what, error));
-        const { plan, runtime } = this.#machines;
-        const mayElect = plan.scriptSteps !== undefined && plan.services === undefined;
-        await wait(runtime, mayElect ? ELECTION_PAUSE : PAUSE);
+        await wait(this.#machines.runtime, this.#pauseFor(node));
       }
     }
+  }
+
+  #pauseFor(node: NodeId): Nanos {
+    const { plan, hooks, world } = this.#machines;
+    if (plan.services !== undefined) return PAUSE;
+    const isSlowBoot = this.#readyAt === undefined && world.now >= SLOW_BOOT && hooks.isLinux?.(node);
+    return plan.scriptSteps !== undefined || isSlowBoot ? ELECTION_PAUSE : PAUSE;
   }
 
   /** Rejects if `action` has not settled well after the timeout of a request. */

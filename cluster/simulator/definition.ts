@@ -219,6 +219,12 @@ export interface SimulationHooks
   /** For Linux programs: returns what they ran on. */
   platform?(): RunResult["platform"];
   /**
+   * Returns whether a node runs Linux programs, whose requests cost far more than those of other nodes.
+   *
+   * @hidden
+   */
+  isLinux?(node: NodeId): boolean;
+  /**
    * For servers in lock-step: returns the path under which the node's directory can be read.
    *
    * @hidden

@@ -108,6 +108,7 @@ export async function guestSystem(
           ...(managed && isAdministered && operatorHooks(managed)),
           ...(hasEvents && { events: afterTheCall(logged, machines) }),
           platform: () => linux.platform(),
+          isLinux: (node) => linux.runs(node),
           context: (context): ContextWithGuests => ({
             ...context,
             address: addressOf(context.node),
