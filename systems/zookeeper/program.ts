@@ -17,6 +17,17 @@ export const INSTALL = "apt-get install zookeeper";
 const DEBIAN = "/usr/share/java";
 /** Runs are short and small: one compiler, one collector, a small heap. */
 const JVM = ["-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"];
+/**
+ * A simulated JVM handles few requests, so most of what it would compile never repays the cost. It also leaves out the
+ * look at the free memory after each compilation, and the verification of the bytecode. Older JVMs lack these options.
+ */
+const SIMULATED_JVM = [
+  "-XX:+IgnoreUnrecognizedVMOptions",
+  "-XX:+UnlockDiagnosticVMOptions",
+  "-XX:CompileThresholdScaling=20",
+  "-XX:-UseDynamicNumberOfCompilerThreads",
+  "-XX:-BytecodeVerificationRemote",
+];
 const LOGGING = [
   "showDateTime=true",
   "dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSSXXX",
@@ -32,7 +43,12 @@ export function program(node: ProgramContext<ZooKeeperOptions>): Program {
   const { id, directory, backend, options } = node;
   const files = { "zoo.cfg": config(node), "data/myid": `${id}\n` };
   const file = `${directory}/zoo.cfg`;
-  if (backend === "processes") return { files, command: [...java(options, node.plan.place === "ssh"), file] };
+  const { place } = node.plan;
+  if (backend === "processes")
+    return {
+      files,
+      command: [...java(options, place === "ssh", place === "simulated" ? SIMULATED_JVM : []), file],
+    };
   return {
     files,
     command: ["zkServer.sh", "start-foreground", file],
@@ -40,10 +56,11 @@ export function program(node: ProgramContext<ZooKeeperOptions>): Program {
   };
 }
 
-export function java({ home }: ZooKeeperOptions, isRemote: boolean): Command {
+export function java({ home }: ZooKeeperOptions, isRemote: boolean, flags: readonly string[] = []): Command {
   return [
     "java",
     ...JVM,
+    ...flags,
     "-Dzookeeper.jmx.log4j.disable=true",
     ...LOGGING.map((setting) => `-Dorg.slf4j.simpleLogger.${setting}`),
     ...["-cp", classPath(home, isRemote), "org.apache.zookeeper.server.quorum.QuorumPeerMain"],
