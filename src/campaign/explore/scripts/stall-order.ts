@@ -8,7 +8,8 @@ export interface RankedPoint {
 }
 
 /** Programs release their locks around these calls, because they are slow. */
-const ON_DISK = /^(?:f(?:data)?sync|sync|datasync|rename|pwrite|unlink|f?truncate|(?:write|append)File)/;
+const ON_DISK =
+  /^(?:(?:middle|end) of )?(?:f(?:data)?sync|sync|datasync|rename|pwrite|unlink|f?truncate|(?:write|append)File)/;
 /** These set up a connection or manage memory, and rarely lie between two steps of a protocol. */
 const PLUMBING =
   /^(?:accept|socket|bind|listen|epoll|[gs]etsock|getpeer|fcntl|m(?:un)?map|madvise|getpid|tgkill|sched)/;
