@@ -101,7 +101,10 @@ describe("takes for no livelock", () => {
           ["n3", 0, 10],
           ["n1", 10, 40],
         ])
-          every(10, from, until, (time) => [log(leader, time, "heartbeat"), send(leader, "n2", time, true)]);
+          every(10, from, until, (time) => [
+            log(leader, time, "empty append"),
+            send(leader, "n2", time, true),
+          ]);
       },
     ],
     [

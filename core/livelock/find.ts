@@ -9,7 +9,7 @@ import type { Nanos, NodeId } from "../history/op.ts";
 import { loggedText } from "../logged-errors.ts";
 import type { Observed } from "../place.ts";
 import { SECOND } from "../runtime/runtime.ts";
-import { isComplaint, isOfElection, isOfSnapshot, isOfUnreachablePeer } from "./lines.ts";
+import { isComplaint, isOfElection, isOfSnapshot, isRoutine } from "./lines.ts";
 import { EVENT_WORDS, type Livelock } from "./livelock.ts";
 import { type Outage, outagesIn } from "./outage.ts";
 import { type Counts, type Series, type SeriesKind, Tally } from "./tally.ts";
@@ -75,10 +75,10 @@ function loopsIn(
   const isLoop = (each: Steady): boolean => {
     const { kind, node, name, example } = each.series;
     if (kind === "end" || kind === "slowed") return true;
-    if (!each.isUnusual || (kind === "line" && isOfUnreachablePeer(example))) return false;
+    if (!each.isUnusual || (kind === "line" && isRoutine(example))) return false;
     if (isElection(each.series)) return hasMajority;
     if (4 * each.repeated < 3 * each.all || steady.some((other) => showsProgress(other, node))) return false;
-    if (kind === "event" ? EVENT_WORDS.has(name) : kind === "line" && isOfSnapshot(example)) return true;
+    if (isCatchingUp(each.series)) return true;
     // Without a majority, or without one peer, any store keeps trying.
     const words = kind === "message" ? [name] : example.split(/[^\w-]+/);
     if (!hasMajority || absent.some((peer) => words.includes(peer))) return false;
@@ -124,8 +124,9 @@ function steadyIn({ from, until, healthy }: Outage, series: Series, all: readonl
   const usualRate = isMessage
     ? Math.max(usual("repeated"), Math.min(usual("all"), HEARTBEATS.most), HEARTBEATS.least)
     : usual("all");
-  // The first second of service often has the first election. Other things need a healthy time to be compared with.
+  // No healthy cluster keeps installing snapshots or holding elections, whatever its first seconds have shown.
   const isUnusual =
+    isCatchingUp(series) ||
     (isElection(series) && usualRate <= 1) ||
     ((healthy.length > 0 || series.kind === "event") &&
       counts.all >= (UNUSUAL.healthy * usualRate * (until - from)) / SECOND);
@@ -134,6 +135,12 @@ function steadyIn({ from, until, healthy }: Outage, series: Series, all: readonl
 
 function isElection({ kind, name, example }: Series): boolean {
   return kind === "event" ? ELECTIONS.includes(name) : kind === "line" && isOfElection(example);
+}
+
+/** Whether it is about snapshots or truncations, which bring a node up to date. */
+function isCatchingUp({ kind, name, example }: Series): boolean {
+  if (kind === "event") return EVENT_WORDS.has(name) && !ELECTIONS.includes(name);
+  return kind === "line" && isOfSnapshot(example);
 }
 
 /** Whether the node keeps reporting something new, such as a growing index. */

@@ -12,6 +12,7 @@ const ELECTION =
   /\b(?:start|begin|enter|bec[oa]m|now|new|call)\w*\b.{0,20}?\b(?:pre-?)?(?:candidate|election|campaign)|\b(?:bec[oa]m\w*|now|entering) (?:the )?leader/i;
 const SNAPSHOT = /\b(?:install|restor|appl)\w*\b.{0,20}?\bsnapshot(?!.*(?:chunk|offset))/i;
 const COMPLAINT = /fail|error|reject|refus|mis-?match|conflict|time[d ]*out|warn|not (?:the |a )?leader/i;
+const HEARTBEAT = /heartbeat|keep-?alive|\b(?:ping|pong|tick)\b/i;
 const UNREACHABLE =
   /refused|unreachable|no route|dial |\bE(?:CONN|HOST|NET|TIMEDOUT|PIPE)|i\/o timeout|broken pipe|connect|contact/i;
 
@@ -23,5 +24,5 @@ export function essenceOf(text: string): string {
 export const isOfElection = (text: string): boolean => ELECTION.test(text);
 export const isOfSnapshot = (text: string): boolean => SNAPSHOT.test(text);
 export const isComplaint = (text: string): boolean => COMPLAINT.test(text);
-/** Any node says so again and again while a peer is down. */
-export const isOfUnreachablePeer = (text: string): boolean => UNREACHABLE.test(text);
+/** Whether it is about a heartbeat, or about a peer that cannot be reached. A correct node repeats both. */
+export const isRoutine = (text: string): boolean => HEARTBEAT.test(text) || UNREACHABLE.test(text);

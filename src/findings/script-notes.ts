@@ -2,8 +2,10 @@
 
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
+import { describeLivelock } from "../../core/livelock/livelock.ts";
 import { lastStepIn, stepAt } from "../../core/script/position.ts";
 import { NOT_REACHED } from "../../core/script/steps.ts";
+import { isOutage } from "../../reports/explain/consensus/repetitions.ts";
 import { culpritsOfKey } from "../../reports/explain/incident.ts";
 import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
 import { describeStalls } from "../../reports/explain/stalls.ts";
@@ -52,10 +54,14 @@ export function notesOn(story: Story): ScriptNotes {
   const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
   const unreached = steps.length - 1 - (lastStepIn(trace) ?? Infinity);
   const stalls = describeStalls(trace);
+  const [livelock] = result?.livelocks ?? [];
   return {
     ...(stalls.length > 0 && { stalls }),
     ...(unreached > 0 && { unreached }),
     ...(wrong && { step: { later: steps.length - 1 - positionOf(wrong), comment } }),
-    comments: senders.filter((each) => each !== reply).map(describeSender),
+    comments: [
+      ...(livelock && isOutage(story) ? [`livelock: ${describeLivelock(livelock)}`] : []),
+      ...senders.filter((each) => each !== reply).map(describeSender),
+    ],
   };
 }
