@@ -239,12 +239,13 @@ it.each([
   [
     "at other positions",
     (node: string) => ({ position: node.length + Number(node[1]), parts: { node } }),
-    undefined,
+    "unchecked",
   ],
 ])("nodes whose final states are %s", async (_, state, validity) => {
   let asked = 0;
   const admin = { state: async ({ node }: { node: string }) => state(node, asked++) };
   const { cluster, real } = await clusterOn({}, undefined, ["n1", "n2"], tmpdir(), { admin });
   real.sleep = async () => {};
-  expect((await cluster.compareStates())?.validity).toBe(validity);
+  const verdict = await cluster.compareStates();
+  expect(verdict?.checked === 0 ? "unchecked" : verdict?.validity).toBe(validity);
 });

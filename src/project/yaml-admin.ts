@@ -21,7 +21,7 @@ export const AdminRequest = z.union(
 type Method = "get" | "post" | "put" | "patch" | "delete";
 
 /** The hooks whose results Faultline reads, which a template cannot give their shape. */
-const ONLY_IN_CODE: readonly string[] = ["state", "keys", "progress", "keptEntries"];
+const ONLY_IN_CODE: readonly string[] = ["keys", "progress", "keptEntries"];
 
 /** Throws UsageError. */
 export function yamlAdmin(
@@ -53,7 +53,7 @@ export function yamlAdmin(
       const { request, body, port } = filled as Exclude<typeof filled, string>;
       const method = request.slice(0, request.indexOf(" ")).toLowerCase() as Method;
       const [path, client] = [request.slice(method.length + 1), http.with(port ? { port } : {})];
-      await (method === "get" || method === "delete" ? client[method](path) : client[method](path, body));
+      return method === "get" || method === "delete" ? client[method](path) : client[method](path, body);
     };
     return [name, send];
   });

@@ -4,7 +4,7 @@ import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { StoreTraits } from "../../core/runner/interfaces.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import type { Omissions } from "../../core/scope.ts";
+import type { Omission, Omissions } from "../../core/scope.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { notTriedOfCompose } from "../backends/laid-out.ts";
@@ -35,6 +35,19 @@ export function storeOf(
     formsWithin: Math.round(Math.min(system.bootTimeoutMs ?? FORMS_WITHIN_MS, LONGEST_MS) * MILLISECOND),
     boot: {},
   };
+}
+
+/** Clients see a replica that has diverged only if it becomes the leader, or serves reads. */
+export function uncomparedReplicas(
+  system: SystemDefinition,
+  workload: WorkloadFactory<unknown>,
+  plan: Plan,
+): Omission[] {
+  // A store that needs all of its nodes may have no replicas.
+  const isReplicated = storeOf(system, workload, plan) !== undefined && system.quorum !== "all";
+  if (!isReplicated || system.admin?.state !== undefined || plan.place === "attached") return [];
+  const remedy = 'add state: ({ http }) => http.get("/local") to admin';
+  return [{ what: "the replicas", why: "no admin.state", remedy }];
 }
 
 /** What a system that keeps nothing on disk is spared, and whether its protocol goes unchecked. */

@@ -48,6 +48,19 @@ it("runs the requests of the guide on stores", async () => {
     .check({ args: `run --system ./guide.mjs --plan plan.yaml ${QUICK}`, code: 0, prints: ["moveShard x1"] });
 });
 
+it("compares the replicas as the guide on stores does, also after the scripts of a hunt", async () => {
+  const imports = 'import { defineSystem } from "faultline"; import { store } from "./store.mjs";';
+  const admin = example("stores.md", /^js replicas$/);
+  await open()
+    .write("guide.mjs", `${imports} export default defineSystem({ ...store, ${admin} });`)
+    .check({
+      args: `hunt --system ./guide.mjs --set mistake=digests-differ --nodes 3 --trials 1 --jobs 1 --no-corpus ${QUICK}`,
+      code: 1,
+      anomaly: "final-state: replicas differ in digest",
+      prints: ["n2 differs from"],
+    });
+});
+
 it("runs the requests of the guide on YAML", async () => {
   const admin = example("yaml-systems.md", /^yaml requests$/);
   await open()

@@ -7,6 +7,7 @@
  * succeeds. If a check rests on a function that never succeeds, the run is unknown too. A fault that rests on one has
  * had no effect, which makes the run vacuous.
  */
+import { stateIn } from "../../../cluster/services/admin/node-state.ts";
 import type { Verdict } from "../../../core/checker.ts";
 import { isResponse } from "../../../core/error-kinds.ts";
 import type { Fault, Injector } from "../../../core/fault.ts";
@@ -128,6 +129,6 @@ function unknown(checker: string, reason: string): Verdict {
 /** Rejects unless the result of `admin.state` can be compared. */
 async function withState(result: unknown): Promise<unknown> {
   const state = await result;
-  if (Object.keys(Object(Object(state).parts)).length > 0) return state;
-  throw wrongResult("it", show(state), "{ position, parts } with at least one part");
+  if (stateIn(state) !== undefined) return state;
+  throw wrongResult("it", show(state), "a position with a digest or the data, such as { position, digest }");
 }

@@ -12,6 +12,7 @@ import { requestsOf, withOwnRequests } from "../../../systems/requests.ts";
 import type { ClientObserver } from "../../../workloads/connection.ts";
 import { builtins, clientOf } from "../../registry.ts";
 import type { Resolved } from "../assemble.ts";
+import { uncomparedReplicas } from "../stores.ts";
 import { HookCalls } from "./calls.ts";
 import { unusedIn, unusedMethods } from "./unused.ts";
 
@@ -58,7 +59,7 @@ export class Declarations {
 
   /** `found` are the run's other verdicts. */
   report(found: readonly Verdict[]): DeclarationsReport {
-    const { system, plan, registry } = this.#resolved;
+    const { system, workload, plan, registry } = this.#resolved;
     const calls = this.#calls;
     // The search for a leader reports a defect of `leads` itself.
     const hasLeads = found.some(({ checker }) => checker === "leads");
@@ -72,7 +73,7 @@ export class Declarations {
         ({ checker, validity }) => checker !== "final-state" && validity === "valid",
       );
     const omissions = {
-      notCompared: hasNoState ? [this.#uncomparedState()] : [],
+      notCompared: hasNoState ? [this.#uncomparedState()] : uncomparedReplicas(system, workload, plan),
       notTried: [...unused, ...this.#unsentRequests()],
     };
     return { verdicts, omissions, remarks: calls.remarks() };

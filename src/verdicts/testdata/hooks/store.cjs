@@ -35,6 +35,8 @@ http
     const [, route, key, value] = request.url.split("/");
     response.setHeader("content-type", "application/json");
     if (route === "digest") return response.end(MISTAKE === "digests-differ" ? ID : "0");
+    if (route === "local")
+      return response.end(JSON.stringify({ id: ID, applied: 1, digest: MISTAKE === "digests-differ" && ID === "2" }));
     if (ID !== "1") return response.writeHead(307, { location: `http://${PRIMARY}${request.url}` }).end();
     if (route === "watch") {
       const watch = { key, response };

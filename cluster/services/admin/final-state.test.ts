@@ -1,0 +1,85 @@
+import { expect, it } from "vitest";
+import { compareStates } from "./final-state.ts";
+import { stateIn } from "./node-state.ts";
+
+/** Each node returns its state, or what a function makes of the number of the look. */
+function compared(...states: unknown[]) {
+  const names = states.map((_, i) => `n${i + 1}`);
+  let looks = 0;
+  const nodes = { names, get: () => ({}), now: () => 5e9, sleep: async () => void looks++ };
+  const send = async (node: string) => {
+    const state = states[names.indexOf(node)];
+    return typeof state === "function" ? state(looks) : state;
+  };
+  return compareStates(nodes as never, { send } as never, undefined as never);
+}
+
+it.each([
+  ["declared parts", (x) => ({ position: 7, parts: { keys: x } })],
+  ["a digest", (x) => ({ position: 7, digest: x })],
+  ["data", (x) => ({ last_applied: "7", data: { a: 1, b: x } })],
+  ["a flat map with a digest", (x) => ({ "#index": 7, "#digest": x, r1: 3 })],
+  ["a Map", (x) => ({ applied: 7n, values: new Map([["a", x]]) })],
+  ["JSON as text", (x) => `{"index":7,"hash":${x}}`],
+])("names the node that differs in %s", async (_, state) => {
+  expect(await compared(state(1), state(1), state(1))).toMatchObject({ validity: "valid", checked: 3 });
+  expect(await compared(state(1), state(2), state(1))).toMatchObject({
+    validity: "invalid",
+    anomalies: [{ time: 5e9, facts: { node: "n2", peers: ["n1", "n3"], index: 7 } }],
+  });
+});
+
+it("names the first key that differs, and no node if two disagree", async () => {
+  const verdict = await compared({ position: 7, data: { a: 1, b: 2 } }, { position: 7, data: { a: 1 } });
+  expect(verdict?.anomalies[0]?.explanation).toMatch(/the nodes differ in data\.b: n1 has 2; n2 has nothing/);
+  expect(verdict?.anomalies[0]?.facts?.node).toBeUndefined();
+});
+
+it("ignores the order of keys", async () => {
+  const states = [
+    { a: 1, b: 2 },
+    { b: 2, a: 1 },
+  ].map((data) => ({ position: 1, parts: { data } }));
+  expect((await compared(...states))?.validity).toBe("valid");
+});
+
+it("leaves out what a response says of its node, and says so", async () => {
+  const verdict = await compared(
+    ...["leader", "follower"].map((state) => ({ applied: 7, digest: 1, state })),
+  );
+  expect(verdict).toMatchObject({
+    validity: "valid",
+    notCompared: [{ what: expect.stringMatching(/state/) }],
+  });
+});
+
+it.each([
+  ["plain values", "abc", "abd"],
+  ["data without a position", { data: { a: 1 } }, { data: { a: 2 } }],
+  ["fields that may describe the node", { applied: 7, role: "leader" }, { applied: 7, role: "follower" }],
+  ["the order of a list", { applied: 7, keys: ["a", "b"] }, { applied: 7, keys: ["b", "a"] }],
+])("neither passes nor convicts for a difference in %s", async (_, one, other) => {
+  expect((await compared(one, one))?.validity).toBe("valid");
+  expect((await compared(one, other))?.validity).toBe("unknown");
+});
+
+it("waits for a node without a position to catch up", async () => {
+  expect((await compared("new", (look) => (look < 100 ? "old" : "new")))?.validity).toBe("valid");
+});
+
+it("gives the positions if a node stays behind, and still compares the others", async () => {
+  const behind = { position: 3, digest: 9 };
+  expect(await compared({ position: 7, digest: 1 }, behind, { position: 7, digest: 1 })).toMatchObject({
+    checked: 0,
+    evidence: { positions: { n1: 7, n2: 3, n3: 7 } },
+  });
+  const verdict = await compared({ position: 7, digest: 1 }, behind, { position: 7, digest: 2 });
+  expect(verdict?.validity).toBe("invalid");
+});
+
+it.each([undefined, null, "", { position: 1 }, { position: 1, parts: {} }])(
+  "finds no state in %j",
+  (result) => {
+    expect(stateIn(result)).toBeUndefined();
+  },
+);
