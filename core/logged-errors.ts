@@ -1,7 +1,7 @@
 /** Finds the errors in a program's log, whichever logger wrote it. */
 import { stripVTControlCharacters } from "node:util";
 import { fields } from "./history/fault-spans.ts";
-import { isFrame, stackAt } from "./logged-stacks.ts";
+import { isFrame, namedStackAt, type Stack, stackAt } from "./logged-stacks.ts";
 
 /** How many of the last lines are searched for the reason of an exit. */
 export const SEARCHED_LINES = 500;
@@ -45,18 +45,29 @@ function withoutTime(line: string): string {
 export function reasonOfExit(log: readonly string[]): string {
   const lines = log.slice(-SEARCHED_LINES);
   const errors = lines.map(errorIn);
-  const last = (fits: (error: string, at: number) => boolean): number =>
-    errors.findLastIndex((error, i) => error !== undefined && fits(error, i));
-  const at = [
-    last((error) => FATAL.test(error)),
-    last((_, i) => stackAt(lines, i).length > 0),
-    last(() => true),
-  ].find((i) => i >= 0);
+  const at = lineOfExit(lines, errors);
   if (at === undefined) return lines.at(-1)?.slice(0, LONGEST) ?? "it logged nothing";
   // A line such as "Uncaught exception" may only announce the error.
   const announced = /^(?:<rejected> )?(\w*error: .*)/i.exec(errors[at + 1] ?? "")?.[1];
   const error = errors[at] as string;
   return /: (?!Promise \{$)\S/.test(error) ? error : (announced ?? error);
+}
+
+/** The stack trace of the `fatal` line, or else of the `reasonOfExit`. */
+export function stackOfExit(log: readonly string[], fatal?: string): Stack {
+  const lines = log.slice(-SEARCHED_LINES);
+  const at = fatal === undefined ? lineOfExit(lines, lines.map(errorIn)) : lines.lastIndexOf(fatal);
+  return at === undefined || at < 0 ? { frames: [], functions: [] } : namedStackAt(lines, at);
+}
+
+function lineOfExit(lines: readonly string[], errors: readonly (string | undefined)[]): number | undefined {
+  const last = (fits: (error: string, at: number) => boolean): number =>
+    errors.findLastIndex((error, i) => error !== undefined && fits(error, i));
+  return [
+    last((error) => FATAL.test(error)),
+    last((_, i) => stackAt(lines, i).length > 0),
+    last(() => true),
+  ].find((i) => i >= 0);
 }
 
 /** The level, message and error of a line of JSON. Any other line is its own message. */

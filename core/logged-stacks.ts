@@ -17,6 +17,22 @@ const FOREIGN = [
 /** What lies between an error and its frames, or between those: also Go's headings and functions. */
 const WITHIN = /^(?:\s|$|goroutine \d|\[signal |created by |\S+\(.*\)$)/;
 const MOST_LINES = 400;
+/** The function in a frame of Java or Python. Go has it on the line before, after the directory of its package. */
+const FUNCTION = /(?:^\s+at (?:\S+\/)?|, in )([^\s(]+)/;
+const GO_FUNCTION = /^(?:\S*\/)?(\S+)\([^()]*\)$/;
+/** Go's runtime and loggers report a failure through functions with these names. */
+const REPORTING = /(?:^|\.)(?:go|sig)?(?:panic|Panic|fatal|Fatal|throw$)\w*$/;
+const STANDARD_LIBRARY =
+  /^(?:runtime|sync|javax?|jdk|sun)\.|\(<frozen |\/lib(?:64)?\/python[\d.]+\/(?!(?:site|dist)-packages)/;
+const [MOST_REPORTING, MOST_FRAMES] = [8, 32];
+
+/** Where a program has crashed. Both lists begin with the innermost. */
+export interface Stack {
+  /** As "function (file:line)", or with as much of that as is known. */
+  readonly frames: readonly string[];
+  /** The functions outside the runtime of its language. The first tells one crash from another. */
+  readonly functions: readonly string[];
+}
 
 export function isFrame(line: string): boolean {
   return FRAMES.some((pattern) => pattern.test(line));
@@ -31,8 +47,26 @@ export function ownFrames(lines: readonly string[]): CallSite[] {
   });
 }
 
-/** The frames of the error in line `at`, innermost first. Python prints them before it, and the others after. */
+/** The frames of the error in line `at`, innermost first. */
 export function stackAt(log: readonly string[], at: number): string[] {
+  return traceAt(log, at).filter(isFrame);
+}
+
+/** The same for Go, Java and Python, from the function that has failed on. The code that reports the failure is left out. */
+export function namedStackAt(log: readonly string[], at: number): Stack {
+  const all = traceAt(log, at).flatMap((line, i, lines) => {
+    const [, file, number] = [JAVA, GO, PYTHON].map((each) => each.exec(line)).find(Boolean) ?? [];
+    const [, name] = (GO.test(line) ? GO_FUNCTION.exec(lines[i - 1] ?? "") : FUNCTION.exec(line)) ?? [];
+    return file === undefined || name === undefined ? [] : { name, text: `${name} (${file}:${number})` };
+  });
+  const afterReporting = all.slice(0, MOST_REPORTING).findLastIndex(({ name }) => REPORTING.test(name)) + 1;
+  const frames = all.slice(afterReporting, afterReporting + MOST_FRAMES);
+  const own = frames.filter(({ text }) => !STANDARD_LIBRARY.test(text));
+  return { frames: frames.map(({ text }) => text), functions: own.map(({ name }) => name) };
+}
+
+/** Python prints the trace before the error, and the others after it. */
+function traceAt(log: readonly string[], at: number): string[] {
   const plain = (i: number): string => stripVTControlCharacters(log[i] ?? "end");
   const run = (step: number, within: RegExp): string[] => {
     const lines: string[] = [];
@@ -43,6 +77,6 @@ export function stackAt(log: readonly string[], at: number): string[] {
   const before = run(-1, /^\s/).filter((line) => PYTHON.test(line));
   const after = run(1, WITHIN);
   // Go may go on with the other goroutines.
-  const end = after.findIndex((line, i) => line === "" && GO.test(after[i - 1] ?? ""));
-  return before.length > 0 ? before : after.slice(0, end < 0 ? undefined : end).filter(isFrame);
+  const end = after.findIndex((line, i) => /^(?:$|goroutine )/.test(line) && GO.test(after[i - 1] ?? ""));
+  return before.length > 0 ? before : after.slice(0, end < 0 ? undefined : end);
 }

@@ -68,10 +68,12 @@ export interface NodeEnd {
   readonly signature?: string;
   /** Of a simulated crash: the name of what was thrown. */
   readonly error?: string;
-  /** Of a simulated crash: the innermost functions that were running, the one that threw first. */
+  /** Of a crash: the innermost functions that were running, the one that threw first. */
   readonly functions?: readonly string[];
-  /** Of a guest's crash: its frames, innermost first, as "function (file:line:column)". */
+  /** Of a program's crash: its frames, innermost first, as "function (file:line)". A guest's also have a column. */
   readonly stack?: readonly string[];
+  /** Of a simulated crash of native code: the signal, such as "SIGSEGV". */
+  readonly signal?: string;
 }
 
 /**

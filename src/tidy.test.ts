@@ -146,6 +146,7 @@ const real = [
   "cluster/simulator/node/",
   "cluster/simulator/lockstep/",
   "cluster/simulator/linux/",
+  "cluster/simulator/host-process.ts",
   "cluster/simulator/namespaces.ts",
   "cluster/simulator/programs/visit/files.ts",
   "cluster/simulator/sources.ts",

@@ -1,11 +1,14 @@
 /** What starts the programs of nodes that are no guests. Logs, restarts and the meaning of an exit are the same for both. */
 import type { NodeId } from "../../core/history/op.ts";
 import type { NodeRuntime } from "../../core/runtime/runtime.ts";
+import type { CrashSite } from "./program-crash.ts";
 
 export interface ProgramEnd {
   /** Null if a signal ended it. */
   readonly code: number | null;
   readonly signal: string | null;
+  /** Set if native code has crashed. */
+  readonly native?: CrashSite;
 }
 
 export interface Launcher {

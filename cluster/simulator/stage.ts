@@ -12,7 +12,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { SimulatedCluster } from "./cluster.ts";
 import type { Machines } from "./machines.ts";
 import { awaitNodes } from "./models/async-nodes.ts";
-import { ProgramCrash } from "./program-crash.ts";
+import { type CrashSite, ProgramCrash } from "./program-crash.ts";
 import type { World } from "./world/world.ts";
 import { WALL_EPOCH } from "./world/world.ts";
 
@@ -116,6 +116,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
           ...thrown,
           functions: functionsOf(error),
           ...stack,
+          ...(error instanceof ProgramCrash && error.site && fieldsOfSite(error.name, error.site)),
         } as const;
       }),
       ...world.exits.map(({ node, time, reason }) => ({ node, time, kind: "exit", reason }) as const),
@@ -165,6 +166,16 @@ function sparedCaches({ trace }: Machines): Omission[] {
 function functionsOf(error: unknown): string[] {
   const stack = (error instanceof Error && error.stack) || "";
   return [...stack.matchAll(/^ +at (.+?) \(/gm)].slice(0, 3).map(([, name = ""]) => name);
+}
+
+/** A signal may come after any line of the log, so the signature of a native crash has its function instead. */
+function fieldsOfSite(name: string, { functions, signal }: CrashSite): Partial<NodeEnd> {
+  const [first] = functions;
+  return {
+    functions: functions.slice(0, 3),
+    ...(signal && { signal }),
+    ...(signal && first && { signature: `${name} in ${first}` }),
+  };
 }
 
 /** Says that the run's date was chosen to suit its certificates, which may have expired since. */

@@ -4,7 +4,7 @@ import { type Anomaly, precedence } from "../checker.ts";
 import { fields } from "../history/fault-spans.ts";
 import type { Operation } from "../history/history.ts";
 import { probedIn } from "../history/probed.ts";
-import { CRASH, type NodeEnd, type RunResult } from "../result.ts";
+import { CRASH, type NodeEnd, type RunResult, withSignature } from "../result.ts";
 import type { Run } from "../runner/run.ts";
 
 /**
@@ -65,9 +65,11 @@ export function shows(result: RunResult, failure: Failure): boolean {
 
 /** The first crash of the kind that `failure` names, if it names one. */
 export function crashOf({ nodeEnds }: RunResult, { checker, anomaly }: Failure): NodeEnd | undefined {
-  return checker === CRASH
-    ? nodeEnds.find((end) => end.kind === "crash" && kindOf(end) === anomaly)
-    : undefined;
+  // Earlier releases named a native crash by the last line of its log.
+  const formerKindOf = ({ signature: _, ...end }: NodeEnd): string => kindOf(withSignature(end));
+  const isSame = (end: NodeEnd): boolean =>
+    kindOf(end) === anomaly || (end.signal !== undefined && formerKindOf(end) === anomaly);
+  return checker === CRASH ? nodeEnds.find((end) => end.kind === "crash" && isSame(end)) : undefined;
 }
 
 /**

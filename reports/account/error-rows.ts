@@ -123,9 +123,8 @@ function logRow({ time, node, line, text, stack }: Logged, rank: number, until: 
 
 function crashRow({ node, time, reason, stack = [] }: NodeEnd, errors: readonly Logged[]): Row {
   const logged = errors.findLast((error) => error.node === node && reason.endsWith(error.text));
-  const sites = ownFrames(
-    stack.length > 0 ? stack.map((frame) => ` at ${frame}`) : (logged?.stack ?? []),
-  ).slice(0, 2);
+  const ofGuest = ownFrames(stack.map((frame) => ` at ${frame}`));
+  const sites = (ofGuest.length > 0 ? ofGuest : ownFrames(logged?.stack ?? [])).slice(0, 2);
   const text = `crashes: ${reason.replace(/^ended by itself \(.*?\): /, "")}`;
   return {
     time,

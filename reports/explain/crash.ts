@@ -18,6 +18,16 @@ export function lossBeforeCrash({ run, scene, anomaly }: Incident<Recording>): D
   return crash && ENDS.includes(anomaly.name) ? lossBefore(crash, scene) : undefined;
 }
 
+const TOP_FRAMES = 4;
+
+/** The innermost frames of the crash that is the violation. */
+export function topFramesOf({ run, anomaly }: Incident<Recording>): readonly string[] {
+  const crash = run.result?.nodeEnds.find(
+    ({ kind, node }) => kind === "crash" && node === anomaly.facts?.node,
+  );
+  return (ENDS.includes(anomaly.name) && crash?.stack?.slice(0, TOP_FRAMES)) || [];
+}
+
 /** What follows the words for a crash: ", after its db.json lost a page in a power loss". */
 export function afterLoss(loss: DataLoss | undefined): string {
   return loss === undefined ? "" : `, after its ${loss.text} in a power loss`;

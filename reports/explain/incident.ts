@@ -232,10 +232,11 @@ export function witnessOf(run: Pick<FinishedRun, "history">, anomaly: Anomaly): 
 function firstCrash({ result }: Recording): Verdict[] {
   const end = result?.nodeEnds.find(({ kind }) => kind === "crash");
   if (end === undefined) return [];
-  const { time, node, reason, functions = [] } = end;
+  const { time, node, reason, functions = [], signal } = end;
   const where = functions.length === 0 ? "" : ` (in ${functions.join(", called by ")})`;
   const explanation = `${node} crashed: ${reason}${where}`;
-  const facts = { node, error: reason, function: functions[0] };
+  // The last words before an abort say what has failed. Before any other signal, they are just a line of the log.
+  const facts = { node, error: reason, function: functions[0], ...(signal !== "SIGABRT" && { signal }) };
   const anomalies = [{ name: CRASH, guarantee: "no crash", explanation, witness: [], time, facts }];
   return [
     {

@@ -14,6 +14,11 @@ const VALUE = /(?<!\w)(["'`])[^\s"'`]*\1|(?:\/[\w.@-]+){2,}/g;
 /** Backends clip long lines, each at another word if the data differ in length. */
 const LONGEST = 200;
 
+/** Whether the reason of a crash is the end of a program, and no exception of simulated code. */
+export function isOfProgram(reason: string): boolean {
+  return ENDED.test(reason);
+}
+
 /** Its exit code and its message without data; undefined if the signature has all of that. */
 export function crashMessage(reason: string, data?: ReadonlySet<string>): string | undefined {
   const [, how, words = reason] = ENDED.exec(reason) ?? [];

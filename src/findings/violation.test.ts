@@ -4,7 +4,7 @@ import { Findings } from "../../checkers/findings.ts";
 import { logsVerdict } from "../../cluster/services/log-patterns.ts";
 import { withSignature } from "../../core/result.ts";
 import { isOfKind, Pattern, withQuote } from "./pattern.ts";
-import { kindOf, violationsOf } from "./violation.ts";
+import { isNamed, kindOf, violationsOf } from "./violation.ts";
 
 type Row = [checker: string, name?: string, more?: object];
 
@@ -150,5 +150,26 @@ describe.each([
     const headline = `Crash: api-1 ended with "${first.length > 100 ? `${first.slice(0, 99)}…` : first}" in die`;
     const old = withQuote(Pattern.parse({ signature: a.signature, detail: "api" }), headline);
     expect([a, b].map((each) => isOfKind(old, each))).toEqual([true, isSame]);
+  });
+});
+
+describe("a native crash", () => {
+  const segfault = (line: string) => ({ node: "n1", reason: `ended by itself (signal SIGSEGV): ${line}` });
+  const crashIn = (name: string, line: string) => {
+    const signature = `ended by itself (signal SIGSEGV) in ${name}`;
+    return violations([], { ...segfault(line), signal: "SIGSEGV", functions: [name], signature })[0];
+  };
+  const patternOf = ({ signature, detail }) => Pattern.parse({ signature, detail });
+
+  it("goes by its top frame, and not by the last line of its log", () => {
+    const pattern = patternOf(crashIn("apply", "now leader"));
+    expect(isOfKind(pattern, crashIn("apply", "error: no peer"))).toBe(true);
+    expect(isOfKind(pattern, crashIn("restore", "now leader"))).toBe(false);
+  });
+
+  it("is still the finding of a release that knew no stack", () => {
+    const [old] = violations([], segfault("now leader"));
+    expect(isOfKind(patternOf(old), crashIn("apply", "now leader"))).toBe(true);
+    expect(isNamed(crashIn("apply", "now leader"), old.signature)).toBe(true);
   });
 });

@@ -8,10 +8,10 @@ import { fields } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Json } from "../../core/history/op.ts";
 import { probeResponses } from "../../core/history/probed.ts";
-import { CRASH, type NodeEnd } from "../../core/result.ts";
+import { CRASH, type NodeEnd, withSignature } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { DURABILITY, type Failure, isSeen, LIVENESS } from "../../core/shrink/failure.ts";
-import { crashMessage, logMessage } from "./last-words.ts";
+import { crashMessage, isOfProgram, logMessage } from "./last-words.ts";
 import { serviceOf, sorted } from "./traits.ts";
 
 export interface Violation {
@@ -48,9 +48,13 @@ export function signatureOf({ checker, anomaly }: Failure): string {
 }
 
 /** Whether `name`, as "checker: anomaly", covers a signature, which may add the site of a crash or a log entry. */
-export function isNamed({ signature }: Pick<Violation, "signature">, name: string): boolean {
+export function isNamed(
+  { signature, formerKinds = [] }: Pick<Violation, "signature" | "formerKinds">,
+  name: string,
+): boolean {
   if (name.startsWith(`${LOGS}: `)) return signature.startsWith(`${LOGS}: `);
-  return signature === name || (name.startsWith(`${CRASH}: `) && signature.startsWith(`${name} in `));
+  if (signature === name || !name.startsWith(`${CRASH}: `)) return signature === name;
+  return signature.startsWith(`${name} in `) || formerKinds.some((kind) => kind.startsWith(`${name} (`));
 }
 
 /** Violations of one kind may be one bug. */
@@ -114,17 +118,7 @@ function instancesIn({ result, history }: Checked): readonly Instance[] {
     ));
   const crashes = result.nodeEnds
     .filter(({ kind }) => kind === "crash")
-    .map((end): Instance => {
-      const { signature, reason, node, functions: [thrower] = [] } = end;
-      const crash = named(
-        { checker: CRASH, anomaly: signature ?? reason },
-        `Node ${node} crashed: ${reason}`,
-      );
-      if (thrower !== undefined) crash.signature += ` in ${thrower}`;
-      const service = serviceOf(node);
-      const violation = { ...crash, ...(service && { detail: service }) };
-      return { end, violation: saying(crashMessage(reason, data()), violation) };
-    });
+    .map((end): Instance => ({ end, violation: crashViolation(end, data()) }));
   const invalid = result.verdicts.filter(({ validity }) => validity === "invalid");
   const anomalies = invalid
     .flatMap(({ checker, anomalies }) => anomalies.map((anomaly) => ({ checker, anomaly })))
@@ -157,6 +151,26 @@ function instancesIn({ result, history }: Checked): readonly Instance[] {
     .filter((verdict) => verdict.anomalies.length === 0)
     .map(({ checker, reason }) => ({ violation: named({ checker, anomaly: "invalid" }, reason) }));
   return [...crashes, ...anomalies, ...unnamed];
+}
+
+function crashViolation(end: NodeEnd, data: ReadonlySet<string>): Violation {
+  const { signature: own, functions: [thrower] = [], signal, ...rest } = end;
+  const { reason, node } = end;
+  const failure = { checker: CRASH, anomaly: own ?? reason };
+  const site = thrower === undefined || failure.anomaly.endsWith(` in ${thrower}`) ? "" : ` in ${thrower}`;
+  const service = serviceOf(node);
+  // Only an abort has a message, such as that of an assertion. Any other signal may come after any error in the log.
+  const isSilent = thrower !== undefined && signal !== undefined && signal !== "SIGABRT";
+  const violation = saying(isSilent ? undefined : crashMessage(reason, data), {
+    signature: signatureOf(failure) + site,
+    failure,
+    summary: `Node ${node} crashed: ${reason}`,
+    ...(service && { detail: service }),
+  });
+  if (thrower === undefined || !isOfProgram(reason)) return violation;
+  // Earlier releases knew no function of a program's crash.
+  const former = crashViolation(withSignature(signal || !own ? rest : { ...rest, signature: own }), data);
+  return { ...violation, formerKinds: [kindOf(former), ...(former.formerKinds ?? [])] };
 }
 
 /** Adds the message of a crash or a log entry to its detail, as "SERVICE: MESSAGE". */

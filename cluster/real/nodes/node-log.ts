@@ -2,7 +2,8 @@
 
 import fs from "node:fs";
 import { stripVTControlCharacters } from "node:util";
-import { reasonOfExit } from "../../../core/logged-errors.ts";
+import { reasonOfExit, stackOfExit } from "../../../core/logged-errors.ts";
+import type { Stack } from "../../../core/logged-stacks.ts";
 import { FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
 
@@ -76,6 +77,15 @@ export class NodeLog {
   lastWords(): string {
     const lines = this.#lines(this.#lives.at(-1)?.from);
     return (this.#fatal(lines).at(-1) ?? reasonOfExit(lines)).slice(0, QUOTED);
+  }
+
+  /** The stack trace that was logged with the last words. */
+  lastStack(): Stack {
+    const lines = this.#lines(this.#lives.at(-1)?.from);
+    return stackOfExit(
+      lines,
+      lines.findLast((line) => match(this.patterns.fatal, line) !== undefined),
+    );
   }
 
   /** What two crashes of one cause have in common: the last fatal line, without numbers, ids and directories. */

@@ -113,12 +113,14 @@ export class Nodes implements ManagedNodes {
         if (this.#supervise(name)) log.excuse();
         const kind = log.end() || how === 0 ? "exit" : "crash";
         const signature = log.signature() ?? `ended by itself (${how})`;
+        const { frames: stack, functions } = log.lastStack();
         this.ends.push({
           node: name,
           time: this.now(),
           kind,
           reason,
           ...(kind === "crash" && { signature }),
+          ...(kind === "crash" && stack.length > 0 && { stack, functions: functions.slice(0, 3) }),
         });
         announce({ node: name, how });
       };

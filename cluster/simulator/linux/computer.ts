@@ -199,7 +199,7 @@ export function run(
       throw new UsageError(
         `${kernel.runtime.node} cannot run ${process}; ${install ? installAdvice(install) : "install it, or correct the command"}`,
       );
-    process.onEnd = (status) => ended(endOf(status));
+    process.onEnd = (status) => ended({ ...endOf(status), ...crashOf(kernel, status) });
     started = process;
   });
   return started;
@@ -215,6 +215,13 @@ function endOf(status: number): ProgramEnd {
   const number = status & 0x7f;
   const [signal = String(number)] = Object.entries(SIG).find((entry) => entry[1] === number) ?? [];
   return number === 0 ? { code: status >> 8, signal: null } : { code: null, signal };
+}
+
+/** A shell reports the signal that has ended its command as an exit code above 128. */
+function crashOf({ crash }: Kernel, status: number): Pick<ProgramEnd, "native"> {
+  const number = status & 0x7f || (status >> 8) - 128;
+  if (crash?.signal !== number || crash.stack.frames.length === 0) return {};
+  return { native: { ...crash.stack, signal: String(endOf(number).signal) } };
 }
 
 /** Two such files show where two runs part. */

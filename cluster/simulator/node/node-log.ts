@@ -3,7 +3,8 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { errorIn, reasonOfExit, SEARCHED_LINES } from "../../../core/logged-errors.ts";
+import { errorIn, reasonOfExit, SEARCHED_LINES, stackOfExit } from "../../../core/logged-errors.ts";
+import type { Stack } from "../../../core/logged-stacks.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { type CheckedLog, FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
@@ -35,9 +36,18 @@ export interface Life {
 }
 
 /** Why the program has exited, in its own words. */
-export function lastWords({ fatal, recent }: Life): string {
+export function lastWords(life: Life): string {
+  return life.fatal.at(-1) ?? reasonOfExit(lastLines(life));
+}
+
+/** The stack trace that the program has logged with its last words. */
+export function lastStack(life: Life): Stack {
+  return stackOfExit(lastLines(life), life.last?.line);
+}
+
+function lastLines({ recent }: Life): string[] {
   const since = (recent.at(-1)?.time ?? 0) - SHUTDOWN;
-  return fatal.at(-1) ?? reasonOfExit(recent.flatMap(({ time, line }) => (time >= since ? line : [])));
+  return recent.flatMap(({ time, line }) => (time >= since ? line : []));
 }
 
 /** The last error in a log whose end shows none, as when a dump of stacks follows it. */

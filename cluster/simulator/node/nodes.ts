@@ -16,13 +16,13 @@ import { jobOf } from "../../services/start/project.ts";
 import { isRestarted, RESTART_DELAY } from "../../services/supervisor.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
 import { guestPath } from "../files/host-paths.ts";
-import type { Launcher } from "../launcher.ts";
+import type { Launcher, ProgramEnd } from "../launcher.ts";
 import type { Machines } from "../machines.ts";
 import { ProgramCrash } from "../program-crash.ts";
 import { runJob } from "./children/jobs.ts";
 import type { Guest, GuestEnd } from "./guest.ts";
 import { describeEnd, Guests } from "./guests.ts";
-import { errorBeforeTail, type Life, lastWords, NodeLogs } from "./node-log.ts";
+import { errorBeforeTail, type Life, lastStack, lastWords, NodeLogs } from "./node-log.ts";
 
 /** How long a node may take to shut down before it is killed. */
 export const SHUTDOWN: Nanos = 10 * SECOND;
@@ -176,7 +176,7 @@ export class GuestNodes {
     else writeFiles(runtime, launch.files, () => proceed(launch.init));
   }
 
-  #ended(runtime: NodeRuntime, life: Life, end: GuestEnd): void {
+  #ended(runtime: NodeRuntime, life: Life, end: GuestEnd & Pick<ProgramEnd, "native">): void {
     const { node } = runtime;
     const own = this.#node(node);
     const host = this.#machines.host(node);
@@ -193,7 +193,10 @@ export class GuestNodes {
     }
     const words = end.crash?.message ?? lastWords(life);
     if (end.code === 0 || life.excused) runtime.exit(`ended by itself (${describeEnd(end)}): ${words}`);
-    else host.crash(new ProgramCrash(`ended by itself (${describeEnd(end)})`, words, []));
+    else
+      host.crash(
+        new ProgramCrash(`ended by itself (${describeEnd(end)})`, words, end.native ?? lastStack(life)),
+      );
   }
 
   /** Whether a node that has ended by itself is going to be started again. */

@@ -77,6 +77,8 @@ export class Kernel implements Time {
   turnEnd: Nanos = 0;
   /** The thread whose call is being handled. */
   current: Thread | undefined;
+  /** The last crash of one of its processes. */
+  crash: Task["crash"];
   readonly runtime: KernelRuntime;
   readonly computer: Computer;
   readonly machine: Machine;

@@ -1,5 +1,6 @@
 /** What the kernel needs from whatever intercepts system calls. Linux keeps memory, files, pids and pending signals. */
 import type { Nanos } from "../../../../core/history/op.ts";
+import type { Stack } from "../../../../core/logged-stacks.ts";
 
 /** The mount point of a node's disk, a file system of its own. */
 export const DISK = "/faultline";
@@ -54,6 +55,8 @@ export interface Task {
   readonly mayRunAhead: boolean;
   /** Whether it has made the present call in that way. No other task may then move before this one is resumed. */
   readonly isAhead: boolean;
+  /** Where it was when it got a signal that ends its process, such as SIGSEGV. */
+  readonly crash: { readonly signal: number; readonly stack: Stack } | undefined;
   argument(position: number): number;
   /** Where a descriptor is in its file, before the present call. */
   positionOf(fd: number): number;

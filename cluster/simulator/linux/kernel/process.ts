@@ -121,6 +121,8 @@ export class Process {
     const status = this.first.task.reap();
     this.hasEnded = true;
     kernel.processes.delete(this);
+    for (const { task } of this.threads)
+      if (task.crash?.signal === (status & 0x7f)) kernel.crash = task.crash;
     for (const thread of this.threads) thread.remove();
     for (const timer of this.timers.values()) timer.cancel();
     if (status === SIG.SIGKILL && !wasKilled)

@@ -13,6 +13,7 @@ import {
 } from "../kernel/machine.ts";
 import { mappingAt } from "../kernel/mappings.ts";
 import { nameOf, SYS } from "../kernel/numbers.ts";
+import { CrashWatch, type Registers } from "../native/stack.ts";
 import { EarlyCalls } from "./ahead.ts";
 import { countOperations, isStartOfGo, OPERATIONS_PER_STOP } from "./channels.ts";
 import { type Step, stopInCycle } from "./cycles.ts";
@@ -81,6 +82,10 @@ function set(registers: Int32Array, at: number, value: number): void {
   registers[2 * at + 1] = Math.floor(value / 2 ** 32);
 }
 
+function stackRegisters(registers: Int32Array): Registers {
+  return { rip: get(registers, RIP), rsp: get(registers, RSP), rbp: get(registers, RBP) };
+}
+
 export class Tracee implements Task {
   number = -1;
   mayRunAhead = false;
@@ -109,6 +114,7 @@ export class Tracee implements Task {
   #cycles = 0;
   #end: number | undefined;
   #processor: number | undefined;
+  readonly #crashes = new CrashWatch();
 
   /** Waits for the first stop of a new thread. */
   constructor(tid: number, pid = tid) {
@@ -137,6 +143,10 @@ export class Tracee implements Task {
 
   get isAhead(): boolean {
     return this.#early.isPresent;
+  }
+
+  get crash(): Task["crash"] {
+    return this.#crashes.crash;
   }
 
   positionOf(fd: number): number {
@@ -371,6 +381,7 @@ export class Tracee implements Task {
       parking.registers.set(this.#registers);
     }
     for (let signal = 0, instead = this.#isParked ? undefined : result; ; instead = undefined) {
+      if (signal !== 0) this.#crashes.signalled(this, signal, () => stackRegisters(next.registers));
       const code = this.#move(CONT, signal, false, instead);
       // A signal has come before the thread could take its result, which the handler's calls would overwrite.
       if (this.#isParked && code >> 16 === 0 && get(next.registers, ORIG_RAX) === PARK) this.#unpark(result);

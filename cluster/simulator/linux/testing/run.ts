@@ -8,6 +8,7 @@ import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { completePlan } from "../../../../core/system.ts";
 import { type Launch, ProgramFields } from "../../../services/launch.ts";
 import type { SimulatedSystem } from "../../definition.ts";
+import type { ProgramEnd } from "../../launcher.ts";
 import { Machines } from "../../machines.ts";
 import { Addresses } from "../../network/addresses.ts";
 import { Remarks } from "../../world/remarks.ts";
@@ -42,6 +43,7 @@ export interface Setting {
   called?(name: string, target: string, machines: Machines): void;
   /** Gets each option or flag that has no effect. */
   ignored?(setting: string): void;
+  ended?(end: ProgramEnd): void;
 }
 
 /** The node is called n1. `onLine` may inject faults. A last line says if the command has not exited with 0. */
@@ -49,7 +51,7 @@ export function simulated(
   command: readonly string[],
   seed = 1,
   onLine?: (line: string, machines: Machines) => void,
-  { launch, called, ignored, ...fields }: Setting = {},
+  { launch, called, ignored, ended, ...fields }: Setting = {},
 ): string[] {
   const lines: string[] = [];
   const errors: unknown[] = [];
@@ -61,7 +63,9 @@ export function simulated(
       nodes.start(
         runtime,
         (line) => lines.push(line) && onLine?.(line, machines),
-        ({ code, signal }) => {
+        (end) => {
+          const { code, signal } = end;
+          ended?.(end);
           isOver = true;
           if (code !== 0) lines.push(`ended with ${code ?? signal}`);
         },

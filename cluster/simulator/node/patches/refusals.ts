@@ -4,6 +4,8 @@ import childProcess from "node:child_process";
 import dgram from "node:dgram";
 import net from "node:net";
 import v8 from "node:v8";
+// This module keeps the real `spawnSync`, so it has to load before the patches.
+import "../../host-process.ts";
 import { intercept } from "../current.ts";
 
 export const REPLACE = "replace the module that needs it (--set modules.NAME=FILE), or use --place processes";
