@@ -24,6 +24,8 @@ export interface FileOperation {
   readonly path: string;
   /** The old name, for a rename. */
   readonly from?: string;
+  /** Set if its process had already sent a message at the same instant. Otherwise the call came before any such message. */
+  readonly isAfterMessage?: true;
   /** Missing unless it is certain. */
   readonly site?: CallSite;
 }

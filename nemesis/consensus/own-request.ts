@@ -1,5 +1,6 @@
 /** An operator's own request as a fault: a function of the system's `admin`, such as one that moves a shard. */
 import { abilityOf } from "../../core/abilities.ts";
+import { unlessThrown } from "../../core/attempt.ts";
 import { isDefinite } from "../../core/client.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import type { Fault, Injector } from "../../core/fault.ts";
@@ -36,6 +37,7 @@ export interface OwnRequest {
 
 /** The timeout in the request's context. A migration takes much longer than a client's operation. */
 const TIMEOUT: Nanos = 60 * SECOND;
+const LONGEST_RESULT = 200;
 
 /** The requests of one injector. They go on after their span has ended, so that later faults can meet them. */
 class Sent {
@@ -99,6 +101,7 @@ async function begin(
 ): Promise<Damage> {
   const nodes = await recipientsOf(request, cluster, given, random);
   const value = argumentIn(given);
+  let returned: string | undefined;
   let isUnderWay = false;
   let isMeantToBreak = false;
   const requests = nodes.map(async (node) => {
@@ -107,7 +110,8 @@ async function begin(
       return request.send({ ...context, random: random.fork(node), value: structuredClone(value) });
     };
     try {
-      await abilityOf(cluster, "requests").send(node, send, TIMEOUT);
+      const result = await abilityOf(cluster, "requests").send(node, send, TIMEOUT);
+      returned ??= textOf(result);
     } catch (error) {
       // A script that interrupts a request with its next fault has done what it says.
       if (isUnderWay && isMeantToBreak && !isDefinite(error)) sent.hits++;
@@ -125,7 +129,14 @@ async function begin(
   const outcome = await briefly(first, runtime);
   isUnderWay = true;
   const whom: Fields = nodes.length === 1 ? { victim: nodes[0] as NodeId } : { nodes };
-  return { evidence: { ...whom, outcome, instant: true }, heal: async () => ({ evidence: {}, hits: 1 }) };
+  const evidence = { ...whom, outcome, ...(returned && { returned }), instant: true };
+  return { evidence, heal: async () => ({ evidence: {}, hits: 1 }) };
+}
+
+/** What a request has returned, for reports; undefined if that is nothing, or no data. */
+function textOf(result: unknown): string | undefined {
+  const text = typeof result === "string" ? result.trim() : unlessThrown(() => JSON.stringify(result));
+  return text === undefined || ["", "null", "{}"].includes(text) ? undefined : text.slice(0, LONGEST_RESULT);
 }
 
 /** The running nodes of the target, or else one random running node. Rejects if there is none. */

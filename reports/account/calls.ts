@@ -116,7 +116,10 @@ function findOperations(calls: readonly Call[], operations: readonly Operation[]
     }
     if (!isAsked && isUnasked(call)) continue;
     call.isTied = from === CLIENTS || isAsked || ofHandlers.has(kindOf(call.request));
-    const own = running.filter(({ node }) => node === (from === CLIENTS ? to : from));
+    // An operation that was redirected has sent its first request to another node than the one that served it.
+    const own = running.filter(({ node, askedNode }) =>
+      from === CLIENTS ? node === to || askedNode === to : node === from,
+    );
     const named = own.filter((each) => mentionsIdOf([each], what));
     // An operation ends at the instant of its response, if it gets one.
     const answered = own.filter(({ completeTime }) => completeTime === call.replies.at(-1)?.arrived);
@@ -128,7 +131,11 @@ function findOperations(calls: readonly Call[], operations: readonly Operation[]
       const waits = Number(replies?.at(-1)?.arrived) > sent;
       return !(waits && own.some(({ invokeTime }) => invokeTime > Number(request?.sent)));
     });
-    const clues = from === CLIENTS ? [own, answered, named, unanswered] : [own, named, ending, unheld];
+    // One that has ended with the response to another request cannot have waited for this response.
+    const waiting = own.filter(
+      ({ completeTime }) => !answers.has(completeTime) || !(completeTime < Number(call.replies[0]?.arrived)),
+    );
+    const clues = from === CLIENTS ? [answered, waiting, named, unanswered] : [own, named, ending, unheld];
     call.operation = clues.find(({ length }) => length === 1)?.[0];
     if (from !== CLIENTS) latest.set(call.operation, call);
   }

@@ -49,8 +49,10 @@ export function sceneRows(scene: Scene): PlainRow[] {
   ].filter(({ time }) => Number.isFinite(time));
 }
 
-export function fileRow({ time, node, call, path, from, site }: FileOperation): PlainRow {
+export function fileRow({ time, node, call, path, from, site, isAfterMessage }: FileOperation): PlainRow {
   return plainRow("file", time, node, `${call} ${from === undefined ? "" : `${from} → `}${path}`, {
     sites: site && [site],
+    // A synchronous call takes no time, so it shares its instant with the reply that follows it.
+    order: isAfterMessage ? time : time - 0.5,
   });
 }

@@ -19,7 +19,7 @@ import { isCausedBy } from "./fault-outages.ts";
 import { culpritsOfKey, factsOf, type Incident, type Recording } from "./incident.ts";
 import { unsyncedCall } from "./power-loss.ts";
 import { RANK, type Row } from "./row.ts";
-import { literal } from "./values.ts";
+import { clipped, literal } from "./values.ts";
 import { SHORTLY } from "./window.ts";
 
 export interface Suspects {
@@ -31,6 +31,8 @@ export interface Suspects {
 
 /** More faults with equal evidence share one step. */
 const MOST_NAMED = 2;
+/** How much a step shows of what an operator's request has returned. */
+const RESULT_LENGTH = 60;
 export const MOST_DRAWN = 3;
 /** The classes of anomalies in which something that was there is gone. */
 export const LOSSES: readonly string[] = [
@@ -240,6 +242,8 @@ export function effectOf(incident: Incident<Recording>, span: FaultSpan, { withC
     const on = alike.size === victimsOf(span).length ? "" : ` on ${listed([...alike])}`;
     return `; ${loss.text}${on}${call === undefined ? "" : `, ${call}`}`;
   }
+  const { returned } = fields(span.did);
+  if (typeof returned === "string") return `, which returned ${clipped(returned, RESULT_LENGTH)}`;
   const offset = Object.values(fields(fields(span.did).offsets ?? null)).find(Boolean);
   if (typeof offset === "number")
     return !span.isOpen && span.until < incident.window.until

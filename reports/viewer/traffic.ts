@@ -59,14 +59,18 @@ export function trafficOf(input: ViewerInput, stretches: readonly Stretch[], rel
       sites: sitesOf(message.site),
     };
   });
-  const written = nearest(run.files ?? [], most, stretches, ({ time }) => time).map((file): Row => {
+  const files = nearest(run.files ?? [], most, stretches, ({ time }) => time);
+  const written = files.map((file): Row => {
     const { time, node, site } = file;
     const { text } = fileRow(file);
     const rank = relevance.isRelated({ from: node, to: node, what: text, sent: time, arrived: time }) ? 2 : 1;
     return { kind: "file", time: micros(time), text, rank, from: node, sites: sitesOf(site) };
   });
+  // The viewer keeps the order of the rows within one microsecond.
+  const times = [...messages.map((each) => each.sent), ...files.map((each) => fileRow(each).order as Nanos)];
+  const rows = [...sent, ...written].map((row, i) => ({ row, time: times[i] as Nanos }));
   return {
-    rows: [...sent, ...written],
+    rows: rows.sort((a, b) => a.time - b.time).map(({ row }) => row),
     sites,
     omitted: run.messages.length - messages.length,
     gaps: gapsIn(run.messages, new Set(messages), relevance),

@@ -78,6 +78,8 @@ export class GuestRecorder implements Recorder {
   readonly #effects: Effect[] = [];
   readonly #strands = new Strands();
   readonly #files: FileOperation[] = [];
+  /** When each guest last wrote to a connection. */
+  readonly #lastWrites = new WeakMap<EventLoop, Nanos>();
   #heard: MessageRecord[] = [];
   #connectionCount = 0;
 
@@ -100,6 +102,7 @@ export class GuestRecorder implements Recorder {
   /** The process has given `end` so many bytes. */
   wrote(end: object, length: number, origin?: Origin): void {
     if (length === 0) return;
+    if (current.loop) this.#lastWrites.set(current.loop, this.#settings.now() + current.loop.ahead);
     this.#sender(end).writes.push({ left: length, ...(origin ?? { evidence: this.calls.evidence() }) });
   }
 
@@ -130,7 +133,15 @@ export class GuestRecorder implements Recorder {
     const directory = directoryOf(node);
     const local = (path: string): string => (path === directory ? "." : path.replace(`${directory}/`, ""));
     const time = this.#settings.now() + (current.loop?.ahead ?? 0);
-    const record = { time, node, call: name, path: local(target), ...(from && { from: local(from) }) };
+    const isAfterMessage = current.loop !== undefined && this.#lastWrites.get(current.loop) === time;
+    const record = {
+      time,
+      node,
+      call: name,
+      path: local(target),
+      ...(from && { from: local(from) }),
+      ...(isAfterMessage && { isAfterMessage }),
+    };
     keepLast(this.#files, record, MOST_FILE_OPERATIONS);
     keepLast(this.#effects, { evidence, operation: name, record: record as FileOperation });
   }
