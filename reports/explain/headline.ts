@@ -3,8 +3,9 @@ import { classOf } from "../../checkers/classes.ts";
 import { lastHeal } from "../../checkers/durability/losses.ts";
 import type { Anomaly } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
-import { capital } from "../html/format.ts";
+import { capital, lasting, listed } from "../html/format.ts";
 import { allRivals, isSplit, rivalsOf } from "./circumstances.ts";
+import { failedMajorityOf, stuckIn } from "./consensus/stuck.ts";
 import { afterLoss, lossBeforeCrash } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
 import { type Wording, wordingOf } from "./glossary.ts";
@@ -61,12 +62,28 @@ export function headlineOf(
     isMissedToTheEnd(incident);
   const title = named ?? (isLost ? "Lost write" : said.title);
   const clause =
-    narrative?.clause ?? leaderChange(incident, isLost ? "lost write" : said.standard) + said.clause;
+    narrative?.clause ??
+    majorityClause(incident) ??
+    leaderChange(incident, isLost ? "lost write" : said.standard) + said.clause;
+  const stuck = stuckIn(incident);
+  const isNamed = !failedMajorityOf(incident) && String(incident.anomaly.facts?.nodes) === stuck?.node;
+  const cause = stuck === undefined || isNamed ? "" : `${stuck.node} is stuck, and `;
   const after = afterLoss(lossBeforeCrash(incident));
   // A checker may name a setting under which it would accept the history.
   const { advice } = incident.anomaly.facts ?? {};
   const remedy = typeof advice === "string" ? `; ${advice}` : "";
-  return { title, headline: own.headline ?? `${title}: ${clause}${after}${inTerms(incident)}${remedy}` };
+  return {
+    title,
+    headline: own.headline ?? `${title}: ${cause}${clause}${after}${inTerms(incident)}${remedy}`,
+  };
+}
+
+/** A follower that refuses requests counts as serving, so the checker may name only the leader of a majority. */
+function majorityClause(incident: Incident<Recording>): string | undefined {
+  const majority = failedMajorityOf(incident);
+  const { limitNs } = incident.anomaly.facts ?? {};
+  if (majority === undefined || typeof limitNs !== "number") return undefined;
+  return `the majority of ${listed(majority)} did not serve for ${lasting(limitNs)}`;
 }
 
 /** It says how much is affected, and whether the checker only inferred what happened. */
@@ -121,7 +138,11 @@ function entryOf(
   if (facts?.assertion !== undefined) return { wording: ["Assertion failed"] };
   if (facts?.part !== undefined && facts.actual === undefined)
     return {
-      wording: ["Replica divergence", "the nodes' {part} differ at index {index}"],
+      wording: [
+        "Replica divergence",
+        "after entry {index}, {node} differs from {peers} in {part}",
+        "the nodes' {part} differ at index {index}",
+      ],
       standard: "replica divergence",
     };
   if (facts?.keptBy !== undefined)

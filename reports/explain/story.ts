@@ -12,7 +12,9 @@ import { accountOf } from "../account/account.ts";
 import { at, sentence } from "../html/format.ts";
 import { circumstancesOf } from "./circumstances.ts";
 import { type Logs, shownLogs } from "./consensus/logs.ts";
+import { type Past, pastsOf } from "./consensus/past.ts";
 import { repetitionSteps } from "./consensus/repetitions.ts";
+import { stuckIn, stuckStep } from "./consensus/stuck.ts";
 import { contradictionOf } from "./contradiction.ts";
 import { crashSteps } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
@@ -56,6 +58,10 @@ export interface Story<Run extends Recording = FinishedRun> extends Incident<Run
   /** All operations beside the proof, if they are few. */
   readonly rest: readonly Operation[];
   readonly logs: Logs | undefined;
+  /** How the run shows which node is stuck, if it does. One of the steps says the same. */
+  readonly stuck: string | undefined;
+  /** What the nodes that matter did earlier. It is empty if the system explains the violation itself. */
+  readonly pasts: readonly Past[];
   /** What the system adds. */
   readonly own: Explanation;
 }
@@ -112,7 +118,9 @@ function storyAbout<Run extends Recording>(
   const keepsFaults = breachIn(incident) !== undefined && contradiction.rows.length <= 2;
   const kept = (row: Row, i: number): Row =>
     keepsFaults && i < Math.min(2, faults.length) ? { ...row, rank: RANK.essential, isEssential: true } : row;
+  const stuck = stuckIn(whole);
   const rows = account?.rows ?? [
+    ...(stuck ? [stuckStep(stuck, incident)] : []),
     ...(known && suspects.likeliest.length === 0 ? [] : faultSteps(incident, suspects).map(kept)),
     ...(isComplete || failover ? [] : [...circumstancesOf(incident, suspects), ...causes]),
     ...raftSteps(incident),
@@ -122,7 +130,7 @@ function storyAbout<Run extends Recording>(
     ...(failover ?? contradiction).rows,
     ...(narrative
       ? []
-      : conclusion(incident, own.headline === undefined ? said : { ...said, isWhole: false })),
+      : conclusion(incident, own.headline === undefined ? said : { ...said, isWhole: false }, stuck?.node)),
   ];
   const steps = account ? best(rows, MOST_ROWS) : best(rows, MOST_STEPS, WORDS - wordCount(headline));
   const conflicts = steps.flatMap(({ marks: [from, to] = [], conflict: label }): Edge[] =>
@@ -143,6 +151,8 @@ function storyAbout<Run extends Recording>(
     witness: proof,
     rest,
     logs: own.logs ?? shownLogs(whole),
+    stuck: stuck?.evidence,
+    pasts: causes.length > 0 || own.headline ? [] : pastsOf(whole, stuck?.node),
     own,
   };
 }
@@ -179,9 +189,13 @@ function causesIn({ steps, causes = [] }: Explanation, { from }: Incident<Record
  * Where and when it was seen, if on a node; and the checker's own explanation, unless the headline has it, or
  * the headline's values and the operations show the contradiction.
  */
-function conclusion(incident: Incident<Recording>, { title, isWhole, isConcrete }: Statement): Row[] {
+function conclusion(
+  incident: Incident<Recording>,
+  { title, isWhole, isConcrete }: Statement,
+  stuck: string | undefined,
+): Row[] {
   const { anomaly, witness, until } = incident;
-  const { node, nodes, property } = factsOf(incident);
+  const { node = stuck, nodes, property } = factsOf(incident);
   const where = witness.length > 0 ? [] : node === undefined ? strings(nodes) : [node];
   const kind = anomaly.name === CRASH ? "crash" : "violation";
   const events = where.map(

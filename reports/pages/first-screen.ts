@@ -4,6 +4,7 @@ import { unlessThrown } from "../../core/attempt.ts";
 import { accountTable } from "../account/table.ts";
 import { disagree } from "../explain/consensus/logs.ts";
 import { isOutage } from "../explain/consensus/repetitions.ts";
+import { topFramesOf } from "../explain/crash.ts";
 import { describeSender, sendersOf } from "../explain/sender.ts";
 import { describeStalls } from "../explain/stalls.ts";
 import type { Story } from "../explain/story.ts";
@@ -65,11 +66,11 @@ export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: stri
   const { run, title, headline } = whole;
   const bold = headline.startsWith(title) ? title : "";
   const senders = unlessThrown(() => sendersOf(whole), []);
-  const screen = (content: Content, settings?: Html): Html =>
+  const screen = (content: Content, settings?: Html, background?: Html): Html =>
     html`<header class="invalid first" id="verdict">
 ${verdictLine("invalid", "invalid", run, origin, content.isTerse.origin)}
 <h1><b>${shortened(bold, 80)}</b>${shortened(firstWords(headline.slice(bold.length), 2 * content.words), LONGEST_HEADLINE)}</h1>
-${settings}${evidenceOf(content.story, colourOf, content)}
+${settings}${evidenceOf(content.story, colourOf, content)}${background}
 ${[...describeStalls(run.trace), ...senders.map(describeSender)].map((each) => html`<p class="muted">${shortened(each, LONGEST_STEP)}</p>`)}${repeatBox(origin, content.isTerse.commands)}
 </header>`;
   let content: Content = {
@@ -83,8 +84,14 @@ ${[...describeStalls(run.trace), ...senders.map(describeSender)].map((each) => h
     if (wordsIn(screen(content)) <= MOST_WORDS) break;
     content = { ...content, ...saving(content) };
   }
-  // The settings have a limit of their own, so that they never displace the evidence.
-  return screen(content, settingsLine(origin));
+  // The settings and the background have limits of their own, so that they never displace the evidence.
+  return screen(content, settingsLine(origin), whole.form === "table" ? undefined : backgroundOf(whole));
+}
+
+/** The top of a crash's stack, and what the nodes did earlier. */
+function backgroundOf(story: Story): Html {
+  const frames = topFramesOf(story).map((frame) => `at ${shortened(frame, LONGEST_STEP)}`);
+  return html`${frames.length === 0 ? undefined : html`<pre>${frames.join("\n")}</pre>`}${story.pasts.map(({ text }) => html`<p class="past">${shortened(text, 2 * LONGEST_STEP)}</p>`)}`;
 }
 
 /** The table, or the picture with its steps. Only a first screen has a `fit`: other pages show several stories. */

@@ -6,6 +6,7 @@ import { describeLivelock } from "../../core/livelock/livelock.ts";
 import { lastStepIn, stepAt } from "../../core/script/position.ts";
 import { NOT_REACHED } from "../../core/script/steps.ts";
 import { isOutage } from "../../reports/explain/consensus/repetitions.ts";
+import { topFramesOf } from "../../reports/explain/crash.ts";
 import { culpritsOfKey } from "../../reports/explain/incident.ts";
 import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
 import { describeStalls } from "../../reports/explain/stalls.ts";
@@ -62,6 +63,10 @@ export function notesOn(story: Story): ScriptNotes {
     comments: [
       ...(livelock && isOutage(story) ? [`livelock: ${describeLivelock(livelock)}`] : []),
       ...senders.filter((each) => each !== reply).map(describeSender),
+      ...topFramesOf(story)
+        .slice(0, 2)
+        .map((frame) => `at ${frame}`),
+      ...story.pasts.slice(0, 1).flatMap(({ text, isTelling }) => (isTelling ? text.split("\n", 1) : [])),
     ],
   };
 }

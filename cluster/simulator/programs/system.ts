@@ -5,6 +5,7 @@ import type { ContextWithGuests, StartChild } from "../../../core/child.ts";
 import type { Ability } from "../../../core/cluster.ts";
 import type { Watching } from "../../../core/place.ts";
 import type { Plan } from "../../../core/plan.ts";
+import { fileEventOf } from "../../../core/raft/file-events.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { nodesOf } from "../../../core/services.ts";
@@ -19,7 +20,7 @@ import { afterTheCall } from "../events.ts";
 import type { Neighbourhood } from "../linux/computer.ts";
 import { LinuxNodes } from "../linux/nodes.ts";
 import { lockstepSystem, prepareLockstep } from "../lockstep/system.ts";
-import { addressAt } from "../network/addresses.ts";
+import { addressAt, directoryOf } from "../network/addresses.ts";
 import { describeBytes } from "../node/describe.ts";
 import { directTransport } from "../node/fetch/direct.ts";
 import type { Guests } from "../node/guests.ts";
@@ -170,6 +171,11 @@ function neighbourhoodOf(guests: Guests): Neighbourhood {
     isAiming: () => surroundings.callListeners.size > 0 && [...surroundings.callListeners].some(mayInject),
     called(node, name, target) {
       for (const listener of surroundings.callListeners) listener({ node, name, target });
+      const directory = `${directoryOf(node)}/`;
+      if (!machines.recording || !target.startsWith(directory)) return;
+      const path = target.slice(directory.length);
+      const kind = fileEventOf(name, path);
+      if (kind !== undefined) machines.note({ time: machines.world.now, node, kind, detail: { path } });
     },
   };
 }

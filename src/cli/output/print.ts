@@ -46,6 +46,8 @@ interface Explained {
   readonly loss: string;
   readonly turn: string | undefined;
   readonly senders: readonly string[];
+  /** Which node is stuck, and what the nodes did earlier. */
+  readonly background: readonly string[];
   readonly notes: ScriptNotes;
 }
 
@@ -66,6 +68,7 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
         notes: notesOn(story),
         turn: culpritTurnStep(story)?.text,
         senders: sendersOf(story).map(describeSender),
+        background: [story.stuck ?? [], story.pasts.map(({ text }) => text)].flat(),
       },
     );
   }
@@ -168,7 +171,9 @@ export function printResult(
     always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
     always(livelocks.slice(0, 1)),
     ...ranked(2, indented(livelocks.slice(1))),
-    ...ranked(3, indented(isPreface ? frames.slice(0, SHOWN) : isBrief ? [] : frames)),
+    ...ranked(0, indented(isBrief && !isPreface ? [] : frames.slice(0, SHOWN))),
+    ...ranked(3, indented(isBrief ? [] : frames.slice(SHOWN))),
+    ...ranked(0, indented(isPreface ? [] : (explain(run)?.background ?? []).map((line) => printable(line)))),
     ...ranked(2, indented(isPreface ? failedLine(result.verdicts) : isBrief ? [] : symptoms)),
     always(isPreface ? [] : lastStageLines(run)),
     always(isPreface ? [] : (explain(run)?.senders ?? []).map(printable)),

@@ -1,0 +1,187 @@
+/**
+ * What the nodes that matter did before a violation in a store: their faults, restarts, truncations and snapshots.
+ * These often lie long before the violation, so the steps of a story have no room for them.
+ */
+
+import { type FaultSpan, fields, strings, tookEffect } from "../../../core/history/fault-spans.ts";
+import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { fileEventOf, SNAPSHOT_FILE, TRUNCATED_FILE } from "../../../core/raft/file-events.ts";
+import { at, listed } from "../../html/format.ts";
+import { faultLabel } from "../fault-effects.ts";
+import { isCausedBy } from "../fault-outages.ts";
+import { factsOf, type Incident, type Recording } from "../incident.ts";
+import type { Outage } from "../outages.ts";
+import { shortPath } from "../power-loss.ts";
+import { awayIn, failedMajorityOf } from "./stuck.ts";
+
+export interface Past {
+  readonly node: NodeId;
+  /** One sentence. */
+  readonly text: string;
+  /** Whether the violation is about one node, or this node has truncated its log or had a snapshot. */
+  readonly isTelling: boolean;
+}
+
+interface Milestone {
+  /** What the node did, without the time. */
+  readonly words: string;
+  readonly time: Nanos;
+  readonly until?: Nanos | undefined;
+}
+
+const MOST_NODES = 2;
+/** The latest ones stay, and all kinds of truncations and snapshots. */
+const MOST_OTHER_MILESTONES = 4;
+/** Calls on files within this time belong to one snapshot. */
+const ONE_SNAPSHOT: Nanos = 100e6;
+
+/** By the events of `logs.events` and of Raft's messages. */
+const EVENTS = new Map([
+  ["log-truncated", "truncated its log"],
+  ["snapshot-begun", "took a snapshot"],
+  ["snapshot-saved", "saved a snapshot"],
+  ["snapshot-restored", "installed a snapshot"],
+]);
+const ENDS: { readonly [cause in Outage["cause"]]: string } = {
+  down: "went down",
+  killed: "was killed",
+  stopped: "was stopped",
+  "power lost": "lost power",
+  crashed: "crashed",
+  exited: "exited",
+  paused: "was paused",
+};
+
+/** `culprit` is the node that the violation is about, if the anomaly does not name that node itself. */
+export function pastsOf(incident: Incident<Recording>, culprit: NodeId | undefined): Past[] {
+  const { run, scene, window, witness } = incident;
+  if (run.plan === undefined || run.plan.services !== undefined) return [];
+  const { node: seen, nodes, lackedBy } = factsOf(incident);
+  const [only, another] = strings(nodes);
+  const named = culprit ?? seen ?? (another === undefined && !failedMajorityOf(incident) ? only : undefined);
+  const served = [window.culprit, window.against, ...witness].flatMap((operation) => operation?.node ?? []);
+  const concerned =
+    named === undefined
+      ? [...strings([lackedBy ?? null]), ...(failedMajorityOf(incident) ?? []), ...served, ...strings(nodes)]
+      : [named];
+  // The election of another node often explains what this one did. That of a stuck node's leader would only mislead.
+  const since = scene.spans[0]?.from ?? Infinity;
+  const successor = electionsIn(incident).findLast(({ time }) => time >= since)?.node;
+  const others = named === undefined || culprit !== undefined || successor === undefined ? [] : [successor];
+  return [...new Set([...concerned, ...others])]
+    .filter((node) => scene.nodes.includes(node))
+    .flatMap((node) => {
+      const ofLog = logMilestones(incident, node);
+      const outages = outageMilestones(incident, node);
+      const elections = electionsIn(incident).filter((each) => each.node === node);
+      const rest = merged([...outages, ...faultMilestones(incident, node), ...elections]);
+      const phrases = [...merged(ofLog), ...rest.slice(-MOST_OTHER_MILESTONES)].sort(byTime);
+      const isTelling = named !== undefined || ofLog.length > 0;
+      return phrases.length > 0 && (isTelling || outages.length > 0) ? { node, phrases, isTelling } : [];
+    })
+    .slice(0, MOST_NODES)
+    .map(({ node, phrases, isTelling }, i) => {
+      const text = `${i === 0 ? "Before that, " : ""}${node} ${phrases.map(({ words }) => words).join("; ")}.`;
+      return { node, text, isTelling };
+    });
+}
+
+function byTime(a: Milestone, b: Milestone): number {
+  return a.time - b.time;
+}
+
+/** One phrase with its times for each thing that the node did, at the place where it last did that. */
+function merged(milestones: readonly Milestone[]): Milestone[] {
+  const sorted = milestones.toSorted(byTime);
+  return [...new Set(sorted.map(({ words }) => words))]
+    .map((words) => {
+      const same = sorted.filter((each) => each.words === words);
+      const [first, { time, until }] = [same[0], same.at(-1)] as [Milestone, Milestone];
+      const once =
+        until === undefined
+          ? `at ${at(time)}`
+          : `from ${at(time)}${until < Infinity ? ` to ${at(until)}` : " on"}`;
+      const when =
+        same.length === 1
+          ? once
+          : `${same.length === 2 ? "twice" : `${same.length} times`}, from ${at(first.time)} to ${at(time)}`;
+      return { words: `${words} ${when}`, time };
+    })
+    .sort(byTime);
+}
+
+/** Files speak only for what the run has no events of. */
+function logMilestones({ run, until }: Incident<Recording>, node: NodeId): Milestone[] {
+  const loaded = run.trace.find(({ kind }) => kind === "phase-load")?.time ?? 0;
+  const all = [
+    ...run.trace.map((each) => ({
+      ...each,
+      kind: String(each.detail.event ?? each.kind),
+      path: each.detail.path,
+    })),
+    ...(run.files ?? []).map((each) => ({ ...each, kind: fileEventOf(each.call, each.path) ?? "" })),
+  ];
+  const kinds = new Set(all.map(({ kind }) => kind));
+  const hasSnapshots = [...EVENTS.keys()].some((kind) => kind !== "log-truncated" && kinds.has(kind));
+  let written = -Infinity;
+  return all
+    .filter((each) => each.node === node && each.time >= loaded && each.time <= until)
+    .flatMap(({ kind, time, path }): Milestone | [] => {
+      if (kind === TRUNCATED_FILE && !kinds.has("log-truncated"))
+        return { words: `truncated the file ${shortPath(String(path))}`, time };
+      if (kind === SNAPSHOT_FILE && !hasSnapshots) {
+        const isNew = time - written > ONE_SNAPSHOT;
+        written = time;
+        return isNew ? { words: "wrote a snapshot file", time } : [];
+      }
+      const words = kind === "snapshot-saved" && kinds.has("snapshot-begun") ? undefined : EVENTS.get(kind);
+      return words === undefined ? [] : { words, time };
+    });
+}
+
+function outageMilestones({ scene, until }: Incident<Recording>, node: NodeId): Milestone[] {
+  return scene.outages
+    .filter((outage) => outage.node === node && outage.from < until)
+    .flatMap(({ kind, cause, from: time, until: back }): Milestone[] => {
+      if (kind === "paused") return [{ words: ENDS[cause], time, until: back <= until ? back : Infinity }];
+      const loss = scene.losses.find((each) => each.node === node && each.time >= time && each.time <= back);
+      const end = { words: `${ENDS[cause]}${loss ? ` (${loss.text})` : ""}`, time };
+      return back <= until ? [end, { words: "restarted", time: back }] : [end];
+    });
+}
+
+/** The faults that hit the node without taking it down, and the changes of members that it was asked for. */
+function faultMilestones({ scene, until }: Incident<Recording>, node: NodeId): Milestone[] {
+  const wordsOf = (span: FaultSpan): string | undefined => {
+    const { on, victim = null, removed, file, ...rest } = fields(span.did);
+    if (on === node && removed !== undefined) return `was asked to remove ${victim}`;
+    const away = awayIn(span, scene.nodes);
+    const peers = new Set(
+      span.cut.flatMap((pair) => (pair.includes(node) ? pair.filter((each) => each !== node) : [])),
+    );
+    if (away.length === 0 && peers.size > 0) return `lost its link to ${listed([...peers])}`;
+    if (victim !== node && !away.includes(node)) return undefined;
+    if (span.cut.length > 0) return "was cut off";
+    if (removed !== undefined) return "was to be removed";
+    const isOutage = scene.outages.some((each) => each.node === node && isCausedBy(span, node, each.from));
+    if (isOutage && file === undefined) return undefined;
+    const label = faultLabel({ ...span, nodes: [], did: rest }, scene.nodes);
+    return `had the fault ${label}${typeof file === "string" ? ` in ${shortPath(file)}` : ""}`;
+  };
+  return scene.spans
+    .filter((span) => tookEffect(span) && span.from <= until)
+    .flatMap((span) => {
+      const words = wordsOf(span);
+      const lasts = span.cut.length > 0 || (span.nodes.includes(node) && span.until > span.doneBy);
+      const end = span.isOpen || span.until > until ? Infinity : span.until;
+      return words === undefined ? [] : { words, time: span.from, until: lasts ? end : undefined };
+    });
+}
+
+function electionsIn({ run, scene, until }: Incident<Recording>): (Milestone & { readonly node: NodeId })[] {
+  const logged = run.trace.filter(({ kind, detail }) => (detail.event ?? kind) === "become-leader");
+  const known = scene.leaderships.filter(({ isElected, isInferred }) => isElected !== false && !isInferred);
+  return (logged.length > 0 ? logged : known.map(({ node, from }) => ({ node, time: from })))
+    .filter(({ time }) => time <= until)
+    .map(({ node, time }) => ({ words: "became leader", node, time }));
+}

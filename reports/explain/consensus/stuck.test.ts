@@ -1,0 +1,91 @@
+import { expect, it } from "vitest";
+import { parseHistory } from "../../../core/history/notation.ts";
+import { event } from "../../testdata/trace.ts";
+import { storyOf } from "../story.ts";
+
+const NODES = ["n1", "n2", "n3"];
+
+/** A turn of the last stage without one node, in which n1 serves a write or does not. */
+function turn(seconds: number, away: string, serves: boolean): string {
+  const entry = NODES.filter((node) => node !== away);
+  const stage = { service: "kv", away: [away], entry, fault: "partition", bound: 3e9, isOwn: true };
+  const end = seconds + (serves ? 1 : 3);
+  return `${seconds}s nemesis invoke await-majority
+    ${seconds}s nemesis ok await-majority ${JSON.stringify(stage)}
+    ${seconds}s ${seconds}@n1 invoke write ${seconds}
+    ${end}s ${seconds}@n1 ${serves ? "ok" : "info"} write ${seconds}${serves ? "" : " ! timed out"}
+    ${end}s nemesis invoke end-minority
+    ${end}s nemesis ok end-minority {}`;
+}
+
+/** n1 and n2 do not recover together, and only their leader n1 is seen not to serve. */
+function told(before: string, { trace = [], verdicts = [], files = [] }: Record<string, unknown[]> = {}) {
+  const history = parseHistory(`${before}
+    20s nemesis invoke heal-core
+    80s nemesis ok heal-core {"core":["n1","n2"],"recovered":null,"unserving":["n1"]}`);
+  const witness = history.nemesis.slice(-2).map(({ index }) => index);
+  const facts = { limitNs: 60e9, nodes: ["n1"] };
+  const anomalies = [{ name: "no recovery", guarantee: "liveness", explanation: "", witness, facts }];
+  const result = {
+    verdicts: [{ checker: "liveness", validity: "invalid", anomalies }, ...verdicts],
+    nodeEnds: [],
+  };
+  const started = NODES.map((node) => event(0, node, "process-started"));
+  return storyOf({ plan: {}, history, trace: [...started, ...trace], messages: [], files, result } as never);
+}
+
+const SERVED_WITHOUT_N2 = `${turn(10, "n2", true)}\n${turn(12, "n3", false)}`;
+
+it("names the node without which the others serve, and not the leader on which requests fail", () => {
+  const story = told(SERVED_WITHOUT_N2);
+  expect(story?.headline).toMatch(/n2 is stuck, and the majority of n1 and n2 did not serve/);
+  expect(story?.steps.map(({ text }) => text)).toContainEqual(
+    expect.stringMatching(/n1 and n3 serve without n2/),
+  );
+});
+
+it("names the node that admin.state shows behind", () => {
+  const evidence = { positions: { n1: 9, n2: 4, n3: 9 } };
+  const verdicts = [{ checker: "final-state", validity: "valid", anomalies: [], evidence }];
+  expect(told(turn(12, "n3", false), { verdicts })?.stuck).toMatch(/^n2 stays at position 4/);
+});
+
+it.each([
+  ["no majority has served", turn(12, "n3", false)],
+  ["both nodes have served in a majority", `${turn(8, "n3", true)}\n${turn(10, "n2", true)}`],
+])("names no node if %s", (_, before) => {
+  expect(told(before)?.headline).toMatch(/: the majority of n1 and n2 did not serve/);
+});
+
+it("keeps the restarts, truncations and snapshots of the stuck node, in order", () => {
+  const logged = (seconds: number, node: string, name: string) =>
+    event(seconds, node, "logged", { event: name });
+  const trace = [
+    logged(1, "n2", "snapshot-begun"),
+    event(2, "n2", "kill"),
+    event(3, "n2", "process-started"),
+    logged(4, "n2", "log-truncated"),
+    logged(4, "n1", "snapshot-begun"),
+    ...[5, 6, 7, 90].map((seconds) => logged(seconds, "n2", "snapshot-restored")),
+  ];
+  expect(told(SERVED_WITHOUT_N2, { trace })?.pasts).toMatchObject([
+    {
+      node: "n2",
+      text: expect.stringMatching(
+        /took a snapshot.*killed.*restarted.*truncated its log.*installed a snapshot 3 times/,
+      ),
+    },
+  ]);
+});
+
+it("goes by the files if the store declares no events", () => {
+  const files = [
+    { time: 1e9, node: "n2", call: "open", path: "snapshot.tmp" },
+    { time: 1.01e9, node: "n2", call: "rename", path: "snapshot.json" },
+    { time: 2e9, node: "n2", call: "truncate", path: "raft.log" },
+    { time: 3e9, node: "n2", call: "truncate", path: "term.json" },
+  ];
+  expect(told(SERVED_WITHOUT_N2, { files })?.pasts[0]?.text).toBe(
+    "Before that, n2 wrote a snapshot file at 1.000 s; truncated the file raft.log at 2.000 s.",
+  );
+});
