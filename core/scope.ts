@@ -17,6 +17,9 @@ export interface Omission {
   readonly kind?: Checked["kind"];
 }
 
+/** The `what` of a store without `admin.state`. A brief scope never leaves it out. */
+export const REPLICAS = "the replicas";
+
 /** Something that a verdict rests on. */
 export interface Checked {
   /** The name of a checker, an operation, a fault, or a kind of case. */

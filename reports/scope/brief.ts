@@ -1,5 +1,5 @@
 /** The scope of a verdict in three lines, which begin with what the user can change. */
-import type { Omission, Scope } from "../../core/scope.ts";
+import { type Omission, REPLICAS, type Scope } from "../../core/scope.ts";
 import {
   checkedClause,
   clause,
@@ -54,7 +54,9 @@ function entriesOf(scope: Partial<Scope>): Entry[] {
         entryOf(label, group),
       ),
     );
-  const [open, others] = [those(({ remedy }) => remedy), those(({ remedy }) => !remedy)];
+  const replicas = those(({ what }) => what === REPLICAS);
+  const open = those(({ what, remedy }) => remedy && what !== REPLICAS);
+  const others = those(({ what, remedy }) => !remedy && what !== REPLICAS);
   const fixed = scope.notTried?.find(({ isFixed, remedy }) => isFixed && remedy);
   const bounds =
     fixed && entryOf("not tried", [{ ...fixed, what: "larger cases", why: "beyond fixed bounds" }]);
@@ -68,6 +70,7 @@ function entriesOf(scope: Partial<Scope>): Entry[] {
     ),
   );
   return [
+    ...replicas,
     ...new Set([...open.slice(0, 1), ...others.slice(0, 1), ...open, ...others]),
     ...(bounds ? [{ ...bounds, whole: "" }] : []),
     ...(checked.length > 0 ? [{ label: "checked", texts: checked }] : []),

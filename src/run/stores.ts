@@ -4,7 +4,7 @@ import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { StoreTraits } from "../../core/runner/interfaces.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import type { Omission, Omissions } from "../../core/scope.ts";
+import { type Omission, type Omissions, REPLICAS } from "../../core/scope.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { notTriedOfCompose } from "../backends/laid-out.ts";
@@ -47,7 +47,7 @@ export function uncomparedReplicas(
   const isReplicated = storeOf(system, workload, plan) !== undefined && system.quorum !== "all";
   if (!isReplicated || system.admin?.state !== undefined || plan.place === "attached") return [];
   const remedy = 'add state: ({ http }) => http.get("/local") to admin';
-  return [{ what: "the replicas", why: "no admin.state", remedy }];
+  return [{ what: REPLICAS, why: "no admin.state", remedy }];
 }
 
 /** What a system that keeps nothing on disk is spared, and whether its protocol goes unchecked. */
