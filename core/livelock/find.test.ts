@@ -49,7 +49,7 @@ const elections = ({ log }) =>
 
 describe("finds", () => {
   it.each([
-    ["a declared event", snapshots, "n2 installed a snapshot 600 times in 30 s, and never caught up"],
+    ["a declared event", snapshots, "n2 installed snapshots 600 times in 30 s, and never caught up"],
     [
       "a cycle of rejected entries, from log lines alone",
       ({ log }) => every(10, 10, 40, (time, i) => log("n1", time, `n2 rejected index ${50 - (i % 40)}`)),

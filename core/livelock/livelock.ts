@@ -21,15 +21,15 @@ export interface Livelock {
 
 /** The usual events of a replicated log, the most telling first. */
 export const EVENT_WORDS: ReadonlyMap<string, string> = new Map([
-  ["snapshot-restored", "installed a snapshot"],
-  ["snapshot-sent", "sent a snapshot"],
+  ["snapshot-restored", "installed snapshots"],
+  ["snapshot-sent", "sent snapshots"],
   ["log-truncated", "truncated its log"],
   ["become-leader", "became the leader"],
   ["become-candidate", "started an election"],
 ]);
 const QUOTED = 80;
 
-/** A sentence without its full stop: "n1 installed a snapshot 608 times in 30 s, and never caught up". */
+/** A sentence without its full stop: "n1 installed snapshots 608 times in 30 s, and never caught up". */
 export function describeLivelock({ node, kind, what, count, from, until }: Livelock): string {
   const number = String(count).replace(/\B(?=(\d{3})+$)/g, ",");
   const often = `${number} times in ${Math.round((until - from) / SECOND)} s`;
