@@ -186,6 +186,9 @@ function programOf(
   linux: () => LinuxNodes,
   isRemoved: (node: string) => boolean,
 ): Partial<SimulatedSystem> {
+  const portAt = (node: string): number => guests().launch(node).ports?.[0] ?? 0;
+  const isOpen = (node: string): boolean =>
+    guests().guests.surroundings.addresses.isOpen(node, `tcp/${portAt(node)}`);
   /** `later` are the nodes that are probed after this one. */
   const listens = async (
     { runtime, addressOf }: ServiceContext,
@@ -194,12 +197,10 @@ function programOf(
   ): Promise<void> => {
     // The runner makes its first probes before the simulation runs, when sockets are still real.
     await wait(runtime, 0);
-    const portAt = (each: string): number => guests().launch(each).ports?.[0] ?? 0;
     const port = portAt(node);
     if (port === 0) return;
     await accepts(addressOf(node), port).catch((error: unknown) => {
-      const { addresses } = guests().guests.surroundings;
-      const closed = later.filter((other) => !addresses.isOpen(other, `tcp/${portAt(other)}`));
+      const closed = later.filter((other) => !isOpen(other));
       throw new Stuck([node, ...closed], `has not opened its port ${port}`, error);
     });
   };
@@ -224,7 +225,9 @@ function programOf(
       await definition.setup?.(context);
     },
     async ready(context: ServiceContext) {
-      await listens(context, context.node);
+      // The kernel accepts at any open port, and an empty connection costs a Linux program as much as its probe.
+      const isNeedless = definition.ready !== undefined && linux().runs(context.node) && isOpen(context.node);
+      if (!isNeedless) await listens(context, context.node);
       const { ready } = guests().launch(context.node);
       if (ready !== undefined) await exec(context.node, ready, context.timeout);
       await definition.ready?.(context);
