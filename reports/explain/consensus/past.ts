@@ -60,15 +60,19 @@ export function pastsOf(incident: Incident<Recording>, culprit: NodeId | undefin
   const [only, another] = strings(nodes);
   const named = culprit ?? seen ?? (another === undefined && !failedMajorityOf(incident) ? only : undefined);
   const served = [window.culprit, window.against, ...witness].flatMap((operation) => operation?.node ?? []);
-  const concerned =
-    named === undefined
-      ? [...strings([lackedBy ?? null]), ...(failedMajorityOf(incident) ?? []), ...served, ...strings(nodes)]
-      : [named];
+  const concerned = [
+    ...strings([lackedBy ?? null]),
+    ...(failedMajorityOf(incident) ?? []),
+    ...served,
+    ...strings(nodes),
+  ];
   // The election of another node often explains what this one did. That of a stuck node's leader would only mislead.
   const since = scene.spans[0]?.from ?? Infinity;
   const successor = electionsIn(incident).findLast(({ time }) => time >= since)?.node;
-  const others = named === undefined || culprit !== undefined || successor === undefined ? [] : [successor];
-  return [...new Set([...concerned, ...others])]
+  const isMisleading = culprit !== undefined || failedMajorityOf(incident) !== undefined;
+  const elected = isMisleading || successor === undefined ? [] : [successor];
+  // A wrong result comes from the data of the leader, whichever node a client has asked.
+  return [...new Set(named === undefined ? [...elected, ...concerned] : [named, ...elected])]
     .filter((node) => scene.nodes.includes(node))
     .flatMap((node) => {
       const ofLog = logMilestones(incident, node);
@@ -101,10 +105,8 @@ function merged(milestones: readonly Milestone[]): Milestone[] {
         until === undefined
           ? `at ${at(time)}`
           : `from ${at(time)}${until < Infinity ? ` to ${at(until)}` : " on"}`;
-      const when =
-        same.length === 1
-          ? once
-          : `${same.length === 2 ? "twice" : `${same.length} times`}, from ${at(first.time)} to ${at(time)}`;
+      const count = same.length === 2 ? "twice, at" : `${same.length} times, between`;
+      const when = same.length === 1 ? once : `${count} ${at(first.time)} and ${at(time)}`;
       return { words: `${words} ${when}`, time };
     })
     .sort(byTime);
