@@ -62,9 +62,10 @@ async function play(fault: string, seed: number): Promise<RunResult> {
   return result;
 }
 
-// Those of regions are in network/region.test.ts, and those of traffic need services.
+// Those of regions are in network/region.test.ts, those of traffic need services, and stalls need programs.
 const ordinary = faults.filter(
-  ({ name, needs }) => !elsewhere.has(name) && !needs.includes("regions") && !needs.includes("traffic"),
+  ({ name, needs }) =>
+    !elsewhere.has(name) && !needs.some((each) => ["regions", "traffic", "stalls"].includes(each)),
 );
 
 describe.each(oneIn(2, ordinary).map(({ name }) => name))("%s", (name) => {

@@ -25,7 +25,7 @@ export interface StallPoint {
 
 /** What one kind of node provides so that its threads can be held. */
 export interface StallWatcher {
-  /** True if it holds a thread before a call. Otherwise it holds a callback after the call that it has waited for. */
+  /** True if it holds a thread before a call. Otherwise it holds back the completion of an asynchronous call. */
   readonly holdsThreads?: boolean;
   /** Whether the threads of this node can be held. */
   covers(node: NodeId): boolean;

@@ -28,7 +28,7 @@ export function describeStalls(trace: readonly ClusterEvent[]): string[] {
       const length = released === undefined ? "until the run ended" : `for ${lasting(released.time - time)}`;
       const place = `${detail.call} in ${detail.in}${detail.source === undefined ? "" : `, ${detail.source}`}`;
       return detail.isCallback === true
-        ? `${node}'s callback was held back ${length} after ${place}`
+        ? `${node}'s callback was held back ${length} at ${place}`
         : `${node}'s thread stood still ${length} before ${place}`;
     });
 }

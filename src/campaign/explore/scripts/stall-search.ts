@@ -1,6 +1,6 @@
 /** Chooses the next script that holds a thread, under one workload. It lists a scenario's points, and then tries them in turn. */
 import type { PlanInput } from "../../../../core/plan.ts";
-import { hashLabel } from "../../../../core/runtime/random.ts";
+import { hashLabel, seededRandom } from "../../../../core/runtime/random.ts";
 import type { Omission } from "../../../../core/scope.ts";
 import { type Stallable, type StallScenario, StallWriter } from "../../../../core/search/scripts/stalls.ts";
 import { amount, MORE_TIME, omitted } from "../../scope.ts";
@@ -14,9 +14,9 @@ const SHARE = 1 / 3;
 /** How many such scripts an exploration runs, since it has to run all that it lists. */
 const MOST_EXPLORED = 24;
 /** The turns by which each scenario begins later than the one before, and by which a point waits for each penalty. */
-const TURNS = { scenario: 1, penalty: 3 };
-/** A point is tried again with the other ending after so many times its first turn. */
-const SECOND_PASS = 4;
+const TURNS = { scenario: 0.5, penalty: 3 };
+/** A point is tried again, at a later arrival and with the other ending, after so many times its first turn. */
+const SECOND_PASS = 3;
 /** A load with which many calls are under way at once. */
 const LOAD: PlanInput = { rate: 60, concurrency: 9 };
 const FAILOVER_SECONDS = { least: 0.5, usual: 2, most: 8 };
@@ -137,18 +137,25 @@ export class StallSearch {
     if (validity !== "valid" || stallPoints.length === 0) return void this.#unlisted.add(scenario.name);
     const ranked = inOrder(stallPoints, scenario.hasOwnPoints ? this.#ordinary : new Set());
     if (!scenario.hasOwnPoints) for (const point of stallPoints) this.#ordinary.add(keyOfPoint(point));
-    const queued = ranked.flatMap(({ point, penalty }, i) =>
-      [true, false].map((isFirstTry): Queued => {
-        const restarts = (scenario.needsRestart === true || isOnDisk(point)) === isFirstTry;
-        const turn = from + (i + TURNS.penalty * penalty) / scenario.weight;
-        const steps = writer.atPoint(scenario, point, restarts);
-        return {
-          turn: isFirstTry ? turn : SECOND_PASS * (turn + TURNS.penalty),
-          pending: { event: "stall point", rank: RANKS.stall, steps, settings },
-          isFirstTry,
-        };
-      }),
-    );
+    const random = seededRandom(this.#seed).fork(scenario.name);
+    const queued = ranked.flatMap(({ point, penalty }, i): Queued[] => {
+      const turn = from + (i + TURNS.penalty * penalty) / scenario.weight;
+      const restarts = scenario.needsRestart === true || isOnDisk(point);
+      const at = (nth: number, withRestart: boolean): Pending => {
+        const steps = writer.atPoint(scenario, { ...point, nth }, withRestart);
+        return { event: "stall point", rank: RANKS.stall, steps, settings };
+      };
+      // A later arrival lies further within the disturbance.
+      const later = point.count > 1 ? [at(point.nth + random.between(1, point.count - 1), restarts)] : [];
+      return [
+        { turn, pending: at(point.nth, restarts), isFirstTry: true },
+        ...[...later, at(point.nth, !restarts)].map((pending) => ({
+          turn: SECOND_PASS * (turn + TURNS.penalty),
+          pending,
+          isFirstTry: false,
+        })),
+      ];
+    });
     this.#untried += ranked.length;
     this.#queue = [...this.#queue, ...queued].sort((a, b) => a.turn - b.turn);
   }
