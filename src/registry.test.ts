@@ -38,13 +38,14 @@ describe("what can be injected", () => {
       "restore",
       "quota",
       "upgrade",
+      "stall",
     ];
     expect(can).toEqual(names.filter((name) => !real.includes(name)));
     expect([...cannot]).toEqual([
       [expect.stringContaining("regions"), ["region-outage", "region-partition"]],
       [expect.stringContaining("services"), ofServices],
       [expect.stringContaining("maintenance"), ["defragment", "defragment-hunt"]],
-      ["", ["restore", "quota", "upgrade"]],
+      ["", ["restore", "quota", "upgrade", "stall"]],
     ]);
   });
 

@@ -23,8 +23,8 @@ import type { Nanos } from "../../core/history/op.ts";
 import { STALL } from "../../core/runtime/stalls.ts";
 import { type ClockChange, clockChanges, isReset } from "./clocks.ts";
 import { isCausedBy, narrowed } from "./fault-outages.ts";
+import { whileHeld } from "./faults/stalls.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";
-import { whileHeld } from "./stalls.ts";
 
 /** These take effect with their signal: a node may turn clients away long before it has shut down. */
 const GRACEFUL: ReadonlySet<string> = new Set(["stop", "upgrade"]);

@@ -7,9 +7,9 @@ import { lastStepIn, stepAt } from "../../core/script/position.ts";
 import { NOT_REACHED } from "../../core/script/steps.ts";
 import { isOutage } from "../../reports/explain/consensus/repetitions.ts";
 import { topFramesOf } from "../../reports/explain/crash.ts";
+import { describeStalls } from "../../reports/explain/faults/stalls.ts";
 import { culpritsOfKey } from "../../reports/explain/incident.ts";
 import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
-import { describeStalls } from "../../reports/explain/stalls.ts";
 import type { Story } from "../../reports/explain/story.ts";
 
 const LONGEST_RESULT = 40;

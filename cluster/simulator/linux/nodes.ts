@@ -17,6 +17,7 @@ import { CLIENTS } from "../network/network.ts";
 import { explained, LinuxComputer, type Neighbourhood, run, signalGroup } from "./computer.ts";
 import { pathInImage } from "./environment.ts";
 import { runsGo } from "./go/detect.ts";
+import { stallPointOf } from "./go/stall-points.ts";
 import { SIG } from "./kernel/abi.ts";
 import { Output } from "./kernel/files/devices.ts";
 import { Kernel, type KernelRuntime } from "./kernel/kernel.ts";
@@ -69,7 +70,7 @@ export class LinuxNodes implements Launcher {
   /** `mayStall` says whether the run has a fault that holds threads. */
   constructor(around: Neighbourhood, launches: ReadonlyMap<NodeId, Launch>, mayStall = false) {
     for (const [node, launch] of mayStall ? launches : [])
-      if (runsGo(launch)) this.#watches.set(node, new StallWatches());
+      if (runsGo(launch)) this.#watches.set(node, new StallWatches(stallPointOf));
     this.#around = around;
     this.#launches = launches;
     around.machines.onEvent(({ node, kind }) => {

@@ -4,6 +4,8 @@ import { unlessThrown } from "../../../../core/attempt.ts";
 import type { StallPoint } from "../../../../core/runtime/stalls.ts";
 import type { Task } from "../kernel/machine.ts";
 import { nameOf } from "../kernel/numbers.ts";
+import type { Process } from "../kernel/process.ts";
+import type { Thread } from "../kernel/thread.ts";
 import type { Frame, GoTables } from "./binary.ts";
 import { tablesOf } from "./functions.ts";
 
@@ -25,10 +27,11 @@ const STANDARD = new RegExp(
 
 /** By executable. Addresses are not randomized. */
 const knownTables = new Map<string, GoTables | undefined>();
+const tablesOfProcesses = new WeakMap<Process, GoTables | undefined>();
 const link = Buffer.alloc(16);
 
 /** Undefined unless the task runs a Go program. */
-export function knownTablesOf(task: Task): GoTables | undefined {
+function knownTablesOf(task: Task): GoTables | undefined {
   const { size, mtimeMs, ino } = statSync(`${task.proc}/exe`);
   const key = `${ino} ${size} ${mtimeMs}`;
   const tables = knownTables.get(key) ?? unlessThrown(() => tablesOf(task));
@@ -36,8 +39,13 @@ export function knownTablesOf(task: Task): GoTables | undefined {
   return tables;
 }
 
-/** Undefined if the thread runs only code of Go's runtime and library. */
-export function stallPointOf(task: Task, tables: GoTables): StallPoint | undefined {
+/** Undefined if the thread runs only code of Go's runtime and library, or no Go program at all. */
+export function stallPointOf({ task, process }: Thread): StallPoint | undefined {
+  // Go's runtime starts a second thread before any code of the program, and a shell that has yet to exec has only one.
+  if (process.threads.size < 2) return undefined;
+  if (!tablesOfProcesses.has(process)) tablesOfProcesses.set(process, knownTablesOf(task));
+  const tables = tablesOfProcesses.get(process);
+  if (tables === undefined) return undefined;
   const own: Frame[] = [];
   for (let at = task.framePointer, depth = 0; at > 0 && at < 2 ** 47 && depth < MOST_FRAMES; depth++) {
     if (task.read(at, link) < link.length) break;

@@ -116,7 +116,9 @@ export class StallSearch {
     const turn = this.#begun.size * TURNS.scenario;
     if (scenario === undefined || (this.#queue[0]?.turn ?? Infinity) <= turn) {
       const { pending, isFirstTry } = this.#queue.shift() ?? {};
-      const learn = (): void => void (this.#untried -= Number(isFirstTry));
+      const learn = (): void => {
+        if (isFirstTry) this.#untried--;
+      };
       return pending && { ...pending, learn };
     }
     this.#begun.add(scenario.name);

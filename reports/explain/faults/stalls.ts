@@ -1,8 +1,8 @@
 /** Where the threads that stalls have held stood still, and for how long. */
-import type { ClusterEvent } from "../../core/cluster.ts";
-import type { FaultSpan } from "../../core/history/fault-spans.ts";
-import { THREAD_HELD, THREAD_RELEASED } from "../../core/runtime/stalls.ts";
-import { lasting } from "../html/format.ts";
+import type { ClusterEvent } from "../../../core/cluster.ts";
+import type { FaultSpan } from "../../../core/history/fault-spans.ts";
+import { THREAD_HELD, THREAD_RELEASED } from "../../../core/runtime/stalls.ts";
+import { lasting } from "../../html/format.ts";
 
 /** A random run may have many stalls, and the last ones are nearest to its failure. */
 const MOST_DESCRIBED = 2;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { ClusterEvent } from "../../core/cluster.ts";
-import { spanOf } from "../../core/history/fault-spans.ts";
+import type { ClusterEvent } from "../../../core/cluster.ts";
+import { spanOf } from "../../../core/history/fault-spans.ts";
 import { describeStalls, whileHeld } from "./stalls.ts";
 
 const PLACE = { call: "fsync", in: "main.save" };
