@@ -94,8 +94,13 @@ export function longScript(store: Knowledge, writes: number, random: Random): St
 export function recoveryScript(store: Knowledge, absence: Absence, random: Random): Step[] {
   const sketch = withAbsence(store, absence, random);
   if (sketch.change !== undefined) settle(sketch);
-  if (sketch.chance(0.3)) sketch.restart(sketch.pick("rest", sketch.returned));
-  addTour(sketch, false);
+  const { returned } = sketch;
+  // A tour by transfers would pass over a node that never catches up, and a restart before the tour might repair that node.
+  addTour(sketch, true);
+  if (sketch.change === undefined && sketch.chance(0.3)) {
+    sketch.restart(sketch.pick("all", returned));
+    addTour(sketch);
+  }
   return store.hasLeader ? sketch.steps : withoutRoles(sketch.steps, store.nodes);
 }
 
