@@ -1,31 +1,40 @@
 # yaml-language-server: $schema=../../schemas/suite.json
-# With --budget 1h, the matrices with untilBudget go on with further seeds for an hour.
+#
+# A suite of tests. Run it with: npx faultline suite
+#
+# Each entry under matrices is a group of tests, with these fields:
+#   base         its settings, which add to the base of the whole suite; times are in seconds
+#   vary         makes one test for each combination of these values
+#   seeds        how often each test runs, each time with other random choices (default: 1)
+#   untilBudget  with a time limit such as --budget 1h, the tests go on with new seeds until then
+#
+# npx faultline list workloads and npx faultline list faults explain the names below.
 name: cluster
 base: { system: etcd, nodes: 3, duration: 20, faults: [partition, kill, clock], faultInterval: 3 }
 matrices:
-  - name: leaders # split brain and stale reads
+  - name: leaders # looks for split brain and stale reads, by cutting the leader off
     base: { workload: register, faults: [partition], target: isolate-leader, faultDuration: 3 }
     untilBudget: true
-  - name: crashes # lost writes
+  - name: crashes # looks for acknowledged writes that are lost
     base: { workload: set, faults: [partition, kill] }
     untilBudget: true
-  - name: watches # lost watch events
+  - name: watches # looks for lost watch events
     base: { workload: watch, workloadOptions: { compactions: 0 } }
     untilBudget: true
-  - name: compactions # apart, so that their known bugs excuse no other lost event
+  - name: compactions # separate, so that known bugs of compaction hide no other lost event
     base: { workload: watch }
     untilBudget: true
-  - name: leases # leases that end too early or too late
+  - name: leases # looks for leases that end too early or too late
     base: { workload: lease }
     untilBudget: true
   - name: locks
     base: { workload: lock }
     untilBudget: true
-  - name: hunt # with a budget, also drawn scripts with changes of members and transfers
+  - name: hunt # picks faults at random; with --budget, it also combines them with changes of members and leaders
     hunt: true
     base: { place: simulated, workload: register, faults: [partition, kill, pause, membership, transfer] }
     untilBudget: true
-    required: false # a machine that cannot simulate Linux programs leaves it out, and says so
-  - name: containers
+    required: false # if this machine cannot simulate Linux programs, the suite skips it and says so
+  - name: containers # runs real nodes in Docker
     base: { place: docker, workload: register }
-    required: false # a machine without Docker leaves it out, and says so
+    required: false # without Docker, the suite skips this test and says so

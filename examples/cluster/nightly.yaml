@@ -1,9 +1,18 @@
 # yaml-language-server: $schema=../../schemas/suite.json
-# With --budget 1h, the matrices with untilBudget go on with further seeds for an hour.
+#
+# A suite of tests. Run it with: npx faultline suite
+#
+# Each entry under matrices is a group of tests, with these fields:
+#   base         its settings, which add to the base of the whole suite; times are in seconds
+#   vary         makes one test for each combination of these values
+#   seeds        how often each test runs, each time with other random choices (default: 1)
+#   untilBudget  with a time limit such as --budget 1h, the tests go on with new seeds until then
+#
+# npx faultline list workloads and npx faultline list faults explain the names below.
 name: cluster
-base: { system: raftkv }
+base: { system: raftkv } # the built-in Raft key-value store
 matrices:
-  - name: leaders # split brain and stale reads
+  - name: leaders # looks for split brain and stale reads, by cutting the leader off
     base:
       nodes: 3
       duration: 40
@@ -13,7 +22,7 @@ matrices:
       faultDuration: 3
     vary: { raftkv.readMode: [safe, lease] }
     untilBudget: true
-  - name: watches # events that are lost when a node needs a snapshot, or a client reads slowly
+  - name: watches # looks for events that are lost when a node needs a snapshot, or a client reads slowly
     base:
       workload: watch
       nodes: 3
@@ -24,10 +33,10 @@ matrices:
       raftkv: { snapshotEvery: 10, catchUpEntries: 2, watchMaxEvents: 2, watchBuffer: 1 }
       network: { window: 2 }
       workloadOptions: { deletes: 0.4 }
-    vary: { workloadOptions.kept: [0.5, 0.9] } # watches that are often opened anew, and long ones
+    vary: { workloadOptions.kept: [0.5, 0.9] } # watches that are often reopened, and long-lived watches
     seeds: 2
     untilBudget: true
-  - name: idle # replicas and watches that catch up only when the next write arrives
+  - name: idle # looks for replicas and watches that catch up only when the next write arrives
     base:
       workload: quiet
       nodes: 3
@@ -37,7 +46,7 @@ matrices:
       raftkv: { peerTransport: datagram, maxInflightMessages: 2 }
       workloadOptions: { silenceMs: 0 }
     seeds: 2
-  - name: elections # many elections, whose messages arrive late
+  - name: elections # causes many elections, and delays their messages
     base:
       nodes: 5
       duration: 100
@@ -49,7 +58,7 @@ matrices:
       raftkv: { electionTicks: 6 } # twenty times the latency, or elections may never settle
     vary: { raftkv.preVote: [true, false] }
     untilBudget: true
-  - name: slow-reads # stale reads of one busy key, on slow networks and disks
+  - name: slow-reads # looks for stale reads of one busy key, on slow networks and disks
     base:
       nodes: 3
       duration: 15
@@ -61,7 +70,7 @@ matrices:
       disk: { syncMs: 20 }
       workloadOptions: { keys: 1 }
     untilBudget: true
-  - name: slow-leases # leases that are renewed at the last moment, or by a leader that is cut off
+  - name: slow-leases # tests leases that are renewed at the last moment, or by a leader that is cut off
     base:
       workload: lease
       nodes: 3
@@ -77,14 +86,14 @@ matrices:
       raftkv: { checkQuorum: false, leaseCheckpointMs: 2000 }
       workloadOptions: { pool: 20, maxTtl: 8 }
     untilBudget: true
-  - name: api # wrong responses to the options of ranges, transactions and leases
+  - name: api # looks for wrong responses to the options of ranges, transactions and leases
     base:
       workload: api
       nodes: 1
       duration: 20
       rate: 100
       faults: []
-      workloadOptions: # the hunt tests the rest of the API
+      workloadOptions: # these parts of the API are left to the matrix "hunt" below
         {
           auth: false,
           alarms: false,
@@ -95,14 +104,14 @@ matrices:
           largeBytes: 0,
         }
     untilBudget: true
-  - name: crashes # lost writes
+  - name: crashes # looks for acknowledged writes that are lost
     base: { workload: set, nodes: 3, duration: 15, faults: [partition, kill, power], faultInterval: 2 }
     seeds: 2
-  - name: clients # lost watch events, wrong leases and locks
+  - name: clients # looks for lost watch events, and for wrong leases and locks
     base: { nodes: 3, duration: 20, faults: [partition, kill, clock], faultInterval: 2 }
     vary: { workload: [watch, lease, lock] }
     seeds: 2
-  - name: handovers # leases, and reads under a leader's lease, across many short terms
+  - name: handovers # tests leases and lease-based reads while the leader changes often
     base:
       nodes: 3
       duration: 40
@@ -113,11 +122,11 @@ matrices:
     vary: { workload: [lease, register] }
     seeds: 2
     untilBudget: true
-  - name: hunt # picks workloads, faults and the store's settings by itself
+  - name: hunt # picks a random workload, faults and settings of the store for each seed
     hunt: true
     seeds: 10
     untilBudget: true
-  - name: containers
+  - name: containers # runs real nodes in Docker; the other matrices run in the simulator
     base: { place: docker, nodes: 3, duration: 20, faults: [partition, kill, clock], faultInterval: 3 }
     vary: { workload: [register, watch] }
-    required: false # a machine without Docker leaves it out, and says so
+    required: false # without Docker, the suite skips these tests and says so

@@ -8,7 +8,7 @@ import { queuePassword } from "./queue-password.ts";
 import { inProcess } from "./testing/in-process.ts";
 
 const root = await programFor([]);
-const SCREEN = { lines: 40, columns: 100 };
+const SCREEN = { lines: 52, columns: 100 };
 
 const call = (line: string) => inProcess(line.split(" ").filter(Boolean), tmpdir());
 const commandsIn = (help: string): string[] => help.match(/(?<=^ {2})[a-z]+(?= )/gm) ?? [];

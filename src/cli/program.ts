@@ -8,7 +8,15 @@ import { takeQueuePassword } from "./queue-password.ts";
 
 const ADVICE = `
 Use run for one test, hunt to search for bugs, suite every night, and repro to repeat a failure.
-Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 usage error, 255 internal error.`;
+New here? Try npx faultline demo, and then npx faultline init cluster in an empty folder.
+Each command explains its flags, as in npx faultline suite --help.
+
+Exit codes:
+  0    valid: no guarantee was violated
+  1    invalid: a guarantee was violated
+  2    unknown: too little was tested, for example because a fault never took effect
+  254  a mistake in the command or in one of your files
+  255  an internal error of Faultline`;
 
 type Loaders = { readonly [name: string]: () => Promise<Command> };
 

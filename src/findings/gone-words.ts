@@ -9,13 +9,14 @@ const MOST_NAMED = { faults: 8, violations: 3 };
 
 /** Of a script that has passed often enough, or that no longer applies. */
 export function passesSentence({ counted: passes, rate, explored }: Answer): string {
-  if (explored !== undefined) return "Its script no longer applies, so the listed cases ran in its place.";
+  if (explored !== undefined)
+    return "The steps that showed the bug no longer fit the code, so the hunt's systematic cases ran instead.";
   const { failed, runs, commit } = rate;
   const before =
     failed === 0
-      ? `How often it failed was never measured, so 1 in ${1 / ASSUMED_SHARE} is assumed.`
-      : `${commit ? `At commit ${commitName(commit)}` : "Before the fix"}, it failed in ${failed} of ${runs}.`;
-  return `Its script passed ${counted(passes, "run")}. ${before}`;
+      ? `How often they failed was never measured, so 1 run in ${1 / ASSUMED_SHARE} is assumed.`
+      : `${commit ? `At commit ${commitName(commit)}` : "Before the fix"}, they failed in ${failed} of ${runs}.`;
+  return `The steps that showed the bug passed ${counted(passes, "run")}. ${before}`;
 }
 
 /** What the hunt has done, or why none ran, and the other violations. */
@@ -23,16 +24,19 @@ export function huntSentences(answer: Answer): string[] {
   const { state, hunt, whyNoHunt, foundIn, isKept, counted: passes } = answer;
   const others = otherSentences(answer);
   if (foundIn === "an earlier hunt")
-    return ["A script that an earlier hunt of repro has found still breaks the same guarantee.", ...others];
+    return ["The steps that an earlier repro found in its hunt still break the same guarantee.", ...others];
   if (foundIn !== undefined && hunt !== undefined)
     return [
-      `Its script passed ${counted(passes, "run")}, but a hunt broke the same guarantee after ${sizeOf(hunt)}.`,
-      ...(isKept ? ["The next repro tries this new script first."] : []),
+      `The steps that showed the bug passed ${counted(passes, "run")}, but a hunt broke the same guarantee after ${sizeOf(hunt)}.`,
+      ...(isKept ? ["The next repro tries these new steps first."] : []),
       ...others,
     ];
   if (hunt !== undefined) return [...ofCleanHunt(hunt, state === "gone"), ...others];
   const isPass = state === "gone" && whyNoHunt !== undefined;
-  return [...(isPass ? [`No hunt looked for a partial fix, since ${whyNoHunt}.`] : []), ...others];
+  return [
+    ...(isPass ? [`The fix may be partial: no hunt looked for other ways to fail, since ${whyNoHunt}.`] : []),
+    ...others,
+  ];
 }
 
 function ofCleanHunt(hunt: HuntEvidence, isGone: boolean): string[] {
@@ -43,16 +47,18 @@ function ofCleanHunt(hunt: HuntEvidence, isGone: boolean): string[] {
   return [
     `A hunt of ${sizeOf(hunt)} with the workload ${workload} did not break the same guarantee${isGone ? " either" : ""}.`,
     [
-      faults.length === 0 ? "No fault took effect in that hunt." : `Its faults were ${listed(named)}.`,
+      faults.length === 0 ? "No fault took effect in that hunt." : `The hunt injected ${listed(named)}.`,
       ...(untriedFaults.length > 0 ? [`It did not test ${listed(untriedFaults)}.`] : []),
       ...(undecided > 0 ? [`${counted(undecided, "run")} had no verdict.`] : []),
     ].join(" "),
     ...(hasNamedFaults
-      ? ["It could draw only the faults that you named, since the system does not declare swarm.faults."]
+      ? [
+          "The hunt used only the faults that you named. To try more, list the faults that the system survives in its swarm.faults.",
+        ]
       : []),
     ...(cutShort
       ? [
-          `${cutShort.by} cut it short of up to ${cutShort.wholeRuns} runs, so it may have missed a partial fix.`,
+          `${cutShort.by} ended the hunt early, so it may have missed a partial fix. A whole hunt has up to ${cutShort.wholeRuns} runs.`,
         ]
       : []),
   ];

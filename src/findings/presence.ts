@@ -67,7 +67,7 @@ const MOST_IN_VAIN = 8;
 
 export const NO_PLAN: Presence = {
   state: "unknown",
-  why: "it has no stored plan",
+  why: "no failing run of it is stored, so there is nothing to repeat",
   ...{ runs: 0, counted: 0, needed: 0, rate: { failed: 0, runs: 0 } },
 };
 
@@ -170,16 +170,16 @@ function attempt(plan: PlanInput, lab: Lab): Promise<Run | UsageError> {
 
 /** Undefined if the run is valid, its faults took effect, and its conditions held. */
 export function whyNoPass({ result, history }: Run, signatures: readonly string[] = []): string | undefined {
-  if (result.validity === "invalid") return `its plan fails in another way: ${result.summary}`;
+  if (result.validity === "invalid") return `its run now fails in another way: ${result.summary}`;
   const unmet = unmetIn(history);
   if (unmet !== undefined) return `its script does not reach the situation: ${unmet.lack}`;
-  if (result.validity === "unknown") return `its plan gives no verdict: ${result.summary}`;
+  if (result.validity === "unknown") return `its run gives no verdict: ${result.summary}`;
   if (signatures.length > 0 && signatures.every((each) => isUnchecked(each, result)))
     return "the messages of its runs cannot be checked for the rule that it broke";
   if (!result.vacuous) return undefined;
   if (result.missedSteps) return `a step of its script does not happen any more: ${result.summary}`;
   return result.faults.some(({ starts }) => starts > 0)
-    ? "a fault of its plan has no effect any more"
+    ? "a fault that its run injects has no effect any more"
     : "none of its plan's faults starts; if it needs none, give it faults: []";
 }
 

@@ -103,7 +103,7 @@ it("neither lets an acceptance lapse nor blames a commit for an experiment with 
   for (const output of experiment.outputs)
     expect(output).toContain("--set workloadOptions.consistency=linearizable");
   expect(experiment.outputs[0]).toContain(
-    "--trials ends each cell of reads after 1 trial, in spite of untilBudget",
+    "--trials ends each test of reads after 1 trial, in spite of untilBudget",
   );
   commit(reads("serializable"));
   const { result, tracked } = await night();
@@ -117,7 +117,7 @@ it("calls a finding gone neither if its cell did not run, nor if its matrix was 
   await call(`accept ${id} --reason rare`);
 
   commit(PLAIN);
-  const why = "no cell has its settings any more";
+  const why = "no test of the suite has its settings any more";
   expect(await night()).toMatchObject({ result: [0, "unconfirmed"], tracked: [{ why }] });
   commit(reads("linearizable"));
   expect((await night(" --budget 1ms")).result).toEqual([2, "unconfirmed"]);

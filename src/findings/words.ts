@@ -48,7 +48,7 @@ function historyOf({ id, state, seen, accepted, why, evidence }: TrackedFinding)
     gone: [
       evidence === undefined ? "no run shows it any more" : evidenceInWords(evidence),
       ...lastSeen,
-      `only repro ${id} hunts for a partial fix`,
+      `to rule out a partial fix, run npx faultline repro ${id}`,
       ...(accepted === undefined ? [] : [`remove it from ${ACCEPTED}`]),
     ],
     unconfirmed: [
@@ -63,7 +63,7 @@ function historyOf({ id, state, seen, accepted, why, evidence }: TrackedFinding)
 /** Why a finding is passing: "0 of 24 runs fail; at commit 4e1d2aa, 19 of 20 did". */
 export function evidenceInWords({ counted: passes, rate, explored, neighbours }: Evidence): string {
   if (explored !== undefined)
-    return `its script no longer applies, and none of the ${counted(explored, "case")} near it fails in that way`;
+    return `the steps that showed it no longer fit the code, and none of ${counted(explored, "similar case")} fails in that way`;
   return `0 of ${passes} runs fail${neighboursInWords(neighbours)}; ${rateInWords(rate)}`;
 }
 
@@ -74,12 +74,13 @@ function neighboursInWords({ tried, all }: Evidence["neighbours"] = { tried: 0, 
 }
 
 export function passesInWords({ counted: passes, needed, rate }: Evidence): string {
-  return `${passes} of the ${needed} passes that it needs have counted (${rateInWords(rate, "runs failed")})`;
+  return `it takes ${needed} passing runs to trust a fix, and there ${passes === 1 ? "is" : "are"} ${passes} so far (${rateInWords(rate)})`;
 }
 
-export function rateInWords({ failed, runs, commit }: Rate, verb = "did"): string {
-  if (failed === 0) return `its rate was never measured, and 1 in ${1 / ASSUMED_SHARE} is assumed`;
-  return `${commit ? `at commit ${commitName(commit)}` : "when it was last seen"}, ${failed} of ${runs} ${verb}`;
+export function rateInWords({ failed, runs, commit }: Rate): string {
+  if (failed === 0)
+    return `how often it fails was never measured, so 1 run in ${1 / ASSUMED_SHARE} is assumed`;
+  return `${commit ? `at commit ${commitName(commit)}` : "when it was last seen"}, ${failed} of ${runs} runs failed`;
 }
 
 /** Why these findings keep a campaign from being valid, if one does. */
@@ -128,7 +129,7 @@ export function extentOf({
   failed,
 }: TrackedFinding): string {
   if (trials === undefined)
-    return state === "ongoing" ? "no trial showed it, but its script still fails" : "";
+    return state === "ongoing" ? "no trial showed it, but the steps that once showed it still fail" : "";
   const where =
     cells.length > 3 ? `${cells.slice(0, 2).join("; ")} and ${cells.length - 2} more` : cells.join("; ");
   const reruns =

@@ -13,7 +13,7 @@ export function withKnownBugs(suite: string, version: string | undefined): strin
   if (version === undefined)
     return suite.replace(
       "name:",
-      "# etcd was not installed, so no matrix lists its bugs under known.\nname:",
+      "# etcd was not installed, so init could not list the known bugs of your version.\nname:",
     );
   return suite.replace(/^ {2}- name: (\w+).*\n(?: {4}.*\n)*/gm, (matrix, name: string) => {
     const items = knownBugs(version)
@@ -23,6 +23,6 @@ export function withKnownBugs(suite: string, version: string | undefined): strin
           `      - "${finding}" # etcd-io/etcd#${reference}, fixed in ${fixedIn}\n`,
       );
     if (items.length === 0) return matrix;
-    return `${matrix}    known: # bugs of etcd ${version}; remove a line once your version has its fix\n${items.join("")}`;
+    return `${matrix}    known: # bugs of etcd ${version}, which do not fail the suite; remove a line once your version has its fix\n${items.join("")}`;
   });
 }

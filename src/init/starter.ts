@@ -86,7 +86,8 @@ const NAMESPACES = "      - run: sudo sysctl -w kernel.apparmor_restrict_unprivi
 const servers = (packages: readonly string[]): string =>
   `      - run: sudo apt-get update && sudo apt-get install -y ${packages.join(" ")}\n${NAMESPACES}`;
 
-const DOCKER = "      - run: docker info # without Docker, the suite would leave its containers out\n";
+const DOCKER =
+  "      - run: docker info # fails without Docker, so that the tests in containers are never skipped\n";
 
 const SERVER_PACKAGES = {
   postgres: "postgresql",

@@ -39,6 +39,7 @@ export function withVariation(failure: string, variation: string | undefined): s
 export function passedInWords(presence: Presence): string {
   const { state, counted: passes, rate, why } = presence;
   if (state !== "gone") return `${why}; ${passesInWords(presence)}`;
-  const before = rate.failed > 0 ? `with the bug, ${rate.failed} of ${rate.runs} did` : rateInWords(rate);
+  const before =
+    rate.failed > 0 ? `with the bug, ${rate.failed} of ${rate.runs} runs failed` : rateInWords(rate);
   return `0 of ${passes} runs fail; ${before}`;
 }

@@ -80,7 +80,7 @@ describe("a pause of 3 s, under a watchdog of 5 s", () => {
       .write("a.yaml", { failed, varyTimings: true, script })
       .write("suite.json", { name: "s", matrices: [{ name: "m", scenarios: "a.yaml" }] })
       .run({ args: "suite suite.json --config dog.config.mjs --jobs 1 --shrink-budget 0" });
-    expect(out).toMatch(/a.yaml fails when varied: seed \d+, script.1.duration/);
+    expect(out).toMatch(/a.yaml failed in a run that differs from its file: seed \d+, script.1.duration/);
   });
 
   it("is not stretched by the night that tests the fix of a shorter watchdog", async () => {

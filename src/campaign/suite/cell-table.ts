@@ -14,11 +14,11 @@ import { percentOf } from "./trend-words.ts";
 
 /** On a narrow screen, each row becomes a block. */
 export const CELL_TABLE_STYLE = `${CELL_CHART_STYLE}
-#cells td{max-width:none;padding-block:.55rem;overflow-wrap:anywhere}#cells td:first-child{width:1%;white-space:nowrap}
-#cells td:nth-child(2){width:40%;padding-right:1.4rem}#cells td:last-child{width:300px;padding-right:0}
-@media (max-width:860px){#cells thead{display:none}#cells :is(table,tbody){display:block}
-#cells tr{display:flex;flex-flow:column;gap:.25rem;padding:.6rem 0;border-top:1px solid var(--line)}
-#cells tr td:nth-child(n){width:auto;padding:0;border:0}#cells td::before{content:none}}
+#tests td{max-width:none;padding-block:.55rem;overflow-wrap:anywhere}#tests td:first-child{width:1%;white-space:nowrap}
+#tests td:nth-child(2){width:40%;padding-right:1.4rem}#tests td:last-child{width:300px;padding-right:0}
+@media (max-width:860px){#tests thead{display:none}#tests :is(table,tbody){display:block}
+#tests tr{display:flex;flex-flow:column;gap:.25rem;padding:.6rem 0;border-top:1px solid var(--line)}
+#tests tr td:nth-child(n){width:auto;padding:0;border:0}#tests td::before{content:none}}
 @media (width>640px){#slowdowns td:not(.num){min-width:7rem}}`;
 
 /** What needs a reader's attention comes first. */
@@ -64,10 +64,10 @@ export function cellSection(
       ];
     });
   return {
-    title: "Cells",
+    title: "Tests",
     from: "markdown",
     isProminent: true,
-    columns: ["State", "Cell, and what it tested", "Results", "Last nights"],
+    columns: ["State", "Test, and what it covered", "Results", "Last nights"],
     rows,
   };
 }
@@ -120,7 +120,7 @@ function basisOfFailover(failovers: number | undefined, runs: number): string {
 export function whyInconclusive({ state, toothless, valid, invalid, unknown }: CellSummary): string {
   if (state === "not run") return "the suite ended before its first trial";
   if (state === "vacuous")
-    return `${toothless.join(", ")} never took effect; raise its duration, rate or seeds`;
-  if (unknown === 0) return "a finding of this cell may still be there";
+    return `${toothless.join(", ")} never took effect; raise the test's duration, rate or seeds`;
+  if (unknown === 0) return "a bug that this test found earlier may still be there";
   return `${unknown} of ${counted(valid + invalid + unknown, "trial")} could not be decided`;
 }

@@ -61,9 +61,9 @@ const page = renderPage(whole, (path) => `../../../${path}`);
 describe("the page of a suite", () => {
   it("says in a sentence what broke, and what of it is new", () => {
     expect(page).toContain(
-      "<h1>1 ongoing finding; 1 internal error, 1 inconclusive cell and 1 cell never run</h1>",
+      "<h1>1 ongoing finding; 1 internal error, 1 inconclusive test and 1 test never run</h1>",
     );
-    expect(page).toContain("9 trials in 6 cells, 3 not run");
+    expect(page).toContain("9 trials in 6 tests, 3 not run");
     for (const { id, state } of summary.cells)
       expect(textOf(page)).toContain(`${state === "impossible" ? "skipped" : state}${id}`);
   });
@@ -142,7 +142,7 @@ describe("a night that has become slower", () => {
 it("is told to build servers: failures, errors and what was skipped", () => {
   const xml = renderJUnit(whole);
   expect(xml).toContain('tests="6" failures="1" errors="3" skipped="1"');
-  expect(xml).toContain('<error type="vacuous" message="vacuous: pause never took effect; raise its');
+  expect(xml).toContain('<error type="vacuous" message="vacuous: pause never took effect; raise the');
   expect(xml).toContain('<error type="not run"');
   expect(renderJUnit(summaryOfSuite({ ...summary, cells: [cell("thin", "unknown")] }, ""))).toMatch(
     /errors="1".*<error type="unknown"/s,

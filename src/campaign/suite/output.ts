@@ -81,12 +81,20 @@ export function summaryOfSuite(
       ...(stale === undefined ? [] : [staleFact(stale)]),
       ...(isSpeedShown ? trendFacts(trend) : []),
       ...(overrides.length > 0
-        ? [["with ", span("code", overrides.join(" ")), "; compared only with nights of the same overrides"]]
+        ? [
+            [
+              "with ",
+              span("code", overrides.join(" ")),
+              ", so it is compared only with earlier runs of the suite that had the same flags",
+            ],
+          ]
         : []),
       ...cells
         .filter((cell) => cell.state === "vacuous" || cell.state === "unknown")
-        .map((cell) => `${cell.state} ${cell.id}: ${whyInconclusive(cell)}`),
-      ...cells.flatMap(({ id, variation }) => (variation ? `${id} fails when varied: ${variation}` : [])),
+        .map((cell) => `the test ${cell.id} is inconclusive: ${whyInconclusive(cell)}`),
+      ...cells.flatMap(({ id, variation }) =>
+        variation ? `${id} failed in a run that differs from its file: ${variation}` : [],
+      ),
       ...(done < planned || suite.isInterrupted || broken.length > 0
         ? [["resume: ", span("code", resume)]]
         : []),
@@ -134,13 +142,13 @@ function headlineOf(suite: SuiteSummary): string {
   const counts = {
     "usage error": broken.filter(({ refused }) => refused),
     "internal error": broken.filter(({ refused }) => !refused),
-    "inconclusive cell": cells.filter(({ state }) => state === "unknown" || state === "vacuous"),
+    "inconclusive test": cells.filter(({ state }) => state === "unknown" || state === "vacuous"),
   };
   const parts = Object.entries(counts).flatMap(([noun, { length }]) =>
     length > 0 ? counted(length, noun) : [],
   );
   const untried = cells.filter(({ state }) => state === "not run").length;
-  if (done > 0 && untried > 0) parts.push(`${counted(untried, "cell")} never run`);
+  if (done > 0 && untried > 0) parts.push(`${counted(untried, "test")} never run`);
   if (suite.stale !== undefined) parts.push("a stale build");
   if (done > 0 && (suite.isInterrupted || (suite.state === "unknown" && parts.length === 0)))
     parts.push(INTERRUPTED);
@@ -151,7 +159,7 @@ function headlineOf(suite: SuiteSummary): string {
 }
 
 function extentOf({ cells, done, planned }: SuiteSummary): string {
-  return `${counted(done, "trial")} in ${counted(cells.length, "cell")}${done < planned ? `, ${planned - done} not run` : ""}`;
+  return `${counted(done, "trial")} in ${counted(cells.length, "test")}${done < planned ? `, ${planned - done} not run` : ""}`;
 }
 
 /** A cell fails for its findings, and for slowdowns beyond a limit. An optional one that cannot run is skipped. */

@@ -70,16 +70,18 @@ export async function reviewSuite(
         const home =
           last || (isAccepted && !isBorrowed(record)) ? homeOf(record, last?.cells, part) : undefined;
         const isLeftOut = cells.some(({ id, impossible }) => impossible && last?.cells?.includes(id));
-        const homeless = isLeftOut ? "its cell cannot run here" : "no cell has its settings any more";
+        const homeless = isLeftOut
+          ? "the test that found it cannot run here"
+          : "no test of the suite has its settings any more";
         if (home === undefined) return last && homeless;
         homes.set(record.id, home);
         const isOwn = last?.cells?.includes(home.id) || hasSettingsOf(record, home.given);
         const doubt = !isOwn
           ? homeless
           : !decided.has(home.id)
-            ? "its cell has no verdict"
+            ? "the test that found it has no verdict"
             : unlessGone(lastInMain(record)) && !hasSettingsOf(record, home.given)
-              ? "its plan was run with overrides"
+              ? "flags have changed the settings with which it was found"
               : undefined;
         const passes = passesIn(home, trials).length;
         const unsure = stale === undefined ? last && doubt : "the build was stale";

@@ -16,10 +16,10 @@ export function scopeOfSuite(
   const left = sum(({ id, planned }) => planned - (byCell.get(id)?.length ?? planned));
   const trials = [...byCell.values()].flat();
   const open = trials.find(({ status }) => status === "unknown");
-  const reason = open && `in cell ${open.cell}: ${open.summary.split("\n", 1)[0]}`;
+  const reason = open && `in test ${open.cell}: ${open.summary.split("\n", 1)[0]}`;
   const ofTrials = [...byCell].map(([id, own]) => {
     const scope = scopeOfCell(own);
-    return cells.length > 1 ? within(`cell ${id}`, scope, ["checker", "operation", "fault"]) : scope;
+    return cells.length > 1 ? within(`test ${id}`, scope, ["checker", "operation", "fault"]) : scope;
   });
   return mergeScopes([
     {

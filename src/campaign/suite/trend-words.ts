@@ -11,8 +11,8 @@ import { WATCHED } from "./suite.ts";
 import type { CellFigure, Increase, NightName, Obstacle, Slowdown, Trend, Uncompared } from "./trend.ts";
 
 const OBSTACLES: { readonly [why in Obstacle]: string } = {
-  "no earlier night": "no earlier night has run with these settings",
-  "same commit": "the earlier nights tested the same commit",
+  "no earlier night": "the suite has not run with these settings before",
+  "same commit": "the earlier runs of the suite tested the same commit",
   "same seeds": "the nights repeat the same few seeds",
   "too few runs": "the nights have too few runs to tell a slowdown from chance",
 };
@@ -60,8 +60,8 @@ export function trendFacts({
   }
   if (since === undefined || compared.length === 0)
     return uncompared.length === 0
-      ? ["speed not compared: no cell has a valid run with fixed settings"]
-      : [...doubts, `speed not compared yet: ${obstaclesInWords(uncompared)}`];
+      ? ["not checked for slowdowns: that needs a passing run of a test with fixed settings"]
+      : [...doubts, `not checked for slowdowns yet: ${obstaclesInWords(uncompared)}`];
   const comparison: Text = [
     `no ${doubts.length > 0 ? "certain " : ""}slowdown found: compared ${figuresInCells(compared)} with `,
     `${counted(nights, "earlier night")}, back to `,
@@ -74,11 +74,11 @@ export function trendFacts({
   return [...doubts, comparison, ...rest];
 }
 
-/** "failover time in 1 cell, and median latency and p99 latency in 2 cells" */
+/** "failover time in 1 test, and median latency and p99 latency in 2 tests" */
 function figuresInCells(all: readonly CellFigure[]): string {
   const byCount = groupBy([...groupBy(all, ({ figure }) => figure).values()], ({ length }) => length);
   return [...byCount]
-    .map(([count, own]) => `${namesOf(own.flat())} in ${counted(count, "cell")}`)
+    .map(([count, own]) => `${namesOf(own.flat())} in ${counted(count, "test")}`)
     .join(", and ");
 }
 
@@ -86,19 +86,19 @@ function figuresInCells(all: readonly CellFigure[]): string {
 function obstaclesInWords(all: readonly Uncompared[]): string {
   const why = listed([...new Set(all.map((each) => OBSTACLES[each.why]))]);
   const waits = all.flatMap(({ moreNights }) => moreNights ?? []);
-  if (waits.length === 0) return `${why}. Give the cells more seeds, and each night another --seed`;
+  if (waits.length === 0) return `${why}. Give the tests more seeds, and each night another --seed`;
   const [least, most] = [Math.min(...waits), Math.max(...waits)];
-  const nights = `${least < most ? `${least} to ` : ""}${counted(most, "more night")}`;
+  const nights = `${least < most ? `${least} to ` : ""}${counted(most, "more nightly run")}`;
   const rest = waits.length < all.length ? "; some figures need more seeds" : "";
   return `${why}. A comparison needs about ${nights}${most > 1 ? ", each" : ""} with a new commit and another --seed${rest}`;
 }
 
-/** "failover time +31% in leaders; p99 latency +20% to +45% in 3 cells" */
+/** "failover time +31% in leaders; p99 latency +20% to +45% in 3 tests" */
 function increasesInWords(all: readonly Increase[]): string {
   const changes = [...groupBy(all, ({ figure }) => figure)].map(([figure, own]) => {
     const sorted = own.toSorted((a, b) => a.after / a.before - b.after / b.before);
     const range = [...new Set([sorted[0], sorted.at(-1)].map((each) => percentOf(each as Increase)))];
-    const where = own.length === 1 ? own[0].cell : counted(own.length, "cell");
+    const where = own.length === 1 ? own[0].cell : counted(own.length, "test");
     return `${FIGURES[figure].name} ${range.join(" to ")} in ${where}`;
   });
   return changes.join("; ");
@@ -167,7 +167,7 @@ export function slowdownSection(slowdowns: readonly Slowdown[] = []): Section {
     title: "Slowdowns",
     from: "markdown",
     isProminent: true,
-    columns: ["Cell", "Figure", ...numeric("Before", "Since", "Change"), "When", "Remark"].filter(isShown),
+    columns: ["Test", "Figure", ...numeric("Before", "Since", "Change"), "When", "Remark"].filter(isShown),
     rows: rows.map((row) => row.filter(isShown)),
     notes: rows.length === 0 ? [] : [`The figures are medians of the runs of several nights. ${note}`],
   };

@@ -116,7 +116,7 @@ describe("a few nights", () => {
     expect(slowdownTally(trendAfter(4))).toBe("median latency may have become worse");
     const [{ moreNights }] = trendAfter(4).uncompared;
     expect(trendFacts(trendAfter(4)).map(plain).join()).toMatch(
-      new RegExp(`possibly slower.*latency \\+700% in calm.*about ${moreNights} more nights`),
+      new RegExp(`possibly slower.*latency \\+700% in calm.*about ${moreNights} more nightly runs`),
     );
     expect([3, 4].map((count) => trendAfter(count + moreNights).slowdowns.length)).toEqual([0, 1]);
   });
@@ -124,7 +124,7 @@ describe("a few nights", () => {
   it("claim only the comparisons that they made", () => {
     const trend = trendOf(nightsOf(8, ["a", 10], ["b", 10]), { outage: 20 });
     expect(trendFacts(trend).map(plain)).toEqual([
-      "no slowdown found: compared median latency in 1 cell with 1 earlier night, back to commit a",
+      "no slowdown found: compared median latency in 1 test with 1 earlier night, back to commit a",
     ]);
     expect(slowdownTally(trend)).toBe("the limit on mean outage could not be checked");
   });

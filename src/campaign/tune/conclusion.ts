@@ -31,7 +31,7 @@ export interface Conclusion {
 }
 
 const ONLY_COMPUTING =
-  "The simulator charges nothing for computing, so it also sees no effect of a setting that only changes how much a node computes.";
+  "Computing takes no time in the simulator, so it also sees no effect of a setting that only changes how much a node computes.";
 
 /**
  * Concludes from candidates that were run with the same seeds, of which there are at least two. `realCommand` gives the

@@ -266,7 +266,7 @@ export const metrics: readonly Metric[] = [
   {
     name: "unserved",
     unit: "%",
-    summary: "operations that did not succeed",
+    summary: "the share of operations that did not succeed",
     better: "less",
     most: 100,
     ofRequests: true,
@@ -286,7 +286,7 @@ export const metrics: readonly Metric[] = [
   {
     name: "latency",
     unit: "ms",
-    summary: "median time from when a request was due until its response",
+    summary: "median time from when a request was due to be sent until its response",
     better: "less",
     ofRequests: true,
     measure: (measured, requests) => latency(measured, requests, 0.5),
@@ -294,7 +294,7 @@ export const metrics: readonly Metric[] = [
   {
     name: "latency-p99",
     unit: "ms",
-    summary: "p99 of the time from when a request was due until its response",
+    summary: "99th percentile of the time from when a request was due to be sent until its response",
     better: "less",
     ofRequests: true,
     measure: (measured, requests) => latency(measured, requests, 0.99),

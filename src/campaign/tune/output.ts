@@ -49,11 +49,11 @@ export function summaryOfTuning(
   const verdict = exitCode === 0 && !rated.some(isOpen) ? "valid" : "unknown";
   const [headline, ...answers] = answersOf(conclusion);
   const seeds = Math.min(...rated.map(({ readings }) => readings.length));
+  const meanings = study.metrics.map((name) => [
+    span("strong", name),
+    ` (${metricOf(name).unit}): ${metricOf(name).summary}.`,
+  ]);
   const method = [
-    ...study.metrics.map((name) => [
-      span("strong", name),
-      ` (${metricOf(name).unit}): ${metricOf(name).summary}.`,
-    ]),
     span(
       "muted",
       `Figures are means over the seeds, with 95% confidence intervals (studentized bootstrap). Each goal is divided by that of the configuration with the best mean. The ratio's interval comes from a paired permutation test, with Bonferroni's correction for the pairs of configurations in a network. Two are equivalent if the whole interval is within ${study.margin}%, and a configuration is worse if its ratio is beyond that margin and the interval excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds. ◆ marks the Pareto front of the goal and the limited metrics.`,
@@ -84,6 +84,7 @@ export function summaryOfTuning(
     sections: [
       ...study.networks.map((network) => networkSection(conclusion, network)),
       operationsSection(conclusion),
+      { title: "What was measured", from: "terminal", notes: meanings },
       {
         title: "More configurations that broke a guarantee",
         from: "terminal",
@@ -155,8 +156,9 @@ function simulatorLines({ beyondSimulator, vacuous }: Conclusion): Text[] {
 
 function howToApply(chosen: Study["base"]): Text {
   const flags = setFlags(chosen);
-  if (flags.length === 0) return "To apply the choice, keep the study's base as it is.";
-  return ["To apply the choice, add these flags to a run or a campaign: ", span("code", flags.join(" "))];
+  if (flags.length === 0)
+    return "To apply the choice, keep the settings under base in the study's file as they are.";
+  return ["To apply the choice, add these flags to run, hunt or suite: ", span("code", flags.join(" "))];
 }
 
 function violationLines(rated: Rated, { networks }: Study): Text[] {
@@ -197,5 +199,5 @@ function objective({ goal, limits, margin }: Study): string {
     return `${metric} ${better === "less" ? "≤" : "≥"} ${limit}${unit.startsWith("/") ? "" : " "}${unit}`;
   });
   const extreme = metricOf(goal).better === "less" ? "lowest" : "highest";
-  return `Goal: the ${extreme} ${goal.replace(/^latency(?=\.|$)/, "median latency")}${bounds.length > 0 ? ` with ${bounds.join(", ")}` : ""}. Margin of equivalence: ${margin}%. `;
+  return `Goal: the ${extreme} ${goal.replace(/^latency(?=\.|$)/, "median latency")}${bounds.length > 0 ? ` with ${bounds.join(", ")}` : ""}. Configurations within ${margin}% of each other count as equivalent. `;
 }

@@ -24,7 +24,7 @@ export function whyBeyondSimulator(study: Study, rated: readonly Rated[]): strin
   const simulated = rated.filter(({ plan }) => isDeterministic(plan));
   const asked = [...decisive(study), leading(study, rated) ?? []].flat();
   const hasCost = simulated.some(({ plan }) => (plan.processor?.requestMs ?? 0) > 0);
-  const cause = `The simulator cannot answer this question for real nodes, because it charges ${hasCost ? "only processor.requestMs" : "nothing"} for computing`;
+  const cause = `The simulator cannot answer this question for real nodes, because in it computing takes ${hasCost ? "only the time of processor.requestMs" : "no time"}`;
   if (simulated.length === 0) return undefined;
   if (asked.some(isThroughput))
     return `${cause}. Real nodes may run out of CPU sooner, which can change the throughputs and their order.`;

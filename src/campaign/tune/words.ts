@@ -46,7 +46,7 @@ export function named(metric: string, known: Figures): string {
   return `${metric} ${measure(metric, known)}`;
 }
 
-/** "2.1× the outage (97.5% interval 0.9 to 3.4); about 20 seeds would decide". */
+/** "2.1× the outage (97.5% interval 0.9 to 3.4); about 20 seeds would decide (--trials 20)". */
 export function compared(
   { goal }: { readonly goal?: string | undefined },
   { ratio, confidence, seedsNeeded }: Omit<Comparison, "verdict">,
@@ -54,6 +54,7 @@ export function compared(
   if (Number.isNaN(ratio.value))
     return `no seed measured ${goal} above 0, so there is no ratio; use longer runs`;
   const [value, low, high] = [ratio.value, ratio.low, ratio.high].map(factor);
-  const more = seedsNeeded === undefined ? "" : `; about ${seedsNeeded} seeds would decide`;
+  const more =
+    seedsNeeded === undefined ? "" : `; about ${seedsNeeded} seeds would decide (--trials ${seedsNeeded})`;
   return `${value}× the ${goal} (${Math.floor(1_000 * confidence) / 10}% interval ${low} to ${high})${more}`;
 }

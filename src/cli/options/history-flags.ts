@@ -33,8 +33,14 @@ export function withCheckFlags(command: Command): Command {
     command
       .addOption(systemOption())
       .addOption(allowOption())
-      .option("-w, --workload <name>", "use this workload's checkers (default: the run's own)")
-      .option("-m, --model <name>", "the model to check against (faultline list models; default: inferred)")
+      .option(
+        "-w, --workload <name>",
+        "check the history as this workload would (default: the run's own workload)",
+      )
+      .option(
+        "-m, --model <name>",
+        "the data type that the history must behave like, such as a register (see faultline list models; default: inferred)",
+      )
       .option("--init <json>", "initial value of each object (default: empty)")
       .option("--consistency <models>", "consistency models of transactions (default: strict-serializable)")
       .addOption(new AliasOption("--consistency-models <models>", "--consistency")),

@@ -32,12 +32,17 @@ export function collect(value: string, earlier: readonly string[] = []): readonl
 }
 
 export function stepsOption(): Option {
-  return new Option("--steps <count>", "the checkers' limit in steps, which is the same on every machine");
+  return new Option(
+    "--steps <count>",
+    "limit the checking of the history by steps, which unlike time give the same result on every machine",
+  );
 }
 
 /** Where runs are kept. */
 export function storeOption(): Option {
-  return new Option("--store <directory>", "where runs are stored").default("store");
+  return new Option("--store <directory>", "the folder in which results and reports are kept").default(
+    "store",
+  );
 }
 
 /** The options whose own spelling was typed. */
@@ -74,13 +79,16 @@ export function refusedOption(flags: string, reason: string): Option {
 }
 
 export function systemOption(): Option {
-  return new Option("--system <name>", "system under test: a name (faultline list systems), or a file");
+  return new Option(
+    "--system <name>",
+    "the system to test: its name (see faultline list systems), or the file that defines it",
+  );
 }
 
 export function allowOption(): Option {
   return new Option(
     "--allow <path=value>",
-    "let a stored or received plan have this value, such as a program's path",
+    "trust this value in a stored or received run, such as the path of a program that it starts",
   ).argParser(collect);
 }
 

@@ -1,4 +1,4 @@
-/** The flags of every command that runs trials. A command adds only a `note`, such as its default. */
+/** The flags of every command that runs trials. A command adds a note, such as its default, or has its own help. */
 import { type Command, Option } from "commander";
 import { natural } from "../../settings/numbers.ts";
 import { collect, olderSpelling, spellingOf } from "./options.ts";
@@ -15,18 +15,25 @@ const DECLARED = {
   seed: ["-s, --seed <number>", "random seed of the first trial"],
   trials: ["--trials <count>", "how many trials run"],
   budget: ["--budget <time>", "how long to search"],
-  set: ["--set <path=value>", "a plan field of every trial, such as raftkv.preVote=false"],
-  place: ["--place <name>", "backend: simulated, processes, docker, ssh or attached"],
+  set: ["--set <path=value>", "change one setting of the test, such as raftkv.preVote=false"],
+  place: [
+    "--place <name>",
+    "where the nodes run: simulated, processes, docker, ssh, or attached for a cluster that is already running",
+  ],
 } as const;
 
 type Name = keyof typeof DECLARED;
 
-/** Adds the flags that `notes` names. An empty note adds nothing to the flag's help. */
-export function addTrialOptions(command: Command, notes: { readonly [name in Name]?: string }): Command {
+/** A string is added to the flag's usual help, unless it is empty. A `help` replaces the usual help. */
+type Note = string | { readonly help: string };
+
+/** Adds the flags that `notes` names. */
+export function addTrialOptions(command: Command, notes: { readonly [name in Name]?: Note }): Command {
   for (const [name, [flags, meaning]] of Object.entries(DECLARED)) {
     const note = notes[name as Name];
     if (note === undefined) continue;
-    const option = new Option(flags, note === "" ? meaning : `${meaning} (${note})`);
+    const help = typeof note === "object" ? note.help : note === "" ? meaning : `${meaning} (${note})`;
+    const option = new Option(flags, help);
     command.addOption(name === "set" ? option.argParser(collect) : option);
     if (name === "place") command.addOption(olderSpelling("--backend <name>", "--place"));
   }

@@ -18,7 +18,7 @@ beforeEachCommand(() => {
 /** The two forms of the flag, as the help shows them. */
 const JSON_FORMS = [
   new Option("--json", "print the result as JSON; all other output goes to stderr"),
-  new Option("--json <file>", "write it to a file"),
+  new Option("--json <file>", "write the result as JSON to this file"),
 ];
 
 /**
@@ -79,7 +79,7 @@ export function draftJson(value: unknown): void {
 
 export function addVerboseOption(command: Command): Command {
   return command
-    .option("-v, --verbose", "print details: every checker's verdict, and what was not covered")
+    .option("-v, --verbose", "print the result of every check, and all that was not tested")
     .hook("preAction", () => {
       verbose = command.getOptionValue("verbose") === true;
     });

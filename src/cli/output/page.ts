@@ -31,7 +31,7 @@ let asked: PageFlags = {};
 let written: string | undefined;
 
 export function openOption(): Option {
-  return new Option("--open", "show the page in a browser");
+  return new Option("--open", "show the HTML report in a browser");
 }
 
 /**
@@ -40,7 +40,7 @@ export function openOption(): Option {
  */
 export function addPageOptions(command: Command, { checksFile = false } = {}): Command {
   return command
-    .option("--page <file>", "write the result's HTML page to this file")
+    .option("--page <file>", "write the HTML report to this file")
     .addOption(openOption())
     .hook("preAction", () => {
       asked = command.opts();

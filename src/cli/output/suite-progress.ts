@@ -28,14 +28,15 @@ const MOST_RUNNING = 6;
 export class SuiteLines {
   #nameWidth = 0;
 
-  /** "suite cluster, commit 9dcfeee, 10 cells" */
+  /** "suite cluster, commit 9dcfeee, 10 tests (…)". A user reads of a cell as a test. */
   heading({ name, commit, ids }: CellsEvent): string {
     this.#nameWidth = ids.reduce(
       (most, { length }) => Math.max(most, length > MOST_NAME_WIDTH ? 0 : length),
       0,
     );
     const tested = commit ? [`commit ${shortHash(commit.hash)}${commit.isDirty ? " with changes" : ""}`] : [];
-    return printable([`suite ${name}`, ...tested, counted(ids.length, "cell")].join(", "));
+    const size = `${counted(ids.length, "test")} (a trial is one test with one seed)`;
+    return printable([`suite ${name}`, ...tested, size].join(", "));
   }
 
   /** In a terminal of so many `columns`, a text that does not fit beside its cell's name goes below it. */
@@ -59,7 +60,7 @@ export class SuiteLines {
       return this.#row("...", id, [position, detail ?? []].flat().join(", "));
     });
     const more = running.length - shown.length;
-    const others = more > 0 ? [this.#row("...", `and ${more} more cells`, "")] : [];
+    const others = more > 0 ? [this.#row("...", `and ${more} more tests`, "")] : [];
     return [...rows, ...others, `  ${tallyOf(progress, cells)}`];
   }
 
@@ -69,7 +70,7 @@ export class SuiteLines {
 }
 
 function tallyOf({ secondsLeft, seconds, budget }: Progress, { done, total }: CellsProgress): string {
-  const finished = `${done} of ${counted(total, "cell")} ${done === 1 || total === 1 ? "is" : "are"} done after ${clock(seconds)}`;
+  const finished = `${done} of ${counted(total, "test")} ${done === 1 || total === 1 ? "is" : "are"} done after ${clock(seconds)}`;
   if (secondsLeft !== undefined) return `${finished}, and about ${timeLeft(secondsLeft)}`;
   return budget === undefined ? finished : `${finished}, and at most ${timeLeft(budget - seconds)}`;
 }

@@ -30,13 +30,13 @@ const partitioned = {
 export const replicationScenarios: readonly NamedScenario[] = [
   {
     name: "split-brain",
-    summary: "two leaders accept writes, and one side's are lost when the partition heals",
+    summary: "two leaders accept writes, and one side's writes are lost when the partition heals",
     guarantee: "linearizability; Raft's election safety and leader completeness",
     story:
       "The nodes are partitioned into two halves. If half of the nodes count as a quorum, each side has a leader and acknowledges writes. When the partition heals, the leader with the higher term replaces the other side's data with its snapshot.",
     symptom: "Two writes are acknowledged with one revision, and later one of them is gone.",
     remedy:
-      "Require a strict majority, so that any two quorums intersect. Pre-vote and check-quorum do not prevent split brain, and only fencing protects external resources (see lock-outlived).",
+      "Require a strict majority, so that any two quorums intersect. Pre-vote and check-quorum do not prevent split brain, and only fencing protects external resources (see repro lock-outlived).",
     workload: "register",
     // Each write has a key of its own, so no later write hides its loss from the final reads.
     workloadOptions: { keys: 1, opsPerKey: 1, read: 0, staleRead: 0, cas: 0 },

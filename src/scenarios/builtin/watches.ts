@@ -51,7 +51,7 @@ const storeScenarios: readonly NamedScenario[] = [
   },
   {
     name: "watch-drops-unfitting",
-    summary: "a watch catches up in batches, and skips a revision between two",
+    summary: "a watch catches up in batches, and skips a revision between them",
     guarantee,
     story:
       "A watch starts at a past revision, so the store sends its history in several responses. After a full response, the store goes on behind the revision that did not fit.",
@@ -95,7 +95,7 @@ export const watchScenarios: readonly NamedScenario[] = [
     name: "watch-gap",
     alias: "watch-loss",
     related: {
-      why: "This mistake is the client's. A store can also lose the events of a client that resumes correctly.",
+      why: "This bug is in the client. These scenarios show bugs with which the store itself loses events:",
       scenarios: storeScenarios,
     },
     summary: "a client reopens a broken watch, and misses the events in between",

@@ -136,7 +136,7 @@ describe("capacity", () => {
     });
     expect(conclusion.rated.map(({ standing }) => standing)).toEqual(["best", "undecided"]);
     expect(conclusion.answer).toContain("measured only the offered load");
-    expect(conclusion.beyondSimulator.reason).toContain("charges nothing for computing");
+    expect(conclusion.beyondSimulator.reason).toContain("computing takes no time");
   });
 });
 

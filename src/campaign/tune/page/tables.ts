@@ -30,7 +30,7 @@ export function networkSection({ study, rated }: Conclusion, network: string): S
   const isUnshaped = own.every(({ plan }) => !isDeterministic(plan) && plan.regions === undefined);
   const { summary } = networksOf(study).find(({ name }) => name === network) ?? {};
   return {
-    title: `${network}: ${isUnshaped ? "the real network, without added latency" : summary}`,
+    title: `Network ${network}: ${isUnshaped ? "the real network, without added latency" : summary}`,
     from: "terminal",
     columns: ["Configuration", ...numeric(...shown), ...(hasVerdicts ? ["Verdict"] : [])],
     rows: own.map(row),

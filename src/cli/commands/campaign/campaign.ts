@@ -56,10 +56,13 @@ export function addQueueOptions(command: Command): Command {
 
 export function addShardOptions(
   command: Command,
-  resume = "resume a campaign that had --queue or --shard",
+  resume = "continue an interrupted command that was started with --queue or --shard",
 ): Command {
   return command
-    .option("--shard <part>", "run one shard of the trials, such as 2/8; faultline merge joins the shards")
+    .option(
+      "--shard <part>",
+      "run one part of the trials, such as 2/8 for the second of eight; faultline merge joins the parts",
+    )
     .option("--resume <directory>", resume);
 }
 

@@ -58,28 +58,37 @@ const REPLACED = ["swarm", "bug"];
 const FOUND = 1;
 
 const EXAMPLES = `
-Each trial picks a random workload, options, cluster size and faults, among those that the system
-declares it survives. Flags fix them; --faults lists the faults to pick from.
+A hunt first runs short, systematic cases, and then random trials. Each trial is one run with a
+random workload, cluster size and faults, among those that the system declares it survives. A flag
+such as --workload sets that choice for all trials, and --faults lists the faults to pick from.
 
 Examples:
-  npx faultline hunt --budget 10m        any violation in your system, or the built-in store
+  npx faultline hunt --budget 10m        search your system, or else the built-in store, for bugs
   npx faultline hunt --system etcd --place processes --keep-going
-  npx faultline hunt vote-twice --blind  the same search, with a planted bug switched on
-  npx faultline hunt vote-twice          aimed: only the workload and faults known to expose it
+                                         search real etcd processes, and go on after a bug
+  npx faultline hunt vote-twice          find a planted bug, with the faults known to expose it
+  npx faultline hunt vote-twice --blind  find the same bug without that knowledge
 
-Exit codes: 0 nothing found, 1 a finding that is not accepted, 2 too little was checked.`;
+Exit codes: 0 nothing was found, 1 a bug was found that you have not accepted (see faultline
+accept), 2 too little was tested.`;
 
 export function huntCommand(): Command {
   const command = new Command("hunt")
-    .description("search for bugs: small cases first, then random workloads, settings and faults")
-    .argument("[bug]", "planted bug to aim at (faultline list bugs)")
-    .option("--keep-going", "do not stop at the first finding")
-    .option("--jobs <count>", "parallel trials (default: one per core; more on real clusters)")
-    .option("--no-corpus", "neither read nor write the corpus in the store");
+    .description("search for bugs by running many tests with different workloads, faults and settings")
+    .argument(
+      "[bug]",
+      "a bug that was planted on purpose, to switch on and search for (see faultline list bugs); leave it out to search for real bugs",
+    )
+    .option("--keep-going", "do not stop at the first bug")
+    .option("--jobs <count>", "how many trials run at once (default: one per core; more on real clusters)")
+    .option(
+      "--no-corpus",
+      "do not start from the promising trials of earlier hunts, and do not save new ones",
+    );
   addTrialOptions(command, {
-    seed: "default: random; aimed, 0",
-    trials: `default: no limit; aimed, ${AIMED_SEEDS}`,
-    budget: "default: 1m; 10m on real clusters",
+    seed: "default: random, or 0 if aimed at a bug",
+    trials: `default: no limit, or ${AIMED_SEEDS} if aimed at a bug`,
+    budget: "default: 1m, or 10m on real clusters",
     set: "",
     place: "",
   });
@@ -87,12 +96,15 @@ export function huntCommand(): Command {
   for (const option of addAttachOptions(addPlanOptions(new Command())).options)
     if (!REPLACED.includes(option.attributeName())) command.addOption(option);
   return addShardOptions(addQueueOptions(command))
-    .option("--bug <name>", "same as the argument")
+    .option("--bug <name>", "the planted bug to search for; the same as the argument")
     .option(
       "--blind",
-      "switch the bug on, but do not aim at it; implied by --budget, --trials, --json FILE and plan flags",
+      "switch the planted bug on, but do not aim at it with the faults known to expose it; implied by --budget, --trials, --json FILE and any flag that changes the test",
     )
-    .option("--aimed", "aim also with --trials, --budget, --set, --place, --system, --page or --json FILE")
+    .option(
+      "--aimed",
+      "aim at the planted bug in spite of --trials, --budget, --set, --place, --system, --page or --json FILE",
+    )
     .option("--all", "aim at every planted bug in turn")
     .addOption(new Option("--seeds <count>", "same as --aimed --trials").helpGroup(OLDER))
     .addOption(new Option("--first <seed>", "same as --aimed --seed").helpGroup(OLDER))

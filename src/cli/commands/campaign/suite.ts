@@ -44,35 +44,38 @@ interface SuiteFlags extends CampaignFlags, HostFlags, AttachFlags, TrialFlags {
 const BUILTIN_NAMES = builtinSuites.map(({ name }) => name).join(", ");
 
 const EXAMPLES = `
+A suite file lists groups of tests, called matrices. Each test runs once for each of its random
+seeds, and each such run is a trial. Failures are grouped by bug into findings, such as F-3fa9c1.
+
 Examples:
-  npx faultline suite                             the file suite.yaml, which init writes
-  npx faultline suite smoke                       every important workload, in minutes
-  npx faultline suite nightly --budget 2h         as much as two hours allow
-  npx faultline suite isolation                   anomalies of PostgreSQL and MariaDB, by level
-  npx faultline suite my-suite.yaml               your own
-  npx faultline suite nightly --queue redis://q   on the workers of a queue
+  npx faultline suite                       run suite.yaml, which faultline init writes
+  npx faultline suite my.yaml --budget 2h   run my.yaml, and stop after two hours at the latest
+  npx faultline suite smoke                 built in: try every important workload, in minutes
+  npx faultline suite isolation             built in: test PostgreSQL's and MariaDB's isolation
   npx faultline suite --resume store/suites/nightly/2030-01-31-020000
 
-Exit codes: 0 valid, 1 a finding that is not known or accepted, 2 a cell is unknown, vacuous or
-not run, 255 internal error in a trial.`;
+Exit codes: 0 the suite passed; 1 it found a bug that you have not accepted or listed as known, or
+a slowdown beyond its maxSlowdown; 2 a test was inconclusive or did not run; 255 internal error.`;
 
 export function suiteCommand(): Command {
   const command = addVerboseOption(new Command("suite"))
-    .description("run a matrix of plans and seeds; report what fails, and since when")
-    .argument("[suite]", `a YAML file, or one of ${BUILTIN_NAMES} (default: suite.yaml)`)
-    .option("--jobs <count>", "worker threads (default: one per core)");
+    .description("run all tests of a suite file, and report which bugs are new and which were seen before")
+    .argument("[suite]", `a YAML file, or a built-in suite: ${BUILTIN_NAMES} (default: suite.yaml)`)
+    .option("--jobs <count>", "how many trials run at once (default: one per core)");
   addTrialOptions(command, {
-    seed: "a matrix's first is added to it",
-    trials: "of each cell; replaces a matrix's seeds and untilBudget",
-    budget: "default: no limit",
-    set: "",
-    place: "unless a matrix names one",
+    seed: { help: "add this number to every test's seeds, so that each night tries new runs" },
+    trials: { help: "how many trials each test runs; replaces the file's seeds and untilBudget" },
+    budget: {
+      help: "stop after this time, such as 30m; tests with untilBudget go on with new seeds until then (default: no limit)",
+    },
+    set: { help: "change one setting in every test, such as raftkv.preVote=false" },
+    place: "a matrix that sets place keeps it",
   });
   addOlderRange(command);
   addAttachOptions(command);
   return addShardOptions(
     addQueueOptions(addPageOptions(addJsonOption(addHostOptions(command)))),
-    "resume an interrupted suite, and rerun trials that hit an internal error",
+    "continue an interrupted suite, and rerun trials that hit an internal error",
   )
     .addOption(shrinkOption())
     .addOption(systemOption())
@@ -119,7 +122,7 @@ function chosenSuite(name: string, command: Command): Suite {
   const endless = suite.matrices.filter(({ untilBudget }) => untilBudget).map((each) => each.name);
   if (flags.budget !== undefined && endless.length > 0)
     warn(
-      `--trials ends each cell of ${endless.join(", ")} after ${counted(seeds, "trial")}, in spite of untilBudget; leave it out to use the whole --budget`,
+      `--trials ends each test of ${endless.join(", ")} after ${counted(seeds, "trial")}, in spite of untilBudget; leave it out to use the whole --budget`,
     );
   const matrices = suite.matrices.map(({ untilBudget: _, ...matrix }) => ({ ...matrix, seeds }));
   return parseSuite({ ...suite, matrices }, "--trials");

@@ -45,34 +45,42 @@ interface TuneFlags extends CampaignFlags, TrialFlags {
 }
 
 const EXAMPLES = `
-Examples:
-  npx faultline tune                                  the project's tuning.yaml
-  npx faultline list studies                          list the built-in studies
-  npx faultline tune elections                        timeouts for slow networks
-  npx faultline tune my-study.yaml --trials 30        your own study: see docs/guides/tuning.md
-  npx faultline tune elections --confirm processes    rerun the best two on real processes
+A study is a file that lists the configurations to compare, the networks to try them in, and what
+to measure. All configurations run with the same random seeds, so that the comparison is fair.
 
-Exit codes: 0 finished (also if undecided), 2 no configuration is within the limits,
-or a varied setting had no effect.`;
+Examples:
+  npx faultline tune                                run tuning.yaml, which init cluster writes
+  npx faultline tune my-study.yaml --trials 30      run your own study, with 30 seeds
+  npx faultline list studies                        list the built-in studies
+  npx faultline tune elections                      built in: election timeouts on slow networks
+  npx faultline tune elections --confirm processes  then rerun the best two on real processes
+
+Exit codes: 0 the study finished, even if it found no clear winner; 2 no configuration stays
+within the study's limits, or a setting that the study varies had no effect on any run.`;
 
 export function tuneCommand(): Command {
   const command = new Command("tune")
-    .description("compare configurations under the same seeds, and recommend one")
+    .description("measure several configurations under the same load and faults, and recommend one")
     .argument("[study]", "a YAML or JSON file, or the name of a built-in study (default: tuning.yaml)")
-    .option("--margin <percent>", "a smaller difference counts as equivalent; overrides the study")
-    .option("--jobs <count>", "worker threads (default: one per core)")
+    .option(
+      "--margin <percent>",
+      "count configurations as equivalent if they differ by less than this percentage (default: the study's margin)",
+    )
+    .option("--jobs <count>", "how many runs are made at once (default: one per core)")
     .addOption(
-      new Option("--confirm <place>", "rerun the best two on a real backend").choices(
+      new Option("--confirm <place>", "afterwards, run the best two configurations on real nodes").choices(
         builtins.backends
           .filter(({ deterministic, isShared }) => !deterministic && !isShared)
           .map(({ name }) => name),
       ),
     );
   addTrialOptions(command, {
-    seed: "overrides the study",
-    trials: "of each configuration in each network; overrides the study",
-    budget: "default: 10m",
-    set: "",
+    seed: { help: "the first random seed (default: the study's)" },
+    trials: {
+      help: "how many seeds each configuration runs in each network; more seeds can tell smaller differences apart (default: the study's seeds)",
+    },
+    budget: { help: "stop after this time, and compare the runs made so far (default: 10m)" },
+    set: { help: "change one setting in every configuration, such as nodes=5" },
     place: "",
   });
   addOlderRange(command);

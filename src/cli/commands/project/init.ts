@@ -25,38 +25,55 @@ import { printable } from "../../output/terminal.ts";
 const KINDS = ["store", "application"] as const;
 type Kind = (typeof KINDS)[number];
 
-const NO_APPLICATION = `This folder has no application, so it gets an example: the starter simulated.
-The other starters are ${starters.filter((name) => name !== "simulated").join(", ")}.
+const ABOUT_KINDS = `
+Without a kind, init reads the code in this folder and works out how to start and test it. If it
+takes the code for the wrong kind, name the right one:
+  store        a replicated store, whose nodes form a cluster
+  application  a service that keeps its data in a database
+
+The other kinds are starters: small projects that work at once, for you to adapt.
+  cluster      a nightly suite and two tuning studies, for the built-in Raft store or for etcd
+  service      a Node.js service that uses PostgreSQL and Redis
+  go           a Go service that uses etcd
+  simulated    a replicated register, written in TypeScript for the simulator
+  guest        a cluster of ordinary Node.js programs, which run in the simulator
+  process      an HTTP server that runs as a real process
+  docker       an HTTP server that runs in a container
+  maelstrom    a node that speaks the protocol of Maelstrom, the workbench for toy systems`;
+
+const NO_APPLICATION = `This folder has no application, so init creates the example project "simulated".
+For another example, run init in an empty folder with one of ${starters.filter((name) => name !== "simulated").join(", ")}.
 
 `;
 
 const NEXT = `
-  npx faultline run                  valid: the system keeps its guarantee under faults
-  npx faultline run --set bug=true   invalid: finds the planted bug
-  npx faultline suite suite.yaml     many runs; the workflow does this every night
+  npx faultline run                  should pass: the system keeps its guarantee under faults
+  npx faultline run --set bug=true   should fail: finds the planted bug
+  npx faultline suite suite.yaml     runs many tests, as GitHub Actions will every night
 
 Then put your own system into system.ts.
 `;
 
 const nextWithCluster = (system: ClusterSystem): string => `
-  npx faultline suite                  tests ${system} under faults; the workflow does this every night
-  npx faultline repro split-brain      shows a well-known failure of raftkv, and its fix; so does watch-loss
+  npx faultline suite                  tests ${system} under faults, as GitHub Actions will every night
+  npx faultline repro split-brain      shows two leaders in the built-in store, and then the fix
+  npx faultline repro watch-loss       shows a client that misses watch events, and then the fix
   npx faultline tune                   compares two election timeouts
   npx faultline tune throughput.yaml   compares the throughput of two batch sizes
-  npx faultline report                 names the last run's report, which is one file to send on
+  npx faultline report                 writes the newest run's report as one HTML file to send
 
 ${
   system === "etcd"
     ? `etcd must be installed (${installAdvice("apt-get install etcd-server")}). Other commands test it with --system etcd.`
-    : "Then put your own workloads, faults and settings into suite.yaml and tuning.yaml."
+    : "raftkv is the built-in Raft key-value store. Edit suite.yaml and tuning.yaml to change the tests."
 }
 `;
 
 const NEXT_WITH_SERVICE = `
   npx faultline doctor                            looks for the servers of PostgreSQL and Redis
-  npx faultline run                               valid: no deposit is lost or booked twice
-  npx faultline hunt --set bug=true --budget 10m  invalid: finds the planted mistake
-  npx faultline suite suite.yaml                  many runs; the workflow does this every night
+  npx faultline run                               should pass: no deposit is lost or booked twice
+  npx faultline hunt --set bug=true --budget 10m  should fail: finds the planted mistake
+  npx faultline suite suite.yaml                  runs many tests, as GitHub Actions will every night
 
 Then put your own services into system.ts.
 `;
@@ -64,9 +81,9 @@ Then put your own services into system.ts.
 const NEXT_WITH_GO = `
   go mod tidy && go build
   npx faultline doctor                            looks for etcd, and for what the simulator needs
-  npx faultline hunt --set bug=true --budget 10m  invalid: finds the planted mistake
-  npx faultline hunt --budget 10m                 valid: faults at each call, then random ones
-  npx faultline suite suite.yaml                  many runs; the workflow does this every night
+  npx faultline hunt --set bug=true --budget 10m  should fail: finds the planted mistake
+  npx faultline hunt --budget 10m                 should pass: tries faults at each call, then random ones
+  npx faultline suite suite.yaml                  runs many tests, as GitHub Actions will every night
 
 Then put your own service into system.ts.
 `;
@@ -75,11 +92,11 @@ const TEST =
   "npx faultline maelstrom test -w broadcast --bin ./broadcast.mjs --time-limit 20 --nemesis partition";
 const NEXT_WITH_MAELSTROM = `
   ${TEST}
-      valid: every message reaches every node
+      should pass: every message reaches every node
   ${TEST} --trials 20 -- --bug
-      invalid: finds the planted bug, and shrinks the run
+      should fail: finds the planted bug, and shrinks the run
   npx faultline hunt
-      many seeds, each with its own sizes and faults
+      searches for bugs, with random cluster sizes and faults
 
 Then put your own node, in any language, into faultline.config.ts and after --bin.
 `;
@@ -125,7 +142,7 @@ function nextFor(starter: Starter | Application, system: ClusterSystem = "raftkv
 
 function commitAdvice(): string {
   const folder = spawnSync("git", ["rev-parse", "--show-prefix"], { encoding: "utf8" }).stdout?.trim();
-  const advice = "Commit all these files: CI installs Faultline from your repository.";
+  const advice = "Commit all these files, because CI installs Faultline from your repository.";
   if (!folder) return advice;
   return `${advice}
 GitHub reads workflows only at the top of a repository. Move .github there, give the job
@@ -169,18 +186,20 @@ async function write(
 
 export function initCommand(): Command {
   return new Command("init")
-    .description("define the application or the replicated store in this folder, or create a starter project")
+    .description("set up tests for the code in this folder, or create an example project")
     .addArgument(
-      new Argument("[kind]", "what this project is (store or application), or a starter").choices([
-        ...KINDS,
-        ...starters,
-      ]),
+      new Argument(
+        "[kind]",
+        "what the code in this folder is, or which example project to create; both are explained below",
+      ).choices([...KINDS, ...starters]),
     )
     .addOption(
-      new Option("--system <name>", "what the starter cluster tests (default: raftkv)").choices(
-        clusterSystems,
-      ),
+      new Option(
+        "--system <name>",
+        "the store that init cluster tests; by default raftkv, the built-in Raft key-value store",
+      ).choices(clusterSystems),
     )
+    .addHelpText("after", ABOUT_KINDS)
     .action(async (kind: Starter | Kind | undefined, { system }: { readonly system?: ClusterSystem }) => {
       if (system !== undefined && kind !== "cluster")
         throw new UsageError(

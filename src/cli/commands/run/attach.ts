@@ -24,11 +24,11 @@ const OPTIONS: readonly (readonly [flags: string, help: string, isRepeated?: tru
   ["--endpoints <urls>", "one URL for each node, separated by commas"],
   ["--attach <file>", "the endpoints, login and commands as YAML; flags override it"],
   ["--user <name[:password]>", "user to log in as"],
-  ["--password <password>", `its password (or set ${PASSWORD})`],
+  ["--password <password>", `that user's password (or set ${PASSWORD})`],
   ["--header <name: value>", "header for every HTTP request", true],
   ["--cacert <file>", "certificate authority of the endpoints"],
   ["--cert <file>", "client certificate"],
-  ["--key <file>", "its key"],
+  ["--key <file>", "the private key of the client certificate"],
   ["--insecure-skip-tls-verify", "connect although a certificate does not verify"],
   [
     "--command <name=line>",

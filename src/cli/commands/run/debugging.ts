@@ -14,7 +14,10 @@ import { printable, warn } from "../../output/terminal.ts";
 import { project } from "../../project.ts";
 
 export function addInspectOptions(command: Command): Command {
-  command.option("--inspect", "wait for Chrome or VS Code, and stop in the code of a Node program");
+  command.option(
+    "--inspect",
+    "debug a simulated Node.js program: wait for Chrome or VS Code to attach, and stop in the program's code",
+  );
   for (const option of [
     new Option("--step <number>", "stop at this step of the finding (default with --inspect: 1)").conflicts(
       "at",

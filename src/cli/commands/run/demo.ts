@@ -42,10 +42,16 @@ const BUDGET = 600;
 /** The demo itself failed: Faultline, or its built-in store, is broken. */
 const DEMO_FAILED = 255;
 
+const ABOUT = `
+The demo runs in a simulator, so it needs no setup. It tests the correct store under network
+partitions, and then a store whose leader returns stale reads. It reduces the failing run to the
+few steps that matter, and writes an HTML report of them.`;
+
 export function demoCommand(): Command {
   return addPageOptions(new Command("demo"))
-    .description("find, shrink and replay a stale read in the built-in store")
+    .description("watch Faultline find a planted bug in its built-in Raft key-value store")
     .addOption(storeOption())
+    .addHelpText("after", ABOUT)
     .action(async ({ store }: { readonly store: string }) => {
       RunDirectory.requireWritable(store);
       holdReports();

@@ -54,7 +54,7 @@ export function isFindingId(text: string): boolean {
 /** Resolves to the exit code. It changes no record, so that it can run on any commit. */
 export async function reproduceFinding(name: string, command: Command): Promise<number> {
   const { store, only } = command.opts<Flags>();
-  warnIfGiven({ "--only": only }, "a finding has its own plans");
+  warnIfGiven({ "--only": only }, "it chooses between the two runs of a scenario, and this is a finding");
   const located = await locatedBy(name, command);
   const { record, given } = located;
   const place = given.place ?? record.backend;
@@ -89,7 +89,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
       ...(isDeterministic({ place }) ? !trials && { cpuSeconds: MOST_CPU_SECONDS } : { run: keep }),
     };
     const found = await recheck({ ...record, reproducers: withoutPasses(record) }, terms, session);
-    const why = `passes on ${place} do not count, since it was found on ${record.backend}`;
+    const why = `the bug was found on the backend ${record.backend}, so passing runs on ${place} do not prove a fix; run it again without --place`;
     return isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
   };
   const presence = await isGone(question, script, allowance, session).finally(() => status.clear());
@@ -116,10 +116,10 @@ export async function reproduceFinding(name: string, command: Command): Promise<
 function questionFor(located: Located, command: Command): Question | string {
   const { record, given, suite } = located;
   const { system, backend, plans, skipsHunt } = record;
-  if (skipsHunt || plans.length === 0) return "only its script is tested";
+  if (skipsHunt || plans.length === 0) return "this finding can only be tested by repeating its steps";
   if (reproducersIn(record).some(({ keepsTimings }) => keepsTimings)) return OWN_TIMINGS;
   const place = given.place ?? backend;
-  if (place !== backend) return `it was found on ${backend}`;
+  if (place !== backend) return `the bug was found on the backend ${backend}`;
   return (
     whyNoHunt({ system, place }, backend, command) ??
     questionOf(record, located, suite !== undefined, context())
@@ -169,9 +169,9 @@ function blocksOf(
   };
   const origin =
     suite !== undefined
-      ? [`with the settings of ${suite}`]
+      ? [`these runs had the settings of ${suite}`]
       : settings.length > 0
-        ? [`it was seen with ${settings.join(", ")}; --set changes that`]
+        ? [`the bug was seen with ${settings.join(", ")}; if your fix changes a setting, give it with --set`]
         : [];
   const title = shown && (shown.plan.scriptSteps || foundIn) ? headlineOf(shown) : headline;
   const [evidence, ...steps] = evidenceBlocks(presence, shown);

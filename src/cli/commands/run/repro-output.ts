@@ -42,12 +42,31 @@ const VERDICTS = ["valid", "invalid", "unknown"] as const;
 /** How many lost writes are named without `--verbose`. */
 const MOST_LOST = 6;
 
+/** What the labels of the rows mean, and what each row says when it went as expected. */
+const FORM_WORDS: { readonly [form in FormName]: { meaning: string; doing: string; expected: string } } = {
+  broken: {
+    meaning: 'The run "broken" has the bug and should fail.',
+    doing: "with the bug",
+    expected: "the bug showed",
+  },
+  right: {
+    meaning: 'The run "right" has the fix and should pass.',
+    doing: "with the fix",
+    expected: "the fix passed",
+  },
+};
+
 /** `changes` are the flags of `--set`. With them, the scenario's own words may be untrue of its runs. */
-export function headingLines({ name, summary, story, broken }: Scenario, changes: string): string[] {
+export function headingLines(
+  { name, summary, story, broken }: Scenario,
+  forms: readonly FormName[],
+  changes: string,
+): string[] {
   const told = isVerbose() ? story : undefined;
   const text = changes === "" ? told : `These runs differ from the scenario by ${changes}.`;
   return [
     `${pc.bold(printable(name))}${summary === undefined ? "" : `: ${printable(summary)}`}`,
+    ...(broken === undefined ? [] : [forms.map((form) => FORM_WORDS[form].meaning).join(" ")]),
     ...(text === undefined ? [] : ["", printable(text)]),
     ...(text !== undefined || broken !== undefined ? [""] : []),
   ];
@@ -61,7 +80,7 @@ export function attemptLine(
   limit: number | undefined,
   previous: Attempt | undefined,
 ): string {
-  const which = scenario.broken === undefined ? "" : `${form} form, `;
+  const which = scenario.broken === undefined ? "" : `${FORM_WORDS[form].doing}, `;
   const why = previous?.code ? `; attempt ${previous.number} ${failureOf(previous)}` : "";
   return printable(
     `${scenario.name}: ${which}${limit === undefined ? `run ${number}` : `attempt ${number} of at most ${limit}`}${why}`,
@@ -140,7 +159,7 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
   const wayOf = (form: FormName): string => {
     const { way, settings } = formOf(scenario, form);
     return changes === ""
-      ? printable(way ?? (setFlags(settings).join(" ") || "the plan as it is"))
+      ? printable(way ?? (setFlags(settings).join(" ") || "with no setting changed"))
       : "with --set";
   };
   const width = Math.max(...shown.map(({ form }) => wayOf(form).length));
@@ -151,7 +170,7 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
     const found = isCounted ? wordsOf(scenario, each) : headlineOf(run);
     all.push(`${form.padEnd(6)}  ${wayOf(form).padEnd(width)}  ${label}  ${printable(found)}`);
   }
-  if (scenario.right.none) all.push(`right   there is none: ${printable(scenario.right.none)}`);
+  if (scenario.right.none) all.push(`right   there is no fix to run: ${printable(scenario.right.none)}`);
   const observed = isVerbose() ? observedIn(scenario, shown) : [];
   for (const line of [...observed, ...lostIn(shown), ...adviceOf(scenario)]) all.push("", line);
   all.push("");
@@ -165,7 +184,9 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
     const verdict = code === 0 ? pc.green("as expected") : pc.red("not as expected");
     const failed = attemptLines(scenario, each);
     const number = each.attempts.find((attempt) => attempt.run === run)?.number;
-    all.push(`${form.padEnd(6)}  ${verdict}${failed.length > 0 ? ` in attempt ${number}` : ""}`);
+    all.push(
+      `${form.padEnd(6)}  ${verdict}${failed.length > 0 ? ` in attempt ${number}` : ""}${code === 0 ? `: ${FORM_WORDS[form].expected}` : ""}`,
+    );
     const isMissed = form === "broken" ? code !== 0 : code === 1 && presence !== undefined;
     const lines = [
       ...(isMissed ? [code === 2 && !presence ? advice : printable(wordsOf(scenario, each))] : []),

@@ -49,7 +49,7 @@ it.each(["latest --store kept", "kept/latest", "kept/latest/plan.json", "sent"])
 it("makes a run anew if a flag changes it, and then tests the fix", async () => {
   expect(await call('repro sent --set bug="" --trials 2')).toMatchObject({
     code: 2,
-    out: expect.stringMatching(/^VALID.*\nCANNOT TELL .*2 of the 66 passes/s),
+    out: expect.stringMatching(/^VALID.*\nCANNOT TELL .*66 passing runs .* are 2 so far/s),
   });
   expect(await call("repro sent --seed 2 --inspect")).toMatchObject({
     code: 254,

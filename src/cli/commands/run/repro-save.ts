@@ -89,7 +89,7 @@ function save(
   const needed = settingsOf(plan).filter((each) => finding.patterns[0]?.settings.includes(each));
   const notes = [
     scenario.broken &&
-      `the planted bug ${scenario.broken.settings.bug} is its broken form; without the bug, it must pass`,
+      `the planted bug ${scenario.broken.settings.bug} is switched on under "broken", where the scenario must fail; without the bug, it must pass`,
     needed.length > 0 &&
       `it sets ${listed(needed)}; if your fix changes a setting, change it in the file too`,
     finding.needless?.some((each) => settingsOf(given).includes(each)) &&

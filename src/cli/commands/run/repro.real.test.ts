@@ -14,7 +14,7 @@ it("tries a simulated scenario three times on real servers, and then gives advic
   expect([status, stderr]).toEqual([2, expect.stringContaining("raise --trials")]);
   const [{ plan, directory, failedAttempts }] = JSON.parse(stdout).forms;
   expect(failedAttempts).toMatchObject([1, 2].map((attempt) => ({ attempt, validity: "valid" })));
-  for (const attempt of [1, 2, 3]) expect(stderr).toContain(`broken form, attempt ${attempt} of at most 3`);
+  for (const attempt of [1, 2, 3]) expect(stderr).toContain(`with the bug, attempt ${attempt} of at most 3`);
   for (const { report } of failedAttempts) expect(stderr).toContain(report);
   expect(plan.place).toBe("processes");
   expect(readdirSync(join(home, directory, ".."))).toHaveLength(3);

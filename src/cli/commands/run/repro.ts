@@ -92,34 +92,50 @@ interface Result {
 }
 
 const EXAMPLES = `
-Examples:
-  npx faultline repro                                list the built-in scenarios
-  npx faultline repro split-brain                    the broken form, then the right one
-  npx faultline repro latest                         the newest run, event for event
-  npx faultline repro report.html                    the run of a report that somebody sent
-  npx faultline repro F-3fa9c1                       is this finding fixed?
-  npx faultline repro F-3fa9c1 --save scenarios/stale-read.yaml
-  npx faultline repro scenarios --place docker       every scenario file in that folder
+A finding is a bug that suite or hunt has found. A scenario is a failure that is built in or saved
+as a file. A built-in scenario runs twice: with the bug (broken), and with the fix (right).
 
-A bug whose script passes is gone only after a hunt, which takes about two CPU-minutes.
-Exit codes: 0 all behaved as expected, or the finding is gone; 1 an unexpected violation, or the
-finding is there; 2 it cannot tell, or a broken form did not fail. A run has that of its verdict.`;
+Examples:
+  npx faultline repro                 list the built-in scenarios
+  npx faultline repro split-brain     show split brain, and then the same test with its fix
+  npx faultline repro latest          repeat the newest run
+  npx faultline repro report.html     repeat the run in a report that somebody sent you
+  npx faultline repro F-3fa9c1        is this finding still THERE in your code, or GONE?
+  npx faultline repro F-3fa9c1 --save scenarios/stale-read.yaml
+  npx faultline repro scenarios       run every scenario file in the folder scenarios
+
+A bug is GONE if the steps that showed it now pass, and a hunt of about two CPU-minutes finds no
+other way to break the same guarantee.
+Exit codes: 0 all went as expected, or the bug is gone; 1 an unexpected violation, or the bug is
+still there; 2 Faultline cannot tell, or a scenario's bug did not show. Repeating a stored run
+exits as that run would.`;
 
 export function reproCommand(): Command {
   const command = addTrialOptions(new Command("repro"), {
-    seed: "default: the scenario's",
-    trials: "at most; default: as many as it takes; of a built-in form, 1, or 3 on real clusters",
-    budget: "at most, for the script and the hunt together",
+    seed: { help: "the first random seed (default: the scenario's own)" },
+    trials: {
+      help: "make at most this many runs (default: as many as the answer needs; a built-in scenario gets 1 attempt, or 3 on real clusters)",
+    },
+    budget: { help: "stop after this time, including the hunt that follows a fix" },
     set: "",
     place: "",
   });
   addDebuggingOptions(addVerboseOption(command));
   return addAttachOptions(addPageOptions(addJsonOption(addHostOptions(command))))
-    .description("repeat a finding, a scenario, a stored run or a report")
-    .addArgument(new Argument("[what]", "a finding, a scenario's name, file or folder, a run, or a report"))
-    .addOption(new Option("--only <form>", "run only this form").choices([...FORMS]))
-    .option("--save <file>", "write the script of the finding or run to this new scenario file")
-    .option("--no-hunt", "run only the script, and do not hunt for a partial fix")
+    .description("reproduce a failure, or check whether your change has fixed it")
+    .addArgument(
+      new Argument(
+        "[what]",
+        "a finding's id; a scenario's name, file or folder; a run's folder; or a report",
+      ),
+    )
+    .addOption(
+      new Option("--only <which>", "run a scenario only with its bug, or only with its fix").choices([
+        ...FORMS,
+      ]),
+    )
+    .option("--save <file>", "save the finding or run as a scenario file, to keep it as a regression test")
+    .option("--no-hunt", "only repeat the steps that showed the bug; this can miss a partial fix")
     .option("--jobs <count>", "worker threads for many simulated runs (default: one per core)")
     .addOption(systemOption())
     .addOption(allowOption())
@@ -174,12 +190,16 @@ async function reproduce(name: string, command: Command): Promise<number> {
     all.flatMap(({ plans }) => plans.map(({ plan }) => plan)),
     project(),
   );
-  if (!isPath(name)) warnIfGiven({ "--budget": budget }, "a built-in scenario runs each of its forms whole");
+  if (!isPath(name)) warnIfGiven({ "--budget": budget }, "a built-in scenario always runs to its end");
   const allowance = allowanceOf(command);
   const results: Result[] = [];
   let example: Shown | undefined;
   for (const { scenario, plans, changes } of all) {
-    const heading = headingLines(scenario, changes);
+    const heading = headingLines(
+      scenario,
+      plans.map(({ form }) => form),
+      changes,
+    );
     if (!isFolder) printFitted([{ lines: heading }]);
     const shown: Shown[] = [];
     for (const { form, plan } of plans)

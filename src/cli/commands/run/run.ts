@@ -19,14 +19,18 @@ import { budgetOf, type ShrinkFlags, shrinkFailure, shrinkOption, willShrink } f
 
 const EXAMPLES = `
 Examples:
-  npx faultline run                                     five nodes, default faults, a random seed
-  npx faultline run -w kv -f partition,kill -n 3 -d 5m  three nodes for five virtual minutes
-  npx faultline run -w watch --swarm -s 42              sizes, settings and faults from seed 42
-  npx faultline run --plan p.yaml --set raftkv.preVote=false`;
+  npx faultline run                    test your system, or else the built-in Raft key-value store
+  npx faultline run --place docker     run the nodes in containers instead of the simulator
+  npx faultline run -w kv -f partition,kill -n 3 -d 5m
+                                       partition and kill three nodes for five simulated minutes
+  npx faultline run --plan p.yaml --set raftkv.preVote=false
+                                       take the settings from p.yaml, and change one of them
+
+Exit codes: 0 no guarantee was violated, 1 a guarantee was violated, 2 too little was tested.`;
 
 export function runCommand(): Command {
   const command = new Command("run").description(
-    "run one test: start a cluster, inject faults, check the history",
+    "run one test: start a cluster, inject faults, and check what the clients saw",
   );
   addAttachOptions(addPlanOptions(addTrialOptions(command, OF_ONE_RUN)));
   return addPageOptions(addJsonOption(addVerboseOption(command)))

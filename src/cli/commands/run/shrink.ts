@@ -63,7 +63,7 @@ export interface ShrinkFlags {
 export function shrinkOption(): Option {
   return new Option(
     "--shrink-budget <seconds>",
-    `CPU-seconds for shrinking a failing run; 0 to skip (default: ${SHRINK_BUDGET.usual}; ${SHRINK_BUDGET.guests} for Node programs, ${SHRINK_BUDGET.services} for services, ${SHRINK_BUDGET.services * IF_SLOW} if they boot slowly)`,
+    `CPU-seconds for reducing a failing run to the few steps that matter; 0 to skip (default: ${SHRINK_BUDGET.usual}; ${SHRINK_BUDGET.guests} for Node programs, ${SHRINK_BUDGET.services} for services, ${SHRINK_BUDGET.services * IF_SLOW} if they boot slowly)`,
   ).argParser((shrinkBudget) => {
     // A bad budget is refused before the run, not after it has failed.
     budgetOf({ shrinkBudget });

@@ -29,29 +29,39 @@ const OF_PACK = ["page", "open", "store", "maxSize", "system"];
 const NAMED = 3;
 
 const EXAMPLES = `
+The command prints the path of the file, which opens in a browser without Faultline.
+
 Examples:
-  npx faultline report                        the newest run
-  npx faultline report store/suites/nightly   the newest night of that suite, with its reports
-  npx faultline report F-3fa9c1               a finding's shrunk run and its original`;
+  npx faultline report                         the newest run
+  npx faultline report store/suites/nightly    that suite's newest results, with its runs' reports
+  npx faultline report store/tunings/timeouts  the newest results of that study
+  npx faultline report F-3fa9c1                a bug that was found, reduced and as it first failed`;
 
 export function reportCommand(): Command {
   const command = addPageOptions(new Command("report"), { checksFile: true })
-    .description("write one HTML file to send: of a run, a history, a night, a study, a hunt or a finding")
+    .description("write the results of a run, suite, hunt or study as one HTML file that you can send")
     .argument(
       "[run]",
-      "a run's directory, any history that check reads, the directory of a suite, study or hunt, or a finding's id",
+      "the folder of a run, suite, study or hunt; a finding's id; or a history file, such as one from Jepsen",
       "store/latest",
     )
     .addOption(olderSpelling("-o, --output <file>", "--page"))
-    .option("--around <time>", "for a run too long for one page, show the operations around this time: 95s")
+    .option(
+      "--around <time>",
+      "if a run is too long for one page, show the operations around this time, such as 95s",
+    )
     .option(
       "--max-size <megabytes>",
-      `leave out linked reports beyond this size, failures last (default: ${SIZE_LIMIT})`,
+      `the largest size of the file; reports of passing runs are left out first (default: ${SIZE_LIMIT})`,
     )
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES);
   return withCheckFlags(command).action(async (given: string, flags: Flags) => {
     const path = command.args.length === 0 ? join(flags.store, "latest") : given;
+    if (command.args.length === 0 && !existsSync(flags.store))
+      throw new UsageError(
+        `report: there are no results in ${flags.store} yet; run a test first, as with npx faultline run, or name a run's folder or a history file`,
+      );
     const isFinding = isFindingId(path) && !existsSync(path);
     const subject = isFinding ? await findingIn(flags.store, path, project()) : campaignAt(path);
     if (subject !== undefined) return announce(writePack(subject, command));
@@ -87,7 +97,7 @@ function writePack(subject: Subject, command: Command): string {
     throw new UsageError(`--page: ${output} is one of the stored pages; name another file`);
   writePage(output, text, page === undefined ? undefined : "--page", subject.page);
   const lines = [
-    `Packed ${describeContents(subject.name, files.length - 1)} into ${megabytes(Buffer.byteLength(text))}; the limit is ${limit} MB.`,
+    `Packed ${describeContents(subject.name, files.length - 1)} into one file of ${megabytes(Buffer.byteLength(text))} that you can send; --max-size allows ${limit} MB.`,
     ...leftOut.flatMap((each) => [
       `${describeLeftOut(each)}:`,
       ...each.pages.slice(0, NAMED).map((name) => `  ${name}`),
