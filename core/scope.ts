@@ -5,11 +5,11 @@ import { mostTelling } from "./unsuccessful.ts";
 export interface Omission {
   /** The field, service, operation, call, fault or bound, such as "order.createdAt". */
   readonly what: string;
-  /** The reason, as a clause that also suits a list of such things: "varying without faults". */
+  /** The reason, as a clause that also suits a list of such things: "the time ran out". */
   readonly why: string;
   /** What holds for this one alone, such as an operation's error. */
   readonly detail?: string;
-  /** The flag, command or declaration that would cover it. */
+  /** A sentence that says how to cover it. It may also be just the flag, command or declaration that would. */
   readonly remedy?: string;
   /** Set for a bound of the method, which no setting moves. A terminal leaves it to the page. */
   readonly isFixed?: boolean;

@@ -112,7 +112,9 @@ class Consumers {
           ? undefined
           : `the final polls did not reach the end of ${open.length} of ${this.#logs.size} keys`,
     });
-    const notCompared = [{ what: "committed offsets", why: "allowed to lag, so a lost commit may pass" }];
+    const notCompared = [
+      { what: "committed offsets", why: "they are allowed to lag, so a lost commit may go unnoticed" },
+    ];
     return commits.size === 0 ? verdict : { ...verdict, notCompared };
   }
 

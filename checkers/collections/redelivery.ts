@@ -73,7 +73,13 @@ export function redeliveryChecker({ within, confirmsAcks }: Redelivery): Checker
         evidence: { redelivered },
       });
       const what = "deliveries after an ack";
-      const notCompared = [{ what, why: "allowed", remedy: "set the workload's option confirmsAcks" }];
+      const notCompared = [
+        {
+          what,
+          why: "the workload allows them",
+          remedy: "To forbid them, set the workload's option `confirmsAcks`.",
+        },
+      ];
       return confirmsAcks ? verdict : { ...verdict, notCompared };
     },
   };

@@ -54,9 +54,12 @@ export class ComparableKeys {
         );
       if (declared.includes(what)) return [];
       if (later.some((each) => each !== size) || !(kind.isLeased || isOfReplicas))
-        omissions.push({ what, why: "data, which depends on the operations that succeeded" });
+        omissions.push({
+          what,
+          why: "these keys are data, so their number depends on which operations succeeded",
+        });
       else if (longestTtl(members) > LONGEST_TTL_SECONDS)
-        omissions.push({ what, why: `under a lease of over ${LONGEST_TTL_SECONDS} s` });
+        omissions.push({ what, why: `their lease lasts over ${LONGEST_TTL_SECONDS} s` });
       else return [{ ...kind, size }];
       return [];
     });

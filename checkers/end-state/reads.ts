@@ -95,7 +95,7 @@ export class ComparableReads {
     return [
       ...[...this.#varying].map((what) => ({
         what,
-        why: "differing between replicas or restarts without faults",
+        why: "the value differs between replicas or restarts even without faults",
       })),
       ...this.#declared.map((what) => ({ what, why: "declared as varying" })),
       ...reads
@@ -103,8 +103,8 @@ export class ComparableReads {
         .map((what) => ({
           what,
           why: this.#read.has(what)
-            ? "changed by no write without faults, so only missing items count"
-            : "without a result in the run without faults",
+            ? "no write changed this result in the run without faults, so only missing items count"
+            : "this read had no result in the run without faults",
         })),
     ];
   }

@@ -91,7 +91,7 @@ export function availability({ outage, recovery }: Bounds): Checker {
         },
       });
       const refused = asked.filter((each) => each.type === "fail" && isServed(each));
-      return excusing(verdict, "taken for refusals, and so for service", refused);
+      return excusing(verdict, "they look like deliberate refusals, so they count as responses", refused);
     },
   };
 }

@@ -111,7 +111,7 @@ export function errors({ reads, failOn, timeout, isRace, isCluster }: ErrorRules
           ? operation
           : [],
       );
-      return excusing(verdict, "not taken for a malfunction", passed);
+      return excusing(verdict, "they do not look like a malfunction", passed);
     },
   };
 }

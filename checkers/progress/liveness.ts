@@ -138,7 +138,7 @@ export const liveness: Checker = {
       evidence,
     });
     if (verdict.validity === "valid" && operations === 0) return { ...verdict, reason: ONLY_PROBED };
-    return excusing(verdict, "lasting to the end, but taken for rightful refusals", excused);
+    return excusing(verdict, "they lasted to the end, but look like deliberate refusals", excused);
   },
 };
 

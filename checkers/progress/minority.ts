@@ -23,9 +23,11 @@ import { lastRefusals, whyUnserved } from "./unserved.ts";
 const NAME = "minority";
 const GUARANTEE = "availability: a minority may stay broken";
 const STATES: { readonly [fault: string]: string } = { partition: "cut off", pause: "paused" };
+const DECLARE_QUORUM = 'Declare `quorum: "majority"` to make that a violation, or `"all"` to allow it.';
+
 const REJOINING: Omission = {
   what: "serving without a minority right after the faults",
-  why: "it did only after a wait, so a node may still have been rejoining",
+  why: "the store served only after a wait, so a node may still have been rejoining",
 };
 
 /** `properties` are the workload's checkers. */
@@ -113,7 +115,12 @@ function checkStore(history: History, all: readonly MinorityStage[]): Verdict {
     return findings.verdict(NAME, checked, "operations", {
       doubt: `${lack}, but one did while ${outage(served)}. In the system, ${remedy}. If the store cannot do without ${stage.away.join(", ")}, set essentialNodes`,
     });
-  const omission = { what: "serving without a minority", why: "it did not", detail: lack, remedy };
+  const omission = {
+    what: "serving without a minority",
+    why: "the store did not serve",
+    detail: lack,
+    remedy: DECLARE_QUORUM,
+  };
   return { ...undecided(lack), notCompared: [omission] };
 }
 

@@ -68,8 +68,8 @@ export function presumptionsOf(properties: readonly Property<never>[]): Omission
     .flatMap(({ check }) => presumedAssertions(check))
     .map((name) => ({
       what: `the result of ${name}`,
-      why: "taken by its name for an assertion that throws",
-      remedy: "return its result, or true after it",
+      why: "its name suggests an assertion that throws, so its result is ignored",
+      remedy: "Return its result, or return true after the call.",
     }));
 }
 

@@ -200,7 +200,7 @@ export class Comparison {
       if (f !== undefined && bases.every((base) => isTrace(mismatch, base, applied, terms.intended)))
         waivers.set(mismatch, { what: `${field} after a failed ${f}`, why: "declared as partial" });
       else if (this.#case.isAsynchronous && !isRead(result) && this.#isGauge(mismatch))
-        waivers.set(mismatch, { what: field, why: "taken for a count of the work in progress" });
+        waivers.set(mismatch, { what: field, why: "it looks like a count of the work in progress" });
     }
     return waivers;
   }

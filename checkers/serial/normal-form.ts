@@ -40,7 +40,7 @@ export interface Normal extends Result {
 
 const [DECLARED, VARIES, NUMBERED] = [
   "declared as varying",
-  "varying without faults",
+  "the value varies even without faults",
   "numbered by a sequence",
 ];
 

@@ -220,7 +220,7 @@ export class Search {
   #guess(attempts: Attempts): Omission {
     return {
       what: `the response ${JSON.stringify(this.#response(attempts)).slice(0, 60)} of ${lastOf(attempts).f}`,
-      why: "taken for a refusal or a failure by its words",
+      why: "its words suggest a refusal or a failure, so it is treated as one",
     };
   }
 

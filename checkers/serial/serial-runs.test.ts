@@ -110,7 +110,9 @@ describe("evidence decides", () => {
     "an uptime": (world: World) => Math.floor(world.ms / 1_000),
   };
   it.each(Object.entries(stamps))("masks %s, which may coincide", async (_, next) => {
-    expect(await omitted(items(next), "write late")).toContain("read.value: varying without faults");
+    expect(await omitted(items(next), "write late")).toContain(
+      "read.value: the value varies even without faults",
+    );
     expect(
       await anomalyOf(items(next), "write again", { gapMs: 1_600, isAsynchronous: true }),
     ).toBeUndefined();
@@ -122,7 +124,7 @@ describe("evidence decides", () => {
       late: () => 35_002,
       read: () => 0,
     });
-    expect(await omitted(timed, "late")).toEqual(["write: varying without faults"]);
+    expect(await omitted(timed, "late")).toEqual(["write: the value varies even without faults"]);
   });
 
   it("keeps equal what was equal", async () => {
@@ -160,7 +162,9 @@ describe("evidence decides", () => {
   });
 
   it("names a response that its words excuse", async () => {
-    expect((await omitted(counts(), "write busy")).join()).toMatch(/"busy".* of write: taken for a refusal/);
+    expect((await omitted(counts(), "write busy")).join()).toMatch(
+      /"busy".* of write: its words suggest a refusal/,
+    );
   });
 
   it.each([
@@ -180,7 +184,7 @@ it("repeats a run until a rare variation shows", async () => {
     const write = () => ({ id: world.token() });
     return { write, read: () => [{ title }], retried: inTurn(() => (title = "c"), write) };
   };
-  expect(await omitted(paged, "retried")).toContain("read.title: varying without faults");
+  expect(await omitted(paged, "retried")).toContain("read.title: the value varies even without faults");
 });
 
 describe("the seeds that a difference must outlast", () => {
@@ -215,7 +219,7 @@ describe("the seeds that a difference must outlast", () => {
       const write = () => void world.nextval();
       return { write, read: () => ({ shard, id: 1 }), retried: inTurn(() => (shard = 3), write) };
     };
-    expect(await omitted(boot, "retried")).toContain("read.shard: varying without faults");
+    expect(await omitted(boot, "retried")).toContain("read.shard: the value varies even without faults");
   });
 });
 
@@ -238,7 +242,7 @@ describe("a sample of reads", () => {
         flagged((nth) => nth === 40),
         "hit",
       ),
-    ).toEqual(["read.flag: varying without faults"]);
+    ).toEqual(["read.flag: the value varies even without faults"]);
   });
 
   it.each([

@@ -159,7 +159,10 @@ export class SimulatedStage<Api> implements Stage<Api> {
 function sparedCaches({ trace }: Machines): Omission[] {
   return trace
     .flatMap(({ kind, detail }) => (kind === "power-lost" ? strings(detail.spared) : []))
-    .map((tool) => ({ what: `tearing ${tool}'s cache of compiled code`, why: "not the program's data" }));
+    .map((tool) => ({
+      what: `torn writes in ${tool}'s cache of compiled code`,
+      why: "the cache is not the program's data",
+    }));
 }
 
 /** Names only: paths and lines would make a result differ from one machine to the next. */
@@ -181,6 +184,12 @@ function fieldsOfSite(name: string, { functions, signal }: CrashSite): Partial<N
 /** Says that the run's date was chosen to suit its certificates, which may have expired since. */
 function movedDate({ plan, world }: Machines): Omission[] {
   if (world.epoch === WALL_EPOCH || plan.simulatedClock?.start) return [];
-  const why = "the simulated clock begins just after the newest was issued";
-  return [{ what: "the certificates on today's date", why, remedy: "--set simulatedClock.start=DATE" }];
+  const why = "the simulated clock begins just after the newest certificate was issued";
+  return [
+    {
+      what: "the certificates on today's date",
+      why,
+      remedy: "Choose a date with `--set simulatedClock.start=DATE`.",
+    },
+  ];
 }

@@ -13,7 +13,7 @@ function settled(rule: string, play: (wire: Wire) => unknown, nodes = "abc"): Wi
   const { verdict } = plain;
   const { remedy = "" } = [verdict, ...(verdict.notCompared ?? [])].find(({ what }) => what === rule) ?? {};
   expect([plain.anomalies, remedy]).toEqual([[], expect.stringContaining(" in protocol")]);
-  const wire = new Wire(new Function(`return { ${remedy.split(" in protocol")[0]} }`)(), "", nodes);
+  const wire = new Wire(new Function(`return { ${remedy.split(/^Declare | in protocol/)[1]} }`)(), "", nodes);
   play(wire);
   expect(wire.verdict.validity).toBeDefined();
   expect(wire.leftOut).not.toContain(rule);
@@ -139,7 +139,7 @@ describe("pre-votes", () => {
     const wire = new Wire();
     for (const end of [1, 2]) wire.post("ab", "/vote", { term: 1, candidateId: "a", end }, YES);
     expect(wire.append("ab", 0).verdict.notCompared).toContainEqual(
-      expect.objectContaining({ what: "one vote per term", remedy: "protocol.fields.lastLogIndex" }),
+      expect.objectContaining({ what: "one vote per term", remedy: "Declare protocol.fields.lastLogIndex." }),
     );
   });
 

@@ -95,11 +95,11 @@ export function verdictOf(observed: Observed): Verdict | Omission {
     RULES[name].needs.map((need) => lacking(need, observed)).find(Boolean);
   const { anomaly } = suspicions.find(({ name, doubt }) => !lackOf(name) && !doubt) ?? {};
   const mixture = suspicions.length > 0 ? (messages.doubts.terms ?? marks.groups) : undefined;
-  if (mixture !== undefined) return { what: ALL_RULES, ...mixture };
+  if (mixture !== undefined) return omissionOf(ALL_RULES, mixture);
   if (anomaly === undefined && !observed.hasShownLeader) return whyUnread(observed);
   const notCompared: Omission[] = (Object.keys(RULES) as Breach[]).flatMap((name) => {
     const doubt = lackOf(name) ?? suspicions.find((each) => each.name === name && each.doubt)?.doubt;
-    return doubt ? { what: RULES[name].rule, ...doubt } : [];
+    return doubt ? omissionOf(RULES[name].rule, doubt) : [];
   });
   if (end !== undefined)
     notCompared.push({
@@ -125,6 +125,11 @@ export function verdictOf(observed: Observed): Verdict | Omission {
       };
 }
 
+/** The remedy of a doubt is the declaration that would settle it. */
+function omissionOf(what: string, { why, remedy }: Doubt): Omission {
+  return { what, why, ...(remedy !== undefined && { remedy: `Declare ${remedy}.` }) };
+}
+
 const ON_WIRE = { isOnWire: true };
 
 /** Whether it comes from the messages. The Raft KV's own observer has the same name. */
@@ -140,7 +145,7 @@ function whyUnread({ messages: { fields }, sightings, protocol }: Observed): Omi
   if (bytes === 0) return { what, why: "the nodes sent each other nothing over TCP" };
   if (lacksSchema) {
     const why = protocol.proto ? "protocol.proto does not define every call" : "the nodes speak gRPC";
-    return { what, why, detail: sent, remedy: 'protocol: { name: "raft", proto: "PATH.proto" }' };
+    return { what, why, detail: sent, remedy: 'Declare `protocol: { name: "raft", proto: "PATH.proto" }`.' };
   }
   if (sent === "")
     return hasVotes
@@ -151,7 +156,7 @@ function whyUnread({ messages: { fields }, sightings, protocol }: Observed): Omi
     what,
     why: `no message matched ${hasVotes ? "AppendEntries" : "Raft's"}`,
     detail: `the nodes sent ${sent}${error}`,
-    remedy: `protocol.fields, as in ${GUIDE}`,
+    remedy: `Declare \`protocol.fields\`, as in ${GUIDE}.`,
   };
 }
 

@@ -70,8 +70,8 @@ export function withOutOfMemory(result: RunResult, outOfMemory: RunResult["outOf
     notTried: [
       {
         what: "the rest of the load",
-        why: "out of memory",
-        remedy: "raise --max-old-space-size in NODE_OPTIONS, or lower --rate",
+        why: "Faultline ran out of memory",
+        remedy: "Raise `--max-old-space-size` in NODE_OPTIONS, or lower `--rate`.",
       },
     ],
   };

@@ -24,7 +24,7 @@ export function scopeOfMinorities(test: Setting, cluster: Cluster<unknown>): Omi
   if (test.plan.faults.length === 0) return {};
   return {
     notTried: replicatedIn(cluster).flatMap((service): Omission[] => {
-      const why = test.plan.exploredCase ? "no explored case has one" : exemptionOf(service, test, cluster);
+      const why = test.plan.exploredCase ? "explore does not test this" : exemptionOf(service, test, cluster);
       if (why === undefined) return [];
       // Only some trials of a hunt lose packets.
       if (why === LOSSY) return [{ kind: "checker", what: "minority", why }];
@@ -62,7 +62,8 @@ function exemptionOf(
     ({ dependsOn, knowsAllOf = [] }) => dependsOn.includes(name) && !knowsAllOf.includes(name),
   );
   if (partial !== undefined) return `${partial.name} is not given the addresses of all its members`;
-  if (workload.probes === undefined) return `workload ${workload.name} has no probes`;
+  if (workload.probes === undefined)
+    return `workload ${workload.name} has no probes, which show whether the system serves`;
   if (can.connections === undefined) return "this backend cannot refuse connections";
   return plan.network.loss > 0 ? LOSSY : undefined;
 }

@@ -70,7 +70,7 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
     ...failures(asked),
     ...say(
       unstarted.filter(({ idle }) => idle === undefined),
-      `never started (${scripted ? "the script does not say so" : "raise --duration, or name fewer faults"})`,
+      `never started (${scripted ? "the script has no step that starts it" : "raise --duration, or name fewer faults"})`,
     ),
     ...say(
       unstarted.filter(({ idle }) => idle !== undefined),

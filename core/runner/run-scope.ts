@@ -70,7 +70,12 @@ export function scopeOfVerdicts(verdicts: readonly Verdict[]): Scope {
       if (validity !== "unknown" && count > 0)
         return { checked: [{ kind: "checker", what, count }], notCompared };
       const detail = reason.split("\n", 1)[0] as string;
-      return { notCompared: [{ kind: "checker", what, why: "undecided", detail }, ...notCompared] };
+      return {
+        notCompared: [
+          { kind: "checker", what, why: "the checker reached no verdict", detail },
+          ...notCompared,
+        ],
+      };
     }),
   );
 }

@@ -14,12 +14,16 @@ export function scopeOfFinalReads(
   const operations = workload.operations?.();
   if (exploredCase !== undefined || operations?.every(({ isRead }) => isRead)) return {};
   if ((workload.quiet ?? workload.final ?? workload.readBack) === undefined) {
-    const remedy = operations ? "a `final` check, or a `model` with a read" : "`final` in the workload";
+    const remedy = operations
+      ? "Give the workload a `final` check, or a `model` with a read."
+      : "Define `final` in the workload.";
     return {
-      notCompared: [{ what: WHAT, why: "not read back by the workload, so a lost write may pass", remedy }],
+      notCompared: [
+        { what: WHAT, why: "the workload does not read it back, so a lost write may go unnoticed", remedy },
+      ],
     };
   }
   if (script === undefined || concludes(script)) return {};
-  const remedy = `a last call of ${CONCLUDE} in the script`;
-  return { notCompared: [{ what: WHAT, why: "read only as far as the script does", remedy }] };
+  const remedy = `End the script with a call of \`${CONCLUDE}\`.`;
+  return { notCompared: [{ what: WHAT, why: "the script ends without the final reads", remedy }] };
 }

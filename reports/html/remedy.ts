@@ -1,5 +1,5 @@
-/** The last clause of a message, after a semicolon or an arrow. A longer one is quoted data rather than advice. */
-const REMEDY = /(?: → .{1,300}|; [^;]{1,300})$/s;
+/** The last clause of a message, after a semicolon. A longer one is quoted data rather than advice. */
+const REMEDY = /; [^;]{1,300}$/s;
 
 /** Cuts a message to `limit` characters, besides the remedy at its end, which stays whole. */
 export function abridged(message: string, limit: number): string {

@@ -13,14 +13,13 @@ import { faultName } from "../explain/fault-effects.ts";
 import { type Scene, sceneOf } from "../explain/scene.ts";
 import { storyOf } from "../explain/story.ts";
 import { htmlDocument } from "../html/document.ts";
-import { capital } from "../html/format.ts";
 import { type Content, embedded, Html, html, shortened } from "../html/html.ts";
 import { pageScript } from "../html/script.ts";
 import { type Panel, panel } from "../html/section.ts";
 import { type FaultColour, safeColour, styleSheet } from "../html/style.ts";
 import { hasTimes } from "../picture/diagram.ts";
 import { PICTURE_STYLE } from "../picture/style.ts";
-import { briefLines } from "../scope/brief.ts";
+import { briefLines, SCOPE_ROWS } from "../scope/brief.ts";
 import { scopeLists } from "../scope/section.ts";
 import { omissionsBeside } from "../scope/words.ts";
 import { type Attempt, axisEnd, type ViewerData, viewerData } from "../viewer/data.ts";
@@ -115,10 +114,12 @@ function scopePanel({ result, history }: FinishedRun): Panel | undefined {
 
 /** The first screen of a failure has no room for its omissions. */
 function notesOn({ result }: FinishedRun): string[] {
-  const { lines } = briefLines(result?.validity === "invalid" ? omissionsBeside(result) : {});
+  const { lines } = briefLines(result?.validity === "invalid" ? omissionsBeside(result) : {}, {
+    rows: SCOPE_ROWS.tight,
+  });
   return [
     ...(result?.livelocks ?? []).map((each) => `Livelock: ${describeLivelock(each)}.`),
-    ...lines.map(({ label, text }) => `${capital(label)}: ${text}.`),
+    ...lines.map(({ label, text }) => `${label}: ${text}`),
     ...(result?.remarks ?? []),
   ];
 }

@@ -14,7 +14,11 @@ import { settingsLine } from "./settings.ts";
 
 const UNFINISHED: Omissions = {
   notCompared: [
-    { what: "the whole history", why: "the run did not finish", remedy: "npx faultline check RUN" },
+    {
+      what: "the whole history",
+      why: "the run did not finish",
+      remedy: "Run `npx faultline check` on this run's directory.",
+    },
   ],
 };
 

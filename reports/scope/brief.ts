@@ -1,6 +1,7 @@
-/** The scope of a verdict in three lines, which begin with what the user can change. */
+/** The scope of a verdict in at most three statements, which begin with what the user can change. */
 import { type Omission, REPLICAS, type Scope } from "../../core/scope.ts";
 import {
+  CHECKED,
   checkedClause,
   clause,
   type Extent,
@@ -10,9 +11,12 @@ import {
   kindsOf,
   PARTS,
   type ScopeLine,
+  withRemedy,
 } from "./words.ts";
 
-const MAX_LINES = 3;
+/** The most rows that a scope takes. Beside a failure it gets fewer, since the failure needs the room. */
+export const SCOPE_ROWS = { usual: 7, tight: 3 };
+const MOST = { entries: 3, rowsOfEntry: 3 };
 const PAGE_COLUMNS = 180;
 /** Ever shorter forms of a clause. */
 const EXTENTS: readonly Extent[] = [
@@ -32,18 +36,27 @@ interface Entry {
 }
 
 interface Brief {
-  /** A text that takes two lines has a line break. */
+  /** A text that takes several rows has line breaks. */
   readonly lines: ScopeLine[];
   /** Whether an omission is missing or shortened. */
   readonly isCut: boolean;
 }
 
-/** If it is cut, its last line leaves `reserved` columns for a pointer to the rest. */
-export function briefLines(scope: Partial<Scope>, columns = PAGE_COLUMNS, reserved = 0): Brief {
+interface Room {
+  readonly rows: number;
+  readonly columns: number;
+  /** If the scope is cut, its last row leaves so many columns for a pointer to the rest. */
+  readonly reserved: number;
+}
+
+export function briefLines(
+  scope: Partial<Scope>,
+  { rows = SCOPE_ROWS.usual, columns = PAGE_COLUMNS, reserved = 0 }: Partial<Room> = {},
+): Brief {
   const entries = entriesOf(scope);
-  const brief = fitted(entries, columns, 0);
+  const brief = fitted(entries, { rows, columns, reserved: 0 });
   const hasMore = scope.notTried?.some(({ isFixed }) => isFixed);
-  return brief.isCut || hasMore ? { ...fitted(entries, columns, reserved), isCut: true } : brief;
+  return brief.isCut || hasMore ? { ...fitted(entries, { rows, columns, reserved }), isCut: true } : brief;
 }
 
 /** What has a remedy comes first, but does not crowd out all the rest, such as a mask or a stand-in. */
@@ -59,39 +72,50 @@ function entriesOf(scope: Partial<Scope>): Entry[] {
   const others = those(({ what, remedy }) => !remedy && what !== REPLICAS);
   const fixed = scope.notTried?.find(({ isFixed, remedy }) => isFixed && remedy);
   const bounds =
-    fixed && entryOf("not tried", [{ ...fixed, what: "larger cases", why: "beyond fixed bounds" }]);
+    fixed &&
+    entryOf("Not tested", [{ ...fixed, what: "larger cases", why: "only small cases are explored" }]);
   const kinds = kindsOf(scope.checked);
   const checked = kinds.flatMap((_, dropped) =>
     EXTENTS.slice(0, 3).map((extent) =>
       kinds
         .slice(0, kinds.length - dropped)
         .map((each) => checkedClause(...each, extent))
-        .join("; "),
+        .join("; ")
+        .concat("."),
     ),
   );
   return [
     ...replicas,
     ...new Set([...open.slice(0, 1), ...others.slice(0, 1), ...open, ...others]),
     ...(bounds ? [{ ...bounds, whole: "" }] : []),
-    ...(checked.length > 0 ? [{ label: "checked", texts: checked }] : []),
+    ...(checked.length > 0 ? [{ label: CHECKED, texts: checked }] : []),
   ];
 }
 
 function entryOf(label: string, group: Group): Entry {
-  const texts = EXTENTS.map((extent) => clause(group, extent).replace(/\s+/g, " "));
-  return { label, texts, whole: clause(group, FULL), bare: texts.at(-1)?.split(" → ")[0] ?? "" };
+  const inOneLine = (text: string): string => text.replace(/\s+/g, " ");
+  const clauses = EXTENTS.map((extent) => clause(group, extent));
+  const texts = clauses.map((text) => inOneLine(withRemedy(text, group)));
+  return {
+    label,
+    texts,
+    whole: withRemedy(clause(group, FULL), group),
+    bare: inOneLine(clauses.at(-1) ?? ""),
+  };
 }
 
-function fitted(entries: readonly Entry[], columns: number, reserved: number): Brief {
+function fitted(all: readonly Entry[], { rows: room, columns, reserved }: Room): Brief {
+  const entries = all.slice(0, MOST.entries);
   const lines: ScopeLine[] = [];
-  let [free, isCut] = [MAX_LINES, false];
+  let [free, isCut] = [room, all.slice(MOST.entries).some(({ whole }) => whole !== undefined)];
   for (const [i, { label, texts, whole, bare = texts.at(-1) ?? "" }] of entries.entries()) {
     const rowsOf = (text: string, count: number): string[] => {
       const isLast = count === free || i === entries.length - 1;
-      const widths = Array<number>(count)
-        .fill(columns)
-        .with(-1, columns - (isLast ? reserved : 0));
-      return wrapped(`${label}: ${text}`, widths);
+      const last = columns - (isLast ? reserved : 0);
+      const widths = Array<number>(count).fill(columns).with(-1, last);
+      const { length } = wrapped(`${label}: ${text}`, widths);
+      // A text that ends in an earlier row has to leave the reserved columns free there.
+      return wrapped(`${label}: ${text}`, length < count ? widths.with(length - 1, last) : widths);
     };
     const within = (count: number, forms: readonly string[]): string[] | undefined =>
       forms.map((text) => rowsOf(text, count)).find((rows) => rows.length === count);
@@ -102,7 +126,7 @@ function fitted(entries: readonly Entry[], columns: number, reserved: number): B
         ? []
         : (within(1, most === 1 ? texts : texts.slice(0, -2)) ??
           within(most, texts) ??
-          (bare === texts.at(-1) ? undefined : within(free, texts)) ??
+          (bare === texts.at(-1) ? undefined : within(Math.min(free, MOST.rowsOfEntry), texts)) ??
           within(1, [bare]) ??
           within(most, [bare]) ??
           clipped(
@@ -119,11 +143,12 @@ function fitted(entries: readonly Entry[], columns: number, reserved: number): B
   return { lines, isCut };
 }
 
-/** Breaks a text at spaces into rows of these widths. What is left over is one more row. */
+/** Breaks a text at spaces into rows of these widths. What is left over is one more row. Quoted code stays whole if it can. */
 function wrapped(text: string, [width, ...later]: readonly number[]): string[] {
   if (width === undefined || text.length <= width) return [text];
-  const space = text.lastIndexOf(" ", width - 1);
-  const end = space > width / 2 ? space : width - 1;
+  const outsideCode = text.replace(/`[^`]*`/g, (code) => "`".repeat(code.length));
+  const spaces = [outsideCode, text].map((each) => each.lastIndexOf(" ", width - 1));
+  const end = spaces.find((space) => space > width / 3) ?? width - 1;
   return [text.slice(0, end), ...wrapped(`  ${text.slice(end).trimStart()}`, later)];
 }
 

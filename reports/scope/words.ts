@@ -6,10 +6,13 @@ import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import type { Checked, Omission, Omissions, Scope } from "../../core/scope.ts";
 import { listed } from "../html/format.ts";
 import { abridged } from "../html/remedy.ts";
+import { nameOfCases } from "./cases.ts";
+
+export const CHECKED = "Checked";
 
 export const PARTS = [
-  ["notCompared", "not compared"],
-  ["notTried", "not tried"],
+  ["notCompared", "Not checked"],
+  ["notTried", "Not tested"],
 ] as const;
 
 /** Omissions with the same reason and remedy. */
@@ -41,12 +44,16 @@ export function kindsOf(checked: readonly Checked[] = []): [Checked["kind"], Che
     .filter(([, all]) => all.length > 0);
 }
 
-/** A line for each kind of thing that was checked, and for each reason. */
-export function fullLines(scope: Partial<Scope>): ScopeLine[] {
+/** A line for each kind of thing that was checked, and for each reason. A line is cut at `longest` characters, besides its remedy. */
+export function fullLines(scope: Partial<Scope>, longest = Infinity): ScopeLine[] {
+  const short = (text: string): string => cut(text, { length: longest });
   return [
-    ...kindsOf(scope.checked).map((each) => ({ label: "checked", text: checkedClause(...each, FULL) })),
+    ...kindsOf(scope.checked).map((each) => ({
+      label: CHECKED,
+      text: `${short(checkedClause(...each, FULL))}.`,
+    })),
     ...PARTS.flatMap(([part, label]) =>
-      groupsOf(scope[part]).map((group) => ({ label, text: clause(group, FULL) })),
+      groupsOf(scope[part]).map((group) => ({ label, text: withRemedy(short(clause(group, FULL)), group) })),
     ),
   ];
 }
@@ -65,20 +72,34 @@ export function omissionsBeside(result: RunResult): Omissions {
     : { notCompared, notTried };
 }
 
-/** "order.id and order.createdAt (varying without faults)", and after an arrow what would cover them. */
+/** What is missing and why, as in "kill and pause (the time ran out)." */
 export function clause(group: Group, extent: Extent): string {
-  const [{ why, remedy }] = group;
+  const [{ why }] = group;
   const details = group
     .filter(({ detail }) => detail)
     .slice(0, extent.details)
     .map(({ what, detail }) => (group.length === 1 ? `${detail}` : `${what}: ${detail}`));
   const notes = [why, ...details].map((text) => abridged(text, extent.length));
   const names = group.map(({ what }) => what);
-  return `${some(names, extent)} (${notes.join("; ")})${remedy === undefined ? "" : ` → ${remedy}`}`;
+  return `${some(names, extent)} (${notes.join("; ")}).`;
+}
+
+export function withRemedy(text: string, [{ remedy }]: Group): string {
+  return remedy === undefined ? text : `${text} ${remedySentence(remedy)}`;
+}
+
+/** The remedies of earlier releases, and those of a user's workload, may be just a flag or a declaration. */
+export function remedySentence(remedy: string): string {
+  return /^[A-Z].*\.$/s.test(remedy) ? remedy : `To cover this: ${remedy.replace(/\.$/, "")}.`;
+}
+
+/** The name by which a reader knows something that was checked. */
+export function nameOfChecked({ kind, what, count }: Checked): string {
+  return kind === "case" ? nameOfCases(what, count) : what;
 }
 
 export function checkedClause(kind: Checked["kind"], all: readonly Checked[], extent: Extent): string {
-  const names = all.map(({ what, count }) => (kind === "case" ? `${what} x${count}` : what));
+  const names = all.map((each) => (kind === "case" ? `${nameOfChecked(each)} x${each.count}` : each.what));
   if (kind === "case") return some(names, extent);
   return `${kind}${all.length === 1 ? "" : "s"} ${some(names, extent)}`;
 }
@@ -90,6 +111,6 @@ function some(names: readonly string[], extent: Extent): string {
   return listed([...shown.map((name) => cut(name, extent)), ...rest]);
 }
 
-function cut(text: string, { length }: Extent): string {
+function cut(text: string, { length }: Pick<Extent, "length">): string {
   return text.length > length ? `${text.slice(0, length)}…` : text;
 }

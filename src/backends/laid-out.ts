@@ -116,7 +116,15 @@ export function notTriedOfCompose(system: SystemDefinition, plan: Plan): Omissio
     const layout = layoutFor(system, plan);
     const file = layout.unmerged && basename(layout.unmerged);
     return [
-      ...(file ? [{ what: file, why: "not merged", remedy: `compose: { file, override: "${file}" }` }] : []),
+      ...(file
+        ? [
+            {
+              what: file,
+              why: "it was not merged",
+              remedy: `Declare \`compose: { file, override: "${file}" }\`.`,
+            },
+          ]
+        : []),
       ...(plan.place === "docker" ? [] : omissionsOf(layout, plan.place === "simulated")),
     ];
   };

@@ -27,7 +27,7 @@ describe("a hunt", () => {
     });
     expect(summary.scope.notTried).toContainEqual({
       what: 'sometimes("the log is huge")',
-      why: "never true",
+      why: "this assertion was never true",
     });
     expect(readdirSync(join(home, "clean"))).toEqual(["hunts"]);
   });
@@ -93,7 +93,7 @@ const planted = {
 };
 const config = { systems: [planted] };
 const counter = { workload: "counter", faults: [] };
-const NEVER = { what: 'sometimes("the log is huge")', why: "never true" };
+const NEVER = { what: 'sometimes("the log is huge")', why: "this assertion was never true" };
 
 describe("a sweep", () => {
   it("stops at the first failure, stores it, and reports as data", async () => {

@@ -10,7 +10,11 @@ import { counted } from "../../reports/html/format.ts";
 export const INTERRUPTED = "interrupted before the end";
 
 /** The remedy for whatever a longer campaign would have tested. */
-export const MORE_TIME = "allow more time with a larger --budget";
+export const MORE_TIME = "Allow more time with a larger `--budget`.";
+
+/** The reason and the remedy for whatever `explore` leaves to a hunt. */
+export const ONLY_SMALL_CASES = "explore runs only a fixed set of small cases";
+export const RUN_A_HUNT = "Run `npx faultline hunt` to search further.";
 
 interface Recorded {
   readonly validity: string;
@@ -21,8 +25,8 @@ interface Recorded {
 }
 
 const UNRECORDED: Omission = {
-  what: "what some trials masked or left undecided",
-  why: "not recorded by the release that ran them",
+  what: "whatever some trials ignored or could not decide",
+  why: "the Faultline release that ran them did not record it",
 };
 
 /** A trial without a verdict adds nothing to what was checked. */
@@ -63,9 +67,12 @@ export function undecided(noun: string, unknown: number, broken = 0, detail?: st
 }
 
 const ENDS = {
-  budget: ["out of time", MORE_TIME],
-  trials: ["out of trials", "allow more trials with a larger --trials"],
-  finding: ["stopped at the first run that was not valid", "go on after a failure with --keep-going"],
+  budget: ["the time ran out", MORE_TIME],
+  trials: ["the limit on trials was reached", "Allow more trials with a larger `--trials`."],
+  finding: [
+    "testing stopped at the first run that was not valid",
+    "Add `--keep-going` to continue after a failure.",
+  ],
   interruption: ["interrupted", undefined],
 } as const;
 
@@ -82,6 +89,6 @@ export function cutShort(names: readonly string[], end: End): Omission[] {
 export function unmet(runs: readonly Pick<RunResult, "assertions">[]): Omission[] {
   return unmetAssertions(mergeAssertions(runs.map(({ assertions }) => assertions))).map((each) => ({
     what: `${each.kind}(${JSON.stringify(each.message)})`,
-    why: each.failed > 0 ? "never true" : "never reached",
+    why: each.failed > 0 ? "this assertion was never true" : "no run reached this assertion",
   }));
 }

@@ -64,10 +64,10 @@ test("entrypoint-absolute, which the build makes executable", 0, /^VALID/m, {
   dockerfile: `${START} ["/start.sh"]`,
 });
 test("entrypoint-resets", 0, /^VALID/m, { dockerfile: 'FROM base\nENTRYPOINT ["node", "register.cjs"]' });
-test("a command that is not imitated", 0, /not tried.*RUN sed/, {
+test("a command that is not imitated", 0, /Not tested.*RUN sed/, {
   dockerfile: "RUN sed -i s/a/b/ register.cjs",
 });
-test("an override that is not named", 0, /not tried.*compose\.override\.yaml/, { files: OVERRIDE });
+test("an override that is not named", 0, /Not tested.*compose\.override\.yaml/, { files: OVERRIDE });
 test("an override", 1, LOST, { files: OVERRIDE, compose: { override: "compose.override.yaml" } });
 
 test("a redirect to a published port", 0, /\b(\d+) operations.* \1 succeeded/, {
@@ -92,4 +92,4 @@ test("a process has the files of its image", 1, LOST, {
   dockerfile: `${renamed.dockerfile}\n${START} ["/start.sh"]`,
   flags,
 });
-test("the scope names what a process has at another path", 0, /not tried.*\/etc\/kv/, { ...mounted, flags });
+test("the scope names what a process has at another path", 0, /Not tested.*\/etc\/kv/, { ...mounted, flags });

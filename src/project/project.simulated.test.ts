@@ -120,7 +120,7 @@ describe("a project", () => {
     });
   });
 
-  it("is told the commonest error when most operations fail", async () => {
+  it("is told the most common error when most operations fail", async () => {
     const { home, cli } = await project();
     const source = readFileSync(join(home, "system.ts"), "utf8");
     const refusing = source.replace(
@@ -130,7 +130,7 @@ describe("a project", () => {
     writeFileSync(join(home, "system.ts"), refusing);
     expect(await cli("run -d 5s -s 1 -f none")).toMatchObject({
       status: 2,
-      stdout: expect.stringMatching(/commonest error, \d+ times: .*read-only/),
+      stdout: expect.stringMatching(/most common error, \d+ times: .*read-only/),
     });
   });
 

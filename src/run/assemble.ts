@@ -68,8 +68,8 @@ const NO_PROPERTY: Omissions = {
   notCompared: [
     {
       what: "results and state",
-      why: "the workload has no property",
-      remedy: "add one, or use faultline hunt",
+      why: "the workload has no property to check",
+      remedy: "Add a property, or run `npx faultline hunt`.",
     },
   ],
 };

@@ -26,8 +26,8 @@ const OF_SYSTEM: readonly string[] = [
 
 const DURING_LOAD: Omission = {
   what: "results during the load",
-  why: "the workload has no property",
-  remedy: "add one, or use faultline hunt",
+  why: "the workload has no property to check",
+  remedy: "Add a property, or run `npx faultline hunt`.",
 };
 
 /** By default it is for a workload without a property, on a system with a store that lists its keys. */

@@ -46,8 +46,15 @@ export function uncomparedReplicas(
   // A store that needs all of its nodes may have no replicas.
   const isReplicated = storeOf(system, workload, plan) !== undefined && system.quorum !== "all";
   if (!isReplicated || system.admin?.state !== undefined || plan.place === "attached") return [];
-  const remedy = 'add state: ({ http }) => http.get("/local") to admin';
-  return [{ what: REPLICAS, why: "no admin.state", remedy }];
+  const remedy =
+    'To compare them, add a function such as `state: ({ http }) => http.get("/local")` to `admin`.';
+  return [
+    {
+      what: REPLICAS,
+      why: "without admin.state, Faultline cannot see whether they hold the same data",
+      remedy,
+    },
+  ];
 }
 
 /** What a system that keeps nothing on disk is spared, and whether its protocol goes unchecked. */
@@ -55,11 +62,11 @@ export function scopeOfStore(system: SystemDefinition, plan: Plan): Omissions {
   const [{ durable, protocol }, { place, nodes }] = [system, plan];
   const unseen =
     place !== simulatedBackend.name
-      ? { why: `backend ${place} does not show the nodes' messages`, remedy: "--place simulated" }
+      ? { why: `backend ${place} does not show the nodes' messages`, remedy: "Run with `--place simulated`." }
       : nodes === 1 && { why: "a single node sends no messages" };
   const notTried = [
     ...(durable === false
-      ? [{ what: "restarts and disk faults", why: "the system says durable: false" }]
+      ? [{ what: "restarts and disk faults", why: "the system declares durable: false" }]
       : []),
     ...(protocol && unseen ? [{ what: "Raft's rules", ...unseen }] : []),
     ...notTriedOfCompose(system, plan),

@@ -24,12 +24,12 @@ testCases(open, {
   "one trial is too little for valid": {
     ...hunt("costly", "--rate 2 --duration 10s", "1s"),
     code: 2,
-    reason: "the budget ended",
+    reason: "the time ran out",
   },
   "the budget ends a long trial": {
     ...hunt("costly", "--rate 100 --duration 1h --faults none", "3s"),
     code: 2,
-    reason: "the budget ended",
+    reason: "the time ran out",
   },
   "small trials find the lost addition too": {
     ...hunt(

@@ -110,8 +110,8 @@ export class Caller {
       if (code !== undefined)
         this.#run.guess({
           what: `the GraphQL error ${code}`,
-          why: "taken for a refusal by its name",
-          remedy: "list it under fail or unknown in the options of http.graphql",
+          why: "its name suggests a refusal, so it is treated as one",
+          remedy: "List it under `fail` or `unknown` in the options of `http.graphql`.",
         });
       if (isMistake || error instanceof UsageError || isHopeless?.(error) === true)
         this.#run.defect ??= mistake(`workload ${this.#run.workload.name}: ${where}`, error);
@@ -125,7 +125,11 @@ export class Caller {
       if (loggedOut !== undefined) return Boolean(loggedOut(response));
       const what = logoutByName(response);
       if (what !== undefined && (login ?? connect) !== undefined)
-        this.#run.guess({ what, why: "taken for a lost session by its name", remedy: "define loggedOut" });
+        this.#run.guess({
+          what,
+          why: "its name suggests a lost session, so it is treated as one",
+          remedy: "Define `loggedOut` in the workload.",
+        });
       return what !== undefined || response.status === 401;
     } catch (error) {
       this.#run.defect ??= mistake(`workload ${name}: loggedOut`, error);

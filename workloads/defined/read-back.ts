@@ -40,8 +40,12 @@ export class ModelReads {
 
   /** A read may be refused rightly, as after a delete, and the model compares only results. */
   unread(): Omission[] {
-    const why = "without a result in the final reads, so a lost write may pass";
-    return this.#failing.map((what) => ({ what, why, remedy: "return null for what is missing" }));
+    const why = "the final reads got no result, so a lost write may go unnoticed";
+    return this.#failing.map((what) => ({
+      what,
+      why,
+      remedy: "Let the read return null for what is missing.",
+    }));
   }
 
   #callsOf({ f, draw }: ListedOperation, history: History): Call[] {

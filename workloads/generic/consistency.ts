@@ -40,6 +40,6 @@ export function advisingRegular<S extends Signature>(checker: Checker<S>, regula
 
 /** What the level `eventual` leaves out. `reads` is what the workload calls them. */
 export function eventualOmissions(reads: string): Omissions {
-  const what = `omissions of ${reads} before the final ones`;
-  return { notCompared: [{ what, why: "consistency is eventual", remedy: SET_REGULAR }] };
+  const what = `what is missing from ${reads} before the final ones`;
+  return { notCompared: [{ what, why: "consistency is eventual", remedy: `Add \`${SET_REGULAR}\`.` }] };
 }

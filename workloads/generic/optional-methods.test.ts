@@ -186,7 +186,7 @@ describe("a scan that is no snapshot", () => {
       workloadOptions: { consistency: "eventual" },
     });
     expect(result.validity).toBe("valid");
-    expect(result.scope?.notCompared[0]?.what).toContain("omissions of scans");
+    expect(result.scope?.notCompared[0]?.what).toContain("what is missing from scans");
   });
 });
 

@@ -39,7 +39,7 @@ const OF_PATH_ITEM = /^(summary|description|servers|parameters|\$ref|x-.*)$/;
 const PLACES: readonly string[] = ["path", "query", "header", "cookie"];
 const UNREADABLE = "not valid OpenAPI";
 const SENT_BY_SERVICE = "sent by the service, not to it";
-export const OWN_OPERATION = "write it in operations";
+export const OWN_OPERATION = "Write the request yourself in `operations`.";
 
 export function variablesOf(path: string): string[] {
   return [...path.matchAll(/\{([^}]+)\}/g)].map(([, name = ""]) => name);

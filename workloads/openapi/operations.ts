@@ -81,7 +81,7 @@ function generate(document: Document, openapi: ParsedOpenApi, workload: ParsedWo
   const isOversized = oversized((name) => values.has(name));
   const unsent = new Map<string, Omission>();
   const skip = (what: string, why: string): void =>
-    void unsent.set(what, { what, why, remedy: "give it in openapi.values" });
+    void unsent.set(what, { what, why, remedy: "Give it a value in `openapi.values`." });
   const generated = new Map(
     endpoints.flatMap((each) => (workload.functions.all.includes(each.f) ? [] : [[each.f, each]])),
   );

@@ -37,14 +37,14 @@ export function select(
   const excluded = new Set(matching("exclude", exclude));
   const whyNot = (endpoint: Endpoint): Pick<Omission, "why" | "remedy"> | undefined => {
     const { f, path, responses, unsupported } = endpoint;
-    if (excluded.has(endpoint)) return { why: "in openapi.exclude" };
+    if (excluded.has(endpoint)) return { why: "listed in openapi.exclude" };
     if (!wanted.has(endpoint)) return { why: "not in openapi.tags or openapi.paths" };
     if (unsupported !== undefined && !functions.all.includes(f))
       return { why: unsupported, remedy: OWN_OPERATION };
     if (paths.includes(f) || paths.includes(path)) return undefined;
-    const remedy = "name it in openapi.paths";
+    const remedy = "Name it in `openapi.paths`.";
     if (login !== undefined && OF_SESSIONS.test(path))
-      return { why: "by its name, it may end the session", remedy };
+      return { why: "its name suggests that it may end the session", remedy };
     const isStream = responses.some(
       ({ content }) => Object.keys(partOf(content)).join() === "text/event-stream",
     );
@@ -58,7 +58,7 @@ export function select(
   if (endpoints.length === 0) {
     const [first] = [...left, ...listed.omissions];
     throw new UsageError(
-      `${where} leaves none of the document's ${all.length} operations${first ? ` (${first.what}: ${first.why})` : ""}; ${first?.remedy ?? "pick some with tags or paths"}`,
+      `${where} leaves none of the document's ${all.length} operations${first ? ` (${first.what}: ${first.why})` : ""}. ${first?.remedy ?? "Pick some with tags or paths."}`,
     );
   }
   const generated = endpoints.filter(({ f }) => !functions.all.includes(f));

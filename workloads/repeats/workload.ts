@@ -215,8 +215,10 @@ function needsId(methods: readonly string[]): string {
 function unclear(client: object, f: string, positions: Writes["positions"]): Omission[] {
   const parameter = parameterOf(Reflect.get(client, f), positions[f] as number);
   if (parameter === undefined || parameter.initial !== undefined) return [];
-  const why = `its parameter ${parameter.name} was not taken for a request id`;
-  return [{ what: `repetitions of ${f}`, why, remedy: "give the client requestIds: true or false" }];
+  const why = `its parameter ${parameter.name} does not look like a request id`;
+  return [
+    { what: `repetitions of ${f}`, why, remedy: "Declare `requestIds: true` or `false` in the client." },
+  ];
 }
 
 function remarksOn(history: History, methods: readonly string[], isGuessed: boolean): string[] {

@@ -45,7 +45,9 @@ export function omissionsOf(layout: Layout, hasOwnRoot: boolean): Omission[] {
       what,
       why,
       // These hold for nearly every image, so a terminal leaves them to the page.
-      ...(["build", "install", "owned"].includes(reason) ? { isFixed: true } : { remedy: "--place docker" }),
+      ...(["build", "install", "owned"].includes(reason)
+        ? { isFixed: true }
+        : { remedy: "Run with `--place docker`." }),
     })),
   );
 }

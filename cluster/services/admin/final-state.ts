@@ -76,7 +76,7 @@ function verdictOn(replicas: readonly Replica[], time: Nanos): Verdict {
   const [{ position, parts }] = replicas as [Replica];
   const notCompared = differing(replicas.map(({ others }) => others)).map((name) => ({
     what: `the field ${name} of admin.state`,
-    why: "differing, but perhaps about the node itself",
+    why: "it differs between nodes, but may describe the node rather than its data",
   }));
   const after = position === undefined ? "" : ` after entry ${position}`;
   const reason = `${clipped(Object.keys(parts).join(", ") || "the empty state")} of ${replicas.length} nodes compared${after}`;

@@ -45,9 +45,13 @@ export class LeaderSearch {
 
   notTried(plan: Plan): Omission[] {
     if (!this.isInVain || !aimsAtLeaders(plan)) return [];
-    const why = "no node ever said that it leads, so random ones were hit";
+    const why = "no node ever said that it leads, so the faults hit random nodes";
     return [
-      { what: "faults on a leader", why, remedy: "give the system a `leads` that is true for its leader" },
+      {
+        what: "faults on a leader",
+        why,
+        remedy: "Give the system a function `leads` that is true for its leader.",
+      },
     ];
   }
 }

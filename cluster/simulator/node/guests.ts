@@ -96,15 +96,15 @@ export class Guests {
       ignored: (node, setting) =>
         remarks.omit({
           what: `${setting} in ${nameOf(node)}`,
-          why: "having no effect in the simulator",
-          remedy: "--place processes",
+          why: "it has no effect in the simulator",
+          remedy: "Run with `--place processes`.",
         }),
       sent(from, to, bytes) {
         if (from !== to && isRealServerHello(bytes))
           remarks.omit({
             what: `reading or failing single calls from ${nameOf(to)} to ${nameOf(from)}`,
-            why: "encrypted between two Linux programs",
-            remedy: "switch TLS off between them",
+            why: "the calls are encrypted between two Linux programs",
+            remedy: "Switch TLS off between them.",
           });
         const detail = () => ({ to, bytes: bytes.length, crc: crc32(bytes) });
         // A driver may send its process id or the name of this machine, which changes nothing else.

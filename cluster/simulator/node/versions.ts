@@ -12,7 +12,7 @@ export function untestedNode(version: string): Omission[] {
     {
       what: `the simulator on Node ${major}`,
       why: "an untested version, on which programs may behave differently",
-      remedy: `use Node ${TESTED_NODES.slice(0, -1).join(", ")} or ${TESTED_NODES.at(-1)}`,
+      remedy: `Use Node ${TESTED_NODES.slice(0, -1).join(", ")} or ${TESTED_NODES.at(-1)}.`,
     },
   ];
 }

@@ -200,9 +200,9 @@ export class Store {
     if (refusal === undefined || !(this.leaders.followersRefuse || this.#hasWaited)) return [];
     const { status } = classify(refusal, false);
     const remedy = status
-      ? `if they cannot, add { fail: [${status}] }`
-      : "if they cannot, throw new DefiniteError()";
-    return [{ what: "refused writes", why: "they may still take effect", remedy }];
+      ? `If a refused write is never applied, add \`{ fail: [${status}] }\` to the request.`
+      : "If a refused write is never applied, let the client `throw new DefiniteError()`.";
+    return [{ what: "refused writes", why: "Faultline assumes that they may still take effect", remedy }];
   }
 }
 

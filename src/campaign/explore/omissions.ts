@@ -6,7 +6,7 @@ import { MALFUNCTIONS } from "../../../core/error-kinds.ts";
 import type { Omission } from "../../../core/scope.ts";
 import { kindOfCall } from "../../../core/wire/remote-calls.ts";
 import { clipped } from "../../../reports/explain/values.ts";
-import { cutShort, type End } from "../scope.ts";
+import { cutShort, type End, ONLY_SMALL_CASES, RUN_A_HUNT } from "../scope.ts";
 import type { Cases } from "./cases.ts";
 import { IN_A_ROW, LONG_MS } from "./events.ts";
 import type { Explorer, Finished, Subject } from "./explorer.ts";
@@ -16,7 +16,6 @@ import { failOnOf } from "./race-errors.ts";
 import { LONGEST_PREFIX, MOST_SCENES } from "./scenes.ts";
 import { MOST_REPEATS, MOST_VALUES } from "./variants.ts";
 
-const HUNT = "faultline hunt";
 const LONGEST_CALL = 60;
 
 /** These hold for every service. Cases wait for timers for at least `reachMs`. */
@@ -26,12 +25,12 @@ function boundsOf(reachMs: number): Omission[] {
       "three or more requests at once",
       `timers and expiries beyond ${Math.round(reachMs / 1_000)} s`,
       `over ${IN_A_ROW} repetitions of a write (${MOST_REPEATS} alone, with its first arguments)`,
-      `other prefixes that change no call or outcome or exceed ${LONGEST_PREFIX} operations`,
+      `other sequences of earlier operations that change no call or outcome, or are longer than ${LONGEST_PREFIX}`,
       "three or more different faults in a case",
       "calls at a program's first start",
     ],
-    "beyond the bounds of exploring",
-    HUNT,
+    ONLY_SMALL_CASES,
+    RUN_A_HUNT,
   );
 }
 
@@ -54,7 +53,7 @@ export function notTriedBy({ subjects }: Pick<Explorer, "subjects">, end: End = 
 
 /** What only another command covers is no matter of settings. */
 function fixed(omission: Omission): Omission {
-  return omission.remedy === HUNT ? { ...omission, isFixed: true } : omission;
+  return omission.remedy === RUN_A_HUNT ? { ...omission, isFixed: true } : omission;
 }
 
 /** What ran, and was not compared with serial runs or counted as a violation. */
@@ -83,10 +82,10 @@ function uncomparedIn({ cases, workload, compares }: Subject): Omission[] {
   return [
     ...each(
       those(cases, (operation) => cases.isCompound(operation)),
-      "several requests each, so not compared with serial runs",
-      "make each request an operation, or add a property",
+      "an operation with several requests cannot be compared with running the requests one at a time",
+      "Make each request an operation, or add a property.",
     ),
-    ...each(isBlind ? ["the state"] : [], `workload ${workload} has no read`, "add a read operation"),
+    ...each(isBlind ? ["the state"] : [], `workload ${workload} has no read`, "Add a read operation."),
   ];
 }
 
@@ -96,8 +95,16 @@ function errorsIn({ base }: Subject, finished: readonly Finished[]): Omission[] 
   );
   const names = failed.map((f) => `errors of ${f} in races`);
   return failOnOf(base).length < MALFUNCTIONS.length
-    ? each(names, "allowed by failOn or packet loss", `--set 'failOn=${JSON.stringify(MALFUNCTIONS)}'`)
-    : each(names, `only with a lock taken, or a call held for over ${BRIEF_MS} ms`, HUNT);
+    ? each(
+        names,
+        "failOn or packet loss allows these errors",
+        `To forbid them, add \`--set 'failOn=${JSON.stringify(MALFUNCTIONS)}'\`.`,
+      )
+    : each(
+        names,
+        `they came only while a lock was taken, or a call was delayed for over ${BRIEF_MS} ms`,
+        RUN_A_HUNT,
+      );
 }
 
 function operationsIn(cases: Cases, end: End): Omission[] {
@@ -111,27 +118,27 @@ function operationsIn(cases: Cases, end: End): Omission[] {
       what: operation.f,
       why: "never succeeded",
       detail: error,
-      remedy: "give it arguments that the service accepts",
+      remedy: "Give the operation arguments that the service accepts.",
     })),
     ...each(
       those(cases, (operation) => scenes.get(operation)?.every(({ profile }) => profile.calls.length === 0)),
-      "no call to another service",
-      HUNT,
+      "no call to another service, so there was no call to inject a fault into",
+      RUN_A_HUNT,
     ),
     ...each(
-      [...found.beyond.length].map(({ f }) => `longer prefixes of ${f}`),
-      `still changing after ${LONGEST_PREFIX} operations`,
-      HUNT,
+      [...found.beyond.length].map(({ f }) => `longer sequences of operations before ${f}`),
+      `its behaviour was still changing after ${LONGEST_PREFIX} earlier operations`,
+      RUN_A_HUNT,
     ),
     ...each(
       [...cases.slow].map(({ f }) => `over ${IN_A_ROW} repetitions of ${f}`),
-      "too much work after the response",
-      HUNT,
+      "the service does too much work after each response",
+      RUN_A_HUNT,
     ),
     ...each(
-      [...found.beyond.number].map(({ f }) => `further paths of ${f}`),
-      `beyond the ${MOST_SCENES} prefixes or combinations that get cases`,
-      HUNT,
+      [...found.beyond.number].map(({ f }) => `more code paths of ${f}`),
+      `an operation is explored with at most ${MOST_SCENES} starting states and arguments`,
+      RUN_A_HUNT,
     ),
   ];
 }
@@ -148,37 +155,37 @@ function argumentsIn(cases: Cases): Omission[] {
         .flatMap(valuesOf)
         .filter((value) => !kept.has(value))
         .map((value) => `faults and most races with ${value}`),
-      "like another value in a run without faults",
-      "make it an operation of its own",
+      "without faults, this value behaved like another value that was tested",
+      "Give the value an operation of its own.",
     ),
     ...each(
       those(cases, ({ isCut }) => isCut).map((f) => `further values of ${f}`),
-      `beyond the first ${MOST_VALUES} that are listed, or fewer in a large OpenAPI document`,
-      "split the operation, or narrow openapi.paths",
+      `only the first ${MOST_VALUES} values are explored, or fewer in a large OpenAPI document`,
+      "Split the operation, or narrow `openapi.paths`.",
     ),
     ...each(
       refused.map(({ choice }) => `${choice.operation.f} ${printed(stepOf(choice, 0).value)}`),
-      "refused in every run without faults",
-      "prepare a state that accepts it in setup",
+      "the service refused this in every run without faults",
+      "In `setup`, prepare a state in which the service accepts it.",
     ),
     ...each(
       cases.survey.operations.flatMap(({ f, drawn }) =>
         drawn.map((path) => `other values of ${below(f, path)}`),
       ),
-      "drawn from a range or a function",
-      "list the values that matter",
+      "only a sample of a range or a function is explored",
+      "List the values that matter in `args`.",
     ),
     ...each(
       those(cases, ({ variants }) => variants.some(({ picks }) => Object.keys(picks).length > 1)).map(
         (f) => `other combinations of the arguments of ${f}`,
       ),
-      "one value changes at a time",
-      "list whole objects as args",
+      "only one argument is varied at a time",
+      "List whole objects in `args`.",
     ),
     ...each(
       cases.survey.operations.some(({ isGenerated }) => isGenerated) ? ["optional fields"] : [],
-      "without an enum or a boolean in the document",
-      "give them in openapi.values",
+      "the OpenAPI document gives them no enum or boolean type",
+      "Give them values in `openapi.values`.",
     ),
   ];
 }
@@ -201,28 +208,48 @@ function callsIn({ scenes, survey, outside, polls }: Cases): Omission[] {
   return [
     ...each(
       all(({ skipped }) => skipped.loop).map(callText),
-      `the later turns of a loop, after ${MOST_OF_A_KIND}`,
-      HUNT,
+      `in a loop, only the first ${MOST_OF_A_KIND} calls get a fault`,
+      RUN_A_HUNT,
     ),
     ...each(
       survey.polls.filter((kind) => !outside.faulted.has(kind)).map(callText),
-      "polls that find no work",
-      HUNT,
+      "polls that find no work get no fault",
+      RUN_A_HUNT,
     ),
     ...each(
       [...polls.skipped].map(callText),
       "slow polls that no case waited for, since they changed no result",
-      HUNT,
+      RUN_A_HUNT,
     ),
-    ...each(outside.restarts ? [] : ["calls at a restart"], "without the fault kill", "add it to the faults"),
-    ...each(survey.clocks?.hasWatches ? ["single events of a watch"] : [], "no calls of their own", HUNT),
-    ...each([...outside.skipped].map(callText), "after the first seconds of a start", HUNT),
-    ...each(others(all(({ skipped }) => skipped.setup)), "setting a connection up or keeping it alive", HUNT),
-    ...each(others(all(({ skipped }) => skipped.replication)), "between replicas of a dependency", HUNT),
+    ...each(
+      outside.restarts ? [] : ["calls at a restart"],
+      "kill is not among the faults",
+      "Add kill to `--faults`.",
+    ),
+    ...each(
+      survey.clocks?.hasWatches ? ["single events of a watch"] : [],
+      "a fault can hit a call, but not one event within it",
+      RUN_A_HUNT,
+    ),
+    ...each(
+      [...outside.skipped].map(callText),
+      "only the calls in the first seconds after a start get a fault",
+      RUN_A_HUNT,
+    ),
+    ...each(
+      others(all(({ skipped }) => skipped.setup)),
+      "calls that set a connection up or keep it alive get no fault",
+      RUN_A_HUNT,
+    ),
+    ...each(
+      others(all(({ skipped }) => skipped.replication)),
+      "calls between the replicas of a dependency get no fault",
+      RUN_A_HUNT,
+    ),
     ...each(
       all(({ opaque }) => opaque).map((service) => `errors and single calls of ${service}`),
-      "in a protocol that is not decoded",
-      HUNT,
+      "Faultline cannot decode its protocol",
+      RUN_A_HUNT,
     ),
   ];
 }

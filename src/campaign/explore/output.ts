@@ -7,15 +7,10 @@ import { coverageLine } from "./summary.ts";
 
 export function summaryOfExploration(outcome: ExploreOutcome): Summary {
   const { system, validity, reason, coverage, scope, seconds, broken } = outcome;
-  const { cases, remaining, leftOut, rounds, situations } = coverage;
+  const { cases, remaining, leftOut, rounds } = coverage;
   const findings = [...outcome.findings, ...outcome.earlier];
   const operations = scope.checked.filter(({ kind }) => kind === "operation").length;
-  const extent =
-    rounds === undefined
-      ? ` of ${counted(operations, "operation")}`
-      : situations
-        ? `, which reached ${counted(situations, "situation")}`
-        : "";
+  const extent = rounds === undefined ? ` of ${counted(operations, "operation")}` : "";
   const pass = `no ${outcome.findings.length > 0 ? "other " : ""}violation in ${counted(cases, "case")}${extent}`;
   const headline = [reason ?? (validity === "valid" ? pass : ""), tallyOf(findings)]
     .filter(Boolean)

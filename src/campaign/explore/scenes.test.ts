@@ -223,7 +223,7 @@ it("does not follow a counter or a text that merely grows", () => {
 it("names its bound if the calls never stop changing", () => {
   const add: Handler = (state, call) => call(`insert into t${state.n++}`);
   const { notTried, runs } = explored({ add, more: add });
-  expect(notTried).toContain("further paths of add");
+  expect(notTried).toContain("more code paths of add");
   expect(runs).toBeLessThan(200);
 });
 

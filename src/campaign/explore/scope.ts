@@ -39,7 +39,7 @@ export function scopeOfExplorer(explorer: Explored, end: End = "budget"): Scope 
       ],
     },
     scopeOfCases(finished),
-    { notTried: omitted(spared, "not among the system's faults", "--faults") },
+    { notTried: omitted(spared, "the system does not list these faults", "Name them in `--faults`.") },
   ]);
   // Arguments and errors come from the profiles, which no run has masked.
   const secrets = givenSecrets(explorer.subjects[0]?.base ?? {});
@@ -87,7 +87,7 @@ function uncomparedAmong(cases: readonly Finished[]): Omission[] {
   );
   return omitted(
     [...groupBy(skipped, ({ job }) => job.f)].map(([f, all]) => `${counted(all.length, "case")} of ${f}`),
-    "they had another finding, so were not compared with serial runs",
+    "another failure came first, so the results were not compared with running the requests one at a time",
   );
 }
 
@@ -105,12 +105,15 @@ function uncheckedAmong(cases: readonly Finished[]): Partial<Scope> {
     });
   return {
     notCompared: [
-      ...those("without a verdict", ({ validity }) => validity !== "valid"),
+      ...those("ended without a verdict", ({ validity }) => validity !== "valid"),
       ...those(
-        "neither serial runs nor a property checked anything",
+        "there was no result to compare, and no property checked anything",
         (result) => result.validity === "valid" && result.isHit,
       ),
     ],
-    notTried: those("the call was not made again", (result) => result.validity === "valid" && !result.isHit),
+    notTried: those(
+      "the service did not repeat the call that the fault was meant to hit",
+      (result) => result.validity === "valid" && !result.isHit,
+    ),
   };
 }

@@ -71,7 +71,7 @@ export function doubtOf(explorer: Explorer, limit: "budget" | "trials" = "budget
     !cases.some(({ result }) => result.validity === "invalid" || ("isHit" in result && result.isHit)) ||
     callsIn(subjects) === 0
   )
-    return "no operation calls another service, so no fault was tried; use faultline hunt";
+    return "no operation calls another service, so no fault was tried; use npx faultline hunt";
   const blind = cases.find(
     ({ job, plan }) =>
       job.subject.properties.length === 0 &&
@@ -80,7 +80,8 @@ export function doubtOf(explorer: Explorer, limit: "budget" | "trials" = "budget
   );
   if (blind !== undefined)
     return `nothing checks a write of several requests; make each request an operation, or give workload ${blind.job.subject.workload} a property`;
-  if (!cases.some(isChecked)) return "no case compared anything; declare less as intended, or add a property";
+  if (!cases.some(isChecked))
+    return "no case compared anything; list fewer exceptions under intended in the workload, or add a property";
   const verdicts = cases.flatMap(({ result }) =>
     result.validity === "broken" ? [] : (result.verdicts ?? []),
   );
@@ -94,6 +95,6 @@ export function doubtOf(explorer: Explorer, limit: "budget" | "trials" = "budget
 }
 
 export function coverageLine({ operations, calls, cases, extent }: ExploreCoverage): string {
-  if (extent !== undefined) return `explored ${extent || "no script"}`;
+  if (extent !== undefined) return `explored ${extent || "no case"}`;
   return `explored ${counted(operations, "operation")}, ${counted(calls, "call")}: ${counted(cases, "case")}`;
 }

@@ -151,7 +151,7 @@ function verdictWords({ validity, reason = "", findings, trials, rounds = 0 }: H
   const checked = trials.valid + trials.invalid;
   return {
     invalid: "",
-    valid: `no ${other}violation in ${counted(checked, "checked trial")}${rounds > checked ? ` with ${counted(rounds, "round")}` : ""}`,
+    valid: `no ${other}violation in ${counted(checked, "checked trial")}${rounds > checked ? `, which ran the workload ${counted(rounds, "time")}` : ""}`,
     unknown: reason,
     broken: `no ${other}violation was found, but ${counted(trials.broken, "trial")} could not be run`,
   }[validity];

@@ -2,21 +2,14 @@
 import { mergeScopes, type Omission, type Scope } from "../../../core/scope.ts";
 import { cutShort, MORE_TIME, omitted, undecided, unmet, within } from "../scope.ts";
 import type { Hunter } from "./hunter.ts";
-import { UNDECLARED } from "./space.ts";
+import { reasonInWords, UNDECLARED } from "./space.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
 import type { HuntCoverage } from "./summary.ts";
 import { unreachedWords } from "./unreached.ts";
 
-const UNDRAWN = { why: "no trial with a verdict injected these faults", remedy: MORE_TIME };
+const UNDRAWN = { why: "no checked trial injected these faults", remedy: MORE_TIME };
 /** A hunt in shards draws no scripts, however long it runs. */
-const FOR_SCRIPTS = `${MORE_TIME} and no --shard, or run npx faultline explore`;
-
-/** The reasons of `leftOut` that are too short for a reader. */
-const REASONS: ReadonlyMap<string, string> = new Map([
-  ["destructive", "they destroy data, so a hunt injects them only if --faults names them"],
-  ["too few nodes", "they need a larger cluster"],
-  ["for other workloads", "they affect none of the hunt's workloads"],
-]);
+const FOR_SCRIPTS = "Use a larger `--budget` without `--shard`, or run `npx faultline explore`.";
 
 export function scopeOfHunt(
   { ledger, space }: Hunter,
@@ -67,19 +60,19 @@ export function scopeOfHunt(
         ...omitted(
           undeclared,
           "the system does not declare that it survives these faults",
-          `list them in its swarm.faults, or add --faults ${wider}`,
+          `List them in the system's \`swarm.faults\`, or add \`--faults ${wider}\`.`,
         ),
         // The cases of a service do not report their coverage.
         ...omitted(
           unreachedWords(unreachedLines),
-          `code that no ${space.system.services && ledger.explored ? "random " : ""}trial reached`,
+          `no ${space.system.services && ledger.explored ? "random " : ""}trial reached this code`,
         ),
         ...(ledger.explored?.events.drawn ? [] : withoutScripts(space, FOR_SCRIPTS)),
-        ...omitted(points.missed, "coverage points that no trial reached"),
+        ...omitted(points.missed, "no trial reached these coverage points in the system's code"),
         ...leftOut.flatMap(({ kind, name, reason }) =>
           reason === UNDECLARED
             ? []
-            : { what: kind === "fault" ? name : `workload ${name}`, why: REASONS.get(reason) ?? reason },
+            : { what: kind === "fault" ? name : `workload ${name}`, why: reasonInWords(reason) },
         ),
       ],
     },
@@ -89,7 +82,9 @@ export function scopeOfHunt(
 /** A single run recommends a hunt for what it cannot compare. */
 function withoutAdviceToHunt(scope: Partial<Scope>): Partial<Scope> {
   const notCompared = (scope.notCompared ?? []).map((each) =>
-    each.remedy ? { ...each, remedy: each.remedy.replace(", or use faultline hunt", "") } : each,
+    each.remedy
+      ? { ...each, remedy: each.remedy.replace(/, or (use faultline hunt|run `npx faultline hunt`)/, "") }
+      : each,
   );
   return { ...scope, notCompared };
 }

@@ -73,6 +73,18 @@ export interface LeftOut {
 /** The reason for leaving out a fault that could be run. */
 export const UNDECLARED = "not declared in swarm.faults";
 
+const REASONS: ReadonlyMap<string, string> = new Map([
+  [UNDECLARED, "the system does not list these faults in swarm.faults"],
+  ["destructive", "these faults destroy data, so they are injected only if --faults names them"],
+  ["too few nodes", "these faults need a larger cluster"],
+  ["for other workloads", "these faults affect none of the workloads that ran"],
+]);
+
+/** Explains a stored reason of `leftOut` that is too short for a reader. */
+export function reasonInWords(reason: string): string {
+  return REASONS.get(reason) ?? reason;
+}
+
 const SIZES = { simulated: [3, 3, 3, 3, 5, 5, 4, 7], real: [3, 3, 3, 3, 5] };
 /** Aimed variants of the usual faults. A system that survives the usual ones survives these too. */
 const AIMED = ["call-hunt", "ack-hunt", "io-hunt"];

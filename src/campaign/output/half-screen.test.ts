@@ -15,5 +15,5 @@ it("does not call a script with all its steps incomplete", () => {
 
 it("shortens a script to the last steps that its run reached", () => {
   const text = shown(withNotes([...SETTINGS, ...steps(40)], { unreached: 20, comments: ["a comment"] }));
-  expect(text).toMatch(/beginning is left out.*wait: 19 }\n\(20 later steps are left out.*# a comment/s);
+  expect(text).toMatch(/first steps are left out.*wait: 19 }\n\(20 later steps are left out.*# a comment/s);
 });

@@ -60,7 +60,7 @@ export function scriptBlocks(script: readonly string[], indent: string): Block<s
   const start = lines.findIndex((_, i) => i >= end - 1 || rowsOf(lines.slice(i, end)) <= room);
   const beginning = lines.slice(0, Math.max(0, start));
   const lack = beginning.some(isStep)
-    ? "the script's beginning is left out, and it does not run without that"
+    ? "the first steps are left out here, so this excerpt does not run by itself"
     : "the plan's settings are not shown here";
   const later = `(${unreached.length} later steps are left out, since the run ended before them)`;
   const blocks: Block<string>[] = [

@@ -1,7 +1,6 @@
 /** A summary in GitHub's Markdown, for the page of a CI job. */
 import { capital } from "../../../reports/html/format.ts";
 import { escapeHtml, visible } from "../../../reports/html/html.ts";
-import { abridged } from "../../../reports/html/remedy.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
 import { labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, PASTE } from "./finding.ts";
@@ -24,9 +23,9 @@ export function renderMarkdown(summary: Summary): string {
   const { title, verdict, label = verdict, headline, facts, findings = [], scope = {} } = summary;
   // A job's page shows no colour, so a campaign that does not pass always names its verdict.
   const word = label || (summary.exitCode === 0 ? "" : verdict);
-  const omissions = fullLines(scope).map(({ label, text }) => [
+  const omissions = fullLines(scope, LONGEST).map(({ label, text }) => [
     span("strong", `${label}:`),
-    ` ${abridged(text, LONGEST)}`,
+    ` ${text}`,
   ]);
   const blocks = [
     `## ${inline(`${word && `${word.toUpperCase()} · `}${capital(title)}: ${headline}`)}`,

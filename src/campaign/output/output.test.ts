@@ -166,7 +166,7 @@ it("fits many findings into half a screen, and keeps the end of the first failin
   const summary = { ...found, findings, sections: [] };
   const lines = briefly(summary);
   expect(rowsOf(lines)).toBeLessThan(HALF_SCREEN.rows);
-  expect(lines.join("\n")).toMatch(/F-1 new.*left out.*step 29.*report: .*the page has the rest$/s);
+  expect(lines.join("\n")).toMatch(/F-1 new.*left out.*step 29.*report: .*See the page for the rest\.$/s);
   expect(lines.join("\n").match(/npx .*/g)).toEqual(["npx faultline repro F-1"]);
   expect(terminal(summary).match(/step 0/g)).toHaveLength(29);
 });
@@ -177,7 +177,9 @@ it("fits a long account into half a screen, without its least important steps", 
   const summary = { ...found, findings, sections: [] };
   const lines = briefly(summary);
   expect(rowsOf(lines)).toBe(HALF_SCREEN.rows - 2);
-  expect(lines.join("\n")).toMatch(/! fault\n +step \d+\..*step 29\.\n +✗ wrong.*the page has the rest$/s);
+  expect(lines.join("\n")).toMatch(
+    /! fault\n +step \d+\..*step 29\.\n +✗ wrong.*See the page for the rest\.$/s,
+  );
   expect(lines.join("\n")).not.toContain("step 0.");
   expect(terminal(summary)).toContain("step 0.");
 });
@@ -186,20 +188,20 @@ it("says what was not tried and how to go on, however much else there is", () =>
   const scope = {
     checked: [],
     notCompared: [],
-    notTried: [{ what: "kill", why: "no time", remedy: "wait" }],
+    notTried: [{ what: "kill", why: "no time", remedy: "Wait." }],
   };
   const facts = [...many((i) => `cell ${i}`), "resume: this"];
   const lines = briefly({ ...found, findings: [], facts, scope, sections: [errorSection(many(String))] });
   expect(rowsOf(lines)).toBeLessThan(HALF_SCREEN.rows);
-  expect(lines).toEqual(expect.arrayContaining(["  not tried: kill (no time) → wait", "  resume: this"]));
+  expect(lines).toEqual(expect.arrayContaining(["  Not tested: kill (no time). Wait.", "  resume: this"]));
 });
 
 it("cuts a long message before its remedy", () => {
   const long = "word ".repeat(1_000);
   const headline = `${long}; raise --budget`;
-  const scope = { checked: [], notCompared: [], notTried: [{ what: long, why: "no time", remedy: "wait" }] };
+  const scope = { checked: [], notCompared: [], notTried: [{ what: long, why: "no time", remedy: "Wait." }] };
   const summary = { ...found, headline, scope, findings: [{ ...finding, headline }] };
   for (const text of [briefly(summary).join("\n"), textOf(renderPage(summary, String))])
     expect(text).toContain("…; raise --budget");
-  expect(renderMarkdown(summary)).toMatch(/….* → wait/);
+  expect(renderMarkdown(summary)).toMatch(/….* Wait\./);
 });

@@ -2,7 +2,7 @@
 import type { Scope } from "../../../core/scope.ts";
 import { MARKS } from "../../../reports/account/text.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
-import { briefLines } from "../../../reports/scope/brief.ts";
+import { briefLines, SCOPE_ROWS } from "../../../reports/scope/brief.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
 import { labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
@@ -69,15 +69,26 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
   const isWhole = isVerbose || summary.findings === undefined;
   // Two rows are left for the path of the page, and for the command that packs it.
   const rows = HALF_SCREEN.rows - 2 + rowsOf(sections.filter(isTable).flatMap(sectionLines));
-  return fitted(blocks, ["  ", span("muted", `${rest} has the rest`)], isWhole ? Infinity : rows);
+  return fitted(blocks, ["  ", span("muted", pointerTo(rest))], isWhole ? Infinity : rows);
 }
 
-/** At most three lines, unless it `isWhole`. `rest` names where everything is, and the caller adds the `indent`. */
-export function scopeText(scope: Partial<Scope>, isWhole: boolean, rest: string, indent = 2): Text[] {
-  const pointer = `; ${rest} has the rest`;
+/** The sentence that ends a shortened output. `rest` is the flag or the page that shows everything. */
+export function pointerTo(rest: string): string {
+  return rest.startsWith("--") ? `Add ${rest} to see the rest.` : `See ${rest} for the rest.`;
+}
+
+/** At most so many `rows`, unless it `isWhole`. `rest` names where everything is, and the caller adds the `indent`. */
+export function scopeText(
+  scope: Partial<Scope>,
+  isWhole: boolean,
+  rest: string,
+  indent = 2,
+  rows = SCOPE_ROWS.usual,
+): Text[] {
+  const pointer = ` ${pointerTo(rest)}`;
   const { lines, isCut } = isWhole
     ? { lines: fullLines(scope), isCut: false }
-    : briefLines(scope, HALF_SCREEN.columns - indent, pointer.length);
+    : briefLines(scope, { rows, columns: HALF_SCREEN.columns - indent, reserved: pointer.length });
   const texts = lines.flatMap(({ label, text }): Text[] => {
     const [first, ...more] = isWhole ? [text] : text.split("\n");
     return [[span("strong", `${label}:`), ` ${first}`], ...more];

@@ -32,9 +32,9 @@ export interface SuiteOutcome extends SuiteSummary {
 }
 
 const UNVERIFIED: Omission = {
-  what: "the system's code before and after resuming",
-  why: "not recorded by the release that started the suite",
-  remedy: "run the suite without --resume",
+  what: "whether the system's code changed before the suite was resumed",
+  why: "the Faultline release that started the suite did not record it",
+  remedy: "Run the suite again without `--resume`.",
 };
 
 export async function concludeSuite(

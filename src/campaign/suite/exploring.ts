@@ -67,8 +67,8 @@ export class HuntScripts {
   noted(trial: Trial): Trial {
     if (trial.seed !== this.#cell.seeds.first || trial.scope === undefined) return trial;
     const remedy = this.#cell.untilBudget
-      ? "give the suite more time, as with --budget 30m"
-      : `give the matrix ${this.#cell.matrix} more than ${HUNT_TURNS} seeds`;
+      ? "Give the suite more time, for example with `--budget 30m`."
+      : `Give the matrix ${this.#cell.matrix} more than ${HUNT_TURNS} seeds.`;
     const notTried = withoutScripts(this.#space, remedy);
     return { ...trial, scope: mergeScopes([trial.scope, { notTried }]) };
   }

@@ -28,7 +28,7 @@ export function scopeOfSuite(
         ...cells.flatMap(({ id, impossible }) =>
           impossible === undefined
             ? []
-            : omitted([id], impossible, "npx faultline doctor shows what this machine lacks"),
+            : omitted([id], impossible, "Run `npx faultline doctor` to see what this machine lacks."),
         ),
       ],
     },

@@ -17,6 +17,7 @@ import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import type { Story } from "../../../reports/explain/story.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { named } from "../../../reports/names.ts";
+import { SCOPE_ROWS } from "../../../reports/scope/brief.ts";
 import { omissionsBeside } from "../../../reports/scope/words.ts";
 import { accountBlocks, type Block, ranked } from "../../campaign/output/half-screen.ts";
 import { marked } from "../../campaign/output/terminal.ts";
@@ -38,6 +39,7 @@ import { indented, printFitted } from "./verdict.ts";
 const SHOWN = 3;
 /** How many events of one witness are listed. */
 const EVENTS = 40;
+const VACUOUS = "This run does not count as a pass, because it tested less than you asked for.";
 
 interface Explained {
   readonly headline: string;
@@ -145,7 +147,7 @@ export function printResult(
     ...(isVerbose() ? verdictLines(run, headline) : failedLine(result.verdicts)),
     ...result.verdicts.flatMap((verdict) => failedWithoutFault(verdict) ?? []).map((line) => printable(line)),
     ...(common
-      ? [`commonest error, ${counted(common.count, "time")}: ${printable(named(common.error))}`]
+      ? [`most common error, ${counted(common.count, "time")}: ${printable(named(common.error))}`]
       : []),
   ];
   const extent = [
@@ -167,6 +169,7 @@ export function printResult(
   const isRepeated = (result.validity !== "valid" || result.vacuous) && (!isShrunkNext || isVerbose());
   printFitted([
     { lines: [`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}`] },
+    always(vacuous ? [VACUOUS] : []),
     ...(isExplainedLater ? [] : (explanation ?? [])),
     always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
     always(livelocks.slice(0, 1)),
@@ -186,9 +189,10 @@ export function printResult(
   ]);
 }
 
-/** The rest of a run's output says what was checked. */
+/** The rest of a run's output says what was checked. A run with an `indent` shares its screen with other runs. */
 export function omissionLines(result: RunResult, rest = "the report", indent?: number): string[] {
-  return scopeLines(omissionsBeside(result), rest, indent);
+  const isTight = result.validity === "invalid" || indent !== undefined;
+  return scopeLines(omissionsBeside(result), rest, indent, isTight ? SCOPE_ROWS.tight : SCOPE_ROWS.usual);
 }
 
 export function repeatLabel(plan: Pick<PlanInput, "place">): string {

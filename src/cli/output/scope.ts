@@ -4,9 +4,9 @@ import { scopeText } from "../../campaign/output/terminal.ts";
 import { isVerbose } from "./output.ts";
 import { painted } from "./terminal.ts";
 
-/** The lines under a verdict: at most three, or all with --verbose. `rest` names where everything is. */
-export function scopeLines(scope: Partial<Scope>, rest: string, indent?: number): string[] {
-  return scopeText(scope, isVerbose(), rest, indent).map(painted);
+/** The lines under a verdict: the most important ones, or all with --verbose. `rest` names where everything is. */
+export function scopeLines(scope: Partial<Scope>, rest: string, indent?: number, rows?: number): string[] {
+  return scopeText(scope, isVerbose(), rest, indent, rows).map(painted);
 }
 
 /** For a command that has printed what it checked in its own words. */

@@ -26,7 +26,7 @@ export function printSummary(summary: Summary, { page, markdown, whole = summary
   // The log of a failing CI job needs its rows for the finding, and has told its reader to download the store.
   const isFailingJob = Boolean(env.CI) && summary.findings?.some(({ fails }) => fails) === true;
   if (markdown !== undefined && !isFailingJob)
-    printLines([`one file to send: npx faultline report ${quote(dirname(markdown))}`]);
+    printLines([`to share it as one file: npx faultline report ${quote(dirname(markdown))}`]);
   printPage((file) => pageAt(file, whole), page);
   if (markdown !== undefined) appendStepSummary(markdown);
   process.exitCode = summary.exitCode ?? exitCodeOf(summary.verdict);

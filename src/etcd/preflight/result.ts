@@ -53,7 +53,9 @@ export function scopeOfChecks(checks: readonly CheckResult[]): Scope {
         })),
       };
     }),
-    { notTried: unselected.map((what) => ({ what, why: "not selected", remedy: "--checks" })) },
+    {
+      notTried: unselected.map((what) => ({ what, why: "not selected", remedy: "Name them in `--checks`." })),
+    },
   ]);
 }
 

@@ -107,9 +107,13 @@ export class Declarations {
       if (plan.faults.includes(name)) return [];
       const hint = suggestion(method, ADMIN_HOOKS);
       if (hint.endsWith("?") && !ADMIN_HOOKS.includes(method))
-        return { what: `admin.${method}`, why: "taken for a request of your own", detail: hint };
-      const why = "a request in admin that is not among the faults";
-      return { kind: "fault", what: name, why, remedy: "name it in --faults" };
+        return {
+          what: `admin.${method}`,
+          why: "Faultline does not know this name, and treats it as a request of your own",
+          detail: hint,
+        };
+      const why = "this request in admin is not among the faults";
+      return { kind: "fault", what: name, why, remedy: "Name it in `--faults`." };
     });
   }
 }

@@ -71,7 +71,11 @@ function unknownClients({ clients }: SystemDefinition, { workloads }: Registry):
   return Object.entries(clients).flatMap(([kind, open]) =>
     open === undefined || asked.has(kind) || usual.includes(kind)
       ? []
-      : { what: `clients.${kind}`, why: "no workload uses this kind", detail: suggestion(kind, usual) },
+      : {
+          what: `clients.${kind}`,
+          why: "no workload uses this kind of client",
+          detail: suggestion(kind, usual),
+        },
   );
 }
 

@@ -92,7 +92,7 @@ export function comparing(workload: Subject, controlOf: () => Control | string):
         if (isOpen && repeats === MOST_REPEATS)
           notCompared.push({
             what: `reads without ${away.join(", ")}`,
-            why: "changing when it came back, perhaps by a late write",
+            why: "the result changed when the node came back, perhaps because of a late write",
           });
         repeats = isOpen && repeats < MOST_REPEATS ? repeats + 1 : 0;
         before = repeats > 0 ? reading : undefined;
@@ -129,7 +129,10 @@ export function comparing(workload: Subject, controlOf: () => Control | string):
       }
       notCompared.push(
         ...control.reads.omissions(operations.flatMap(({ f, isRead }) => (isRead ? f : []))),
-        ...[...comparison.unsettled].map((what) => ({ what, why: "differing between new replicas too" })),
+        ...[...comparison.unsettled].map((what) => ({
+          what,
+          why: "the value also differs between new replicas",
+        })),
         ...omissions,
       );
       const wrong = replicas?.wrong.map((read) => ({ ...read, ended: Number(read.ended) - began })) ?? [];

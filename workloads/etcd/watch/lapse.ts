@@ -117,7 +117,7 @@ export const lapseWorkload: WorkloadFactory<ServerApi> = {
       generator,
       quiet: timeLimit(others.length === 0 ? 0 : calmFor(settings), stagger(PACE, generator)),
       omissions: () => ({
-        notCompared: [{ what: "the final state", why: "written only to advance the revision" }],
+        notCompared: [{ what: "the final state", why: "this workload writes only to advance the revision" }],
       }),
       checkers: [lapse(settings)],
       setup: async (api) => (checks.includes("token") ? enableAuthentication(api) : undefined),

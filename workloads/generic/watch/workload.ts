@@ -205,12 +205,12 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps, hasSilent: b
   const unresumed = {
     what: "events between two watches",
     why: "a watch cannot resume",
-    remedy: "a `cursor` in each event",
+    remedy: "Let the client give each event a `cursor`.",
   };
   const unconfirmed = {
     what: "events before the first of a watch",
-    why: "it is not known when it began",
-    remedy: "a call of `confirm`",
+    why: "it is not known when the watch began",
+    remedy: "Let the client call `confirm` once the watch has begun.",
   };
   const unknown = { what: "events of writes with an unknown outcome", why: "their order is not known" };
   const silent = {
@@ -220,7 +220,7 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps, hasSilent: b
   const overlapping = {
     what: "concurrent writes to a key",
     why: "their order would not be known",
-    remedy: "`hasRevisions` in the client",
+    remedy: "Declare `hasRevisions` in the client, if its writes have revisions.",
   };
   return {
     notCompared: [
@@ -228,7 +228,7 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps, hasSilent: b
       ...(cursors.size === 0 ? [unresumed] : []),
       ...(gaps.isUnconfirmed ? [unconfirmed] : []),
       ...(gaps.hasUnknownWrites ? [unknown] : []),
-      { what: "the stored values", why: "a watch shows only changes, so a lost write may pass" },
+      { what: "the stored values", why: "a watch shows only changes, so a lost write may go unnoticed" },
     ],
     notTried: hasRevisions ? [] : [overlapping],
   };

@@ -63,7 +63,9 @@ it("passes with the size up to which everything was tried", async () => {
   ];
   expect(early.doubt()).toMatch(/did not run/);
   expect([most.doubt(), most.coverage().rounds]).toEqual([undefined, 1]);
-  expect(omissions(most)).toContainEqual(expect.stringMatching(/^\d+ drawn scripts: out of time/));
+  expect(omissions(most)).toContainEqual(
+    expect.stringMatching(/^\d+ random fault sequences: the time ran out/),
+  );
   expect([all.doubt(), all.coverage().rounds, all.coverage().events["crash point"]]).toEqual([
     undefined,
     1,
@@ -74,7 +76,7 @@ it("passes with the size up to which everything was tried", async () => {
 it("does not count a script whose fault found nothing to hit", async () => {
   const explorer = await explored((steps) => ({ isHit: steps.every(({ fault }) => fault !== "restart") }));
   expect(explorer.coverage().events["crash point"]).toBeUndefined();
-  expect(omissions(explorer)).toContain("12 scripts: a fault found nothing to hit");
+  expect(omissions(explorer)).toContain("12 cases: a fault that was meant to happen had no effect");
 });
 
 it("is unknown if a script is", async () => {

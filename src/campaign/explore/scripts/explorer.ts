@@ -324,14 +324,17 @@ export class ScriptExplorer implements CaseSource {
     const plan = planOf(pending, subject, space, this.tolerance, this.#seed);
     if (whyBeyondLimits(pending.steps, plan) !== undefined) {
       const limits = (["target", "maxFaultDuration"] as const).filter((field) => plan[field] !== undefined);
-      this.spared.set("scripts with other faults", `they would exceed the plan's ${limits.join(" or ")}`);
+      this.spared.set("cases with other faults", `they would exceed the plan's ${limits.join(" or ")}`);
       return false;
     }
     // Only these wait for an event, which the system may not report.
     const hasReported = ({ result }: FinishedScript): boolean =>
       "points" in result && result.points.includes("become-leader");
     if (pending.event === "election" && (!this.finished.some(hasReported) || whyRefused(space, plan))) {
-      this.spared.set("faults at the moment of an election", "the system reports no become-leader");
+      this.spared.set(
+        "faults at the moment of an election",
+        "the system does not report the event become-leader",
+      );
       return false;
     }
     this.open.set(this.#count++, { ...pending, subject, plan });
@@ -342,7 +345,7 @@ export class ScriptExplorer implements CaseSource {
     const { faults, leftOut } = this.#space;
     if (fault === STALL && this.#space.mayStall) return true;
     if (faults.some(({ name }) => name === fault)) return true;
-    const { reason = "not among the faults that were named" } =
+    const { reason = "--faults does not name these faults" } =
       leftOut.find(({ name }) => name === fault) ?? {};
     this.spared.set(fault, reason);
     return false;

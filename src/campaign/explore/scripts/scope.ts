@@ -2,28 +2,25 @@
 import { groupBy } from "../../../../core/history/group.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../../../../core/scope.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
+import { nameOfCases, type SCRIPT_WORDS } from "../../../../reports/scope/cases.ts";
 import type { SystemDefinition } from "../../../../systems/define.ts";
-import { amount, cutShort, type End, omitted, scopeOfTrial, undecided } from "../../scope.ts";
+import { reasonInWords } from "../../hunt/space.ts";
+import {
+  amount,
+  cutShort,
+  type End,
+  ONLY_SMALL_CASES,
+  omitted,
+  RUN_A_HUNT,
+  scopeOfTrial,
+  undecided,
+} from "../../scope.ts";
 import { type ExploreCoverage, leftOutOf } from "../summary.ts";
 import { KINDS, type Kind, RANKS } from "./cases.ts";
 import type { FinishedScript, ScriptExplorer } from "./explorer.ts";
 
-const WORDS: { readonly [kind in Kind]: readonly [one: string, several: string] } = {
-  "no fault": ["script without a fault", "scripts without a fault"],
-  failover: ["failover", "failovers"],
-  "one round": ["script of one round", "scripts of one round"],
-  request: ["script of an operator's request", "scripts of an operator's requests"],
-  election: ["race of an election", "races of an election"],
-  "crash point": ["crash point", "crash points"],
-  "stall point": ["stall point", "stall points"],
-  long: ["script of many writes", "scripts of many writes"],
-  recovery: ["script of a recovery", "scripts of recoveries"],
-  drawn: ["drawn script", "drawn scripts"],
-  aimed: ["script aimed at a situation", "scripts aimed at situations"],
-};
-
-function inWords(kind: Kind, count: number): string {
-  return `${count} ${WORDS[kind][count === 1 ? 0 : 1]}`;
+function inWords(kind: keyof typeof SCRIPT_WORDS, count: number): string {
+  return `${count} ${nameOfCases(kind, count)}`;
 }
 
 /** A pass counts only if its faults took effect. */
@@ -62,9 +59,9 @@ export function scopeOfRuns(finished: readonly FinishedScript[]): Scope {
   return mergeScopes([
     { checked: cases },
     {
-      notCompared: undecided("script", unknown.length, open.length - unknown.length, open[0]?.result.summary),
+      notCompared: undecided("case", unknown.length, open.length - unknown.length, open[0]?.result.summary),
     },
-    { notTried: omitted(amount(vain.length, "script"), "a fault found nothing to hit") },
+    { notTried: omitted(amount(vain.length, "case"), "a fault that was meant to happen had no effect") },
     ...checked.map(({ result }) => scopeOfRun(result)),
   ]);
 }
@@ -85,12 +82,12 @@ export function ruledOutBy(
   return [
     ...unless(style.hasLeader || (protocol ?? admin?.transfer) === undefined, {
       what: "faults on a leader",
-      why: "no node was known to lead",
-      remedy: "declare `leads` in the system",
+      why: "Faultline could not tell which node is the leader",
+      remedy: "Declare `leads` in the system's definition.",
     }),
     ...unless(essentialNodes.length === 0, {
       what: `serving without ${essentialNodes.join(" or ")}`,
-      why: "the first scripts showed that the store needs every node named here",
+      why: "the first cases showed that the store needs every node named here",
     }),
   ];
 }
@@ -107,24 +104,24 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
       left.map(([kind, { length }]) => inWords(kind, length + (kind === "drawn" ? undrawn : 0))),
       end,
     ),
-    ...omitted(amount(superseded.length, "script"), "with a round that fails by itself"),
+    ...omitted(amount(superseded.length, "case"), "a simpler case with the same outage has already failed"),
     ...unless(style.failsOver, {
       what: "serving without a minority",
-      why: "the store does not",
-      remedy: 'quorum: "majority" makes that a violation',
+      why: "the store stopped serving when a minority of its nodes was away",
+      remedy: 'If it should keep serving, declare `quorum: "majority"`.',
     }),
     ...unless(style.hasEnding || !style.failsOver, {
       what: "serving without a minority",
-      why: "that fails by itself, or needs partitions that take effect",
+      why: "this check fails even without other faults, or no partition took effect",
     }),
     ...unless(style.readsFollowers, {
       what: "reads of followers under faults",
-      why: "they fail without any",
+      why: "these reads fail even without faults",
     }),
   ];
   const beyond = [
-    ...[...spared].map(([what, why]) => ({ what, why })),
-    ...omitted(["further drawn scripts", "long random loads"], "beyond exploring", "faultline hunt"),
+    ...[...spared].map(([what, why]) => ({ what, why: reasonInWords(why) })),
+    ...omitted(["more random fault sequences", "long runs under random load"], ONLY_SMALL_CASES, RUN_A_HUNT),
   ];
   return mergeScopes([{ notTried }, explorer.scopeOfCases(), { notTried: beyond }]);
 }
@@ -163,9 +160,9 @@ export function doubtOfScripts(
   const [first] = undecidedAmong(finished).filter(
     ({ job, result }) => job.rank < RANKS.stall || result.validity === "broken",
   );
-  if (first !== undefined) return `a script has no verdict: ${first.result.summary}`;
+  if (first !== undefined) return `a case has no verdict: ${first.result.summary}`;
   const due = [...open.values()].filter(({ rank }) => rank !== RANKS.drawn);
-  if (due.length > 0) return `at least ${counted(due.length, "script")} did not run; raise --${limit}`;
+  if (due.length > 0) return `at least ${counted(due.length, "case")} did not run; raise --${limit}`;
   if (finished.some((each) => isChecked(each) && each.job.event !== "no fault")) return undefined;
-  return "no script had a fault; name partition, kill, pause or power in --faults";
+  return "no case injected a fault; name partition, kill, pause or power in --faults";
 }

@@ -78,8 +78,8 @@ it("keeps an exploration short, and says what it has left out", () => {
   const { all, notTried } = searched(STORE, false);
   expect(all).toHaveLength(24);
   expect(notTried).toEqual([
-    expect.stringMatching(/^\d+ stall points$/),
-    expect.stringMatching(/further scenarios$/),
+    expect.stringMatching(/^pausing a thread at \d+ places in the code$/),
+    expect.stringMatching(/more fault scenarios$/),
   ]);
 });
 
@@ -87,7 +87,7 @@ it("tries no point of a script that does not pass by itself", () => {
   const { all, notTried } = searched(STORE, true, "unknown");
   expect([all.some(({ event }) => event), notTried]).toEqual([
     false,
-    [`the stall points of ${all.length} scenarios`],
+    [`pausing a thread in ${all.length} fault scenarios`],
   ]);
 });
 

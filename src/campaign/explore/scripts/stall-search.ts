@@ -3,7 +3,7 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { hashLabel, seededRandom } from "../../../../core/runtime/random.ts";
 import type { Omission } from "../../../../core/scope.ts";
 import { type Stallable, type StallScenario, StallWriter } from "../../../../core/search/scripts/stalls.ts";
-import { amount, MORE_TIME, omitted } from "../../scope.ts";
+import { amount, MORE_TIME, ONLY_SMALL_CASES, omitted, RUN_A_HUNT } from "../../scope.ts";
 import { type Pending, RANKS } from "./cases.ts";
 import { SEEDS } from "./plans.ts";
 import { inOrder, isOnDisk, keyOfPoint } from "./stall-order.ts";
@@ -79,27 +79,27 @@ export class StallSearch {
     const sum = (count: (search: StallSearch) => number): number =>
       searches.reduce((total, search) => total + count(search), 0);
     const ofScenarios = (count: number, noun: string): string[] =>
-      amount(count, noun).map((scenarios) => `the stall points of ${scenarios}`);
+      amount(count, noun).map((scenarios) => `pausing a thread in ${scenarios}`);
     const unbegun = sum(
       (each) => each.#writer.scenarios().filter(({ name }) => !each.#begun.has(name)).length,
     );
     const left = [
       ...amount(
         sum((each) => each.#untried),
-        "stall point",
-      ),
-      ...ofScenarios(unbegun, "further scenario"),
+        "place",
+      ).map((places) => `pausing a thread at ${places} in the code`),
+      ...ofScenarios(unbegun, "more fault scenario"),
     ];
     return [
       ...(isHunt
-        ? omitted(left, "a hunt spends only a part of its time on them", MORE_TIME)
-        : omitted(left, "beyond exploring", "faultline hunt")),
+        ? omitted(left, "the hunt ended before it got to them", MORE_TIME)
+        : omitted(left, ONLY_SMALL_CASES, RUN_A_HUNT)),
       ...omitted(
         ofScenarios(
           sum((each) => each.#unlisted.size),
-          "scenario",
+          "fault scenario",
         ),
-        "the script that lists them did not pass, or saw none",
+        "the trial run without a pause did not pass, or found no place to pause",
       ),
     ];
   }

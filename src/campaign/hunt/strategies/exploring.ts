@@ -43,12 +43,12 @@ export function withoutScripts(space: Space, remedy: string): Omission[] {
   const { system, deterministic } = space;
   if (!deterministic || system.services) return [];
   if (casesOfHunt(space, 0) !== undefined)
-    return omitted([DRAWN_SCRIPTS], "the hunt did not get to them", remedy);
+    return omitted([DRAWN_SCRIPTS], "the hunt ended before it got to them", remedy);
   return system.quorum === "majority"
     ? omitted(
         [DRAWN_SCRIPTS],
         "the hunt's workload or settings rule them out",
-        "run npx faultline explore as well",
+        "Run `npx faultline explore` as well.",
       )
     : [];
 }
@@ -138,7 +138,7 @@ export class Exploring {
       0,
     );
     const left = amount(open, "small test case").map((cases) => `at least ${cases}`);
-    const notTried = omitted(left, "a hunt spends only a part of its time on them", MORE_TIME);
+    const notTried = omitted(left, "the hunt ended before it got to them", MORE_TIME);
     ledger.explored = sources[0]?.coverage();
     ledger.exploredScope = mergeScopes([...sources.map((each) => each.scopeOfCases()), { notTried }]);
   }

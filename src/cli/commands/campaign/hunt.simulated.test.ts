@@ -33,7 +33,8 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
     status: 1,
   });
 
-  const [, more] = /not tried: .*\bone-way\b.*does not declare.*(--faults [\w,-]+)/.exec(hunted.stdout) ?? [];
+  const [, more] =
+    /Not tested: .*\bone-way\b.*does not declare.*(--faults [\w,-]+)/.exec(hunted.stdout) ?? [];
   const wider = await call(`hunt ${more} --trials 1 --seed 1 --jobs 1 --no-corpus`);
   expect(wider.stdout).toMatch(/^1 trial: /m);
   expect(wider.stdout).not.toContain("does not declare");

@@ -164,15 +164,15 @@ export class Reached {
     const all = [...this.situations.values()];
     const never = (what: string, ...moves: MoveKind[]): Missing => ({
       what,
-      why: "no run got into this situation",
+      why: "this never happened in any run",
       remedy: MORE_TIME,
       moves,
     });
     const request = (what: string, fault: string, move: MoveKind): Missing[] => {
       if (!faults.includes(fault) || this.#faults.get(fault)) return [];
       const refused = {
-        why: "no request succeeded",
-        remedy: `npx faultline run --faults ${fault} shows why`,
+        why: "no such request succeeded",
+        remedy: `Run \`npx faultline run --faults ${fault}\` to see the error.`,
       };
       return [{ ...never(what, move), ...(this.#faults.has(fault) && refused) }];
     };
@@ -186,7 +186,7 @@ export class Reached {
       missing.push({
         ...never("a snapshot"),
         ...(this.mostWrites > 0 && { why: `none seen in ${counted(this.mostWrites, "write")}` }),
-        remedy: "lower the store's snapshot threshold, or declare `admin.snapshot`",
+        remedy: "Lower the store's snapshot threshold, or declare `admin.snapshot`.",
       });
     const hasChanges = this.#faults.get("membership") === true;
     const restored = snapshots.filter(({ target }) => target === RESTORED);
@@ -206,7 +206,7 @@ export class Reached {
             "snapshot",
             ...(state === "joined" ? ["members" as const] : []),
           ),
-          ...(received.length === 0 && { remedy: "let the store keep fewer log entries after a snapshot" }),
+          ...(received.length === 0 && { remedy: "Let the store keep fewer log entries after a snapshot." }),
         });
     const truncations = all.filter(({ name, target }) => name === EVENT && target === "log-truncated");
     if (
@@ -214,7 +214,7 @@ export class Reached {
       truncations.length > 0 &&
       !truncations.some(({ state }) => state === "changing members")
     )
-      missing.push(never("a log truncated over a change of members", "members"));
+      missing.push(never("a log truncation during a change of members", "members"));
     return missing;
   }
 }
