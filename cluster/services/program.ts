@@ -261,7 +261,7 @@ export interface AdminOperations<Options = unknown, Context = ClientContext<Opti
   snapshot?(context: Context): Promise<Json>;
   /**
    * Reads the node's local state, without contacting other nodes. The states are compared at the end of a run. The result
-   * is a `NodeState`, or a node's response with a position and a digest or the data, such as `{ applied, digest }`.
+   * is `{ position, parts }`, or a node's response with a position and a digest or the data, such as `{ applied, digest }`.
    */
   state?(context: Context): Promise<NodeState | Json>;
   /** Lists all keys of the store. Those of a dependency are compared with those of a run without faults. */

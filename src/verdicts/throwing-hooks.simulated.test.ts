@@ -81,7 +81,7 @@ const FLAGS: { readonly [hook: string]: string } = {
 const OUT_OF_REACH: { readonly [why: string]: readonly string[] } = {
   "needs Docker, ssh or a real server": [
     ...["image", "compose", "lockstep", "hasPeers", "versions.command", "versions.options"],
-    ...["tenancy.setup", "tenancy.ready", "tenancy.leads", "tenancy.remove"],
+    ...["tenancy.setup", "tenancy.ready", "tenancy.leads", "tenancy.remove", "tenancy.connect"],
     ...["admin.backup.save", "admin.backup.restore", "admin.keys"],
   ],
   "needs nodes that replicate a log": [

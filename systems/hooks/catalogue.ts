@@ -2,7 +2,6 @@
  * Every field that a definition can have, and for each function what it means if that function throws. The compiler
  * refuses this file if a field of the types is missing in it.
  */
-import type { Tenancy } from "../../cluster/attached/definition.ts";
 import type {
   AdminOperations,
   BackupCommands,
@@ -17,6 +16,7 @@ import { overlaid, publicMethodsOf } from "../../core/runtime/methods.ts";
 import type { ShrinkingHints, SwarmHints } from "../../core/search/hints.ts";
 import type { Connecting } from "../connect.ts";
 import type { ServiceDefinition, SystemDefinition } from "../define.ts";
+import type { SqlTenancy } from "../sql/tenancy.ts";
 
 /**
  * What a function is for.
@@ -159,7 +159,9 @@ export const OF_SYSTEM: Group = {
     ready: "probe",
     leads: "probe",
     remove: "request",
-  } satisfies Fields<Tenancy>,
+    // The clients of the SQL systems call this function.
+    connect: "elsewhere",
+  } satisfies Fields<SqlTenancy>,
   workloadDefaults: "setting",
   nodeNames: "setting",
   protocol: {
