@@ -180,11 +180,17 @@ function listener(
   };
 }
 
-const STATES = { unconfirmed: "unconfirmed", confirmed: "found", dismissed: "dismissed" };
+/** The word for each state, and what it means. */
+const STATES = {
+  unconfirmed: ["unconfirmed", " (suspected so far; Faultline is still checking)"],
+  confirmed: ["found", ""],
+  dismissed: ["dismissed", " (the suspicion was wrong, so this is no violation)"],
+} as const;
 
 function sightedLine(event: Extract<CampaignEvent, { kind: "sighted" }>): string {
   const { signatures, state, report } = event;
   const names = printable(signatures.join("; "));
   const what = report === undefined ? names : `${pc.red(names)}  ${printable(report)}`;
-  return `${STATES[state]} after ${Math.round(event.seconds)} s: ${what}\n`;
+  const [word, meaning] = STATES[state];
+  return `${word} after ${Math.round(event.seconds)} s: ${what}${meaning}\n`;
 }
