@@ -120,11 +120,14 @@ function fitted(all: readonly Entry[], { rows: room, columns, reserved }: Room):
     const within = (count: number, forms: readonly string[]): string[] | undefined =>
       forms.map((text) => rowsOf(text, count)).find((rows) => rows.length === count);
     const most = Math.min(free, whole === undefined ? 1 : 2);
+    const hasSpareRow = whole !== undefined && free > 2 * (entries.length - i);
     // A second line is better than a reason that breaks off, and that is better than silence.
     const rows =
       most === 0
         ? []
         : (within(1, most === 1 ? texts : texts.slice(0, -2)) ??
+          within(most, texts.slice(0, -2)) ??
+          (hasSpareRow ? within(MOST.rowsOfEntry, texts.slice(0, -2)) : undefined) ??
           within(most, texts) ??
           (bare === texts.at(-1) ? undefined : within(Math.min(free, MOST.rowsOfEntry), texts)) ??
           within(1, [bare]) ??

@@ -11,6 +11,7 @@ export const INTERRUPTED = "interrupted before the end";
 
 /** The remedy for whatever a longer campaign would have tested. */
 export const MORE_TIME = "Allow more time with a larger `--budget`.";
+export const MORE_TRIALS = "Allow more trials with a larger `--trials`.";
 
 /** The reason and the remedy for whatever `explore` leaves to a hunt. */
 export const ONLY_SMALL_CASES = "explore runs only a fixed set of small cases";
@@ -68,7 +69,7 @@ export function undecided(noun: string, unknown: number, broken = 0, detail?: st
 
 const ENDS = {
   budget: ["the time ran out", MORE_TIME],
-  trials: ["the limit on trials was reached", "Allow more trials with a larger `--trials`."],
+  trials: ["the limit on trials was reached", MORE_TRIALS],
   finding: [
     "testing stopped at the first run that was not valid",
     "Add `--keep-going` to continue after a failure.",

@@ -47,11 +47,11 @@ export function uncomparedReplicas(
   const isReplicated = storeOf(system, workload, plan) !== undefined && system.quorum !== "all";
   if (!isReplicated || system.admin?.state !== undefined || plan.place === "attached") return [];
   const remedy =
-    'To compare them, add a function such as `state: ({ http }) => http.get("/local")` to `admin`.';
+    'To check that they hold the same data, add `state: ({ http }) => http.get("/local")` to `admin`, with your own route.';
   return [
     {
       what: REPLICAS,
-      why: "without admin.state, Faultline cannot see whether they hold the same data",
+      why: "the system has no admin.state",
       remedy,
     },
   ];

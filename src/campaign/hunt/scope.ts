@@ -1,21 +1,17 @@
 /** The scope of a hunt: that of its trials, and what it never drew or reached. */
 import { mergeScopes, type Omission, type Scope } from "../../../core/scope.ts";
-import { cutShort, MORE_TIME, omitted, undecided, unmet, within } from "../scope.ts";
+import { cutShort, MORE_TIME, MORE_TRIALS, omitted, undecided, unmet, within } from "../scope.ts";
 import type { Hunter } from "./hunter.ts";
 import { reasonInWords, UNDECLARED } from "./space.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
-import type { HuntCoverage } from "./summary.ts";
+import type { Ending, HuntCoverage } from "./summary.ts";
 import { unreachedWords } from "./unreached.ts";
 
 const UNDRAWN = { why: "no checked trial injected these faults", remedy: MORE_TIME };
 /** A hunt in shards draws no scripts, however long it runs. */
 const FOR_SCRIPTS = "Use a larger `--budget` without `--shard`, or run `npx faultline explore`.";
 
-export function scopeOfHunt(
-  { ledger, space }: Hunter,
-  coverage: HuntCoverage,
-  isInterrupted: boolean,
-): Scope {
+export function scopeOfHunt({ ledger, space }: Hunter, coverage: HuntCoverage, ending: Ending): Scope {
   const { workloads, faults, points, leftOut, unreachedLines } = coverage;
   const ofTrials = [...ledger.workloads].map(([name, { scope }]) =>
     space.workloads.length > 1 ? within(`workload ${name}`, scope, ["checker", "operation"]) : scope,
@@ -28,7 +24,7 @@ export function scopeOfHunt(
     coverage.undecided.every(({ workload }) => workload !== name),
   );
   const lastUndecided = [...ledger.workloads.values()].findLast(({ undecided }) => undecided)?.undecided;
-  return mergeScopes([
+  const scope = mergeScopes([
     {
       notCompared: coverage.undecided.map(({ workload, reason }) => ({
         what: `workload ${workload}`,
@@ -36,7 +32,7 @@ export function scopeOfHunt(
         detail: reason,
       })),
       notTried: [
-        ...cutShort(isInterrupted ? ["further trials"] : [], "interruption"),
+        ...cutShort(ending === "interrupted" ? ["further trials"] : [], "interruption"),
         ...omitted(
           unrun.map((name) => `workload ${name}`),
           "the hunt ended before their first trial",
@@ -77,6 +73,15 @@ export function scopeOfHunt(
       ],
     },
   ]);
+  return ending === undefined ? { ...scope, notTried: scope.notTried.map(withMoreTrials) } : scope;
+}
+
+/** More time does not help a hunt that has run all of its trials. */
+function withMoreTrials(omission: Omission): Omission {
+  if (omission.remedy === MORE_TIME) return { ...omission, remedy: MORE_TRIALS };
+  return omission.remedy === FOR_SCRIPTS
+    ? { ...omission, remedy: FOR_SCRIPTS.replace("--budget", "--trials") }
+    : omission;
 }
 
 /** A single run recommends a hunt for what it cannot compare. */

@@ -95,7 +95,7 @@ export function summarize(hunter: Hunter, ending?: Ending): HuntSummary {
     place: space.place,
     seed,
     ...verdictOf(hunter, trials.invalid > 0, ending),
-    scope: scopeOfHunt(hunter, coverage, ending === "interrupted"),
+    scope: scopeOfHunt(hunter, coverage, ending),
     trials: { ...trials },
     rounds: ledger.rounds,
     operations,

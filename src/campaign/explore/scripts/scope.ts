@@ -162,7 +162,7 @@ export function doubtOfScripts(
   );
   if (first !== undefined) return `a case has no verdict: ${first.result.summary}`;
   const due = [...open.values()].filter(({ rank }) => rank !== RANKS.drawn);
-  if (due.length > 0) return `at least ${counted(due.length, "case")} did not run; raise --${limit}`;
+  if (due.length > 0) return `at least ${counted(due.length, "required case")} did not run; raise --${limit}`;
   if (finished.some((each) => isChecked(each) && each.job.event !== "no fault")) return undefined;
   return "no case injected a fault; name partition, kill, pause or power in --faults";
 }
