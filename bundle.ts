@@ -1,11 +1,13 @@
 /** What follows the compiler: the entry points of dist/, the server in one file, and a record of what they were made of. */
 import { chmodSync, rmSync, writeFileSync } from "node:fs";
 import { type BuildOptions, build, buildSync, type Metafile, type Plugin } from "esbuild";
+import { hashesOfSource } from "./cluster/code-hash.ts";
+import { CHUNKED_PROGRAMS, STANDALONE_PROGRAMS } from "./cluster/installation.ts";
 import manifest from "./package.json" with { type: "json" };
 import { packScript, pageScript } from "./reports/html/script.ts";
-import { HASH_FILE, hashOfCode } from "./src/store/build.ts";
 import { INPUTS, inputsOf, recordInputs } from "./src/store/stale-build.ts";
 import { writeLicences } from "./tools/licences.ts";
+import { writePackingRules } from "./tools/packing-rules.ts";
 import { buildSupervisor } from "./tools/supervisor.ts";
 
 const common = { platform: "node", target: "node20", logLevel: "warning" } satisfies BuildOptions;
@@ -54,13 +56,7 @@ async function bundlePackage(): Promise<Metafile> {
   const { metafile } = await build({
     ...bundled,
     plugins: [builtScript()],
-    entryPoints: [
-      "src/index.ts",
-      "src/arbitrary.ts",
-      "checkers/index.ts",
-      "src/cli/*main.ts",
-      "src/**/*-worker.ts",
-    ],
+    entryPoints: CHUNKED_PROGRAMS.map((path) => `${path}.ts`),
     external: libraries.filter((name) => !INLINED.includes(name)),
     splitting: true,
     outbase: ".",
@@ -75,6 +71,22 @@ async function bundlePackage(): Promise<Metafile> {
     format: "cjs",
     outfile: "dist/assert.cjs",
   });
+  return metafile;
+}
+
+function bundleStandalonePrograms(): Metafile {
+  const { metafile } = buildSync({
+    ...bundled,
+    banner: {},
+    entryPoints: STANDALONE_PROGRAMS.map((path) => `${path}.ts`),
+    outbase: ".",
+    outdir: "dist",
+  });
+  for (const { entryPoint, inputs } of Object.values(metafile.outputs))
+    if ("cluster/installation.ts" in inputs)
+      throw new Error(
+        `${entryPoint} runs outside the installation, so it must not import cluster/installation.ts`,
+      );
   return metafile;
 }
 
@@ -124,6 +136,7 @@ function bundleServer(): Metafile {
 // The inputs are read first, so that a file which is saved during the build makes it stale.
 const inputs = inputsOf(".");
 rmSync(INPUTS, { force: true });
-writeLicences([await bundlePackage(), bundleAgent(), bundleServer()]);
-writeFileSync(`dist/${HASH_FILE}`, hashOfCode("dist", ".js"));
+writeFileSync("dist/code-hashes.json", JSON.stringify(hashesOfSource(".")));
+writeLicences([await bundlePackage(), bundleStandalonePrograms(), bundleAgent(), bundleServer()]);
+writePackingRules();
 recordInputs(".", inputs);

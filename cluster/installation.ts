@@ -16,18 +16,61 @@ export const code = {
 /** Where the compiled code is; run from source, what was built of it. */
 export const built = code.extension === ".ts" ? new URL("dist/", code.root) : code.root;
 
-/** A file that a process can be started with, by its path in the source tree without ".ts". Throws UsageError. */
-export function program(path: string): string {
-  const file = fileURLToPath(new URL(`${path}.js`, built));
+/** The entry points that share the chunks in dist/bundle/, by their paths in the source tree without ".ts". */
+export const CHUNKED_PROGRAMS = [
+  "checkers/index",
+  "cluster/docker/probe",
+  "cluster/docker/reaper",
+  "cluster/fuse/server",
+  "cluster/processes/proxies",
+  "cluster/processes/reaper",
+  "src/arbitrary",
+  "src/bisect/reaper",
+  "src/campaign/trial-worker",
+  "src/check/check-worker",
+  "src/cli/kv-main",
+  "src/cli/main",
+  "src/cli/output/live/painter-worker",
+  "src/index",
+  "systems/reaper",
+] as const;
+
+/** The entry points that are one file each, because they are copied into containers or loaded by guests. */
+export const STANDALONE_PROGRAMS = [
+  "cluster/docker/clock/main",
+  "cluster/real/assert",
+  "cluster/real/network/relay",
+  "cluster/real/network/tunnel/gate",
+  "systems/effects/server",
+] as const;
+
+/** What else is read from dist/ at run time, apart from the supervisor of Linux programs. */
+export const BUILT_FILES = [
+  "agent",
+  "code-hashes.json",
+  "faultline-kv-guest.cjs",
+  "faultline-kv.mjs",
+] as const;
+
+export type StandaloneProgram = (typeof STANDALONE_PROGRAMS)[number];
+/** The package has no other modules than these and their chunks, so a new program must be added to a list above. */
+export type BundledProgram = (typeof CHUNKED_PROGRAMS)[number] | StandaloneProgram;
+
+/** The full path of a file or folder that the build makes and the package has. Throws UsageError. */
+export function builtFile(path: (typeof BUILT_FILES)[number] | `${BundledProgram}.js`): string {
+  const file = fileURLToPath(new URL(path, built));
   if (!existsSync(file)) throw new UsageError(`${file} is missing; npm run build makes it`);
   return file;
 }
 
+/** A file that a process or a thread can be started with. Throws UsageError. */
+export function program(path: BundledProgram): string {
+  return builtFile(`${path}.js`);
+}
+
 /** The server with all it needs in one file, for real machines or as a guest. Throws UsageError. */
 export function serverBundle(use: "real" | "guest" = "real"): string {
-  const file = fileURLToPath(new URL(use === "real" ? "faultline-kv.mjs" : "faultline-kv-guest.cjs", built));
-  if (!existsSync(file)) throw new UsageError(`${file} is missing; npm run build makes it`);
-  return file;
+  return builtFile(use === "real" ? "faultline-kv.mjs" : "faultline-kv-guest.cjs");
 }
 
 /** Where this installation has a path of a clone's examples/; undefined if it has none. */

@@ -177,6 +177,7 @@ const real = [
   "cluster/attached/",
   "cluster/cpu-time.ts",
   "cluster/cache-directory.ts",
+  "cluster/code-hash.ts",
   "cluster/digest.ts",
   "cluster/files.ts",
   "cluster/installation.ts",
@@ -347,6 +348,22 @@ describe("the tree", () => {
     );
     expect(explaining.length).toBeGreaterThan(0);
     expect(found).toEqual([]);
+  });
+
+  // The package has only a part of dist/, so a file that is read in another way may be missing only for users.
+  it("locates files of the installation through builtFile, or where the test of the package expects it", () => {
+    const locating = product.filter(({ text }) =>
+      /(URL\(.*|join\(fileURLToPath\()\b(built|code\.root)\)/.test(text),
+    );
+    expect(locating.map(({ path }) => path).sort()).toEqual([
+      "cluster/installation.ts",
+      "cluster/simulator/linux/supervisor/binaries.ts",
+      "cluster/simulator/node/stack.ts",
+      "src/init/starter.ts",
+      "src/project/dependencies.ts",
+      "src/project/load.ts",
+      "src/store/stale-build.ts",
+    ]);
   });
 
   it("has no drawers", () => {

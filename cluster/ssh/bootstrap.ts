@@ -13,7 +13,7 @@ import { join as shellLine } from "shlex";
 import { UsageError } from "../../core/usage-error.ts";
 import { entriesOf, pack } from "../docker/daemon/archive.ts";
 import { withLibraries } from "../docker/images/local.ts";
-import { program } from "../installation.ts";
+import { builtFile } from "../installation.ts";
 import { AGENT, DIRECTORY } from "../real/host/mark.ts";
 import { quoted } from "../shell.ts";
 import { CACHE, SAYS } from "./protocol.ts";
@@ -163,8 +163,7 @@ export async function startAgent(
 
 /** The agent's files, as one line. */
 function agentFiles(): string {
-  const root = program(`agent/${MAIN}`).slice(0, -`/${MAIN}.js`.length);
-  const files = entriesOf(root, ".").flatMap(({ path, content }) =>
+  const files = entriesOf(builtFile("agent"), ".").flatMap(({ path, content }) =>
     content ? [[path, content.toString()]] : [],
   );
   return `${gzipSync(JSON.stringify([...files, ["package.json", '{"type":"module"}']])).toString("base64")}\n`;

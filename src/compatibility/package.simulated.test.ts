@@ -1,12 +1,19 @@
-/** What was written for a release compiles against the packed package, whose types are not those of the sources. */
-import { spawnSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+/**
+ * The packed package is small and complete. What was written for a release compiles against it, although its types are
+ * not those of the sources.
+ */
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, normalize } from "node:path";
 import { describe, expect, it } from "vitest";
+import { BUILT_FILES, CHUNKED_PROGRAMS, STANDALONE_PROGRAMS } from "../../cluster/installation.ts";
+import { SOURCE, sourceFiles } from "../../cluster/simulator/linux/supervisor/binaries.ts";
+import { version } from "../../core/version.ts";
+import manifest from "../../package.json" with { type: "json" };
 import { deadLinks } from "../docs/testing/links.ts";
-import { pages, pointers } from "../docs/testing/pages.ts";
+import { pages, pointers, root } from "../docs/testing/pages.ts";
 import { faultline } from "./testing/command-line.ts";
-import { TSC } from "./testing/installation.ts";
+import { TSC, tarball } from "./testing/installation.ts";
 import { installed } from "./testing/package.ts";
 import { releases, surfaces } from "./testing/surface.ts";
 
@@ -26,6 +33,60 @@ function typeCheck(include: readonly string[]): string {
   const { stdout, stderr } = spawnSync(TSC, { cwd: project.home, encoding: "utf8" });
   return stdout + stderr;
 }
+
+describe("the package", () => {
+  const programs = [...CHUNKED_PROGRAMS, ...STANDALONE_PROGRAMS].map((path) => `dist/${path}.js`);
+  const unpacked = (path: string): string => join(project.home, "node_modules/faultline", path);
+  const builtFilesIn = (archive: string): string[] =>
+    execFileSync("tar", ["-tzf", archive], { encoding: "utf8" })
+      .split("\n")
+      .flatMap((path) => /^package\/(dist\/.+)/.exec(path)?.[1] ?? [])
+      .sort();
+
+  it("is smaller than 7 MB", () => {
+    expect(statSync(tarball(project.home)).size).toBeLessThan(7_000_000);
+  });
+
+  it("has every file that Faultline reads from its installation", () => {
+    const needed = [
+      ...programs,
+      ...BUILT_FILES.map((path) => `dist/${path}`),
+      ...Object.values(manifest.exports).flatMap((conditions) => Object.values(conditions)),
+      ...Object.values(manifest.bin),
+      ...sourceFiles().map((name) => `dist/${SOURCE}/${name}`),
+      ...["dist/agent", "dist/supervisor", "examples/cluster", "schemas"].flatMap((folder) =>
+        readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
+          .filter((path) => !/^(store|node_modules)\b/.test(path))
+          .map((path) => `${folder}/${path}`),
+      ),
+      ...readdirSync(join(root, "examples")).flatMap((name) =>
+        name.startsWith("starter-") ? `examples/${name}` : [],
+      ),
+    ];
+    expect(needed.filter((path) => !existsSync(unpacked(path)))).toEqual([]);
+  });
+
+  it("has the modules that its programs import, and no second copy of the code", () => {
+    const loaded = new Set(programs);
+    for (const file of loaded)
+      for (const [, path = ""] of readFileSync(unpacked(file), "utf8").matchAll(
+        /(?:^import |^(?:import|export|\}).* from |\bimport\()"(\.[^"]+\.js)"/gm,
+      ))
+        loaded.add(normalize(join(dirname(file), path)));
+    const packed = builtFilesIn(tarball(project.home)).filter((path) =>
+      /^dist\/(?!agent\/).*\.js$/.test(path),
+    );
+    expect(packed).toEqual([...loaded].sort());
+  });
+
+  it("has the same built files when init packs it from a clone", async () => {
+    const home = join(project.home, "initialized");
+    mkdirSync(home);
+    expect(await faultline(["init", "simulated"], home)).toMatchObject({ status: 0 });
+    const copy = join(home, `.faultline/faultline-${version}.tgz`);
+    expect(builtFilesIn(copy)).toEqual(builtFilesIn(tarball(project.home)));
+  });
+});
 
 describe("types", () => {
   it("of every program and project are right", () => {

@@ -7,6 +7,7 @@ import { buffer } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { z } from "zod";
+import { textOf } from "../../cluster/files.ts";
 import { built } from "../../cluster/installation.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -19,8 +20,8 @@ const LOCK = "package-lock.json";
 const LOCK_TIMEOUT_MS = 120_000;
 /** An alias of a package that the user has published. A plain version would name whatever a registry calls `faultline`. */
 const IN_REGISTRY = /^npm:(?!faultline(@|$))/;
-/** What a clone has in the folders of the package, but the package does not. */
-const UNPACKED = /\/node_modules$|^examples.*\/store$|\.tsbuildinfo$|^dist\/inputs\.json$/;
+/** What a clone has in the folders of the package, but the package does not. So does what dist/.npmignore excludes. */
+const UNPACKED = /\/node_modules$|^examples.*\/store$|^dist\/\.npmignore$/;
 
 const ranges = z.record(z.string(), z.string()).optional();
 const SECTIONS = ["dependencies", "devDependencies", "optionalDependencies"] as const;
@@ -82,11 +83,14 @@ function isPortable(specifier: string): boolean {
  * small files are read synchronously, since a stream for each one would take most of the time of `init`.
  */
 async function pack(files: readonly string[], tarball: string): Promise<void> {
-  const { default: tar } = await import("tar-stream");
+  const [{ default: tar }, { default: ignore }] = await Promise.all([import("tar-stream"), import("ignore")]);
+  // An installed package has neither these rules nor the files that they exclude.
+  const rules = ignore().add(textOf(join(PACKAGE, "dist/.npmignore")) ?? "");
   const archive = tar.pack();
   const paths = [MANIFEST, ...files.filter((file) => existsSync(join(PACKAGE, file)))];
   for (const path of paths) {
-    if (UNPACKED.test(path)) continue;
+    if (UNPACKED.test(path) || (path.startsWith("dist/") && rules.ignores(path.slice("dist/".length))))
+      continue;
     const file = join(PACKAGE, path);
     const stats = lstatSync(file);
     const header = { name: `package/${path}`, mode: (stats.mode & 0o755) | 0o644, mtime: stats.mtime };

@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { hashOfCode, otherBuildNote, thisBuild } from "./build.ts";
+import { hashOfSource } from "../../cluster/code-hash.ts";
+import { otherBuildNote, thisBuild } from "./build.ts";
 
 function hashOf(files: Record<string, string>) {
   const root = mkdtempSync(join(tmpdir(), "faultline-build-"));
@@ -13,13 +14,17 @@ function hashOf(files: Record<string, string>) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text);
   }
-  return hashOfCode(root, ".js");
+  return hashOfSource(root, "runs");
 }
 
 it("hashes the code that decides runs, and nothing else", () => {
-  const code = { "core/runner/run.js": "a" };
-  expect(hashOf({ ...code, "reports/page.js": "b", "core/testing/bed.js": "c" })).toBe(hashOf(code));
-  expect(hashOf({ "core/runner/run.js": "b" })).not.toBe(hashOf(code));
+  const code = { "core/runner/run.ts": "a" };
+  expect(hashOf({ ...code, "reports/page.ts": "b", "core/testing/bed.ts": "c" })).toBe(hashOf(code));
+  expect(hashOf({ "core/runner/run.ts": "b" })).not.toBe(hashOf(code));
+});
+
+it("hashes a checkout with the line endings of Windows like any other", () => {
+  expect(hashOf({ "core/run.ts": "a\r\nb" })).toBe(hashOf({ "core/run.ts": "a\nb" }));
 });
 
 it("tells another build from this one", () => {

@@ -9,6 +9,7 @@ import { networkInterfaces } from "node:os";
 import type { Duplex } from "node:stream";
 import type Docker from "dockerode";
 import { UsageError } from "../../../core/usage-error.ts";
+import type { StandaloneProgram } from "../../installation.ts";
 import { Firewall } from "../../real/network/firewall.ts";
 import type { Detour, Switch } from "../../real/network/firewall-links.ts";
 import { DETOUR_TRIAL, type Junction, TunnelDetour } from "../../real/network/packet-tunnel.ts";
@@ -155,7 +156,11 @@ export class RunNetwork implements Switch {
     for (const streams of this.#scripts) streams.destroy();
   }
 
-  async #script(container: Docker.Container, path: string, words: readonly string[] = []): Promise<Duplex> {
+  async #script(
+    container: Docker.Container,
+    path: StandaloneProgram,
+    words: readonly string[] = [],
+  ): Promise<Duplex> {
     const streams = await runScript(this.#docker, container, path, words);
     this.#scripts.push(streams);
     return streams;

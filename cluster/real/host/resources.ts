@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import fs from "node:fs";
 import type { Socket } from "node:net";
-import { program } from "../../installation.ts";
+import { type BundledProgram, program } from "../../installation.ts";
 import { directoryOf, isKept, newMark, noteSpace } from "./mark.ts";
 
 const VISIBLE_WITHIN_MS = 5_000;
@@ -14,8 +14,8 @@ export class RunResources {
   readonly directory: string;
   readonly #reaper: ChildProcess;
 
-  /** `reaper` is the program that cleans up, by its path in the source tree without ".ts". A `mark` is given if its directory exists. */
-  constructor(reaper: string, mark?: string) {
+  /** `reaper` is the program that cleans up. A `mark` is given if its directory exists. */
+  constructor(reaper: BundledProgram, mark?: string) {
     this.mark = mark ?? newMark();
     this.directory = directoryOf(this.mark);
     // The reaper is detached, since Ctrl-C goes to all processes of a terminal.

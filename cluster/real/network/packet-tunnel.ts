@@ -6,7 +6,7 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { Duplex } from "node:stream";
 import type { LinkFault } from "../../../core/cluster.ts";
-import { program } from "../../installation.ts";
+import { program, type StandaloneProgram } from "../../installation.ts";
 import { lacksFeature } from "../../privileges.ts";
 import { MARK } from "../host/mark.ts";
 import type { AddressPairs } from "./firewall.ts";
@@ -31,7 +31,7 @@ export interface Junction {
   /** Where the relay listens. That must be in another network namespace: a tunnel has no end where it begins. */
   readonly relay: string;
   /** Starts a program of this installation there, and gives its standard streams. By default, on this machine. */
-  start?(path: string, words: readonly string[]): Promise<Duplex>;
+  start?(path: StandaloneProgram, words: readonly string[]): Promise<Duplex>;
 }
 
 /** The tunnel, which may be among other devices of the machine. */

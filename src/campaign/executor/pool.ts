@@ -1,6 +1,6 @@
 /** A pool of worker threads or processes. */
 import Tinypool from "tinypool";
-import { program } from "../../../cluster/installation.ts";
+import { type BundledProgram, program } from "../../../cluster/installation.ts";
 
 /** How long to wait for workers to end. A thread that is blocked in a system call never does. */
 const CLOSING_MS = 3_000;
@@ -16,9 +16,8 @@ process.on("worker", (thread) => {
   });
 });
 
-/** `worker` is the path of an entry point, without its extension. */
 export function workerPool(
-  worker: string,
+  worker: BundledProgram,
   jobs: number,
   runtime: "worker_threads" | "child_process" = "worker_threads",
 ): Tinypool {

@@ -1,8 +1,9 @@
 /** The package as users get it. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { version } from "../../../core/version.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -12,7 +13,9 @@ export const TSC = join(root, "node_modules/.bin/tsc");
 export function tarball(home: string): string {
   if (process.env.PACKED !== undefined) return process.env.PACKED;
   const pack = ["pack", "--ignore-scripts", "--silent", "--pack-destination", home];
-  return join(home, execFileSync("npm", pack, { cwd: root, encoding: "utf8" }).trim());
+  const file = join(home, `faultline-${version}.tgz`);
+  if (!existsSync(file)) execFileSync("npm", pack, { cwd: root });
+  return file;
 }
 
 /**

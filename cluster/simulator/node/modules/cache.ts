@@ -2,19 +2,12 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { cacheDirectory } from "../../../cache-directory.ts";
+import { codeHash } from "../../../code-hash.ts";
 import { digestOf } from "../../../digest.ts";
-import { code } from "../../../installation.ts";
 import { debugging } from "../debugger.ts";
 
 /** The cache begins anew each month, which bounds its size. */
 const MONTH = new Date().toISOString().slice(0, 7);
-/** A change of these modules changes the results. */
-const MAKERS = [
-  "checkers/syntax",
-  ...["edited", "instrument", "rewrite", "source-maps", "typescript"].map(
-    (name) => `cluster/simulator/node/modules/${name}`,
-  ),
-];
 /** Characters. Less is parsed faster than a file is written. */
 export const WORTH_CACHING = 2_000;
 
@@ -45,8 +38,7 @@ function open(): NonNullable<typeof opened> {
   fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
   for (const month of fs.readdirSync(all))
     if (month < MONTH) fs.rmSync(join(all, month), { recursive: true, force: true });
-  const makers = MAKERS.map((path) => new URL(path + code.extension, code.root));
-  return { folder, version: hashOf([process.version, ...makers.map((url) => fs.readFileSync(url, "utf8"))]) };
+  return { folder, version: hashOf([process.version, codeHash("guestModules")]) };
 }
 
 function hashOf(texts: readonly string[]): string {
