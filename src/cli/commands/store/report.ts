@@ -60,7 +60,7 @@ export function reportCommand(): Command {
     const path = command.args.length === 0 ? join(flags.store, "latest") : given;
     if (command.args.length === 0 && !existsSync(flags.store))
       throw new UsageError(
-        `report: there are no results in ${flags.store} yet; run a test first, as with npx faultline run, or name a run's folder or a history file`,
+        `${path}: no such file, because no test has run in this folder yet; run a test first, as with npx faultline run, or name a run's folder or a history file`,
       );
     const isFinding = isFindingId(path) && !existsSync(path);
     const subject = isFinding ? await findingIn(flags.store, path, project()) : campaignAt(path);
