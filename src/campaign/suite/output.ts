@@ -85,7 +85,7 @@ export function summaryOfSuite(
             [
               "with ",
               span("code", overrides.join(" ")),
-              ", so it is compared only with earlier runs of the suite that had the same flags",
+              ", so it is compared only with runs that had the same flags",
             ],
           ]
         : []),
