@@ -2,7 +2,8 @@
  * Every `sh` example of README and docs/ is run, line by line, by the built command line in a directory per page. A
  * line ends with exit code 0 unless its block says otherwise: `sh exit=1`. Blocks that name a file are there as files,
  * and programs find the package. A line that begins with `cd examples/NAME &&` runs in a copy of that folder.
- * A block `text output checked` right after an example is an excerpt of what its lines print.
+ * A block `text output checked` right after an example is an excerpt of what its lines print. A block `diff FILE` changes
+ * that file before the next example, and `diff FILE SUBJECT` also commits the change, in a repository of the page's files.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -28,13 +29,16 @@ interface Example {
   /** What the lines of its block have to print, if it is the last of them. */
   readonly shown: string | undefined;
   readonly isFirst: boolean;
+  /** The text of the page between the previous example and this one. */
+  readonly preface: string;
 }
 
 function examples(page: string): Example[] {
-  const found = read(page).matchAll(
+  const text = read(page);
+  const found = text.matchAll(
     /^```sh( real)?(?: exit=(\d+))?\n([\s\S]*?)^```$(?:\n\n```text output checked\n([\s\S]*?)^```$)?/gm,
   );
-  return [...found].flatMap(([, real, exit, body, output]) =>
+  return [...found].flatMap(({ 1: real, 2: exit, 3: body, 4: output, index }, block, matches) =>
     (body as string)
       .trim()
       .split("\n")
@@ -46,14 +50,18 @@ function examples(page: string): Example[] {
         isReal: real !== undefined || /--place (?!simulated)/.test(line),
         shown: i === all.length - 1 ? output : undefined,
         isFirst: i === 0,
+        preface: i === 0 ? text.slice(matches[block - 1]?.index ?? 0, index) : "",
       })),
   );
 }
 
 /** Gives a directory the files that a page shows. */
 function furnish(page: string, home: string): void {
-  for (const [, name, body] of read(page).matchAll(/^```\w+ ([\w-]+\.\w+)\n([\s\S]*?)^```$/gm))
-    writeFileSync(join(home, name as string), body as string);
+  const named = blocks(read(page), /^(?!diff )\w+ [\w-]+\.\w+$/);
+  const files = Object.fromEntries(named.map(({ info, body }) => [info.replace(/^\w+ /, ""), body]));
+  for (const [name, body] of Object.entries(files)) writeFileSync(join(home, name), body);
+  if (blocks(read(page), /^diff \S+\.\w+ ./).length > 0)
+    new History(home).commit("Add the first files", files);
   // With a version here, `init` does not pack Faultline.
   if (read(page).includes("npx faultline init")) {
     const shown: object = JSON.parse(blocks(read(page), /^json package\.json$/)[0]?.body ?? "{}");
@@ -62,17 +70,19 @@ function furnish(page: string, home: string): void {
   }
   mkdirSync(join(home, "node_modules"));
   symlinkSync(root, join(home, "node_modules/faultline"));
-  if (page === "docs/guides/suites.md") commitRedNight(home);
 }
 
-/** The history that this guide bisects. It ends with the suite that the page shows. */
-function commitRedNight(home: string): void {
-  const suite = readFileSync(join(home, "nightly.yaml"), "utf8");
-  const history = new History(home);
-  history.commit("Add a nightly suite", { "nightly.yaml": suite.replace("serializable", "linearizable") });
-  history.commit("Add a README", { "README.md": "" });
-  history.commit("Let any node serve reads", { "nightly.yaml": suite });
-  history.commit("Add a licence", { LICENSE: "" });
+/** Makes the changes that the blocks `diff FILE` of this text show. */
+function applyDiffs(text: string, home: string): void {
+  for (const { info, body } of blocks(text, /^diff [\w-]+\.\w+( |$)/)) {
+    const [, name = "", ...subject] = info.split(" ");
+    const [before, after] = [body.replace(/^\+.*\n|^./gm, ""), body.replace(/^-.*\n|^./gm, "")];
+    const old = readFileSync(join(home, name), "utf8");
+    expect(old).toContain(before);
+    const changed = old.replace(before, () => after);
+    if (subject.length > 0) new History(home).commit(subject.join(" "), { [name]: changed });
+    else writeFileSync(join(home, name), changed);
+  }
 }
 
 /** Programs in the copy find the packages that they find in a clone. */
@@ -104,8 +114,9 @@ function testPage(page: string, counts?: Counts): void {
     rmSync(home, { recursive: true });
   });
 
-  it.for(examples(page))("$line", async ({ line, exit, shown = "", isFirst, isReal }, { skip }) => {
+  it.for(examples(page))("$line", async ({ line, exit, shown = "", isFirst, isReal, preface }, { skip }) => {
     if (isFirst) printed = "";
+    applyDiffs(preface, home);
     const { etcd35 } = line.includes(ETCD_35)
       ? await import("../../../systems/etcd/testing/second-version.ts")
       : {};
