@@ -93,15 +93,13 @@ export function isInRealTime(check: Check): boolean {
 export function shards(checks: readonly Check[], count: number): Check[][] {
   if (count === 1) return [[...checks]];
   const real = checks.filter(isInRealTime);
-  const share = Math.round((count * runningMinutes(real)) / runningMinutes(checks)) || 1;
-  const realCount = Math.min(share, count - 1);
-  return [
-    ...divide(
-      checks.filter((check) => !isInRealTime(check)),
-      count - realCount,
-    ),
-    ...divide(real, realCount),
-  ];
+  const others = checks.filter((check) => !isInRealTime(check));
+  const longest = (parts: readonly Check[][]): number => Math.max(...parts.map(runningMinutes));
+  // The tests in real time get the number of shards with which the longest shard is shortest.
+  return Array.from({ length: count - 1 }, (_, i) => [
+    ...divide(others, count - 1 - i),
+    ...divide(real, i + 1),
+  ]).reduce((best, parts) => (longest(parts) < longest(best) ? parts : best));
 }
 
 function divide(checks: readonly Check[], count: number): Check[][] {
