@@ -5,16 +5,16 @@ import net from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { withoutProgress } from "../../src/cli/testing/main.ts";
-import { commandLines } from "../../src/docs/testing/pages.ts";
+import { containerLine } from "../../src/docs/testing/pages.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { daemonSocket, outsider } from "./testing/outsider.ts";
 
 const { home } = folder("cluster/docker/testdata/timekeeper");
 
 it.each([
-  [commandLines("README.md", /^sh containers$/)[0], /Split brain/i],
+  [containerLine("repro split-brain"), /Split brain/i],
   ["repro registry-vanishes --place docker", /vanish/i],
-  ["repro watch-loss --place docker", /lost|miss/i],
+  [containerLine("repro watch-loss"), /lost|miss/i],
 ])("%s shows its failure", async (line, anomaly) => {
   const { status, output } = await outsider(`${line} --only broken --trials 6`, home).ended;
   expect([status, output.slice(output.indexOf("INVALID"))], output).toEqual([

@@ -4,11 +4,32 @@ import { dirname, join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import { outsider } from "../../cluster/docker/testing/outsider.ts";
+import { blocks, commandLines, containerLine, read as readPage } from "../docs/testing/pages.ts";
 import { folder, init } from "./testing/folder.ts";
 
 const { home } = folder();
 const read = (path) => fs.readFileSync(join(home, path), "utf8");
 beforeAll(() => init(home, "cluster"));
+
+const suiteOf = (page: string): string => blocks(readPage(page), /^yaml nightly\.yaml$/)[0].body;
+
+// cluster/docker/outsider.real.test.ts runs the two scenarios.
+it("the tutorial has the suite and the commands of the README", () => {
+  const tutorial = "docs/start/cluster.md";
+  expect(suiteOf(tutorial)).toBe(suiteOf("README.md"));
+  expect(commandLines(tutorial, /^sh containers$/)).toEqual(
+    ["suite", "repro watch-loss", "repro split-brain", "tune"].map(containerLine),
+  );
+});
+
+it("the README's suite passes in containers, and its night fits into one file", async () => {
+  fs.writeFileSync(join(home, "nightly.yaml"), suiteOf("README.md"));
+  const { status, output } = await outsider(containerLine("suite"), home).ended;
+  expect(status, output).toBe(0);
+  const packed = await outsider("report store/suites --page night.html", home).ended;
+  expect(packed.status, packed.output).toBe(0);
+  expect(read("night.html")).toContain("leaders");
+});
 
 it("the night has a part in containers", async () => {
   const suite = parse(read("suite.yaml"));
@@ -19,7 +40,7 @@ it("the night has a part in containers", async () => {
 });
 
 it("the tuning runs in containers, and its page links to each run", async () => {
-  const line = "tune tuning.yaml --place docker --trials 2 --json=tuning.json";
+  const line = `${containerLine("tune")} --trials 2 --json=tuning.json`;
   const { status, output } = await outsider(line, home).ended;
   expect(status, output).toBe(0);
   const { page, rated } = JSON.parse(read("tuning.json"));

@@ -27,13 +27,13 @@ describe.skipIf(GALLERY_SERVERS === undefined)("the gallery", () => {
     expect(run(showing(entry))).toEqual({ status: 1, headline: expect.stringContaining(entry.title) });
   });
 
-  it("loses messages in NATS as the README says, unless it syncs them", () => {
-    const readme = read("README.md");
-    const command = blocks(readme, /^sh gallery$/)[0]
+  it("loses messages in NATS as its page says, unless it syncs them", () => {
+    const page = read("docs/evidence/gallery.md");
+    const command = blocks(page, /^sh gallery$/)[0]
       .body.trim()
       .split("npx faultline ")[1];
     const { status, headline } = run(command);
-    expect([status, readme]).toEqual([1, expect.stringContaining(`INVALID  ${headline}\n`)]);
+    expect([status, page]).toEqual([1, expect.stringContaining(`INVALID  ${headline}\n`)]);
     expect(run(command.replace("sync=2m", "sync=always")).status).toBe(0);
   });
 });

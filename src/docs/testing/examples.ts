@@ -2,8 +2,9 @@
  * Every `sh` example of README and docs/ is run, line by line, by the built command line in a directory per page. A
  * line ends with exit code 0 unless its block says otherwise: `sh exit=1`. Blocks that name a file are there as files,
  * and programs find the package. A line that begins with `cd examples/NAME &&` runs in a copy of that folder.
- * A block `text output checked` right after an example is an excerpt of what its lines print. A block `diff FILE` changes
- * that file before the next example, and `diff FILE SUBJECT` also commits the change, in a repository of the page's files.
+ * A block `text output checked` right after an example is an excerpt of what its lines print.
+ * The lines of a block `sh either` end with `--place docker`, which a reader may leave out. They run here without that
+ * flag, and the tests that call `containerLine` run them in containers.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -34,20 +35,21 @@ interface Example {
 }
 
 function examples(page: string): Example[] {
-  const text = read(page);
-  const found = text.matchAll(
-    /^```sh( real)?(?: exit=(\d+))?\n([\s\S]*?)^```$(?:\n\n```text output checked\n([\s\S]*?)^```$)?/gm,
+  const found = read(page).matchAll(
+    /^```sh( real| either)?(?: exit=(\d+))?\n([\s\S]*?)^```$(?:\n\n```text output checked\n([\s\S]*?)^```$)?/gm,
   );
-  return [...found].flatMap(({ 1: real, 2: exit, 3: body, 4: output, index }, block, matches) =>
+  return [...found].flatMap(([, label, exit, body, output]) =>
     (body as string)
       .trim()
       .split("\n")
+      .map((line) => line.replace(/ +#.*/, ""))
+      .map((line) => (label === " either" ? line.replace(/ --place docker$/, "") : line))
       // The demo has a test of its own in readme.simulated.test.ts.
       .filter((line) => !line.endsWith("npx faultline demo"))
       .map((line, i, all) => ({
-        line: line.replace(/ +#.*/, ""),
+        line,
         exit: Number(exit ?? 0),
-        isReal: real !== undefined || /--place (?!simulated)/.test(line),
+        isReal: label === " real" || /--place (?!simulated)/.test(line),
         shown: i === all.length - 1 ? output : undefined,
         isFirst: i === 0,
         preface: i === 0 ? text.slice(matches[block - 1]?.index ?? 0, index) : "",
