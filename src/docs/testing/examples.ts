@@ -2,7 +2,8 @@
  * Every `sh` example of README and docs/ is run, line by line, by the built command line in a directory per page. A
  * line ends with exit code 0 unless its block says otherwise: `sh exit=1`. Blocks that name a file are there as files,
  * and programs find the package. A line that begins with `cd examples/NAME &&` runs in a copy of that folder.
- * A block `text output checked` right after an example is an excerpt of what its lines print.
+ * A block `text output checked` right after an example is an excerpt of what its lines print. A block `diff FILE` changes
+ * that file before the next example, and `diff FILE SUBJECT` also commits the change, in a repository of the page's files.
  * The lines of a block `sh either` end with `--place docker`, which a reader may leave out. They run here without that
  * flag, and the tests that call `containerLine` run them in containers.
  */
@@ -35,10 +36,11 @@ interface Example {
 }
 
 function examples(page: string): Example[] {
-  const found = read(page).matchAll(
+  const text = read(page);
+  const found = text.matchAll(
     /^```sh( real| either)?(?: exit=(\d+))?\n([\s\S]*?)^```$(?:\n\n```text output checked\n([\s\S]*?)^```$)?/gm,
   );
-  return [...found].flatMap(([, label, exit, body, output]) =>
+  return [...found].flatMap(({ 1: label, 2: exit, 3: body, 4: output, index }, block, matches) =>
     (body as string)
       .trim()
       .split("\n")
