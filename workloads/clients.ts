@@ -144,7 +144,7 @@ export interface WatchOptions {
   readonly after: number | string | undefined;
   /** Is aborted when the watch has to end. */
   readonly signal: AbortSignal;
-  /** Call it when the store has confirmed the watch. It then owes every later write, even before its first event. */
+  /** Call it when the store has confirmed the watch. The watch must then deliver every later write, even before its first event. */
   confirm(): void;
   /** Sends a GET to the client's node, and yields each line of the response as it arrives, except for empty ones. */
   lines(path: string): AsyncIterable<string>;

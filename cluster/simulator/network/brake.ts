@@ -12,7 +12,7 @@ import type { Series, Tally } from "../../../core/livelock/tally.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Link } from "./link.ts";
 
-export const DELAY: Nanos = 25 * MILLISECOND;
+const DELAY: Nanos = 25 * MILLISECOND;
 /** A conversation only repeats once so many messages in a row, in both directions, were sent before. */
 const STREAK = 16;
 /** A message is remembered for one to two times as long. */

@@ -31,12 +31,14 @@ export const Matrix = z.strictObject({
   vary: z
     .record(z.string(), z.array(z.json()).min(1))
     .default({})
-    .describe("for each setting, by its path, the values that it takes; every combination is a cell"),
-  seeds: int(1, 1_000_000).default(1).describe("seeds of each cell"),
+    .describe(
+      "for each setting, by its path, the values that it takes; every combination is one test of the suite",
+    ),
+  seeds: int(1, 1_000_000).default(1).describe("how many trials each test runs, each with a seed of its own"),
   untilBudget: z
     .boolean()
     .optional()
-    .describe("with `--budget`, each cell goes on with further seeds until the budget ends"),
+    .describe("with `--budget`, each test goes on with further seeds until the budget ends"),
   first: int(0, Number.MAX_SAFE_INTEGER).default(0).describe("the first seed"),
   reruns: int(0, 100).default(2).describe("how often a run that failed on a real cluster is repeated"),
   known: z
@@ -50,24 +52,26 @@ export const Matrix = z.strictObject({
   hunt: z
     .boolean()
     .optional()
-    .describe("each cell is a hunt of `seeds` trials, which picks what the cell does not set"),
+    .describe(
+      "each test is a hunt of `seeds` trials, which chooses every setting that the test does not give",
+    ),
   explore: z
     .boolean()
     .optional()
-    .describe("each trial explores the cell's service, as `faultline explore --keep-going`"),
+    .describe("each trial explores the test's service, as `faultline explore --keep-going`"),
   scenarios: z
     .union(
       [z.string().min(1), z.array(z.string().min(1)).min(1), z.record(z.string(), settings)],
       "expected the path of a scenario file or of a folder, or a list of paths",
     )
     .optional()
-    .describe("scenario files or folders, relative to the suite's file; each scenario is a cell"),
+    .describe("scenario files or folders, relative to the suite's file; each scenario is one test"),
 });
 export type Matrix = z.infer<typeof Matrix>;
 
 export const Suite = z.strictObject({
   name: name.describe("names its directory; letters, digits, dots and dashes"),
-  base: settings.default({}).describe("plan settings that all cells share"),
+  base: settings.default({}).describe("plan settings that all tests share"),
   matrices: z.array(Matrix).min(1).describe("what to run"),
   maxSlowdown: z
     .partialRecord(z.enum(WATCHED), z.number().min(1))
