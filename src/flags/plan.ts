@@ -137,7 +137,7 @@ function settingsIn(given: string): { readonly file: Record<string, unknown>; re
 
 /** The path and value of a `--node-version`. Throws UsageError. */
 function nodeVersion(text: string): readonly [string, string] {
-  const [, node, version] = /^(\w+)=(.+)$/s.exec(text) ?? [];
+  const [, node, version] = /^([\w-]+)=(.+)$/s.exec(text) ?? [];
   if (version === undefined)
     throw new UsageError(`--node-version: ${text} names no node and version; write n2=BINARY, or an image`);
   return [`nodeVersions.${node}`, version];

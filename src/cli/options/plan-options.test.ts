@@ -36,10 +36,12 @@ it("reads versions, and adds the fault upgrade", () => {
     upgradeTo: "/opt/3.5/etcd",
     rollback: true,
   };
-  expect(planInput({ ...flags, nodeVersion: ["n2=etcd@sha256:a=b"] }, context())).toMatchObject({
+  expect(
+    planInput({ ...flags, nodeVersion: ["n2=etcd@sha256:a=b", "store-1=old"] }, context()),
+  ).toMatchObject({
     faults: ["kill", "upgrade"],
     upgrade: { to: "/opt/3.5/etcd", rollback: true },
-    nodeVersions: { n2: "etcd@sha256:a=b" },
+    nodeVersions: { n2: "etcd@sha256:a=b", "store-1": "old" },
   });
   expect(() => planInput({ rollback: true }, context())).toThrow("add --upgrade-to VERSION");
   expect(() => planInput({ nodeVersion: ["/opt/etcd"] }, context())).toThrow("write n2=BINARY");
