@@ -48,3 +48,13 @@ it("shows that a follower of hashicorp/raft installs one snapshot again and agai
   const installed = logs().map((log) => log.split("Installed remote snapshot").length - 1);
   expect(Math.max(...installed)).toBeGreaterThan(10);
 });
+
+const HUNT =
+  "hunt --system hashicorp --seed 1 --jobs 1 --no-corpus --shrink-budget 0 --budget 30m --trials 100";
+
+it("finds by a stall that a replaced leader of hashicorp/raft writes an entry in its successor's term", async () => {
+  const { status, stdout } = await cli(`${HUNT} --faults partition,pause`);
+  expect(status, stdout).toBe(1);
+  expect(latest("result.json")).toContain("final-state");
+  expect(latest("plan.json")).toContain("dispatchLogs");
+});
