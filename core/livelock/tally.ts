@@ -19,7 +19,7 @@ const MOST_REMEMBERED = 1_000;
 
 export interface Counts {
   readonly all: number;
-  /** Those that said nothing new. */
+  /** How many of the counted events only repeated an earlier event. */
   readonly repeated: number;
 }
 

@@ -131,7 +131,7 @@ function findOperations(calls: readonly Call[], operations: readonly Operation[]
       const waits = Number(replies?.at(-1)?.arrived) > sent;
       return !(waits && own.some(({ invokeTime }) => invokeTime > Number(request?.sent)));
     });
-    // One that has ended with the response to another request cannot have waited for this response.
+    // An operation that has ended with the response to another request cannot have waited for this response.
     const waiting = own.filter(
       ({ completeTime }) => !answers.has(completeTime) || !(completeTime < Number(call.replies[0]?.arrived)),
     );

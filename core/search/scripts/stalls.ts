@@ -63,7 +63,7 @@ export class StallWriter {
     this.#follower = store.hasLeader ? "follower" : `n${store.nodes}`;
   }
 
-  /** Those that the store allows, the likeliest first. */
+  /** The scenarios that the store allows, the likeliest first. */
   scenarios(): StallScenario[] {
     const { hasLeader, requests } = this.#store;
     const roles = hasLeader ? ["writer", "follower"] : ["all"];

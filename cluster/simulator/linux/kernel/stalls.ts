@@ -11,7 +11,7 @@ interface Watch {
 
 /** The watches of one node. They outlast its kernels. */
 export class StallWatches {
-  /** Those that hold no thread yet. */
+  /** The watches that hold no thread yet. */
   readonly #looking = new Set<Watch>();
   readonly #pointOf: (thread: Thread) => StallPoint | undefined;
 
