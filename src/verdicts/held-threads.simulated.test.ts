@@ -96,5 +96,5 @@ it("finds the race by exploring, where the fault pause is allowed", async () => 
   const { status, stdout } = await racy.cli(
     "explore --system cached --faults pause --seed 1 --jobs 1 --shrink-budget 0 --budget 10m",
   );
-  expect([status, stdout]).toEqual([1, expect.stringContaining("stall")]);
+  expect([status, stdout]).toEqual([1, expect.stringMatching(/stood still .* in main\.read/)]);
 });
