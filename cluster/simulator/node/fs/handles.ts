@@ -3,6 +3,7 @@ import { EventEmitter } from "node:events";
 import type { Dirent } from "node:fs";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
+import type { StallPoints } from "../stalls/points.ts";
 import type { Streams } from "./streams.ts";
 
 /** Runs the operation of that name, and resolves to what its synchronous form returns. */
@@ -29,7 +30,7 @@ export function withBuffer(given: readonly unknown[]): unknown[] {
   return [options.buffer ?? Buffer.alloc(16_384), options];
 }
 
-export function fileHandle(fd: number, perform: Perform, streams: Streams): object {
+export function fileHandle(fd: number, perform: Perform, streams: Streams, stalls?: StallPoints): object {
   const pending = new Set<Promise<unknown>>();
   let closing: Promise<void> | undefined;
 
@@ -42,10 +43,13 @@ export function fileHandle(fd: number, perform: Perform, streams: Streams): obje
   }
 
   const close = (): Promise<void> => {
+    // The file is closed in a later callback, when the caller that names its stall point has left the stack.
+    const asker = stalls?.asker();
+    const start = (): Promise<unknown> => perform("close", fd);
     closing ??= Promise.allSettled(pending).then(async () => {
       handle.fd = -1;
       handle.emit("close");
-      await perform("close", fd);
+      await (asker && stalls ? stalls.onBehalfOf(asker, start) : start());
     });
     return closing;
   };

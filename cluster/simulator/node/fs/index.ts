@@ -100,7 +100,7 @@ export function modulesOn(
       ]),
     );
   promises.open = async (...given: unknown[]) =>
-    fileHandle((await perform("open", ...given)) as number, perform, streams);
+    fileHandle((await perform("open", ...given)) as number, perform, streams, guest.stalls);
 
   /** What `mkdtempDisposable` returns. A later `chdir` does not change what it removes. */
   function temporary(path: unknown, dispose: symbol, run: typeof now): object {

@@ -75,6 +75,7 @@ describe.each([
   ["end of readFile in main", `fs.readFile("absent", done)`],
   ["rename in main", `fs.rename("main.js", "b", done)`],
   ["end of fsync in main", `await (await fs.promises.open("a", "w")).sync(); done()`],
+  ["close in main", `await (await fs.promises.open("a", "w")).close(); done()`],
   ["write in main", `fs.createWriteStream("a").end("x", done)`],
   ["read in main", `fs.createReadStream("main.js").resume().on("end", done)`],
   ["pbkdf2 in main", `require("crypto").pbkdf2("a", "b", 1, 8, "sha1", done)`],
