@@ -47,6 +47,7 @@ export type SeenPoint = {
   readonly call: string;
   readonly in: string;
   readonly source?: string;
+  readonly callers?: string;
   readonly nth: number;
   /** How often a thread came this way. */
   readonly count: number;

@@ -54,8 +54,8 @@ it("has no effect without a point, and lists each caller with the count at which
   await injector.invoke("start-stall", { target: "n1" });
   expect(["put", "put", "compact"].map((callers) => arrive("n1", { ...SYNC, callers }))).not.toContain(true);
   const points = [
-    { ...SYNC, nth: 1, count: 2 },
-    { ...SYNC, nth: 3, count: 1 },
+    { ...SYNC, nth: 1, count: 2, callers: "put" },
+    { ...SYNC, nth: 3, count: 1, callers: "compact" },
   ];
   expect([await injector.heal(), injector.idle()]).toEqual([{ points, bites: 0 }, 1]);
 });

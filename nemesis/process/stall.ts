@@ -43,7 +43,12 @@ class Arrivals {
     const way = this.#ways.get(key);
     if (way !== undefined) way.count++;
     else if (this.#ways.size < MOST_POINTS)
-      this.#ways.set(key, { ...point, count: 1, ...(isLibrary && { isLibrary }) });
+      this.#ways.set(key, {
+        ...point,
+        count: 1,
+        ...(isLibrary && { isLibrary }),
+        ...(callers && { callers }),
+      });
     const isWanted =
       value.in === undefined
         ? way === undefined && this.#random.chance(Number(value.chance ?? 0))

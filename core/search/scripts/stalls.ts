@@ -16,6 +16,8 @@ export interface Stallable extends Style {
   readonly requests: readonly string[];
   /** The other functions that change something, such as `delete`. */
   readonly further: readonly string[];
+  /** The nodes that the store cannot do without, such as a controller. The role `followers` leaves them out. */
+  readonly essentialNodes?: readonly string[];
   /** A time within which the store has failed over so far. */
   readonly failoverSeconds: number;
   /** After so many writes a node takes a snapshot by itself, if that is known. */
@@ -31,6 +33,8 @@ export interface StallScenario {
   readonly hasOwnPoints?: boolean;
   /** Whether its mistakes mostly lie on the disk, where only a restart shows them. */
   readonly needsRestart?: boolean;
+  /** If a follower is cut off for the whole time, this is the other node that then stores each write beside the held one. */
+  readonly partner?: string;
   /** The steps up to the ending. The stall has no value yet. */
   readonly steps: readonly Step[];
   /** The node that the ending makes the leader, so that clients see its state. */
@@ -41,6 +45,8 @@ const WRITE: Step = { f: "write" };
 /** The keys that are written only once, so that no later write hides what became of them. */
 const [FIRST, SECOND, THIRD, LAST] = ["r1", "r2", "r3", "r4"];
 const HELD = "held";
+/** The follower that is cut off, so that the other two nodes are a bare majority. */
+const ABSENT = "absent";
 /** The pause lets the released thread finish its work. */
 const RELEASE: readonly Step[] = [{ heal: HELD }, { wait: 0.2 }];
 /** The seconds in which the usual background tasks have a turn. */
@@ -76,8 +82,9 @@ export class StallWriter {
       ...this.#ofLeaderFailover(true),
       ...others.map((role) => this.#ofCalls(role)),
       ...this.#ofReturn("partition", "behind"),
-      this.#ofLoad(main),
       ...this.#ofFollowerFailover(false),
+      this.#ofLoad(main),
+      ...this.#ofOvertakenSnapshot(),
       ...this.#ofReturn("kill", "behind"),
       ...this.#ofReturn("partition", this.#writer),
       ...others.flatMap((role) => this.#ofSnapshot(role)),
@@ -92,18 +99,43 @@ export class StallWriter {
   }
 
   /** The script that holds a thread at the point. Its ending reads from memory, and if it `restarts`, also from the disks. */
-  atPoint({ steps, successor }: StallScenario, point: SeenPoint, restarts: boolean): Step[] {
+  atPoint(scenario: StallScenario, point: SeenPoint, restarts: boolean): Step[] {
     const value = { call: point.call, in: point.in, nth: point.nth };
-    const fault = restarts ? this.#allowed("power", "kill") : undefined;
-    const restart = fault
-      ? [{ fault, target: "all", duration: 0 }, { until: "readable" }, this.#readAll]
-      : [];
-    const isLeading = fault === undefined && successor === this.#writer;
     return [
-      ...steps.map((step) => (step.fault === STALL ? { ...step, value } : step)),
-      ...[{ until: "readable" }, this.#readAll, ...restart],
+      ...scenario.steps.map((step) => (step.fault === STALL ? { ...step, value } : step)),
+      ...this.#ending(scenario, restarts ? this.#allowed("power", "kill") : undefined),
+    ];
+  }
+
+  /**
+   * A majority hides what one node has lost. So after a bare majority, the partner leaves as the held node restarts, and
+   * the absent node returns. The held node's disk is then the only one with the latest writes.
+   */
+  #ending({ successor, partner }: StallScenario, crash: string | undefined): Step[] {
+    const readable = { until: "readable" };
+    const restart = (target: string): Step[] => (crash ? [{ fault: crash, target, duration: 0 }] : []);
+    if (partner !== undefined && crash !== undefined)
+      return [
+        ...[readable, { f: "read" }, { fault: "partition", target: partner }, ...restart(HELD)],
+        ...[{ heal: ABSENT }, readable, { f: "read" }],
+      ];
+    const isLeading = crash === undefined && successor === this.#writer;
+    return [
+      ...(partner === undefined ? [] : [{ heal: ABSENT }]),
+      ...[readable, this.#readAll, ...(crash ? [...restart("all"), readable, this.#readAll] : [])],
       ...(successor === undefined || isLeading ? [] : this.#electing(successor)),
     ];
+  }
+
+  /** The opening and the stall of a scenario that concerns the disk. If possible, the scenario runs on a bare majority. */
+  #onDisk(role: string, steps: readonly Step[]): Pick<StallScenario, "needsRestart" | "partner" | "steps"> {
+    const isBare = this.#canCut && this.#store.nodes === 3;
+    const absence = isBare ? [{ fault: "partition", target: "follower", as: ABSENT }] : [];
+    return {
+      needsRestart: true,
+      ...(isBare && { partner: role === "follower" ? this.#writer : "follower" }),
+      steps: [...this.#opening, ...absence, stall(role), ...steps, ...RELEASE],
+    };
   }
 
   /** Calls overtake each other on one key, and overtake the node's background tasks. */
@@ -132,8 +164,7 @@ export class StallWriter {
       name: "load",
       weight: 1,
       hasOwnPoints: true,
-      needsRestart: true,
-      steps: [...this.#opening, stall(role), ...load, ...RELEASE],
+      ...this.#onDisk(role, load),
     };
   }
 
@@ -164,14 +195,20 @@ export class StallWriter {
     const fault = this.#failover;
     if (fault === undefined) return [];
     const wait = { wait: this.#store.failoverSeconds };
-    const away = [stall("followers"), this.#write(FIRST), { fault, target: "writer", as: "away" }, wait];
+    const { nodes, essentialNodes = [] } = this.#store;
+    const followers = Array<string>(Math.max(1, nodes - 1 - essentialNodes.length)).fill("follower");
+    const electors = essentialNodes.length === 0 ? "followers" : [...followers, ...essentialNodes].join();
+    const away = [stall(electors), this.#write(FIRST), { fault, target: "writer", as: "away" }, wait];
     const calls = (key: string, on: string): Step[] => [{ ...WRITE, key, on }, this.#read(on)];
     const back = [{ heal: "away" }, wait, ...calls(THIRD, "all")];
-    const steps = isEarly ? [...RELEASE, ...calls(LAST, "rest"), ...back] : [...back, ...RELEASE];
+    const steps = isEarly
+      ? [...RELEASE, ...calls(LAST, "rest"), ...back]
+      : [...back, ...RELEASE, ...calls(LAST, "all")];
     return [
       {
         name: `election, released ${isEarly ? "before" : "after"} the leader returns`,
         weight: isEarly ? 0.5 : 1,
+        hasOwnPoints: true,
         steps: [...this.#opening, ...away, ...calls(SECOND, "rest"), ...steps, WRITE],
         successor: "leader",
       },
@@ -187,9 +224,30 @@ export class StallWriter {
         name: `snapshot at ${role}`,
         weight: role === "follower" ? 0.5 : 1.5,
         hasOwnPoints: true,
-        needsRestart: true,
-        steps: [...this.#opening, stall(role), this.#write(FIRST), ...snapshot, ...calls, ...RELEASE],
+        ...this.#onDisk(role, [this.#write(FIRST), ...snapshot, ...calls]),
         ...(role !== "all" && { successor: HELD }),
+      },
+    ];
+  }
+
+  /** A follower begins a snapshot of its own, falls behind, and gets a newer snapshot before its thread goes on. */
+  #ofOvertakenSnapshot(): StallScenario[] {
+    const own = this.#snapshot(HELD);
+    if (own.length === 0 || !this.#canCut) return [];
+    const missed = [{ ...WRITE, key: SECOND }, WRITE, ...this.#snapshot("rest")];
+    const wait = { wait: this.#store.failoverSeconds };
+    return [
+      {
+        name: "overtaken snapshot",
+        weight: 1,
+        hasOwnPoints: true,
+        needsRestart: true,
+        steps: [
+          ...[...this.#opening, stall("follower"), this.#write(FIRST), ...own],
+          ...[{ fault: "partition", target: HELD, as: "behind" }, ...missed, { heal: "behind" }, wait],
+          ...[{ ...WRITE, key: THIRD }, ...RELEASE],
+        ],
+        successor: HELD,
       },
     ];
   }
@@ -279,8 +337,7 @@ export class StallWriter {
 
   /** Only the node gets a write, beside the leader. When that leader is then cut off, no other node can succeed it. */
   #electing(node: string): Step[] {
-    const { hasLeader, failsOver, hasEnding, faults } = this.#store;
-    if (!hasLeader || !failsOver || !hasEnding || !faults.includes("partition")) return [];
+    if (!this.#canCut) return [];
     const ahead = [
       { fault: "partition", target: `${node},leader|rest`, as: "apart" },
       { ...WRITE, key: "r5" },
@@ -302,6 +359,12 @@ export class StallWriter {
     return this.#store.hasLeader
       ? [WRITE, { until: "leader", as: "writer" }]
       : [{ until: "writable" }, WRITE];
+  }
+
+  /** Whether a script can cut a node off, and then expect a leader among the others. */
+  get #canCut(): boolean {
+    const { hasLeader, failsOver, hasEnding, faults } = this.#store;
+    return hasLeader && failsOver && hasEnding && faults.includes("partition");
   }
 
   /** The fault that takes a leader away, and leaves its threads alive. */

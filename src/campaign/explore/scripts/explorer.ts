@@ -280,6 +280,7 @@ export class ScriptExplorer implements CaseSource {
       faults: subject.faults.filter((fault) => fault !== "membership" || canRejoin),
       requests: subject.requests,
       further: subject.operations.further,
+      essentialNodes: this.essentialNodes,
       writesPerSnapshot: this.drawn.reached.writesPerSnapshot,
     });
     this.#stalls.set(subject, new StallSearch(store, this.#seed, this.#isHunt));

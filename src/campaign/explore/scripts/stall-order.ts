@@ -9,20 +9,25 @@ export interface RankedPoint {
 
 /** Programs release their locks around these calls, because they are slow. */
 const ON_DISK =
-  /^(?:(?:middle|end) of )?(?:f(?:data)?sync|sync|datasync|rename|pwrite|unlink|f?truncate|(?:write|append)File)/;
+  /^(?:(?:middle|end) of )?(?:f(?:data)?sync|sync|datasync|open|close|rename|pwrite|unlink|f?truncate|(?:write|append)File)/;
 /** These set up a connection or manage memory, and rarely lie between two steps of a protocol. */
 const PLUMBING =
   /^(?:accept|socket|bind|listen|epoll|[gs]etsock|getpeer|fcntl|m(?:un)?map|madvise|getpid|tgkill|sched)/;
 /** A thread comes to a point so often only in a timer's loop or for every message. */
 const FREQUENT = 40;
-const PENALTIES = { library: 2, plumbing: 3, sameLine: 1, frequent: 0.5, ordinary: 1 };
+const PENALTIES = { library: 2, plumbing: 3, sameLine: 1, frequent: 0.5, ordinary: 1, inMemory: 0.5 };
 
 export function isOnDisk({ call }: SeenPoint): boolean {
   return ON_DISK.test(call);
 }
 
-export function keyOfPoint({ call, in: inside, source }: SeenPoint): string {
-  return `${call} ${inside} ${source}`;
+/** A function that writes or syncs a file mostly serves several tasks, so each way to it counts as a function of its own. */
+function functionOf(point: SeenPoint): string {
+  return isOnDisk(point) && point.callers !== undefined ? `${point.in} ${point.callers}` : point.in;
+}
+
+export function keyOfPoint(point: SeenPoint): string {
+  return `${point.call} ${functionOf(point)} ${point.source}`;
 }
 
 /**
@@ -34,9 +39,9 @@ export function inOrder(points: readonly SeenPoint[], ordinary: ReadonlySet<stri
   const perFunction = new Map<string, number>();
   const firstCalls = new Map<string, string>();
   const penaltyOf = (point: SeenPoint): number => {
-    const earlier = perFunction.get(point.in) ?? 0;
-    const line = `${point.in} ${point.source}`;
-    perFunction.set(point.in, earlier + 1);
+    const [earlier, line] = [perFunction.get(functionOf(point)) ?? 0, `${point.in} ${point.source}`];
+    for (const key of new Set([point.in, functionOf(point)]))
+      perFunction.set(key, (perFunction.get(key) ?? 0) + 1);
     firstCalls.set(line, firstCalls.get(line) ?? point.call);
     const reasons: { readonly [reason in keyof typeof PENALTIES]: boolean } = {
       library: point.isLibrary === true,
@@ -44,6 +49,7 @@ export function inOrder(points: readonly SeenPoint[], ordinary: ReadonlySet<stri
       sameLine: firstCalls.get(line) !== point.call,
       frequent: point.count >= FREQUENT,
       ordinary: ordinary.has(keyOfPoint(point)),
+      inMemory: !isOnDisk(point),
     };
     return Object.entries(PENALTIES).reduce(
       (sum, [reason, penalty]) => sum + (reasons[reason as keyof typeof PENALTIES] ? penalty : 0),

@@ -50,6 +50,25 @@ it("tries the calls on the disk of the program's own functions first, and one fo
   expect(order(points.slice(4, 5))[0]).toBe(5);
 });
 
+it("tries a function that syncs a file once for each of its callers", () => {
+  const sync = (callers: string) => point("fsync", "main.sync", { callers });
+  const points = [sync("log.go:1"), point("futex", "main.apply"), sync("snapshot.go:1")];
+  const order = inOrder(points, new Set([keyOfPoint(sync("log.go:1"))]));
+  expect(order.map((each) => points.indexOf(each.point))).toEqual([2, 1, 0]);
+});
+
+it("leaves the held node as the only one with the latest writes when it restarts that node", () => {
+  const { all } = searched(STORE, true);
+  const endings = all.map(({ steps }) => steps.slice(-5)).filter((steps) => steps[2]?.heal === "absent");
+  expect(endings).toContainEqual([
+    { fault: "partition", target: "writer" },
+    { fault: "kill", target: "held", duration: 0 },
+    { heal: "absent" },
+    { until: "readable" },
+    { f: "read" },
+  ]);
+});
+
 it.each([true, false])(
   "repeats the run that has listed a point until its release (leader: %s)",
   (hasLeader) => {
@@ -67,6 +86,11 @@ it.each([true, false])(
     if (!hasLeader) expect(JSON.stringify(all)).not.toMatch(/leader|follower/);
   },
 );
+
+it("holds the threads of a controller during a failover", () => {
+  const { all } = searched({ ...STORE, essentialNodes: ["n1"] }, true);
+  expect(all.flatMap(({ steps }) => steps.map(({ target }) => target))).toContain("follower,n1");
+});
 
 it("injects only the faults that are allowed", () => {
   const { all } = searched({ ...STORE, faults: ["stall", "pause"], requests: [] }, true);

@@ -15,8 +15,11 @@ const SHARE = 1 / 3;
 const MOST_EXPLORED = 24;
 /** The turns by which each scenario begins later than the one before, and by which a point waits for each penalty. */
 const TURNS = { scenario: 0.5, penalty: 3 };
-/** A point is tried again, at a later arrival and with the other ending, after so many times its first turn. */
-const SECOND_PASS = 3;
+/**
+ * A point is tried again, at a later arrival and with the other ending. That happens after so many times its first turn,
+ * and so many further turns. Such a repetition seldom shows anything new, so its work counts several times in the share.
+ */
+const SECOND_PASS = { times: 3, further: 20, charge: 3 };
 /** A load with which many calls are under way at once. */
 const LOAD: PlanInput = { rate: 60, concurrency: 9 };
 const FAILOVER_SECONDS = { least: 0.5, usual: 2, most: 8 };
@@ -40,6 +43,8 @@ export class StallSearch {
   /** The points of the scenarios without a disturbance of their own. */
   readonly #ordinary = new Set<string>();
   readonly #work = { own: 0, all: 0 };
+  /** Whether the latest script that was offered repeats a point. */
+  #isRepeating = false;
   /** The points that are listed, and have no result. */
   #untried = 0;
   #count = 0;
@@ -60,7 +65,7 @@ export class StallSearch {
   /** Gets every script of its workload. `work` is 0 for those of a hunt's opening. */
   absorb({ rank, round }: Pending, { failovers = [] }: ScriptObservation, work: number): void {
     this.#work.all += work;
-    if (rank === RANKS.stall) this.#work.own += work;
+    if (rank === RANKS.stall) this.#work.own += work * (this.#isRepeating ? SECOND_PASS.charge : 1);
     if (round && failovers.length > 0)
       this.#slowestFailover = Math.max(this.#slowestFailover ?? 0, ...failovers);
   }
@@ -116,6 +121,7 @@ export class StallSearch {
     const turn = this.#begun.size * TURNS.scenario;
     if (scenario === undefined || (this.#queue[0]?.turn ?? Infinity) <= turn) {
       const { pending, isFirstTry } = this.#queue.shift() ?? {};
+      this.#isRepeating = isFirstTry === false;
       const learn = (): void => {
         if (isFirstTry) this.#untried--;
       };
@@ -152,7 +158,7 @@ export class StallSearch {
       return [
         { turn, pending: at(point.nth, restarts), isFirstTry: true },
         ...[...later, at(point.nth, !restarts)].map((pending) => ({
-          turn: SECOND_PASS * (turn + TURNS.penalty),
+          turn: SECOND_PASS.times * turn + SECOND_PASS.further,
           pending,
           isFirstTry: false,
         })),
