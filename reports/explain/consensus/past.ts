@@ -165,6 +165,8 @@ function faultMilestones({ scene, until }: Incident<Recording>, node: NodeId): M
     if (victim !== node && !away.includes(node)) return undefined;
     if (span.cut.length > 0) return "was cut off";
     if (removed !== undefined) return "was to be removed";
+    const held = fields(fields(span.healed).held ?? null);
+    if (held.node === node) return `had a thread held at ${held.call} in ${held.in}`;
     const isOutage = scene.outages.some((each) => each.node === node && isCausedBy(span, node, each.from));
     if (isOutage && file === undefined) return undefined;
     const label = faultLabel({ ...span, nodes: [], did: rest }, scene.nodes);

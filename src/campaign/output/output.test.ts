@@ -168,6 +168,7 @@ it("fits many findings into half a screen, and keeps the end of the first failin
   expect(rowsOf(lines)).toBeLessThan(HALF_SCREEN.rows);
   expect(lines.join("\n")).toMatch(/F-1 new.*left out.*step 29.*report: .*See the page for the rest\.$/s);
   expect(lines.join("\n").match(/npx .*/g)).toEqual(["npx faultline repro F-1"]);
+  expect(lines.join("\n")).toContain("F-2 new");
   expect(terminal(summary).match(/step 0/g)).toHaveLength(29);
 });
 

@@ -38,7 +38,18 @@ interface Reader {
 /** The most characters of a sentence, and of a value in a table. The page and `--json` have all. */
 const LONGEST = { sentence: 400, value: 60 };
 /** What gets room, in this order. The steps of the first finding have ranks from 0 to 1. */
-const RANKS = { name: -1, errors: 1, headlines: 2, remarks: 3, facts: 4, otherFindings: 5, notes: 6 };
+const RANKS = {
+  firstHeadlines: -2,
+  name: -1,
+  errors: 1,
+  headlines: 2,
+  remarks: 3,
+  facts: 4,
+  otherFindings: 5,
+  notes: 6,
+};
+/** So many findings have their headlines shown even if that shortens the steps of the first one. */
+const FEW_FINDINGS = 3;
 
 /** A search for findings takes half a screen, besides its tables. */
 export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: Reader): Text[] {
@@ -62,7 +73,7 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
     })),
     // A campaign that fails has mostly ended at its first finding, so its omissions say little.
     { lines: indented(failing && !isVerbose ? [] : scopeText(scope, isVerbose, rest)) },
-    ...findings.flatMap((finding) => findingBlocks(finding, finding === first, isVerbose)),
+    ...findings.flatMap((finding, i) => findingBlocks(finding, i, finding === first, isVerbose)),
     { lines: indented(failing && isRemote ? [NEEDS_STORE] : []) },
     ...sections.flatMap(sectionBlocks),
   ];
@@ -105,7 +116,7 @@ export function marked(line: string): Text {
 }
 
 /** What failed, its script, its report and one next command. The page has the other commands. */
-function findingBlocks(finding: Shown, isFirst: boolean, isVerbose: boolean): Block[] {
+function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVerbose: boolean): Block[] {
   const { id, headline, fails, stored, shrunk: run = stored } = finding;
   // An explanation says itself what the finding needs. One that fails nothing is left to the page.
   const [explanation, script] = fails ? [finding.explanation, finding.script] : [];
@@ -128,7 +139,10 @@ function findingBlocks(finding: Shown, isFirst: boolean, isVerbose: boolean): Bl
     { lines: under([...(run ? [`report: ${run.report}`] : []), ...offered.map((each) => each.join(": "))]) },
   ];
   if (isFirst) return [{ lines: title }, ...body];
-  const needs = { lines: title, rank: RANKS.headlines };
+  const needs = {
+    lines: title,
+    rank: fails && position < FEW_FINDINGS ? RANKS.firstHeadlines : RANKS.headlines,
+  };
   return [needs, { lines: body.flatMap(({ lines }) => lines), rank: RANKS.otherFindings, needs }];
 }
 
