@@ -49,6 +49,17 @@ it("shows that a follower of hashicorp/raft installs one snapshot again and agai
   expect(Math.max(...installed)).toBeGreaterThan(10);
 });
 
+it.each([
+  ["wrong-term.yaml", /Replica divergence: After entry \d+, n\d differs from the others in digest/],
+  ["rollback-crash.yaml", /Crash: n\d got SIGSEGV in configurationDecode/],
+  ["overlapping-segments.yaml", /Crash: n\d .*cannot start: io: unexpected closed segment/],
+  ["failed-append.yaml", /Majority unavailable: n\d is stuck/],
+])("repeats a library's bug with the plan %s", async (plan, headline) => {
+  const { status, stdout } = await cli(`run --plan ${plan} --shrink-budget 0`);
+  expect(status, stdout).toBe(1);
+  expect(stdout).toMatch(headline);
+});
+
 const HUNT =
   "hunt --system hashicorp --seed 1 --jobs 1 --no-corpus --shrink-budget 0 --budget 30m --trials 100";
 
