@@ -80,7 +80,9 @@ export class Brake {
   remarks(): string[] {
     if (this.#slowed.size === 0) return [];
     const pairs = [...this.#slowed].join(", and between ");
-    return [`While the messages between ${pairs} only repeated, each took ${DELAY / MILLISECOND} ms longer.`];
+    return [
+      `While the messages between ${pairs} only repeated, the simulator delayed each by ${DELAY / MILLISECOND} ms to save CPU time.`,
+    ];
   }
 
   #repeated(now: Nanos, link: Direction, talk: Conversation): void {

@@ -129,8 +129,9 @@ function logMilestones({ run, until }: Incident<Recording>, node: NodeId): Miles
   return all
     .filter((each) => each.node === node && each.time >= loaded && each.time <= until)
     .flatMap(({ kind, time, path }): Milestone | [] => {
+      // The same call also makes a file longer, as Bolt does whenever its database grows.
       if (kind === TRUNCATED_FILE && !kinds.has("log-truncated"))
-        return { words: `truncated the file ${shortPath(String(path))}`, time };
+        return { words: `resized the file ${shortPath(String(path))}`, time };
       if (kind === SNAPSHOT_FILE && !hasSnapshots) {
         const isNew = time - written > ONE_SNAPSHOT;
         written = time;

@@ -86,6 +86,6 @@ it("goes by the files if the store declares no events", () => {
     { time: 3e9, node: "n2", call: "truncate", path: "term.json" },
   ];
   expect(told(SERVED_WITHOUT_N2, { files })?.pasts[0]?.text).toBe(
-    "Before that, n2 wrote a snapshot file at 1.000 s; truncated the file raft.log at 2.000 s.",
+    "Before that, n2 wrote a snapshot file at 1.000 s; resized the file raft.log at 2.000 s.",
   );
 });

@@ -129,7 +129,7 @@ export function printResult(
   const crash = result.nodeEnds.find(({ kind }) => kind === "crash");
   const whole =
     error ||
-    (crash ? `${named(crash.node, result)} crashed: ${crash.reason}${explain(run)?.loss ?? ""}` : "");
+    (crash ? `${named(crash.node, result)} crashed: ${reasonOf(crash)}${explain(run)?.loss ?? ""}` : "");
   const [common] = result.verdicts.flatMap((verdict) => commonestError(verdict) ?? []);
   const faults = result.faults.filter((each) => injectionsOf(each) > 0);
   const { operations, succeeded, virtualSeconds } = result.counts;
@@ -237,4 +237,18 @@ export function printVerdicts(verdicts: readonly Verdict[]): void {
     }
     if (anomalies.length > SHOWN) stdout.write(`  … and ${anomalies.length - SHOWN} more\n`);
   }
+}
+
+/** The last words before an abort say what has failed. Before any other signal, they are just a line of the log. */
+function reasonOf({
+  reason,
+  signal,
+}: {
+  readonly reason: string;
+  readonly signal?: string | undefined;
+}): string {
+  const isJustLog = signal !== undefined && signal !== "SIGABRT" && !reason.endsWith("it logged nothing");
+  return isJustLog
+    ? reason.replace(`${signal}): `, `${signal}). Its last log line, which may be unrelated: `)
+    : reason;
 }
