@@ -5,7 +5,7 @@ import { defineSystem, z } from "faultline";
 
 export default defineSystem({
   name: "nats",
-  install: "apt-get install nats-server, on Debian 13 or newer",
+  install: "apt-get install nats-server (the option sync=always needs Debian 13 or newer)",
   options: z.object({ sync: z.enum(["2m", "always"]).default("2m") }),
   defaults: { place: "simulated", nodes: 3, duration: 30, faultInterval: 12, rate: 5 },
   swarm: { faults: ["partition", "kill", "pause", "power"] },
@@ -17,7 +17,7 @@ export default defineSystem({
   program: ({ name, listen, nodes, directory, options }) => ({
     files: {
       "nats.conf": `server_name: ${name}, listen: "${listen}:4222"
-        jetstream { store_dir: "${directory}", sync_interval: "${options.sync}" }
+        jetstream { store_dir: "${directory}"${options.sync === "2m" ? "" : `, sync_interval: "${options.sync}"`} }
         cluster { name: all, listen: "${listen}:6222"
           routes: [${nodes.map(({ address }) => `"nats://${address}:6222"`)}] }`,
     },
