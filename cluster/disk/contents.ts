@@ -20,6 +20,7 @@ export interface PendingSync {
   /** The first byte that had changed. */
   readonly from: number;
   readonly size: number;
+  readonly cutTo: number;
   readonly isReshaped: boolean;
 }
 
@@ -32,6 +33,8 @@ export class Contents {
   /** Pages written or cut since the last sync was requested, and the first such byte. */
   #dirty: Pages = new Map();
   #dirtyFrom = 0;
+  /** The least size to which the file was cut since the last sync was requested. */
+  #cutTo = Infinity;
   #syncs: PendingSync[] = [];
   #keepsHoles = false;
   #isReshaped = false;
@@ -109,6 +112,7 @@ export class Contents {
   /** Cuts the file to `size` bytes; grows it by a hole if it is shorter. */
   truncate(size: number): void {
     if (size < this.#size) {
+      this.#cutTo = Math.min(this.#cutTo, size);
       for (const index of this.#cache.keys())
         if (index * PAGE >= size) {
           this.#cache.delete(index);
@@ -127,6 +131,7 @@ export class Contents {
       pages: this.#dirty,
       from: this.#dirtyFrom,
       size: this.#size,
+      cutTo: this.#cutTo,
       isReshaped: this.#isReshaped,
     };
     this.#markClean();
@@ -161,7 +166,8 @@ export class Contents {
 
   /** Makes the data of the syncs in flight dirty again. */
   abandonSyncs(): void {
-    for (const { pages, from, isReshaped } of this.#syncs.splice(0)) {
+    for (const { pages, from, cutTo, isReshaped } of this.#syncs.splice(0)) {
+      this.#cutTo = Math.min(this.#cutTo, cutTo);
       this.#isReshaped ||= isReshaped;
       for (const index of pages.keys()) this.#dirty.set(index, this.#cache.get(index));
       this.#dirtyFrom = Math.min(this.#dirtyFrom, from);
@@ -179,20 +185,31 @@ export class Contents {
     this.#markClean();
   }
 
-  /** Decides what will be left of unsynced data. What is written until the `restart` is lost. */
+  /**
+   * Decides what will be left of unsynced data. What is written until the `restart` is lost.
+   *
+   * If a file was cut and then written again, its new data goes to new blocks. So either the cut is lost, and the file keeps
+   * its old size and its old blocks, or the old data is gone. The old data never shows with the new size.
+   */
   powerOff(random: Random): { readonly lost: number; readonly torn: number } {
     this.abandonSyncs();
-    const [size, old] = [this.#size, this.#platterSize];
+    const [size, cutTo] = [this.#size, this.#cutTo];
     let [lost, torn, end] = [0, 0, 0];
-    if (this.#dirtyFrom >= Math.max(size, old)) return { lost, torn };
+    if (this.#dirtyFrom >= Math.max(size, this.#platterSize)) return { lost, torn };
+    const isRewritten = cutTo < Math.min(size, this.#platterSize);
+    const isCutLost = isRewritten && random.chance(1 / 3);
+    if (isRewritten && !isCutLost) this.#resizePlatter(cutTo);
+    const old = this.#platterSize;
     trim(this.#platter, old);
     for (const index of [...this.#dirty.keys()].sort((a, b) => a - b)) {
       if (index * PAGE >= size) break;
-      const { written, missing } = this.#writeBack(index, random);
+      const isInNewBlock = isCutLost && index * PAGE >= cutTo;
+      const { written, missing } = isInNewBlock ? { written: 0, missing: 1 } : this.#writeBack(index, random);
       if (written > 0) end = index * PAGE + written;
       if (missing > 0 && written > 0) torn++;
       else if (missing > 0) lost++;
     }
+    if (isCutLost) return { lost, torn };
     // The size is metadata of its own: the new one, the old one, or just enough for the data.
     this.#resizePlatter(random.pick([size, Math.max(end, old), Math.max(end, Math.min(size, old))]));
     return { lost, torn };
@@ -211,6 +228,7 @@ export class Contents {
   #markClean(): void {
     this.#dirty = new Map();
     this.#dirtyFrom = this.#size;
+    this.#cutTo = Infinity;
   }
 
   /** One page in three is written whole, one not at all, one in part. `written` is where its last new sector ends. */

@@ -110,6 +110,17 @@ describe.each(subjects)("a %s disk", (_name, make) => {
       expect(seen).toEqual(new Set(["kept|", "kept|cut"]));
     });
 
+    it("never gives a rewritten file its old bytes with its new size", () => {
+      const seen = outcomes((disk) => {
+        create(disk, "f", letters("old and long"));
+        disk.truncate("f", 0);
+        disk.append("f", letters("new"));
+        disk.powerOff();
+        return text(disk.read("f"));
+      });
+      expect(seen).toEqual(new Set(["old and long", "", "\0\0\0", "new"]));
+    });
+
     it("tears unsynced data at sectors: each is old, zero or new, and page by page, not in order", () => {
       const synced = 5000;
       const size = 20 * PAGE + 100;

@@ -225,7 +225,7 @@ describe("disk", () => {
         machine.restart("powerOff");
         outcomes.add(text(machine.disk.read("f")));
       }
-      expect(outcomes).toEqual(new Set(["abcd", "abXY"]));
+      expect(outcomes).toEqual(new Set(["abcd", "ab", "ab\0\0", "abXY"]));
     });
 
     it("changes nothing when everything is synced, whatever was done before", () => {
