@@ -184,7 +184,9 @@ export function extent({ nodes, faults, duration, rate, script, scriptSteps: ste
   if (script === undefined)
     return `${nodes} nodes, faults ${faults.join("+") || "none"}, ${duration} s at ${rate} operations a second`;
   const size = steps ? sizeOfSteps(steps) : sizeOf(script);
-  return `${counted(nodes, "node")}, ${counted(size.faults, "fault")}, ${counted(size.operations, "operation")}`;
+  const isOnlyLoad = size.operations === 0 && steps?.some(({ load }) => load);
+  const calls = isOnlyLoad ? "random load" : counted(size.operations, "operation");
+  return `${counted(nodes, "node")}, ${counted(size.faults, "fault")}, ${calls}`;
 }
 
 /** A plan's script, a line for each step or call. A client has the name that it has in the history. */
