@@ -8,17 +8,21 @@ net="127.$((RANDOM % 200 + 20)).$((RANDOM % 250))"
 
 # start SIZE: members 1 to SIZE, whose processes are ${pids[1]} and so on.
 start() {
-  local i peers=""
+  local i
+  peers=""
   for i in $(seq "$1"); do peers+="${peers:+,}n$i=http://$net.$i:23800"; done
-  for i in $(seq "$1"); do
-    "${ETCD:-etcd}" --name "n$i" --data-dir "$home/n$i" --initial-cluster "$peers" --bcrypt-cost 4 \
-      --listen-peer-urls "http://$net.$i:23800" --initial-advertise-peer-urls "http://$net.$i:23800" \
-      --listen-client-urls "http://$net.$i:23790" --advertise-client-urls "http://$net.$i:23790" \
-      >"$home/n$i.log" 2>&1 &
-    pids[i]=$!
-    disown
-  done
+  for i in $(seq "$1"); do launch "$i"; done
   for i in $(seq "$1"); do on "$i" get k >/dev/null || { tail -n 3 "$home/n$i.log"; exit 2; }; done
+}
+
+# launch MEMBER: starts the process of one member. A member that was killed keeps its data.
+launch() {
+  "${ETCD:-etcd}" --name "n$1" --data-dir "$home/n$1" --initial-cluster "$peers" --bcrypt-cost 4 \
+    --listen-peer-urls "http://$net.$1:23800" --initial-advertise-peer-urls "http://$net.$1:23800" \
+    --listen-client-urls "http://$net.$1:23790" --advertise-client-urls "http://$net.$1:23790" \
+    >"$home/n$1.log" 2>&1 &
+  pids[$1]=$!
+  disown
 }
 
 # on MEMBER ARGUMENTS: etcdctl. It prints errors too.
