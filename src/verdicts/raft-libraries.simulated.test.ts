@@ -69,3 +69,11 @@ it("finds by a stall that a replaced leader of hashicorp/raft writes an entry in
   expect(latest("result.json")).toContain("final-state");
   expect(latest("plan.json")).toContain("dispatchLogs");
 });
+
+it("finds within a recovery that a former leader of hashicorp/raft installs snapshots without end", async () => {
+  const { status, stdout } = await cli(`${HUNT} --faults partition,snapshot --set trailingEntries=40`);
+  expect(status, stdout).toBe(1);
+  expect(stdout.replace(/\s+/g, " ")).toMatch(
+    /n\d installed snapshots \d+ times in \d+ s, and never caught up/,
+  );
+});

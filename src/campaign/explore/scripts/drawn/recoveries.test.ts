@@ -66,6 +66,12 @@ it.each([10, 25, 40, 100, 500])(
   },
 );
 
+it("lets a node return both before and after the requests to it have timed out", () => {
+  const { recoveries } = searched(40, 30);
+  const isLate = recoveries.map(({ steps }) => steps[absenceIn(steps).back - 1].wait > 20);
+  expect(isLate.slice(0, 2)).toEqual([true, false]);
+});
+
 it("narrows the threshold down, and tries numbers on both sides of it", () => {
   const { search, recoveries } = searched(40, 400);
   const { below, above } = search.reached.lagForSnapshot;

@@ -12,12 +12,11 @@ import type { Knowledge } from "./sketch.ts";
 type Script = Pick<Pending, "event" | "steps" | "learn">;
 
 /** An absence without its numbers. */
-interface Shape {
+interface Shape extends Pick<Absence, "changesMembers" | "outlastsTimeouts"> {
   /** How many writes the node misses, compared with the lag at which it needs a snapshot. Otherwise it misses only one. */
   readonly missed?: Side | undefined;
   /** How many writes it gets as a leader that is cut off, compared with those that it misses. Otherwise it is a follower. */
   readonly stranded?: Side | undefined;
-  readonly changesMembers?: boolean;
 }
 
 /** The writes of the long scripts. Each is a little above some usual thresholds of snapshots. */
@@ -29,7 +28,7 @@ const OPERATIONS_PER_LONG_WRITE = 6;
  * snapshot or in a log that has been compacted. Those at the threshold narrow it down, which makes later scripts cheaper.
  */
 const LISTED: readonly Shape[] = [
-  { missed: "above", stranded: "above" },
+  { missed: "above", stranded: "above", outlastsTimeouts: true },
   { stranded: "below", changesMembers: true },
   { missed: "above" },
   { missed: "at", stranded: "above" },
@@ -78,14 +77,14 @@ export class Recoveries {
     if (lag === undefined || !canFallBehind(store)) return undefined;
     const listed = this.#listed.find((shape) => isPossible(shape, store));
     if (!random.chance(listed ? SHARE.listed : SHARE.drawn)) return undefined;
-    const { missed: side, stranded, changesMembers = false } = listed ?? drawShape(store, random);
+    const { missed: side, stranded, ...circumstances } = listed ?? drawShape(store, random);
     const missed = side === undefined ? 0 : writesOn(side, lag);
     const isAged = side === undefined || (!listed && lag.above <= CHEAP_WRITES && random.chance(0.5));
     const absence: Absence = {
       earlier: isAged ? lag.above : 0,
       missed,
       stranded: stranded && strandedWrites(stranded, missed),
-      changesMembers,
+      ...circumstances,
     };
     const steps = recoveryScript(store, absence, random);
     if (!this.#allowance.allows(steps)) return undefined;
@@ -113,6 +112,7 @@ function isPossible({ stranded, changesMembers }: Shape, { hasLeader, faults }: 
 function drawShape(store: Knowledge, random: Random): Shape {
   const missed = random.pick([undefined, "below", "at", "at", "above", "above"] as const);
   const stranded = store.hasLeader ? random.pick([undefined, "below", "at", "above"] as const) : undefined;
-  const shape = { missed, stranded, changesMembers: stranded !== undefined && random.chance(0.3) };
-  return isPossible(shape, store) ? shape : { missed, stranded };
+  const plain = { missed, stranded, outlastsTimeouts: random.fork("timeouts").chance(0.3) };
+  const shape = { ...plain, changesMembers: stranded !== undefined && random.chance(0.3) };
+  return isPossible(shape, store) ? shape : plain;
 }

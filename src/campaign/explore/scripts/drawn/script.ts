@@ -19,7 +19,15 @@ export interface Absence {
   readonly stranded?: number | undefined;
   /** Whether that leader is also asked to remove a member. */
   readonly changesMembers?: boolean;
+  /**
+   * Whether the node stays away until the requests to it have timed out. Otherwise those old requests arrive first, and
+   * may repair the node's log before the snapshot comes.
+   */
+  readonly outlastsTimeouts?: boolean | undefined;
 }
+
+/** Stores usually give up a request to a peer, or an attempt to connect, after 5 to 20 seconds. */
+const SECONDS_BEYOND_TIMEOUTS = 25;
 
 /** `operation` is a function such as `delete`, which then takes the place of many writes. */
 export function drawScript(
@@ -106,7 +114,7 @@ export function recoveryScript(store: Knowledge, absence: Absence, random: Rando
 
 function withAbsence(
   store: Knowledge,
-  { earlier, missed, stranded, changesMembers }: Absence,
+  { earlier, missed, stranded, changesMembers, outlastsTimeouts }: Absence,
   random: Random,
 ): Sketch {
   const sketch = opening(store, random);
@@ -130,6 +138,7 @@ function withAbsence(
   if (hasLed) sketch.add({ until: "readable" });
   sketch.write(1, KEYS.rounds[0]);
   addSeries(missed);
+  if (outlastsTimeouts) sketch.add({ wait: SECONDS_BEYOND_TIMEOUTS });
   sketch.bringBack();
   sketch.add({ wait: sketch.seconds(2, 2) });
   return sketch;
