@@ -3,8 +3,8 @@
  *
  *   npm run bench -- hunts [PATTERN] [--without NAME,NAME] [--against CHECKOUT] [--seeds 1] [--budget 60]
  *
- * PATTERN selects among the mistakes of `MISTAKES`, and the names are those of src/campaign/hunt/scheduler.ts. Each hunt
- * has `--budget` CPU-seconds. Each build has one warm process, which runs a plan only once, and neither stores
+ * PATTERN selects among the mistakes of `MISTAKES`. A NAME is `stalls`, or a strategy of src/campaign/hunt/scheduler.ts.
+ * Each hunt has `--budget` CPU-seconds. Each build has one warm process, which runs a plan only once, and neither stores
  * nor shrinks. CHECKOUT must be built. The gateway needs Debian's libraries for Go, as in gateway.ts.
  */
 import { execFileSync, fork } from "node:child_process";
@@ -152,7 +152,8 @@ const { values, positionals } = parseArgs({
 });
 const budget = Number(values.budget);
 const without = values.without?.split(",") ?? [];
-for (const name of without) if (!(name in SHARES)) throw new Error(`there is no strategy ${name}`);
+for (const name of without)
+  if (name !== "stalls" && !(name in SHARES)) throw new Error(`there is no strategy ${name}`);
 const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
 
 /** Returns a function that hunts in the project of the working directory, with the modules of a build. */
@@ -161,7 +162,8 @@ async function hunterOf(
   input: object,
 ): Promise<(seed: number, leftOut?: string) => Promise<Took>> {
   const load = (file: string) => import(pathToFileURL(join(build, "dist/src", `${file}.js`)).href);
-  const { hunts } = await load("campaign/hunt/campaign");
+  const campaign = await load("campaign/hunt/campaign");
+  const { spaceOf } = await load("campaign/hunt/space");
   const { findConfig, loadProject } = await load("project/load");
   const configFile = findConfig(resolve());
   const systemFile = configFile === undefined && existsSync("system.ts") ? resolve("system.ts") : undefined;
@@ -195,7 +197,11 @@ async function hunterOf(
     const took: Took = { runs: 0, events: 0, cpuSeconds: 0, isFound: false, hasServed: false };
     const settings = { input: { system: project.systems[0]?.name, ...input }, seed, budget };
     const session = { project, store: join(home, "store"), notify() {} };
-    const hunt: Hunt = hunts.open(settings, session, { started: "", shard: { index: 1, count: 1 } });
+    const space = { ...spaceOf(settings.input, project), ...(leftOut === "stalls" && { mayStall: false }) };
+    const hunt: Hunt = new campaign.Hunt(settings, session, space, {
+      started: "",
+      shard: { index: 1, count: 1 },
+    });
     async function run(kind: TrialKind, task: Pick<HuntTask, "plan">): Promise<unknown> {
       const key = JSON.stringify(task.plan);
       const played = results.get(key) ?? (await play(kind, task));

@@ -46,6 +46,8 @@ export interface Pending {
   readonly steps: readonly Step[];
   /** Set if the steps have been translated already. */
   readonly isTranslated?: boolean;
+  /** Set if an earlier script has held a thread at the same stall point. */
+  readonly repeatsPoint?: boolean;
   readonly settings?: PlanInput;
   readonly round?: Round | undefined;
   learn?(result: ScriptObservation): void;

@@ -124,3 +124,14 @@ it("takes a third of the work of a hunt's scripts", () => {
   });
   expect(ranks.filter((rank) => rank === RANKS.stall).length).toBeCloseTo(30, -0.5);
 });
+
+it("charges more for a script that repeats a point than for the first script at a point", () => {
+  const cases = searched(STORE, true).all.filter(({ event }) => event);
+  const isDueAfter = (script: Pending) => {
+    const search = new StallSearch(() => STORE, 1, true);
+    search.absorb({ rank: RANKS.drawn, steps: [] }, {} as ScriptObservation, 3);
+    search.absorb(script, {} as ScriptObservation, 1);
+    return search.isDue;
+  };
+  expect([cases[0], cases.at(-1)].map(isDueAfter)).toEqual([true, false]);
+});

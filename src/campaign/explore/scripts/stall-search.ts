@@ -29,7 +29,6 @@ export type Store = Omit<Stallable, "failoverSeconds">;
 interface Queued {
   readonly turn: number;
   readonly pending: Pending;
-  readonly isFirstTry: boolean;
 }
 
 export class StallSearch {
@@ -43,8 +42,6 @@ export class StallSearch {
   /** The points of the scenarios without a disturbance of their own. */
   readonly #ordinary = new Set<string>();
   readonly #work = { own: 0, all: 0 };
-  /** Whether the latest script that was offered repeats a point. */
-  #isRepeating = false;
   /** The points that are listed, and have no result. */
   #untried = 0;
   #count = 0;
@@ -63,9 +60,9 @@ export class StallSearch {
   }
 
   /** Gets every script of its workload. `work` is 0 for those of a hunt's opening. */
-  absorb({ rank, round }: Pending, { failovers = [] }: ScriptObservation, work: number): void {
+  absorb({ rank, round, repeatsPoint }: Pending, { failovers = [] }: ScriptObservation, work: number): void {
     this.#work.all += work;
-    if (rank === RANKS.stall) this.#work.own += work * (this.#isRepeating ? SECOND_PASS.charge : 1);
+    if (rank === RANKS.stall) this.#work.own += work * (repeatsPoint ? SECOND_PASS.charge : 1);
     if (round && failovers.length > 0)
       this.#slowestFailover = Math.max(this.#slowestFailover ?? 0, ...failovers);
   }
@@ -120,10 +117,9 @@ export class StallSearch {
     const scenario = writer.scenarios().find(({ name }) => !this.#begun.has(name));
     const turn = this.#begun.size * TURNS.scenario;
     if (scenario === undefined || (this.#queue[0]?.turn ?? Infinity) <= turn) {
-      const { pending, isFirstTry } = this.#queue.shift() ?? {};
-      this.#isRepeating = isFirstTry === false;
+      const pending = this.#queue.shift()?.pending;
       const learn = (): void => {
-        if (isFirstTry) this.#untried--;
+        if (!pending?.repeatsPoint) this.#untried--;
       };
       return pending && { ...pending, learn };
     }
@@ -156,11 +152,10 @@ export class StallSearch {
       // A later arrival lies further within the disturbance.
       const later = point.count > 1 ? [at(point.nth + random.between(1, point.count - 1), restarts)] : [];
       return [
-        { turn, pending: at(point.nth, restarts), isFirstTry: true },
+        { turn, pending: at(point.nth, restarts) },
         ...[...later, at(point.nth, !restarts)].map((pending) => ({
           turn: SECOND_PASS.times * turn + SECOND_PASS.further,
-          pending,
-          isFirstTry: false,
+          pending: { ...pending, repeatsPoint: true },
         })),
       ];
     });
