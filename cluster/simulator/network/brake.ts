@@ -6,9 +6,10 @@
  * node that catches up receives new entries, so it is never slowed. A transfer that is made once more is slowed for a
  * few seconds at most, since older messages are forgotten.
  */
-import zlib from "node:zlib";
+
 import type { Nanos } from "../../../core/history/op.ts";
 import type { Series, Tally } from "../../../core/livelock/tally.ts";
+import { crc32 } from "../../../core/runtime/crc32.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Link } from "./link.ts";
 
@@ -21,10 +22,6 @@ const MEMORY: Nanos = 2 * SECOND;
 const SPIN = { period: 500 * MILLISECOND, messages: 150, timesHealthy: 3 };
 /** After this time, the nodes have to spin at full speed again to be slowed again. */
 const LASTS: Nanos = 20 * SECOND;
-
-/** Node has CRC-32 only since 20.15, and a named import of it would keep an older Node from simulating anything. */
-const checksumOf: (bytes: Uint8Array) => number =
-  zlib.crc32 ?? ((bytes: Uint8Array) => bytes.reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 1));
 
 type Direction = Pick<Link, "from" | "to" | "drag">;
 
@@ -59,7 +56,7 @@ export class Brake {
   delivered(now: Nanos, link: Direction, message: unknown): void {
     const bytes = message instanceof Uint8Array ? message : (message as { data?: unknown } | null)?.data;
     if (!(bytes instanceof Uint8Array)) return;
-    const checksum = checksumOf(bytes);
+    const checksum = crc32(bytes);
     const talk = this.#byDirection.get(link) ?? this.#open(link);
     if (now >= talk.forgetsAt) {
       talk.seenBefore = now < talk.forgetsAt + MEMORY ? talk.seen : new Set();

@@ -1,8 +1,8 @@
 /** The guests of one simulated cluster, and the event loop of its clients. */
 
-import { crc32 } from "node:zlib";
 import { readAssertions } from "../../../core/assertions/antithesis.ts";
 import type { Nanos } from "../../../core/history/op.ts";
+import { crc32 } from "../../../core/runtime/crc32.ts";
 import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { isRealServerHello } from "../../../core/wire/conversation.ts";

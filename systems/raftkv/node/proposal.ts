@@ -2,9 +2,10 @@
  * What a member puts into a log entry: who proposed it, and a body. The proposer is a member in one of its
  * incarnations, so that nobody takes an entry that comes back after a restart for an answer to a newer request.
  */
+
+import { crc32 } from "../../../core/runtime/crc32.ts";
 import type { MemberId } from "../raft/message.ts";
 import { getU32, getU48, putU32, putU48 } from "./bytes.ts";
-import { crc32 } from "./crc32.ts";
 
 /** member, incarnation, counter. */
 export const PROPOSAL_HEADER_BYTES = 16;

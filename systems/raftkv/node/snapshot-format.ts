@@ -3,11 +3,12 @@
  * says of when it is and who belonged to the cluster, those after it hold the chunks of the store, and an empty one
  * ends it. So both ends hold one frame at a time, and a frame that is missing, torn or out of place is seen.
  */
+
+import { crc32 } from "../../../core/runtime/crc32.ts";
 import { Restoration } from "../kv/restoration.ts";
 import type { Store, StoreOptions } from "../kv/store.ts";
 import type { SnapshotMeta } from "../raft/message.ts";
 import { getU32, putU32 } from "./bytes.ts";
-import { crc32 } from "./crc32.ts";
 import type { Member } from "./membership.ts";
 import { isSnapshotHead } from "./shape.ts";
 

@@ -9,9 +9,9 @@
  * was durable when the frame was written, and where it stands: a later frame proves that an earlier one was synced.
  */
 import { Buffer } from "node:buffer";
+import { crc32, flippedByte } from "../../../core/runtime/crc32.ts";
 import type { ConfigChange, Entry, HardState, Index, Term } from "../raft/message.ts";
 import { getU32, getU48, putU32, putU48 } from "./bytes.ts";
-import { crc32, flippedByte } from "./crc32.ts";
 
 /** magic, payload length, own offset, durable length of the file, CRC of the payload, CRC of this header. */
 export const HEADER_BYTES = 24;

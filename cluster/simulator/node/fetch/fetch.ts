@@ -3,7 +3,7 @@
  * undici's pool, which still makes the connections, bytes, timeouts and errors. Unless its response is simple too,
  * undici's `fetch` takes over: it is called with a dispatcher that tells it what has happened so far.
  */
-import { addAbortListener } from "node:events";
+import events from "node:events";
 import type { EventLoop } from "../event-loop.ts";
 import { noteFetch } from "../stalls/requests.ts";
 import { dispatchOptions, type SimpleRequest, simpleRequest } from "./request.ts";
@@ -22,6 +22,8 @@ export function fetchOn(loop: EventLoop, args: readonly unknown[]): unknown {
   const request = simpleRequest(args[0], args[1]);
   if (request === undefined || parts.requestBadPort({ urlList: [request.url] }) === "blocked")
     return exports.fetch(...args);
+  // Node has `addAbortListener` only since 20.5.
+  if (request.signal !== undefined && events.addAbortListener === undefined) return exports.fetch(...args);
   const { globals } = loop;
   return new globals.Promise((resolve, reject) => {
     const exchange = new Exchange(request, { exports, parts, agent, globals, resolve, reject });
@@ -63,7 +65,7 @@ class Exchange implements Handler {
     this.#call = call;
     this.#listener =
       signal &&
-      addAbortListener(signal, () => {
+      events.addAbortListener(signal, () => {
         call.reject(signal.reason);
         this.#abort?.(signal.reason);
       });

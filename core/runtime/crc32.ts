@@ -1,7 +1,7 @@
 /** CRC-32 as in ISO 3309 and gzip (reflected polynomial 0xEDB88320), sliced by four. */
 import zlib from "node:zlib";
 
-/** Node's own, from 20.15 on. */
+/** Node has CRC-32 only since 20.15, and a named import of it would keep an older Node from loading this module. */
 const native = (zlib as { readonly crc32?: (bytes: Uint8Array, seed: number) => number }).crc32;
 /** Below this a call into native code costs more than it saves. */
 const NATIVE_BYTES = 512;
