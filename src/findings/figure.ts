@@ -10,9 +10,9 @@ import type { Project } from "../project/config.ts";
 import { storedStory } from "../run/run-report.ts";
 import { without } from "../run/shrunk-run.ts";
 import type { TrackedFinding } from "./finding.ts";
-import { isOfKind, type Pattern } from "./pattern.ts";
+import { isOfKind, Pattern } from "./pattern.ts";
 import { notesOn, type ScriptNotes } from "./script-notes.ts";
-import { isInvariant, partsOf, violationsOf } from "./violation.ts";
+import { isInvariant, partsOf, type Violation, violationsOf } from "./violation.ts";
 
 export interface Figure {
   readonly headline: string;
@@ -34,6 +34,15 @@ export function figureOf(path: string, patterns: readonly Pattern[], project: Pr
     notes: notesOn(story),
     ...(explanation && { account: { explanation, lesserSteps: lesserSteps(story) } }),
   };
+}
+
+/** The headline of one violation of a stored run. It is undefined if the run is too large, or shows nothing. */
+export function storedHeadline(
+  path: string,
+  { signature, detail }: Violation,
+  project: Project,
+): string | undefined {
+  return storedStory(path, project, {}, (run) => only([Pattern.parse({ signature, detail })], run))?.headline;
 }
 
 /** Leaves out the other bugs that the run shows. A broken invariant keeps the anomalies that clients saw. */

@@ -6,6 +6,7 @@ import { type PlanInput, parse } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { readAccepted } from "../../findings/accepted.ts";
+import { storedHeadline } from "../../findings/figure.ts";
 import type { Gate } from "../../run/gate/gate.ts";
 import { quote } from "../../run/repeat-line.ts";
 import { requireRunnable, withDefaults } from "../../run/resolve.ts";
@@ -165,8 +166,12 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
         : cell,
     );
     this.#session = session;
-    this.#progress = new SuiteProgress(directory.suite, this.#due, readAccepted(), (event) =>
-      session.notify(event),
+    this.#progress = new SuiteProgress(
+      directory.suite,
+      this.#due,
+      readAccepted(),
+      (event) => session.notify(event),
+      (run, violation) => storedHeadline(run, violation, session.project),
     );
   }
 

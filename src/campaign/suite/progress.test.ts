@@ -8,8 +8,12 @@ function progressOf(matrices, { accepted = [], change = (cell) => cell, earlier 
   const suite = parseSuite({ name: "night", base: { faults: [] }, matrices }, "suite");
   const cells = cellsOf(suite, () => {}).map(change);
   const lines = [];
-  const progress = new SuiteProgress(suite, cells, accepted, ({ id, state, text }) =>
-    lines.push(`${id} ${state}: ${text}`),
+  const progress = new SuiteProgress(
+    suite,
+    cells,
+    accepted,
+    ({ id, state, text }) => lines.push(`${id} ${state}: ${text}`),
+    (run, { failure }) => (run === "too large" ? undefined : `headline of ${failure.anomaly} in ${run}`),
   );
   for (const each of earlier) progress.absorb(each);
   progress.start();
@@ -68,4 +72,25 @@ it("estimates the time that is left from the pace of each cell", async () => {
   expect(progress.secondsLeft(now, 1)).toBe(10 * 2 + 2 * 30);
   await run(cells[1], 50);
   expect(progress.secondsLeft(now, 1)).toBe(10 * 2 + 50);
+});
+
+function stored(cell: string, run: string, failures = [LOST]) {
+  const seen = [{ violations: failures.map((failure) => ({ failure })) }];
+  return { ...failing(cell, 0), run, failures, seen };
+}
+
+it("gives the headline of the failure that is not known, or its summary if the run cannot be read", () => {
+  const { progress, lines } = progressOf([{ name: "a", known: ["set: lost"] }, { name: "b" }]);
+  progress.absorb(stored("a", "r", [LOST, { ...LOST, anomaly: "stale" }]));
+  progress.absorb(stored("b", "too large"));
+  expect(lines).toEqual(["a invalid: headline of stale in r", "b invalid: 3 was lost"]);
+});
+
+it("waits for the trial that stores a failure, if a later seed fails sooner", () => {
+  const { progress, cells, lines } = progressOf([{ name: "a", seeds: 9 }]);
+  for (const pending of [Promise.resolve(), Promise.resolve()])
+    void progress.follow(cells[0], pending, () => 0);
+  progress.absorb(failing("a", 1));
+  progress.absorb(stored("a", "r"));
+  expect(lines).toEqual(["a invalid: headline of lost in r"]);
 });

@@ -1,6 +1,6 @@
 /** The progress of a suite, cell by cell: which cells run, which have finished, and how long the rest may take. */
 import type { Acceptance } from "../../findings/accepted.ts";
-import { isNamed, signatureOf } from "../../findings/violation.ts";
+import { isNamed, signatureOf, type Violation } from "../../findings/violation.ts";
 import type { CellEvent } from "../../run/session.ts";
 import type { CellsProgress } from "../progress.ts";
 import { figuresInWords, figuresOfCell, meanOf, sumOf } from "./figures.ts";
@@ -19,14 +19,19 @@ interface Track {
   readonly running: number[];
   /** How many trials this process has timed, and the seconds that they took together. */
   readonly timed: { count: number; seconds: number };
+  hasFailed: boolean;
   isReported: boolean;
 }
+
+/** Reads the headline of a violation from the directory of a stored run. */
+type HeadlineReader = (run: string, violation: Violation) => string | undefined;
 
 export class SuiteProgress {
   readonly #suite: Suite;
   readonly #tracks: ReadonlyMap<string, Track>;
   readonly #accepted: readonly Acceptance[];
   readonly #notify: (event: CellEvent) => void;
+  readonly #readHeadline: HeadlineReader;
   /** The most trials that have run at once. */
   #lanes = 1;
   #running = 0;
@@ -38,6 +43,7 @@ export class SuiteProgress {
     cells: readonly Cell[],
     accepted: readonly Acceptance[],
     notify: (event: CellEvent) => void,
+    readHeadline: HeadlineReader,
   ) {
     this.#suite = suite;
     const trackOf = (cell: Cell): Track => ({
@@ -45,11 +51,13 @@ export class SuiteProgress {
       trials: new Map(),
       running: [],
       timed: { count: 0, seconds: 0 },
+      hasFailed: false,
       isReported: false,
     });
     this.#tracks = new Map(cells.map((cell) => [cell.id, trackOf(cell)]));
     this.#accepted = accepted;
     this.#notify = notify;
+    this.#readHeadline = readHeadline;
   }
 
   /** Reports the cells that cannot run here, and those that had finished before the suite was resumed. */
@@ -67,7 +75,12 @@ export class SuiteProgress {
   absorb(trial: Trial): void {
     const track = this.#tracks.get(trial.cell);
     track?.trials.set(trial.seed, trial);
-    if (track && this.#hasStarted && (isDone(track) || this.#fails(track, trial))) this.#report(track);
+    if (track === undefined || !this.#hasStarted) return;
+    const fails = this.#fails(track, trial);
+    track.hasFailed ||= fails;
+    // A headline needs a stored run. A failure is not stored if another trial, which may still run, stores the same one.
+    const isReady = (fails && trial.run !== undefined) || (track.hasFailed && track.running.length <= 1);
+    if (isReady || isDone(track)) this.#report(track);
   }
 
   /** Reports the cells that the budget or an interruption has ended. */
@@ -137,12 +150,31 @@ export class SuiteProgress {
   }
 
   /** Only the review at the end can say whether a failure is an accepted finding, so a similar one does not count yet. */
-  #fails({ cell }: Track, trial: Trial): boolean {
-    const isExpected = (name: string): boolean =>
+  #isExpected({ cell }: Track, name: string): boolean {
+    return (
       cell.known.includes(name) ||
-      this.#accepted.some(({ patterns }) => patterns.some((pattern) => isNamed(pattern, name)));
+      this.#accepted.some(({ patterns }) => patterns.some((pattern) => isNamed(pattern, name)))
+    );
+  }
+
+  #fails(track: Track, trial: Trial): boolean {
     const names = failuresIn(trial).map(signatureOf);
-    return trial.status === "invalid" && !(names.length > 0 && names.every(isExpected));
+    return (
+      trial.status === "invalid" &&
+      !(names.length > 0 && names.every((name) => this.#isExpected(track, name)))
+    );
+  }
+
+  /** The headline of the violation that fails the cell, or a checker's summary if no stored run shows that violation. */
+  #headlineOf(track: Track, trial: Trial): string {
+    const failure = failuresIn(trial).find((each) => !this.#isExpected(track, signatureOf(each)));
+    if (failure === undefined) return trial.summary;
+    const run = failure.run ?? trial.run;
+    const violation = trial.seen
+      ?.slice(0, failure.run === undefined ? 1 : undefined)
+      .flatMap(({ violations }) => violations)
+      .find((each) => signatureOf(each.failure) === signatureOf(failure));
+    return (run && violation && this.#readHeadline(run, violation)) || failure.summary;
   }
 
   #report(track: Track): void {
@@ -151,10 +183,12 @@ export class SuiteProgress {
     const { cell } = track;
     const trials = [...track.trials.values()];
     const summary = summarize(this.#suite, [cell], trials, "").cells[0] as CellSummary;
-    const failing = trials.find((trial) => this.#fails(track, trial));
+    const failed = trials.filter((trial) => this.#fails(track, trial));
+    const failing = failed.find(({ run }) => run !== undefined) ?? failed[0];
     const isInDoubt = failing === undefined && summary.state === "invalid";
     const state = failing ? "invalid" : isInDoubt ? "review" : summary.state;
-    this.#notify({ kind: "cell", id: cell.id, state, text: textOf(state, summary, trials, failing) });
+    const text = failing ? this.#headlineOf(track, failing) : textOf(state, summary, trials);
+    this.#notify({ kind: "cell", id: cell.id, state, text });
   }
 }
 
@@ -162,14 +196,13 @@ function textOf(
   state: CellEvent["state"],
   { impossible, toothless }: CellSummary,
   trials: readonly Trial[],
-  failing: Trial | undefined,
 ): string {
   const summaryOf = (status: string): string =>
     trials.find((trial) => trial.status === status)?.summary ?? "";
   if (state === "review") return `a failure that resembles an accepted finding: ${summaryOf("invalid")}`;
   if (state === "broken" || state === "unknown") return summaryOf(state);
   if (state === "vacuous") return `these faults never took effect: ${toothless.join(", ")}`;
-  return impossible ?? failing?.summary ?? figuresInWords(figuresOfCell(trials));
+  return impossible ?? figuresInWords(figuresOfCell(trials));
 }
 
 function isDone({ cell, trials }: Track): boolean {
