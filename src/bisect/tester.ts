@@ -187,7 +187,7 @@ export class Tester {
     // The failure says nothing of this commit if the record's settings have caused it.
     if (state === "there" && origin === undefined && settings.length > 0)
       throw new Untestable(
-        `it fails with ${settings.join(", ")}, but no cell of ${suite?.file} gives its own settings; --set gives some to every commit`,
+        `it fails with ${settings.join(", ")}, but no test of ${suite?.file} gives its own settings; --set gives some to every commit`,
       );
     return { state, ...rest, ...(explored !== undefined && { explored }) };
   }

@@ -30,8 +30,8 @@ const wide = `{ rate: ${hundred}, duration: ${hundred}, timeout: ${hundred}, bud
 
 it.each([
   ["run -c", "workloadOptions: &a { keys: *a }", /an alias contains itself/],
-  ["suite", `{ name: s, matrices: [{ name: m, vary: ${wide} }] }`, /has 100000000 cells/],
-  ["tune", `{ name: s, question: q, metrics: [latency], vary: ${wide} }`, /has 100000000 cells/],
+  ["suite", `{ name: s, matrices: [{ name: m, vary: ${wide} }] }`, /has 100000000 tests/],
+  ["tune", `{ name: s, question: q, metrics: [latency], vary: ${wide} }`, /has 100000000 configurations/],
 ])("%s refuses what is beyond the limits in one line", async (command, text, message) => {
   write("f.yaml", text);
   const { status, stderr } = await call(`${command} f.yaml`);

@@ -119,6 +119,14 @@ describe("two suites", () => {
     expect(named(compare(a, b), "set: lost")?.standing).toBe(standing);
   });
 
+  it("have tests for a person, and cells in JSON", () => {
+    const fewer = { ...suite(30), cells: suite(30).cells.slice(0, 1) };
+    const compared = { ...compare(suite(0), fewer), scope: scopeOfBoth("cell", ["one"], ["one"]) };
+    const { sections, scope } = summaryOfComparison(compared);
+    expect(JSON.stringify([sections, scope])).toMatch(/Tests whose.*their tests.*"tests".*"test"/);
+    expect(JSON.stringify(compared)).toMatch(/Cells whose.*their cells.*"cells".*"cell"/);
+  });
+
   it("ask for the rate where it can happen", () => {
     expect(conclusion(compare(suite(0), suite(1)))).toContain("new finding set: lost");
     expect(named(compare(suite(0), suite(30)), "set: lost")?.b).toMatchObject({ value: 30 });

@@ -12,6 +12,7 @@ import {
   isUnknown,
   type Value,
 } from "./comparison.ts";
+import { withCellsAsTests } from "./suites.ts";
 
 const STANDINGS = {
   same: undefined,
@@ -23,7 +24,8 @@ const STANDINGS = {
 /** How many changes are spelled out above the tables. */
 const MOST_CHANGES = 4;
 
-export function summaryOfComparison(comparison: Comparison, figure?: Html): Summary {
+export function summaryOfComparison(found: Comparison, figure?: Html): Summary {
+  const comparison = withCellsAsTests(found);
   const { kind, a, b, worse, scope } = comparison;
   const sections = comparison.sections.map(
     ({ title, differences }): Section => ({

@@ -3,12 +3,27 @@ import type { Scope } from "../../core/scope.ts";
 import { isCertain, likelier, likelihood } from "../../core/statistics.ts";
 import type { CellState, CellSummary, SuiteSummary } from "../campaign/suite/summary.ts";
 import type { Trial } from "../campaign/suite/trial.ts";
-import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
+import {
+  type Comparison,
+  type Difference,
+  namesIn,
+  type Section,
+  type Standing,
+  scopeOfBoth,
+} from "./comparison.ts";
 import { alone } from "./runs.ts";
 import { compareTrials } from "./trials.ts";
 
 /** The states from worst to best. A cell that was not run is neither better nor worse. */
 const ORDER: readonly CellState[] = ["invalid", "unknown", "vacuous", "known", "valid"];
+
+const STATES = "Cells whose state differs";
+const FINDINGS = "Findings, % of the trials of their cells";
+const ALONE = "Exercised by one alone";
+const SHOWN_TITLES: { readonly [title: string]: string } = {
+  [STATES]: "Tests whose state differs",
+  [FINDINGS]: "Findings, % of the trials of their tests",
+};
 
 export interface FinishedSuite {
   readonly summary: SuiteSummary;
@@ -20,15 +35,26 @@ export function compareSuites(
   { summary: b, trials: after }: FinishedSuite,
 ): readonly Section[] {
   return [
-    { title: "Cells whose state differs", differences: cells(a, b) },
-    { title: "Findings, % of the trials of their cells", differences: findings(a, b) },
+    { title: STATES, differences: cells(a, b) },
+    { title: FINDINGS, differences: findings(a, b) },
     { title: "Clients, in trials that both ran", differences: compareTrials(before, after) },
-    { title: "Exercised by one alone", differences: alone("cells", ran(a), ran(b)) },
+    { title: ALONE, differences: alone("cells", ran(a), ran(b)) },
   ];
 }
 
 export function scopeOfSuites({ summary: a }: FinishedSuite, { summary: b }: FinishedSuite): Scope {
   return scopeOfBoth("cell", [...ran(a)], [...ran(b)]);
+}
+
+/** A person reads of a suite's "tests". The JSON keeps the word "cell", because programs may select by it. */
+export function withCellsAsTests(compared: Comparison): Comparison {
+  if (compared.kind !== "suites") return compared;
+  const sections = compared.sections.map(({ title, differences }) => ({
+    title: SHOWN_TITLES[title] ?? title,
+    differences: title === ALONE ? differences.map((each) => ({ ...each, name: "tests" })) : differences,
+  }));
+  const checked = compared.scope.checked.map((each) => ({ ...each, what: "test" }));
+  return { ...compared, sections, scope: { ...compared.scope, checked } };
 }
 
 function ran({ cells: all }: SuiteSummary): ReadonlySet<string> {

@@ -63,14 +63,18 @@ export interface Grid {
 }
 
 /** Throws UsageError if the cells of `grids` are too many or too large. It makes none of them. */
-export function requireFewCells(grids: readonly Grid[], source: string): void {
+export function requireFewCells(
+  grids: readonly Grid[],
+  source: string,
+  noun: "tests" | "configurations",
+): void {
   const size = (value: unknown): number => JSON.stringify(value).length;
   const cellsIn = ({ vary }: Grid): number =>
     Object.values(vary).reduce((product, { length }) => product * length, 1);
   const cells = grids.reduce((sum, grid) => sum + cellsIn(grid), 0);
   if (cells > LIMITS.cells)
     throw new UsageError(
-      `${source}: has ${cells} cells, and the limit is ${LIMITS.cells}; vary fewer settings at a time, or let swarm draw them`,
+      `${source}: has ${cells} ${noun}, and the limit is ${LIMITS.cells}; vary fewer settings at a time, or let swarm draw them`,
     );
   let bytes = 0;
   for (const grid of grids) {
@@ -78,7 +82,7 @@ export function requireFewCells(grids: readonly Grid[], source: string): void {
     bytes += cellsIn(grid) * varied.reduce((sum, each) => sum + each, size(grid.shared));
     if (bytes > LIMITS.cellBytes)
       throw new UsageError(
-        `${source}: the plans of its ${cells} cells are larger than ${mebibytes(LIMITS.cellBytes)} together; split it`,
+        `${source}: the plans of its ${cells} ${noun} are larger than ${mebibytes(LIMITS.cellBytes)} together; split it`,
       );
   }
 }

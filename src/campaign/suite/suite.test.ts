@@ -75,7 +75,7 @@ describe("a suite", () => {
     [
       "too many cells",
       { name: "s", matrices: [{ name: "m", vary: { rate: hundred, seed: hundred, budget: hundred } }] },
-      /^f: has 1000000 cells, and the limit is 10000/,
+      /^f: has 1000000 tests, and the limit is 10000/,
     ],
     [
       "cells that are too large together",
@@ -84,7 +84,7 @@ describe("a suite", () => {
         base: { target: "x".repeat(2_000) },
         matrices: [{ name: "m", vary: { a: hundred, b: hundred } }],
       },
-      /^f: the plans of its 10000 cells are larger than 16 MiB/,
+      /^f: the plans of its 10000 tests are larger than 16 MiB/,
     ],
     ["no matrices", { name: "s", matrices: [] }, /^f: matrices: /],
     [

@@ -118,6 +118,7 @@ export function parseSuite(value: unknown, source: string): Suite {
       vary: isObject(scenarios) ? { ...vary, scenarios: Object.values(scenarios) } : vary,
     })),
     source,
+    "tests",
   );
   const names = suite.matrices.map((matrix) => matrix.name);
   const twice = names.find((each, index) => names.indexOf(each) !== index);

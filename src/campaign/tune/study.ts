@@ -101,7 +101,7 @@ export function parseStudy(value: unknown, source: string): Study {
   const { base, vary, networks: where } = study;
   const listed = Object.values(study.settings).map((paths) => ({ shared: [base, paths], vary: { where } }));
   const varied = Object.keys(vary).length === 0 ? [] : [{ shared: base, vary: { ...vary, "": where } }];
-  requireFewCells([...listed, ...varied], source);
+  requireFewCells([...listed, ...varied], source, "configurations");
   const grid = combinations(study.vary).filter(({ name }) => name !== "");
   const all = { ...study.settings, ...Object.fromEntries(grid.map((each) => [each.name, each.settings])) };
   if (Object.keys(all).length === 0)
