@@ -133,3 +133,9 @@ it("hides the password of a queue from the systems of every command", async () =
   await programFor(["run"]);
   expect([process.env.FAULTLINE_QUEUE_PASSWORD, queuePassword()]).toEqual([undefined, "secret"]);
 });
+
+it("gives the defaults of `snapshot restore` without a flag that only the server has", async () => {
+  const { out } = await call("kv snapshot restore --help");
+  expect(out).toContain("http://127.0.0.1:2380");
+  expect(out).not.toContain("listen-peer-urls");
+});

@@ -21,6 +21,12 @@ const FOUNDER_SETTINGS = [
   "initial-advertise-peer-urls",
 ];
 
+/** These defaults differ from the server's, because `restore` neither listens nor joins a cluster. */
+const FOUNDER_HELP = {
+  "initial-advertise-peer-urls": "peer URLs to advertise (default: http://127.0.0.1:2380)",
+  "initial-cluster": "all members of the new cluster (default: this member alone)",
+};
+
 export function snapshotCommand(): Command {
   return new Command("snapshot")
     .description("save, inspect and restore snapshots")
@@ -81,7 +87,7 @@ function restoreCommand(): Command {
   const command = new Command("restore")
     .description("restore a snapshot into the data directory of a member of a new cluster")
     .argument("<file>", "the snapshot; the same for every member");
-  return addSettings(command, FOUNDER_SETTINGS).action((snapshot: string) => {
+  return addSettings(command, FOUNDER_SETTINGS, FOUNDER_HELP).action((snapshot: string) => {
     const founder = configureFounder(merge([settingsGivenTo(command)]));
     const { member, clusterId } = restoreSnapshot({ ...founder, snapshot });
     stdout.write(
