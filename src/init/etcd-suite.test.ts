@@ -30,3 +30,9 @@ it("lists only anomalies that checkers report", () => {
   for (const each of knownIn("3.4.0"))
     expect(read("docs/reference/checkers.md")).toContain(`| \`${each.split(": ")[2]}\` |`);
 });
+
+it("says so if a finding has another cause that outlives the fix", () => {
+  expect(withKnownBugs(read("examples/cluster/etcd.yaml"), "3.5.12")).toMatch(
+    /gone early.*fixed in 3\.5\.13, but a paused leader still causes this finding/,
+  );
+});

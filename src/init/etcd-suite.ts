@@ -19,8 +19,8 @@ export function withKnownBugs(suite: string, version: string | undefined): strin
     const items = knownBugs(version)
       .filter(({ needs }) => EXPOSED[name]?.includes(needs))
       .map(
-        ({ finding, reference, fixedIn }) =>
-          `      - "${finding}" # etcd-io/etcd#${reference}, fixed in ${fixedIn}\n`,
+        ({ finding, reference, fixedIn, otherCause }) =>
+          `      - "${finding}" # etcd-io/etcd#${reference}, fixed in ${fixedIn}${otherCause ? `, but ${otherCause}` : ""}\n`,
       );
     if (items.length === 0) return matrix;
     return `${matrix}    known: # bugs of etcd ${version}, which do not fail the suite; remove a line once your version has its fix\n${items.join("")}`;

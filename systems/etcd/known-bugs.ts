@@ -8,6 +8,8 @@ export interface KnownBug {
   readonly needs: "watches" | "compactions" | "leases";
   /** The first release without it, for each minor version that had it. */
   readonly fixed: readonly string[];
+  /** Describes another cause of the same finding, which those releases do not fix. */
+  readonly otherCause?: string;
 }
 
 const BUGS: readonly KnownBug[] = [
@@ -37,7 +39,13 @@ const BUGS: readonly KnownBug[] = [
     fixed: ["3.4.36", "3.5.18"],
   },
   { finding: "watch: missed event", reference: 19179, needs: "compactions", fixed: ["3.4.36", "3.5.18"] },
-  { finding: "lease: gone early", reference: 17425, needs: "leases", fixed: ["3.4.31", "3.5.13"] },
+  {
+    finding: "lease: gone early",
+    reference: 17425,
+    needs: "leases",
+    fixed: ["3.4.31", "3.5.13"],
+    otherCause: "a paused leader still causes this finding in 3.5.30",
+  },
   {
     finding: "lease: keepalive of a revoked lease",
     reference: 20615,
