@@ -43,3 +43,13 @@ it("gives the crash a step if a wrong result is the finding", () => {
     expect.stringMatching(/n2 crashes .* its b lost/),
   );
 });
+
+it.each([
+  ["SIGSEGV", ["decode", "main"], "Crash: n2 got SIGSEGV in decode"],
+  ["SIGSEGV", [], "Crash: n2 got SIGSEGV"],
+  ["SIGABRT", ["decode"], 'Crash: n2 ended with "last words" in decode'],
+])("quotes the last words only of an abort: %s in %j", (signal, functions, expected) => {
+  const nodeEnds = [{ kind: "crash", node: "n2", time: 1e9, reason: "last words", signal, functions }];
+  const run = { history: parseHistory(""), trace: [], messages: [], result: { verdicts: [], nodeEnds } };
+  expect(storyOf(run as never)?.headline).toBe(expected);
+});

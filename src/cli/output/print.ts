@@ -240,7 +240,7 @@ export function printVerdicts(verdicts: readonly Verdict[]): void {
 }
 
 /** The last words before an abort say what has failed. Before any other signal, they are just a line of the log. */
-function reasonOf({
+export function reasonOf({
   reason,
   signal,
 }: {

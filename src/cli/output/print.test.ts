@@ -1,0 +1,16 @@
+import { expect, it } from "vitest";
+import { reasonOf } from "./print.ts";
+
+it("does not present the last log line as the cause of a segmentation fault", () => {
+  expect(reasonOf({ signal: "SIGSEGV", reason: "ended (SIGSEGV): elected" })).toBe(
+    "ended (SIGSEGV). Its last log line, which may be unrelated: elected",
+  );
+});
+
+it.each([
+  { signal: "SIGABRT", reason: "ended (SIGABRT): assertion failed" },
+  { signal: "SIGSEGV", reason: "ended (SIGSEGV): it logged nothing" },
+  { reason: "ended (code 1): bad checksum" },
+])("leaves $reason as it is", (crash) => {
+  expect(reasonOf(crash)).toBe(crash.reason);
+});
