@@ -20,7 +20,8 @@ import (
 
 const (
 	// What is not decided by then is exponential, and would fill the memory of the machine.
-	patience = 20 * time.Second
+	// In CPU-seconds, so that a busy machine does not shorten the search.
+	patience = 20
 	rest     = 100 * time.Millisecond
 	// In CPU-seconds.
 	repeated = 0.2
@@ -116,14 +117,28 @@ func main() {
 	time.Sleep(rest)
 
 	before := cpuSeconds()
-	result := porcupine.CheckOperationsTimeout(model, history, patience)
+	result := checkUntil(before+patience, model, history)
 	first := cpuSeconds() - before
 	megabytes := peak()
 	later := first
 	if result != porcupine.Unknown {
-		later = onAverage(func() { porcupine.CheckOperationsTimeout(model, history, patience) })
+		later = onAverage(func() { porcupine.CheckOperations(model, history) })
 	}
 	fmt.Printf(`{"first":%f,"later":%f,"megabytes":%f,"validity":%q}`, first, later, megabytes, validity[result])
+}
+
+// Gives up once the process has used `limit` CPU-seconds. The search then ends with the process.
+func checkUntil(limit float64, model porcupine.Model, history []porcupine.Operation) porcupine.CheckResult {
+	done := make(chan porcupine.CheckResult, 1)
+	go func() { done <- porcupine.CheckOperationsTimeout(model, history, 0) }()
+	for cpuSeconds() < limit {
+		select {
+		case result := <-done:
+			return result
+		case <-time.After(rest):
+		}
+	}
+	return porcupine.Unknown
 }
 
 func read(path string) []porcupine.Operation {
