@@ -13,6 +13,7 @@ import { at, sentence } from "../html/format.ts";
 import { circumstancesOf } from "./circumstances.ts";
 import { type Logs, shownLogs } from "./consensus/logs.ts";
 import { type Past, pastsOf } from "./consensus/past.ts";
+import { describeFailedRecovery } from "./consensus/recovery.ts";
 import { repetitionSteps } from "./consensus/repetitions.ts";
 import { stuckIn, stuckStep } from "./consensus/stuck.ts";
 import { contradictionOf } from "./contradiction.ts";
@@ -211,7 +212,8 @@ function conclusion(
   const last = witness.at(-1);
   const isShown = isConcrete === true && last !== undefined;
   if (isShown && (isRestated || witness.length > 1)) return [];
-  const text = sentence(firstWords(anomaly.explanation, EXPLANATION_WORDS));
+  const text =
+    describeFailedRecovery(incident) ?? sentence(firstWords(anomaly.explanation, EXPLANATION_WORDS));
   const marks = last === undefined ? events : [{ operation: last }];
   return [{ text, time: Number.MAX_SAFE_INTEGER, rank: isShown ? 1.2 : 0, marks }];
 }

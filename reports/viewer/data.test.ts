@@ -5,7 +5,9 @@ import { parseHistory } from "../../core/history/notation.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { addressOf, selectionAt } from "../browser/viewer/address.ts";
 import {
+  distanceOf,
   fieldsOf,
+  isSpan,
   modelOf,
   operationAt,
   selectionOf,
@@ -162,4 +164,23 @@ it("gives a process of the witness a lane under its own name", () => {
   const own = modelOf({ ...data, witness: [4] });
   const names = layoutOf(own, "client").lanes.map((lane) => nameOf(lane, own, { from: 0, span: 9_000 }));
   expect(names).toEqual(["process 0", "process 1", "process 2", "process 12"]);
+});
+
+it("has the cut of the recovery in force", () => {
+  const history = parseHistory(`1s nemesis invoke heal-core
+    9s nemesis ok heal-core {"core":["n1"]}`);
+  const { rows } = viewerData({ run: { ...run, history }, scene, faults: ["kill"] }, (_, make) => make());
+  expect(rows.filter(isSpan).at(-1)).toMatchObject({ from: "n2", time: 1e6, took: 8e6 });
+});
+
+it("does not count a message as near for all the time that it is held up", () => {
+  const rows = (["message", "fault"] as const).map((kind) => ({
+    kind,
+    time: 3e6,
+    took: 70e6,
+    text: "",
+    rank: 1,
+  }));
+  const held = modelOf({ ...data, rows });
+  expect([0, 1].map((i) => distanceOf(held, held.count + i, 60e6, 60e6))).toEqual([57e6, 0]);
 });

@@ -27,3 +27,8 @@ it("keeps the ends of a long log and both sides of each focus, and counts the re
   expect(texts).not.toContain("5000");
   expect(texts.reduce((sum, text) => sum + Number(/^… (\d+)/.exec(text)?.[1] ?? 1), 0)).toBe(10_000);
 });
+
+it("has the period of the lines that it leaves out", () => {
+  const gaps = rows(Array.from({ length: 1_000 }, () => "again")).filter(({ omitted }) => omitted);
+  expect(gaps).toMatchObject([{ time: 800_000, omitted: { from: 199_000, count: 600 } }]);
+});

@@ -53,8 +53,11 @@ export function logRows(
       const whole = line.text.replace(STAMP, "");
       const text = said(whole);
       const left = line.number - (all[i - 1]?.number ?? -1) - 1;
+      const omitted = { from: micros(all[i - 1]?.time ?? line.time), count: left };
       return [
-        ...(left > 0 ? [{ ...row, text: `… ${counted(left, "line")} more in members/${node}.log` }] : []),
+        ...(left > 0
+          ? [{ ...row, omitted, text: `… ${counted(left, "line")} more in members/${node}.log` }]
+          : []),
         { ...row, line: line.number, text, more: text === whole ? undefined : whole },
       ];
     });

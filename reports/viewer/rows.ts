@@ -5,6 +5,7 @@ import { CLOCK_SET, KEYS_CHANGED } from "../../core/history/node-state.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { LOG_SHOWN } from "../../core/raft/shown-log.ts";
 import { LOOKED_AT } from "../../core/wire/text.ts";
+import { recoveryCutOf } from "../explain/consensus/recovery.ts";
 import { describeSpan, faultLabel } from "../explain/fault-effects.ts";
 import { stateIn, turnsIn } from "../explain/last-stage.ts";
 import { leaderLabel } from "../explain/leadership.ts";
@@ -56,6 +57,10 @@ export interface Row {
   readonly isHeld?: true | undefined;
   /** Of a period: it had not ended when the run did. */
   readonly isOpen?: true | undefined;
+  /** It is set on a period in which Faultline itself kept the node cut off or paused. */
+  readonly isAway?: true | undefined;
+  /** It is set on a row that stands for log lines which the report leaves out, and has the time of the line before them. */
+  readonly omitted?: { readonly from: number; readonly count: number } | undefined;
   readonly isError?: true | undefined;
   readonly connection?: number | undefined;
   /** The same for a request and its responses. */
@@ -101,6 +106,7 @@ export function sceneEvents({ run: { history }, scene, story, faults }: ViewerIn
     isOpen: until === Infinity || undefined,
   });
   const marked = eventsIn(story?.steps ?? []).filter((mark) => kindOf(mark) === "event");
+  const cut = recoveryCutOf(history, scene.nodes);
   return [
     ...scene.spans
       .filter(({ refused }) => refused === undefined)
@@ -114,10 +120,14 @@ export function sceneEvents({ run: { history }, scene, story, faults }: ViewerIn
       const { node, from } = leadership;
       return { kind: "leader", ...span(from, endOf(leadership)), from: node, text: leaderLabel(leadership) };
     }),
+    ...(cut?.away.map((node): Row => {
+      const text = "cut off, to test whether the other nodes recover alone";
+      return { kind: "event", ...span(cut.from, cut.until), rank: 1, from: node, text, isAway: true };
+    }) ?? []),
     ...turnsIn(history).flatMap((turn) =>
       turn.away.map((node): Row => {
         const text = `${stateIn(turn)}, to test whether the other nodes serve alone`;
-        return { kind: "event", ...span(turn.begin.time, turn.end.time), from: node, text };
+        return { kind: "event", ...span(turn.begin.time, turn.end.time), from: node, text, isAway: true };
       }),
     ),
     ...scene.outages.map((outage): Row => {

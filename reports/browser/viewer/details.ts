@@ -8,7 +8,9 @@ import { addressOf } from "./address.ts";
 import { keyLists } from "./keys.ts";
 import { described } from "./list.ts";
 import {
+  distanceOf,
   fieldsOf,
+  isSpan,
   type Model,
   operationAt,
   operationOf,
@@ -179,8 +181,7 @@ function momentParts(context: Context): Part[] {
   const { id, time, node } = selection;
   const isCall = id >= 0 && (id < model.count || rowOf(model, id)?.to !== undefined);
   const [from, until] = isCall ? [model.from[id] as number, model.until[id] as number] : [time, time];
-  const distance = (other: number): number =>
-    Math.max(0, (model.from[other] as number) - until, from - (model.until[other] as number));
+  const distance = (other: number): number => distanceOf(model, other, from, until);
   const nearest = (holds: (row: Row) => boolean): number[] =>
     rowsWhere(model, (row, other) => other !== id && holds(row) && distance(other) <= NEAR)
       .sort(
@@ -190,7 +191,6 @@ function momentParts(context: Context): Part[] {
       )
       .slice(0, NEAREST)
       .sort((a, b) => a - b);
-  const isSpan = ({ kind }: Row): boolean => kind === "fault" || kind === "leader" || kind === "outage";
   const isHere = (row: Row): boolean => node === undefined || row.from === node || row.to === node;
   const logs = nearest((row) => row.kind === "log" && isHere(row));
   return [

@@ -41,6 +41,11 @@ export function drawLanes(sheet: Sheet): void {
   const { clientsTop, hostsTop, bottom } = view.layout;
   drawGaps(sheet, model.data.gaps, "operations", clientsTop, hostsTop);
   drawGaps(sheet, model.data.messageGaps, "messages", hostsTop, bottom);
+  for (const { omitted, time, from } of model.data.rows) {
+    if (omitted === undefined) continue;
+    const y = hostY(sheet, from);
+    drawGaps(sheet, [{ ...omitted, until: time }], "log lines", y + 3, y + 14);
+  }
   drawOperations(sheet);
   drawNodes(sheet);
   drawOutlines(sheet);

@@ -91,6 +91,18 @@ export function tiedTo(model: Model, id: number): number[] {
     : rowsWhere(model, ({ exchange, serves }) => exchange === own || serves === own);
 }
 
+/** Says whether the row is a state that is in force for all of its time. */
+export function isSpan({ kind, isAway }: Row): boolean {
+  return kind === "fault" || kind === "leader" || kind === "outage" || isAway === true;
+}
+
+/** Returns how far an event is from a period. Unless it is a span, it counts at the time that lists show, which is its start. */
+export function distanceOf(model: Model, id: number, from: number, until: number): number {
+  const row = rowOf(model, id);
+  const end = (row !== undefined && isSpan(row) ? model.until : model.from)[id] as number;
+  return Math.max(0, (model.from[id] as number) - until, from - end);
+}
+
 export function rankOf(model: Model, id: number): number {
   return rowOf(model, id)?.rank ?? (model.witness.has(id) ? 2 : 1);
 }

@@ -10,6 +10,7 @@ import { at, listed } from "../../html/format.ts";
 import { faultLabel } from "../fault-effects.ts";
 import { isCausedBy } from "../fault-outages.ts";
 import { factsOf, type Incident, type Recording } from "../incident.ts";
+import { turnsIn } from "../last-stage.ts";
 import type { Outage } from "../outages.ts";
 import { shortPath } from "../power-loss.ts";
 import { awayIn, failedMajorityOf } from "./stuck.ts";
@@ -34,6 +35,8 @@ const MOST_NODES = 2;
 const MOST_OTHER_MILESTONES = 4;
 /** Calls on files within this time belong to one snapshot. */
 const ONE_SNAPSHOT: Nanos = 100e6;
+/** A database of pages resizes its file in order to grow, and deletes entries without resizing it. */
+const DATABASE_FILE: RegExp = /\.(?:b?bolt|boltdb|db|mdb|sqlite3?)$/i;
 
 /** By the events of `logs.events` and of Raft's messages. */
 const EVENTS = new Map([
@@ -67,8 +70,7 @@ export function pastsOf(incident: Incident<Recording>, culprit: NodeId | undefin
     ...strings(nodes),
   ];
   // The election of another node often explains what this one did. That of a stuck node's leader would only mislead.
-  const since = scene.spans[0]?.from ?? Infinity;
-  const successor = electionsIn(incident).findLast(({ time }) => time >= since)?.node;
+  const successor = successorIn(incident);
   const isMisleading = culprit !== undefined || failedMajorityOf(incident) !== undefined;
   const elected = isMisleading || successor === undefined ? [] : [successor];
   // A wrong result comes from the data of the leader, whichever node a client has asked.
@@ -88,6 +90,17 @@ export function pastsOf(incident: Incident<Recording>, culprit: NodeId | undefin
       const text = `${i === 0 ? "Before that, " : ""}${node} ${phrases.map(({ words }) => words).join("; ")}.`;
       return { node, text, isTelling };
     });
+}
+
+/**
+ * The node that was elected last since the first fault. Replicas are compared only after the minority test, which
+ * forces an election in any run, so for that check an election before the test comes first.
+ */
+function successorIn(incident: Incident<Recording>): NodeId | undefined {
+  const { run, scene, verdict } = incident;
+  const elections = electionsIn(incident).filter(({ time }) => time >= (scene.spans[0]?.from ?? Infinity));
+  const test = verdict?.checker === "final-state" ? turnsIn(run.history)[0] : undefined;
+  return (elections.findLast(({ time }) => time < (test?.begin.time ?? Infinity)) ?? elections.at(-1))?.node;
 }
 
 function byTime(a: Milestone, b: Milestone): number {
@@ -129,8 +142,8 @@ function logMilestones({ run, until }: Incident<Recording>, node: NodeId): Miles
   return all
     .filter((each) => each.node === node && each.time >= loaded && each.time <= until)
     .flatMap(({ kind, time, path }): Milestone | [] => {
-      // The same call also makes a file longer, as Bolt does whenever its database grows.
-      if (kind === TRUNCATED_FILE && !kinds.has("log-truncated"))
+      // The same call also makes a file longer, and the trace does not have the sizes.
+      if (kind === TRUNCATED_FILE && !kinds.has("log-truncated") && !DATABASE_FILE.test(String(path)))
         return { words: `resized the file ${shortPath(String(path))}`, time };
       if (kind === SNAPSHOT_FILE && !hasSnapshots) {
         const isNew = time - written > ONE_SNAPSHOT;

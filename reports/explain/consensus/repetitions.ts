@@ -39,9 +39,19 @@ export function repetitionSteps(incident: Incident<Recording>): Row[] {
 function livelock({ run }: Incident<Recording>, hasOthers: boolean): Row[] {
   const [first] = run.result?.livelocks ?? [];
   if (first === undefined) return [];
-  const { kind, what, node, from, count } = first;
+  const { kind, what, node, from, until, count } = first;
   const isCovered = kind === "end" || kind === "message" || COVERED_EVENTS.includes(what);
-  return hasOthers && isCovered ? [] : [row(`${describeLivelock(first)}.`, node, from, `repeats ×${count}`)];
+  if (hasOthers && isCovered) return [];
+  // The loop may begin long after the outage. Only an event in the trace gives the time of its first repetition.
+  const start = run.trace.find(
+    (each) =>
+      kind === "event" &&
+      each.node === node &&
+      (each.detail.event ?? each.kind) === what &&
+      each.time >= from &&
+      each.time <= until,
+  );
+  return [row(`${describeLivelock(first)}.`, start?.node, start?.time ?? from, `repeats ×${count}`)];
 }
 
 function row(text: string, node: string | undefined, time: Nanos, label: string): Row {

@@ -19,7 +19,10 @@ function turn(seconds: number, away: string, serves: boolean): string {
 }
 
 /** n1 and n2 do not recover together, and only their leader n1 is seen not to serve. */
-function told(before: string, { trace = [], verdicts = [], files = [] }: Record<string, unknown[]> = {}) {
+function told(
+  before: string,
+  { trace = [], verdicts = [], files = [], livelocks = [] }: Record<string, unknown[]> = {},
+) {
   const history = parseHistory(`${before}
     20s nemesis invoke heal-core
     80s nemesis ok heal-core {"core":["n1","n2"],"recovered":null,"unserving":["n1"]}`);
@@ -29,6 +32,7 @@ function told(before: string, { trace = [], verdicts = [], files = [] }: Record<
   const result = {
     verdicts: [{ checker: "liveness", validity: "invalid", anomalies }, ...verdicts],
     nodeEnds: [],
+    livelocks,
   };
   const started = NODES.map((node) => event(0, node, "process-started"));
   return storyOf({ plan: {}, history, trace: [...started, ...trace], messages: [], files, result } as never);
@@ -38,7 +42,7 @@ const SERVED_WITHOUT_N2 = `${turn(10, "n2", true)}\n${turn(12, "n3", false)}`;
 
 it("names the node without which the others serve, and not the leader on which requests fail", () => {
   const story = told(SERVED_WITHOUT_N2);
-  expect(story?.headline).toMatch(/n2 is stuck, and the majority of n1 and n2 did not serve/);
+  expect(story?.headline).toMatch(/n2 is stuck, and a majority \(n1 and n2\) did not serve/);
   expect(story?.steps.map(({ text }) => text)).toContainEqual(
     expect.stringMatching(/n1 and n3 serve without n2/),
   );
@@ -54,7 +58,7 @@ it.each([
   ["no majority has served", turn(12, "n3", false)],
   ["both nodes have served in a majority", `${turn(8, "n3", true)}\n${turn(10, "n2", true)}`],
 ])("names no node if %s", (_, before) => {
-  expect(told(before)?.headline).toMatch(/: the majority of n1 and n2 did not serve/);
+  expect(told(before)?.headline).toMatch(/: a majority \(n1 and n2\) did not serve/);
 });
 
 it("keeps the restarts, truncations and snapshots of the stuck node, in order", () => {
@@ -84,8 +88,50 @@ it("goes by the files if the store declares no events", () => {
     { time: 1.01e9, node: "n2", call: "rename", path: "snapshot.json" },
     { time: 2e9, node: "n2", call: "truncate", path: "raft.log" },
     { time: 3e9, node: "n2", call: "truncate", path: "term.json" },
+    { time: 4e9, node: "n2", call: "truncate", path: "log.bolt" },
   ];
   expect(told(SERVED_WITHOUT_N2, { files })?.pasts[0]?.text).toBe(
     "Before that, n2 wrote a snapshot file at 1.000 s; resized the file raft.log at 2.000 s.",
   );
+});
+
+it("says which node the recovery kept cut off", () => {
+  const story = told(SERVED_WITHOUT_N2);
+  expect(story?.headline).toMatch(/for 60 s with n3 cut off$/);
+  expect(story?.steps.at(-1)?.text).toMatch(/^From 20.000 s, Faultline keeps n3 cut off/);
+});
+
+it("marks a loop at its first repetition, and nowhere if that time is unknown", () => {
+  const livelocks = [
+    { node: "n2", kind: "event", what: "snapshot-restored", count: 9, from: 20e9, until: 80e9 },
+  ];
+  const marks = (trace: unknown[]): unknown =>
+    told(SERVED_WITHOUT_N2, { trace, livelocks })?.steps.find(({ text }) => text.includes("9 times"))?.marks;
+  const trace = [5, 24, 30].map((seconds) => event(seconds, "n2", "logged", { event: "snapshot-restored" }));
+  expect(marks(trace)).toMatchObject([{ time: 24e9 }]);
+  expect(marks([])).toEqual([]);
+});
+
+it("names the election during the faults if replicas differ, and not that of the minority test", () => {
+  const history = parseHistory(`2s nemesis invoke start-pause {}
+    2s nemesis ok start-pause {"nodes":["n3"]}
+    ${turn(10, "n2", true)}`);
+  const anomalies = [
+    {
+      name: "replicas differ",
+      guarantee: "g",
+      explanation: "",
+      witness: [],
+      time: 12e9,
+      facts: { node: "n3" },
+    },
+  ];
+  const result = { verdicts: [{ checker: "final-state", validity: "invalid", anomalies }], nodeEnds: [] };
+  const trace = [
+    ...NODES.map((node) => event(0, node, "process-started")),
+    event(5, "n2", "logged", { event: "become-leader" }),
+    event(10.5, "n1", "logged", { event: "become-leader" }),
+  ];
+  const story = storyOf({ plan: {}, history, trace, messages: [], result } as never);
+  expect(story?.pasts.at(-1)?.text).toMatch(/n2 became leader at 5.000 s/);
 });
