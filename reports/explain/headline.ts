@@ -5,6 +5,7 @@ import type { Anomaly } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { capital, lasting, listed } from "../html/format.ts";
 import { allRivals, isSplit, rivalsOf } from "./circumstances.ts";
+import { failedRecoveryOf } from "./consensus/recovery.ts";
 import { failedMajorityOf, stuckIn } from "./consensus/stuck.ts";
 import { afterLoss, lossBeforeCrash } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
@@ -83,7 +84,9 @@ function majorityClause(incident: Incident<Recording>): string | undefined {
   const majority = failedMajorityOf(incident);
   const { limitNs } = incident.anomaly.facts ?? {};
   if (majority === undefined || typeof limitNs !== "number") return undefined;
-  return `the majority of ${listed(majority)} did not serve for ${lasting(limitNs)}`;
+  const cut = failedRecoveryOf(incident);
+  const without = cut === undefined ? "" : ` with ${listed(cut.away)} cut off`;
+  return `a majority (${listed(majority)}) did not serve for ${lasting(limitNs)}${without}`;
 }
 
 /** It says how much is affected, and whether the checker only inferred what happened. */
