@@ -144,7 +144,7 @@ function entryOf(
       wording: [
         "Replica divergence",
         "after entry {index}, {node} differs from {peers} in {part}",
-        "the nodes' {part} differ at index {index}",
+        "after entry {index}, the nodes differ in {part}",
       ],
       standard: "replica divergence",
     };

@@ -163,8 +163,11 @@ function requireTypes(
       : Object(wrong) === wrong
         ? `this ${typeof wrong}`
         : show(wrong);
+    // All requests of an operator have one form, so the example can show the request that is wrong.
+    const shown =
+      field === "admin" ? example.replace("snapshot", (name) => String(path[0] ?? name)) : example;
     throw new UsageError(
-      `${prefix}${[field, ...path].join(".")} cannot be ${found}; write ${field}: ${example}`,
+      `${prefix}${[field, ...path].join(".")} cannot be ${found}; write ${field}: ${shown}`,
     );
   }
 }

@@ -20,6 +20,7 @@ it.each([
   ["data", (x) => ({ last_applied: "7", data: { a: 1, b: x } })],
   ["a flat map with a digest", (x) => ({ "#index": 7, "#digest": x, r1: 3 })],
   ["a Map", (x) => ({ applied: 7n, values: new Map([["a", x]]) })],
+  ["bytes", (x) => ({ applied: 7, digest: Uint8Array.of(x).buffer })],
   ["JSON as text", (x) => `{"index":7,"hash":${x}}`],
 ])("names the node that differs in %s", async (_, state) => {
   expect(await compared(state(1), state(1), state(1))).toMatchObject({ validity: "valid", checked: 3 });
@@ -33,6 +34,24 @@ it("names the first key that differs, and no node if two disagree", async () => 
   const verdict = await compared({ position: 7, data: { a: 1, b: 2 } }, { position: 7, data: { a: 1 } });
   expect(verdict?.anomalies[0]?.explanation).toMatch(/the nodes differ in data\.b: n1 has 2; n2 has nothing/);
   expect(verdict?.anomalies[0]?.facts?.node).toBeUndefined();
+});
+
+it("convicts two nodes that differ while a third fails, but passes none without the third", async () => {
+  const [state, failing] = [(digest) => ({ position: 7, digest }), () => Promise.reject(new Error("down"))];
+  expect((await compared(state(1), failing, state(2)))?.validity).toBe("invalid");
+  expect(await compared(state(1), failing, state(1))).toBeUndefined();
+});
+
+it("takes the field store for the data only if there is no digest", async () => {
+  const verdictWith = (more) =>
+    compared(...["a", "b"].map((path) => ({ applied: 7, store: { path }, ...more })));
+  expect((await verdictWith({}))?.validity).toBe("invalid");
+  expect(await verdictWith({ digest: 1 })).toMatchObject({ validity: "valid", notCompared: [{}] });
+});
+
+it("finds no state in an object whose contents cannot be seen", () => {
+  for (const digest of [Promise.resolve(1), new Map([[1, 2]]).values(), new Blob(["a"])])
+    expect(stateIn({ position: 1, digest })).toBeUndefined();
 });
 
 it("ignores the order of keys", async () => {

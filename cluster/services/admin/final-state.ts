@@ -44,10 +44,12 @@ export async function compareStates(
   let failures = 0;
   const isDoubtful = (): boolean => last.verdict?.validity === "unknown";
   for (let look = 0; look < (isDoubtful() ? MOST_DOUBTFUL_LOOKS : MOST_LOOKS); look++) {
-    const replicas = await Promise.all(members.map(read)).catch(() => undefined);
-    if (replicas === undefined && ++failures === MOST_FAILURES) return undefined;
-    if (replicas !== undefined) {
-      const verdict = verdictOn(replicas, nodes.now());
+    const replicas = (await Promise.all(members.map((node) => read(node).catch(() => [])))).flat();
+    const verdict = replicas.length > 1 ? verdictOn(replicas, nodes.now()) : undefined;
+    // Two nodes are enough to show a difference, but only all of them can show that there is none.
+    if (verdict === undefined || (replicas.length < members.length && verdict.validity !== "invalid")) {
+      if (++failures === MOST_FAILURES) return undefined;
+    } else {
       const seen = JSON.stringify(replicas.map(({ position, parts }) => [position, parts]));
       last = { seen, looks: seen === last.seen ? last.looks + 1 : 1, verdict };
       if (verdict.validity === "valid" && verdict.checked > 0) return verdict;
@@ -105,7 +107,7 @@ function differenceIn(replicas: readonly Replica[], time: Nanos): Verdict | unde
       position === undefined
         ? "Without a position, a node may only be behind"
         : "That may describe the node, and not its data";
-    const reason = `the nodes differ in ${path}: ${held.join("; ")}. ${doubt}, so let admin.state return { position, parts: { data } }`;
+    const reason = `the nodes differ in ${path}: ${held.join("; ")}. ${doubt}, so let admin.state return { position, parts: { data } }, and sort any list whose order does not matter`;
     return { ...found, validity: "unknown", reason, anomalies: [] };
   }
   // One node is singled out only if all the others agree.

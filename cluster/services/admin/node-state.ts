@@ -1,4 +1,5 @@
 /** Reads what `admin.state` has returned, which may be the unchanged response of a node. */
+import { types } from "node:util";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { canonical } from "../../../core/history/canonical.ts";
 import { isObject, type JsonObject } from "../../../core/history/json.ts";
@@ -22,6 +23,8 @@ const POSITIONS = "position appliedindex lastapplied lastappliedindex applied in
 const DIGEST = /^(?:state|data|kv|fsm)?(?:digest|hash|checksum|crc|crc32|md5|sha1|sha256)$/;
 /** These hold the data only as a map or a list: `state` may also be "leader", and `store` a directory. */
 const DATA = /^(?:data|values|keys|items|kv|map|table|store|state)$/;
+/** These may also describe the node, so they count only if no other field holds a digest or the data. */
+const AMBIGUOUS = /^(?:store|state)$/;
 
 /** Undefined if the result has nothing to compare. */
 export function stateIn(result: unknown): ReadState | undefined {
@@ -40,10 +43,13 @@ export function stateIn(result: unknown): ReadState | undefined {
     return Object.keys(value.parts).length === 0 ? undefined : { ...state, certainty: "declared" };
   }
   if (field !== undefined && rest.length === 0) return undefined;
-  const isData = ([name, part]: [string, Json]): boolean =>
-    DIGEST.test(plain(name)) || (DATA.test(plain(name)) && typeof part === "object");
-  if (!rest.some(isData)) return { position, parts: Object.fromEntries(rest), certainty: "none", others: {} };
-  const [parts, others] = [rest.filter(isData), rest.filter((each) => !isData(each))];
+  const named = rest.filter(
+    ([name, part]) => DIGEST.test(plain(name)) || (DATA.test(plain(name)) && typeof part === "object"),
+  );
+  if (named.length === 0) return { position, parts: Object.fromEntries(rest), certainty: "none", others: {} };
+  const certain = named.filter(([name]) => !AMBIGUOUS.test(plain(name)));
+  const parts = certain.length > 0 ? certain : named;
+  const others = rest.filter((each) => !parts.includes(each));
   return {
     position,
     parts: Object.fromEntries(parts),
@@ -52,14 +58,21 @@ export function stateIn(result: unknown): ReadState | undefined {
   };
 }
 
-/** The order of a map's keys is no part of the state. A server may send JSON without saying so. */
+/**
+ * The order of a map's keys is no part of the state. A server may send JSON without saying so. Returns null if the result
+ * contains an object whose contents JSON does not show, such as a promise, since any two of those would look equal.
+ */
 function jsonOf(result: unknown): Json {
   const parsed =
     typeof result === "string" && /^\s*[{[]/.test(result) && unlessThrown(() => JSON.parse(result));
+  let isOpaque = false;
   const text = JSON.stringify(parsed || (result ?? null), (_, value: unknown) => {
     if (value instanceof Map) return Object.fromEntries(value);
     if (value instanceof Set) return [...value].map((item) => JSON.stringify(jsonOf(item))).sort();
+    if (types.isAnyArrayBuffer(value)) return Buffer.from(value).toString("hex");
+    if (typeof value === "object" && value !== null && !types.isTypedArray(value))
+      isOpaque ||= Symbol.toStringTag in value && Object.keys(value).length === 0;
     return typeof value === "bigint" ? String(value) : value;
   });
-  return canonical(JSON.parse(text ?? "null"));
+  return isOpaque ? null : canonical(JSON.parse(text ?? "null"));
 }

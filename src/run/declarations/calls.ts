@@ -130,5 +130,5 @@ function unknown(checker: string, reason: string): Verdict {
 async function withState(result: unknown): Promise<unknown> {
   const state = await result;
   if (stateIn(state) !== undefined) return state;
-  throw wrongResult("it", show(state), "a position with a digest or the data, such as { position, digest }");
+  throw wrongResult("it", show(state), "plain data without a promise in it, such as { position, digest }");
 }
