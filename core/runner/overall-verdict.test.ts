@@ -11,6 +11,26 @@ function summary(...anomalies: readonly Anomaly[]): string {
   return overallVerdict([verdict], [], []).summary;
 }
 
+const passed = (checker: string, checked: number) =>
+  ({ checker, validity: "valid", checked, anomalies: [] }) as never;
+
+it("does not list a checker that has checked nothing among those that passed", () => {
+  const { summary } = overallVerdict([passed("linearizable", 5), passed("final-state", 0)], [], []);
+  expect(summary).toContain("(linearizable)");
+});
+
+it("gives the step's own reason if its fault has waited in vain", () => {
+  const steps = {
+    stated: [{ path: "script.0", step: { fault: "stall" } }],
+    missed: [{ step: 0, why: "no thread came" }],
+  };
+  const faults = [{ fault: "stall", starts: 0, bites: 0, idle: 1 }];
+  expect(overallVerdict([passed("linearizable", 5)], faults, [], true, steps)).toMatchObject({
+    vacuous: true,
+    summary: expect.stringContaining("script.0 did not happen, since no thread came"),
+  });
+});
+
 it("names what was broken once", () => {
   expect(summary(broken("stale read", "linearizability"))).toBe(
     "linearizability does not hold (stale read): n1 did it",

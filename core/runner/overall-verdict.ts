@@ -39,9 +39,16 @@ export function overallVerdict(
   const asked = (scripted && started.length > 0 ? started : faults).filter(
     (each) => stepsOf(each).length === 0 || stepsOf(each).some(({ optional }) => !optional),
   );
-  const ofFaults = shortfalls(asked, scripted);
   // A script that has ended early lacks steps for a reason that its verdict gives.
-  const missing = ofFaults.length > 0 || validity !== "valid" ? ofFaults : missedSteps(steps);
+  const ofSteps = validity === "valid" ? missedSteps(steps) : [];
+  // A step knows better than its fault what it has waited for.
+  const isExplained = ({ idle, starts }: FaultSummary): boolean =>
+    ofSteps.length > 0 && idle !== undefined && starts === 0;
+  const ofFaults = shortfalls(
+    asked.filter((each) => !isExplained(each)),
+    scripted,
+  );
+  const missing = ofFaults.length > 0 ? ofFaults : ofSteps;
   return {
     validity,
     vacuous: missing.length > 0,
@@ -102,8 +109,8 @@ function summarise(
   faults: readonly FaultSummary[],
   missing: readonly string[],
 ): string {
-  // A checker that has compared nothing, and says why, has not looked for a violation.
-  const decided = verdicts.filter(({ checked, notCompared = [] }) => checked > 0 || notCompared.length === 0);
+  // A checker that has compared nothing has not looked for a violation.
+  const decided = verdicts.filter(({ checked }) => checked > 0);
   const checked = (decided.length > 0 ? decided : verdicts).map((verdict) => verdict.checker).join(", ");
   if (crashed[0] !== undefined) return `Node ${crashed[0].node} crashed: ${crashed[0].reason}`;
   if (validity === "invalid") {

@@ -86,7 +86,7 @@ export class Outcomes {
     if (span.hits() > 0 || !(isOver || isHealed)) return undefined;
     if (did.awaits !== undefined) return `its ${fault} waited for a call that never came`;
     if (fault === STALL)
-      return `${did.point === undefined ? "its stall held no thread" : "no thread came to the point of its stall"}; heal-stall in the history lists the points`;
+      return `${did.point === undefined ? "its stall held no thread" : "no thread came to the point of its stall"} (the event heal-stall in history.jsonl lists the points that threads did reach)`;
     const { unknown } = fields(did.removed ?? did.added ?? null);
     return unknown === undefined
       ? `its ${fault} had no effect`

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { History } from "../../history/history.ts";
-import type { Call, Json, Op } from "../../history/op.ts";
+import { type Call, type Json, NEMESIS, type Op } from "../../history/op.ts";
 import { Store } from "./store.ts";
 
 type Served = readonly [f: string, key: string, output: Json];
@@ -52,4 +52,17 @@ it.each([
   const test = { plan: { availability: {}, ...plan }, workload: { probes } };
   const setting = { nodes, cluster: { nodes, can: { links: {} } } };
   expect(new Store(test as never, {} as never, setting as never).exemption).toEqual(exemption);
+});
+
+it.each([
+  [{ hasLeads: true }, ["the system declares no quorum"]],
+  [{ hasLeads: true, quorum: "majority" }, []],
+  [{ hasLeads: true, quorum: "all" }, []],
+])("a store with the traits %j says whether it has left out the last stage", (traits, reasons) => {
+  const nodes = ["n1", "n2", "n3"];
+  const test = { plan: { availability: {} }, workload: { probes: () => [{ isRead: true }, { draw() {} }] } };
+  const setting = { nodes, cluster: { nodes, can: { links: {} } }, leaders: { record() {} } };
+  const store = new Store(test as never, traits as never, setting as never);
+  store.record({ process: NEMESIS, type: "invoke", f: "start-kill", index: 0, time: 0 } as Op, false);
+  expect(store.omissions(new History([])).notTried.map(({ why }) => why)).toEqual(reasons);
 });

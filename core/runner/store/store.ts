@@ -180,11 +180,20 @@ export class Store {
   }
 
   omissions(history: History): Omissions {
-    const why = this.shouldServeByMajority && this.#hasHadFault ? this.exemption : undefined;
     return {
       notCompared: this.#undeclaredRefusals(history),
-      notTried: why === undefined ? [] : [{ what: "serving without a minority", why }],
+      notTried: this.#hasHadFault ? this.#untriedMinority() : [],
     };
+  }
+
+  #untriedMinority(): Omission[] {
+    const what = "serving without a minority";
+    const { quorum, hasLeads } = this.traits;
+    const why = this.exemption;
+    if (why !== undefined) return this.shouldServeByMajority ? [{ what, why }] : [];
+    if (quorum !== undefined || !hasLeads || this.#setting.nodes.length < 3) return [];
+    const remedy = 'If a majority of the nodes should keep serving, declare `quorum: "majority"`.';
+    return [{ what, why: "the system declares no quorum", remedy }];
   }
 
   /** Offers the declaration that makes a follower's refusal a definite failure. */
