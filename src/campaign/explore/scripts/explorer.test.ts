@@ -55,6 +55,13 @@ it.each([3, 5])("writes different scripts that can all be run on %i nodes", asyn
   expect(new Set(plans).size).toBe(plans.length);
 });
 
+it("injects no fault that the system does not survive under the workload", async () => {
+  const own = { ...space, system: { ...space.system, swarm: { notFor: { pause: ["register"] } } } };
+  const faultsIn = async (each) => stepsOf(await explored(undefined, 100, each)).map(({ fault }) => fault);
+  expect(await faultsIn(space)).toContain("pause");
+  expect(await faultsIn(own)).not.toContain("pause");
+});
+
 it("passes with the size up to which everything was tried", async () => {
   const [early, most, all] = [
     await explored(undefined, 20),

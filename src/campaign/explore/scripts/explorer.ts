@@ -365,7 +365,7 @@ function subjectOf(workload: string, style: Style, space: Space): Subject {
   const workloadOptions = space.workloads.find(({ name }) => name === workload)?.fixed;
   const plan = { ...space.fixed, workload, workloadOptions, nodes: style.nodes, faults: [] };
   const resolved = resolveAll(plan, space.registry);
-  const faults = space.faults.filter((fault) => workload === "register" || applies(space, fault, workload));
+  const faults = space.faults.filter((fault) => applies(space, fault, workload));
   const names = faults.map(({ name }) => name);
   return {
     workload,
