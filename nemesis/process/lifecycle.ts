@@ -114,9 +114,12 @@ function abrupt(
       const patience = Number(value.aimMs) * MILLISECOND;
       const aim = { victims, patience, random: random.fork("aim"), named: namedCall(value) };
       const hit = await atSystemCall(systemCalls, aim, runtime, (node) => down(cluster, node));
-      const { evidence, heal } = await fire(hit && { [hit.call.node]: await hit.effect });
+      const { evidence, ...damage } = await fire(hit && { [hit.call.node]: await hit.effect });
       const waitedMs = Math.round((runtime.clock.monotonic() - since) / MILLISECOND);
-      return { evidence: { ...evidence, waitedMs, ...(hit && { afterSystemCall: { ...hit.call } }) }, heal };
+      return {
+        ...damage,
+        evidence: { ...evidence, waitedMs, ...(hit && { afterSystemCall: { ...hit.call } }) },
+      };
     },
   };
 }
@@ -147,8 +150,8 @@ export const compactKill: Fault = spanFault({
     const compaction = (await cluster.can.admin?.compact(0)) ?? null;
     await wait(runtime, Number(value.afterMs) * MILLISECOND);
     const victims = await resolveTarget(String(value.target), cluster, random);
-    const { evidence, heal } = await killAll(cluster, victims);
-    return { evidence: { compaction, ...compactionEvidence(compaction), ...evidence }, heal };
+    const { evidence, ...damage } = await killAll(cluster, victims);
+    return { ...damage, evidence: { compaction, ...compactionEvidence(compaction), ...evidence } };
   },
 });
 
