@@ -1,10 +1,9 @@
 /**
- * Compares the linearizability checker with Porcupine on the same history files. This needs Go, and the folder of a
- * checkout of Porcupine in PORCUPINE. Without that variable, only our checker is measured.
+ * Compares the linearizability checker with Porcupine on the same history files. PORCUPINE is the path of the
+ * compiled program of bench/porcupine. Without that variable, only our checker is measured.
  */
 import { execFileSync } from "node:child_process";
-import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { resolve } from "node:path";
 import { median } from "../core/statistics.ts";
 import { nameOf, type Shape } from "./closed-loop.ts";
 import type { Costs } from "./fresh-check.ts";
@@ -52,8 +51,8 @@ interface Compared {
 
 /** Keeps its files in `folder`. */
 export function compare(folder: string): void {
-  const checkout = process.env["PORCUPINE"];
-  const porcupine = checkout === undefined ? undefined : built(checkout, folder);
+  const path = process.env["PORCUPINE"];
+  const porcupine: Program | undefined = path === undefined ? undefined : [resolve(path)];
   const compared: Compared[] = [];
   for (const [kind, operations, clients, keys, unknown, stale] of POINTS) {
     const shape = { kind, operations, clients, keys, unknown, ...(stale ? { stale: 0.9 } : {}), seed: 1 };
@@ -65,16 +64,6 @@ export function compare(folder: string): void {
   }
   console.log(`Node alone: ${bareNode().toFixed(0)} MB`);
   if (porcupine !== undefined) summarize(compared);
-}
-
-/** A workspace brings the two together: then neither needs the network, nor to know where the other is. */
-function built(checkout: string, folder: string): Program {
-  const source = fileURLToPath(new URL("../../bench/porcupine", import.meta.url));
-  const program = join(folder, "porcupine");
-  const go = (...args: string[]) => execFileSync("go", args, { cwd: folder, stdio: "inherit" });
-  go("work", "init", source, resolve(checkout));
-  go("build", "-o", program, source);
-  return [program];
 }
 
 /** By program, medians of fresh processes that take turns. */

@@ -2,4 +2,4 @@ module faultline/bench/porcupine
 
 go 1.19
 
-require github.com/anishathalye/porcupine v0.0.0
+require github.com/anishathalye/porcupine v1.3.0
