@@ -67,16 +67,30 @@ const steps = (most: number) => z.array(Step).max(most).default([]);
 
 export const Case = z.strictObject({
   before: steps(200).describe("operations that prepare the state"),
-  during: steps(2).describe("the operation that meets the faults, and one that starts at the first fault"),
-  faults: z.array(CallFault).max(100).default([]).describe("what happens at which calls"),
+  during: steps(2).describe(
+    "the operation whose calls the faults hit, and optionally a second operation, which starts at the first fault",
+  ),
+  faults: z
+    .array(CallFault)
+    .max(100)
+    .default([])
+    .describe("the faults to inject, each with the call between services that it hits"),
   after: steps(200).describe("operations that follow once the system has settled"),
-  reads: steps(200).describe("reads of the settled state, before and after those"),
+  reads: steps(200).describe(
+    "the reads that observe the settled state; they run before the operations in `after`, and again afterwards",
+  ),
   gapMs: ms.default(100).describe("how long the work of an operation may go on after its response"),
   settleMs: ms.default(35_000).describe("how long the system gets to settle after the faults"),
   idleMs: between(0, LONGEST_WAIT_MS)
     .optional()
-    .describe("how long its timers get after that, also in the serial runs"),
-  rereadMs: ms.optional().describe("how long it gets after the operations `after`; `settleMs` if left out"),
+    .describe(
+      "an additional wait after `settleMs`, so that the system's timers can fire; the serial runs wait as well",
+    ),
+  rereadMs: ms
+    .optional()
+    .describe(
+      "how long the system gets to settle between the operations in `after` and the repeated reads; `settleMs` if left out",
+    ),
   isAsynchronous: z
     .boolean()
     .default(false)
@@ -86,7 +100,7 @@ export const Case = z.strictObject({
     .max(1)
     .optional()
     .describe(
-      "delays the poll that finds the first operation's work, in a serial run that has the second before it",
+      "a fault for an additional serial run: it delays a worker's poll, so that the worker finds the first operation's work only after the second operation",
     ),
   compare: z.boolean().default(true).describe("the run must agree with some serial run without faults"),
 });

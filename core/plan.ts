@@ -41,10 +41,14 @@ const ClockOptions = z.strictObject({
     .describe("the time in UTC at which a simulated run begins; 2023-11-14T22:13:20Z if left out"),
   readMs: between(0, 1_000)
     .optional()
-    .describe("for guests: the time that passes between two readings of a clock within one callback"),
+    .describe(
+      "for Node.js programs in the simulator: how many milliseconds pass between two readings of a clock within one callback",
+    ),
 });
 const ProcessorOptions = z.strictObject({
-  requestMs: between(0, 10_000).default(0).describe("CPU time of one client request; others queue"),
+  requestMs: between(0, 10_000)
+    .default(0)
+    .describe("the CPU time that a node spends on one client request, while other requests wait in a queue"),
 });
 
 /** How containers are created on the backend `docker`. */
@@ -54,7 +58,7 @@ const DockerOptions = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "base image of the nodes, with Node, and `nft` and `ss` or else `apt-get`; by default `node:22-slim`, or else one built from this machine's programs",
+      "the base image of the nodes. It needs Node.js. It also needs `nft` and `ss`, which Faultline installs if the image has `apt-get` or `apk`. The default is `node:22-slim`; if that is unavailable, Faultline builds an image from this machine's programs",
     ),
 });
 
@@ -90,19 +94,23 @@ const RetryOptions = z.strictObject({
 const AvailabilityOptions = z.strictObject({
   outage: between(0, 1_000_000)
     .optional()
-    .describe("most seconds in which some kind of operation is not served; checked only if set"),
+    .describe(
+      "the longest time, in seconds, for which any one kind of operation may go unserved; checked only if set",
+    ),
   recovery: between(0, 1_000_000)
     .optional()
-    .describe("most seconds from the end of a fault until every operation is served; checked only if set"),
+    .describe(
+      "the longest time, in seconds, that may pass from the end of a fault until every operation is served; checked only if set",
+    ),
   awaits: inert(z.enum(["outage", "recovery"]))
     .optional()
     .describe(
-      "clients go on after `duration`, for up to a minute, until the last `outage` or `recovery` is over; tunings set it, and a bound on `outage` implies it",
+      "keeps the load running for up to a minute after `duration`, until the last outage or recovery has ended. Studies set this field, and setting `availability.outage` implies `outage`. Values",
     ),
   minority: inert(z.union([positive(3_600), z.literal(false)], "expected seconds, or false"))
     .optional()
     .describe(
-      "most seconds until services serve and catch up while a minority of a dependency stays broken; 60 if left out, and `false` for no limit",
+      "how many seconds the system gets to serve and catch up in the minority test, which keeps a minority of a store's nodes broken. By default, services get 60, and a store that is tested alone gets its time limit for recovery. `false` skips that test. A script's steps always have a time limit, which a number here can raise but not lower",
     ),
 });
 
@@ -128,11 +136,15 @@ export const CONCLUDE = "conclude";
 /** One invocation of a scripted run. */
 export const ScriptedCall = z.strictObject({
   at: between(0, 1_000_000).describe("seconds since the start; a call waits while its thread is busy"),
-  thread: int(0, 9_999).optional().describe("the client thread; the nemesis if left out"),
+  thread: int(0, 9_999)
+    .optional()
+    .describe(
+      "the number of the client thread that makes the call; leave it out for a call of the nemesis, such as the start of a fault",
+    ),
   f: z.string().describe("the function"),
   key: z.string().optional().describe("the key, if the workload has keys"),
   value: json.default(null).describe("the argument"),
-  expect: json.optional().describe("the result that it must have"),
+  expect: json.optional().describe("the result that the call must return"),
 });
 export type ScriptedCall = z.infer<typeof ScriptedCall>;
 
@@ -142,10 +154,19 @@ export const ScheduledFault = z.strictObject({
   fault: z.string().describe("the fault"),
   duration: between(0, 1_000_000)
     .optional()
-    .describe("seconds until it is healed; `faultDuration` if left out, or else until the load ends"),
-  target: z.string().optional().describe("the nodes that it hits, or a partition; the plan's if left out"),
-  value: json.optional().describe("the value of its start, as in a script; drawn if left out"),
-  optional: z.boolean().optional().describe("the run is not vacuous if this fault has no effect"),
+    .describe(
+      "seconds until the fault is healed; the default is the plan's `faultDuration`, and without that the fault lasts until the load ends",
+    ),
+  target: z
+    .string()
+    .optional()
+    .describe(
+      "the nodes that the fault hits, or the sides of a partition; the default is the plan's `target`",
+    ),
+  value: json
+    .optional()
+    .describe("the fault's parameters, as in a script; Faultline picks them at random if left out"),
+  optional: z.boolean().optional().describe("lets the run pass even if this fault has no effect"),
 });
 export type ScheduledFault = z.infer<typeof ScheduledFault>;
 
@@ -196,8 +217,12 @@ export function concludes(script: readonly ScriptedCall[]): boolean {
 }
 
 export const Reseed = z.strictObject({
-  at: between(0, 1_000_000).describe("seconds until the simulator is reseeded; needs `seed` beside it"),
-  seed: int(0, Number.MAX_SAFE_INTEGER).describe("the random seed from then on"),
+  at: between(0, 1_000_000).describe(
+    "the time, in seconds, at which the simulator switches to another random seed; give that `seed` in the same group",
+  ),
+  seed: int(0, Number.MAX_SAFE_INTEGER).describe(
+    "the random seed that the simulator uses from the time `at` on",
+  ),
 });
 export type Reseed = z.infer<typeof Reseed>;
 
@@ -209,7 +234,9 @@ export function reseedsOf({ branches = [], future }: Pick<Plan, "branches" | "fu
 /** What every plan has. The options of its system stand beside these fields, under the name of that system. */
 export const PlanFields = z.strictObject({
   version: z.literal(1).default(1).describe("format of the plan"),
-  system: inert(z.string()).describe("system under test; in a project, its first"),
+  system: inert(z.string()).describe(
+    "the system under test; in a project, the default is the project's first system",
+  ),
   place: inert(z.string())
     .default("simulated")
     .describe("the backend: `simulated`, `processes`, `docker`, `ssh` or `attached`"),
@@ -226,21 +253,27 @@ export const PlanFields = z.strictObject({
     .describe("mean seconds between the starts of two faults of any kind"),
   faultDuration: positive(1_000_000)
     .optional()
-    .describe("seconds that each fault lasts at least, unless the load ends first; hunts set it"),
+    .describe(
+      "the minimum length of each fault, in seconds, unless the load ends first; hunts set this field",
+    ),
   maxFaultDuration: positive(1_000_000)
     .optional()
-    .describe("seconds that each fault lasts at most; with the same `faultDuration`, exactly"),
+    .describe(
+      "the maximum length of each fault, in seconds; for a fixed length, give `faultDuration` the same value",
+    ),
   essentialNodes: inert(z.array(z.string()).max(500))
     .optional()
-    .describe("nodes without which a store need not serve, such as its controller; hunts find them out"),
+    .describe(
+      "the nodes that the store cannot serve without, such as its only controller; hunts detect these nodes",
+    ),
   outageWait: positive(1_000_000)
     .optional()
     .describe(
-      "seconds for which a step of a script waits for service that the store does not owe, before the script goes on; hunts set it",
+      "how many seconds a step of a script waits while the store is not required to serve, before the script goes on; hunts set this field",
     ),
   faultSchedule: inert(z.array(ScheduledFault).max(10_000))
     .optional()
-    .describe("faults at fixed times of the load, in place of their random schedule"),
+    .describe("a list of faults that start at fixed times during the load, instead of at random times"),
   target: inert(z.string()).optional().describe("which nodes faults hit; random by default"),
   nodes: int(1, 500)
     .default(5)
@@ -248,26 +281,28 @@ export const PlanFields = z.strictObject({
   services: z
     .record(z.string(), z.object({ replicas: int(1, 64).optional() }).catchall(json))
     .optional()
-    .describe("for each service: `replicas`, and its own options"),
+    .describe("a map from a service's name to its number of `replicas` and its other options"),
   concurrency: int(1, 10_000).default(10).describe("client threads; thread i talks to node i modulo `nodes`"),
   rate: between(0, 1_000_000)
     .default(50)
     .describe("operations per second of all clients together; 0 for no limit"),
   duration: positive(1_000_000)
     .default(60)
-    .describe("seconds of load and faults; recovery and final reads come on top"),
+    .describe(
+      "how many seconds the load and the faults last; the recovery and the final reads take additional time",
+    ),
   arrivalProcess: inert(z.enum(["random", "steady"]))
     .optional()
     .describe(
-      "with `steady`, requests are due at even intervals, and wait in a queue while all clients are busy; studies set it. If left out, the gaps are `random`, and busy clients lower the rate",
+      "how requests are spaced. With `random`, the default, the gaps vary, and the rate drops while all clients are busy. With `steady`, which studies use, requests are due at even intervals, and wait in a queue while all clients are busy. Values",
     ),
   burstSize: int(1, 10_000)
     .optional()
-    .describe("operations start in bursts of so many, at the same mean `rate`"),
+    .describe("how many operations start together in one burst; the mean `rate` stays the same"),
   roundsPerBoot: int(1, 1_000)
     .optional()
     .describe(
-      "how often load, recovery, final reads and a check repeat on one boot; faults take turns, two in a round",
+      "how many rounds run after the system has booted once. Each round has its own load, recovery, final reads and check, and injects the next two kinds of fault",
     ),
   timeout: positive(3_600).default(5).describe("seconds until the outcome of a request counts as unknown"),
   seed: int(0, Number.MAX_SAFE_INTEGER)
@@ -275,7 +310,9 @@ export const PlanFields = z.strictObject({
     .describe("random seed; `faultline run` picks a new one unless it is set"),
   bootSeed: int(0, Number.MAX_SAFE_INTEGER)
     .optional()
-    .describe("in the simulator, the seed of the boot and of `setup`, after which `seed` takes over"),
+    .describe(
+      "in the simulator, a separate random seed for booting the system and for the workload's `setup`; the rest of the run uses `seed`",
+    ),
   bug: inert(z.string()).default("").describe("a planted bug to switch on"),
   budget: z
     .number()
@@ -290,46 +327,62 @@ export const PlanFields = z.strictObject({
   failOn: inert(z.array(z.enum(MALFUNCTIONS)))
     .optional()
     .describe(
-      "errors that are violations before the first fault: `5xx`, `connection`, `timeout`; hunts set it",
+      "the kinds of error that count as a violation if they occur before the first fault: a list of `5xx`, `connection` and `timeout`; hunts set this field",
     ),
-  swarm: inert(z.boolean()).default(false).describe("pick what is not set at random from the seed"),
+  swarm: inert(z.boolean())
+    .default(false)
+    .describe("use the seed to pick random values for settings that the plan leaves out"),
   simulatedClock: ClockOptions.optional().describe("the simulator's date, and the time that code takes"),
   future: Reseed.optional().describe("reseeds the simulator in mid-run"),
   branches: z
     .array(Reseed)
     .max(1_000)
     .optional()
-    .describe("a list like `future`, of moments at which the run is reseeded"),
+    .describe(
+      "the moments at which the simulator switches to another random seed; each entry has `at` and `seed`, like `future`",
+    ),
   script: inert(z.array(ScriptedCall))
     .optional()
-    .describe("steps by roles, or calls at fixed times, in place of the workload and the fault schedule"),
+    .describe(
+      "a list of steps, or of calls at fixed times, that replaces the random load and the random faults",
+    ),
   scriptSteps: inert(z.array(Step).max(10_000))
     .optional()
-    .describe("where a complete plan has a script by roles; its `script` then only concludes the run"),
+    .describe(
+      "in a stored plan, the steps that you wrote under `script`; Faultline moves them here, and leaves only the call `conclude` in `script`",
+    ),
   exploredCase: inert(Case).optional().describe("a case of `faultline explore`; its `script` is empty"),
-  setupSnapshot: inert(z.boolean()).optional().describe("has no effect; it is accepted for earlier plans"),
+  setupSnapshot: inert(z.boolean())
+    .optional()
+    .describe("has no effect; the field is accepted so that stored plans that have it still load"),
   beginsAtSnapshot: inert(z.boolean())
     .optional()
-    .describe("a simulated run begins after `setup` and a clean restart of all nodes; hunts of 0.3.0 set it"),
+    .describe(
+      "begin a simulated run after the workload's `setup` and a clean restart of all nodes; plans stored by hunts of Faultline 0.3.0 may have this field",
+    ),
   modules: z
     .record(z.string(), z.string().min(1))
     .optional()
-    .describe("for guests: by a module's name, the file or package that is loaded in its place"),
+    .describe(
+      "for Node.js programs in the simulator: a map from a module's name to the file or package to load instead",
+    ),
   addons: z
     .array(z.string().min(1))
     .optional()
-    .describe("for guests: the packages or files whose native addons may be loaded"),
+    .describe(
+      "for Node.js programs in the simulator: the packages or files whose native addons may be loaded",
+    ),
   linuxPrograms: z
     .array(inert(z.string().min(1)))
     .optional()
     .describe(
-      "the services that the simulator runs as Linux programs, and not as guests, in lock-step or by a stand-in",
+      "the services that the simulator must run as unmodified Linux executables, even if it has another way to run them",
     ),
   nodeVersions: z
     .record(z.string(), Version)
     .optional()
     .describe(
-      "by node, the version that it starts with: a binary, an image, or a map of the system's options",
+      "a map from a node's name to the version that the node starts with; a version is a binary, an image, or a map of the system's options",
     ),
   upgrade: UpgradeOptions.optional().describe("what the fault `upgrade` does"),
   regions: inert(RegionOptions)

@@ -29,13 +29,17 @@ const names = z
 
 const Fields = z.strictObject({
   nodes: names.describe("the region of each node; the list repeats if there are more nodes"),
-  clients: names.optional().describe("the region of each node's clients; that of the node unless set"),
+  clients: names
+    .optional()
+    .describe("the region of each node's clients; by default, clients are in the same region as their node"),
   roundTripMs: z
     .union([z.number(), z.record(z.string(), z.record(z.string(), z.number()))], {
       error: ({ input }) =>
         `${firstWrongCell(input) ?? "expected milliseconds"}; write a number for all pairs, or a matrix such as { us: { eu: 80 } }`,
     })
-    .describe("one round trip for all pairs of regions, or a matrix that has each pair"),
+    .describe(
+      "the round-trip time between regions: one number for all pairs, or a time for each pair, as in `{ us: { eu: 80 } }`",
+    ),
 });
 export type RegionOptions = z.infer<typeof Fields>;
 

@@ -11,35 +11,44 @@ export const Step = z
     key: z
       .string()
       .optional()
-      .describe("its key; without one, a read reads every key that the script has written"),
+      .describe("the key of the call; a read without a key reads every key that the script has written"),
     value: (z.json() as z.ZodType<Json>)
       .optional()
-      .describe("its argument, or the value of the fault; drawn if left out"),
+      .describe("the call's argument, or the fault's parameters; Faultline picks a value if left out"),
     expect: (z.json() as z.ZodType<Json>).optional().describe("the result that the call must have"),
     on: z
       .string()
       .optional()
       .describe(
-        "the nodes that get the call, or the request of a `membership` or a `transfer`; by default any node that serves it",
+        "the nodes that receive the call; by default, any node that serves it. With the fault `membership` or `transfer`, the node that receives the admin request",
       ),
-    times: int(1, 10_000).optional().describe("how often the call is made"),
+    times: int(1, 10_000).optional().describe("how many times the call is made"),
     fault: z.string().optional().describe("a fault to inject"),
-    target: z.string().optional().describe("the nodes that it hits, or a partition"),
-    duration: seconds.optional().describe("seconds until it is healed, while the next steps go on"),
-    heal: z.string().optional().describe("heals the fault with this name or `as`, or `all`"),
+    target: z.string().optional().describe("the nodes that the fault hits, or the sides of a partition"),
+    duration: seconds
+      .optional()
+      .describe("seconds until the fault is healed; the next steps run in the meantime"),
+    heal: z
+      .string()
+      .optional()
+      .describe("the faults to end: a kind of fault such as `partition`, a name given with `as`, or `all`"),
     until: z.string().optional().describe("waits for a condition, or for an event that the system declares"),
-    wait: seconds.optional().describe("waits for so many seconds"),
-    load: z.boolean().optional().describe("starts or stops the workload's random load"),
+    wait: seconds.optional().describe("how many seconds to wait"),
+    load: z.boolean().optional().describe("`true` starts the workload's random load, and `false` stops it"),
     as: z
       .string()
       .regex(/^[a-z][\w-]*$/i, "expected a name, such as old")
       .optional()
-      .describe("a name for the fault and its nodes, or for the node that met the condition"),
+      .describe(
+        "a name by which later steps can refer to this fault and its nodes, or to the node that met the condition in `until`",
+      ),
     optional: z
       .boolean()
       .optional()
-      .describe("the run is not vacuous if this call, fault or heal does not happen"),
-    at: seconds.optional().describe("the earliest time for the step, in seconds since the first"),
+      .describe("lets the run pass even if this call, fault or heal does not happen"),
+    at: seconds
+      .optional()
+      .describe("the earliest time at which the step may begin, in seconds since the script began"),
   })
   .superRefine((step, context) => {
     const message = mistakeIn(step);

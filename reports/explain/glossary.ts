@@ -357,7 +357,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "forbidden act": ["Permission bypass", "{user}'s {request} was served without {permissions} permission"],
   "refused right": ["Permitted request denied", "{user}'s {request} was denied despite its permission"],
   "causal reverse": ["Causal reverse", "a read saw {laterElement} without the earlier {element}"],
-  "unexpected account": ["Garbage read", "a read found unknown accounts: {accounts}"],
+  "unexpected account": ["Garbage read", "a read found {accounts}, which the test never created"],
   "impossible sum": ["Impossible counter value", "no choice of the adds sums to {value}"],
   "uncommitted offset": ["Uncommitted offset", "offset {offset} of {key} was returned, but never committed"],
   "no replication": ["No replication", "no write reached another node, such as {value} to key {key}"],

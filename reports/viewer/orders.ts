@@ -96,7 +96,7 @@ function summaryOf({ length, last, prefix }: Linearization): string {
     return "No order explains every result. This is the end of the longest that fits.";
   if (length === 0) return "None of its operations has to have taken effect.";
   if (last.length === 0)
-    return `Ordering its ${counted(length, "operation")} takes too long for a report. Checkers has the verdict.`;
+    return `Ordering its ${counted(length, "operation")} takes too long for a report. The tab Checks has the verdict.`;
   const extent =
     last.length < length
       ? `These are the last ${last.length} of its ${length} operations`

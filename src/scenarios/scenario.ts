@@ -26,11 +26,13 @@ const text = z
   .min(1);
 
 const Form = z.strictObject({
-  way: text.optional().describe("what this form does, in a few words"),
+  way: text.optional().describe("a short label for this form of the scenario, such as `local reads`"),
   settings: z
     .record(z.string(), z.json())
     .default({})
-    .describe("the plan settings that only it has, by path"),
+    .describe(
+      "the settings that apply only to this form; write a nested setting as a path, such as `raftkv.preVote`",
+    ),
 });
 
 /** The fields that a scenario file has beside those of its plan. */
@@ -40,27 +42,35 @@ export const ScenarioFields = z.object({
   anomaly: z
     .union([text, z.array(text)], 'expected a name or a list of names, such as "linearizable: stale read"')
     .optional()
-    .describe("what it guards against, as `checker: anomaly`, or a list of which any one counts"),
+    .describe(
+      "the anomaly that the bug causes, written as `checker: anomaly`; with a list, any of the listed anomalies counts",
+    ),
   failed: z
     .string(NO_RATE)
     .regex(FAILED, NO_RATE)
     .optional()
-    .describe("how often it failed with the bug, such as `19 of 20`; that sets how many runs must pass"),
+    .describe(
+      "how many runs failed before the bug was fixed, such as `19 of 20`; the rarer the failure, the more runs must pass",
+    ),
   varyTimings: z
     .boolean()
     .optional()
     .describe(
-      "its waits and faults also run up to three times shorter and longer, within `maxFaultDuration`",
+      "lets `repro` vary each wait and fault from a third of its length to three times its length; faults stay within `maxFaultDuration`",
     ),
   foundBy: FoundBy.optional().describe("the search that found the bug; `repro --save` writes it"),
   broken: Form.optional().describe("the form that must fail"),
-  right: Form.extend({ none: text.optional().describe("why there is none, if no setting removes the bug") })
+  right: Form.extend({
+    none: text
+      .optional()
+      .describe("if no setting removes the bug, the reason why the scenario has no right form"),
+  })
     .optional()
     .describe("the form that must pass"),
   guarantee: text.optional().describe("the guarantee that is violated"),
-  story: text.optional().describe("how it comes about"),
-  symptom: text.optional().describe("what a user sees of it"),
-  remedy: text.optional().describe("what prevents it"),
+  story: text.optional().describe("the sequence of events that leads to the failure"),
+  symptom: text.optional().describe("what a user of the system sees when the bug occurs"),
+  remedy: text.optional().describe("how to prevent the bug"),
 });
 type Fields = z.infer<typeof ScenarioFields>;
 

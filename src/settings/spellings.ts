@@ -124,6 +124,7 @@ export const TIMES = [
   "faultDuration",
   "maxFaultDuration",
   "timeout",
+  "outageWait",
   "retry.after",
   "availability.outage",
   "availability.recovery",

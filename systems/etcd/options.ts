@@ -12,8 +12,12 @@ export const EtcdOptions = z.strictObject({
   watchProgressMs: int(1).default(600_000).describe("interval of progress notifications"),
   catchUpEntries: int(1)
     .optional()
-    .describe("entries kept behind a snapshot for slow members; from 3.5.14, and 5000 before"),
-  compactionSleepMs: int(1).optional().describe("pause between two batches of a compaction; from 3.5.16"),
+    .describe(
+      "entries kept behind a snapshot for slow members; needs etcd 3.5.14 or later, and earlier versions keep 5000",
+    ),
+  compactionSleepMs: int(1)
+    .optional()
+    .describe("pause between two batches of a compaction; needs etcd 3.5.16 or later"),
   batchIntervalMs: int(1).optional().describe("how long the store's transaction stays open"),
   batchLimit: int(1).optional().describe("writes in one transaction of the store"),
   quotaBytes: int(1).optional().describe("size of the store at which writes are refused"),
@@ -28,7 +32,10 @@ export const EtcdOptions = z.strictObject({
     .union([z.boolean(), z.literal("mutual")])
     .optional()
     .describe("whether clients connect by TLS; with `mutual` they need a certificate"),
-  flags: z.array(z.string()).default([]).describe("more flags, one word an item"),
+  flags: z
+    .array(z.string())
+    .default([])
+    .describe("additional command-line arguments for etcd, as a list with one argument in each item"),
 });
 export type EtcdOptions = z.infer<typeof EtcdOptions>;
 

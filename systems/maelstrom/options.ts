@@ -22,7 +22,9 @@ const nodeName = z
 export const MaelstromOptions = z.strictObject({
   program: inert(z.string())
     .default("")
-    .describe("a record of the command that was tested; a plan never starts it"),
+    .describe(
+      "records which program was tested; to start that program, you must name it with `--system maelstrom:PROGRAM`",
+    ),
   names: z
     .array(inert(nodeName))
     .refine((names) => new Set(names).size === names.length, "a name is there twice")

@@ -24,7 +24,9 @@ export const RaftKvOptions = z.strictObject({
   catchUpEntries: int(0).default(200).describe("entries kept behind a snapshot for slow followers"),
   catchUpBytes: int(1_024)
     .default(DEFAULT_LIMITS.catchUpBytes)
-    .describe("most bytes of those entries; applying as many also starts a snapshot"),
+    .describe(
+      "the maximum size of the entries kept for slow followers; a node also starts a snapshot once it has applied this many bytes",
+    ),
   maxBytesPerMessage: int(1, 8_388_608)
     .default(DEFAULT_LIMITS.maxBytesPerMessage)
     .describe("bytes of entries in one message or batch; a larger entry goes alone"),

@@ -12,7 +12,7 @@ export const RedisOptions = z.object({
     .enum(["aof-always", "aof-everysec", "rdb", "none", "stock"])
     .default("aof-always")
     .describe(
-      "how data is stored; `rdb` is a snapshot every second, and `stock` one after 1 to 60 minutes, as Redis ships",
+      "how data is stored; `rdb` takes a snapshot every second, and `stock` keeps Redis's default of a snapshot after 1 to 60 minutes",
     ),
   downAfterMs: z
     .number()

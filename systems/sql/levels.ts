@@ -10,7 +10,9 @@ export const sqlOptions = {
   forUpdate: z
     .boolean()
     .optional()
-    .describe("`bank` reads with `FOR UPDATE`; by default, where the level allows lost updates"),
+    .describe(
+      "whether the workload `bank` reads with `FOR UPDATE`; by default, it does so if the isolation level allows lost updates",
+    ),
 };
 export type SqlOptions = z.output<z.ZodObject<typeof sqlOptions>>;
 

@@ -6,7 +6,7 @@ export const ZooKeeperOptions = z.object({
     .enum(["quorum", "sync", "local"])
     .default("quorum")
     .describe(
-      "what precedes a read of `register`: a write, a `sync`, or nothing; ZooKeeper documents only the first as linearizable",
+      "what a client of the workload `register` sends before each read: a write (`quorum`), a `sync`, or nothing (`local`); ZooKeeper documents only the first way as linearizable",
     ),
   sessionTimeoutMs: z
     .number()

@@ -44,7 +44,7 @@ export const Matrix = z.strictObject({
   known: z
     .array(z.string())
     .default([])
-    .describe("findings, as `checker: anomaly`, that are reported but do not fail the suite"),
+    .describe("anomalies, each written as `checker: anomaly`, that are reported but do not fail the suite"),
   required: z
     .boolean()
     .default(true)
@@ -70,7 +70,9 @@ export const Matrix = z.strictObject({
 export type Matrix = z.infer<typeof Matrix>;
 
 export const Suite = z.strictObject({
-  name: name.describe("names its directory; letters, digits, dots and dashes"),
+  name: name.describe(
+    "the suite's name, which also names its folder; letters, digits, dots, dashes and underscores",
+  ),
   base: settings.default({}).describe("plan settings that all tests share"),
   matrices: z.array(Matrix).min(1).describe("what to run"),
   maxSlowdown: z
@@ -82,7 +84,9 @@ export const Suite = z.strictObject({
   compareSince: z.iso
     .date("expected a date such as 2030-01-31")
     .optional()
-    .describe("a date in UTC; the figures of earlier nights are not compared, which accepts a slowdown"),
+    .describe(
+      "a date in UTC; nights before that date are not compared with later ones, so set it to accept a slowdown",
+    ),
 });
 export type Suite = z.infer<typeof Suite>;
 /** A suite as an object, with the fields of a suite file. */

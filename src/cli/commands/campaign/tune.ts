@@ -55,8 +55,8 @@ Examples:
   npx faultline tune elections                      built in: election timeouts on slow networks
   npx faultline tune elections --confirm processes  then rerun the best two on real processes
 
-Exit codes: 0 the study finished, even if it found no clear winner; 2 no configuration stays
-within the study's limits, or a setting that the study varies had no effect on any run.`;
+Exit codes: 0 the study finished, even if it found no clear winner; 2 the study was interrupted,
+every configuration breaks a limit or a guarantee, or a varied setting had no effect on any run.`;
 
 export function tuneCommand(): Command {
   const command = new Command("tune")
