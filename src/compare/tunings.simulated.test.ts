@@ -126,7 +126,9 @@ it("says which configurations were not compared", () => {
 it("says first by how much the goal has changed, and draws it", async () => {
   const compared = compare(plain, tuning({ outage: 3 }));
   const page = renderPage(summaryOfComparison(compared, await figureOfComparison(compared)), String);
-  expect(page.split("</header>")[0]).toMatch(/B has 3× the outage \(97.5% interval.*<svg.*outage \(s\)/s);
+  expect(page.split("</header>")[0]).toMatch(
+    /B has 3× the outage \(97.5% confidence interval.*<svg.*outage \(s\)/s,
+  );
 });
 
 it("says in which settings the two differ, once if that is so in all configurations", () => {

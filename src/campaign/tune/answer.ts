@@ -66,7 +66,7 @@ export function answerFor(study: Study, rated: readonly Rated[], network: string
       : []),
     ...(!isDeterministic(best.plan) && open.some(({ obstacle }) => obstacle === undefined)
       ? [
-          "Real runs cannot show whether they exercised a setting at all. The simulator can, with --place simulated.",
+          "Runs on real nodes always differ a little, even if a setting has no effect. Only the simulator (--place simulated) can detect that the system never used a setting.",
         ]
       : []),
     ...(next === undefined ? [] : [`${against(next)}, which is significantly worse.${rest}`]),
@@ -157,7 +157,7 @@ function unprovenLimits({ limits }: Study, best: Rated): readonly string[] {
   return Object.entries(limits).flatMap(([metric, limit]) => {
     const { low, high } = best.figures[metric] as Interval;
     if (metricOf(metric).better === "less" ? high <= limit : low >= limit) return [];
-    return `${best.setting} may still break the limit of ${limit} for ${metric} (95% interval ${figure(low)} to ${figure(high)}).`;
+    return `${best.setting} may still break the limit of ${limit} for ${metric} (95% confidence interval ${figure(low)} to ${figure(high)}).`;
   });
 }
 

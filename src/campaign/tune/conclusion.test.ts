@@ -92,7 +92,7 @@ describe("a conclusion", () => {
   it("gives the reason", () => {
     const reasons = Object.fromEntries(conclusion.rated.map(({ setting, reason }) => [setting, reason]));
     expect(reasons.unsafe).toBe("invalid with seed 3: stale read");
-    expect(reasons.slow).toMatch(/^2\.\d+× the outage \(99\.1% interval [\d.]+ to [\d.]+\)$/);
+    expect(reasons.slow).toMatch(/^2\.\d+× the outage \(99\.1% confidence interval [\d.]+ to [\d.]+\)$/);
   });
 
   it("calls a setting bad that breaks a limit for sure, and only doubtful if that may be chance", () => {

@@ -4,7 +4,7 @@ import { renderMarkdown } from "../output/markdown.ts";
 import { renderPage } from "../output/page.ts";
 import { plain, terminalLines } from "../output/terminal.ts";
 import { conclude } from "./conclusion.ts";
-import { summaryOfTuning } from "./output.ts";
+import { openingOf, summaryOfTuning } from "./output.ts";
 import { figureOfTuning } from "./page/figure.ts";
 import type { Reading } from "./reading.ts";
 import { parseStudy } from "./study.ts";
@@ -34,11 +34,9 @@ it("answers first, names what is worse, and takes no setting for markup", async 
   const conclusion = conclude(study, [tried("quick", 1), tried(hostile, 5)]);
   const page = renderPage(summaryOfTuning(conclusion, await figureOfTuning(conclusion)), String);
   const [header = "", rest = ""] = page.split("</header>");
-  expect(header).toContain(
-    "Which one?</p>\n<h1>In the network lan, quick is best: its outage is 1.35 s, against",
-  );
+  expect(header).toContain("Which one?</p>\n<h1>Answer: quick is best: its outage is 1.35 s, against");
   expect(header).toMatch(
-    /3.96× the outage \(97.5% interval .*--set raftkv.electionTicks=5 --set \S+target=\S+n1 n2/s,
+    /3.96× the outage \(97.5% confidence interval .*--set raftkv.electionTicks=5 --set \S+target=\S+n1 n2/s,
   );
   expect(rest).toContain("worse</span>  3.96× the outage");
   const drawn = [...header.matchAll(/<text[^>]*>([^<]*)/g)].map(([, text]) => text);
@@ -99,6 +97,37 @@ it("names the overrides in every output, and in the flags that apply the choice"
   for (const output of [terminal, ...others, JSON.stringify(conclusion)])
     expect(output.replaceAll("\\", "")).toContain("Every run had --set raftkv.electionTicks=50.");
   expect(terminal).toMatch(/To apply the choice, add .*--set raftkv.electionTicks=50/);
+});
+
+it("says what it will do, and explains the figures of an interrupted study", () => {
+  const metrics = ["outage", "latency-p99", "unserved"];
+  const study = parseStudy(
+    { name: "s", question: "?", settings: { a: {}, b: {} }, metrics, goal: "outage", seeds: 8 },
+    "s",
+  );
+  expect(openingOf(study, 600)).toMatch(
+    /^Comparing 2 configurations, with 8 runs each \(16 trials\).* 10 minutes/,
+  );
+  const shares = { lost: 0.3, rejected: 0, misdirected: 0.1, waited: 0, heldBack: 0 };
+  const load = { rate: 10, clients: 5, timeout: 5, requests: 100, isOpenLoop: true, ...shares };
+  const samples = { unserved: { value: 40 }, "latency-p99": { value: 5_000, isLowerBound: true } };
+  const measured = ["a", "b"].map((setting, i) => ({
+    ...{ network: "lan", setting, plan: {} },
+    readings: readings(1 + 4 * i)
+      .slice(0, 2)
+      .map((each) => ({ ...each, load, samples: { ...each.samples, ...samples } })),
+  }));
+  const summary = summaryOfTuning(conclude(study, measured, true, { place: "docker" }));
+  const [header, rest] = renderPage(summary, String).split("</header>");
+  for (const text of [
+    "Answer: the result is undecided",
+    "interrupted after 2 of its 8 seeds",
+    "Every run had --place docker.",
+    "7 seeds would decide, so let the study finish all 8.",
+    "40% of the requests were unserved: 30% that failed or timed out, plus 10% that went",
+  ])
+    expect(header).toContain(text);
+  expect(rest).toContain("the true value is unknown");
 });
 
 it.each([

@@ -1,8 +1,8 @@
 /** The summary of a study: the question and its answer, the plots, and then the figures of each network. */
 import { z } from "zod";
+import { counted } from "../../../reports/html/format.ts";
 import { type Html, shortened } from "../../../reports/html/html.ts";
 import { isDeterministic } from "../../registry.ts";
-import { setFlags } from "../../run/repeat-line.ts";
 import type { Listing } from "../output/files.ts";
 import { verdictTest } from "../output/junit.ts";
 import { type Section, type Summary, span, type TestCase, type Text } from "../output/summary.ts";
@@ -10,7 +10,7 @@ import { type Answer, answerFor, vacuousAnswer, warningOf } from "./answer.ts";
 import { CHART_STYLE } from "./chart.ts";
 import type { Conclusion } from "./conclusion.ts";
 import { metricOf } from "./metrics.ts";
-import { overridesNote } from "./overrides.ts";
+import { flagsOf, overridesNote } from "./overrides.ts";
 import { differencesOf } from "./page/figure.ts";
 import { PLOTS_STYLE } from "./page/plots.ts";
 import { networkSection, operationsSection } from "./page/tables.ts";
@@ -51,7 +51,7 @@ export function summaryOfTuning(
   const seeds = Math.min(...rated.map(({ readings }) => readings.length));
   const meanings = study.metrics.map((name) => [
     span("strong", name),
-    ` (${metricOf(name).unit}): ${metricOf(name).summary}.`,
+    ` (${metricOf(name).unit}): ${metricOf(name).summary}.${timeoutNote(name, rated)}`,
   ]);
   const method = [
     span(
@@ -69,6 +69,9 @@ export function summaryOfTuning(
     exitCode,
     lead: differencesOf(conclusion),
     facts: [
+      ...(isWhole
+        ? []
+        : [span("strong", `The study was interrupted after ${seeds} of its ${study.seeds} seeds.`)]),
       ...overridesNote(conclusion.overrides),
       ...answers,
       ...simulatorLines(conclusion),
@@ -104,6 +107,29 @@ export function summaryOfTuning(
   };
 }
 
+/** What a study is about to do. `budget` is in seconds. */
+export function openingOf({ settings, networks, seeds }: Study, budget: number): string {
+  const { length } = Object.keys(settings);
+  const what =
+    length === 1
+      ? `Measuring 1 configuration, with ${seeds} runs`
+      : `Comparing ${length} configurations, with ${seeds} runs each`;
+  const where = networks.length > 1 ? ` in each of ${networks.length} networks` : "";
+  const time = budget % 60 === 0 ? counted(budget / 60, "minute") : counted(budget, "second");
+  return `${what}${where} (${length * networks.length * seeds} trials). The study stops early if it takes more than ${time} (--budget).`;
+}
+
+function timeoutNote(metric: string, rated: readonly Rated[]): string {
+  return metric.startsWith("latency") && rated.some(({ lowerBounds }) => lowerBounds?.includes(metric))
+    ? ' "At least" means that so many requests failed or timed out that the true value is unknown.'
+    : "";
+}
+
+/** The default network needs no mention. The verdict does not come first, since a page would capitalize a name. */
+function soleVerdict(network: string, verdict: string): string {
+  return network === "lan" ? `Answer: ${verdict}` : `In the network ${network}, ${verdict}`;
+}
+
 /** The headline, and the lines below it. */
 function answersOf({ study, rated, overrides, vacuous }: Conclusion): [string, ...Text[]] {
   if (vacuous !== undefined) {
@@ -116,7 +142,7 @@ function answersOf({ study, rated, overrides, vacuous }: Conclusion): [string, .
     ...(choice === undefined ? [] : [howToApply({ ...overrides, ...study.settings[choice.setting] })]),
   ];
   const [first, ...others] = answers as [(typeof answers)[number], ...typeof answers];
-  if (others.length === 0) return [`In the network ${first.network}, ${first.verdict}`, ...lines(first)];
+  if (others.length === 0) return [soleVerdict(first.network, first.verdict), ...lines(first)];
   const choices = new Set(answers.map(({ choice }) => choice?.setting));
   const count = answers.filter(({ choice }) => choice !== undefined).length;
   const headline = (): string => {
@@ -155,7 +181,7 @@ function simulatorLines({ beyondSimulator, vacuous }: Conclusion): Text[] {
 }
 
 function howToApply(chosen: Study["base"]): Text {
-  const flags = setFlags(chosen);
+  const flags = flagsOf(chosen);
   if (flags.length === 0)
     return "To apply the choice, keep the settings under base in the study's file as they are.";
   return ["To apply the choice, add these flags to run, hunt or suite: ", span("code", flags.join(" "))];

@@ -1,6 +1,6 @@
 /** What `--set` and `--place` have changed in a study. */
 import { UsageError } from "../../../core/usage-error.ts";
-import { setFlags } from "../../run/repeat-line.ts";
+import { quote, setFlags } from "../../run/repeat-line.ts";
 import { networksOf } from "./networks.ts";
 import type { Study } from "./study.ts";
 
@@ -22,8 +22,14 @@ export function requireNetworksKept(study: Study, overrides: Overrides): void {
       }
 }
 
-/** The sentence that names them, if there are any. */
+/** The flags that apply these settings, as a user would type them. */
+export function flagsOf(settings: Overrides): readonly string[] {
+  const { place, ...rest } = settings;
+  return typeof place === "string" ? [`--place ${quote(place)}`, ...setFlags(rest)] : setFlags(settings);
+}
+
+/** The sentence that names the overrides, if there are any. */
 export function overridesNote(overrides: Overrides = {}): string[] {
-  const flags = setFlags(overrides);
+  const flags = flagsOf(overrides);
   return flags.length === 0 ? [] : [`Every run had ${flags.join(" ")}.`];
 }

@@ -28,6 +28,7 @@ export function remarksOn(study: Study, rated: readonly Rated[], readings: reado
     old > 0 &&
       `An earlier release made ${old} of the ${readings.length} runs. It counted latency from sending a request and left failed requests out, so a stall hardly shows in them.`,
     ...(study.metrics.some(isThroughput) ? onThroughput(study, rated) : []),
+    hasLatency && study.metrics.includes("unserved") && onUnserved(rated),
     ...(hasLatency ? onLatency(rated) : []),
   ].filter((remark) => remark !== false);
 }
@@ -61,6 +62,28 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): (str
     fixed.length > 0 &&
       `The rate is fixed at ${ratesOf(fixed)} requests a second, so a configuration that keeps up shows only the offered load, and not its capacity. ${advice}`,
   ];
+}
+
+const UNSERVED = [
+  ["lost", "failed or timed out"],
+  ["rejected", "were rejected with an ordinary error"],
+  ["misdirected", "went to a node that was down or refused them"],
+] as const;
+
+/** How the shares that the remarks on latency name add up, in the configuration that served the least. */
+function onUnserved(rated: readonly Rated[]): string | false {
+  const unserved = ({ figures }: Rated): number => figures.unserved?.value ?? 0;
+  const [worst] = rated.toSorted((a, b) => unserved(b) - unserved(a));
+  if (worst?.load === undefined) return false;
+  const { load, setting, network } = worst;
+  const parts = UNSERVED.filter(([name]) => load[name] > 0).map(
+    ([name, what]) => `${figure(100 * load[name])}% that ${what}`,
+  );
+  const name = rated.every((each) => each.network === network) ? setting : `${setting} (${network})`;
+  return (
+    parts.length > 1 &&
+    `With ${name}, ${figure(unserved(worst))}% of the requests were unserved: ${parts.join(", plus ")}.`
+  );
 }
 
 function onLatency(rated: readonly Rated[]): (string | false)[] {

@@ -46,15 +46,17 @@ export function named(metric: string, known: Figures): string {
   return `${metric} ${measure(metric, known)}`;
 }
 
-/** "2.1× the outage (97.5% interval 0.9 to 3.4); about 20 seeds would decide (--trials 20)". */
+/** "2.1× the outage (97.5% confidence interval 0.9 to 3.4); about 20 seeds would decide (--trials 20)". */
 export function compared(
-  { goal }: { readonly goal?: string | undefined },
+  { goal, seeds = 0 }: { readonly goal?: string | undefined; readonly seeds?: number },
   { ratio, confidence, seedsNeeded }: Omit<Comparison, "verdict">,
 ): string {
   if (Number.isNaN(ratio.value))
     return `no seed measured ${goal} above 0, so there is no ratio; use longer runs`;
   const [value, low, high] = [ratio.value, ratio.low, ratio.high].map(factor);
+  const remedy = (needed: number): string =>
+    needed <= seeds ? `, so let the study finish all ${seeds}` : ` (--trials ${needed})`;
   const more =
-    seedsNeeded === undefined ? "" : `; about ${seedsNeeded} seeds would decide (--trials ${seedsNeeded})`;
-  return `${value}× the ${goal} (${Math.floor(1_000 * confidence) / 10}% interval ${low} to ${high})${more}`;
+    seedsNeeded === undefined ? "" : `; about ${seedsNeeded} seeds would decide${remedy(seedsNeeded)}`;
+  return `${value}× the ${goal} (${Math.floor(1_000 * confidence) / 10}% confidence interval ${low} to ${high})${more}`;
 }

@@ -38,7 +38,7 @@ export async function figureOfTuning({ study, rated }: Conclusion): Promise<Html
   const caption = [
     `The chart shows ${metric}: ${metricOf(metric).summary}. A dot is a mean, its line is the confidence interval, and a tick is one run, to which a click leads.`,
     panels.some(({ margin }) => margin !== undefined) &&
-      `The verdicts come from the ratios, which pair the runs of each seed. The band is the margin of equivalence.`,
+      `The chart "compared with the best mean" decides the verdicts. It compares runs that had the same seed, and 2× means twice the ${metric} of the best configuration. A configuration whose whole line is inside the shaded band is within ${study.margin}% of the best, which counts as equivalent.`,
     isPartial && "The tables below have the rest.",
   ];
   const plots: Html[] = [];

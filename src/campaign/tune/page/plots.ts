@@ -163,7 +163,7 @@ function tradeOffs({ goal, limits }: Study, all: readonly Rated[]): Plot[] {
       encoding: { ...encoding, color: COLOUR },
     };
     return {
-      title: `The goal against the limit on ${metric}`,
+      title: `Which configurations keep the limit on ${metric}`,
       caption: `Each dot is the mean of a configuration. The dashed line is the limit, and a dot to its ${metricOf(metric).better === "less" ? "right" : "left"} breaks it.`,
       names: all.map(({ setting }) => setting),
       spec: framed([...rules([{ x: limit }], encoding), dots]),

@@ -1,6 +1,6 @@
 /** `faultline tune`: compares configurations under the same seeds, and recommends one. */
 
-import { stdout } from "node:process";
+import { stderr, stdout } from "node:process";
 import { Command, Option } from "commander";
 import pc from "picocolors";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
@@ -13,13 +13,14 @@ import {
   tunings,
 } from "../../../campaign/tune/campaign.ts";
 import type { Conclusion } from "../../../campaign/tune/conclusion.ts";
-import { summaryOfTuning } from "../../../campaign/tune/output.ts";
+import { openingOf, summaryOfTuning } from "../../../campaign/tune/output.ts";
 import { requireNetworksKept } from "../../../campaign/tune/overrides.ts";
 import { violationIn } from "../../../campaign/tune/rating.ts";
 import { named } from "../../../campaign/tune/words.ts";
 import { listStudies } from "../../../catalogue.ts";
 import { overridesOf, studyWith } from "../../../flags/overrides.ts";
 import { builtins } from "../../../registry.ts";
+import type { CampaignEvent } from "../../../run/session.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { allowOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
 import { addOlderRange, addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
@@ -100,15 +101,22 @@ export function tuneCommand(): Command {
       const range = rangeOf(command, 2);
       const budget = seconds("--budget", flags.budget);
       const margin = flags.margin === undefined ? undefined : Number(flags.margin.replace(/%$/, ""));
+      let opening: string | undefined;
+      // A study that is refused never starts, so its error is the only line.
+      const notify = (event: CampaignEvent): void => {
+        if (event.kind === "started" && opening !== undefined) stderr.write(`${opening}\n`);
+        session.notify(event);
+      };
       const settings = (): TuneSettings => {
         const chosen = tuneSettings(name ?? "", { system, ...range, margin, budget }, project());
         if (confirm !== undefined) requireConfirmable(chosen.study, session);
+        if (session.shard === undefined) opening = openingOf(chosen.study, chosen.budget);
         const overrides = overridesOf(flags, chosen.study.base.system, context());
         if (Object.keys(overrides).length === 0) return chosen;
         requireNetworksKept(chosen.study, overrides);
         return { ...chosen, study: studyWith(chosen.study, flags, context()), overrides };
       };
-      const campaign = runCampaign(tunings, session, settings, { budget });
+      const campaign = runCampaign(tunings, { ...session, notify }, settings, { budget });
       await finishing(campaign, finishTuning);
       const conclusion = await campaign;
       if (conclusion === undefined || confirm === undefined) return;
