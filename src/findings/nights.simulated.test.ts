@@ -89,7 +89,11 @@ it("is clean, finds a bug, finds it again, has it accepted, and sees it fixed", 
   expect(await night()).toMatchObject({ status: 0, heading: "1 accepted finding", tracked, isShrunk: true });
 
   writeFileSync(join(repository, "system.ts"), right);
-  expect(await night()).toMatchObject({ status: 0, heading: "1 passing finding", tracked });
+  expect(await night()).toMatchObject({
+    status: 0,
+    heading: "1 passing finding: an earlier bug no longer shows",
+    tracked,
+  });
 
   // The last checkout has none of the earlier runs, and yet each link of each night opens.
   const nights = join(home, `${number}`, "store/suites/nightly");

@@ -5,11 +5,11 @@ import type { Shown } from "./summary.ts";
 
 /** A store is not committed, so what a CI job prints needs the job's files. */
 export const NEEDS_STORE =
-  'these commands need the store: elsewhere, first download the CI artifact "store" into store/';
+  'these commands need the results folder: elsewhere, download the CI artifact "store" into store/';
 
 /** It follows the name of a finding, and introduces its script. */
 export const PASTE =
-  "repeats without the store if you paste this into a file, and run npx faultline repro FILE";
+  "can be repeated without the results folder. Paste this YAML into a file, and run npx faultline repro FILE";
 
 export function toneOfFinding(finding: Parameters<typeof labelOf>[0]): Validity {
   const label = labelOf(finding);
@@ -41,7 +41,7 @@ export function commandsOf({
     [isReal ? "rerun (not deterministic)" : "repeat"]: run?.repeat,
     "is it fixed": repro,
     "which commit": appeared && !bisection ? repro?.replace("repro", "bisect") : undefined,
-    "to accept it": accept,
+    "to accept it as a known bug": accept,
   };
   return Object.entries(commands).flatMap(([name, line]) => (line ? [[name, line]] : []));
 }

@@ -102,7 +102,7 @@ it("has a finding's script ready to paste, and one command in a terminal", () =>
   const summary = { ...found, findings: [{ ...finding, script, repro: "npx faultline repro F-123456" }] };
   expect(renderMarkdown(summary)).toContain(["````yaml", ...script, "````"].join("\n"));
   const text = terminalLines(summary, { isVerbose: false, isRemote: false, rest: "" }).map(plain).join("\n");
-  expect(text).toContain(script.join("\n      "));
+  expect(text.replace(/ +# the same.*/, "")).toContain(script.join("\n      "));
   expect(text.match(/npx faultline \w+/g)).toEqual(["npx faultline repro"]);
 });
 
@@ -205,4 +205,10 @@ it("cuts a long message before its remedy", () => {
   for (const text of [briefly(summary).join("\n"), textOf(renderPage(summary, String))])
     expect(text).toContain("…; raise --budget");
   expect(renderMarkdown(summary)).toMatch(/….* Wait\./);
+});
+
+it("labels a script in a comment that takes no further row", () => {
+  const own = { id: "F-123456", fails: true, script: ["script:"], repro: "npx faultline repro F-123456" };
+  const lines = briefly({ ...found, findings: [{ ...finding, ...own }] });
+  expect(rowsOf(lines.filter((line) => /script: +# the same failure.*repro F-123456/.test(line)))).toBe(1);
 });

@@ -51,7 +51,8 @@ export function renderPage(summary: Summary, linkTo: LinkTo): string {
 
 export function pageBody(summary: Summary, linkTo: LinkTo): Html {
   const { title, started, seconds, verdict, label = verdict, headline, facts, figure, scope } = summary;
-  const origin = [title, started && `${minute(started)} UTC`, seconds && `took ${lasting(seconds * 1e9)}`];
+  const took = summary.timed === undefined ? "took" : `${summary.timed} took`;
+  const origin = [title, started && `${minute(started)} UTC`, seconds && `${took} ${lasting(seconds * 1e9)}`];
   const sections = sectionsOf(summary, "terminal", "markdown", "page");
   return html`<header class="${toneOf(verdict)}">
 <p class="origin">${label && html`<span class="badge">${label.toUpperCase()}</span>`}${origin.map((each) => (each ? html` <span>${each}</span>` : undefined))}</p>
@@ -144,7 +145,7 @@ function card(finding: Shown, linkTo: LinkTo): Html {
   const [origin, ...remarks] = factsOf(finding);
   const details = [
     picture,
-    script && html`<p class="muted">It ${PASTE}:</p><pre>${script.join("\n")}</pre>`,
+    script && html`<p class="muted">This failure ${PASTE}:</p><pre>${script.join("\n")}</pre>`,
     commandsOf(finding).map(
       ([name, line]) =>
         html`<div class="repeat"><span class="muted">${capital(name)}</span><code>${line}</code></div>`,

@@ -21,6 +21,8 @@ export interface Summary {
   /** ISO 8601. */
   readonly started?: string;
   readonly seconds?: number;
+  /** What took those `seconds`, if not the whole command. */
+  readonly timed?: string;
   readonly verdict: Verdict;
   /** The word for the verdict, if it has another; "" for none. */
   readonly label?: string;

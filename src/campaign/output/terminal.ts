@@ -80,7 +80,11 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
   const isWhole = isVerbose || summary.findings === undefined;
   // Two rows are left for the path of the page, and for the command that packs it.
   const rows = HALF_SCREEN.rows - 2 + rowsOf(sections.filter(isTable).flatMap(sectionLines));
-  return fitted(blocks, ["  ", span("muted", pointerTo(rest))], isWhole ? Infinity : rows);
+  return fitted(
+    blocks,
+    ["  ", span("muted", `This summary is shortened. ${pointerTo(rest)}`)],
+    isWhole ? Infinity : rows,
+  );
 }
 
 /** The sentence that ends a shortened output. `rest` is the flag or the page that shows everything. */
@@ -132,7 +136,7 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
   const body: Block[] = [
     // It gives way to the steps of an account, but only to the end of a script.
     { lines: under([brief(named)]), rank: explanation ? RANKS.headlines : RANKS.name },
-    ...scriptBlocks(script ?? [], "      "),
+    ...scriptBlocks(labelled(script ?? [], finding), "      "),
     ...(explanation ? accountBlocks(under(explanation.map(marked)), finding.lesserSteps) : []),
     ...ranked(RANKS.remarks, under(remarks)),
     ...ranked(RANKS.notes, under(finding.notes ?? [])),
@@ -144,6 +148,12 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
     rank: fails && position < FEW_FINDINGS ? RANKS.firstHeadlines : RANKS.headlines,
   };
   return [needs, { lines: body.flatMap(({ lines }) => lines), rank: RANKS.otherFindings, needs }];
+}
+
+/** The label is a comment, so it takes no row from the steps, and the YAML can still be pasted. */
+function labelled(script: readonly string[], { id, repro, shrunk }: Shown): string[] {
+  const label = `the same failure, ${shrunk ? "reduced to" : "shown by"} these steps${repro ? `; "faultline repro ${id}" runs them` : ""}`;
+  return script.map((line) => (line === "script:" ? `${line}  # ${label}` : line));
 }
 
 function isTable({ rows = [] }: Section): boolean {

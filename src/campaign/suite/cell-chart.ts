@@ -28,6 +28,8 @@ svg.nights .state{fill:var(--tone,var(--line))}svg.nights .whole{fill:transparen
 svg.nights .axis{stroke:var(--line)}svg.nights polyline{fill:none;stroke:var(--ok);stroke-width:1.5}svg.nights circle{fill:var(--ok)}
 svg.nights .cause{fill:var(--unknown);opacity:.25}svg.nights text.slower{fill:var(--unknown);font-weight:700}`;
 
+export const CELL_CHART_LEGEND: Html = html`<p class="muted">Under "Last nights", each square is one run of the suite, with the newest on the right. A green square means that the test passed, and a tall red square that it failed. The blue dots show the figure that is named above the chart, on the scale at its top right. Point at a square for its date and result.</p>`;
+
 /** A square differs in height as well as in colour. */
 const HEIGHTS: { readonly [state in CellState]?: number } = { valid: 4, invalid: 9, broken: 9 };
 

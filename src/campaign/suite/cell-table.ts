@@ -4,7 +4,7 @@ import { counted } from "../../../reports/html/format.ts";
 import { shortened } from "../../../reports/html/html.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import { type Section, span, type Text, toneOf } from "../output/summary.ts";
-import { CELL_CHART_STYLE, cellChart } from "./cell-chart.ts";
+import { CELL_CHART_LEGEND, CELL_CHART_STYLE, cellChart } from "./cell-chart.ts";
 import { FIGURES, figuresInWords, measureOf } from "./figures.ts";
 import { NIGHTS, WATCHED } from "./suite.ts";
 import type { CellState, CellSummary, SuiteSummary } from "./summary.ts";
@@ -69,6 +69,7 @@ export function cellSection(
     isProminent: true,
     columns: ["State", "Test, and what it covered", "Results", "Last nights"],
     rows,
+    figure: rows.length > 0 ? CELL_CHART_LEGEND : undefined,
   };
 }
 

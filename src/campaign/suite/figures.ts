@@ -134,9 +134,9 @@ export function figuresInWords({
   const counts = Object.entries({ run: runs, operation: operations, fault: faults }).map(([noun, count]) =>
     counted(count, noun).replace(/\B(?=(\d{3})+ )/g, ","),
   );
-  const bound = isOutageLowerBound ? "at least " : "";
+  const [bound, why] = isOutageLowerBound ? ["at least ", " (the end of an outage was not seen)"] : ["", ""];
   const outage =
-    longestOutage === undefined ? [] : `longest outage ${bound}${lasting(longestOutage * SECOND)}`;
+    longestOutage === undefined ? [] : `longest outage ${bound}${lasting(longestOutage * SECOND)}${why}`;
   return counts.concat(outage).join(", ");
 }
 

@@ -161,3 +161,8 @@ it("is told in Markdown in which a value ends no cell and is no markup", () => {
   expect(row).toContain("read \\| 2 after 3");
   expect(row?.match(/(?<!\\)\|/g)).toHaveLength(5);
 });
+
+it("says what was timed, and explains the charts only where they are shown", () => {
+  expect(page).toMatch(/the trials took.*each square is one run/s);
+  expect(renderMarkdown(whole)).not.toContain("each square");
+});

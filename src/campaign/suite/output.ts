@@ -26,6 +26,9 @@ import { NIGHTS } from "./suite.ts";
 import { type CellSummary, findingsIn, type SuiteSummary } from "./summary.ts";
 import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./trend-words.ts";
 
+/** A night has many facts, which would read as one paragraph without bullets. */
+const FACT_STYLE = "header p.fact{display:list-item;margin:.25rem 0 .25rem 1.1rem}";
+
 export const SUITES: Listing<SuiteSummary> = {
   folder: "suites",
   file: "summary.json",
@@ -68,6 +71,7 @@ export function summaryOfSuite(
     overrides,
     started,
     seconds: suite.elapsed / 1_000,
+    timed: "the trials",
     verdict: state,
     headline: headlineOf(suite),
     exitCode: exitCodeOf(state, broken),
@@ -83,7 +87,7 @@ export function summaryOfSuite(
       ...(overrides.length > 0
         ? [
             [
-              "with ",
+              "the suite ran with ",
               span("code", overrides.join(" ")),
               ", so it is compared only with runs that had the same flags",
             ],
@@ -99,7 +103,7 @@ export function summaryOfSuite(
         ? [["resume: ", span("code", resume)]]
         : []),
     ],
-    style: CELL_TABLE_STYLE,
+    style: CELL_TABLE_STYLE + FACT_STYLE,
     findings,
     sections: [
       isolationSection(isolation),
@@ -152,10 +156,16 @@ function headlineOf(suite: SuiteSummary): string {
   if (suite.stale !== undefined) parts.push("a stale build");
   if (done > 0 && (suite.isInterrupted || (suite.state === "unknown" && parts.length === 0)))
     parts.push(INTERRUPTED);
-  const all = [tallyOf(findingsIn(suite)), listed(parts)].filter((part) => part !== "");
+  const all = [findingsInWords(findingsIn(suite)), listed(parts)].filter((part) => part !== "");
   const found = all.join("; ") || (done > 0 ? "no anomaly" : "nothing was run");
   const slower = slowdownTally(suite.trend);
   return slower === "" ? found : `${found}${all.length === 0 ? ", but" : ";"} ${slower}`;
+}
+
+function findingsInWords(findings: readonly TrackedFinding[]): string {
+  const tally = tallyOf(findings);
+  if (findings.length === 0 || findings.some(({ state }) => state !== "gone")) return tally;
+  return `${tally}: ${findings.length === 1 ? "an earlier bug no longer shows" : "earlier bugs no longer show"}`;
 }
 
 function extentOf({ cells, done, planned }: SuiteSummary): string {

@@ -11,9 +11,9 @@ import { WATCHED } from "./suite.ts";
 import type { CellFigure, Increase, NightName, Obstacle, Slowdown, Trend, Uncompared } from "./trend.ts";
 
 const OBSTACLES: { readonly [why in Obstacle]: string } = {
-  "no earlier night": "the suite has not run with these settings before",
+  "no earlier night": "there is no earlier result with the same test settings",
   "same commit": "the earlier runs of the suite tested the same commit",
-  "same seeds": "the nights repeat the same few seeds",
+  "same seeds": "this run only repeated the random seeds of earlier runs",
   "too few runs": "the nights have too few runs to tell a slowdown from chance",
 };
 
@@ -84,7 +84,8 @@ function figuresInCells(all: readonly CellFigure[]): string {
 
 /** Why these figures were not compared, and when they will be. */
 function obstaclesInWords(all: readonly Uncompared[]): string {
-  const why = listed([...new Set(all.map((each) => OBSTACLES[each.why]))]);
+  const reasons = [...new Set(all.map((each) => OBSTACLES[each.why]))];
+  const why = `${reasons.length > 1 ? "for some measurements, " : ""}${reasons.join("; for others, ")}`;
   const waits = all.flatMap(({ moreNights }) => moreNights ?? []);
   if (waits.length === 0) return `${why}. Give the tests more seeds, and each night another --seed`;
   const [least, most] = [Math.min(...waits), Math.max(...waits)];

@@ -2,7 +2,6 @@
 
 import { stderr, stdout } from "node:process";
 import type { Command } from "commander";
-import pc from "picocolors";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { QUEUE_TIMEOUT } from "../../../campaign/executor/open.ts";
 import { parseAddress, type QueueAddress } from "../../../campaign/executor/queue/address.ts";
@@ -19,9 +18,10 @@ import { abortOnSignal } from "../../interrupt.ts";
 import { givenOptions, warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
 import { campaignLine } from "../../output/progress.ts";
+import { SightingLines } from "../../output/sightings.ts";
 import { Status } from "../../output/status.ts";
 import { SuiteLines } from "../../output/suite-progress.ts";
-import { printable, warn } from "../../output/terminal.ts";
+import { warn } from "../../output/terminal.ts";
 import { gate, project, sources } from "../../project.ts";
 import { queuePassword } from "../../queue-password.ts";
 import { confirmFaults, isAttachOption } from "../run/attach.ts";
@@ -147,6 +147,7 @@ function listener(
 ): (event: unknown) => void {
   const status = new Status();
   const suite = new SuiteLines();
+  const sightings = new SightingLines();
   return (reported) => {
     const event = reported as CampaignEvent;
     if (event.kind === "stopped" || event.kind === "shrunk") status.clear();
@@ -159,7 +160,7 @@ function listener(
     else if (event.kind === "shrinking")
       status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget));
     else if (event.kind === "warning") warn(event.message);
-    else if (event.kind === "sighted") stderr.write(sightedLine(event));
+    else if (event.kind === "sighted") stderr.write(sightings.line(event));
     // The review stores and shrinks runs, and its summary comes before their reports.
     else if (event.kind === "stopped") holdReports();
     else if (event.kind === "started") {
@@ -178,19 +179,4 @@ function listener(
       );
     else show?.(event);
   };
-}
-
-/** The word for each state, and what it means. */
-const STATES = {
-  unconfirmed: ["unconfirmed", " (suspected so far; Faultline is still checking)"],
-  confirmed: ["found", ""],
-  dismissed: ["dismissed", " (the suspicion was wrong, so this is no violation)"],
-} as const;
-
-function sightedLine(event: Extract<CampaignEvent, { kind: "sighted" }>): string {
-  const { signatures, state, report } = event;
-  const names = printable(signatures.join("; "));
-  const what = report === undefined ? names : `${pc.red(names)}  ${printable(report)}`;
-  const [word, meaning] = STATES[state];
-  return `${word} after ${Math.round(event.seconds)} s: ${what}${meaning}\n`;
 }

@@ -1,0 +1,26 @@
+/** The lines for the violations that a campaign sees while its trials run. */
+import pc from "picocolors";
+import type { CampaignEvent } from "../../run/session.ts";
+import { printable } from "./terminal.ts";
+
+/** The word for each state, and what it means. */
+const STATES = {
+  unconfirmed: ["unconfirmed", " (suspected so far; Faultline is still checking)"],
+  confirmed: ["found", ""],
+  dismissed: ["dismissed", " (the suspicion was wrong, so this is no violation)"],
+} as const;
+
+export class SightingLines {
+  readonly #suspected = new Set<string>();
+
+  line({ signatures, state, report, seconds }: Extract<CampaignEvent, { kind: "sighted" }>): string {
+    if (state === "unconfirmed") for (const each of signatures) this.#suspected.add(each);
+    const names = printable(signatures.join("; "));
+    const confirms = signatures.some((each) => this.#suspected.has(each))
+      ? " (confirms the suspicion above)"
+      : "";
+    const what = report === undefined ? names : `${pc.red(names)}${confirms}  ${printable(report)}`;
+    const [word, meaning] = STATES[state];
+    return `${word} after ${Math.round(seconds)} s: ${what}${meaning}\n`;
+  }
+}
