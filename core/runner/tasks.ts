@@ -32,28 +32,35 @@ export interface Task {
 export interface TaskMessage {
   readonly task: Task;
   readonly isOver: boolean;
+  readonly hasFailed?: boolean;
 }
 
 export const TASKS = "faultline:tasks";
 const tasks = channel(TASKS);
 
 /** Announces a task to the listeners in this thread. The returned function ends the task. */
-function beginTask(task: Task): () => void {
+function beginTask(task: Task): (hasFailed?: boolean) => void {
   tasks.publish({ task, isOver: false } satisfies TaskMessage);
-  return () => tasks.publish({ task, isOver: true } satisfies TaskMessage);
+  return (hasFailed = false) => tasks.publish({ task, isOver: true, hasFailed } satisfies TaskMessage);
 }
 
 /** Does the work as a task. If the work returns a promise, the task lasts until that promise has settled. */
 export function asTask<Result>(title: string, work: () => Result): Result {
   const end = beginTask({ title });
-  let result: Result | undefined;
+  let result: Result;
   try {
     result = work();
-    return result;
-  } finally {
-    if (result instanceof Promise) result.then(end, end);
-    else end();
+  } catch (error) {
+    end(true);
+    throw error;
   }
+  if (result instanceof Promise)
+    result.then(
+      () => end(),
+      () => end(true),
+    );
+  else end();
+  return result;
 }
 
 /** The phases of one run, as tasks that follow each other. Simulated runs are too many and too short to be announced. */

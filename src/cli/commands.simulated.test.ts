@@ -224,7 +224,10 @@ describe("a run that is ended early", () => {
     // Nothing wrong was recorded, but perhaps too little to prove anything.
     expect([0, 2]).toContain(code);
     expect(out).toMatch(/ linearizable: /);
-    expect(faultline(["report"])).toMatchObject({ code: 0, err: "" });
+    expect(faultline(["report"])).toMatchObject({
+      code: 0,
+      err: expect.stringMatching(/^This is the report of the run .*\n?$/),
+    });
     expect(latest("report.html")).toMatch(/^<!doctype html>/i);
     expect(faultline(["replay"]).out).toMatch(/^IDENTICAL/);
   });

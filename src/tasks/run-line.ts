@@ -1,6 +1,6 @@
 /** A run in real time as one line: its phase, its leader, the active faults and the rate of operations. */
 import { faultCall } from "../../core/history/fault-call.ts";
-import { faultSpans } from "../../core/history/fault-spans.ts";
+import { type FaultSpan, faultSpans } from "../../core/history/fault-spans.ts";
 import { NEMESIS, type NodeId, type Op } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { LiveRun } from "../../core/runner/tasks.ts";
@@ -30,7 +30,7 @@ export class RunLine {
     this.#plan = plan;
   }
 
-  /** "load, 12 s of 20 s: n2 leads, kill on n1, 48 operations/s" */
+  /** "load, 12 s of 20 s: n2 leads, n1 is killed, 48 operations/s" */
   text(live: LiveRun): string {
     this.#readNemesis(live);
     this.#askForLeader(live);
@@ -68,8 +68,15 @@ export class RunLine {
     const isStarting = isPending && faultCall(last.f).verb === "start";
     const nemesis = isStarting ? this.#nemesis.slice(0, -1) : this.#nemesis;
     const active = faultSpans({ nemesis, end: now() }).filter(({ isOpen }) => isOpen);
-    return active.length === 0 ? ["no fault"] : active.map((span) => faultLabel(span, nodes));
+    return active.length === 0 ? ["no fault"] : active.map((span) => activeFault(span, nodes));
   }
+}
+
+/** The fault's label, in words that need no legend: "n1 is killed", "partition ({n1} cannot send to {n3})". */
+function activeFault(span: FaultSpan, nodes: readonly NodeId[]): string {
+  return faultLabel(span, nodes)
+    .replace(/^kill on (.+)/, `$1 ${span.nodes.length > 1 ? "are" : "is"} killed`)
+    .replace(/ (\{\S+\}) ↛ (\{\S+\})$/, " ($1 cannot send to $2)");
 }
 
 /** Only a random load lasts as long as the plan's duration. */

@@ -8,7 +8,9 @@ let tracker: TaskTracker;
 let finished: unknown[];
 beforeEach(() => {
   finished = [];
-  tracker = new TaskTracker((each) => each && finished.push([each.task.title, each.hasParts]));
+  tracker = new TaskTracker(
+    (each) => each && finished.push([each.task.title, each.hasParts, each.hasFailed]),
+  );
 });
 afterEach(() => tracker.close());
 
@@ -22,8 +24,8 @@ it("shows the innermost task, until its work has ended in any way", async () => 
   await expect(failing).rejects.toThrow("failed");
   expect(tracker.line()).toBeUndefined();
   expect(finished).toEqual([
-    ["inner", false],
-    ["outer", true],
+    ["inner", false, false],
+    ["outer", true, true],
   ]);
 });
 
@@ -58,9 +60,12 @@ it("follows the leader, the faults and the rate of a run in real time", async ()
   expect(await lineAfter(2, "ok")).toBe("load, 4 s of 8 s: n2 leads, no fault, 10 operations/s");
   nemesis("ok", "start-kill", { nodes: ["n2"] });
   leader = undefined;
-  expect(await lineAfter(3, "info")).toBe("load, 7 s of 8 s: no known leader, kill on n2, 0 operations/s");
+  expect(await lineAfter(3, "info")).toBe("load, 7 s of 8 s: no known leader, n2 is killed, 0 operations/s");
   nemesis("invoke", "heal-kill");
   nemesis("ok", "heal-kill");
   leader = "n1";
   expect(await lineAfter(2, "ok")).toBe("load, 9 s: n1 leads, no fault, 10 operations/s");
+  nemesis("invoke", "start-partition");
+  nemesis("ok", "start-partition", { cut: ["n1>n3"] });
+  expect(await lineAfter(1, "ok")).toContain("partition ({n1} cannot send to {n3})");
 });

@@ -10,6 +10,7 @@ export interface FinishedTask {
   readonly seconds: number;
   /** Whether other tasks were a part of it. */
   readonly hasParts: boolean;
+  readonly hasFailed: boolean;
 }
 
 interface Running {
@@ -29,8 +30,8 @@ export class TaskTracker {
   /** `onChange` is called as soon as a task begins or ends, since the work may then block the thread. */
   constructor(onChange: (finished?: FinishedTask) => void) {
     this.#listener = (message) => {
-      const { task, isOver } = message as TaskMessage;
-      onChange(isOver ? this.#end(task) : this.#begin(task));
+      const { task, isOver, hasFailed = false } = message as TaskMessage;
+      onChange(isOver ? this.#end(task, hasFailed) : this.#begin(task));
     };
     subscribe(TASKS, this.#listener);
   }
@@ -64,9 +65,11 @@ export class TaskTracker {
     this.#running.push({ task, since: Date.now(), hasParts: false });
   }
 
-  #end(task: Task): FinishedTask | undefined {
+  #end(task: Task, hasFailed: boolean): FinishedTask | undefined {
     const ended = this.#running.find((each) => each.task === task);
     this.#running = this.#running.filter((each) => each !== ended);
-    return ended && { task, seconds: (Date.now() - ended.since) / 1_000, hasParts: ended.hasParts };
+    return (
+      ended && { task, seconds: (Date.now() - ended.since) / 1_000, hasParts: ended.hasParts, hasFailed }
+    );
   }
 }

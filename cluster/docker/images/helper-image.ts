@@ -28,7 +28,7 @@ export async function helperImage(docker: Docker, baseImage: string | undefined)
     return await withTools(docker, DEFAULT_BASE);
   } catch (error) {
     if (local === undefined || !(error instanceof UsageError)) throw error;
-    await asTask("building the helper image from this machine's programs", () => local.make(docker));
+    await asTask("building the helper image from this machine's programs instead", () => local.make(docker));
     return docker.getImage(local.name).inspect();
   }
 }

@@ -14,9 +14,10 @@ const NOTICEABLE = 0.1;
 export function listPhases({ waitsForBoot = false } = {}): () => void {
   let held: string[] | undefined = waitsForBoot ? [] : undefined;
   const tracker = new TaskTracker((finished) => {
-    const { task, seconds = 0, hasParts } = finished ?? {};
+    const { task, seconds = 0, hasParts, hasFailed } = finished ?? {};
     if (task === undefined || (hasParts && !task.live) || (seconds < NOTICEABLE && !task.live)) return;
-    const line = `${pc.dim(`${seconds.toFixed(1).padStart(6)} s  ${printable(task.title)}`)}\n`;
+    const title = `${printable(task.title)}${hasFailed ? " (failed)" : ""}`;
+    const line = `${pc.dim(`${seconds.toFixed(1).padStart(6)} s  ${title}`)}\n`;
     if (held !== undefined && task.live === undefined) held.push(line);
     else {
       stderr.write([...(held ?? []), line].join(""));

@@ -184,6 +184,14 @@ async function write(
   }
 }
 
+/** A remark for the line of package.json, if its dependency on Faultline is no longer the `former` one. */
+function dependencyChange(former: string | undefined): string {
+  const current = declaredFaultline();
+  return current === undefined || current === former
+    ? ""
+    : ` (the dependency faultline is now ${printable(current)})`;
+}
+
 export function initCommand(): Command {
   return new Command("init")
     .description("set up tests for the code in this folder, or create an example project")
@@ -210,7 +218,10 @@ export function initCommand(): Command {
       const former = declaredFaultline();
       const { paths, isLocked } = await write(starter, system);
       if (!isStarter && typeof starter === "string") stdout.write(NO_APPLICATION);
-      for (const path of paths) stdout.write(`${pc.green("wrote")} ${path}\n`);
+      for (const path of paths)
+        stdout.write(
+          `${pc.green("wrote")} ${path}${path === "package.json" ? dependencyChange(former) : ""}\n`,
+        );
       if (!isLocked)
         stdout.write("npm could not update package-lock.json, so run npm install before you commit it.\n");
       if (typeof starter !== "string") stdout.write(guessesOf(starter));

@@ -137,7 +137,7 @@ export async function printReplay(
     process.exitCode = 1;
     return { difference, result };
   }
-  const identical = `${pc.green(pc.bold("IDENTICAL"))}  event for event: ${events} events`;
+  const identical = `${pc.green(pc.bold("IDENTICAL"))}  the run repeated exactly: ${events} events`;
   stdout.write(`${identical}, ${result ? `trace ${result.traceHash}` : "as far as the stored run went"}\n`);
   if (result !== undefined) {
     // Without a directory, explaining takes another run, in which a debugger would stop again.

@@ -112,7 +112,8 @@ export function labelOf({ state, hunt }: Answer): ReturnType<typeof span> {
 export function evidenceBlocks(answer: Answer, shown: StoredRun | undefined): Block<string>[] {
   const { state, foundIn, runs, rate, why = "", needed } = answer;
   const ofScript = {
-    there: foundIn === undefined ? [`the bug showed again in run ${runs}; ${rateInWords(rate)}`] : [],
+    there:
+      foundIn === undefined ? [`the bug is still there: it showed in run ${runs}; ${rateInWords(rate)}`] : [],
     gone: [passesSentence(answer)],
     unknown: [why, ...(needed > 0 ? [passesInWords(answer)] : [])],
   };

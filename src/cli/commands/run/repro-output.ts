@@ -82,9 +82,10 @@ export function attemptLine(
 ): string {
   const which = scenario.broken === undefined ? "" : `${FORM_WORDS[form].doing}, `;
   const why = previous?.code ? `; attempt ${previous.number} ${failureOf(previous)}` : "";
-  return printable(
-    `${scenario.name}: ${which}${limit === undefined ? `run ${number}` : `attempt ${number} of at most ${limit}`}${why}`,
-  );
+  // A run that should pass is repeated only if it was inconclusive. "Attempt 1 of 3" would suggest that it may fail twice.
+  const isLimitShown = limit !== undefined && (form === "broken" || number > 1);
+  const count = isLimitShown ? `attempt ${number} of at most ${limit}` : `run ${number}`;
+  return printable(`${scenario.name}: ${which}${count}${why}`);
 }
 
 /** Completes a sentence that begins with the attempt. */
@@ -218,7 +219,8 @@ function lostIn(shown: readonly Shown[]): string[] {
   if (lost === undefined) return [];
   const named = lost.writes.slice(0, isVerbose() ? undefined : MOST_LOST).map(assignmentOf);
   const more = lost.count > named.length ? `, and ${lost.count - named.length} more (see the report)` : "";
-  return paragraph("Lost.", `${describeLoss(lost)}: ${named.join(", ")}${more}.`);
+  const legend = lost.writes.some(({ key }) => key !== "") ? " (key=value)" : "";
+  return paragraph("Lost.", `${describeLoss(lost)}${legend}: ${named.join(", ")}${more}.`);
 }
 
 /** Those of the run, and one on each misspelt checker. Some checkers have a verdict only if they fail. */

@@ -46,6 +46,12 @@ it.each(["latest --store kept", "kept/latest", "kept/latest/plan.json", "sent"])
   },
 );
 
+it("says which run a report is of, if the command names none", async () => {
+  const { out, err } = await call("report --store kept");
+  expect(out).toMatch(/^\S+report\.html\n$/);
+  expect(err).toMatch(/the run kept.register.\S+-seed1, which was INVALID/);
+});
+
 it("makes a run anew if a flag changes it, and then tests the fix", async () => {
   expect(await call('repro sent --set bug="" --trials 2')).toMatchObject({
     code: 2,

@@ -131,7 +131,7 @@ async function shrinkAndKeep(
 }
 
 export function shrinkingLine(best: Plan, cpuSeconds: number, budget: number): string {
-  return `shrinking  ${cpuSeconds.toFixed(0)} of ${budget} CPU-seconds  ${extent(best)}`;
+  return `shrinking the failing run  ${cpuSeconds.toFixed(0)} of ${budget} CPU-seconds  smallest so far: ${extent(best)}`;
 }
 
 /** Shrinks a run of a real cluster, and prints it. Undefined if it did not fail again. */
@@ -148,7 +148,9 @@ async function rerun(
     project(),
     { store: flags.store, budget },
     (tried, spent) =>
-      status.update(() => `shrinking  ${spent.toFixed(0)} of ${budget} seconds  trying ${extent(tried)}`),
+      status.update(
+        () => `shrinking the failing run  ${spent.toFixed(0)} of ${budget} seconds  trying ${extent(tried)}`,
+      ),
   ).finally(() => status.clear());
   const effort = `${counted(found.runs, "run")}, ${found.seconds.toFixed(0)} seconds`;
   if (found.shrunk !== undefined) printRun(found.shrunk, effort);

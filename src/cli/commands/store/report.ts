@@ -1,15 +1,18 @@
 /** `faultline report`: one HTML file to send, of a run, a history of any origin, a campaign or a finding. */
 
 import { existsSync, realpathSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
+import { unlessThrown } from "../../../../core/attempt.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { describeContents, describeLeftOut } from "../../../../reports/pages/pack.ts";
 import { writePage } from "../../../check/page.ts";
 import { type ReportFlags, writeReport } from "../../../check/report.ts";
 import { megabytes, pack, SIZE_LIMIT } from "../../../pack/pack.ts";
 import { campaignAt, findingIn, type Subject } from "../../../pack/subject.ts";
+import { RunDirectory } from "../../../store/run-directory.ts";
+import { readResult } from "../../../store/stored-json.ts";
 import { guardingHeap } from "../../heap-guard.ts";
 import { requestOf, withCheckFlags } from "../../options/history-flags.ts";
 import { givenOptions, olderSpelling, storeOption, warnIfGiven } from "../../options/options.ts";
@@ -67,9 +70,19 @@ export function reportCommand(): Command {
     if (subject !== undefined) return announce(writePack(subject, command));
     await guardingHeap(async () => {
       warnIfGiven({ "--max-size": flags.maxSize }, "the report of a run includes no other page");
-      announce(await writeReport(path, requestOf(flags)));
+      const page = await writeReport(path, requestOf(flags));
+      if (command.args.length === 0) nameNewest(path);
+      announce(page);
     })(path, flags, command);
   });
+}
+
+/** Says which run the link `latest` stands for. The run's folder is named after its workload and its time. */
+function nameNewest(latest: string): void {
+  const validity = unlessThrown(() => readResult(RunDirectory.open(latest).file("result")).validity);
+  const verdict = validity === undefined ? "" : `, which was ${validity.toUpperCase()}`;
+  const folder = relative(".", realpathSync(latest));
+  stderr.write(`${printable(`This is the report of the run ${folder}${verdict}.`)}\n`);
 }
 
 /** Standard output has only the path, so that a script can use it. */
@@ -96,8 +109,9 @@ function writePack(subject: Subject, command: Command): string {
   if (existsSync(output) && files.includes(realpathSync(output)))
     throw new UsageError(`--page: ${output} is one of the stored pages; name another file`);
   writePage(output, text, page === undefined ? undefined : "--page", subject.page);
+  const allowed = leftOut.length > 0 ? `; --max-size allows ${limit} MB` : "";
   const lines = [
-    `Packed ${describeContents(subject.name, files.length - 1)} into one file of ${megabytes(Buffer.byteLength(text))} that you can send; --max-size allows ${limit} MB.`,
+    `Packed ${describeContents(subject.name, files.length - 1)} into one file of ${megabytes(Buffer.byteLength(text))} that you can send${allowed}.`,
     ...leftOut.flatMap((each) => [
       `${describeLeftOut(each)}:`,
       ...each.pages.slice(0, NAMED).map((name) => `  ${name}`),
