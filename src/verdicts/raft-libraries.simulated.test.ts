@@ -54,6 +54,7 @@ it.each([
   ["rollback-crash.yaml", /Crash: n\d got SIGSEGV in configurationDecode/],
   ["overlapping-segments.yaml", /Crash: n\d .*cannot start: io: unexpected closed segment/],
   ["failed-append.yaml", /Majority unavailable: n\d is stuck/],
+  ["reused-index.yaml", /Replica divergence: .*n\d differs from the others in digest/],
 ])("repeats a library's bug with the plan %s", async (plan, headline) => {
   const { status, stdout } = await cli(`run --plan ${plan} --shrink-budget 0`);
   expect(status, stdout).toBe(1);
