@@ -23,7 +23,7 @@ export function figureOfComparison(comparison: Comparison): Promise<Html | undef
   const rest = shown.flat().length < all.length ? " The tables below have the rest." : "";
   return chartOf(
     shown.flatMap((changes, i) => panelsOf(goals[i] as string, changes)),
-    `A dot is a mean or a ratio of means, and its line is the confidence interval. The band is the margin of equivalence.${rest}`,
+    `A dot is a mean or a ratio of means, and its line is the confidence interval. Differences within the shaded band count as equivalent.${rest}`,
   );
 }
 

@@ -36,7 +36,15 @@ const MOST_OTHER_MILESTONES = 4;
 /** Calls on files within this time belong to one snapshot. */
 const ONE_SNAPSHOT: Nanos = 100e6;
 /** A database of pages resizes its file in order to grow, and deletes entries without resizing it. */
-const DATABASE_FILE: RegExp = /\.(?:b?bolt|boltdb|db|mdb|sqlite3?)$/i;
+const DATABASE_ENDINGS: readonly string[] = [
+  ".bolt",
+  ".bbolt",
+  ".boltdb",
+  ".db",
+  ".mdb",
+  ".sqlite",
+  ".sqlite3",
+];
 
 /** By the events of `logs.events` and of Raft's messages. */
 const EVENTS = new Map([
@@ -142,8 +150,9 @@ function logMilestones({ run, until }: Incident<Recording>, node: NodeId): Miles
   return all
     .filter((each) => each.node === node && each.time >= loaded && each.time <= until)
     .flatMap(({ kind, time, path }): Milestone | [] => {
+      const isDatabase = DATABASE_ENDINGS.some((ending) => String(path).endsWith(ending));
       // The same call also makes a file longer, and the trace does not have the sizes.
-      if (kind === TRUNCATED_FILE && !kinds.has("log-truncated") && !DATABASE_FILE.test(String(path)))
+      if (kind === TRUNCATED_FILE && !kinds.has("log-truncated") && !isDatabase)
         return { words: `resized the file ${shortPath(String(path))}`, time };
       if (kind === SNAPSHOT_FILE && !hasSnapshots) {
         const isNew = time - written > ONE_SNAPSHOT;

@@ -89,7 +89,7 @@ export function summaryOfSuite(
             [
               "the suite ran with ",
               span("code", overrides.join(" ")),
-              ", so it is compared only with runs that had the same flags",
+              ", so it is compared only with such runs",
             ],
           ]
         : []),

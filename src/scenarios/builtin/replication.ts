@@ -36,7 +36,7 @@ export const replicationScenarios: readonly NamedScenario[] = [
       "The nodes are partitioned into two halves. If half of the nodes count as a quorum, each side has a leader and acknowledges writes. When the partition heals, the leader with the higher term replaces the other side's data with its snapshot.",
     symptom: "Two writes are acknowledged with one revision, and later one of them is gone.",
     remedy:
-      "Require a strict majority, so that any two quorums intersect. Raft's pre-vote and check-quorum options cannot replace this rule. Data outside the cluster also needs a fencing token (see repro lock-outlived).",
+      "Require a strict majority, so that any two quorums intersect. Pre-vote and check-quorum cannot replace this rule. Data outside the cluster needs a fencing token (see repro lock-outlived).",
     workload: "register",
     // Each write has a key of its own, so no later write hides its loss from the final reads.
     workloadOptions: { keys: 1, opsPerKey: 1, read: 0, staleRead: 0, cas: 0 },
