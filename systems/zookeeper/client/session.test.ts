@@ -11,14 +11,14 @@ const znode = (data, version) => [text(data), long(1n), long(2n), Buffer.alloc(1
 const notification = response(-1, 0, int(3), int(3), text("/a"));
 
 /** Each step is the answer to one request: bytes, or a function of the socket. */
-async function serve(steps, requestTimeoutMs = 60_000) {
+async function serve(steps, requestTimeoutMs = 60_000, credentials = undefined) {
   const sockets = [];
   const server = net.createServer((socket) => {
     sockets.push(socket.on("error", () => {}));
-    socket.on("data", () => {
+    socket.on("data", (request) => {
       const step = steps.shift();
       if (Buffer.isBuffer(step)) socket.write(step);
-      else step?.(socket);
+      else step?.(socket, request);
     });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -26,12 +26,15 @@ async function serve(steps, requestTimeoutMs = 60_000) {
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  return connect({
-    address: "127.0.0.1",
-    port: server.address().port,
-    requestTimeoutMs,
-    sessionTimeoutMs: 600_000,
-  });
+  return connect(
+    {
+      address: "127.0.0.1",
+      port: server.address().port,
+      requestTimeoutMs,
+      sessionTimeoutMs: 600_000,
+    },
+    credentials,
+  );
 }
 
 it("counts the notifications before a response, and not those behind it, however the bytes are split", async () => {
@@ -63,6 +66,15 @@ it.each([
   const session = await serve([granted(600_000), response(1, code)]);
   await expect(session.set("/a", "x")).rejects.toMatchObject({ message, definite });
   expect(session.isOpen).toBe(true);
+});
+
+it("tells a server the last zxid that a resumed session has seen", async () => {
+  const seen = [];
+  const greet = (socket, request) => seen.push(request.readBigInt64BE(8)) && socket.write(granted(600_000));
+  const session = await serve([greet, response(1, 0, text("/a"))]);
+  await session.create("/a", "");
+  await serve([greet], 60_000, session.credentials);
+  expect(seen).toEqual([0n, 1n]);
 });
 
 it("reports an expired session, and a silent server", async () => {

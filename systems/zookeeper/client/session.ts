@@ -10,6 +10,11 @@ import { type Address, Wire } from "./wire.ts";
 export interface Credentials {
   readonly id: bigint;
   readonly password: Buffer;
+  /**
+   * The last change that the session has seen. A server that lacks that change closes the connection. Without it, a former
+   * leader that has never heard of the session would call the session expired.
+   */
+  readonly lastZxid?: bigint;
 }
 
 interface Stat {
@@ -69,11 +74,19 @@ const NEW: Credentials = { id: 0n, password: Buffer.alloc(16) };
 /** Opens a session, or resumes one. Rejects with the KeeperError SESSIONEXPIRED if that is too late. */
 export async function connect(
   settings: SessionSettings,
-  { id, password }: Credentials = NEW,
+  { id, password, lastZxid = 0n }: Credentials = NEW,
 ): Promise<Session> {
   const wire = new Wire(settings, settings.requestTimeoutMs);
-  // The protocol's version, and the last zxid seen.
-  const fields = [int(0), long(0n), int(settings.sessionTimeoutMs), long(id), sized(password), bool(false)];
+  wire.lastZxid = lastZxid;
+  // The first field is the protocol's version.
+  const fields = [
+    int(0),
+    long(lastZxid),
+    int(settings.sessionTimeoutMs),
+    long(id),
+    sized(password),
+    bool(false),
+  ];
   const { timeoutMs, credentials } = await wire.handshake(fields, (body) => {
     body.int();
     return { timeoutMs: body.int(), credentials: { id: body.long(), password: body.sized() } };
@@ -100,7 +113,9 @@ function sessionOn(wire: Wire, credentials: Credentials, timeoutMs: number, root
   wire.keepAlive(timeoutMs / 3);
   const nothing = (): void => {};
   return {
-    credentials,
+    get credentials() {
+      return { ...credentials, lastZxid: wire.lastZxid };
+    },
     timeoutMs,
     get isOpen() {
       return wire.isOpen;

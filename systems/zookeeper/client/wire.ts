@@ -30,6 +30,8 @@ interface Pending {
 export class Wire {
   /** Called in the order of the wire: after every earlier response was read, and before any later one. */
   onNotification: (path: string) => void = () => {};
+  /** The highest zxid in the responses so far. */
+  lastZxid: bigint = 0n;
   readonly #socket: net.Socket;
   readonly #timeoutMs: number;
   readonly #pending: Pending[] = [];
@@ -108,8 +110,7 @@ export class Wire {
     let code = 0;
     if (oldest === undefined || oldest.xid !== undefined) {
       const xid = frame.int();
-      // The server's last zxid.
-      frame.long();
+      const zxid = frame.long();
       code = frame.int();
       if (xid === PING) return;
       if (xid === NOTIFICATION) {
@@ -119,6 +120,7 @@ export class Wire {
         return;
       }
       if (oldest?.xid !== xid) throw new Error(`response ${xid} is out of order`);
+      if (zxid > this.lastZxid) this.lastZxid = zxid;
     }
     if (code === 0) oldest.resolve(frame);
     else oldest.reject(new KeeperError(code));

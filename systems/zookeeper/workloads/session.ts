@@ -102,10 +102,10 @@ function open(server: Server, sessions: Sessions): Client<SessionSignature> {
       open: (id) =>
         writing(async () => {
           const opened = await server.connect().catch(notSent);
-          const { credentials, timeoutMs } = opened;
+          const { timeoutMs } = opened;
           sessions.timeoutMs = Math.max(sessions.timeoutMs, timeoutMs);
           await opened.create(`${PARENT}/${id}`, "", "ephemeral").finally(() => opened.abandon());
-          sessions.credentials.set(id, credentials);
+          sessions.credentials.set(id, opened.credentials);
           return { timeoutMs };
         }),
       resume: (id) =>
