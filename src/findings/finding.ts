@@ -80,6 +80,8 @@ export interface TrackedFinding {
   readonly explanation?: readonly string[];
   /** The positions in `explanation` of the steps that a short verdict may leave out, most important first. */
   readonly lesserSteps?: readonly number[];
+  /** What a node kept repeating while the store did not serve, in words. */
+  readonly livelock?: string;
   /** The conditions under which it occurs, in words; "" if none are known. */
   readonly needs: string;
   /** True if experiments confirmed all of `needs`. */

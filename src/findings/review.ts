@@ -147,6 +147,7 @@ export async function reviewFindings(
     const tracked = {
       ...trackedOf(bug, record, scope, session),
       ...figure?.account,
+      ...(figure?.notes.livelock && { livelock: figure.notes.livelock }),
       ...(lines && { script: withNotes(lines, figure?.notes) }),
       ...(shrunk && { shrunk }),
       ...(stored && { stored }),

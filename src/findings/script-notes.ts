@@ -22,6 +22,8 @@ export interface ScriptNotes {
   readonly comments: readonly string[];
   /** Where threads stood still, and for how long. */
   readonly stalls?: readonly string[];
+  /** What a node kept repeating during the outage. The comments say so too. */
+  readonly livelock?: string;
 }
 
 /** The `lines` end with the steps of the run that the notes are of. The notes become comments of YAML. */
@@ -55,13 +57,15 @@ export function notesOn(story: Story): ScriptNotes {
   const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
   const unreached = steps.length - 1 - (lastStepIn(trace) ?? Infinity);
   const stalls = describeStalls(trace);
-  const [livelock] = result?.livelocks ?? [];
+  const [loop] = result?.livelocks ?? [];
+  const livelock = loop && isOutage(story) ? describeLivelock(loop) : undefined;
   return {
+    ...(livelock && { livelock }),
     ...(stalls.length > 0 && { stalls }),
     ...(unreached > 0 && { unreached }),
     ...(wrong && { step: { later: steps.length - 1 - positionOf(wrong), comment } }),
     comments: [
-      ...(livelock && isOutage(story) ? [`livelock: ${describeLivelock(livelock)}`] : []),
+      ...(livelock ? [`livelock: ${livelock}`] : []),
       ...senders.filter((each) => each !== reply).map(describeSender),
       ...topFramesOf(story)
         .slice(0, 2)

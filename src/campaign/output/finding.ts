@@ -22,10 +22,18 @@ export function toneOfFinding(finding: Parameters<typeof labelOf>[0]): Validity 
 
 /** The lines under its headline. The first has its signature. */
 export function factsOf(finding: Shown): [string, ...string[]] {
-  const { signature, notes = [], stored, shrunk } = finding;
+  const { signature, notes = [], stored, shrunk, livelock, script } = finding;
+  // A script has the livelock as a comment.
+  const loop = livelock && !script ? [`livelock: ${livelock}`] : [];
   const unrepeated = shrunk?.nondeterminism ?? stored?.nondeterminism ?? [];
   const extent = extentOf(finding);
-  return [`${signature}${extent && `: ${extent}`}`, ...[unrepeated].flat(), ...remarksOn(finding), ...notes];
+  return [
+    `${signature}${extent && `: ${extent}`}`,
+    ...loop,
+    ...[unrepeated].flat(),
+    ...remarksOn(finding),
+    ...notes,
+  ];
 }
 
 export function commandsOf({
