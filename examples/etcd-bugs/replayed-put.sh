@@ -8,5 +8,6 @@ sleep 1 # etcd commits its store every 100 ms.
 kill -KILL "${pids[2]}"
 sleep 0.5
 launch 2
-value() { on "$1" get k --print-value-only; }
+# If n2 was the leader, etcdctl may log a warning before it retries the read.
+value() { on "$1" get k --print-value-only | grep --invert-match '^{"level":"warn"'; }
 shows "n1 '', n2 'v', n3 ''" "after a restart of n2, the key holds: n1 '$(value 1)', n2 '$(value 2)', n3 '$(value 3)'"
