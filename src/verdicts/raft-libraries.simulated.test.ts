@@ -75,6 +75,6 @@ it("finds within a recovery that a former leader of hashicorp/raft installs snap
   const { status, stdout } = await cli(`${HUNT} --faults partition,snapshot --set trailingEntries=40`);
   expect(status, stdout).toBe(1);
   expect(stdout.replace(/\s+/g, " ")).toMatch(
-    /n\d installed snapshots \d+ times in \d+ s, and never caught up/,
+    /(n\d) is stuck.* \1 installed snapshots \d+ times in \d+ s, and never caught up/,
   );
 });

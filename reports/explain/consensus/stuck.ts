@@ -44,7 +44,18 @@ export function stuckIn(incident: Incident<Recording>): Stuck | undefined {
     ({ begin, end, bound }) => begin.time <= incident.until && end.time - begin.time >= bound,
   );
   const majority = failedMajorityOf(incident) ?? failedTurn?.entry;
-  return majority && (laggardOf(incident, majority) ?? bystanderOf(incident, majority));
+  if (majority === undefined) return laggardOf(incident, bareMajorityIn(incident));
+  return laggardOf(incident, majority) ?? bystanderOf(incident, majority);
+}
+
+/** The nodes that a script's faults left during the outage. It is empty unless a majority needed every one of them. */
+function bareMajorityIn({ scene: { spans, nodes }, from, until }: Incident<Recording>): readonly NodeId[] {
+  const middle = (from + until) / 2;
+  const away = spans.flatMap((span) =>
+    span.from <= middle && span.until >= middle ? awayIn(span, nodes) : [],
+  );
+  const rest = nodes.filter((node) => !away.includes(node));
+  return away.length > 0 && rest.length === Math.floor(nodes.length / 2) + 1 ? rest : [];
 }
 
 export function stuckStep({ node, evidence }: Stuck, { from, until }: Incident<Recording>): Row {
