@@ -16,6 +16,8 @@ const PROTOTYPE: object = Object.create(fs.Stats.prototype);
 for (const name of ["atime", "mtime", "ctime", "birthtime"].filter((each) => `${each}Instant` in PROTOTYPE))
   Object.defineProperty(PROTOTYPE, `${name}Instant`, {
     get() {
+      // Node can be built without Temporal, and its own getter then throws the right error.
+      if (!("Temporal" in globalThis)) return Reflect.get(fs.Stats.prototype, `${name}Instant`, this);
       const { Instant } = Reflect.get(current.loop?.globals ?? globalThis, "Temporal");
       return new Instant(this[`${name}Ns`] ?? nanosecondsOf(this[`${name}Ms`]));
     },

@@ -78,6 +78,12 @@ fs.writeSync(1, "by descriptor\n");
 fs.writeFileSync("timed", "");
 fs.utimesSync("timed", 1, 2.5);
 for (const bigint of [false, true]) {
-  const { atimeInstant, mtimeInstant } = fs.statSync("timed", { bigint });
-  console.log(String(atimeInstant), String(mtimeInstant), mtimeInstant && mtimeInstant instanceof Temporal.Instant);
+  try {
+    const { atimeInstant, mtimeInstant } = fs.statSync("timed", { bigint });
+    console.log(String(atimeInstant), String(mtimeInstant), mtimeInstant && mtimeInstant instanceof Temporal.Instant);
+  } catch (error) {
+    // Node can be built without Temporal.
+    if (error.code !== "ERR_NO_TEMPORAL") throw error;
+    console.log(error.message);
+  }
 }
