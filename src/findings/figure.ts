@@ -54,8 +54,13 @@ function only(patterns: readonly Pattern[], run: FinishedRun): FinishedRun {
   if (own === undefined) return run;
   const others = all.filter((each) => each !== own);
   const rest = without(partsOf({ result, history }, others), result);
+  // A comparison of the replicas that has found no bug may still show which node is stuck.
   const verdicts = rest.verdicts.filter(
-    ({ checker }) => isInvariant(own.failure) || checker === own.failure.checker || checker === DURABILITY,
+    ({ checker, validity }) =>
+      isInvariant(own.failure) ||
+      checker === own.failure.checker ||
+      checker === DURABILITY ||
+      (checker === "final-state" && validity === "valid"),
   );
   return { ...run, result: { ...rest, verdicts } };
 }
