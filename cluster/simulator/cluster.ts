@@ -99,6 +99,8 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     // Between two leaders there is none, whichever node was last seen to serve.
     if (terms !== undefined)
       return terms.some((term) => term !== undefined) ? this.search.claimed(live, terms) : [];
+    // A paused node cannot answer, and waiting for its answer would delay the caller, which may be about to resume it.
+    const running = live.filter((node) => machines.state(node) === "running");
     const handles = live.map((node) => machines.handle(node) as NodeHandle | null | undefined);
     const leaders = handles.some((handle) => handle?.leads !== undefined)
       ? this.search.claimed(
@@ -110,7 +112,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
             live,
             live.map((node) => isLastElected(machines, node)),
           )
-        : await this.search.among(live, (node) =>
+        : await this.search.among(running, (node) =>
             this.#attempt(node, (context) => machines.service(node).definition.leads?.(context)),
           );
     for (const node of leaders.filter((each) => isOnlyAsked(machines.service(each))))
