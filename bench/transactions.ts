@@ -5,8 +5,7 @@
  *   npm run bench -- transactions [TRANSACTIONS ...]
  *
  * Each case runs in a process of its own. CPU is that of the check alone, all threads; memory is the peak of the
- * process, the history included. Beside it is what Elle needed for a history of this shape on such a machine (two
- * cores, JVM, a cold start; its README says 100,000 to 160,000 transactions a second on a large one).
+ * process, the history included.
  */
 import { spawnSync } from "node:child_process";
 import { argv, cpuUsage, execPath, resourceUsage, stdout } from "node:process";
@@ -22,17 +21,6 @@ interface Case {
   readonly isolation: Isolation;
   readonly transactions: number;
 }
-
-/** CPU-seconds and gigabytes of Elle, where it was measured. */
-const elle: { readonly [name: string]: string } = {
-  "list-append strict-serializable 10000": "1.5 s, 0.34 GB",
-  "list-append strict-serializable 100000": "8.8 s, 1.3 GB",
-  "list-append strict-serializable 1000000": "83 s, 6.9 GB",
-  "list-append snapshot-isolation 100000": "12.2 s, 2.5 GB",
-  "list-append prefix 10000": "4.1 s, 0.4 GB, gives up searching",
-  "rw-register strict-serializable 100000": "11.8 s, 2.3 GB",
-  "rw-register strict-serializable 1000000": "72 s, 8.3 GB",
-};
 
 const STEPS = 20_000_000;
 
@@ -51,7 +39,7 @@ function measure(one: Case): void {
   const cpu = ((user + system) / 1e6).toFixed(2);
   const memory = (resourceUsage().maxRSS / 1e6).toFixed(2);
   stdout.write(
-    `${nameOf(one).padEnd(48)} ${cpu.padStart(6)} CPU-s ${memory.padStart(5)} GB  ${String(share).padStart(3)} % committed  ${found === "" ? "nothing found" : found}  (Elle: ${elle[nameOf(one)] ?? "not measured"})\n`,
+    `${nameOf(one).padEnd(48)} ${cpu.padStart(6)} CPU-s ${memory.padStart(5)} GB  ${String(share).padStart(3)} % committed  ${found === "" ? "nothing found" : found}\n`,
   );
 }
 
