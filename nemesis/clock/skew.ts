@@ -15,7 +15,7 @@ export const skews = ["jump-forward", "jump-back", "strobe", "drift"] as const;
 export const clock: Fault = spanFault({
   name: "clock",
   effect: "degraded",
-  summary: "clock skew: wall clocks jump and strobe, all clocks drift",
+  summary: "skews clocks: the time of day jumps once or back and forth, and clocks run fast or slow",
   needs: ["clocks"],
   colour: "#2e86ab",
   draw: (random, options) => ({

@@ -12,7 +12,8 @@ import { spanFault, total } from "../spans.ts";
 
 export const depose: Fault = spanFault({
   name: "depose",
-  summary: "pauses and isolates the leader, and resumes it for its readers once a new leader commits",
+  summary:
+    "pauses and isolates the leader, and lets clients read from it again after a new leader has committed",
   needs: ["events", "links", "processes"],
   awaits: sourcesOf([FIRST_COMMIT]),
   leastNodes: 3,

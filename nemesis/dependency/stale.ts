@@ -89,7 +89,7 @@ const demote = spanFault({
 
 const newAddress = spanFault({
   name: "new-address",
-  summary: "the name of a dependency gets a new address, and the old one refuses those who had looked it up",
+  summary: "moves a dependency to a new IP address; callers that cached the old address are refused",
   colour: "#1a5276",
   needs: ["traffic"],
   stretch: 0,

@@ -197,8 +197,12 @@ export const reset: Fault = spanFault({
 });
 
 export const connectionFaults: readonly Fault[] = [
-  lost("request", "resets a connection in place of a request, which never arrives", "#e59866"),
-  lost("reply", "resets a connection in place of a reply: the request was applied", "#ba4a00"),
+  lost("request", "resets a connection before a request arrives, so the request is never applied", "#e59866"),
+  lost(
+    "reply",
+    "resets a connection after a request was applied, so the caller never gets the reply",
+    "#ba4a00",
+  ),
   lateReply,
   slowdown,
   outage,

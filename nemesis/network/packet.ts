@@ -77,7 +77,7 @@ export const packetFaults: readonly Fault[] = [
   ),
   packetFault(
     "loss",
-    "drops packets; streams retransmit",
+    "drops packets, which delays TCP connections until they have sent the packets again",
     "#b7950b",
     (random) => ({ loss: random.pick([0.05, 0.2, 0.5]) }),
     (value) => aimed(value, ms(value.delayMs ?? 200)) ?? { loss: Number(value.loss) },
@@ -107,14 +107,14 @@ export const packetFaults: readonly Fault[] = [
   ),
   packetFault(
     "corrupt",
-    "corrupts messages; streams break",
+    "corrupts messages, which breaks the connections that carry them",
     "#6e2c00",
     (random) => ({ corrupt: random.pick([0.01, 0.1]) }),
     (value) => aimed(value) ?? { corrupt: Number(value.corrupt) },
   ),
   packetFault(
     "hold",
-    "streams stall, then deliver their backlog in order",
+    "holds back the data on connections, and later delivers all of it in order",
     "#5d6d7e",
     () => ({}),
     () => ({ hold: true }),

@@ -196,7 +196,7 @@ async function anyLeader(cluster: Cluster<unknown>, random: Random, nodes = clus
 export const partition: Fault = spanFault({
   name: "partition",
   effect: "cut",
-  summary: "partitions the network: halves, one node, a bridge, rings, one-way, around the leader",
+  summary: "cuts network links, for example between two halves of the cluster or around the leader",
   needs: ["links"],
   leastNodes: 2,
   colour: "#e8a33d",

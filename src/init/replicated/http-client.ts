@@ -105,7 +105,7 @@ export function httpClientOf(routes: Routes): Client {
         ? [
             [
               "followers",
-              `they respond with ${statuses.join(" or ")}. If such a write never takes effect, give it { fail: [${statuses.join(", ")}] }`,
+              `they respond with ${statuses.join(" or ")}. If a refused write never takes effect, add this option to the client's writes: { fail: [${statuses.join(", ")}] }`,
             ] as const,
           ]
         : []),

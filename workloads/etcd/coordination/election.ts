@@ -41,7 +41,8 @@ type Turn = {
 
 export const election: WorkloadFactory<KvApi> = {
   name: "election",
-  summary: "campaigns, proclaims, resigns and observes: one leader at a time, one per term",
+  summary:
+    "clients elect a leader among themselves: there is at most one leader at a time, and one in each term",
   swarm: { options: { ttl: [1, 2, 2, 5], patienceMs: [200, 3_000, 3_000], steps: [1, 4, 10] } },
   create({ options, concurrency, timeout }) {
     const parsed = parseOptions("election", Options, options);

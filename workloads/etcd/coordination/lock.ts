@@ -72,7 +72,8 @@ type Turn =
 
 export const lock: WorkloadFactory<KvApi> = {
   name: "lock",
-  summary: "a lock on a lease: mutual exclusion, increasing fencing tokens, no lost update",
+  summary:
+    "takes a lock that has a lease: one client holds it at a time, fencing tokens increase, and no update is lost",
   swarm: {
     weight: 3,
     options: {

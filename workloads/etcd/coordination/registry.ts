@@ -61,7 +61,8 @@ type Instance = {
 
 export const registry: WorkloadFactory<KvApi> = {
   name: "registry",
-  summary: "registers instances of a service under leases and discovers them: none vanishes, none lingers",
+  summary:
+    "registers instances of a service under leases and discovers them: live instances stay listed, and expired ones do not",
   swarm: { options: { maxTtl: [2, 5], renewals: [1, 6] } },
   create(run) {
     const { options, concurrency } = run;

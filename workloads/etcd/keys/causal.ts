@@ -25,7 +25,8 @@ const Options = z.strictObject({
 
 export const causal: WorkloadFactory<KvApi> = {
   name: "causal",
-  summary: "reads and writes a few keys: session guarantees, and no effect without its causes",
+  summary:
+    "reads and writes a few keys: a client sees its own writes, and sees no write without the writes that it depends on",
   swarm: { weight: 0.5, options: { keys: [2, 4], serializable: [false, true] } },
   create({ options, nodes }) {
     const { keys, reads, serializable } = parseOptions("causal", Options, options);

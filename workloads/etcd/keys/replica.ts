@@ -37,7 +37,7 @@ type Memory = { readonly values: number; readonly head: number; readonly compact
 
 export const replica: WorkloadFactory<KvApi> = {
   name: "replica",
-  summary: "writes keys and reads every node's store hash: equal at equal revisions",
+  summary: "writes keys and reads a hash of each node's data: nodes at the same revision have the same hash",
   narrow: { every: 1 },
   revisions: ["revision", "at"],
   swarm: { weight: 0.5, options: { keys: [2, 10, 50], every: [1, 10] } },

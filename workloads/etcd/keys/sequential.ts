@@ -31,7 +31,8 @@ interface Memory {
 
 export const sequential: WorkloadFactory<KvApi> = {
   name: "sequential",
-  summary: "writes parts in order, reads them backwards: no later part without the earlier",
+  summary:
+    "writes keys in order and reads them backwards: a client that sees a later key also sees the earlier keys",
   swarm: { weight: 0.5, options: { parts: [2, 5] } },
   create({ options }) {
     const { parts, reads } = parseOptions("sequential", Options, options);

@@ -58,7 +58,8 @@ type Memory = {
 
 export const snapshot: WorkloadFactory<KvApi> = {
   name: "snapshot",
-  summary: "backs up all keys under load, restores them and reads them again: one revision, and nothing lost",
+  summary:
+    "backs up all keys under load, restores them and reads them again: the backup holds all data of one revision",
   narrow: { page: 1 },
   swarm: { options: { keys: [5, 20], page: [1, 5], compactions: [0, 0.02, 0.1] } },
   create({ options, concurrency }) {

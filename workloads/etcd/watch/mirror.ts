@@ -59,7 +59,8 @@ const LOOK: Call<MirrorSignature> = { f: "look", value: null };
 
 export const mirror: WorkloadFactory<KvApi> = {
   name: "mirror",
-  summary: "caches kept by list and watch equal the store at their revision",
+  summary:
+    "clients cache keys by listing and then watching them: each cache equals the store at the same revision",
   swarm: {
     options: {
       keys: [2, 10],
