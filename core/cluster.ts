@@ -292,7 +292,10 @@ export type MemberChanges = Partial<Pick<Members, "list" | "add" | "remove">>;
 export type Transfers = Pick<Members, "transferLeader">;
 
 export interface Admin {
-  /** Compacts the store's history at its head minus `keep` revisions. If `isShared`, another tenant writes first. */
+  /**
+   * Discards the store's old revisions, up to the current revision minus `keep`. If `isShared` is true, an unrelated
+   * write first raises the current revision, as if another application used the same store.
+   */
   compact(keep: number, isShared?: boolean): Promise<Json>;
 }
 
@@ -324,7 +327,7 @@ export interface Maintenance {
 }
 
 export interface Snapshots {
-  /** Makes the node snapshot its state machine and drop its log before it. */
+  /** Makes the node take a snapshot, and discard the log entries that the snapshot covers. */
   take(node: NodeId): Promise<Json>;
 }
 

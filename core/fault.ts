@@ -112,7 +112,11 @@ export interface Fault {
    * declares nothing is taken for one that may stop the whole system.
    */
   readonly effect?: FaultEffect | undefined;
-  /** For a fault that waits for an event which a healthy cluster does not have: another fault that causes the event. */
+  /**
+   * The name of another fault that causes the event which this fault waits for. For example, `transfer` causes an
+   * election, which a healthy cluster would not hold. A hunt that chooses this fault adds the other fault too, if that
+   * fault is available.
+   */
   readonly provokedBy?: string | undefined;
   /** The events that the fault waits for. A system has to report one of them. */
   readonly awaits?: readonly string[] | undefined;

@@ -7,13 +7,19 @@ export interface Omission {
   readonly what: string;
   /** The reason, as a clause that also suits a list of such things: "the time ran out". */
   readonly why: string;
-  /** What holds for this one alone, such as an operation's error. */
+  /** A detail that omissions with the same reason do not share, such as the error of one operation. */
   readonly detail?: string;
   /** A sentence that says how to cover it. It may also be just the flag, command or declaration that would. */
   readonly remedy?: string;
-  /** Set for a bound of the method, which no setting moves. A terminal leaves it to the page. */
+  /**
+   * True if the omission is a limit of the testing method itself, so that a larger budget would not remove it. The
+   * report lists such an omission, but the short summary in the terminal does not.
+   */
   readonly isFixed?: boolean;
-  /** Set if all of `what` is missing. A campaign then drops the omission once any of its runs has checked that. */
+  /**
+   * Says what kind of thing `what` names, and is set only if the run did not check that thing at all. A campaign drops
+   * the omission if any of its other runs has checked the same thing.
+   */
   readonly kind?: Checked["kind"];
 }
 
@@ -26,7 +32,10 @@ export interface Checked {
   readonly what: string;
   /** How many items the checker checked, calls succeeded, injections of the fault took effect, or cases were checked. */
   readonly count: number;
-  /** Set for a fault. Earlier releases have none, and counted its visible effects instead. */
+  /**
+   * For a fault, this field says that `count` counts injections. The field is missing in the results of earlier
+   * releases, where `count` is the number of the fault's visible effects.
+   */
   readonly unit?: "injections";
   readonly kind: "checker" | "operation" | "fault" | "case";
 }

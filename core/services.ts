@@ -9,15 +9,18 @@ export interface ServiceNodes {
   readonly nodes: readonly NodeId[];
   /** The services that this one connects to. They are ready before it first starts. */
   readonly dependsOn: readonly string[];
-  /** Those of them whose every node's address is given to its program. */
+  /** The services in `dependsOn` for which this service's program is given the address of every node. */
   readonly knowsAllOf?: readonly string[];
   /** "majority" if it serves while a minority of its nodes is broken. */
   readonly quorum?: "all" | "majority" | undefined;
-  /** True if it says which of its nodes leads. */
+  /** True if the service declares `leads`, so that Faultline can ask which of its nodes is the leader. */
   readonly hasLeader?: boolean;
   /** The abilities that the backend has for other services but not for this one, each with the reason. */
   readonly lacks?: { readonly [ability: string]: string | undefined };
-  /** The abilities that its own `admin`, `versions` and events provide. A fault that needs one stays within it. */
+  /**
+   * The abilities, such as taking snapshots, that come from this service's own `admin`, `versions` and events. A fault
+   * that uses such an ability acts on the nodes of this service only.
+   */
   readonly abilities?: readonly Ability[];
   readonly standIn?: StandIn | undefined;
 }

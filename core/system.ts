@@ -20,10 +20,14 @@ export interface ClientContext<Options = unknown> {
   addressOf(node: NodeId): string;
   /** How long a request may take. */
   readonly timeout: Nanos;
+  /** How long a request may take, in milliseconds. `timeout` is the same limit in nanoseconds. */
   readonly timeoutMs: number;
   readonly options: Options;
   readonly plan: Plan;
-  /** The process of the history that uses this client; undefined for probes and setup. */
+  /**
+   * The number of the logical client (a "process", as in Jepsen) under which the history records this client's
+   * operations. The value is undefined for calls that the history does not record, such as `ready` and `setup`.
+   */
   readonly process: Process | undefined;
   readonly runtime: Runtime;
   /** The simulator's network; undefined on real backends. */
@@ -67,8 +71,8 @@ export interface Bug {
   readonly name: string;
   readonly summary: string;
   /**
-   * The workload that exposes the bug. With this field or `plan`, `hunt BUG` and `zoo` aim at the bug; otherwise they
-   * search blindly.
+   * The workload that exposes the bug. If this field or `plan` is set, `faultline hunt BUG` and `faultline zoo` search
+   * with that workload and plan. If neither is set, they vary workloads and faults as they would for an unknown bug.
    */
   readonly workload?: string;
   /** Other fields that a plan needs to expose the bug: faults, nodes, options. */
@@ -98,16 +102,22 @@ export interface SystemBase<Options = unknown> {
   readonly durable?: boolean;
   /** Throws UsageError if the plan asks for what the system cannot do, on any backend. */
   check?(plan: Plan, options: Options): void;
-  /** Returns lines for the output that say where these options are kinder than the stock settings. */
+  /**
+   * Returns notes that are shown with a run's verdict. Use them to warn that these options make the system safer than
+   * its usual configuration, so that a pass may not hold in production. For example, the built-in Redis notes when its
+   * persistence keeps writes that a default Redis loses in a crash.
+   */
   remarks?(options: Options): readonly string[];
   /**
-   * Resolves if the node serves clients, and rejects otherwise. The default is a read through the workload's client,
-   * which followers may refuse.
+   * Tests whether a node is ready: resolve if the node serves clients, and reject otherwise. Faultline repeats the call
+   * while it waits for the node. Without this function, Faultline tries a read through the workload's client. In a
+   * replicated store where only the leader serves reads, a follower that responds with a refusal also counts as ready.
    */
   ready?(context: ClientContext<Options>): Promise<unknown>;
   /**
-   * Prepares the system, for example by creating a schema. It runs once against the first node when all nodes are up,
-   * and again if it rejects.
+   * Prepares the system, for example by creating a schema. Faultline calls this function when all nodes have started,
+   * before the workload begins. The context is that of the first node that clients connect to. If the promise rejects,
+   * Faultline retries until the boot times out, so the function must be safe to repeat.
    */
   setup?(context: ClientContext<Options>): Promise<unknown>;
   /**

@@ -131,7 +131,10 @@ export interface Workload<S extends Signature, Api> {
    * @hidden
    */
   readonly lacksWrites?: boolean | undefined;
-  /** Whether nobody wrote the operation by hand, so that a run may be valid although it never succeeded. */
+  /**
+   * Returns true if the operation `f` was generated, for example from an OpenAPI document. A run can be valid although
+   * some generated operations never succeed, as long as at least half of them do.
+   */
   isGenerated?(f: string): boolean;
   /** What the workload leaves out, for the scope of the verdict. It is called when the run has ended. */
   omissions?(): Omissions;

@@ -20,8 +20,10 @@ export const targets = [
 export type Target = (typeof targets)[number];
 
 /**
- * Returns the plan's target, which may also name a node, a region or a service, or else draws one of `usual`. In a
- * system of services, a drawn target stays within one service: "api:one", "etcd:leaders", "db".
+ * Chooses the target of a fault, which says what nodes the fault hits. If the plan sets a target, such as "leaders", a
+ * node or a region, that target is returned. Otherwise the target is drawn from `usual`. In a system of services, a
+ * drawn target covers only one service, as in "api:one", or "db" for a service with one node. If the plan's target is a
+ * service, the target is drawn within that service.
  *
  * @example
  * const draw = (random: Random, options: FaultOptions) => ({ target: drawTarget(random, options, targets) });

@@ -25,7 +25,13 @@ import { withComposeServices } from "./compose.ts";
 import { type Connected, type Connecting, withConnections, withHttp } from "./connect.ts";
 import { withNamedErrors } from "./hooks/settings.ts";
 
-/** A system under test, as {@link defineSystem} returns it. */
+/**
+ * A system under test, as {@link defineSystem} returns it.
+ *
+ * @property tls Returns the certificates that a client needs if the first of `ports` speaks TLS with these options, and
+ * undefined otherwise. `http`, `ready` and the built-in clients then connect with TLS. Return `{}` for a server that
+ * asks for no client certificate.
+ */
 export interface SystemDefinition<Options = unknown>
   extends SimulatedSystem<Options>,
     SearchableSystem<Options>,
@@ -39,7 +45,11 @@ export interface SystemDefinition<Options = unknown>
   readonly clients: Clients<Options>;
   /** The system's own workloads, made by {@link defineWorkload}. The first is the default. */
   readonly workloads?: readonly WorkloadFactory<unknown>[];
-  /** Replacements for backends, by the backend's name, for a system that runs its nodes itself. */
+  /**
+   * Lets a system start its nodes with its own code. Each key is the name of a backend, such as "processes". When a
+   * plan selects that backend, Faultline calls the function and uses the result instead of the built-in backend. The
+   * function's argument `connect` opens the workload's client for one node.
+   */
   readonly places?: {
     readonly [backend: string]: <Api>(connect: (context: ClientContext) => Api) => Place<Api>;
   };
@@ -62,7 +72,12 @@ type DeclaredAdmin<Options, Context> =
       readonly [name: string]: ((context: Context & RequestInput) => unknown) | object | undefined;
     });
 
-/** The argument of {@link defineSystem}. Its functions get the addresses of the services, whose names are `Name`. */
+/**
+ * The argument of {@link defineSystem}. Its functions get the addresses of the services, whose names are `Name`.
+ *
+ * @property clientDefaults A function that returns the environment variables (`env`) and the `flags` with which a
+ * command-line client, such as `psql`, reaches a node. `replay --exec` applies them to the command that you give it.
+ */
 export interface SystemDescription<Options = unknown, Name extends string = string, Connection = unknown>
   extends Omit<SystemDefinition<Options>, "services" | "clients" | "admin">,
     Connecting<Options, NoInfer<Name>, Connection> {

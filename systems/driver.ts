@@ -19,8 +19,10 @@ export interface Driver<Module> {
 }
 
 /**
- * Loads the npm package `name` on demand, from beside Faultline or else from the working directory. `version` is the
- * range that the error recommends, and `oldest` is the first version that works.
+ * Makes a loader for the npm package `name`, which is imported at the first call of `load()`. The loader looks for the
+ * package first from where Faultline is installed, and then from the working directory. If the package is missing, or
+ * older than the version `oldest`, the loader fails with a UsageError that recommends `npm install NAME@VERSION`.
+ * `version` is the version range in that command.
  *
  * @example
  * const pg = optionalDriver<typeof import("pg")>("pg", "8", "8.11");

@@ -6,7 +6,10 @@ import type { SystemBase } from "../../core/system.ts";
 import type { SystemOfServices } from "../services/definition.ts";
 
 export interface AttachedSystem<Options = unknown> extends SystemOfServices<Options> {
-  /** The running cluster for `--place attached`. A system that has one needs no `program`. */
+  /**
+   * Describes a cluster that is already running, which Faultline tests if you pass `--place attached`. A system that is
+   * tested only in this way needs no `program`.
+   */
   readonly attached?: Attachment;
   /** Keeps a built-in system within its namespace on an attached cluster. */
   readonly tenancy?: Tenancy<Options>;
@@ -15,7 +18,11 @@ export interface AttachedSystem<Options = unknown> extends SystemOfServices<Opti
 /** Text, or the environment variable that holds it. */
 export type Secret = string | { readonly env: string };
 
-/** A line for `sh`, or a program and its arguments. `{{ host }}` and the other variables name the node. */
+/**
+ * A command that injects or heals a fault. A string is run by `sh`, and a list is a program with its arguments.
+ * Faultline replaces `{{ node }}`, `{{ name }}`, `{{ host }}`, `{{ port }}`, `{{ id }}` (counted from 1) and
+ * `{{ index }}` (counted from 0) with the values of the node that the fault hits.
+ */
 export type FaultCommand = string | readonly (string | number)[];
 
 /** A running cluster: how to reach it, and how to inject faults into it. */
@@ -26,9 +33,11 @@ export interface Attachment {
   readonly password?: Secret | undefined;
   /** Headers for every request of the `http` client. */
   readonly headers?: { readonly [name: string]: Secret } | undefined;
-  /** PEM files: the certificate authority, and the client's certificate and key. */
+  /** The path of a PEM file with the certificate authority that signed the endpoints' certificates. */
   readonly cacert?: string | undefined;
+  /** The path of a PEM file with the client's certificate. Give it together with `key`. */
   readonly cert?: string | undefined;
+  /** The path of a PEM file with the private key of `cert`. */
   readonly key?: string | undefined;
   readonly insecureSkipTlsVerify?: boolean | undefined;
   /**
@@ -84,8 +93,9 @@ export const Attachment = z.strictObject({
 }) satisfies z.ZodType<Attachment>;
 
 /**
- * How a built-in system stays within its namespace in a cluster that holds other data. These hooks replace the
- * system's.
+ * Lets a built-in system be tested on a running cluster that also holds other data. Each run keeps its data in a
+ * namespace, which is a unique prefix for the names of its keys or tables. On the backend `attached`, Faultline calls
+ * the `ready`, `setup` and `leads` of this object instead of the system's functions of the same names.
  */
 export interface Tenancy<Options = unknown> extends Pick<SystemBase<Options>, "setup" | "ready" | "leads"> {
   /** The name by which the cleanup process finds this tenancy. */

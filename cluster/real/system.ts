@@ -44,8 +44,9 @@ export interface System<Api> {
   /** The optional abilities of its {@link Control}. */
   readonly can: readonly ("admin" | "backups" | "logs" | "maintenance" | "members")[];
   /**
-   * True if the system syncs directories, as POSIX requires. Disk faults may then lose a file name until its directory
-   * is synced. Otherwise all names are durable once the journal is committed, as on ext4.
+   * Set this to true if the system calls `fsync` on a directory after it creates or renames a file there, as POSIX
+   * requires. A power loss may then undo such a change until that directory is synced. Otherwise the disk behaves like
+   * ext4, where each commit of the file system's journal makes the changes to all directories durable.
    */
   readonly syncsNames?: boolean;
   /**

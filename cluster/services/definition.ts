@@ -14,8 +14,10 @@ export interface ServiceSettings<Options = unknown> {
   /** The services that must be ready before it first starts. By default, those whose address its `program` reads. */
   readonly dependsOn?: readonly string[] | undefined;
   /**
-   * If true, a node that exits by itself is restarted after a second, and the exit is no finding. By default this
-   * applies only to a node that exits while it starts during a fault, since its dependencies may be down.
+   * If true, a node that exits by itself is restarted after a second, and the exit is not reported as a crash. If
+   * false, Faultline gives no node such a restart. By default, a node gets the restart only if it may have found a
+   * dependency down: the node was started before the cluster had recovered from its faults, it exited within ten
+   * seconds, and its service depends on another service or uses `startsAfter`.
    */
   readonly restart?: boolean | undefined;
   /**
@@ -25,7 +27,12 @@ export interface ServiceSettings<Options = unknown> {
   readonly quorum?: "all" | "majority" | undefined;
   /** A path that responds to GET with 2xx once the node serves, or a function that resolves then. */
   readonly ready?: string | { probe(context: ServiceContext<Options>): Promise<unknown> }["probe"];
-  /** The port that drivers take by default. It replaces the first of `ports` wherever a node can have it. */
+  /**
+   * The port that client libraries assume for this kind of server, such as 5432 for PostgreSQL. In the simulator, on
+   * `docker` and on `processes`, this port replaces the first of `ports`. The service keeps its original port if a
+   * server of this machine occupies the usual port, or if another service's program has the original port's number
+   * written out.
+   */
   readonly usualPort?: number;
   /** Returns the URL that a driver connects to; `http://ADDRESS:PORT` by default, or `https://…` with `tls`. */
   url?(node: { readonly address: string; readonly port: number; readonly options: Options }): string;
@@ -50,10 +57,15 @@ export interface ServiceBase<Options = unknown>
     Pick<SystemBase<Options>, "options" | "check" | "remarks" | "leads">,
     Pick<RealSystem<Options>, "admin" | "versions" | "logs"> {
   /**
-   * Prepares the service. It runs once against the first node when the service's nodes are up, and again if it rejects.
+   * Prepares the service, for example by creating a schema. Faultline calls this function with the context of the
+   * service's first node, when all nodes of the service have started. If the promise rejects, Faultline retries until
+   * the boot times out, so the function must be safe to repeat.
    */
   setup?(context: ServiceContext<Options>): Promise<unknown>;
-  /** The field of `plan` under which the service's functions find its `options`. */
+  /**
+   * The key under which the service's own options appear in the `plan` that its functions get. With the name "cache",
+   * the options are in `plan.cache`. The default is the service's key in `services`.
+   */
   readonly name?: string;
   /** TCP ports that a node listens on. A node is up when the first accepts connections. */
   readonly ports?: readonly number[];

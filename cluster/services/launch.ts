@@ -96,9 +96,14 @@ export type Launch = Readonly<Omit<z.output<typeof ProgramFields>, "command" | "
 
 /** A member as it is to be started. */
 export interface MemberSpec extends Peer {
-  /** The address to listen at, if it is not the one that it is known by: something stands in between. */
+  /**
+   * The address that the node binds, if a proxy is in front of the node. Other nodes and clients still connect to
+   * `address`.
+   */
   readonly listen?: string;
-  /** Where it keeps its data: its own, and missing before its first start. */
+  /**
+   * The directory in which this node alone keeps its data. The directory does not exist before the node's first start.
+   */
   readonly directory: string;
   /** The members of the cluster, itself included. */
   readonly cluster: readonly Peer[];

@@ -16,8 +16,9 @@ export interface RealSystem<Options = unknown> extends SystemOfServices<Options>
   /** The command that is suggested if a program is missing, such as "apt-get install redis-server". */
   readonly install?: string;
   /**
-   * TCP ports that a node listens on. A node is up when the first accepts connections. If each node's command or `env`
-   * has one of them that no other node's has, the nodes have a port each.
+   * The TCP ports that a node listens on. A node counts as started when its first port accepts connections. You can
+   * also list one port for each node, such as `[4101, 4102, 4103]`. If every node's command or `env` names a listed
+   * port that no other node names, Faultline reaches each node at its own port.
    */
   readonly ports?: readonly number[];
   /**
@@ -28,7 +29,10 @@ export interface RealSystem<Options = unknown> extends SystemOfServices<Options>
   readonly logs?: LogPatterns;
   /** Events that no log shows, and that clients report by `context.report`. */
   readonly clientEvents?: readonly string[];
-  /** The system's administrative requests. Each enables the faults that need it. */
+  /**
+   * Functions that send administrative requests to the system. Declaring a function makes the faults that use it
+   * available. For example, `admin.compact` enables the fault `compact`.
+   */
   readonly admin?: AdminOperations<Options>;
   readonly versions?: Versions<Options>;
   /** How long nodes may take to notice a dead leader, in milliseconds; 2,000 by default. Timeouts of recovery grow with it. */
@@ -38,8 +42,9 @@ export interface RealSystem<Options = unknown> extends SystemOfServices<Options>
   /** The nodes that must be up and connected for the system to serve; "all" by default. Recovery is checked with these. */
   readonly quorum?: "all" | "majority";
   /**
-   * True if the system syncs directories, as POSIX requires. Disk faults may then lose a file name until its directory
-   * is synced. Otherwise all names are durable once the journal is committed, as on ext4.
+   * Set this to true if the system calls `fsync` on a directory after it creates or renames a file there, as POSIX
+   * requires. A power loss may then undo such a change until that directory is synced. Otherwise the disk behaves like
+   * ext4, where each commit of the file system's journal makes the changes to all directories durable.
    */
   readonly syncsDirectories?: boolean;
   /**
@@ -69,8 +74,9 @@ export interface RealSystem<Options = unknown> extends SystemOfServices<Options>
 export type Command = readonly (string | number)[];
 
 /**
- * What a node runs. Commands run in the node's directory, which a service of the project sees merged with the project's
- * files. Their output goes to the node's log.
+ * The commands that a node runs, with their files and environment. Each node has a directory of its own, which is the
+ * working directory of its commands. A service that runs your project's code also sees the project's files there; see
+ * `worksIn`. The output of the commands goes to the node's log.
  */
 export interface Program {
   /** The node's process, which stays in the foreground. */
@@ -97,7 +103,10 @@ export interface Program {
   /** A command that exits with 0 if the node serves. The system's `ready` has to succeed as well. */
   readonly ready?: Command;
   readonly env?: { readonly [name: string]: string | number };
-  /** The TCP ports of this node alone. Clients connect to the first, unless the system has `ports` too. */
+  /**
+   * The TCP ports that this node listens on, for nodes whose ports differ. Clients connect to the first port of this
+   * list. If the system or the service also declares `ports`, clients connect to a port of that declaration instead.
+   */
   readonly ports?: readonly number[];
   /** Further host names by which the other nodes reach this one. */
   readonly aliases?: readonly string[];
@@ -123,8 +132,10 @@ export interface Program {
    */
   readonly createDirectory?: boolean;
   /**
-   * The working directory: the node's own view of the project, or its bare `directory`. By default, the project's
-   * programs get the former, and installed servers the latter.
+   * Says what the program sees in its working directory. With "project", the program sees the project's files merged
+   * with the node's own files. With "directory", it sees only the node's own files. By default, Faultline chooses from
+   * the command: a service that runs your project's code usually gets "project", and an installed server, such as a
+   * database, gets "directory".
    */
   readonly worksIn?: "project" | "directory";
   /** Paths within the project that the node does not see, such as the data that your own runs have left there. */
@@ -134,12 +145,14 @@ export interface Program {
 /** A node of the cluster, with its address. */
 export interface Peer {
   readonly name: NodeId;
-  /** The node's own IP address, on which it may listen at any port. */
+  /** The node's IP address. No other node has the same address, so all nodes can use the same port numbers. */
   readonly address: string;
 }
 
 export interface NumberedPeer extends Peer {
-  /** 1 for n1, and for api-1. */
+  /**
+   * The node's number within its service, counted from 1. For example, the nodes `n2` and `api-2` both have the id 2.
+   */
   readonly id: number;
 }
 
@@ -157,7 +170,10 @@ export interface NodeContext<Options = unknown> extends NumberedPeer {
   readonly nodes: readonly [NumberedPeer, ...NumberedPeer[]];
   /** False if the node joins a running cluster after a membership change. */
   readonly founding: boolean;
-  /** The backend that runs the node. It is also "processes" on the hosts of `ssh`. */
+  /**
+   * Says how the program is run. The value is "docker" in a container, and "processes" everywhere else, including the
+   * backend `ssh` and the simulator.
+   */
   readonly backend: "processes" | "docker";
   /** What the `versionCommand` of its image, or `versions.command`, has printed. Undefined while the plan is only checked. */
   readonly imageVersion?: string | undefined;
@@ -176,8 +192,9 @@ export interface ServiceNodeContext<Options = unknown, Name extends string = str
 /** Describes how nodes run different versions, for upgrades. A version is a set of the system's options. */
 export interface Versions<Options = unknown> {
   /**
-   * Returns the options that the name of a version stands for. By default the name is the value of `binary`, `image` or
-   * `version`.
+   * Translates the name of a version, as in `--upgrade-to NAME`, into the system's options that select this version.
+   * Without this function, the name becomes the value of the system's option `binary`, or else of `version`. On
+   * `docker`, it becomes the value of the first option that the system has among `image`, `version` and `binary`.
    */
   options?(version: string, backend: NodeContext["backend"]): Partial<Options>;
   /**
@@ -188,7 +205,8 @@ export interface Versions<Options = unknown> {
   /** Asks a node for its version, as evidence of an upgrade. */
   running?(context: ClientContext<Options>): Promise<string>;
   /**
-   * Returns true if no node can be downgraded once all are upgraded. A rollback then begins before the last upgrade.
+   * Returns true if the upgrade from `from` to `to` cannot be undone once all nodes run the new version. If the plan
+   * asks for a rollback, Faultline then upgrades all nodes but one, and downgrades those nodes again.
    */
   isFinal?(from: Options, to: Options): boolean;
   /**
@@ -210,7 +228,10 @@ export type LogPattern =
 
 /** Patterns for the lines of a node's log that matter to a run. */
 export interface LogPatterns {
-  /** A line that makes the run invalid: a panic, a failed assertion. */
+  /**
+   * Matches log lines that show a bug, such as a panic or a failed assertion. If any node logs a matching line, the run
+   * fails with the verdict "invalid".
+   */
   readonly fatal?: LogPattern;
   /** A node that logs such a line and then exits has not crashed: it gave up, which is allowed under faults. */
   readonly expectedExit?: LogPattern;
@@ -238,13 +259,18 @@ export interface NamedMember extends NumberedPeer {
 
 /** An operator's requests to a replicated store. Each is optional, and searches use those that are there. */
 export interface OperatorRequests<Context> {
-  /** Makes the node take a snapshot and drop its log before it. */
+  /** Makes the node take a snapshot, and discard the log entries that the snapshot covers. */
   snapshot?(context: Context): Promise<unknown>;
   /** Makes the leader hand over to another member. */
   transfer?(context: Context, to: NamedMember): Promise<unknown>;
-  /** Removes a member, and resolves once that is committed. It should also resolve if the node is no member. */
+  /**
+   * Removes `member` from the cluster. Resolve once the change is committed, and also if `member` was removed already.
+   */
   remove?(context: Context, member: NamedMember): Promise<unknown>;
-  /** Adds a running node as a voter, and resolves once that is committed. It should also resolve if the node is one. */
+  /**
+   * Adds `member`, which is already running, to the cluster as a voter. Resolve once the change is committed, and also
+   * if `member` is a voter already.
+   */
   add?(context: Context, member: NamedMember): Promise<unknown>;
 }
 
@@ -254,18 +280,36 @@ export interface OperatorRequests<Context> {
  */
 export interface AdminOperations<Options = unknown, Context = ClientContext<Options>>
   extends OperatorRequests<Context> {
-  /** Compacts the store's history at its head minus `keep` revisions. If `isShared`, it first advances the head, as another tenant would. */
+  /**
+   * Discards the store's old revisions, up to the current revision minus `keep`. If `isShared` is true, first raise the
+   * current revision by writing to an unrelated key, as another application on the same store would. A client that was
+   * disconnected has then missed a revision, even if no other client writes.
+   */
   compact?(context: Context, keep: number, isShared?: boolean): Promise<Json>;
+  /** Makes the node defragment its storage. Declaring this function enables the fault `defragment`. */
   defragment?(context: Context): Promise<Json>;
-  /** Makes the node take a snapshot and drop its log before it. */
+  /** Makes the node take a snapshot, and discard the log entries that the snapshot covers. */
   snapshot?(context: Context): Promise<Json>;
   /**
-   * Reads the node's local state, without contacting other nodes. The states are compared at the end of a run. The result
-   * is `{ position, parts }`, or a node's response with a position and a digest or the data, such as `{ applied, digest }`.
+   * Reads the node's own copy of the data, without contacting other nodes. Return `{ position, parts }`, where
+   * `position` says how far the node has applied the log, and `parts` holds the data by name. You can also return a
+   * node's response unchanged if it has a position and either a digest or the data, such as `{ applied, digest }`. At
+   * the end of a run, Faultline compares the nodes that are at the same position. A lasting difference in their data
+   * makes the run invalid.
    */
   state?(context: Context): Promise<NodeState | Json>;
-  /** Lists all keys of the store. Those of a dependency are compared with those of a run without faults. */
+  /**
+   * Lists all keys of the store. Faultline uses the list if the store is one of a system's services: the keys at the
+   * end of a run with faults are compared with the keys after a run without faults. See the workload's
+   * `compareEndState`.
+   */
   keys?(context: Context): Promise<readonly StoredKey[]>;
+  /**
+   * Enables the fault `quota`, which restarts nodes with a storage limit that their data is about to reach.
+   * `limit(context, room)` resolves to the options that leave the node about `room` bytes. `clear(context)` runs when
+   * all nodes have their usual options again. It clears what an exceeded quota has left behind, such as an alarm, and
+   * resolves to whether there was anything to clear.
+   */
   readonly quota?: QuotaOperations<Options, Context>;
   /** Reads the indexes of the node's replicated log. */
   progress?(context: Context): Promise<Progress>;

@@ -4,8 +4,10 @@ import { suggestion } from "../plan.ts";
 import { UsageError } from "../usage-error.ts";
 
 /**
- * A field of Raft's messages, by its name in the paper. `type` names the RPC, and `entryTerm` and `command` are an entry's.
- * `conflict` is true of a refusal which means that the follower lacks the previous entry.
+ * The name of a field in Raft's messages. Most names are those of the Raft paper. `type` is the field that says which
+ * RPC a message belongs to. `entryTerm` and `command` are the term and the command of one log entry. `conflict` is true
+ * in a response to AppendEntries if the follower refused because it lacks the entry at `prevLogIndex`, and not for
+ * another reason, such as being busy.
  */
 export type RaftField =
   | "type"
@@ -40,8 +42,10 @@ export type RaftReader = (message: any, route: string) => unknown;
 export interface RaftProtocol {
   readonly name: "raft";
   /**
-   * For each field that the store calls otherwise: its name, its names, or a function that returns its value. Case,
-   * underscores and envelopes do not matter. Where a message has no such value, the paper's name applies.
+   * Maps the paper's fields to those of your messages, as in `{ voteGranted: "granted" }`. Each value is a name, a list
+   * of names to try, or a function that reads the field from a message. Names match regardless of case, underscores and
+   * dashes, and are also found in objects nested up to three levels deep. If your mapping finds no value in a message,
+   * Faultline looks for the paper's name.
    */
   readonly fields?: { readonly [field in RaftField]?: string | readonly string[] | RaftReader };
   /**
@@ -53,8 +57,10 @@ export interface RaftProtocol {
   /** For gRPC: the .proto file or files, from the project's folder. */
   readonly proto?: string | readonly string[];
   /**
-   * "fixed" if a quorum is a majority of all nodes that the test has not removed. "dynamic" if it may be another, which
-   * leaves out the rules that count majorities. Without it, they apply as far as the messages show who votes.
+   * Says which nodes make a quorum. With "fixed", a quorum is a majority of all nodes that the test has not removed.
+   * Use "dynamic" if the set of voters may be different; Faultline then skips the Raft rules that count majorities. By
+   * default, Faultline infers the voters from the messages, and does not report a quorum as too small if learners or a
+   * membership change could explain it.
    */
   readonly membership?: "fixed" | "dynamic";
 }

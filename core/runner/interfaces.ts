@@ -53,7 +53,9 @@ export interface Test<Api> {
   readonly faults: readonly Fault[];
   /** Checkers that every run gets beside the workload's own. */
   readonly checkers: readonly Checker[];
-  /** What the verdict depends on, such as a setting that is kinder than the stock one. */
+  /**
+   * Notes that are shown with the verdict, such as a warning that a setting is safer than the server's usual default.
+   */
   readonly remarks?: readonly string[];
   readonly nodeNames?: RunResult["nodeNames"];
   /** What the verdict will not cover, whatever happens in the run. */

@@ -21,7 +21,7 @@ export interface Evaluation {
   readonly message: string;
   /** Undefined if the assertion is only declared. An `unreachable` that is reached has failed. */
   readonly passed: boolean | undefined;
-  /** Some run has to pass it. */
+  /** True if the assertion has to be reached, and to hold, in at least one run of a campaign. */
   readonly mustHit: boolean;
   readonly details?: Json | undefined;
   /** File and line. */

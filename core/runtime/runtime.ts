@@ -149,9 +149,12 @@ export interface DiskFile {
   readonly path: string;
   /** Current size in bytes, buffered writes included. */
   readonly size: number;
-  /** Appends into the page cache. `bytes` must not change afterwards. Without `done`, the next sync reports an error. */
+  /**
+   * Appends to the file, in the page cache. `bytes` must not change afterwards. If the write fails, `done` gets the
+   * error. Without `done`, the next `sync` reports that error.
+   */
   append(bytes: Uint8Array, done?: Done): void;
-  /** Writes over bytes that the file has already, in the page cache. The next sync reports an error. */
+  /** Replaces existing bytes of the file, in the page cache. If the write fails, the next `sync` reports the error. */
   overwrite(position: number, bytes: Uint8Array): void;
   truncate(size: number, done?: Done): void;
   /**

@@ -3,7 +3,9 @@ import type { Plan, PlanInput } from "../plan.ts";
 import type { SystemBase } from "../system.ts";
 
 export interface SearchableSystem<Options = unknown> extends SystemBase<Options> {
+  /** Says which faults, workloads, cluster sizes and options a search for bugs may choose at random for each run. */
   readonly swarm?: SwarmHints<Options>;
+  /** Says which options and faults Faultline may try when it reduces a failing run to a short script. */
   readonly shrinking?: ShrinkingHints<Options>;
 }
 
@@ -14,7 +16,10 @@ export interface SwarmHints<Options = unknown> {
    * them instead of the plan's.
    */
   readonly faults?: readonly string[];
-  /** An alternative to `faults`: the system survives every registered fault that is not destructive, except these. */
+  /**
+   * Lists the faults to leave out, as an alternative to `faults`. Runs then draw from all other faults that Faultline
+   * knows, apart from the destructive faults, which destroy data that a disk had reported as durable.
+   */
   readonly allFaultsExcept?: readonly string[];
   /** The workloads that a hunt draws; by default all that the system has a client for. */
   readonly workloads?: readonly string[];
@@ -22,7 +27,11 @@ export interface SwarmHints<Options = unknown> {
   readonly nodes?: readonly number[];
   /** The numbers of replicas that a hunt draws, by service. */
   readonly replicas?: { readonly [service: string]: readonly number[] };
-  /** Coverage points that a hunt lists if it never reached them; by default `simulation.events`. */
+  /**
+   * The coverage points that a hunt in the simulator should reach. A coverage point is a named event or place in the
+   * system's code. The hunt's summary lists the points that no run reached. A point with `workloads` is expected only
+   * if the hunt includes one of those workloads. The default is `simulation.events`.
+   */
   readonly points?: readonly { readonly name: string; readonly workloads?: readonly string[] }[];
   /** For each fault, the only workloads under which it can take effect. */
   readonly onlyFor?: { readonly [fault: string]: readonly string[] };
@@ -42,35 +51,60 @@ export interface SwarmDraw<Options = unknown> {
   readonly given: Partial<Options>;
   /** The faults of this run. */
   readonly faults: readonly string[];
-  /** The drawn network conditions, which `input` may override. The latency includes the two farthest regions. */
+  /**
+   * The network conditions that were drawn for this run. If `input.network` sets a value, the run uses that value
+   * instead. If the plan has regions, `latencyMs` includes the one-way delay between the two regions that are farthest
+   * apart.
+   */
   readonly network: Pick<Plan["network"], "latencyMs" | "loss" | "duplicate">;
   readonly input: PlanInput;
 }
 
 /**
- * Tells the shrinker which options and faults it may try. While it searches, it changes only the `tunables`. Any other
- * option is reset to its default at the end, if the final script still fails in the same way.
+ * Hints for the shrinker, which reduces a failing run to a short script of operations and faults. While it searches,
+ * the shrinker tries to reset the `tunables` to their defaults, and tries the values of `least` and `eager`. At the
+ * end, it also resets each of the system's other options, if the script then still fails in the same way.
  */
 export interface ShrinkingHints<Options = unknown> {
-  /** Options that change none of the system's guarantees. By default, those of `swarm.options`. */
+  /**
+   * The names of the options that affect none of the system's guarantees, such as a buffer size, so that the shrinker
+   * may reset them at any time. The default is the options that `swarm.options` names.
+   */
   readonly tunables?: readonly string[];
-  /** Tunables that select another protocol. The search in fault-free clusters keeps their values. */
+  /**
+   * The names of those `tunables` that select a variant of the protocol, such as Raft's pre-vote. When the shrinker
+   * tries to reproduce the failure with a single kind of fault, it keeps the values of these options and resets the
+   * other tunables.
+   */
   readonly variants?: readonly string[];
   /**
-   * Options on which a script's timing depends. If the script passes with other values, that says nothing about its
-   * failure.
+   * The names of the options that change when things happen, such as an election timeout. With another value, a script
+   * may pass only because its faults miss their moment. Reports therefore do not present such a pass as evidence that
+   * the failure needs the option.
    */
   readonly timing?: readonly string[];
-  /** Values that make limits quickest to reach, such as a snapshot every five entries. */
+  /**
+   * Values of options with which the system reaches its limits soonest, such as a snapshot after every five entries.
+   * The shrinker tries these values so that fewer operations reproduce the failure.
+   */
   readonly least?: Partial<Options>;
-  /** Further values that let a short run reach states which usually take long. */
+  /**
+   * Values of options that make rare work happen early, such as a checkpoint every second. The shrinker applies them
+   * together with `least` when it searches for a new, short run. Unlike `least`, they are not tried one by one on a run
+   * that already fails.
+   */
   readonly eager?: Partial<Options>;
   /**
-   * Returns the single faults that expose most bugs, each with the seconds between two injections. The default is each
-   * of the plan's faults.
+   * Returns the faults that the shrinker tries, one kind at a time, to reproduce the failure in a short run. Each key
+   * is a fault's name, and its value is the mean number of seconds between two injections, as in `{ kill: 2 }`. By
+   * default, the shrinker tries each of the plan's faults with 2 seconds. If the plan's `faultInterval` is shorter,
+   * that interval is used.
    */
   faults?(plan: Plan): { readonly [fault: string]: number };
-  /** Events that a fault of a shrunk script may wait for, instead of a time. */
+  /**
+   * The kinds of event, such as "become-leader", that may trigger a fault in a shrunk script. The shrinker tries to
+   * make each fault wait for the last such event that preceded it, instead of starting at a fixed time.
+   */
   readonly moments?: readonly string[];
 }
 

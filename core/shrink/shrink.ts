@@ -30,7 +30,10 @@ export interface Shrunk {
   readonly runs: number;
   /** True if the budget ended while calls were still being removed, so that a smaller plan may fail too. */
   readonly isCutShort?: boolean | undefined;
-  /** A script by roles that was seen to fail in the same way, without its needless steps. It may be `plan` itself. */
+  /**
+   * A plan that failed in the same way, and whose script names nodes by their roles, such as the leader. Steps that the
+   * failure does not need are removed. This plan may be the same as `plan`.
+   */
   readonly byRoles?: Plan | undefined;
 }
 

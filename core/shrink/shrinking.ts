@@ -42,7 +42,11 @@ export interface ShrinkOptions {
   readonly guesses?: readonly Plan[];
   /** The plan of the same system and workload that sets nothing else; without it, the workload's options stay as they are. */
   readonly defaults?: Plan | undefined;
-  /** Says which node led at each time of a run. With it, a short script at fixed times is also tried by roles. */
+  /**
+   * Returns a function that says which node was the leader at each time of a run. With this option, the shrinker also
+   * tries to rewrite a short script with fixed times and nodes as steps that name nodes by their roles, such as the
+   * leader.
+   */
   readonly leadersIn?: (run: Run) => (time: Nanos) => NodeId | undefined;
   /** The faults that the plan may name; without them, a partition keeps its shape in a script by roles. */
   readonly faults?: readonly Fault[];

@@ -95,7 +95,8 @@ export type SuiteOptions = CampaignOptions & SuiteChoices & { readonly budget?: 
  */
 export type TuneOptions = Omit<CampaignOptions, "shard"> & TuneChoices;
 /**
- * The options of {@link zoo}. Its `shrinkBudget` is for what the first start found; 60 by default, and 0 if `blind`.
+ * The options of {@link zoo}. Here, `shrinkBudget` applies only to the failure that the first hunt for each bug finds.
+ * The default is 60 CPU-seconds, or 0 if `blind` is true.
  *
  * @interface
  */

@@ -70,8 +70,10 @@ export interface Conditions {
 export interface TrackedFinding {
   readonly id: string;
   /**
-   * A finding is "gone" if its reproducer has passed often enough, which outputs call "passing", since only `repro` hunts
-   * for a partial fix. It is "unconfirmed" if no trial showed it, and its reproducer decided nothing or was not run.
+   * The state is "gone" if the finding's reproducer, the stored plan that showed it, has passed often enough. The
+   * output calls this state "passing", because the fix may be partial, and only `faultline repro` searches for other
+   * ways to trigger the bug. The state is "unconfirmed" if no trial showed the finding, and the reproducer was
+   * inconclusive or was not run.
    */
   readonly state: "new" | "ongoing" | "gone" | "unconfirmed";
   readonly signature: string;
@@ -94,8 +96,9 @@ export interface TrackedFinding {
   /** The reason for which it is accepted. */
   readonly accepted?: string;
   /**
-   * Set if it was gone and is back. Its `state` is then "new", and later "ongoing". `gone` is the start of the campaign
-   * that found it gone, and `accepted` the reason of an acceptance that lapsed then.
+   * Set if the finding was gone and has come back. Its `state` is then "new", and "ongoing" in later campaigns. `gone`
+   * is the start time of the campaign that marked the finding as gone. If the finding had been accepted, that
+   * acceptance no longer applies, and `accepted` has the reason that was given for it.
    */
   readonly regressed?: { readonly gone: string; readonly accepted?: string };
   /** The command that accepts it, if it fails. */
@@ -125,8 +128,9 @@ export interface TrackedFinding {
   /** In a suite: the cells that showed it, or in which its stored plan was run. */
   readonly cells?: readonly string[];
   /**
-   * In a suite: `at` is the commit of the night that first showed it, or showed it again after it was gone. `after` is
-   * that of the last night before which ran one of its cells without showing it.
+   * In a suite, the commits between which the finding appeared. `at` is the commit at which the suite first showed the
+   * finding, or showed it again after it was gone. `after` is the commit of the last earlier run of the suite that
+   * tested one of the finding's `cells` without showing the finding.
    */
   readonly appeared?: { readonly after?: Commit; readonly at: Commit };
   /** What `faultline bisect` has found out since it appeared. */

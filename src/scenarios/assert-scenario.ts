@@ -19,14 +19,18 @@ import { outcomeInWords } from "./words.ts";
 export interface ScenarioOptions extends RunOptions {
   /** Plan fields by their path, such as `place` or `seed`, which override those of the file. */
   readonly settings?: { readonly [path: string]: unknown };
-  /** The most runs of each form. If that is too few to tell, the test fails. */
+  /**
+   * The maximum number of runs of a scenario, counted separately with and without its bug. If these runs are too few to
+   * decide whether the bug is there, the test fails.
+   */
   readonly trials?: number;
 }
 
 /**
- * Runs a scenario file, or all in a folder, as `faultline repro --no-hunt` does. It rejects if a right form has a violation,
- * if too few of its runs pass, or if a broken form no longer fails. Without `config`, it loads faultline.config.ts if there
- * is one.
+ * Runs a scenario file, or all scenario files in a folder, as `faultline repro --no-hunt` does. A scenario has a
+ * "right" form, which must pass, and may have a "broken" form, which contains the bug and must fail. The promise
+ * rejects if the right form has a violation or too few passing runs, or if the broken form no longer fails. Without the
+ * option `config`, faultline.config.ts is loaded if it exists.
  *
  * @example
  * await assertScenario("scenarios/stale-read.yaml", { settings: { place: "docker" } });

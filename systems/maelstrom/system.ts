@@ -14,8 +14,8 @@ import { Session } from "./session.ts";
 import { simulatedPlace } from "./simulated.ts";
 
 /**
- * Makes a system of a program that speaks Maelstrom's protocol. A Node program runs in the simulator unless the plan
- * says otherwise, and any other as processes.
+ * Turns a program that speaks Maelstrom's protocol into a system under test. By default, a Node.js program runs in the
+ * simulator, and any other program runs on the backend `processes`. Set the plan's `place` to choose the backend.
  *
  * @example
  * export default maelstrom({ bin: "./broadcast.js", defaults: { workload: "broadcast", nodes: 5 } });

@@ -12,7 +12,10 @@ import { confirmedWrite, type Keyspace } from "./primary.ts";
 export interface RedisSettings {
   readonly user?: string;
   readonly password?: string;
-  /** How many replicas must confirm a write, by `WAIT`; none by default. With fewer, its outcome is unknown. */
+  /**
+   * How many replicas must confirm each write, which the client checks with Redis's `WAIT`. The default is 0. If fewer
+   * replicas confirm a write in time, the outcome of that write is recorded as unknown.
+   */
   readonly wait?: number;
   /** The time to live of a lock; 1,000 ms by default. */
   readonly lockMs?: number;

@@ -18,7 +18,10 @@ export interface SqlSettings {
   readonly database?: string;
   /** The level of every transaction; "serializable" by default. The workloads check what one server guarantees at it. */
   readonly isolation?: SqlOptions["isolation"];
-  /** Whether `bank` reads with `FOR UPDATE`; by default, where the level allows lost updates. */
+  /**
+   * If true, the workload `bank` reads balances with `FOR UPDATE` before it changes them. The default is true if the
+   * isolation level allows lost updates.
+   */
   readonly forUpdate?: boolean;
 }
 

@@ -245,12 +245,17 @@ export interface WorkloadDefinition<
   /** The differences that `faultline explore` accepts. `varying` and `staleMs` also hold for `compareEndState`. */
   readonly intended?: Intended;
   /**
-   * Whether a run with faults, simulated or on `processes`, ends by comparing old replicas with a new one, and the keys of
-   * a store with those of a run without faults. By default it does if the workload has no property and the system has an
-   * `etcd()`.
+   * If true, a run with faults ends with two comparisons. The responses of the replicas that went through the faults
+   * are compared with those of a newly started replica. The keys of each store are compared with the keys after a run
+   * without faults. Both comparisons need the simulator or the backend `processes`. The default is true if the workload
+   * declares no property, and a service can list its keys with `admin.keys`, as `etcd()` can.
    */
   readonly compareEndState?: boolean;
-  /** If true, a run with faults is unknown as long as all operations only read. `init` sets it where it finds no write. */
+  /**
+   * If true, a run with faults cannot pass until the workload has an operation that writes: its verdict is "unknown"
+   * instead of "valid". `faultline init` sets this field if it finds no write in your application. The field has no
+   * effect with `openapi`.
+   */
   readonly needsWrites?: boolean;
   /** A sequential specification of the operations. */
   readonly model?: ModelDefinition<NoInfer<Operations>, ModelState>;

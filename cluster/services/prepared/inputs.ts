@@ -15,8 +15,10 @@ const MOST_FILES = 20_000;
 const MOST_BYTES = 4_000_000;
 
 /**
- * A hash of the environment, the files that the command names, and the `listed` paths or else the project's files.
- * It serves in the key of a template that the command builds. Throws if a file cannot be read.
+ * Returns a hash of what a command may read: the environment variables, the source files that the command names, and
+ * the `listed` paths. Without `listed`, the project's source files are hashed instead of those paths. If the command
+ * builds the `template` of a lock-step server, put the hash into the template's key, so that the template is rebuilt
+ * when an input changes. Throws if a file cannot be read.
  *
  * @example
  * const key = () => [digestOfInputs(["node", "migrate.js"], ["migrations"])];

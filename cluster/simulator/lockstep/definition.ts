@@ -7,12 +7,17 @@ export interface LockstepSystem<Options = unknown>
   extends SystemBase<Options>,
     Pick<RealSystem<Options>, "install" | "logs" | "ports"> {
   /**
-   * Returns the real server that a node runs in the simulator. The node listens on the first of `ports`, and cannot
-   * reach other nodes. It is called for every run and once before as a check, so it must have no side effects. Throws
-   * UsageError.
+   * Returns the installed server, such as Redis, that each node runs in the simulator. The server runs in lock-step,
+   * which means that the simulator controls its clock and decides when it runs. The node listens on the first of
+   * `ports`, and cannot connect to other nodes. Faultline calls this function for every run, and also beforehand to
+   * check the plan, so the function must have no side effects. Throw UsageError to refuse the options or the number of
+   * nodes.
    */
   lockstep?(options: Options, nodes: number): Server;
-  /** Whether its nodes connect to each other, which servers in lock-step cannot. The simulator then runs `program`. */
+  /**
+   * Returns true if the nodes have to connect to each other, given these options and this number of nodes. A server
+   * from `lockstep` cannot connect to other nodes, so the simulator then runs the system's `program` instead.
+   */
   hasPeers?(options: Options, nodes: number): boolean;
   /** Imports what its clients would import on first use: a simulated run cannot wait for a real file. */
   loadDrivers?(): Promise<unknown>;
@@ -30,7 +35,10 @@ export interface Server {
   readonly socket: string;
   /** Whether it forks a process for each connection. */
   readonly forks?: boolean;
-  /** After how much silence it probes a TCP connection, ten times and a second apart; never by default. */
+  /**
+   * The number of seconds for which a TCP connection may be idle before the server sends keep-alive probes. The server
+   * sends up to ten probes, a second apart. By default, it sends none.
+   */
   readonly keepAliveSeconds?: number;
   /** The signal that shuts it down; SIGTERM by default. */
   readonly stopSignal?: NodeJS.Signals;

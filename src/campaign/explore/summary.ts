@@ -23,7 +23,11 @@ export interface ExploreCoverage {
   /** For a replicated store: up to how many rounds every script was run, and its cases in words. */
   readonly rounds?: number;
   readonly extent?: string;
-  /** How many situations its drawn scripts have reached: kinds of act of a node, in each of its states. */
+  /**
+   * For a replicated store, the number of distinct situations that the random scripts reached. A situation combines
+   * something that a node did, such as writing a file, with the node's state at that time, such as leading or being cut
+   * off.
+   */
   readonly situations?: number;
   /** How many known cases were not run. Running them may discover more. */
   readonly remaining: number;

@@ -63,9 +63,12 @@ export interface HuntCoverage {
   readonly undecided: readonly { readonly workload: string; readonly reason: string }[];
   readonly leftOut: readonly LeftOut[];
   readonly features: number;
-  /** The number of the last trial that reached a new feature. */
+  /**
+   * The number of the last trial that reached a new feature, which is a behaviour that the hunt had not seen before. If
+   * that trial is near the end, a longer hunt would probably cover more.
+   */
   readonly lastGrowth: number;
-  /** The number of features after some of the trials that raised it. */
+  /** Samples of how coverage grew. Each has the number of a trial, and how many features the hunt had seen by then. */
   readonly growth: readonly { readonly trial: number; readonly features: number }[];
   /** The lines of the guests' own code that never ran. */
   readonly unreachedLines: readonly UnreachedLines[];

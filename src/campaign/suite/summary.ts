@@ -85,9 +85,15 @@ export interface SuiteSummary {
   readonly commit?: Commit;
   /** The project's files that Git ignores and that Faultline has not built. They may be older than the commit. */
   readonly unbuilt?: readonly string[];
-  /** Why Faultline's build was not that of its source, if it was not. Such a night has no commit, and is never valid. */
+  /**
+   * Set if Faultline's own build was out of date with its source code, and says why. The suite's result then has no
+   * `commit`, and is never valid.
+   */
   readonly stale?: string;
-  /** The comparison of its figures with earlier nights. Missing if it was interrupted or stale, or is a shard. */
+  /**
+   * Compares the measurements of this run of the suite with those of earlier runs. The field is missing if this run was
+   * interrupted, is only one shard, or has `stale` set.
+   */
   readonly trend?: Trend;
   /** The flags that changed the suite's plans, such as `--set nodes=5`. Missing in the summaries of earlier releases. */
   readonly overrides?: readonly string[];

@@ -45,15 +45,24 @@ export interface ZooChoices {
   readonly bugs?: readonly string[] | undefined;
   /** If true, the hunts ignore the workload and the plan that are declared to expose a bug. */
   readonly blind?: boolean | undefined;
-  /** Independent starts for each bug; 10 by default, blind 1. */
+  /**
+   * How many times each bug is hunted. Each of these hunts, called a start, has its own seeds. The default is 10, or 1
+   * if `blind` is true.
+   */
   readonly starts?: number | undefined;
   readonly seed?: number | undefined;
   /** CPU-seconds for each start; 60 by default. */
   readonly budget?: number | undefined;
   readonly shrinkBudget?: number | undefined;
-  /** CPU-seconds for each plan without a bug; 20 by default, 0 for no controls. */
+  /**
+   * The CPU-seconds for each control, which runs the plan of a hunt with the bug switched off, to detect false alarms.
+   * The default is 20, and 0 skips the controls.
+   */
   readonly control?: number | undefined;
-  /** The percentage of the bugs that most starts must find; 0 by default. */
+  /**
+   * The percentage of the bugs that must be found for the campaign not to fail; 0 by default. A bug counts as found if
+   * more than half of the hunts for that bug find it.
+   */
   readonly require?: number | undefined;
 }
 

@@ -69,13 +69,16 @@ export interface Zoo {
   readonly bugs: readonly Planted[];
   /** CPU-seconds after which a start was given up. */
   readonly limit: number;
-  /** The percentage of the bugs that most starts had to find. */
+  /** The percentage of the bugs that had to be found. A bug counts as found if more than half of its hunts found it. */
   readonly require: number;
   /** The plan fields that `--set` and `--place` gave every run, by their path. */
   readonly overrides?: { readonly [path: string]: unknown };
   readonly rows: readonly Row[];
   readonly controls: readonly Control[];
-  /** Plans of blind hunts that failed without their bug too. */
+  /**
+   * The plans that failed in a `blind` hunt, but also failed with the planted bug switched off. Any such plan makes the
+   * campaign invalid.
+   */
   readonly falseAlarms: readonly PlanInput[];
   readonly score: Score;
   readonly scope: Scope;
