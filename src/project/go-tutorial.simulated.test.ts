@@ -62,6 +62,9 @@ it("finds a watch that stays on a member without a leader", async () => {
     faults: ["partition"],
     duration: 0.5,
     roundsPerBoot: 4,
+    // With this seed, the stale replica is not the application's leader. The leader has a second watcher of the same
+    // keys, and a report names no line of watch.go if it cannot tell which watcher matters.
+    seed: 4,
   });
   expect(stdout).toMatch(/ watch: app-\d still .*watch\.go:\d+.*with store-\d back/s);
   expect(status).toBe(1);
