@@ -6,7 +6,10 @@
 seed: 1
 script:
   - { f: send }
-  - { fault: stall, target: leader, value: { call: clock_gettime, in: "server.(*raft).sendAppendEntry" }, as: old }
+  - fault: stall
+    target: leader
+    value: { call: clock_gettime, in: "server.(*raft).sendAppendEntry" }
+    as: old
   - { f: send, on: old }
   - { until: become-leader }
   - { f: send }
