@@ -36,7 +36,10 @@ function screenOf(story: Story) {
     });
   const kinds = /<p class="undrawn" title="([^"]*)"/.exec(markup)?.[1].split(", ") ?? [];
   const counted = new Map(kinds.map((each) => [each.split(" ×")[0], Number(each.split(" ×")[1] ?? 1)]));
-  return { faults: boxes("fault"), operations: boxes("operation"), counted, words: wordsIn(screen) };
+  // The sentences on what the nodes did earlier have a limit of their own, and do not count against the screen's words.
+  const words = wordsIn(firstScreen({ ...story, pasts: [] }, { repeat: "" }, (kind) => kind));
+  const pasts = markup.match(/<p class="past">/g) ?? [];
+  return { faults: boxes("fault"), operations: boxes("operation"), counted, words, pasts };
 }
 
 /** Checks the first screen of a plan's run, and returns it; undefined if the run does not fail. */
@@ -67,6 +70,7 @@ async function checked(plan: PlanInput) {
     }
   }
   expect(screen.words, said).toBeLessThanOrEqual(142);
+  expect(screen.pasts.length, said).toBeLessThanOrEqual(2);
   return { ...screen, due: due.length, form: story.form };
 }
 
