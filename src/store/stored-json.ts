@@ -133,7 +133,7 @@ export const SummaryOutline = z.object({
     .object({
       nights: count,
       since: night.optional(),
-      compared: texts,
+      compared: list({ cell: text, figure: text }),
       uncompared: list({ cell: text, why: text }),
       slowdowns: list({
         cell: text,
