@@ -6,7 +6,7 @@ import { OPTIMIZE_LATE } from "./src/cli/testing/main.ts";
 
 const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-export const ANY = "{src,systems,reports,cluster,workloads,nemesis,checkers,core,tools}/**/*";
+export const ANY = "{src,systems,reports,cluster,workloads,nemesis,checkers,protocols,core,tests,tools}/**/*";
 /** See vitest.system.config.ts. */
 const SYSTEM = "**/*.{simulated,real}.test.ts";
 /** Tests that patch Node or replace modules, and so cannot share a process. */
@@ -19,7 +19,7 @@ const PATCHING = [
   "src/init/recognise.test.ts",
   "src/project/reload.test.ts",
   "src/project/workflow.test.ts",
-  "src/docs/generated.test.ts",
+  "tests/docs/generated.test.ts",
 ];
 
 /** Only a test that hangs takes this long, however busy the machine is. */

@@ -125,7 +125,7 @@ function ofTutorial(
 }
 
 function ofService(name: string): Subject {
-  const textOf = (file: string): string => read(`src/verdicts/testdata/mistakes/${file}`);
+  const textOf = (file: string): string => read(`tests/verdicts/testdata/mistakes/${file}`);
   const route = "      const route =";
   return {
     name: `service/${name}`,

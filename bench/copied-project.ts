@@ -1,11 +1,11 @@
-/** Edited copies of the projects in src/verdicts/testdata. They are removed when the process ends, unless `KEEP` is set. */
+/** Edited copies of the projects in tests/verdicts/testdata. They are removed when the process ends, unless `KEEP` is set. */
 import { chmodSync, cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Project } from "../src/project/config.ts";
 import { loadProject } from "../src/project/load.ts";
 import { buildGo } from "../src/project/testing/languages.ts";
-import { type Edit, plant } from "../src/verdicts/testing/styled.ts";
+import { type Edit, plant } from "../tests/verdicts/testing/styled.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
 process.once("exit", () =>
@@ -23,7 +23,7 @@ export function scratchFolder(): string {
 
 export function copiedProject(name: string, edits: readonly Edit[] = []): Promise<Project> {
   const folder = scratchFolder();
-  cpSync(resolve("src/verdicts/testdata", name), folder, { recursive: true });
+  cpSync(resolve("tests/verdicts/testdata", name), folder, { recursive: true });
   plant(folder, edits);
   if (existsSync(join(folder, "go.mod"))) buildGo(folder, "server");
   return loadProject({ configFile: join(folder, "faultline.config.mjs") });

@@ -18,7 +18,7 @@ import { parseArgs } from "node:util";
 import { cpuSeconds, readProc, treeOf } from "../cluster/proc.ts";
 import type { ExploreOutcome } from "../src/campaign/explore/campaign.ts";
 
-const PROJECTS = ["examples/starter-service:./system.ts", "src/verdicts/testdata/explore:./blog.mjs"];
+const PROJECTS = ["examples/starter-service:./system.ts", "tests/verdicts/testdata/explore:./blog.mjs"];
 /** The memory is given at the first line of progress with so many trials. */
 const MARKS = [50, 500];
 

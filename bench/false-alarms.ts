@@ -14,7 +14,7 @@ import type { CaseEntry } from "../src/campaign/explore/explorer.ts";
 import { RANKS } from "../src/campaign/explore/scripts/cases.ts";
 import { ScriptExplorer } from "../src/campaign/explore/scripts/explorer.ts";
 import { spaceOf } from "../src/campaign/hunt/space.ts";
-import { STYLES } from "../src/verdicts/testing/styled.ts";
+import { STYLES } from "../tests/verdicts/testing/styled.ts";
 import { copiedProject } from "./copied-project.ts";
 
 const INPUTS: { readonly [store: string]: readonly PlanInput[] } = {

@@ -12,7 +12,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { type GalleryEntry, galleryIn, showing } from "../src/verdicts/testing/gallery.ts";
+import { type GalleryEntry, galleryIn, showing } from "../tests/verdicts/testing/gallery.ts";
 
 const FOLDER = "examples/gallery";
 const HUNT_SECONDS = 120;

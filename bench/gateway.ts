@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { buildGo } from "../src/project/testing/languages.ts";
-import { type Edit, edit, FIX, MISTAKES, REPLICAS } from "../src/verdicts/testing/gateway.ts";
+import { type Edit, edit, FIX, MISTAKES, REPLICAS } from "../tests/verdicts/testing/gateway.ts";
 
 const LIMIT_SECONDS = 60;
 /** With a number of trials and no budget, a hunt is the same on a busy machine. From this many, it also explores. */

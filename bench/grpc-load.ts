@@ -12,7 +12,7 @@ import {
   MAX_WINDOW,
   PREFACE,
   Setting,
-} from "../core/http2/frames.ts";
+} from "../protocols/http2/frames.ts";
 
 /** Before each message: whether it is compressed, and its length. Bytes. */
 export const MESSAGE_HEADER = 5;

@@ -24,9 +24,9 @@ import { SHARES } from "../src/campaign/hunt/scheduler.ts";
 import type { HuntTask } from "../src/campaign/hunt/trial.ts";
 import type { Project } from "../src/project/config.ts";
 import { buildGo } from "../src/project/testing/languages.ts";
-import { edit, FIX, MISTAKES as GATEWAY, REPLICAS } from "../src/verdicts/testing/gateway.ts";
-import { type Edit, plant, MISTAKES as SIMPLE } from "../src/verdicts/testing/styled.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+import { edit, FIX, MISTAKES as GATEWAY, REPLICAS } from "../tests/verdicts/testing/gateway.ts";
+import { type Edit, plant, MISTAKES as SIMPLE } from "../tests/verdicts/testing/styled.ts";
 import { type BeyondRaftMistake, beyondRaft } from "./store-mistakes/beyond-raft.ts";
 import { beyondRaftHeldOut } from "./store-mistakes/beyond-raft-held-out.ts";
 import { heldOut } from "./store-mistakes/held-out.ts";
@@ -53,7 +53,7 @@ interface Took {
 }
 
 const root = resolve();
-const VERDICTS = "src/verdicts/testdata";
+const VERDICTS = "tests/verdicts/testdata";
 
 const inFolder = (folder: string, name: string, system: string, options: object = {}): Mistake => ({
   name,

@@ -9,11 +9,9 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Suspects } from "../core/cause.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
-import { type Failure, sameFailure } from "../core/shrink/failure.ts";
-import { withoutFault } from "../core/shrink/needed-faults.ts";
-import { changedSettings } from "../core/shrink/settings.ts";
+import type { Suspects } from "../core/result/cause.ts";
+import { type Failure, sameFailure } from "../core/result/failure.ts";
 import { sweep } from "../src/campaign/from-code.ts";
 import { type Project, projectOf } from "../src/project/config.ts";
 import { loadProject } from "../src/project/load.ts";
@@ -21,8 +19,10 @@ import { systemOf } from "../src/registry.ts";
 import { resolveAll } from "../src/run/resolve.ts";
 import { shrinkHintsOf } from "../src/run/shrinking/hints.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
-import { MISTAKES } from "../src/verdicts/testing/styled.ts";
+import { withoutFault } from "../src/search/shrink/needed-faults.ts";
+import { changedSettings } from "../src/search/shrink/settings.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+import { MISTAKES } from "../tests/verdicts/testing/styled.ts";
 import { copiedProject, scratchFolder } from "./copied-project.ts";
 
 interface Subject {

@@ -18,7 +18,7 @@ import { recheck } from "../src/findings/recheck.ts";
 import { FindingRecords } from "../src/findings/records.ts";
 import { systemOf } from "../src/registry.ts";
 import { Gate } from "../src/run/gate/gate.ts";
-import { SUBJECTS, type Subject } from "../src/verdicts/testing/partial-fixes.ts";
+import { SUBJECTS, type Subject } from "../tests/verdicts/testing/partial-fixes.ts";
 import { copiedProject, scratchFolder } from "./copied-project.ts";
 import { blindFixes, type FixedBug } from "./store-mistakes/blind-fixes.ts";
 

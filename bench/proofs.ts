@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { PlanInput } from "../core/plan.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
-import type { Edit } from "../src/verdicts/testing/styled.ts";
+import type { Edit } from "../tests/verdicts/testing/styled.ts";
 import { copiedProject } from "./copied-project.ts";
 import { beyondRaft } from "./store-mistakes/beyond-raft.ts";
 import { beyondRaftHeldOut } from "./store-mistakes/beyond-raft-held-out.ts";
@@ -19,7 +19,7 @@ import { reported } from "./store-mistakes/reported.ts";
 
 interface Proof {
   readonly name: string;
-  /** The project in src/verdicts/testdata. */
+  /** The project in tests/verdicts/testdata. */
   readonly folder: string;
   readonly edits: readonly Edit[];
   /** The edits of each store that must pass the plan. By default that is the store without edits. */

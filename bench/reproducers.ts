@@ -100,7 +100,7 @@ function ofService(system: string, fault: string): Subject {
   const configWith = (edit: (source: string) => string): string => {
     const folder = mkdtempSync(join(home, "code-"));
     chmodSync(folder, 0o755);
-    cpSync(resolve("src/verdicts/testdata/mistakes"), folder, { recursive: true });
+    cpSync(resolve("tests/verdicts/testdata/mistakes"), folder, { recursive: true });
     for (const file of ["serve.mjs", "services.mjs"].map((name) => join(folder, name)))
       writeFileSync(file, edit(readFileSync(file, "utf8")));
     return join(folder, "faultline.config.mjs");

@@ -49,7 +49,7 @@ async function shrunkBy(root: string, bug: string, seed: number): Promise<Row> {
   const fileOf = (module: string): string => join(root, "dist", `${module}.js`);
   const load = <Module>(module: string): Promise<Module> => import(pathToFileURL(fileOf(module)).href);
   const { run } = await load<typeof import("../core/runner/run.ts")>("core/runner/run");
-  const { shrink } = await load<typeof import("../core/shrink/shrink.ts")>("core/shrink/shrink");
+  const { shrink } = await load<typeof import("../src/search/shrink/shrink.ts")>("src/search/shrink/shrink");
   const { assemble } = await load<typeof import("../src/run/assemble.ts")>("src/run/assemble");
   const { resolveAll } = await load<typeof import("../src/run/resolve.ts")>("src/run/resolve");
   const hinting = existsSync(fileOf(HINTS))

@@ -18,7 +18,7 @@ import { RANKS } from "../src/campaign/explore/scripts/cases.ts";
 import { ScriptExplorer } from "../src/campaign/explore/scripts/explorer.ts";
 import { spaceOf } from "../src/campaign/hunt/space.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
-import { STYLES } from "../src/verdicts/testing/styled.ts";
+import { STYLES } from "../tests/verdicts/testing/styled.ts";
 import { copiedProject, scratchFolder } from "./copied-project.ts";
 
 const REPEATED = 20;

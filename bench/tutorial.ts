@@ -11,7 +11,7 @@ import { once } from "node:events";
 import { cpSync, readFileSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
-import { plant } from "../src/verdicts/testing/styled.ts";
+import { plant } from "../tests/verdicts/testing/styled.ts";
 import { scratchFolder } from "./copied-project.ts";
 
 const MOST_DEMOS = 2;

@@ -1,5 +1,5 @@
 /**
- * Explores each service of src/verdicts/testdata/mistakes, and hunts each of missed/ blind for a minute:
+ * Explores each service of tests/verdicts/testdata/mistakes, and hunts each of missed/ blind for a minute:
  *
  *   npm run bench -- verdicts [PATTERN] [SEED]
  *
@@ -11,8 +11,8 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { markedLines } from "../src/verdicts/testing/marked-lines.ts";
-import { WITH_SERVERS, WITHOUT_SERVERS } from "../src/verdicts/testing/planted/missed.ts";
+import { markedLines } from "../tests/verdicts/testing/marked-lines.ts";
+import { WITH_SERVERS, WITHOUT_SERVERS } from "../tests/verdicts/testing/planted/missed.ts";
 
 const selected = new RegExp(process.argv[2] ?? "");
 const seed = Number(process.argv[3] ?? 1);
@@ -37,7 +37,7 @@ function check(folder: string, name: string, command: string, code: number, show
 try {
   // PostgreSQL runs as another user.
   chmodSync(home, 0o755);
-  cpSync("src/verdicts/testdata", home, { recursive: true });
+  cpSync("tests/verdicts/testdata", home, { recursive: true });
   mkdirSync(join(home, "node_modules"));
   symlinkSync(resolve(), join(home, "node_modules/faultline"));
   for (const name of ["pg", "ioredis"])

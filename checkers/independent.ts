@@ -1,7 +1,7 @@
 /** A checker of one object, lifted to histories of many: every key is checked alone. */
 import { Budget, type Checker, type Verdict } from "../core/checker.ts";
-import { worst } from "../core/compose.ts";
 import type { Json, Signature } from "../core/history/op.ts";
+import { worst } from "../core/result/compose.ts";
 
 /**
  * Makes a checker that checks each key separately. That is sound for linearizability and for properties that are

@@ -4,11 +4,11 @@
  */
 
 export { type Anomaly, Budget, type Checker, type Validity, type Verdict } from "../core/checker.ts";
-export { checkAll, compose, worst } from "../core/compose.ts";
 export { FormatError } from "../core/history/formats/text-source.ts";
 export { History, MalformedHistory, type Operation } from "../core/history/history.ts";
 export { parseHistory, printHistory } from "../core/history/notation.ts";
 export type * from "../core/history/op.ts";
+export { checkAll, compose, worst } from "../core/result/compose.ts";
 export { type Conventions, type Specification, specifications } from "./catalogue/catalogue.ts";
 export { guess, mismatch } from "./catalogue/recognition.ts";
 export { Findings, who } from "./findings.ts";

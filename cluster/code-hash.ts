@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { slashed } from "./files.ts";
 import { builtFile, code } from "./installation.ts";
 
-const DECISIVE = ["core", "checkers", "nemesis", "workloads", "cluster", "systems"];
+const DECISIVE = ["core", "protocols", "checkers", "nemesis", "workloads", "cluster", "systems"];
 
 /** The files and folders of each part. */
 const PARTS = {

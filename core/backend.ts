@@ -1,7 +1,7 @@
 /** A backend is a way to run systems. Given a system and one of its clients, it returns the `Place` of a run. */
 import type { Place } from "./place.ts";
+import type { SwarmHints } from "./plan/hints.ts";
 import type { PlanInput } from "./plan.ts";
-import type { SwarmHints } from "./search/hints.ts";
 import type { ClientContext, SystemBase } from "./system.ts";
 import type { WorkloadFactory } from "./workload.ts";
 

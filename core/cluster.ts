@@ -1,12 +1,12 @@
 /** A cluster under test: its nodes, how to connect to one, and which faults can be injected. */
 
+import type { Traffic } from "./cluster/traffic/traffic.ts";
 import type { Json, Nanos, NodeId, Process } from "./history/op.ts";
-import type { Tally } from "./livelock/tally.ts";
-import type { Regions } from "./regions.ts";
+import type { Regions } from "./plan/regions.ts";
+import type { ServiceNodes } from "./plan/services.ts";
+import type { Tally } from "./result/livelock/tally.ts";
 import type { Stalls } from "./runtime/stalls.ts";
-import type { ServiceNodes } from "./services.ts";
 import type { ServiceContext } from "./system.ts";
-import type { Traffic } from "./wire/traffic.ts";
 
 /** The running nodes of a system, as workloads and faults see them. */
 export interface Cluster<Api> {

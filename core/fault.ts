@@ -7,9 +7,9 @@
 import type { Ability, Cluster, Events } from "./cluster.ts";
 import type { OpGenerator } from "./generator/generator.ts";
 import type { Json, Nanos, NodeId, Signature } from "./history/op.ts";
+import type { ServiceNodes } from "./plan/services.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
-import type { ServiceNodes } from "./services.ts";
 
 /** `in` says what to do in terms that do not depend on the run ("isolate the leader"), `out` what was done to whom. */
 type FaultSignature = Signature;

@@ -1,18 +1,18 @@
 /** A `Place` is a system on a backend: simulated, as processes, or in containers. */
 
-import type { FileOperation } from "./call-site.ts";
 import type { Verdict } from "./checker.ts";
+import type { FileOperation } from "./cluster/call-site.ts";
+import type { Coverage } from "./cluster/coverage.ts";
+import type { Clocks } from "./cluster/waits.ts";
 import type { Ability, Cluster, ClusterEvent } from "./cluster.ts";
-import type { Coverage } from "./coverage.ts";
 import type { Fault } from "./fault.ts";
 import type { Nanos, Op } from "./history/op.ts";
+import type { ServiceNodes } from "./plan/services.ts";
 import type { Plan } from "./plan.ts";
 import type { MessageRecord, NodeEnd, RunResult } from "./result.ts";
 import type { AssertionLog } from "./runtime/assertions.ts";
 import type { Runtime } from "./runtime/runtime.ts";
 import type { Omissions } from "./scope.ts";
-import type { Clocks } from "./search/waits.ts";
-import type { ServiceNodes } from "./services.ts";
 
 /** A backend, which boots clusters. */
 export interface Place<Api> {

@@ -4,16 +4,16 @@
  */
 
 import { z } from "zod";
-import { between, int, positive, share } from "./bounds.ts";
-import { Case } from "./case.ts";
-import { MALFUNCTIONS } from "./error-kinds.ts";
 import { effectOf, type Fault, takesShape } from "./fault.ts";
 import { faultCall } from "./history/fault-call.ts";
 import { fields } from "./history/fault-spans.ts";
 import { isObject } from "./history/json.ts";
 import type { Json } from "./history/op.ts";
-import { inert } from "./inert.ts";
-import { RegionOptions } from "./regions.ts";
+import { between, int, positive, share } from "./plan/bounds.ts";
+import { Case } from "./plan/case.ts";
+import { inert } from "./plan/inert.ts";
+import { RegionOptions } from "./plan/regions.ts";
+import { MALFUNCTIONS } from "./result/error-kinds.ts";
 import { isCondition, Step, valueOfFault } from "./script/steps.ts";
 import { UsageError } from "./usage-error.ts";
 

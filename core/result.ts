@@ -1,15 +1,15 @@
 /** The result of a run. It holds nothing that differs between two simulated runs of one plan. */
 
-import type { CallSite } from "./call-site.ts";
-import type { Cause } from "./cause.ts";
 import type { Validity, Verdict } from "./checker.ts";
+import type { CallSite } from "./cluster/call-site.ts";
+import type { Decoded } from "./cluster/traffic/decoded.ts";
 import type { Json, Nanos, Process } from "./history/op.ts";
-import type { Livelock } from "./livelock/livelock.ts";
+import type { StandIn } from "./plan/services.ts";
 import type { Plan, PlanInput } from "./plan.ts";
+import type { Cause } from "./result/cause.ts";
+import type { Livelock } from "./result/livelock/livelock.ts";
 import type { AssertionSummary } from "./runtime/assertions.ts";
 import type { Scope } from "./scope.ts";
-import type { StandIn } from "./services.ts";
-import type { Decoded } from "./wire/decoded.ts";
 
 /** What one fault did in a run. */
 export interface FaultSummary {

@@ -1,5 +1,5 @@
 /** What a verdict covers, as data. Sentences are made from it last. */
-import { mostTelling } from "./unsuccessful.ts";
+import { mostTelling } from "./result/unsuccessful.ts";
 
 /** Something that a verdict does not cover. Output lists those with the same reason together. */
 export interface Omission {

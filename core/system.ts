@@ -3,12 +3,12 @@
  * declared by the part that uses it; `systems/define.ts` puts all parts together.
  */
 import { z } from "zod";
-import type { Endpoint } from "./endpoint.ts";
+import type { Endpoint } from "./cluster/endpoint.ts";
 import type { Nanos, NodeId, Process } from "./history/op.ts";
+import type { ServiceAddresses } from "./plan/services.ts";
 import { type Plan, PlanFields, type PlanInput, parse } from "./plan.ts";
 import type { Network, Runtime } from "./runtime/runtime.ts";
 import { parsePlanWith } from "./script/play.ts";
-import type { ServiceAddresses } from "./services.ts";
 
 /** What a client needs to reach exactly one node. */
 export interface ClientContext<Options = unknown> {

@@ -1,11 +1,11 @@
 /** A workload: what clients do, and which guarantee is checked. */
 
-import type { Intended } from "./case.ts";
 import type { Anomaly, Checker } from "./checker.ts";
 import type { Client } from "./client.ts";
 import type { OpGenerator } from "./generator/generator.ts";
 import type { History, Operation } from "./history/history.ts";
 import type { Call, Json, Nanos, NodeId, Process, Signature } from "./history/op.ts";
+import type { Intended } from "./plan/case.ts";
 import type { ScriptedCall } from "./plan.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";

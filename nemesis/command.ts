@@ -1,5 +1,5 @@
 /** A fault of which Faultline knows only the user's command, and the one that heals it. */
-import { abilityOf } from "../core/abilities.ts";
+import { abilityOf } from "../core/cluster/abilities.ts";
 import type { Fault } from "../core/fault.ts";
 import type { NodeId } from "../core/history/op.ts";
 import { spanFault } from "./spans.ts";

@@ -3,7 +3,7 @@
  * draws and how it breaks and heals; bookkeeping, evidence and the guaranteed heal are here.
  */
 
-import { linksOf } from "../core/abilities.ts";
+import { linksOf } from "../core/cluster/abilities.ts";
 import type { Ability, Cluster, LinkFault } from "../core/cluster.ts";
 import {
   BrokenFaultError,

@@ -2,8 +2,8 @@
 import type { Cluster } from "../core/cluster.ts";
 import type { FaultOptions } from "../core/fault.ts";
 import type { NodeId } from "../core/history/op.ts";
+import type { ServiceNodes } from "../core/plan/services.ts";
 import type { Random } from "../core/runtime/random.ts";
-import type { ServiceNodes } from "../core/services.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { isCut } from "./network/partition.ts";
 

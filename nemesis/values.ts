@@ -1,13 +1,13 @@
 /** What a script may give as the value of a built-in fault's start. It is checked before the run. */
 import { z } from "zod";
-import { CallFault } from "../core/case.ts";
 import { type Fields, fields } from "../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../core/history/op.ts";
+import { CallFault } from "../core/plan/case.ts";
+import { CLIENTS } from "../core/plan/regions.ts";
+import type { ServiceNodes } from "../core/plan/services.ts";
 import { parse } from "../core/plan.ts";
-import { CLIENTS } from "../core/regions.ts";
-import type { ServiceNodes } from "../core/services.ts";
 import { UsageError } from "../core/usage-error.ts";
-import { ERRORS } from "../core/wire/errors/names.ts";
+import { ERRORS } from "../protocols/wire/errors/names.ts";
 import { skews } from "./clock/skew.ts";
 import { parseGrudge, partitionShapes } from "./network/partition.ts";
 import { serviceTargets, targets } from "./targets.ts";

@@ -1,8 +1,9 @@
 /** A run in the names that its reader knows: the user's for nodes, and a telling one for Faultline's own key. */
-import type { FinishedRun } from "../core/finished-run.ts";
+
 import { History } from "../core/history/history.ts";
+import { withNodeNames } from "../core/plan/services.ts";
+import type { FinishedRun } from "../core/result/finished-run.ts";
 import type { RunResult } from "../core/result.ts";
-import { withNodeNames } from "../core/services.ts";
 import { SPARE_KEY } from "../core/workload.ts";
 
 export const PROBE_KEY = "faultline-probe";

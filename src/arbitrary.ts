@@ -1,14 +1,14 @@
 /** Plans for properties of fast-check. They shrink as by `faultline shrink`, one thing less at a time. */
 import * as fc from "fast-check";
 import type { Plan, PlanInput } from "../core/plan.ts";
-import { type Move, shortenings, simplifications } from "../core/shrink/descend.ts";
-import { PlanSpace } from "../core/shrink/plan-space.ts";
 import { UsageError } from "../core/usage-error.ts";
 import type { SystemDefinition } from "../systems/define.ts";
 import { requireVersion } from "../systems/driver.ts";
 import { builtins, type Registry } from "./registry.ts";
 import { assemble, resolveNames } from "./run/assemble.ts";
 import { resolve } from "./run/resolve.ts";
+import { type Move, shortenings, simplifications } from "./search/shrink/descend.ts";
+import { PlanSpace } from "./search/shrink/plan-space.ts";
 
 // These modules add their fields to `Plan`, so the declarations of every entry point must reach them.
 export type { EtcdOptions } from "../systems/etcd/options.ts";

@@ -7,7 +7,7 @@ import { systemTest } from "../core/testing/thorough.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { DEFINITE } from "../systems/redis/errors.ts";
 import { ERRORS } from "../systems/zookeeper/client/errors.ts";
-import { section } from "./docs/testing/pages.ts";
+import { section } from "../tests/docs/testing/pages.ts";
 import { projectOf } from "./project/config.ts";
 import { loadProject } from "./project/load.ts";
 import { builtins, systemOf } from "./registry.ts";

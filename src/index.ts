@@ -44,13 +44,12 @@ export type {
   TemplateBuilder,
 } from "../cluster/simulator/lockstep/definition.ts";
 export { type RequestTarget, request, type Service, serve } from "../cluster/simulator/models/rpc.ts";
-export { type DiskControl, disksOf, type LinkControl, linksOf } from "../core/abilities.ts";
-export type { Intended } from "../core/case.ts";
 export type { Client, Handlers, InvokeContext } from "../core/client.ts";
 export { DefiniteError } from "../core/client.ts";
-export { type Noter, noter } from "../core/client-notes.ts";
+export { type DiskControl, disksOf, type LinkControl, linksOf } from "../core/cluster/abilities.ts";
+export { type Noter, noter } from "../core/cluster/client-notes.ts";
+export { type Endpoint, type EndpointTls, tlsOf } from "../core/cluster/endpoint.ts";
 export type * from "../core/cluster.ts";
-export { type Endpoint, type EndpointTls, tlsOf } from "../core/endpoint.ts";
 export type { Fault, FaultEffect, FaultOptions, Injector } from "../core/fault.ts";
 export {
   any,
@@ -95,9 +94,12 @@ export {
   timeLimit,
 } from "../core/generator/timing.ts";
 export type { Observed, Place, Stage } from "../core/place.ts";
+export type { Intended } from "../core/plan/case.ts";
+export type { ShrinkingHints, SwarmDraw, SwarmHints } from "../core/plan/hints.ts";
+export { CLIENTS, type Regions } from "../core/plan/regions.ts";
+export { nodeNames, type ServiceAddress, type ServiceNodes, type ServiceTls } from "../core/plan/services.ts";
 export type { Plan, PlanInput } from "../core/plan.ts";
-export type { RaftField, RaftProtocol, RaftReader } from "../core/raft/declaration.ts";
-export { CLIENTS, type Regions } from "../core/regions.ts";
+export type { Failure } from "../core/result/failure.ts";
 export type { RunResult } from "../core/result.ts";
 export type { Run, Sink, Test } from "../core/runner/run.ts";
 export type { AssertionSummary, Assertions } from "../core/runtime/assertions.ts";
@@ -123,10 +125,6 @@ export {
 export { wait } from "../core/runtime/wait.ts";
 export type { Checked, Omission, Omissions, Scope } from "../core/scope.ts";
 export type { FunctionForm, Functions } from "../core/script/functions.ts";
-export type { ShrinkingHints, SwarmDraw, SwarmHints } from "../core/search/hints.ts";
-export { nodeNames, type ServiceAddress, type ServiceNodes, type ServiceTls } from "../core/services.ts";
-export type { Failure } from "../core/shrink/failure.ts";
-export { type ShrinkOptions, type Shrunk, shrink } from "../core/shrink/shrink.ts";
 export type { Bug, ClientContext, ServiceContext, SystemBase } from "../core/system.ts";
 export { UsageError } from "../core/usage-error.ts";
 export { version } from "../core/version.ts";
@@ -147,6 +145,7 @@ export {
 export { faults } from "../nemesis/index.ts";
 export { type Damage, type Healed, type SpanFault, spanFault } from "../nemesis/spans.ts";
 export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
+export type { RaftField, RaftProtocol, RaftReader } from "../protocols/raft/declaration.ts";
 export type { Explainer, Explanation } from "../reports/explain/explainer.ts";
 export type { Incident as Violation } from "../reports/explain/incident.ts";
 export { type ComposeService, composeServices } from "../systems/compose.ts";
@@ -259,4 +258,5 @@ export {
 } from "./run/run-plan.ts";
 export type { StoredRun } from "./run/stored-run.ts";
 export { assertScenario, type ScenarioOptions } from "./scenarios/assert-scenario.ts";
+export { type ShrinkOptions, type Shrunk, shrink } from "./search/shrink/shrink.ts";
 export { scenarioFiles } from "./store/scenario-files.ts";

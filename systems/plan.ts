@@ -1,16 +1,16 @@
 /** Plans as users write them: the common fields, the options of the built-in systems, and those of the system named. */
 
 import { z } from "zod";
-import { withImplied } from "../core/abilities.ts";
+import { withImplied } from "../core/cluster/abilities.ts";
 import type { Fault } from "../core/fault.ts";
 import { PlanFields, type PlanInput, type Plan as PlanValue } from "../core/plan.ts";
 import { parsePlanWith } from "../core/script/play.ts";
-import { drawSwarm } from "../core/search/swarm.ts";
 import { faults } from "../nemesis/index.ts";
 import { EtcdOptions } from "./etcd/options.ts";
 import { RaftKvOptions } from "./raftkv/options.ts";
 import { swarm } from "./raftkv/search.ts";
 import { simulated } from "./raftkv/simulated/place.ts";
+import { drawSwarm } from "./swarm.ts";
 
 export const Plan = PlanFields.extend({
   system: PlanFields.shape.system.default("raftkv"),

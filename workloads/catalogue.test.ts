@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { Budget } from "../core/checker.ts";
-import { checkAll } from "../core/compose.ts";
+import { checkAll } from "../core/result/compose.ts";
 import { run } from "../core/runner/run.ts";
 import { seededRandom } from "../core/runtime/random.ts";
 import { oneIn } from "../core/testing/thorough.ts";

@@ -3,10 +3,10 @@
  * class, by which the `stats` checker keeps the run from being valid.
  */
 
-import { describeAssertion } from "../core/assertions/thrown.ts";
 import { unlessThrown } from "../core/attempt.ts";
 import { isDefinite } from "../core/client.ts";
-import { namesDefect } from "../core/error-kinds.ts";
+import { describeAssertion } from "../core/result/assertions/thrown.ts";
+import { namesDefect } from "../core/result/error-kinds.ts";
 
 const LONGEST_VALUE = 120;
 

@@ -1,11 +1,11 @@
 /** A workload over a small client, written once, whether the client is a system's own or an adapter. */
 
-import { namesAssertion } from "../core/assertions/thrown.ts";
 import type { Handlers } from "../core/client.ts";
-import { namesDefect } from "../core/error-kinds.ts";
 import type { OpGenerator } from "../core/generator/generator.ts";
 import { empty } from "../core/generator/source.ts";
 import type { Call, Process, Signature } from "../core/history/op.ts";
+import { namesAssertion } from "../core/result/assertions/thrown.ts";
+import { namesDefect } from "../core/result/error-kinds.ts";
 import type { Runtime } from "../core/runtime/runtime.ts";
 import type { Functions } from "../core/script/functions.ts";
 import { UsageError } from "../core/usage-error.ts";

@@ -4,8 +4,8 @@
  */
 
 import { isDefinite } from "../core/client.ts";
-import { classify, DECLARED, TIMED_OUT } from "../core/error-kinds.ts";
 import type { Json, Nanos, Outcome } from "../core/history/op.ts";
+import { classify, DECLARED, TIMED_OUT } from "../core/result/error-kinds.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
 import { type ClientContext, SETUP_TIMEOUT, type ServiceContext, withTimeout } from "../core/system.ts";
 import { UsageError } from "../core/usage-error.ts";

@@ -1,11 +1,11 @@
 /** What clients do once every fault is healed. */
 
-import { isResponse } from "../core/error-kinds.ts";
 import { concat, concurrencyLimit, limit, phases, repeat, untilOk } from "../core/generator/combinators.ts";
 import type { OpGenerator } from "../core/generator/generator.ts";
 import { eachThread, onThreads } from "../core/generator/threads.ts";
 import { sleep } from "../core/generator/timing.ts";
 import type { Call, Nanos, Op, Signature } from "../core/history/op.ts";
+import { isResponse } from "../core/result/error-kinds.ts";
 import { MILLISECOND } from "../core/runtime/runtime.ts";
 import { stateful } from "./stateful.ts";
 

@@ -45,7 +45,7 @@ jobs:
           node-version: 20
       - run: npm ci
       - run: npm test
-      - run: npm run test:system src/portable
+      - run: npm run test:system tests/portable
 
   windows:
     runs-on: windows-latest
@@ -56,7 +56,7 @@ jobs:
         with:
           node-version: 20
       - run: npm ci
-      - run: npm run test:system src/portable
+      - run: npm run test:system tests/portable
 
   # Each bundled library is among these dependencies, at the version of the lock file.
   audit:

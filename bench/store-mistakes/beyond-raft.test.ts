@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { type Edit, plant } from "../../src/verdicts/testing/styled.ts";
+import { type Edit, plant } from "../../tests/verdicts/testing/styled.ts";
 import { beyondRaft } from "./beyond-raft.ts";
 import { beyondRaftHeldOut } from "./beyond-raft-held-out.ts";
 import { blindFixes } from "./blind-fixes.ts";
@@ -18,7 +18,9 @@ test.each(variants.map((edits, i) => [i + 1, edits] as const))(
   (_, edits) => {
     const folder = mkdtempSync(join(tmpdir(), "faultline-mistake-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    cpSync(new URL("../../src/verdicts/testdata/beyond-raft", import.meta.url), folder, { recursive: true });
+    cpSync(new URL("../../tests/verdicts/testdata/beyond-raft", import.meta.url), folder, {
+      recursive: true,
+    });
     expect(() => plant(folder, edits)).not.toThrow();
   },
 );

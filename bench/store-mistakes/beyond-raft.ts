@@ -1,5 +1,5 @@
 /**
- * Mistakes to plant in the stores of src/verdicts/testdata/beyond-raft. Each is model-written after the cited report about
+ * Mistakes to plant in the stores of tests/verdicts/testdata/beyond-raft. Each is model-written after the cited report about
  * another store. Of four mistakes for each store, two were drawn by lot for beyond-raft-held-out.ts.
  */
 import type { ReportedMistake } from "./reported.ts";

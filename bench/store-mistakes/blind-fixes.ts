@@ -2,12 +2,12 @@
  * Bugs that a short hunt finds, each with three partial fixes and a full one. They measure whether `repro` says GONE too
  * early. They are model-written, without knowledge of its rule. blind-fixes-proofs.yaml shows how each partial fix still fails.
  */
-import type { Edit } from "../../src/verdicts/testing/styled.ts";
+import type { Edit } from "../../tests/verdicts/testing/styled.ts";
 
 export interface FixedBug {
   readonly name: string;
   readonly summary: string;
-  /** The project in src/verdicts/testdata. */
+  /** The project in tests/verdicts/testdata. */
   readonly folder: string;
   readonly system: string;
   readonly workload: string;

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AnyNode, parse } from "acorn";
 import { seededRandom } from "../../core/runtime/random.ts";
-import type { Edit } from "../../src/verdicts/testing/styled.ts";
+import type { Edit } from "../../tests/verdicts/testing/styled.ts";
 
 export interface Mutant {
   /** The place and the change. */

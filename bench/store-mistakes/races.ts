@@ -1,16 +1,16 @@
 /**
- * Races within one node: four between the goroutines of src/verdicts/testdata/go-store, and four between the callbacks of
+ * Races within one node: four between the goroutines of tests/verdicts/testdata/go-store, and four between the callbacks of
  * the stores in Node. Each is model-written, without sight of the search, after a race of the same kind in the cited
  * report. They measure blind hunts, so their names say nothing, and whoever changes the search should not read on.
  */
-import type { Edit } from "../../src/verdicts/testing/styled.ts";
+import type { Edit } from "../../tests/verdicts/testing/styled.ts";
 
 export interface Race {
   readonly name: string;
   /** The URL of the report, if one was found. */
   readonly source?: string;
   readonly summary: string;
-  /** The project in src/verdicts/testdata, and its system. */
+  /** The project in tests/verdicts/testdata, and its system. */
   readonly folder: string;
   readonly system: string;
   /** The stores in Node use their disks synchronously. These edits add asynchronous work, and keep the store correct. */

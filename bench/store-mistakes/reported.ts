@@ -1,8 +1,8 @@
 /**
- * Mistakes to plant in the store of src/verdicts/testdata/styled. Each is model-written after the cited report about
+ * Mistakes to plant in the store of tests/verdicts/testdata/styled. Each is model-written after the cited report about
  * another implementation of Raft.
  */
-import type { Edit } from "../../src/verdicts/testing/styled.ts";
+import type { Edit } from "../../tests/verdicts/testing/styled.ts";
 
 export interface ReportedMistake {
   readonly name: string;

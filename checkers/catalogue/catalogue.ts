@@ -4,11 +4,11 @@
  */
 
 import type { Checker, Verdict } from "../../core/checker.ts";
-import { checkAll, compose, worst } from "../../core/compose.ts";
 import { canonical } from "../../core/history/canonical.ts";
 import type { History } from "../../core/history/history.ts";
 import { isObject } from "../../core/history/json.ts";
 import type { Json } from "../../core/history/op.ts";
+import { checkAll, compose, worst } from "../../core/result/compose.ts";
 import { counterChecker } from "../collections/counter.ts";
 import { kafka } from "../collections/kafka.ts";
 import { queue } from "../collections/queue.ts";

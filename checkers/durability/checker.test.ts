@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
-import { checkAll } from "../../core/compose.ts";
 import { History } from "../../core/history/history.ts";
 import { type Json, NEMESIS, type Op } from "../../core/history/op.ts";
+import { checkAll } from "../../core/result/compose.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { listAppendChecker, rwRegisterChecker } from "../transactions/checker.ts";
 import type { TransactionSignature } from "../transactions/transaction.ts";

@@ -3,9 +3,9 @@
 import { Budget, type Checker } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Nanos, Signature } from "../../core/history/op.ts";
+import { DURABILITY } from "../../core/result/failure.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";
-import { DURABILITY } from "../../core/shrink/failure.ts";
 import { Findings, who } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
 import { ruledOutBy } from "../transactions/models.ts";

@@ -4,7 +4,7 @@ import type { Checker } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Signature } from "../../core/history/op.ts";
-import { DURABILITY } from "../../core/shrink/failure.ts";
+import { DURABILITY } from "../../core/result/failure.ts";
 import { Findings, who } from "../findings.ts";
 import { lastHeal } from "./losses.ts";
 

@@ -6,7 +6,7 @@
 import type { Checker } from "../../core/checker.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
-import { DURABILITY } from "../../core/shrink/failure.ts";
+import { DURABILITY } from "../../core/result/failure.ts";
 import { Findings, who } from "../findings.ts";
 import { hasRepeats } from "../repeats/requests.ts";
 import { type BankSignature, balancesIn } from "../transactions/bank.ts";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
-import { checkAll } from "../../core/compose.ts";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
+import { checkAll } from "../../core/result/compose.ts";
 import { convergence } from "./convergence.ts";
 
 /** Two acknowledged writes, a heal at second 3, and a read on each node at `second`. */

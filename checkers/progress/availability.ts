@@ -1,10 +1,10 @@
 /** Availability: how long outages last, and how long after a fault some requests are still not served. */
 
 import type { Checker } from "../../core/checker.ts";
-import { classify } from "../../core/error-kinds.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { classify } from "../../core/result/error-kinds.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
 import { excusing } from "./excused.ts";

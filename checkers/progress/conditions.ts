@@ -1,8 +1,8 @@
 /** A condition of a script that never held. It is a violation if the system had to serve, and otherwise the run is unknown. */
 import type { Checker } from "../../core/checker.ts";
-import { namesDefect } from "../../core/error-kinds.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { unmetIn } from "../../core/history/unmet.ts";
+import { namesDefect } from "../../core/result/error-kinds.ts";
 import { NO_LEADER } from "../../core/script/cast.ts";
 import { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";

@@ -4,6 +4,11 @@
  */
 
 import type { Anomaly, Checker, Verdict } from "../../core/checker.ts";
+import { fields } from "../../core/history/fault-spans.ts";
+import { groupBy } from "../../core/history/group.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
+import { probedIn } from "../../core/history/probed.ts";
 import {
   CONTENDED,
   classify,
@@ -13,12 +18,7 @@ import {
   isResponse,
   MALFUNCTIONS,
   type Malfunction,
-} from "../../core/error-kinds.ts";
-import { fields } from "../../core/history/fault-spans.ts";
-import { groupBy } from "../../core/history/group.ts";
-import type { History, Operation } from "../../core/history/history.ts";
-import type { Json, Nanos } from "../../core/history/op.ts";
-import { probedIn } from "../../core/history/probed.ts";
+} from "../../core/result/error-kinds.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
 import { FINAL } from "../properties/settling.ts";

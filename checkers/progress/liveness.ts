@@ -8,13 +8,13 @@
  */
 
 import type { Checker } from "../../core/checker.ts";
-import { classify, mayBeRole, namesDefect, TIMED_OUT } from "../../core/error-kinds.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields, strings } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import { AWAIT_MAJORITY } from "../../core/history/minority.ts";
 import type { Json, Nanos, NodeId, Op } from "../../core/history/op.ts";
 import { PROBE, probedIn } from "../../core/history/probed.ts";
+import { classify, mayBeRole, namesDefect, TIMED_OUT } from "../../core/result/error-kinds.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
 import { FINAL, FINAL_TIMEOUT } from "../properties/settling.ts";

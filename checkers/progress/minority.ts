@@ -4,8 +4,6 @@
  * store and the minorities of its own nodes.
  */
 import type { Budget, Checker, Verdict } from "../../core/checker.ts";
-import { checkAll } from "../../core/compose.ts";
-import { isServed } from "../../core/error-kinds.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import {
   asIfHealed,
@@ -15,6 +13,8 @@ import {
   minorityStagesIn,
 } from "../../core/history/minority.ts";
 import { unservedWords } from "../../core/history/unmet.ts";
+import { checkAll } from "../../core/result/compose.ts";
+import { isServed } from "../../core/result/error-kinds.ts";
 import type { Omission } from "../../core/scope.ts";
 import { Findings } from "../findings.ts";
 import { FINAL, seconds } from "../properties/settling.ts";

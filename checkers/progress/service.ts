@@ -5,10 +5,10 @@
  * back when an operation that was asked for later than the moment has succeeded.
  */
 
-import { classify } from "../../core/error-kinds.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { classify } from "../../core/result/error-kinds.ts";
 import { lowerBound } from "../bisect.ts";
 
 /** The bounds on a time without service. They differ by a stretch at its end in which nobody asked. */

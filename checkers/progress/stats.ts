@@ -1,7 +1,7 @@
 /** How often each function succeeded. A run in which something never worked has not tested it. */
 import type { Checker, Verdict } from "../../core/checker.ts";
-import { namesDefect } from "../../core/error-kinds.ts";
 import type { Json } from "../../core/history/op.ts";
+import { namesDefect } from "../../core/result/error-kinds.ts";
 
 /** A function tried at least this often without a single success makes the verdict `unknown`. */
 const OFTEN = 10;

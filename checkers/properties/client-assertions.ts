@@ -1,9 +1,9 @@
 /** An assertion that fails inside an operation is a violation, whatever the workload. */
 
-import { FAILED_ASSERTION, namesAssertion, withoutName } from "../../core/assertions/thrown.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import { probedIn } from "../../core/history/probed.ts";
+import { FAILED_ASSERTION, namesAssertion, withoutName } from "../../core/result/assertions/thrown.ts";
 import { Findings, who } from "../findings.ts";
 import { called } from "./property.ts";
 

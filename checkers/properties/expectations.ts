@@ -8,8 +8,8 @@ import type { Plan } from "../../core/plan.ts";
 import type { Omission } from "../../core/scope.ts";
 import { expectedOf, type Functions, formOf } from "../../core/script/functions.ts";
 import { playOf, statedCalls } from "../../core/script/play.ts";
+import { operationsOf } from "../../core/script/recorded.ts";
 import { inline } from "../../core/script/steps.ts";
-import { operationsOf } from "../../core/shrink/script.ts";
 import { Findings } from "../findings.ts";
 
 interface Made extends Omit<StepCall, "completion"> {

@@ -1,10 +1,11 @@
 /** Calls a user's checks, and distinguishes a bug in a check from a violation. */
-import { assertionMessage, describeAssertion, oneLine } from "../../core/assertions/thrown.ts";
+
+import { cut } from "../../core/cluster/traffic/text.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
+import { assertionMessage, describeAssertion, oneLine } from "../../core/result/assertions/thrown.ts";
 import type { Omission } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { cut } from "../../core/wire/text.ts";
 import { ignoresSubject, isUnguarded, onlyAsserts, presumedAssertions } from "./source.ts";
 import {
   AS_JSON,

@@ -1,10 +1,11 @@
 /** A user's sequential model, as the linearizability checker needs it. */
-import { assertionMessage } from "../../core/assertions/thrown.ts";
+
 import type { Checker, Verdict } from "../../core/checker.ts";
 import { canonical } from "../../core/history/canonical.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
+import { assertionMessage } from "../../core/result/assertions/thrown.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { linearizable } from "../linearizable/checker.ts";
 import type { Model } from "../linearizable/model.ts";

@@ -1,7 +1,8 @@
 /** Compares the course of a case with that of one serial run. */
-import type { Case, Intended } from "../../core/case.ts";
+
 import { isObject } from "../../core/history/json.ts";
 import type { Json } from "../../core/history/op.ts";
+import type { Case, Intended } from "../../core/plan/case.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";
 import { mapOrigins } from "../properties/values.ts";

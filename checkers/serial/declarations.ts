@@ -1,5 +1,5 @@
 /** The fields that the declarations of `intended` name, and their text. */
-import type { Intended } from "../../core/case.ts";
+import type { Intended } from "../../core/plan/case.ts";
 
 /** In a pattern, `*` stands for any key, and at its beginning for any result and whatever lies between. */
 export function covers(pattern: string, field: string, root = ""): boolean {

@@ -1,8 +1,9 @@
 /** A result as it is compared: with placeholders for what is masked, and with its lists sorted. */
-import { classify } from "../../core/error-kinds.ts";
+
 import { groupBy } from "../../core/history/group.ts";
 import { isObject } from "../../core/history/json.ts";
 import type { Json } from "../../core/history/op.ts";
+import { classify } from "../../core/result/error-kinds.ts";
 import type { Omission } from "../../core/scope.ts";
 import { covers } from "./declarations.ts";
 import { type Hole, type Masks, VARYING } from "./masks.ts";

@@ -3,7 +3,7 @@
  * repetition costs a boot, so one that varies something else gets a seed of its own too. If it shows nothing new, that
  * seed counts as tried.
  */
-import { type Attempts, type Case, type Course, LONGEST_WAIT_MS } from "../../core/case.ts";
+import { type Attempts, type Case, type Course, LONGEST_WAIT_MS } from "../../core/plan/case.ts";
 import type { Comparison } from "./comparison.ts";
 import type { Cause } from "./masks.ts";
 import { lastOf, type Serial, usesSql } from "./results.ts";

@@ -1,7 +1,8 @@
 /** The results of a run, under labels that mean the same in each run of its case. */
-import { type Attempts, type Course, EFFECTS, isOutside } from "../../core/case.ts";
-import { classify } from "../../core/error-kinds.ts";
+
 import type { Completion, Json } from "../../core/history/op.ts";
+import { type Attempts, type Course, EFFECTS, isOutside } from "../../core/plan/case.ts";
+import { classify } from "../../core/result/error-kinds.ts";
 import { mapOrigins, missingMaker } from "../properties/values.ts";
 
 /** A run, and for each of its operations `during`, which of the case's it is. */

@@ -1,7 +1,15 @@
 /** Looks for a serial run that explains a case, and makes as few runs as it can. */
-import { type Attempts, type Case, type Course, type Intended, RESTART, type Step } from "../../core/case.ts";
+
 import type { Anomaly } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
+import {
+  type Attempts,
+  type Case,
+  type Course,
+  type Intended,
+  RESTART,
+  type Step,
+} from "../../core/plan/case.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";
 import type { ListedOperation } from "../../core/workload.ts";

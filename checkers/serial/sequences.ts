@@ -3,10 +3,11 @@
  * object, and the object keeps its number. A counter that is read changes in place, and so is none. Nor is one that the
  * service gets from a dependency and stores only as a value, since that may be a balance.
  */
-import type { LoggedCall } from "../../core/case.ts";
+
 import { groupBy } from "../../core/history/group.ts";
 import type { Json } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import type { LoggedCall } from "../../core/plan/case.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Notation } from "./notations.ts";
 import { isRead, type Result } from "./results.ts";
 import { isSame, mapLeaves, without } from "./values.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Intended } from "../../core/case.ts";
 import type { Json } from "../../core/history/op.ts";
+import type { Intended } from "../../core/plan/case.ts";
 import { CONFLICT, type Options, type Service, UNKNOWN, verdictOf, type World } from "./testing/model.ts";
 
 type Boot = (world: World) => Service;

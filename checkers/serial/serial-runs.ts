@@ -3,8 +3,8 @@
  * operations, one after another and without faults. An operation that was not acknowledged may be left out.
  */
 
-import { type Case, type Course, isOutside } from "../../core/case.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
+import { type Case, type Course, isOutside } from "../../core/plan/case.ts";
 import type { Mismatch } from "./comparison.ts";
 import { lineOf, withDeclared } from "./declarations.ts";
 import { Search, type Specification } from "./search.ts";

@@ -2,9 +2,10 @@
  * Transactions as lists of micro-operations, in Elle's form (Kingsbury and Alvaro, "Elle: Inferring Isolation
  * Anomalies from Experimental Observations", VLDB 2020), with versions and ranges besides.
  */
-import { Uncheckable } from "../../core/compose.ts";
+
 import type { Json } from "../../core/history/op.ts";
 import type { Values } from "../../core/history/values.ts";
+import { Uncheckable } from "../../core/result/compose.ts";
 
 /**
  * One step of a transaction. Lists: `["append", key, element]` and `["r", key, [elements]]`. Registers:

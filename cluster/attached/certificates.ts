@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import fs from "node:fs";
 import { isIP } from "node:net";
 import tls from "node:tls";
-import type { EndpointTls } from "../../core/endpoint.ts";
+import type { EndpointTls } from "../../core/cluster/endpoint.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
 /** PEM texts. */

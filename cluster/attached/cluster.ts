@@ -1,13 +1,13 @@
 /** A cluster that somebody else runs, as the runner and the faults see it. */
 import net from "node:net";
 import tls from "node:tls";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import type { Abilities, Cluster } from "../../core/cluster.ts";
-import type { Endpoint } from "../../core/endpoint.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
+import type { ServiceAddresses, ServiceNodes } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
-import type { ServiceAddresses, ServiceNodes } from "../../core/services.ts";
 import { type ClientContext, optionsOf, type ServiceContext, type SystemBase } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { RealRuntime } from "../real/runtime.ts";

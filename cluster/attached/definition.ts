@@ -1,7 +1,7 @@
 /** What is declared of a cluster that somebody else runs. None of it is part of a plan, so no stored run has it. */
 import { z } from "zod";
-import { positive } from "../../core/bounds.ts";
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
+import { positive } from "../../core/plan/bounds.ts";
 import type { SystemBase } from "../../core/system.ts";
 import type { SystemOfServices } from "../services/definition.ts";
 

@@ -1,9 +1,9 @@
 /** The abilities of an attached cluster: what the user's commands and the proxies can do. */
-import { type LinkControl, withAlias } from "../../core/abilities.ts";
+import { type LinkControl, withAlias } from "../../core/cluster/abilities.ts";
 import type { Abilities, Commands, Processes } from "../../core/cluster.ts";
 import { NotInjectedError } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Attached } from "./attachment.ts";
 import { filled, healOf, type NodeVariables, scopeOf } from "./commands.ts";

@@ -1,7 +1,7 @@
 /** Maps the endpoints to the nodes of a plan. */
 import type { NodeId } from "../../core/history/op.ts";
+import { withReplicas } from "../../core/plan/services.ts";
 import { type Plan, type PlanInput, suggestion } from "../../core/plan.ts";
-import { withReplicas } from "../../core/services.ts";
 import { completePlan } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { entryOf, type Service, servicesOf } from "../services/services.ts";

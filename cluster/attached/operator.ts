@@ -2,7 +2,7 @@
 import type { Abilities, Ability } from "../../core/cluster.ts";
 import { NotInjectedError } from "../../core/fault.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
-import { replicaNumber } from "../../core/services.ts";
+import { replicaNumber } from "../../core/plan/services.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import { firstResponse, snapshotEvidence } from "../services/admin/requests.ts";
 import type { NamedMember, OperatorRequests } from "../services/program.ts";

@@ -1,12 +1,12 @@
 /** A run on an attached cluster, from its first connection to the removal of its namespace. */
 import { randomBytes } from "node:crypto";
-import { SetupAssertion, usersAssertion } from "../../core/assertions/stray.ts";
 import { unlessThrown } from "../../core/attempt.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import type { Abilities, Ability } from "../../core/cluster.ts";
-import type { Endpoint } from "../../core/endpoint.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Stage } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";
+import { SetupAssertion, usersAssertion } from "../../core/result/assertions/stray.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import type { ClientContext } from "../../core/system.ts";

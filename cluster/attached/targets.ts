@@ -3,7 +3,7 @@
  * password.
  */
 import { isIPv6 } from "node:net";
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type TlsSettings, tlsFor } from "./certificates.ts";
 import type { AttachedSystem } from "./definition.ts";

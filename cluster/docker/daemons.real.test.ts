@@ -4,8 +4,8 @@ import { once } from "node:events";
 import fs from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { commandLines } from "../../src/docs/testing/pages.ts";
 import { folder } from "../../src/project/testing/folder.ts";
+import { commandLines } from "../../tests/docs/testing/pages.ts";
 import { outsider } from "./testing/outsider.ts";
 
 const { DAEMONS, PATH } = process.env;

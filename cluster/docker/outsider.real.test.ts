@@ -5,8 +5,8 @@ import net from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { withoutProgress } from "../../src/cli/testing/main.ts";
-import { containerLine } from "../../src/docs/testing/pages.ts";
 import { folder } from "../../src/project/testing/folder.ts";
+import { containerLine } from "../../tests/docs/testing/pages.ts";
 import { daemonSocket, outsider } from "./testing/outsider.ts";
 
 const { home } = folder("cluster/docker/testdata/timekeeper");

@@ -1,6 +1,6 @@
 /** The network that connects process nodes with each other and with Faultline. */
 
-import type { LinkControl } from "../../core/abilities.ts";
+import type { LinkControl } from "../../core/cluster/abilities.ts";
 import type { Clients } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Outage } from "../real/machines.ts";

@@ -5,10 +5,10 @@
 
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import type { LinkControl } from "../../core/abilities.ts";
+import type { LinkControl } from "../../core/cluster/abilities.ts";
 import type { LinkFault, LinkHandle } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { program } from "../installation.ts";
 import { reapAbandoned } from "../real/host/reap.ts";
 import { freeNetwork } from "../real/network/addresses.ts";

@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import type { NodeId } from "../../core/history/op.ts";
-import { hostNames } from "../../core/services.ts";
+import { hostNames } from "../../core/plan/services.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import { PreloadedClock } from "../real/clock/preloaded.ts";
 import { ProcessSet } from "../real/host/process-set.ts";

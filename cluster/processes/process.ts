@@ -2,8 +2,8 @@
 
 import fs from "node:fs";
 import { join } from "node:path";
-import { SDK_FILE, sdkEnvironment } from "../../core/assertions/antithesis.ts";
 import type { Json } from "../../core/history/op.ts";
+import { SDK_FILE, sdkEnvironment } from "../../core/result/assertions/antithesis.ts";
 import { countServerCpu } from "../cpu-time.ts";
 import { cpuSeconds, signal, statusOf } from "../proc.ts";
 import { withPreload } from "../real/clock/preloaded.ts";

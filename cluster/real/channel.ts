@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { Duplex, type Readable, type Writable } from "node:stream";
 import { UsageError } from "../../core/usage-error.ts";
-import { Framer } from "../../core/wire/framer.ts";
+import { Framer } from "../../protocols/wire/framer.ts";
 
 /** Seconds of silence. They are counted by a timer, so an end that was itself held up does not blame the other. */
 export const PATIENCE = 15;

@@ -3,9 +3,9 @@
 import type { Verdict } from "../../core/checker.ts";
 import type { Abilities, Ability, Cluster } from "../../core/cluster.ts";
 import type { NodeId, Process } from "../../core/history/op.ts";
-import type { Tally } from "../../core/livelock/tally.ts";
+import type { ServiceNodes } from "../../core/plan/services.ts";
+import type { Tally } from "../../core/result/livelock/tally.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import type { ServiceNodes } from "../../core/services.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { administrationOf } from "../services/admin/abilities.ts";
 import { compareStates } from "../services/admin/final-state.ts";

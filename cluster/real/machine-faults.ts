@@ -1,7 +1,7 @@
 /** The faults that apply to any node, whatever it runs: those of its processes, links, clock, disk and power. */
 
 import { normalize } from "node:path";
-import { type DiskControl, type LinkControl, withAlias } from "../../core/abilities.ts";
+import { type DiskControl, type LinkControl, withAlias } from "../../core/cluster/abilities.ts";
 import type { Abilities, Ability, Clients, Clocks, Power, Processes } from "../../core/cluster.ts";
 import { LINKS_BROKEN, LINKS_HEALED } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";

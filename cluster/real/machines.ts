@@ -1,5 +1,5 @@
 /** The machines that nodes run on, as processes or containers. This is all that a cluster knows of its backend. */
-import type { LinkControl } from "../../core/abilities.ts";
+import type { LinkControl } from "../../core/cluster/abilities.ts";
 import type { Ability, Clients, Clocks, LinkFault, LinkHandle } from "../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import type { ServedDisks } from "../fuse/disks.ts";

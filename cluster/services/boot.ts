@@ -1,7 +1,8 @@
 /** The part of booting that all backends share: the start order, and the error for a node that does not come up. */
-import { SetupAssertion, usersAssertion } from "../../core/assertions/stray.ts";
+
 import type { NodeId } from "../../core/history/op.ts";
-import type { ServiceNodes } from "../../core/services.ts";
+import type { ServiceNodes } from "../../core/plan/services.ts";
+import { SetupAssertion, usersAssertion } from "../../core/result/assertions/stray.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { RealSystem } from "./program.ts";
 

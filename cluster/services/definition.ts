@@ -1,7 +1,7 @@
 /** The fields with which a system declares its services. Each backend declares the fields for how their nodes run. */
 import type { NodeId } from "../../core/history/op.ts";
+import type { ServiceNodes, ServiceTls, StandIn } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
-import type { ServiceNodes, ServiceTls, StandIn } from "../../core/services.ts";
 import type { ServiceContext, SystemBase } from "../../core/system.ts";
 import type { RealSystem } from "./program.ts";
 

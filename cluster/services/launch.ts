@@ -3,9 +3,9 @@
 import { constants } from "node:os";
 import { isAbsolute, normalize } from "node:path";
 import { z } from "zod";
+import { replicaNumber } from "../../core/plan/services.ts";
 import { type Plan, parse } from "../../core/plan.ts";
 import { noteSetting, noteSettings } from "../../core/secrets/secrets.ts";
-import { replicaNumber } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { textOf } from "../files.ts";

@@ -1,7 +1,7 @@
 /** What a system's patterns find in the logs of its nodes. */
 
 import type { Verdict } from "../../core/checker.ts";
-import { template } from "../../core/search/template.ts";
+import { template } from "../../core/cluster/template.ts";
 import type { LogPattern } from "./program.ts";
 
 /** Lines after a fatal one that may be its stack trace. */

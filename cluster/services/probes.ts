@@ -4,7 +4,7 @@ import { get } from "node:http";
 import { get as getSecurely } from "node:https";
 import { connect, type Socket } from "node:net";
 import { connect as connectSecurely } from "node:tls";
-import { httpOptionsOf, tlsOf } from "../../core/endpoint.ts";
+import { httpOptionsOf, tlsOf } from "../../core/cluster/endpoint.ts";
 import type { ServiceContext } from "../../core/system.ts";
 
 export type Probe = (context: ServiceContext) => Promise<void>;

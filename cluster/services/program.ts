@@ -1,8 +1,8 @@
 /** The fields with which a system runs on real machines, as processes or in containers. */
 import type { StoredKey } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
+import type { ServiceAddresses } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
-import type { ServiceAddresses } from "../../core/services.ts";
 import type { ClientContext } from "../../core/system.ts";
 import type { SystemOfServices } from "../services/definition.ts";
 

@@ -1,6 +1,7 @@
 /** The field `services` of a plan: for each service, its replicas and its own options. */
+
+import { nodesOf } from "../../core/plan/services.ts";
 import { type Plan, type PlanInput, suggestion } from "../../core/plan.ts";
-import { nodesOf } from "../../core/services.ts";
 import { parseOptions } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServiceBase, SystemOfServices } from "./definition.ts";

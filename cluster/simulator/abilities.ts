@@ -1,5 +1,5 @@
 /** The abilities of the simulator, and the recovery of a core, which faults must then leave alone. */
-import { type DiskControl, type LinkControl, withAlias } from "../../core/abilities.ts";
+import { type DiskControl, type LinkControl, withAlias } from "../../core/cluster/abilities.ts";
 import type { Abilities, ClusterEvent, LinkFault, LinkHandle, Recovery } from "../../core/cluster.ts";
 import { CLOCK_RESET, CLOCK_SET } from "../../core/history/node-state.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";

@@ -1,5 +1,5 @@
 /** The activity of simulated nodes. Nothing is observed while nothing listens. */
-import { mayInject } from "../../core/activity.ts";
+import { mayInject } from "../../core/cluster/activity.ts";
 import type { SystemCall, SystemCalls } from "../../core/cluster.ts";
 import type { Machines } from "./machines.ts";
 import { kindOfMessage } from "./message-log.ts";

@@ -3,10 +3,10 @@
 import type { Abilities, Cluster, NodeRequests } from "../../core/cluster.ts";
 import { FOUND_LEADING } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
-import type { Tally } from "../../core/livelock/tally.ts";
+import type { ServiceAddresses, ServiceNodes } from "../../core/plan/services.ts";
+import type { Tally } from "../../core/result/livelock/tally.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
-import type { ServiceAddresses, ServiceNodes } from "../../core/services.ts";
 import { type ClientContext, type ServiceContext, withTimeout } from "../../core/system.ts";
 import type { UsageError } from "../../core/usage-error.ts";
 import { LeaderSearch } from "../services/admin/leaders.ts";

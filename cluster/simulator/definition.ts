@@ -1,15 +1,15 @@
 /** The fields with which a system runs in the simulator: `node`, and as much of `simulation` as it needs. */
 
 import type { Verdict } from "../../core/checker.ts";
+import type { Coverage } from "../../core/cluster/coverage.ts";
 import type { Abilities, ClusterEvent, DiskFault } from "../../core/cluster.ts";
-import type { Coverage } from "../../core/coverage.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
-import type { RaftProtocol } from "../../core/raft/declaration.ts";
 import type { MessageFields, MessageRecord, RunResult } from "../../core/result.ts";
 import type { Network, NodeRuntime, Runtime } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
 import type { ClientContext, ServiceContext } from "../../core/system.ts";
+import type { RaftProtocol } from "../../protocols/raft/declaration.ts";
 import type { SystemOfServices } from "../services/definition.ts";
 import type { CheckedLog } from "../services/log-patterns.ts";
 import type { Calm } from "./calm.ts";

@@ -4,7 +4,7 @@
  */
 import type { Nanos } from "../../core/history/op.ts";
 import type { Place, Watching } from "../../core/place.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Machines } from "./machines.ts";
 import type { World } from "./world/world.ts";
 

@@ -1,15 +1,15 @@
 /** The machines of one simulated cluster, with its system on them and what was observed there. */
 
-import { NewLogLines, onlyWatching } from "../../core/activity.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
+import { NewLogLines, onlyWatching } from "../../core/cluster/activity.ts";
+import { ClockLog } from "../../core/cluster/waits.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { Tally } from "../../core/livelock/tally.ts";
+import { type Regions, regionsOf } from "../../core/plan/regions.ts";
 import type { Plan } from "../../core/plan.ts";
-import { type Regions, regionsOf } from "../../core/regions.ts";
+import { Tally } from "../../core/result/livelock/tally.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { MILLISECOND, type Network, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
-import { ClockLog } from "../../core/search/waits.ts";
 import { optionsOf } from "../../core/system.ts";
 import { logsVerdict } from "../services/log-patterns.ts";
 import { durablyBooted, type Service, serviceAt, servicesOf } from "../services/services.ts";

@@ -1,9 +1,9 @@
 /** The messages of a run in a few words each, for the report's viewer. */
-import type { FileOperation } from "../../core/call-site.ts";
+import type { FileOperation } from "../../core/cluster/call-site.ts";
+import { cut } from "../../core/cluster/traffic/text.ts";
 import type { Observed } from "../../core/place.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { heapLimit } from "../../core/runtime/heap.ts";
-import { cut } from "../../core/wire/text.ts";
 import type { SimulationSettings } from "./definition.ts";
 import { correlateRpc, describeRpc } from "./models/rpc.ts";
 import type { Passage, SimulatedNetwork } from "./network/network.ts";

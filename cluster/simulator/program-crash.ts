@@ -1,4 +1,4 @@
-import type { Stack } from "../../core/logged-stacks.ts";
+import type { Stack } from "../../core/cluster/logged-stacks.ts";
 import type { RunResult } from "../../core/result.ts";
 
 /** The name of the crash of a node whose callback never returned. */

@@ -1,8 +1,8 @@
 /** The user's source files, whose lines a replay names as call sites. */
-import type { CallSite } from "../../core/call-site.ts";
+import type { CallSite } from "../../core/cluster/call-site.ts";
+import type { Decoded } from "../../core/cluster/traffic/decoded.ts";
+import { cut, finished } from "../../core/cluster/traffic/text.ts";
 import type { MessageFields } from "../../core/result.ts";
-import type { Decoded } from "../../core/wire/decoded.ts";
-import { cut, finished } from "../../core/wire/text.ts";
 import { textOf } from "../files.ts";
 import { guestPath, hostPath } from "./files/host-paths.ts";
 

@@ -1,12 +1,12 @@
 /** A simulated cluster for the runner: it advances virtual time, and reports what was observed inside. */
 
+import type { Clocks } from "../../core/cluster/waits.ts";
 import { strings } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Observed, Stage } from "../../core/place.ts";
 import type { NodeEnd } from "../../core/result.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import { mergeScopes, type Omission } from "../../core/scope.ts";
-import type { Clocks } from "../../core/search/waits.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { SimulatedCluster } from "./cluster.ts";

@@ -1,8 +1,8 @@
 /** Links between nodes on several hosts. The host of a packet's sender injects the fault, so each packet meets it once. */
-import type { LinkControl } from "../../core/abilities.ts";
+import type { LinkControl } from "../../core/cluster/abilities.ts";
 import type { Clients, LinkFault, LinkHandle } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Outage } from "../real/machines.ts";
 import type { Host } from "./hosts.ts";
 import type { Pairs } from "./protocol.ts";

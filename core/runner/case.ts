@@ -1,5 +1,17 @@
 /** Plays a case. Its steps follow each other's completion, so it stays the same case when the system's timing changes. */
 
+import { kindOfCall, watchCalls } from "../cluster/traffic/remote-calls.ts";
+import type { Traffic } from "../cluster/traffic/traffic.ts";
+import { script } from "../generator/script.ts";
+import {
+  type Call,
+  type Invocation,
+  type Json,
+  NEMESIS,
+  type NodeId,
+  type Op,
+  type Thread,
+} from "../history/op.ts";
 import {
   AT_CALL,
   type Attempts,
@@ -12,21 +24,9 @@ import {
   passingMs,
   RESTART,
   type Step,
-} from "../case.ts";
-import { classify } from "../error-kinds.ts";
-import { script } from "../generator/script.ts";
-import {
-  type Call,
-  type Invocation,
-  type Json,
-  NEMESIS,
-  type NodeId,
-  type Op,
-  type Thread,
-} from "../history/op.ts";
+} from "../plan/case.ts";
+import { classify } from "../result/error-kinds.ts";
 import { MILLISECOND, type Runtime } from "../runtime/runtime.ts";
-import { kindOfCall, watchCalls } from "../wire/remote-calls.ts";
-import type { Traffic } from "../wire/traffic.ts";
 import type { ListedOperation } from "../workload.ts";
 import type { Driver } from "./driver.ts";
 

@@ -1,18 +1,19 @@
 /** The last phase of a run: from its history, and what the backend saw inside, to its verdict. */
-import { assertionPoints, assertionVerdicts } from "../assertions/verdict.ts";
-import type { Course } from "../case.ts";
+
 import { Budget, type Verdict } from "../checker.ts";
-import { checkAll } from "../compose.ts";
-import { faultStarts } from "../error-kinds.ts";
 import { History } from "../history/history.ts";
 import { type Json, NEMESIS, type Op } from "../history/op.ts";
-import { livelocksIn } from "../livelock/find.ts";
 import type { Stage } from "../place.ts";
+import type { Course } from "../plan/case.ts";
 import { statedSteps } from "../plan.ts";
+import { assertionPoints, assertionVerdicts } from "../result/assertions/verdict.ts";
+import { checkAll } from "../result/compose.ts";
+import { faultStarts } from "../result/error-kinds.ts";
+import { livelocksIn } from "../result/livelock/find.ts";
+import { unsuccessfulIn } from "../result/unsuccessful.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { mergeScopes } from "../scope.ts";
-import { unsuccessfulIn } from "../unsuccessful.ts";
 import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";

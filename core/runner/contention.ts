@@ -1,8 +1,9 @@
 /** Marks the errors of operations that found a lock taken. Such an error is a conflict, whatever its status says. */
-import { CONTENDED, classify } from "../error-kinds.ts";
+
+import type { Traffic } from "../cluster/traffic/traffic.ts";
 import { faultCall } from "../history/fault-call.ts";
 import { NEMESIS, type NodeId, type Op, type Process } from "../history/op.ts";
-import type { Traffic } from "../wire/traffic.ts";
+import { CONTENDED, classify } from "../result/error-kinds.ts";
 
 const REFUSALS: readonly (readonly [request: RegExp, reply: RegExp])[] = [
   [/^SET (?=.* NX\b).* [EP]X /i, /^\(nil\)$/],

@@ -8,9 +8,9 @@
  */
 
 import { Budget, type Checker } from "../checker.ts";
-import { checkAll } from "../compose.ts";
 import { History } from "../history/history.ts";
 import type { Nanos, Op } from "../history/op.ts";
+import { checkAll } from "../result/compose.ts";
 import { SECOND } from "../runtime/runtime.ts";
 
 const FIRST: Nanos = 2 * SECOND;

@@ -1,16 +1,17 @@
 /** What a run takes, and what it gives. */
-import type { FileOperation } from "../call-site.ts";
-import type { Course } from "../case.ts";
+
 import type { Anomaly, Checker, Verdict } from "../checker.ts";
-import type { Coverage } from "../coverage.ts";
+import type { FileOperation } from "../cluster/call-site.ts";
+import type { Coverage } from "../cluster/coverage.ts";
+import type { Clocks } from "../cluster/waits.ts";
 import type { Fault } from "../fault.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId, Op, Signature } from "../history/op.ts";
 import type { Place, Stage } from "../place.ts";
+import type { Course } from "../plan/case.ts";
 import type { Plan } from "../plan.ts";
 import type { RunResult } from "../result.ts";
 import type { Omissions } from "../scope.ts";
-import type { Clocks } from "../search/waits.ts";
 import type { Workload } from "../workload.ts";
 import type { Arrivals } from "./arrivals.ts";
 import type { Ending } from "./ending.ts";

@@ -1,13 +1,13 @@
 /** Plays the stage of a run in which a minority of a dependency or a store stays broken; history/minority.ts describes its record. */
 
-import { abilityOf, linksOf } from "../abilities.ts";
+import { abilityOf, linksOf } from "../cluster/abilities.ts";
 import type { Cluster, LinkHandle } from "../cluster.ts";
-import { faultStarts } from "../error-kinds.ts";
 import { fields } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import { AWAIT_MAJORITY, asIfHealed, END_MINORITY, type Minority } from "../history/minority.ts";
 import type { Call, Json, Nanos, NodeId, Op } from "../history/op.ts";
-import { CLIENTS } from "../regions.ts";
+import { CLIENTS } from "../plan/regions.ts";
+import { faultStarts } from "../result/error-kinds.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
 import type { Probe } from "../workload.ts";

@@ -6,9 +6,9 @@ import { type FaultSpan, faultSpans } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import type { Minority } from "../history/minority.ts";
 import type { Call, NodeId } from "../history/op.ts";
+import type { ServiceNodes } from "../plan/services.ts";
 import type { Random } from "../runtime/random.ts";
 import type { Omission, Omissions } from "../scope.ts";
-import type { ServiceNodes } from "../services.ts";
 import type { Test } from "./interfaces.ts";
 
 const LOSSY = "the network loses packets";

@@ -6,7 +6,7 @@
  */
 
 import { precedence, type Validity, type Verdict } from "../checker.ts";
-import { worst } from "../compose.ts";
+import { worst } from "../result/compose.ts";
 import {
   type FaultSummary,
   hitsOf,

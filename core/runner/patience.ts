@@ -1,10 +1,11 @@
 /** How long a system of services may need by its own clocks, beyond the usual bounds of a recovery. */
+
+import type { Clocks } from "../cluster/waits.ts";
 import { effectOf, type Fault } from "../fault.ts";
 import { faultSpans } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, Signature } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
-import type { Clocks } from "../search/waits.ts";
 import type { Workload } from "../workload.ts";
 
 /** The usual bounds allow for the backoff after an outage of this length. */

@@ -1,7 +1,6 @@
 /** Orders the phases of a run on a booted cluster, from setup to the probes. */
-import { AT_CALL, type Course } from "../case.ts";
+
 import { Budget, type Checker, type Validity, type Verdict } from "../checker.ts";
-import { checkAll, worst } from "../compose.ts";
 import { clients } from "../generator/threads.ts";
 import type { History } from "../history/history.ts";
 import { AWAIT_MAJORITY, END_MINORITY, type Minority } from "../history/minority.ts";
@@ -9,7 +8,9 @@ import { type Call, IDLE, type Json, type Nanos, type NodeId, type Op } from "..
 import { PROBE } from "../history/probed.ts";
 import { UNMET } from "../history/unmet.ts";
 import type { Stage } from "../place.ts";
+import { AT_CALL, type Course } from "../plan/case.ts";
 import { concludes, type Plan, type ScriptedCall } from "../plan.ts";
+import { checkAll, worst } from "../result/compose.ts";
 import type { MissedStep } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";

@@ -4,11 +4,12 @@
  * Probes come after the final reads, since a new write may overwrite a lost one or wake a stuck worker. So that those
  * reads stay final for every checker, the history gets only the result.
  */
-import { namesAssertion } from "../assertions/thrown.ts";
-import { classify, faultStarts, isMalfunction, isResponse, mayBeRole } from "../error-kinds.ts";
+
 import type { History, Operation } from "../history/history.ts";
 import type { Call, Nanos, NodeId, Outcome } from "../history/op.ts";
 import type { Probed, ProbeResponse, Unserved } from "../history/probed.ts";
+import { namesAssertion } from "../result/assertions/thrown.ts";
+import { classify, faultStarts, isMalfunction, isResponse, mayBeRole } from "../result/error-kinds.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
 import type { Probe } from "../workload.ts";

@@ -1,6 +1,5 @@
 /** Makes the calls of a run's clients and of its nemesis, and records their events. */
 
-import { isFaultlessRace } from "../case.ts";
 import type { Fault, Injector } from "../fault.ts";
 import { script } from "../generator/script.ts";
 import { History } from "../history/history.ts";
@@ -14,6 +13,7 @@ import {
   type Process,
 } from "../history/op.ts";
 import type { Stage } from "../place.ts";
+import { isFaultlessRace } from "../plan/case.ts";
 import type { FaultSummary } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { CallEvents } from "./calls.ts";

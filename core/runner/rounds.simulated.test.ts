@@ -3,9 +3,9 @@ import { projectOf } from "../../src/project/config.ts";
 import { builtins } from "../../src/registry.ts";
 import { resolve } from "../../src/run/resolve.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
+import { shrink } from "../../src/search/shrink/shrink.ts";
 import accounts from "../../workloads/defined/testdata/system.ts";
 import type { PlanInput } from "../plan.ts";
-import { shrink } from "../shrink/shrink.ts";
 
 const project = projectOf({ systems: [accounts] }, "config");
 const PLAN: PlanInput = {

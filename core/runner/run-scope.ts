@@ -5,10 +5,10 @@ import { TYPES } from "../history/columns.ts";
 import { countEffective, faultSpans, fields, strings } from "../history/fault-spans.ts";
 import { groupBy } from "../history/group.ts";
 import type { History } from "../history/history.ts";
+import { withNodeNames } from "../plan/services.ts";
+import { mostTelling, type Unsuccessful } from "../result/unsuccessful.ts";
 import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../scope.ts";
-import { withNodeNames } from "../services.ts";
-import { mostTelling, type Unsuccessful } from "../unsuccessful.ts";
 
 /** The scope of a result of any release. An earlier one has stored only a part of it. */
 export function scopeOfResult(result: RunResult): Scope {

@@ -9,12 +9,12 @@
  * A plan with `roundsPerBoot` repeats the first three on one boot, in one history, until a check between two rounds fails.
  */
 
-import { catchingAssertions, SetupAssertion, strayVerdict } from "../assertions/stray.ts";
-import { waitingOf } from "../case.ts";
 import type { Ability } from "../cluster.ts";
 import { fields } from "../history/fault-spans.ts";
 import type { Nanos, Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
+import { waitingOf } from "../plan/case.ts";
+import { catchingAssertions, SetupAssertion, strayVerdict } from "../result/assertions/stray.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { missedNodes } from "../script/missed-nodes.ts";
 import { UsageError } from "../usage-error.ts";

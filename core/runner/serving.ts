@@ -2,10 +2,11 @@
  * Repeats operations until each node serves them. Unlike the last probes, these calls are in the history, since final
  * reads follow them.
  */
-import { isServed } from "../error-kinds.ts";
+
 import type { History } from "../history/history.ts";
 import { CONTROL_STREAK, lateLimit, type Minority } from "../history/minority.ts";
 import type { Call, Nanos, NodeId, Op } from "../history/op.ts";
+import { isServed } from "../result/error-kinds.ts";
 import { PATIENCE, Poll } from "../runtime/poll.ts";
 import { type Runtime, SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";

@@ -1,8 +1,9 @@
 /** A worker runs the operations of one thread, one at a time, through the client of the thread's current process. */
-import { describeAssertion } from "../assertions/thrown.ts";
+
 import type { Client } from "../client.ts";
 import type { Call, Nanos, NodeId, Outcome, Process, Signature } from "../history/op.ts";
 import { suggestion } from "../plan.ts";
+import { describeAssertion } from "../result/assertions/thrown.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { UsageError } from "../usage-error.ts";
 

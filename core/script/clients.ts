@@ -1,7 +1,7 @@
 /** The calls that a script makes as a client: on given nodes, and on whichever node serves them. */
 import type { Delivery } from "../cluster.ts";
-import { namesDefect } from "../error-kinds.ts";
 import type { Call, Nanos, NodeId, Op, Thread } from "../history/op.ts";
+import { namesDefect } from "../result/error-kinds.ts";
 import { PATIENCE, Poll } from "../runtime/poll.ts";
 import type { Probe } from "../workload.ts";
 import type { Calls } from "./calls.ts";

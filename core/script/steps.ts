@@ -1,7 +1,7 @@
 /** A script by roles: steps that follow each other, and name nodes by what they are at that moment. */
 import { z } from "zod";
-import { between, int } from "../bounds.ts";
 import type { Json } from "../history/op.ts";
+import { between, int } from "../plan/bounds.ts";
 
 const seconds = between(0, 1_000_000);
 

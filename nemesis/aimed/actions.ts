@@ -1,6 +1,6 @@
 /** The actions that a triggered fault takes when its event occurs. */
 
-import { linksOf } from "../../core/abilities.ts";
+import { linksOf } from "../../core/cluster/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";

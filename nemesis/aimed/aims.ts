@@ -1,6 +1,6 @@
 /** What faults are aimed at: the events of a protocol, the operations of clients, or whatever a node does. */
-import { abilityOf } from "../../core/abilities.ts";
-import { LOG_LINE } from "../../core/activity.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
+import { LOG_LINE } from "../../core/cluster/activity.ts";
 import { type CALL_ACKNOWLEDGED, CALL_BEGUN } from "../../core/fault.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { listen, sourcesOf } from "./events.ts";

@@ -1,13 +1,13 @@
 /** A concrete fault: this happens at the nth call of this kind. */
 import { z } from "zod";
-import { AT_CALL, CallFault, turnOf } from "../../core/case.ts";
+import { kindOfCall, type RemoteCall, watchCalls } from "../../core/cluster/traffic/remote-calls.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json } from "../../core/history/op.ts";
+import { AT_CALL, CallFault, turnOf } from "../../core/plan/case.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { parse } from "../../core/plan.ts";
-import { CLIENTS } from "../../core/regions.ts";
 import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
-import { kindOfCall, type RemoteCall, watchCalls } from "../../core/wire/remote-calls.ts";
 import { spanFault } from "../spans.ts";
 import { type Moment, type Moments, nthOfKind, rareFirst, type Selector, trigger } from "./trigger.ts";
 

@@ -1,6 +1,6 @@
 /** Clock faults. Faultline's own clock is never changed. */
 
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import { type Clocks, UNMOVED } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";

@@ -1,6 +1,6 @@
 /** Operators' actions as faults: compact, defragment, snapshot, restore. They should be harmless, but often hide bugs. */
 
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Abilities, Ability, Snapshots } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";

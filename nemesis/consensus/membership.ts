@@ -1,5 +1,5 @@
 /** Changes of membership. */
-import { abilityOf, linksOf } from "../../core/abilities.ts";
+import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, LinkHandle, MemberChanges } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";

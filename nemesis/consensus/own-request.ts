@@ -1,7 +1,8 @@
 /** An operator's own request as a fault: a function of the system's `admin`, such as one that moves a shard. */
-import { abilityOf } from "../../core/abilities.ts";
+
 import { unlessThrown } from "../../core/attempt.ts";
 import { isDefinite } from "../../core/client.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import type { Fault, Injector } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";

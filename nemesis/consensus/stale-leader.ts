@@ -3,7 +3,7 @@
  * one has time to notice. This one resumes in a partition, with its clients' reads waiting, just after its successor
  * has begun to commit.
  */
-import { abilityOf, linksOf } from "../../core/abilities.ts";
+import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
 import type { Fault } from "../../core/fault.ts";
 import { MILLISECOND, type Timer } from "../../core/runtime/runtime.ts";
 import { FIRST_COMMIT, listen, sourcesOf } from "../aimed/events.ts";

@@ -1,5 +1,5 @@
 /** Transfers of leadership. */
-import { abilityOf, linksOf } from "../../core/abilities.ts";
+import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, Transfers } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { rosterOf } from "../../core/runner/members.ts";

@@ -1,13 +1,13 @@
 /** Faults at single calls from one node to another. Each hit is recorded with its call, and its error or byte. */
-import { abilityOf, linksOf } from "../../core/abilities.ts";
+import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
+import type { WireCall } from "../../core/cluster/traffic/traffic.ts";
 import type { LinkHandle } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import type { WireCall } from "../../core/wire/traffic.ts";
 import { drawNth } from "../network/connection.ts";
 import { drawEnds } from "../network/ends.ts";
 import { nthOf, type SpanFault, spanFault } from "../spans.ts";

@@ -1,9 +1,10 @@
 /** Which traffic between nodes a fault concerns. */
+
+import type { WireCall } from "../../core/cluster/traffic/traffic.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
-import type { WireCall } from "../../core/wire/traffic.ts";
 import { resolveEnds } from "../network/ends.ts";
 
 interface Paths {

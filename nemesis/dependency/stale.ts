@@ -1,6 +1,6 @@
 /** Faults after which a new connection works, while one that the caller keeps, or an address that it keeps, does not. */
 
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Fault } from "../../core/fault.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";

@@ -2,12 +2,12 @@
  * The forms that `compact` and `restore` take in a system of services. There the store is trusted, and the question is
  * whether its callers notice what it has dropped.
  */
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";
+import type { ServiceNodes } from "../../core/plan/services.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
-import type { ServiceNodes } from "../../core/services.ts";
 import { compact, compactionEvidence, restore } from "../consensus/admin.ts";
 import { refuse } from "../network/connection.ts";
 import { spanFault } from "../spans.ts";

@@ -7,8 +7,8 @@ import type { Fault, Injector } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
+import { providedBy, type ServiceNodes, servicesFor } from "../../core/plan/services.ts";
 import type { Random } from "../../core/runtime/random.ts";
-import { providedBy, type ServiceNodes, servicesFor } from "../../core/services.ts";
 
 /** The services that have the fault's abilities, and enough replicas for it. */
 export function hostsOf({ needs, leastNodes }: Fault, services: readonly ServiceNodes[]): ServiceNodes[] {

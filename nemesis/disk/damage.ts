@@ -2,7 +2,7 @@
  * Damaged files and lost disks in any system with a disk. Nothing is known of its files, and no node can be replaced by a
  * new member. A system need not survive these faults.
  */
-import { abilityOf, disksOf } from "../../core/abilities.ts";
+import { abilityOf, disksOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, DiskFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";

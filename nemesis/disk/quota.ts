@@ -1,5 +1,5 @@
 /** A fault in which a store reaches its quota, and has to refuse writes without applying them. */
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Fault } from "../../core/fault.ts";
 import { spanFault } from "../spans.ts";
 import { drawTarget, resolveTarget } from "../targets.ts";

@@ -1,6 +1,6 @@
 /** Disk faults: slow, failing, full, lying and corrupt disks. */
 
-import { abilityOf, disksOf } from "../../core/abilities.ts";
+import { abilityOf, disksOf } from "../../core/cluster/abilities.ts";
 import type { DiskFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json } from "../../core/history/op.ts";

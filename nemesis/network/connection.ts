@@ -4,12 +4,12 @@
  * ever fall between the two.
  */
 
-import { linksOf } from "../../core/abilities.ts";
+import { linksOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, LinkFault, Turn } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";

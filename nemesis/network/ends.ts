@@ -3,7 +3,7 @@ import type { Cluster } from "../../core/cluster.ts";
 import type { FaultOptions } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { drawTarget, namesNodes, resolveTarget, type Target } from "../targets.ts";
 

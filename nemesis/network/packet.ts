@@ -1,9 +1,9 @@
 /** Packet faults between nodes: delay, loss, duplication, reordering, rate limits, corruption and stalls. */
-import { linksOf } from "../../core/abilities.ts";
+import { linksOf } from "../../core/cluster/abilities.ts";
 import type { Ability, LinkFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { damageLinks, nthOf, spanFault } from "../spans.ts";

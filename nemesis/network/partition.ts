@@ -2,15 +2,15 @@
  * Network partitions. A grudge is a list of directed pairs whose messages vanish. Shapes after Jepsen's nemesis
  * namespace and Alquraan et al., OSDI 2018 (complete, partial and simplex partitions).
  */
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, Lag, Logs } from "../../core/cluster.ts";
 import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
+import type { ServiceNodes } from "../../core/plan/services.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND, type Timer } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
-import type { ServiceNodes } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type Damage, damageLinks, spanFault } from "../spans.ts";
 

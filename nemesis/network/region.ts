@@ -1,9 +1,9 @@
 /** Faults of a whole region: its nodes go down together, or it loses contact with everything outside it. */
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { Json } from "../../core/history/op.ts";
-import { CLIENTS, type Regions } from "../../core/regions.ts";
+import { CLIENTS, type Regions } from "../../core/plan/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { killAll } from "../process/lifecycle.ts";
 import { damageLinks, spanFault } from "../spans.ts";

@@ -1,6 +1,6 @@
 /** Restarts a node once, right after it has sent a message or synced a file. */
-import { abilityOf } from "../../core/abilities.ts";
-import { LOG_LINE } from "../../core/activity.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
+import { LOG_LINE } from "../../core/cluster/activity.ts";
 import type { Cluster, SystemCall } from "../../core/cluster.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";

@@ -1,6 +1,6 @@
 /** Process faults: kills, stops, pauses, restarts and power losses. */
 
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import { type Fault, type FaultOptions, NotInjectedError } from "../../core/fault.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";

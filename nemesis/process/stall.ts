@@ -1,5 +1,5 @@
 /** Holds one thread of a node at a point of its program, while the node's other threads go on. */
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import { type Fault, NotInjectedError } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";

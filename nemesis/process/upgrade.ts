@@ -2,7 +2,7 @@
  * A rolling upgrade, and perhaps its rollback. Each span replaces one node, and ends when that node serves again. The
  * spans are spread over the load, so that other faults meet a cluster of mixed versions.
  */
-import { abilityOf } from "../../core/abilities.ts";
+import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, Upgrades } from "../../core/cluster.ts";
 import type { Calls, Fault, FaultOptions, Injector, Moment } from "../../core/fault.ts";
 import type { Context, OpGenerator, Step } from "../../core/generator/generator.ts";

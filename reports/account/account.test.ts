@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseHistory } from "../../core/history/notation.ts";
-import { sqlRequest } from "../../core/wire/sql.ts";
+import { sqlRequest } from "../../protocols/wire/sql.ts";
 import { storyOf } from "../explain/story.ts";
 import { exchange, served, site } from "../testdata/calls.ts";
 import { event } from "../testdata/trace.ts";

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../core/history/group.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { RANK, type Row } from "../explain/row.ts";
 import { clipped } from "../explain/values.ts";

@@ -1,7 +1,7 @@
 /** Requests and replies, shortened to what fits in a row. */
 
 import type { MessageRecord } from "../../core/result.ts";
-import { STRINGS } from "../../core/wire/sql.ts";
+import { STRINGS } from "../../protocols/wire/sql.ts";
 import { etcdReplyText, etcdRequestText } from "./etcd/texts.ts";
 import { routeWithin } from "./focus.ts";
 

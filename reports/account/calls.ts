@@ -1,9 +1,9 @@
 /** The calls that services made, from a run's messages: each with its reply, its fate and its operation. */
-import type { CallSite } from "../../core/call-site.ts";
+import type { CallSite } from "../../core/cluster/call-site.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import type { Recording } from "../explain/incident.ts";
 import type { Scene } from "../explain/scene.ts";

@@ -1,6 +1,6 @@
 /** The last row of a wrong end state. No operation of the history shows it, since its reads are not recorded. */
 import { END_STATE } from "../../checkers/end-state/checkers.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { RANK, type Row } from "../explain/row.ts";
 import { lasting } from "../html/format.ts";
 import type { Focus } from "./focus.ts";

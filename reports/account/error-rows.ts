@@ -1,7 +1,8 @@
 /** The rows of a crash, and of what programs logged. */
+
+import { errorIn, isOfLibrary, loggedText } from "../../core/cluster/logged-errors.ts";
+import { ownFrames, stackAt } from "../../core/cluster/logged-stacks.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { errorIn, isOfLibrary, loggedText } from "../../core/logged-errors.ts";
-import { ownFrames, stackAt } from "../../core/logged-stacks.ts";
 import { CRASH, type NodeEnd } from "../../core/result.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { RANK, type Row } from "../explain/row.ts";

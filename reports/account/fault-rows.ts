@@ -1,8 +1,9 @@
 /** The rows of faults, by what they did. A fault that is aimed at a call is stated in the row of that call. */
+
+import { serviceName } from "../../core/cluster/traffic/remote-calls.ts";
 import { type FaultSpan, fields, strings, tookEffect } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { serviceName } from "../../core/wire/remote-calls.ts";
 import { faultLabel, victimsOf } from "../explain/fault-effects.ts";
 import { isCausedBy } from "../explain/fault-outages.ts";
 import { CAUSES, type Outage } from "../explain/outages.ts";

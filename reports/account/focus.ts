@@ -1,12 +1,12 @@
 /** What an account is about: a few operations, and the calls that a fault hit. */
 import { END_STATE } from "../../checkers/end-state/checkers.ts";
 import { FINAL } from "../../checkers/properties/settling.ts";
-import type { CallSite } from "../../core/call-site.ts";
 import { familyOf } from "../../core/checker.ts";
+import type { CallSite } from "../../core/cluster/call-site.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { PROBE } from "../../core/history/probed.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { CRASH } from "../../core/result.ts";
 import type { Incident, Recording } from "../explain/incident.ts";
 import { callOf } from "../explain/operations.ts";

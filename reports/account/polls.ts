@@ -1,7 +1,7 @@
 /** Reads that clients repeat, and that add nothing to an account. */
 import { groupBy } from "../../core/history/group.ts";
 import type { Operation } from "../../core/history/history.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { type Call, isWrite } from "./calls.ts";
 
 /** A read that is made more often is a poll. */

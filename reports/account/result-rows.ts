@@ -3,7 +3,7 @@ import { FINAL } from "../../checkers/properties/settling.ts";
 import type { Facts } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { factsOf } from "../explain/incident.ts";
 import { labelOf, linesOf, presenceOf } from "../explain/operations.ts";
 import { RANK, type Row } from "../explain/row.ts";

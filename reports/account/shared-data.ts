@@ -1,8 +1,9 @@
 /** Whether two calls to a store are about the same rows or keys, as far as their texts show. */
-import { covers, type Keys } from "../../core/wire/etcd/keys.ts";
-import type { Step } from "../../core/wire/etcd/messages.ts";
-import { etcdFields } from "../../core/wire/etcd/store.ts";
-import { serviceName } from "../../core/wire/remote-calls.ts";
+
+import { serviceName } from "../../core/cluster/traffic/remote-calls.ts";
+import { covers, type Keys } from "../../protocols/wire/etcd/keys.ts";
+import type { Step } from "../../protocols/wire/etcd/messages.ts";
+import { etcdFields } from "../../protocols/wire/etcd/store.ts";
 import { requestText } from "./call-texts.ts";
 import type { Call } from "./calls.ts";
 

@@ -1,5 +1,5 @@
 /** An account as lines of plain text. */
-import type { CallSite } from "../../core/call-site.ts";
+import type { CallSite } from "../../core/cluster/call-site.ts";
 import type { Row } from "../explain/row.ts";
 import type { Story } from "../explain/story.ts";
 import { clipped } from "../explain/values.ts";

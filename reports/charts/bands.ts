@@ -1,7 +1,8 @@
 /** The faults of a run as bands behind a plot, with a labelled row above the plot for each kind of fault. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { faultLabel, faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
 import { type Html, html, shortened } from "../html/html.ts";

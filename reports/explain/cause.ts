@@ -1,6 +1,6 @@
 /** Describes the cause of a failure as experiments have shown it, in sentences that say how many runs they rest on. */
-import type { Cause, FaultEvidence, Moment, Suspects } from "../../core/cause.ts";
-import { areApart, noReturn, rate, rise } from "../../core/shrink/futures.ts";
+import type { Cause, FaultEvidence, Moment, Suspects } from "../../core/result/cause.ts";
+import { areApart, noReturn, rate, rise } from "../../core/result/futures.ts";
 import { at, counted, listed } from "../html/format.ts";
 
 /** The sentences for a terminal. Unless it `isVerbose`, they only say what the failure needs. */

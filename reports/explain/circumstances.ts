@@ -5,7 +5,7 @@
 
 import { tookEffect } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { at, counted, listed, where } from "../html/format.ts";
 import { faultLabel } from "./fault-effects.ts";
 import { isCausedBy } from "./fault-outages.ts";

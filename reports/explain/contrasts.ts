@@ -1,6 +1,7 @@
 /** What a violation depends on, as runs with one thing changed have shown. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import type { Operation } from "../../core/history/history.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { at, whose } from "../html/format.ts";
 import { shown } from "../html/html.ts";
 

@@ -1,6 +1,7 @@
 /** Finds what a node had lost from its disk when it crashed. */
+
+import { mentions } from "../../core/cluster/traffic/decoded.ts";
 import { CRASH, type NodeEnd } from "../../core/result.ts";
-import { mentions } from "../../core/wire/decoded.ts";
 import { at } from "../html/format.ts";
 import type { Incident, Recording } from "./incident.ts";
 import { type DataLoss, shortPath } from "./power-loss.ts";

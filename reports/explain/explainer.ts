@@ -2,9 +2,10 @@
  * What a system adds to its reports. Without it a report has what holds for any system: the anomaly, its witness, the
  * faults, operations, charts, logs and messages. All of it is plain data or text; the page is made from that.
  */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import type { Logs } from "./consensus/logs.ts";
 import type { Entry } from "./glossary.ts";

@@ -5,7 +5,7 @@
 import { type FaultSpan, FOUND_LEADING, tookEffect } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { at } from "../html/format.ts";
 import { elected } from "./circumstances.ts";
 import type { Contradiction } from "./contradiction.ts";

@@ -1,8 +1,8 @@
 /** What a fault did, from the fields of its evidence: the same for built-in faults and for a user's. */
 
-import { AT_CALL } from "../../core/case.ts";
 import { type FaultSpan, type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
+import { AT_CALL } from "../../core/plan/case.ts";
 import { STALL } from "../../core/runtime/stalls.ts";
 import { lasting } from "../html/format.ts";
 import { isCausedBy } from "./fault-outages.ts";

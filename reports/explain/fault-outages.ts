@@ -1,5 +1,5 @@
 /** Which fault made which node go down or pause. */
-import { LOG_LINE } from "../../core/activity.ts";
+import { LOG_LINE } from "../../core/cluster/activity.ts";
 import { type FaultSpan, fields, strings } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Outage } from "./outages.ts";

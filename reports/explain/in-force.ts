@@ -7,7 +7,6 @@
  * Where it has none, the bounds stay.
  */
 
-import { AT_CALL } from "../../core/case.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import {
   type CoreIsolation,
@@ -20,6 +19,7 @@ import {
 } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { AT_CALL } from "../../core/plan/case.ts";
 import { STALL } from "../../core/runtime/stalls.ts";
 import { type ClockChange, clockChanges, isReset } from "./clocks.ts";
 import { isCausedBy, narrowed } from "./fault-outages.ts";

@@ -3,10 +3,10 @@
 import { classOf } from "../../checkers/classes.ts";
 import { ORDER } from "../../checkers/etcd/mismatch.ts";
 import { type Anomaly, type Facts, familyOf, precedence, type Verdict } from "../../core/checker.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { CRASH, type RunResult } from "../../core/result.ts";
 import { type Certificate, certify } from "../certificate/certificate.ts";
 import { named, PROBE_KEY } from "../names.ts";

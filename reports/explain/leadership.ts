@@ -2,7 +2,7 @@
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
-import { termOf } from "../../core/wire/gist.ts";
+import { termOf } from "../../protocols/wire/gist.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";
 
 /** One node leading one term. `term` is 0 in a system without terms. */

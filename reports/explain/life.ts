@@ -1,9 +1,9 @@
 /** The rows that concern the subject of a violation, on every node. */
 import { FINAL } from "../../checkers/properties/settling.ts";
-import type { FileOperation } from "../../core/call-site.ts";
+import type { FileOperation } from "../../core/cluster/call-site.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { at } from "../html/format.ts";
 import { factsOf } from "./incident.ts";

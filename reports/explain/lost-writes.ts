@@ -1,9 +1,9 @@
 /** All acknowledged writes that a run has lost, as the checker of durability lists them. A story explains only one. */
 import type { LostWrite } from "../../checkers/durability/checker.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
-import { DURABILITY } from "../../core/shrink/failure.ts";
+import { DURABILITY } from "../../core/result/failure.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { counted, listed } from "../html/format.ts";
 import { shown } from "../html/html.ts";
 

@@ -1,5 +1,5 @@
 /** What happened in a run, as rows that need no violation. "Life" and the viewer choose from them. */
-import type { FileOperation } from "../../core/call-site.ts";
+import type { FileOperation } from "../../core/cluster/call-site.ts";
 import { tookEffect } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { faultLabel } from "./fault-effects.ts";

@@ -1,5 +1,5 @@
 /** Finds what each power loss destroyed on a node's disk. */
-import type { FileOperation } from "../../core/call-site.ts";
+import type { FileOperation } from "../../core/cluster/call-site.ts";
 import { type FaultSpan, type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { counted, listed, where } from "../html/format.ts";

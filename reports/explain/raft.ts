@@ -3,7 +3,7 @@ import type { Anomaly, Verdict } from "../../core/checker.ts";
 import { fields, strings } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { isOfWire } from "../../core/raft/verdict.ts";
+import { isOfWire } from "../../protocols/raft/verdict.ts";
 import { at, listed } from "../html/format.ts";
 import { elected, rivalsOf } from "./circumstances.ts";
 import { isOutage } from "./consensus/repetitions.ts";

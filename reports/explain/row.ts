@@ -1,5 +1,5 @@
 /** A row is one fact about a violation. Many parts supply rows, and a reader gets the best few. */
-import type { CallSite } from "../../core/call-site.ts";
+import type { CallSite } from "../../core/cluster/call-site.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";

@@ -1,7 +1,8 @@
 /** What is known of a run besides its history: shared by all parts of its report. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { faultsInForce } from "./in-force.ts";
 import { endedByLaterTerm, type Leadership, leadersOf } from "./leadership.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";

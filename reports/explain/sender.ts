@@ -2,9 +2,9 @@
  * The line of a store's code that sent the wrong reply, or the message that broke a rule of its protocol. Only lines
  * that were on the stack at that moment are named, since code that merely ran earlier is usually innocent.
  */
-import type { CallSite } from "../../core/call-site.ts";
+import type { CallSite } from "../../core/cluster/call-site.ts";
 import type { Operation } from "../../core/history/history.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import type { Incident, Recording } from "./incident.ts";
 import { breachIn } from "./raft.ts";

@@ -3,11 +3,11 @@
  * history, the verdicts and the trace alone; which planted bug is switched on is never looked up.
  */
 import type { Verdict } from "../../core/checker.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { type FaultSpan, strings } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
-import { isOfWire } from "../../core/raft/verdict.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { CRASH } from "../../core/result.ts";
+import { isOfWire } from "../../protocols/raft/verdict.ts";
 import { accountOf } from "../account/account.ts";
 import { at, sentence } from "../html/format.ts";
 import { circumstancesOf } from "./circumstances.ts";

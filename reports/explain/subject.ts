@@ -1,10 +1,10 @@
 /** The key, element, job or lease that a violation is about, and the messages that mention it. */
 import type { Facts } from "../../core/checker.ts";
+import { mentions } from "../../core/cluster/traffic/decoded.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
-import { mentions } from "../../core/wire/decoded.ts";
 import { listed } from "../html/format.ts";
 import { literal } from "./values.ts";
 

@@ -1,6 +1,5 @@
 /** Chooses the faults that the steps name: those in the window that evidence singles out, or else just their number. */
 
-import type { Cause } from "../../core/cause.ts";
 import {
   coreIsolationOf,
   type FaultSpan,
@@ -10,6 +9,7 @@ import {
 } from "../../core/history/fault-spans.ts";
 import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { Cause } from "../../core/result/cause.ts";
 import { CRASH } from "../../core/result.ts";
 import { at, counted, listed, where } from "../html/format.ts";
 import { hasTimes } from "../picture/diagram.ts";

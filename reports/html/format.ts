@@ -1,5 +1,5 @@
 /** Times and spans of time as a person reads them. */
-import type { CallSite } from "../../core/call-site.ts";
+import type { CallSite } from "../../core/cluster/call-site.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 

@@ -1,7 +1,7 @@
 /** The report of a system that has no explainer, or a broken one. */
 import { expect, it } from "vitest";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { RunResult } from "../../core/result.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { extracted } from "../html/html.ts";

@@ -1,6 +1,6 @@
 /** The panel "Cause": what running the failure again, with changes, has shown. */
-import type { Cause, Suspects } from "../../core/cause.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
+import type { Cause, Suspects } from "../../core/result/cause.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { drawn } from "../charts/charts.ts";
 import { describeFaults, describeRise, describeRuns } from "../explain/cause.ts";
 import type { Scene } from "../explain/scene.ts";

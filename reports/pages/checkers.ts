@@ -2,7 +2,7 @@
 
 import { attempt } from "../../core/attempt.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { certify } from "../certificate/certificate.ts";
 import { counterexample } from "../certificate/counterexample.ts";
 import { witnessOf } from "../explain/incident.ts";

@@ -1,5 +1,5 @@
 /** The panel "Coverage": what a run could have found at all. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
 import { counted } from "../html/format.ts";

@@ -2,8 +2,8 @@
 
 import { isPrecise, Outages } from "../../checkers/progress/outages.ts";
 import type { Wait } from "../../checkers/progress/service.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd } from "../../core/result.ts";
 import { describeSpan, faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";

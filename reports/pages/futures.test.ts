@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import type { Moment } from "../../core/cause.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
 import { NEMESIS } from "../../core/history/op.ts";
-import type { Futures } from "../../core/shrink/futures.ts";
+import type { Moment } from "../../core/result/cause.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
+import type { Futures } from "../../core/result/futures.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { describeRise } from "../explain/cause.ts";
 import { happened, renderFutures } from "./futures.ts";

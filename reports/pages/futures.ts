@@ -1,9 +1,9 @@
 /** How likely a failure still was from each moment of its run on, as a page; and what happened where that changed. */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { NEMESIS } from "../../core/history/op.ts";
-import { bounds, type Futures, rate, rise } from "../../core/shrink/futures.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
+import { bounds, type Futures, rate, rise } from "../../core/result/futures.ts";
 import { type Chart, chartLook, drawn, type Spec } from "../charts/charts.ts";
 import { describeRise } from "../explain/cause.ts";
 import { htmlDocument } from "../html/document.ts";

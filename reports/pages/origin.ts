@@ -1,7 +1,8 @@
 /** Where a history comes from and how to get it again, as every first screen says it. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import type { Json } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { counted } from "../html/format.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 

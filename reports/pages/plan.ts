@@ -1,7 +1,7 @@
 /** The panel "Plan": all that decided the run. */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { CONCLUDE, concludes } from "../../core/plan.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { SPARE_KEY } from "../../core/workload.ts";
 import { at, counted, listed } from "../html/format.ts";
 import { html } from "../html/html.ts";

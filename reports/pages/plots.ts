@@ -1,6 +1,7 @@
 /** The plots of a run, as Jepsen has them: latency, its quantiles and throughput, with the faults as bands. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import type { Nanos } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { faultBands } from "../charts/bands.ts";
 import { clockOffsets, offsetAxis } from "../charts/clock-offsets.ts";
 import {

@@ -2,10 +2,10 @@
 
 import { attempt } from "../../core/attempt.ts";
 import type { Checker } from "../../core/checker.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { describeLivelock } from "../../core/livelock/livelock.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
+import { describeLivelock } from "../../core/result/livelock/livelock.ts";
 import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import { PLOT_STYLE } from "../charts/style.ts";
 import type { Explainer } from "../explain/explainer.ts";

@@ -1,6 +1,7 @@
 /** The versions that servers have announced in their logs. Nothing is started to learn them, and an upgrade shows both. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import type { NodeId } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 
 /** What each server logs as it starts. */
 const BANNERS: readonly (readonly [server: string, banner: RegExp])[] = [

@@ -1,7 +1,7 @@
 /** What a report without a violation opens with: what was tested, and what was not. */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { coreIsolationOf } from "../../core/history/fault-spans.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { hitsOf, injectionsOf, type RunResult } from "../../core/result.ts";
 import type { Omissions } from "../../core/scope.ts";
 import { counted, lasting, listed } from "../html/format.ts";

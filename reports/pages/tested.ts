@@ -1,7 +1,8 @@
 /** What was tested: the versions, the commit, the faults, and each check with its result. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import { faultSpans, fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { hitsOf, injectionsOf } from "../../core/result.ts";
 import { faultName } from "../explain/fault-effects.ts";
 import { counted } from "../html/format.ts";

@@ -5,7 +5,7 @@
 import { coreIsolationOf, type FaultSpan, spanOf, tookEffect } from "../../core/history/fault-spans.ts";
 import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { turnsIn } from "../explain/last-stage.ts";
 import type { Story } from "../explain/story.ts";
 import { counted } from "../html/format.ts";

@@ -1,7 +1,7 @@
 /** A story on lanes: its faults on top, then each node under the clients that used it. */
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { faultLabel } from "../explain/fault-effects.ts";
 import { isCausedBy } from "../explain/fault-outages.ts";
 import { leaderLabel } from "../explain/leadership.ts";

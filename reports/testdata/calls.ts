@@ -1,5 +1,5 @@
 /** The recorded messages of a service, made by hand. */
-import type { CallSite } from "../../core/call-site.ts";
+import type { CallSite } from "../../core/cluster/call-site.ts";
 import type { MessageRecord } from "../../core/result.ts";
 
 let exchanges = 0;

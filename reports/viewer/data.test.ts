@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { addressOf, selectionAt } from "../browser/viewer/address.ts";
 import {

@@ -1,7 +1,8 @@
 /** All that the viewer's script gets of a run. Times are in microseconds, and texts have nothing invisible. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import type { Nanos } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { DiagramStyle } from "../explain/explainer.ts";
 import { faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";

@@ -1,6 +1,7 @@
 /** What each node logged, in the time of the history. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
 import type { Nanos } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { counted, micros } from "../html/format.ts";
 import type { Row } from "./rows.ts";
 

@@ -1,7 +1,7 @@
 /** The few stretches of a run that matter. The viewer has a button for each, and keeps the events near them. */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { allRivals } from "../explain/circumstances.ts";
 import type { Moment } from "../explain/explainer.ts";

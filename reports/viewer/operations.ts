@@ -1,7 +1,7 @@
 /** The viewer's operations, as compact as JSON allows: columns, indexes into name tables, microseconds. */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Operation } from "../../core/history/history.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { Story } from "../explain/story.ts";
 import { micros } from "../html/format.ts";
 import { shown, visible } from "../html/html.ts";

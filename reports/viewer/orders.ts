@@ -2,9 +2,9 @@
 
 import { lowerBound } from "../../checkers/bisect.ts";
 import type { Checker, Linearization, Prefix } from "../../core/checker.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { Story } from "../explain/story.ts";
 import { counted } from "../html/format.ts";
 import { shortened, visible } from "../html/html.ts";

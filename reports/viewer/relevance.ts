@@ -1,10 +1,11 @@
 /** Which messages a reader wants first. These are heuristics on their texts and times, not proofs. */
-import type { FinishedRun } from "../../core/finished-run.ts";
+
+import { mentions } from "../../core/cluster/traffic/decoded.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { MessageRecord } from "../../core/result.ts";
-import { mentions } from "../../core/wire/decoded.ts";
 import { type DiagramStyle, isMessageOf } from "../explain/explainer.ts";
 import { leavesOf } from "../explain/subject.ts";
 

@@ -1,10 +1,10 @@
 /** The events of the viewer that are no client's operation, and those of them that the scene and the trace supply. */
 
+import { LOOKED_AT } from "../../core/cluster/traffic/text.ts";
 import { tookEffect } from "../../core/history/fault-spans.ts";
 import { CLOCK_SET, KEYS_CHANGED } from "../../core/history/node-state.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { LOG_SHOWN } from "../../core/raft/shown-log.ts";
-import { LOOKED_AT } from "../../core/wire/text.ts";
+import { LOG_SHOWN } from "../../protocols/raft/shown-log.ts";
 import { recoveryCutOf } from "../explain/consensus/recovery.ts";
 import { describeSpan, faultLabel } from "../explain/fault-effects.ts";
 import { stateIn, turnsIn } from "../explain/last-stage.ts";

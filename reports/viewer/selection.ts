@@ -5,9 +5,9 @@
  * began or ended, or to a change of phase are kept whole: what was concurrent is seen together.
  */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 

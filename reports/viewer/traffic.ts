@@ -1,6 +1,6 @@
 /** The viewer's messages and file operations, each with its operation and its lines of source. */
 import { lowerBound } from "../../checkers/bisect.ts";
-import type { CallSite } from "../../core/call-site.ts";
+import type { CallSite } from "../../core/cluster/call-site.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";

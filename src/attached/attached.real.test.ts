@@ -11,8 +11,8 @@ import { claims } from "../../cluster/attached/claims.ts";
 import type { RunResult } from "../../core/result.ts";
 import { until } from "../../systems/raftkv/server/testing/processes.ts";
 import { connect } from "../../systems/zookeeper/client/session.ts";
+import { blocks, commandLines, read } from "../../tests/docs/testing/pages.ts";
 import { type Background, background } from "../cli/testing/background-command.ts";
-import { blocks, commandLines, read } from "../docs/testing/pages.ts";
 import { PASSWORD, Servers } from "./testing/servers.ts";
 
 const TOKEN = "token-0f-the-operator";

@@ -1,9 +1,9 @@
 /** The parts from which every campaign makes its scope. */
-import { mergeAssertions, unmetAssertions } from "../../core/assertions/summary.ts";
+import { mergeAssertions, unmetAssertions } from "../../core/result/assertions/summary.ts";
+import type { Unsuccessful } from "../../core/result/unsuccessful.ts";
 import type { FaultCount, RunResult } from "../../core/result.ts";
 import { scopeOfFaults, scopeOfUnsuccessful, withInjections } from "../../core/runner/run-scope.ts";
 import { mergeScopes, type Omission, type Scope } from "../../core/scope.ts";
-import type { Unsuccessful } from "../../core/unsuccessful.ts";
 import { counted } from "../../reports/html/format.ts";
 
 /** The reason of a campaign that found nothing before it was interrupted. */

@@ -1,8 +1,8 @@
 /** The result of a trial, which is JSON. Each kind of campaign adds what only it needs. */
 import type { Validity } from "../../core/checker.ts";
+import { template } from "../../core/cluster/template.ts";
 import { type FaultCount, faultCountOf, type MissedStep, type RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { template } from "../../core/search/template.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type Seen, type StoredFinding, seenIn } from "../findings/sightings.ts";
 

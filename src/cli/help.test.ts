@@ -2,7 +2,7 @@ import { tmpdir } from "node:os";
 import type { Command } from "commander";
 import { describe, expect, it } from "vitest";
 import { version } from "../../core/version.ts";
-import { offeredBy } from "../compatibility/testing/help.ts";
+import { offeredBy } from "../../tests/compatibility/testing/help.ts";
 import { programFor } from "./program.ts";
 import { queuePassword } from "./queue-password.ts";
 import { inProcess } from "./testing/in-process.ts";

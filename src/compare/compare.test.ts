@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { run } from "../../core/runner/run.ts";
 import { systemTest } from "../../core/testing/thorough.ts";
 import { parsePlan } from "../../systems/plan.ts";

@@ -1,6 +1,6 @@
 /** How a run's clients fared, as figures with bounds that hold although operations close in time fare alike. */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { type Random, seededRandom } from "../../core/runtime/random.ts";
 import { type Interval, resampled } from "../../core/statistics.ts";
 import type { Difference, Standing } from "./comparison.ts";

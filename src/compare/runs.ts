@@ -1,7 +1,7 @@
 /** Two runs: verdicts, anomalies, how clients fared, what was exercised, and what their plans set. */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { Scope } from "../../core/scope.ts";
 import { exercised } from "../../reports/pages/coverage.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";

@@ -2,9 +2,10 @@
  * The other calls at which a case may now have its moment. A case names that moment as the nth call of a kind, so a
  * service that has gained or changed a call can take its fault at the wrong one, and pass.
  */
-import { Case, type Course, turnOf } from "../../core/case.ts";
+
+import { kindOfCall } from "../../core/cluster/traffic/remote-calls.ts";
+import { Case, type Course, turnOf } from "../../core/plan/case.ts";
 import type { PlanInput } from "../../core/plan.ts";
-import { kindOfCall } from "../../core/wire/remote-calls.ts";
 
 /** Each costs a run with its serial runs. */
 const MOST_AIMS = 24;

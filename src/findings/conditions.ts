@@ -1,5 +1,5 @@
 /** The conditions of a finding in words. It "needs" only what runs with and without that thing have shown it to need. */
-import type { Comparison } from "../../core/cause.ts";
+import type { Comparison } from "../../core/result/cause.ts";
 import { listed } from "../../reports/html/format.ts";
 import type { Conditions } from "./finding.ts";
 import { faultInWords, needsInWords } from "./pattern.ts";

@@ -1,7 +1,7 @@
 /** A finding's headline, picture and steps, from the stored run that shows it. */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
-import { DURABILITY } from "../../core/shrink/failure.ts";
+import { DURABILITY } from "../../core/result/failure.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { accountLines, lesserSteps } from "../../reports/account/text.ts";
 import type { Html } from "../../reports/html/html.ts";
 import { safeColour } from "../../reports/html/style.ts";

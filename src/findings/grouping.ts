@@ -5,7 +5,7 @@
  */
 
 import { UNCLASSIFIED } from "../../checkers/classes.ts";
-import { isOutside } from "../../core/case.ts";
+import { isOutside } from "../../core/plan/case.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Bug, Reduction } from "./finding.ts";
 import {

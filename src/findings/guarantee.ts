@@ -6,8 +6,8 @@
  * wrote is a guarantee of its own.
  */
 import { SERIAL } from "../../checkers/serial/serial-runs.ts";
-import { ASSERTIONS } from "../../core/assertions/verdict.ts";
-import { LIVENESS } from "../../core/shrink/failure.ts";
+import { ASSERTIONS } from "../../core/result/assertions/verdict.ts";
+import { LIVENESS } from "../../core/result/failure.ts";
 import { builtins, type Registry } from "../registry.ts";
 import { namesSite } from "./violation.ts";
 

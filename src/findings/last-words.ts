@@ -3,8 +3,8 @@
  * it and suites can list it as known. Findings go by the whole message.
  */
 import { withoutData } from "../../checkers/details.ts";
-import { errorIn, messageOf } from "../../core/logged-errors.ts";
-import { LENGTH, template } from "../../core/search/template.ts";
+import { errorIn, messageOf } from "../../core/cluster/logged-errors.ts";
+import { LENGTH, template } from "../../core/cluster/template.ts";
 
 const ENDED = /^ended by itself \((.*?)\): (.*)/s;
 /** A shell or a container reports a signal as a status above 128. */

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
+import { faultline } from "../../tests/compatibility/testing/command-line.ts";
 import type { HuntOutcome } from "../campaign/hunt/conclusion.ts";
-import { faultline } from "../compatibility/testing/command-line.ts";
 import type { TrackedFinding } from "./finding.ts";
 
 /** A hunt or a sweep would draw runs of thousands of operations. */

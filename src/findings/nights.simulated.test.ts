@@ -13,8 +13,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
+import { faultline } from "../../tests/compatibility/testing/command-line.ts";
 import type { SuiteOutcome } from "../campaign/suite/conclusion.ts";
-import { faultline } from "../compatibility/testing/command-line.ts";
 
 const text = (...path: string[]): string => readFileSync(join(...path), "utf8");
 const paste = (line = "", cwd: string) => faultline(line.split(" ").slice(2), cwd, undefined, { CI: "true" });

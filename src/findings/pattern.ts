@@ -5,7 +5,7 @@
 import { z } from "zod";
 import { withoutData } from "../../checkers/details.ts";
 import { FINAL } from "../../checkers/properties/settling.ts";
-import { ASSERTIONS } from "../../core/assertions/verdict.ts";
+import { ASSERTIONS } from "../../core/result/assertions/verdict.ts";
 import { CRASH } from "../../core/result.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { listed } from "../../reports/html/format.ts";

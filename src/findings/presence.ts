@@ -5,9 +5,9 @@
 
 import { unmetIn } from "../../core/history/unmet.ts";
 import type { PlanInput } from "../../core/plan.ts";
-import { RAFT_INVARIANTS, RULES } from "../../core/raft/breaches.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { RAFT_INVARIANTS, RULES } from "../../protocols/raft/breaches.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { otherAims } from "./aims.ts";
 import { passesNeeded, type Rate, type Reproducer, type StoredReproducer } from "./reproducer.ts";

@@ -1,6 +1,7 @@
 /** The question whether a bug is gone, in the same form for a finding, a saved scenario and a stored run. */
+
+import { settingsOf } from "../../core/plan/hints.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
-import { settingsOf } from "../../core/search/hints.ts";
 import type { Project } from "../project/config.ts";
 import { systemOf } from "../registry.ts";
 import type { Session } from "../run/session.ts";

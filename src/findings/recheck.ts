@@ -1,7 +1,7 @@
 /** Runs the stored scripts of a finding. Nights and `bisect` ask only here, and `repro` adds the hunt of gone.ts. */
 
 import { cpuClock } from "../../cluster/cpu-time.ts";
-import { Case } from "../../core/case.ts";
+import { Case } from "../../core/plan/case.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";

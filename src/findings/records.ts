@@ -5,8 +5,8 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
-import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
+import type { Cause } from "../../core/result/cause.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, requireBounded } from "../settings/limits.ts";
 import { Bisection } from "../store/bisection.ts";

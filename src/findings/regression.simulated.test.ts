@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
+import { faultline, started } from "../../tests/compatibility/testing/command-line.ts";
 import type { SuiteOutcome } from "../campaign/suite/conclusion.ts";
-import { faultline, started } from "../compatibility/testing/command-line.ts";
 import { commitsOf, labelOf } from "./words.ts";
 
 const PLAIN = { name: "plain", base: { nodes: 1, duration: 1, faults: [] } };

@@ -2,7 +2,7 @@
 
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
-import { describeLivelock } from "../../core/livelock/livelock.ts";
+import { describeLivelock } from "../../core/result/livelock/livelock.ts";
 import { lastStepIn, stepAt } from "../../core/script/position.ts";
 import { NOT_REACHED } from "../../core/script/steps.ts";
 import { isOutage } from "../../reports/explain/consensus/repetitions.ts";

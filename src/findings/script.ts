@@ -1,7 +1,6 @@
 /** The script of a finding: the search for one where shrinking has left none, and its text. */
 import { type Plan, type PlanInput, withSetting } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { shrink } from "../../core/shrink/shrink.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import type { CpuBudget } from "../run/cpu-budget.ts";
@@ -10,6 +9,7 @@ import { resolve, resolveAll } from "../run/resolve.ts";
 import { shrinkHintsOf } from "../run/shrinking/hints.ts";
 import { SHOWN_CALLS } from "../run/shrunk-run.ts";
 import { runInMemory } from "../run/stored-run.ts";
+import { shrink } from "../search/shrink/shrink.ts";
 import { variablesOf } from "../store/masks.ts";
 import type { Pattern } from "./pattern.ts";
 import { shortest, yamlOf } from "./plan-text.ts";

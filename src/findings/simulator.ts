@@ -1,8 +1,8 @@
 /** Runs in the simulator the experiments that grouping and reviewing findings need. */
 
-import type { Cause } from "../../core/cause.ts";
 import type { Place } from "../../core/place.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import type { Cause } from "../../core/result/cause.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { builtins } from "../registry.ts";

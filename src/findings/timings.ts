@@ -1,7 +1,8 @@
 /** The seeds and timings of a plan. A changed timeout moves a bug in time, so a plan is also run faster and slower. */
-import { BRIEF_MS, Case } from "../../core/case.ts";
+
 import { endsSpan, faultCall, spanKey } from "../../core/history/fault-call.ts";
 import type { Json } from "../../core/history/op.ts";
+import { BRIEF_MS, Case } from "../../core/plan/case.ts";
 import { CONCLUDE, type PlanInput } from "../../core/plan.ts";
 import { secondsOfFault } from "../../core/script/limits.ts";
 import { playOf } from "../../core/script/play.ts";

@@ -2,9 +2,9 @@
 
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { lastStageFault } from "../../core/shrink/ending.ts";
 import { faults as builtinFaults } from "../../nemesis/index.ts";
 import { type Outage, outagesOf } from "../../reports/explain/outages.ts";
+import { lastStageFault } from "../search/shrink/ending.ts";
 
 /** Each list is sorted. */
 export interface Traits {

@@ -2,15 +2,15 @@
 
 import { classOf } from "../../checkers/classes.ts";
 import { detailOf } from "../../checkers/details.ts";
-import { ASSERTIONS } from "../../core/assertions/verdict.ts";
 import { type Anomaly, familyOf, precedence } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Json } from "../../core/history/op.ts";
 import { probeResponses } from "../../core/history/probed.ts";
+import { ASSERTIONS } from "../../core/result/assertions/verdict.ts";
+import { DURABILITY, type Failure, isSeen, LIVENESS } from "../../core/result/failure.ts";
 import { CRASH, type NodeEnd, withSignature } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { DURABILITY, type Failure, isSeen, LIVENESS } from "../../core/shrink/failure.ts";
 import { crashMessage, isOfProgram, logMessage } from "./last-words.ts";
 import { serviceOf, sorted } from "./traits.ts";
 

@@ -1,8 +1,8 @@
 /** When and where `--exec` runs its command, as flags say it. */
 import type { Visit } from "../../cluster/simulator/programs/visit/visit.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { hostNames } from "../../core/plan/services.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { hostNames } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { type Resolved, resolveNames } from "../run/assemble.ts";

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import { outsider } from "../../cluster/docker/testing/outsider.ts";
-import { blocks, commandLines, containerLine, read as readPage } from "../docs/testing/pages.ts";
+import { blocks, commandLines, containerLine, read as readPage } from "../../tests/docs/testing/pages.ts";
 import { folder, init } from "./testing/folder.ts";
 
 const { home } = folder();

@@ -1,10 +1,10 @@
-/** Working on a cluster, with an installed package and in a clone. src/docs runs the README's commands. */
+/** Working on a cluster, with an installed package and in a clone. tests/docs runs the README's commands. */
 import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import { dirname, join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { faultline } from "../compatibility/testing/command-line.ts";
-import { root } from "../docs/testing/pages.ts";
+import { faultline } from "../../tests/compatibility/testing/command-line.ts";
+import { root } from "../../tests/docs/testing/pages.ts";
 import { INPUTS, inputsOf, recordInputs } from "../store/stale-build.ts";
 import { folder, init } from "./testing/folder.ts";
 

@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { RESTART } from "../../core/case.ts";
-import { Counts } from "../docs/testing/counts.ts";
-import { blocks, read } from "../docs/testing/pages.ts";
-import { edit, FIX, MISTAKES, REPLICAS } from "../verdicts/testing/gateway.ts";
+import { RESTART } from "../../core/plan/case.ts";
+import { Counts } from "../../tests/docs/testing/counts.ts";
+import { blocks, read } from "../../tests/docs/testing/pages.ts";
+import { edit, FIX, MISTAKES, REPLICAS } from "../../tests/verdicts/testing/gateway.ts";
 import { folder } from "./testing/folder.ts";
 import { buildGo } from "./testing/languages.ts";
 
@@ -42,7 +42,7 @@ it("goes from init to a dead watch, its fix and a pass", async () => {
   edit(project.home, FIX);
   buildGo(project.home, "faultline-app");
   expect(step(fixed)).toMatchObject({ status: 0 });
-  await expect(counts.table).toMatchFileSnapshot("../docs/testdata/go-tutorial-counts.tsv");
+  await expect(counts.table).toMatchFileSnapshot("../../tests/docs/testdata/go-tutorial-counts.tsv");
 });
 
 /** Runs a plan on the fixed example with a mistake, which is then taken out again. */

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { blocks, read } from "../docs/testing/pages.ts";
+import { blocks, read } from "../../tests/docs/testing/pages.ts";
 import { starterFiles } from "../init/starter.ts";
 import { folder } from "./testing/folder.ts";
 import { EXAMPLES } from "./testing/languages.ts";

@@ -1,6 +1,7 @@
 /** Validates the services of a user's system, which may be untyped JavaScript or YAML. */
+
+import { CLIENTS } from "../../core/plan/regions.ts";
 import { suggestion } from "../../core/plan.ts";
-import { CLIENTS } from "../../core/regions.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { partitionShapes } from "../../nemesis/network/partition.ts";
 import { targets } from "../../nemesis/targets.ts";

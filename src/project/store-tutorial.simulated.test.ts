@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { Counts } from "../docs/testing/counts.ts";
-import { unprinted } from "../docs/testing/output.ts";
-import { anomaliesIn } from "../verdicts/testing/expectation.ts";
+import { Counts } from "../../tests/docs/testing/counts.ts";
+import { unprinted } from "../../tests/docs/testing/output.ts";
+import { anomaliesIn } from "../../tests/verdicts/testing/expectation.ts";
 import { patch, shown, tutorialProject } from "./testing/store-tutorial.ts";
 
 const project = tutorialProject();
@@ -39,5 +39,5 @@ it("goes from init to a stale read, its report, a scenario, the fix and a pass",
   expect(lines[3]).toBe(lines[1]);
   step(3, 0);
   // After a change that is meant, `npm run counts` rewrites the table.
-  await expect(counts.table).toMatchFileSnapshot("../docs/testdata/store-tutorial-counts.tsv");
+  await expect(counts.table).toMatchFileSnapshot("../../tests/docs/testdata/store-tutorial-counts.tsv");
 });

@@ -1,9 +1,9 @@
 /** The `admin` of a YAML system: an operator's requests over HTTP, as templates. */
 import { z } from "zod";
 import type { NamedMember } from "../../cluster/services/program.ts";
-import { int } from "../../core/bounds.ts";
+import { int } from "../../core/plan/bounds.ts";
+import { replicaNumber } from "../../core/plan/services.ts";
 import { parse } from "../../core/plan.ts";
-import { replicaNumber } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { RequestInput } from "../../nemesis/consensus/own-request.ts";
 import type { HttpContext } from "../../workloads/connection.ts";

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { z } from "zod";
 import { withPaths } from "../../cluster/services/node-paths.ts";
 import type { Program, ServiceNodeContext } from "../../cluster/services/program.ts";
-import { int } from "../../core/bounds.ts";
+import { int } from "../../core/plan/bounds.ts";
 import { parse, suggestion } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { builtinServices } from "../../systems/builtin-services.ts";

@@ -3,11 +3,11 @@
  * and the trials of a hunt share one.
  */
 import { newReplica, settledKeys } from "../../checkers/end-state/checkers.ts";
+import type { ServiceNodes } from "../../core/plan/services.ts";
 import { CONCLUDE, concludes, type Plan, PlanFields } from "../../core/plan.ts";
 import type { Test } from "../../core/runner/run.ts";
 import type { Omission } from "../../core/scope.ts";
 import { Secrets } from "../../core/secrets/secrets.ts";
-import type { ServiceNodes } from "../../core/services.ts";
 import type { Control } from "../../workloads/defined/end-state/control.ts";
 import { comparing, learning } from "../../workloads/defined/end-state/ending.ts";
 import { isDeterministic, type Registry } from "../registry.ts";

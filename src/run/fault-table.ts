@@ -2,12 +2,12 @@
  * Which faults can run here: for each fault, its form in a plan's cluster, or the reason why not. Only this table asks
  * the backend, so that runs, campaigns and `doctor` agree.
  */
-import { withImplied } from "../../core/abilities.ts";
+import { withImplied } from "../../core/cluster/abilities.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Place } from "../../core/place.ts";
+import { nodesOf, providedBy, type ServiceNodes, servicesFor } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
-import { nodesOf, providedBy, type ServiceNodes, servicesFor } from "../../core/services.ts";
 import { formForServices } from "../../nemesis/dependency/store.ts";
 import { hostsOf, serviceNamedBy } from "../../nemesis/dependency/within.ts";
 import { withoutMembers } from "../../nemesis/disk/storage.ts";

@@ -1,11 +1,12 @@
 /** Explores the futures of a stored run, and writes their page into its directory. */
 import { join } from "node:path";
 import { cpuClock } from "../../cluster/cpu-time.ts";
-import type { Moment } from "../../core/cause.ts";
 import type { Plan } from "../../core/plan.ts";
-import { explore, type Futures, rise } from "../../core/shrink/futures.ts";
+import type { Moment } from "../../core/result/cause.ts";
+import { type Futures, rise } from "../../core/result/futures.ts";
 import { type Happening, happened, renderFutures } from "../../reports/pages/futures.ts";
 import type { Project } from "../project/config.ts";
+import { explore } from "../search/shrink/futures.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import { writeWhole } from "../store/run-files.ts";
 import { repeatLine } from "./repeat-line.ts";

@@ -5,6 +5,7 @@ import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { IDLE, type NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
+import type { ServiceNodes } from "../../core/plan/services.ts";
 import {
   awaitedEvents,
   CONCLUDE,
@@ -14,7 +15,6 @@ import {
   suggestion,
 } from "../../core/plan.ts";
 import { CONDITIONS } from "../../core/script/steps.ts";
-import type { ServiceNodes } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { serviceForms } from "../../nemesis/dependency/store.ts";
 import { formsWithoutMembers } from "../../nemesis/disk/storage.ts";

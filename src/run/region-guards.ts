@@ -1,7 +1,7 @@
 /** Validates a plan with regions before anything boots. */
 import type { NodeId } from "../../core/history/op.ts";
+import { CLIENTS, leastNodes, regionNames, regionsOf } from "../../core/plan/regions.ts";
 import type { Plan } from "../../core/plan.ts";
-import { CLIENTS, leastNodes, regionNames, regionsOf } from "../../core/regions.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { partitionShapes } from "../../nemesis/network/partition.ts";

@@ -3,8 +3,8 @@
 import { split } from "shlex";
 import { withServices } from "../../cluster/services/settings.ts";
 import { isObject } from "../../core/history/json.ts";
+import { settingsOf } from "../../core/plan/hints.ts";
 import type { PlanInput } from "../../core/plan.ts";
-import { settingsOf } from "../../core/search/hints.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";

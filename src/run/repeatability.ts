@@ -13,7 +13,7 @@ import { hasEndlessLoop } from "../../cluster/simulator/program-crash.ts";
 import { launchesOf } from "../../cluster/simulator/programs/launch.ts";
 import type { World } from "../../cluster/simulator/world/world.ts";
 import type { Op } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/regions.ts";
+import { CLIENTS } from "../../core/plan/regions.ts";
 import type { RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Coverage } from "../../core/coverage.ts";
+import type { Coverage } from "../../core/cluster/coverage.ts";
 import { History } from "../../core/history/history.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";

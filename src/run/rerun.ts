@@ -2,10 +2,10 @@
 import { uptime } from "node:process";
 import { isDeepStrictEqual } from "node:util";
 import type { Plan } from "../../core/plan.ts";
-import { failuresOf, LIVENESS, sameFailure } from "../../core/shrink/failure.ts";
-import { shrinkByRerunning } from "../../core/shrink/rerun.ts";
+import { failuresOf, LIVENESS, sameFailure } from "../../core/result/failure.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
+import { shrinkByRerunning } from "../search/shrink/rerun.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import { storeCause } from "./run-report.ts";
 import type { ShrunkRun } from "./shrunk-run.ts";

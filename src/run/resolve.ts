@@ -3,13 +3,13 @@
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
 import { isObject } from "../../core/history/json.ts";
+import { settingsOf } from "../../core/plan/hints.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { playedFaults } from "../../core/script/play.ts";
-import { settingsOf } from "../../core/search/hints.ts";
-import { drawSwarm, type SwarmOptions } from "../../core/search/swarm.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan, withBuiltinOptions } from "../../systems/plan.ts";
+import { drawSwarm, type SwarmOptions } from "../../systems/swarm.ts";
 import {
   builtins,
   clientOf,

@@ -1,10 +1,10 @@
 /** Scripts that were changed at random are refused, or leave the correct Raft KV unconvicted. */
 import { describe, expect, it } from "vitest";
 import { writersIn } from "../../checkers/properties/repeated-writes.ts";
+import { failuresOf } from "../../core/result/failure.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
+import { scripted, scriptOf } from "../../core/script/recorded.ts";
 import { inline } from "../../core/script/steps.ts";
-import { failuresOf } from "../../core/shrink/failure.ts";
-import { scripted, scriptOf } from "../../core/shrink/script.ts";
 import { draws, oneIn } from "../../core/testing/thorough.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { workloads } from "../../workloads/index.ts";

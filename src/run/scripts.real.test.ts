@@ -1,7 +1,7 @@
 /** The script of a deposed leader on real processes. */
 import { expect, it } from "vitest";
+import { failuresOf } from "../../core/result/failure.ts";
 import { exitCode } from "../../core/result.ts";
-import { failuresOf } from "../../core/shrink/failure.ts";
 import { builtins } from "../registry.ts";
 import { runInMemory } from "./stored-run.ts";
 

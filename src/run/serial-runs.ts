@@ -3,7 +3,7 @@ import type { Conditions } from "../../checkers/serial/repetitions.ts";
 import { checkAgainstSerialRuns, SERIAL } from "../../checkers/serial/serial-runs.ts";
 import { type Service, servicesOf } from "../../cluster/services/services.ts";
 import { startOf } from "../../cluster/simulator/backend.ts";
-import { type Case, type Course, faultsOf } from "../../core/case.ts";
+import { type Case, type Course, faultsOf } from "../../core/plan/case.ts";
 import type { Plan } from "../../core/plan.ts";
 import { run, type Test } from "../../core/runner/run.ts";
 import type { ServiceContext } from "../../core/system.ts";

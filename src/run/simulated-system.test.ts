@@ -6,9 +6,9 @@ import type { Plan, PlanInput } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
-import { shrink } from "../../core/shrink/shrink.ts";
 import { defineSystem, type SystemDefinition } from "../../systems/define.ts";
 import { builtins, workloadOf } from "../registry.ts";
+import { shrink } from "../search/shrink/shrink.ts";
 import { assemble } from "./assemble.ts";
 import { resolve } from "./resolve.ts";
 

@@ -1,18 +1,18 @@
 /** Runs one plan, and stores its journal, trace, result and report. */
 
 import { hasEndlessLoop } from "../../cluster/simulator/program-crash.ts";
-import type { Cause } from "../../core/cause.ts";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
+import type { Cause } from "../../core/result/cause.ts";
 import type { RunResult } from "../../core/result.ts";
 import { count } from "../../core/runner/counts.ts";
 import type { Run, Sink } from "../../core/runner/run.ts";
 import { masked } from "../../core/secrets/masking.ts";
-import { contrasts } from "../../core/shrink/contrast.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { builtins, isDeterministic, type Registry } from "../registry.ts";
+import { contrasts } from "../search/shrink/contrast.ts";
 import { commitOf } from "../store/commit.ts";
 import { givenSecrets, masksOf, mayHaveSecrets } from "../store/masks.ts";
 import { maskLogs } from "../store/member-log.ts";

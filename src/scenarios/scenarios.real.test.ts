@@ -1,6 +1,6 @@
 /** The scenarios of real servers, in each of their forms: the broken one fails as its story says, the right one does not. */
 import { describe, expect, it } from "vitest";
-import type { FinishedRun } from "../../core/finished-run.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { storyOf } from "../../reports/explain/story.ts";
 import { builtins } from "../registry.ts";
 import { resolve } from "../run/resolve.ts";

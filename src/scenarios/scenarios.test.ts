@@ -1,7 +1,7 @@
 /** Every simulated scenario, in both forms: the broken one fails as its story says, the right one does not. */
 import { describe, expect, it } from "vitest";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { oneIn } from "../../core/testing/thorough.ts";

@@ -8,7 +8,7 @@ import { otherBuildNote, thisBuild } from "./build.ts";
 function hashOf(files: Record<string, string>) {
   const root = mkdtempSync(join(tmpdir(), "faultline-build-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const folder of ["core", "checkers", "nemesis", "workloads", "cluster", "systems"])
+  for (const folder of ["core", "protocols", "checkers", "nemesis", "workloads", "cluster", "systems"])
     mkdirSync(join(root, folder));
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(root, path)), { recursive: true });

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Block, Coverage } from "../../core/coverage.ts";
+import type { Block, Coverage } from "../../core/cluster/coverage.ts";
 import { groupBy } from "../../core/history/group.ts";
 import { makeDirectory } from "./run-directory.ts";
 import { writeWhole } from "./run-files.ts";

@@ -4,8 +4,8 @@
  */
 import { env } from "node:process";
 import { z } from "zod";
-import type { FinishedRun } from "../../core/finished-run.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { learnFrom, masked, maskedHistory, maskedText } from "../../core/secrets/masking.ts";
 import { secretsInSetting } from "../../core/secrets/recognition.ts";

@@ -2,7 +2,7 @@
 
 import { appendFileSync, existsSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import type { LogLine } from "../../core/finished-run.ts";
+import type { LogLine } from "../../core/result/finished-run.ts";
 import type { Secrets } from "../../core/secrets/secrets.ts";
 import { readLines } from "./history-file.ts";
 

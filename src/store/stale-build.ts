@@ -16,7 +16,17 @@ export const INPUTS = "dist/inputs.json";
 const SCRIPT = "bundle.ts";
 /** The compiler's own record. It changes if the compiler has replaced modules, and the rest of the build has not run. */
 const COMPILED = "dist/tsconfig.build.tsbuildinfo";
-const FOLDERS = ["systems", "core", "checkers", "nemesis", "workloads", "cluster", "reports", "src"];
+const FOLDERS = [
+  "systems",
+  "core",
+  "protocols",
+  "checkers",
+  "nemesis",
+  "workloads",
+  "cluster",
+  "reports",
+  "src",
+];
 const SOURCE = /\.(ts|c|h|ld)$/;
 const SCAFFOLDING = /\.test\.ts$|(^|[\\/])(testing|testdata)[\\/]/;
 /** How long a command runs before it warns ahead of its end, too. */

@@ -4,8 +4,8 @@
  */
 import { z } from "zod";
 import { PHENOMENA } from "../../checkers/isolation/phenomena.ts";
-import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
+import type { Cause } from "../../core/result/cause.ts";
 import { type RunResult, withSignature } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { Bisection } from "./bisection.ts";

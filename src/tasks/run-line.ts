@@ -2,10 +2,10 @@
 import { faultCall } from "../../core/history/fault-call.ts";
 import { type FaultSpan, faultSpans } from "../../core/history/fault-spans.ts";
 import { NEMESIS, type NodeId, type Op } from "../../core/history/op.ts";
+import { withNodeNames } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { LiveRun } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { withNodeNames } from "../../core/services.ts";
 import { faultLabel } from "../../reports/explain/fault-effects.ts";
 import { counted } from "../../reports/html/format.ts";
 

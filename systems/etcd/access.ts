@@ -1,7 +1,7 @@
 /** How etcd admits its callers: by TLS, and as users. */
 import type { NodeContext, Program } from "../../cluster/services/program.ts";
 import { testCertificate } from "../../cluster/services/tls/certificates.ts";
-import { hostNames, type ServiceTls } from "../../core/services.ts";
+import { hostNames, type ServiceTls } from "../../core/plan/services.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { connected } from "./admin.ts";
 import { ROOT } from "./client/client.ts";

@@ -3,8 +3,8 @@
 import type { MemberSpec } from "../../cluster/real/system.ts";
 import type { RealSystem } from "../../cluster/services/program.ts";
 import { testCertificate } from "../../cluster/services/tls/certificates.ts";
-import type { Endpoint } from "../../core/endpoint.ts";
-import { tlsOf, tlsOptionsOf } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
+import { tlsOf, tlsOptionsOf } from "../../core/cluster/endpoint.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";

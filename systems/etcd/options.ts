@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { int } from "../../core/bounds.ts";
+import { int } from "../../core/plan/bounds.ts";
 
 /** How etcd is run, where it is the system under test; the defaults are its own. */
 export const EtcdOptions = z.strictObject({

@@ -1,5 +1,5 @@
 /** What a hunt draws for etcd. Small limits bring within seconds what takes a default cluster days. */
-import type { SwarmDraw, SwarmHints } from "../../core/search/hints.ts";
+import type { SwarmDraw, SwarmHints } from "../../core/plan/hints.ts";
 import { hasOption } from "./flags.ts";
 import { EtcdOptions } from "./options.ts";
 import { expectedVersion } from "./versions.ts";

@@ -11,9 +11,9 @@ import type {
   Versions,
 } from "../../cluster/services/program.ts";
 import type { SimulationSettings } from "../../cluster/simulator/definition.ts";
-import type { RaftProtocol } from "../../core/raft/declaration.ts";
+import type { ShrinkingHints, SwarmHints } from "../../core/plan/hints.ts";
 import { overlaid, publicMethodsOf } from "../../core/runtime/methods.ts";
-import type { ShrinkingHints, SwarmHints } from "../../core/search/hints.ts";
+import type { RaftProtocol } from "../../protocols/raft/declaration.ts";
 import type { Connecting } from "../connect.ts";
 import type { ServiceDefinition, SystemDefinition } from "../define.ts";
 import type { SqlTenancy } from "../sql/tenancy.ts";

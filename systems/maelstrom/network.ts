@@ -1,10 +1,10 @@
 /** How long a message takes, and what faults do to those between two nodes. */
 
-import type { LinkControl } from "../../core/abilities.ts";
+import type { LinkControl } from "../../core/cluster/abilities.ts";
 import type { LinkFault, LinkHandle } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { type Regions, regionsOf } from "../../core/plan/regions.ts";
 import type { Plan } from "../../core/plan.ts";
-import { type Regions, regionsOf } from "../../core/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { type MaelstromOptions, nodeNames } from "./options.ts";

@@ -1,7 +1,7 @@
 /** The settings of a plan for a Maelstrom node. The mean latency is the plan's `network.latencyMs`. */
 import { z } from "zod";
 import type { NodeId } from "../../core/history/op.ts";
-import { inert } from "../../core/inert.ts";
+import { inert } from "../../core/plan/inert.ts";
 import type { Plan } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
 import { SERVICES } from "./services.ts";

@@ -5,8 +5,8 @@
 
 import type { Verdict } from "../../core/checker.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
+import { longestRoundTripMs } from "../../core/plan/regions.ts";
 import type { Plan } from "../../core/plan.ts";
-import { longestRoundTripMs } from "../../core/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { acknowledged, type Body, type MaelstromClient } from "../../workloads/maelstrom/client.ts";

@@ -1,5 +1,5 @@
 /** A session for the runner. What runs the nodes gives the rest: time, and what can be done to processes. */
-import { withAlias } from "../../core/abilities.ts";
+import { withAlias } from "../../core/cluster/abilities.ts";
 import type { Abilities, Ability } from "../../core/cluster.ts";
 import type { Stage } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";

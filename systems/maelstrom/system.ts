@@ -2,7 +2,7 @@
 
 import { split } from "shlex";
 import { z } from "zod";
-import { inert } from "../../core/inert.ts";
+import { inert } from "../../core/plan/inert.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";

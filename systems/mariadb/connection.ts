@@ -1,6 +1,6 @@
 /** Connections by the driver `mariadb`, without its pool. */
 import { connect as dial } from "node:net";
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import { optionalDriver } from "../driver.ts";
 import type { Connection } from "../sql/database.ts";
 

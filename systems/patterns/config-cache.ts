@@ -5,7 +5,7 @@
  */
 import { z } from "zod";
 import { request, serve } from "../../cluster/simulator/models/rpc.ts";
-import { noter } from "../../core/client-notes.ts";
+import { noter } from "../../core/cluster/client-notes.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { defineSystem } from "../define.ts";
 

@@ -1,7 +1,7 @@
 /** Connections by the driver `pg`. */
 import { Socket } from "node:net";
 import type { ClientConfig } from "pg";
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import { optionalDriver } from "../driver.ts";
 import type { Connection } from "../sql/database.ts";
 import { DATABASE, USER } from "./names.ts";

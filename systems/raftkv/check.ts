@@ -1,5 +1,5 @@
+import { longestRoundTripMs } from "../../core/plan/regions.ts";
 import type { Plan } from "../../core/plan.ts";
-import { longestRoundTripMs } from "../../core/regions.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { serverBugs } from "./bugs/server.ts";
 import type { RaftKvOptions } from "./options.ts";

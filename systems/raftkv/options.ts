@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { int } from "../../core/bounds.ts";
+import { int } from "../../core/plan/bounds.ts";
 import { DEFAULT_LIMITS } from "./node/options.ts";
 
 /** Settings of the built-in store in test runs. Sizes are small, so that short runs take snapshots and cut segments. */

@@ -1,6 +1,7 @@
 /** What a swarm draws for the store, and how its failing runs are made small. */
-import { longestRoundTripMs } from "../../core/regions.ts";
-import type { ShrinkingHints, SwarmDraw, SwarmHints } from "../../core/search/hints.ts";
+
+import type { ShrinkingHints, SwarmDraw, SwarmHints } from "../../core/plan/hints.ts";
+import { longestRoundTripMs } from "../../core/plan/regions.ts";
 import { datagramFaults } from "./check.ts";
 import { sites } from "./coverage-points.ts";
 import { type Limits, limitsOf } from "./node/options.ts";

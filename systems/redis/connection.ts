@@ -1,7 +1,7 @@
 /** A connection to one server that sends each command at most once. */
 import type { Redis } from "ioredis";
 import { DefiniteError } from "../../core/client.ts";
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import { optionalDriver } from "../driver.ts";
 import { classify } from "./errors.ts";
 

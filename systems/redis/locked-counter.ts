@@ -1,7 +1,7 @@
 /** What a lock is for: a counter that is read and then written under it, by holders that may pause in between. */
 
 import { DefiniteError } from "../../core/client.ts";
-import { noter } from "../../core/client-notes.ts";
+import { noter } from "../../core/cluster/client-notes.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import type { ClientContext } from "../../core/system.ts";

@@ -1,5 +1,5 @@
 /** Redis's clients for a system of one's own, which may be a cluster that redirects. */
-import { tlsOf } from "../../core/endpoint.ts";
+import { tlsOf } from "../../core/cluster/endpoint.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import type { Connected } from "../connect.ts";
 import type { ProtocolClients } from "../define.ts";

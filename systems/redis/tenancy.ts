@@ -1,6 +1,6 @@
 /** Redis servers that somebody else runs: all keys of a run begin with its namespace. */
 import type { Tenancy } from "../../cluster/attached/definition.ts";
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import { keyOf, RedisConnection } from "./connection.ts";
 import type { RedisOptions } from "./options.ts";
 import { Primary, roleOf } from "./primary.ts";

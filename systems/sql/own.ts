@@ -1,7 +1,7 @@
 /** The SQL clients for a system of one's own that speaks a built-in database's protocol. */
 
-import type { Endpoint } from "../../core/endpoint.ts";
-import { tlsOf } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
+import { tlsOf } from "../../core/cluster/endpoint.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import type { Clients } from "../../workloads/clients.ts";
 import type { ProtocolClients } from "../define.ts";

@@ -1,6 +1,6 @@
 /** Makes the sequences of a database skip numbers, as a rollback does. It needs no driver, since a project may have none. */
 import { connect } from "node:net";
-import type { ServiceAddress } from "../../core/services.ts";
+import type { ServiceAddress } from "../../core/plan/services.ts";
 import { USER } from "../postgres/names.ts";
 import { startupMessage } from "../postgres/setup.ts";
 

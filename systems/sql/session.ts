@@ -1,6 +1,6 @@
 /** A connection at the plan's isolation level, on tables of keys `k` and values `v`. */
 import { DefiniteError } from "../../core/client.ts";
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import type { ClientContext } from "../../core/system.ts";
 import type { Connection, Database, Value } from "./database.ts";
 import type { SqlOptions } from "./levels.ts";

@@ -1,6 +1,6 @@
 /** An SQL database that somebody else runs: the names of a run's tables begin with its namespace. */
 import type { Tenancy } from "../../cluster/attached/definition.ts";
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { ClientContext } from "../../core/system.ts";
 import type { Connection } from "./database.ts";

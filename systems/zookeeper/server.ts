@@ -1,5 +1,5 @@
 /** The server of a client's node. */
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import type { ClientContext } from "../../core/system.ts";
 import type { Server } from "./client/server.ts";
 import { connect, type SessionSettings } from "./client/session.ts";

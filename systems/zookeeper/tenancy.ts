@@ -1,6 +1,6 @@
 /** A ZooKeeper that somebody else runs: the root of a run's clients is one znode, below the path of the URL. */
 import type { Tenancy } from "../../cluster/attached/definition.ts";
-import type { Endpoint } from "../../core/endpoint.ts";
+import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import { on } from "./client/errors.ts";
 import { BARRIER, ensure } from "./client/server.ts";
 import { connect, type Session } from "./client/session.ts";

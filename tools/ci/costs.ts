@@ -9,6 +9,8 @@ export const FOLDERS: readonly string[] = [
   "checkers",
   "cluster",
   "core",
+  "protocols",
+  "tests",
   "nemesis",
   "reports",
   "src",

@@ -36,7 +36,7 @@ describe(TABLE, () => {
   });
 
   it("keeps the steps, the demo and the README's run in containers in the gate", () => {
-    const readme = ["src/docs/readme.real.test.ts", "src/docs/readme.simulated.test.ts"];
+    const readme = ["tests/docs/readme.real.test.ts", "tests/docs/readme.simulated.test.ts"];
     expect(names(own)).toEqual(expect.arrayContaining([...STEPS, ...readme]));
   });
 
@@ -106,7 +106,7 @@ describe("a change", () => {
     src/cheap.simulated.test.ts full 20 20 - core/script
     src/dear.simulated.test.ts full 30 30 - nemesis,core/script
     src/file.simulated.test.ts full 40 40 - core/script/cast.ts
-    src/raft.simulated.test.ts full 50 50 - core/raft`);
+    src/raft.simulated.test.ts full 50 50 - protocols/raft`);
   const short = ({ name }) => /(\w+)\.\w+\.test/.exec(name)[1];
   const seeing = (paths, latest = []) => affected(checks, { base: "", paths, latest }).map(short);
 
@@ -122,7 +122,7 @@ describe("a change", () => {
   });
 
   it("prefers its latest part only among the tests that are equally near", () => {
-    const paths = ["core/script/player.ts", "core/raft/rules.ts"];
+    const paths = ["core/script/player.ts", "protocols/raft/rules.ts"];
     expect(seeing(paths)).toEqual(["cheap", "dear", "raft", "beside", "thorough"]);
     expect(seeing(paths, paths.slice(1))).toEqual(["raft", "cheap", "dear", "beside", "thorough"]);
   });

@@ -5,12 +5,12 @@
 
 import { z } from "zod";
 import { freedWithin, type HoldsSignature, lockChecker, TAKEN } from "../../checkers/coordination/lock.ts";
-import { between, share } from "../../core/bounds.ts";
 import { DefiniteError, type Handlers } from "../../core/client.ts";
 import { concat, concurrencyLimit, once, synchronize } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import { eachThread } from "../../core/generator/threads.ts";
 import type { Call, Nanos } from "../../core/history/op.ts";
+import { between, share } from "../../core/plan/bounds.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";

@@ -1,6 +1,6 @@
 /** Calls the functions of a definition on one node, in one session. A defect in them ends the run as a usage error. */
 import { mistake } from "../../checkers/properties/property.ts";
-import { assertionMessage } from "../../core/assertions/thrown.ts";
+import { assertionMessage } from "../../core/result/assertions/thrown.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isDefect } from "../client-errors.ts";

@@ -3,12 +3,12 @@
 import { rejectedState } from "../../checkers/properties/property.ts";
 import { FINAL, FINAL_TIMEOUT } from "../../checkers/properties/settling.ts";
 import { AS_ARGUMENTS, missingMaker, recordable, restored } from "../../checkers/properties/values.ts";
-import { assertionMessage, namesAssertion } from "../../core/assertions/thrown.ts";
-import { EFFECTS } from "../../core/case.ts";
 import type { Client, Handlers } from "../../core/client.ts";
-import { DECLARED } from "../../core/error-kinds.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Call, Json, Nanos, Outcome, Signature } from "../../core/history/op.ts";
+import { EFFECTS } from "../../core/plan/case.ts";
+import { assertionMessage, namesAssertion } from "../../core/result/assertions/thrown.ts";
+import { DECLARED } from "../../core/result/error-kinds.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { type ClientContext, withTimeout } from "../../core/system.ts";
 import { readAllEffects } from "../effects/record.ts";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
-import { checkAll } from "../../core/compose.ts";
 import { simulate } from "../../core/generator/simulate.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import { checkAll } from "../../core/result/compose.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";

@@ -8,8 +8,8 @@ import { presumptionsOf, violation } from "../../checkers/properties/property.ts
 import { outcomesOf } from "../../checkers/properties/retries.ts";
 import { modelChecker } from "../../checkers/properties/sequential-model.ts";
 import { FINAL, FINAL_TIMEOUT } from "../../checkers/properties/settling.ts";
-import { EFFECTS } from "../../core/case.ts";
 import type { Json, Nanos, Signature } from "../../core/history/op.ts";
+import { EFFECTS } from "../../core/plan/case.ts";
 import type { ClientContext, ServiceContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Probe, Workload, WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";

@@ -2,8 +2,8 @@
 
 import type { Holds } from "../../checkers/properties/property.ts";
 import type { Outcomes } from "../../checkers/properties/retries.ts";
-import type { Intended } from "../../core/case.ts";
 import type { Json } from "../../core/history/op.ts";
+import type { Intended } from "../../core/plan/case.ts";
 import type { HttpContext } from "../connection.ts";
 import type { Effect } from "../effects/record.ts";
 import type { HttpResponse } from "../http/protocol.ts";

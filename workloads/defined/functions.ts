@@ -1,7 +1,7 @@
 /** The forms of a defined workload's operations, which follow from their `args`. */
 import { z } from "zod";
 import { FINAL } from "../../checkers/properties/settling.ts";
-import { EFFECTS } from "../../core/case.ts";
+import { EFFECTS } from "../../core/plan/case.ts";
 import type { FunctionForm, Functions } from "../../core/script/functions.ts";
 import { PLAIN_READ } from "../functions.ts";
 import type { ParsedOperation } from "./parse.ts";

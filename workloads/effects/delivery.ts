@@ -9,7 +9,7 @@ import {
 } from "../../checkers/effects/delivery.ts";
 import { FINAL, FINAL_TIMEOUT } from "../../checkers/properties/settling.ts";
 import type { Json, Outcome } from "../../core/history/op.ts";
-import { inert } from "../../core/inert.ts";
+import { inert } from "../../core/plan/inert.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { type Expected, returned } from "../client-errors.ts";
 import { completed } from "../client-workload.ts";

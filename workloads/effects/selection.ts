@@ -1,6 +1,6 @@
 /** Which effects a workload looks at. */
 import { z } from "zod";
-import { inert } from "../../core/inert.ts";
+import { inert } from "../../core/plan/inert.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import { httpClient } from "../http/client.ts";
 import { type Effect, effectsUrl, readEffects } from "./record.ts";

@@ -1,5 +1,5 @@
 /** The options that several workloads on etcd's API have. */
-import { between, int, positive } from "../../core/bounds.ts";
+import { between, int, positive } from "../../core/plan/bounds.ts";
 
 /** For those that wait in line for something that hangs on a lease. */
 export const waitingOptions = {

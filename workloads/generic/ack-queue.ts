@@ -5,12 +5,12 @@ import {
   awaitsRedelivery,
   redeliveryChecker,
 } from "../../checkers/collections/redelivery.ts";
-import { between, share } from "../../core/bounds.ts";
 import { DefiniteError, type Handlers } from "../../core/client.ts";
 import { once } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import { eachThread, onThreads } from "../../core/generator/threads.ts";
 import type { Process } from "../../core/history/op.ts";
+import { between, share } from "../../core/plan/bounds.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { integerOrNull, returned } from "../client-errors.ts";

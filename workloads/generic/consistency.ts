@@ -1,8 +1,8 @@
 /** Options of workloads that also suit systems whose reads lag behind. */
 import { z } from "zod";
-import { between } from "../../core/bounds.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Signature } from "../../core/history/op.ts";
+import { between } from "../../core/plan/bounds.ts";
 import type { Omissions } from "../../core/scope.ts";
 
 export const consistencyOptions = {

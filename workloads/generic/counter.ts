@@ -2,9 +2,9 @@
 
 import { z } from "zod";
 import { type CounterSignature, counterChecker } from "../../checkers/collections/counter.ts";
-import { int, share } from "../../core/bounds.ts";
 import { lift } from "../../core/generator/combinators.ts";
 import type { Call } from "../../core/history/op.ts";
+import { int, share } from "../../core/plan/bounds.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { integer, returned } from "../client-errors.ts";
 import { type ClientWorkload, completed, overClient } from "../client-workload.ts";

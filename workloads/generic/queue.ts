@@ -2,10 +2,10 @@
 import { z } from "zod";
 import { queue as fifoChecker } from "../../checkers/collections/queue.ts";
 import { type QueueSignature, totalQueue } from "../../checkers/collections/total-queue.ts";
-import { share } from "../../core/bounds.ts";
 import { isDefinite } from "../../core/client.ts";
 import { concurrencyLimit, phases } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
+import { share } from "../../core/plan/bounds.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { describeFailure, integerOrNull, returned, returnedIntegers } from "../client-errors.ts";
 import { type ClientWorkload, completed, lacking, overClient } from "../client-workload.ts";

@@ -8,11 +8,11 @@ import { type Durability, durability } from "../../checkers/durability/checker.t
 import { registerLedger, swap } from "../../checkers/durability/ledger.ts";
 import { type Called, linearizable } from "../../checkers/linearizable/checker.ts";
 import { type RegisterCall, register } from "../../checkers/models/register.ts";
-import { int } from "../../core/bounds.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Call, Json, Signature } from "../../core/history/op.ts";
+import { int } from "../../core/plan/bounds.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import type { Functions } from "../../core/script/functions.ts";
 import { UsageError } from "../../core/usage-error.ts";

@@ -3,10 +3,10 @@
 import { z } from "zod";
 import { type SetSignature, setChecker } from "../../checkers/collections/set.ts";
 import { causalReverse } from "../../checkers/ordering/causal-reverse.ts";
-import { share } from "../../core/bounds.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Call, Signature } from "../../core/history/op.ts";
+import { share } from "../../core/plan/bounds.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { returnedIntegers } from "../client-errors.ts";
 import { type ClientWorkload, completed, overClient } from "../client-workload.ts";

@@ -3,11 +3,11 @@
  * unnoticed, and only a connection that never opened proves that a request had no effect.
  */
 import { isIPv6 } from "node:net";
-import type { ContextWithGuests } from "../../core/child.ts";
-import { type Endpoint, httpOptionsOf, tlsAt, tlsOf } from "../../core/endpoint.ts";
+import type { ContextWithGuests } from "../../core/cluster/child.ts";
+import { type Endpoint, httpOptionsOf, tlsAt, tlsOf } from "../../core/cluster/endpoint.ts";
+import type { ExchangeEvents, OutgoingRequest } from "../../core/cluster/traffic/transport.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { ExchangeEvents, OutgoingRequest } from "../../core/wire/transport.ts";
 import { overLimit, REPLY_BYTES } from "../reply-limits.ts";
 import { bodyOf, encoded } from "./bodies.ts";
 import { Credentials, OWN_SERVICE, withCookies } from "./credentials.ts";

@@ -1,7 +1,7 @@
 /** Sends one request with Node's own client, on a connection of its own. */
 import { request as open } from "node:http";
 import { request as openSecurely, type RequestOptions } from "node:https";
-import type { ExchangeEvents, OutgoingRequest } from "../../core/wire/transport.ts";
+import type { ExchangeEvents, OutgoingRequest } from "../../core/cluster/traffic/transport.ts";
 
 /** `options` have the headers. Returns what breaks the exchange off. */
 export function sendByNode(

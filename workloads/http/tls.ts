@@ -1,6 +1,6 @@
 /** Each request has a connection of its own, and reading the certificates would cost more than its handshake. */
 import tls from "node:tls";
-import type { EndpointTls } from "../../core/endpoint.ts";
+import type { EndpointTls } from "../../core/cluster/endpoint.ts";
 
 const contexts = new WeakMap<EndpointTls, tls.SecureContext>();
 

@@ -7,12 +7,12 @@ import {
   type Offsets,
   offsetsChecker,
 } from "../../checkers/collections/offsets.ts";
-import { int } from "../../core/bounds.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
 import { concat } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Process } from "../../core/history/op.ts";
+import { int } from "../../core/plan/bounds.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { deferred } from "../deferred.ts";
 import { finalRead, settled } from "../final-reads.ts";

@@ -2,12 +2,12 @@
 
 import { z } from "zod";
 import { successRate } from "../../checkers/progress/success-rate.ts";
-import { between, share } from "../../core/bounds.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import { eachThread, onThreads } from "../../core/generator/threads.ts";
 import type { NodeId, Signature } from "../../core/history/op.ts";
+import { between, share } from "../../core/plan/bounds.ts";
 import {
   type ShrinkHints,
   untyped,

@@ -3,7 +3,7 @@
  * a walk through the schemas of a large API is thousands of references deep.
  */
 import { basename, dirname, extname, resolve } from "node:path";
-import { oneLine } from "../../core/assertions/thrown.ts";
+import { oneLine } from "../../core/result/assertions/thrown.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { decoded, isPart, listOf, type Part, partOf } from "./parts.ts";
 import { identify, identityOf } from "./schemas.ts";

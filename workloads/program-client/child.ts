@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
-import type { Child, ChildHandlers, ChildSettings } from "../../core/child.ts";
+import type { Child, ChildHandlers, ChildSettings } from "../../core/cluster/child.ts";
 
 /**
  * Leaves a watchdog in the program's process group, which kills the group when descriptor 3 closes: the kernel does

@@ -1,5 +1,5 @@
 /** A client that is a program in any language: each method is a request on its standard input. */
-import type { ContextWithGuests } from "../../core/child.ts";
+import type { ContextWithGuests } from "../../core/cluster/child.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type Clients, requiredMethods } from "../clients.ts";

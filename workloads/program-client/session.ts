@@ -2,8 +2,8 @@
 
 import { z } from "zod";
 import { unlessThrown } from "../../core/attempt.ts";
-import type { Child, ChildSettings, StartChild } from "../../core/child.ts";
 import { DefiniteError } from "../../core/client.ts";
+import type { Child, ChildSettings, StartChild } from "../../core/cluster/child.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { ClientError, shortened } from "../client-errors.ts";

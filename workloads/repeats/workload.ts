@@ -2,11 +2,11 @@
 import { z } from "zod";
 import { atMostOnce } from "../../checkers/repeats/at-most-once.ts";
 import { asRequests, contentOf, REPEAT, type Repetition } from "../../checkers/repeats/requests.ts";
-import { between, share } from "../../core/bounds.ts";
 import type { Handlers } from "../../core/client.ts";
 import { listIn } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Call, Signature } from "../../core/history/op.ts";
+import { between, share } from "../../core/plan/bounds.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";

@@ -3,7 +3,7 @@ import type { Operation } from "../../core/history/history.ts";
 import type { PlanInput, ScriptedCall } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { scriptOf } from "../../core/shrink/script.ts";
+import { scriptOf } from "../../core/script/recorded.ts";
 import { builtins } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 import { type Forgets, forgetful } from "./forgetful.ts";

@@ -3,10 +3,10 @@
 import { z } from "zod";
 import { transferDurability } from "../../checkers/durability/transfers.ts";
 import { type BankSignature, bankChecker } from "../../checkers/transactions/bank.ts";
-import { int, share } from "../../core/bounds.ts";
 import { DefiniteError } from "../../core/client.ts";
 import { lift } from "../../core/generator/combinators.ts";
 import type { Call } from "../../core/history/op.ts";
+import { int, share } from "../../core/plan/bounds.ts";
 import type { WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";
 import { integerOrNull, show, wrongResult } from "../client-errors.ts";
 import { type ClientWorkload, overClient } from "../client-workload.ts";

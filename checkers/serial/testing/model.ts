@@ -1,7 +1,8 @@
 /** A service in memory, with one write and one read, for the tests of the comparison. */
-import { Case, type Course, EFFECTS, type Intended, type Step } from "../../../core/case.ts";
+
 import type { Verdict } from "../../../core/checker.ts";
 import type { Json } from "../../../core/history/op.ts";
+import { Case, type Course, EFFECTS, type Intended, type Step } from "../../../core/plan/case.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { Conditions } from "../repetitions.ts";

@@ -5,7 +5,7 @@
 
 import { posix } from "node:path";
 import type Docker from "dockerode";
-import { SDK_FILE, sdkEnvironment } from "../../../core/assertions/antithesis.ts";
+import { SDK_FILE, sdkEnvironment } from "../../../core/result/assertions/antithesis.ts";
 import { noteSetting } from "../../../core/secrets/secrets.ts";
 import { withPreload } from "../../real/clock/preloaded.ts";
 import type { Launch } from "../../services/launch.ts";

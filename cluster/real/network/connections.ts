@@ -5,8 +5,8 @@
  */
 
 import type { LinkFault, Turn } from "../../../core/cluster.ts";
-import { ActiveFault, aimAt, isDelaying, refuses } from "../../../core/link-faults.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import { ActiveFault, aimAt, isDelaying, refuses } from "../../link-faults.ts";
 import type { AddressPairs } from "./firewall.ts";
 import type { TcpSegment } from "./frame.ts";
 

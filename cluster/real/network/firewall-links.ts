@@ -2,7 +2,7 @@
 
 import type { Clients, LinkFault, LinkHandle } from "../../../core/cluster.ts";
 import type { Json, NodeId } from "../../../core/history/op.ts";
-import { CLIENTS } from "../../../core/regions.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 import { turns } from "../../turns.ts";
 import type { Outage, RealLinkHandle, RealLinks } from "../machines.ts";
 import type { TookEffect } from "../runtime.ts";

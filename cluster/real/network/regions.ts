@@ -1,6 +1,6 @@
 /** The round trips of a plan's regions on real links. Not among the run's link faults, so no recovery heals them. */
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { CLIENTS, type Regions } from "../../../core/regions.ts";
+import { CLIENTS, type Regions } from "../../../core/plan/regions.ts";
 import type { Machines } from "../machines.ts";
 
 /**

@@ -1,9 +1,9 @@
 /** The events of real nodes: their log lines, read as they are written, and what their clients report. */
 import fs from "node:fs";
-import { NewLogLines } from "../../../core/activity.ts";
+import { NewLogLines } from "../../../core/cluster/activity.ts";
 import type { ClusterEvent, SystemCalls } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { Tally } from "../../../core/livelock/tally.ts";
+import { Tally } from "../../../core/result/livelock/tally.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { LoggedEvents } from "../../services/admin/events.ts";
 import type { RealSystem } from "../../services/program.ts";

@@ -2,8 +2,8 @@
 
 import fs from "node:fs";
 import { stripVTControlCharacters } from "node:util";
-import { reasonOfExit, stackOfExit } from "../../../core/logged-errors.ts";
-import type { Stack } from "../../../core/logged-stacks.ts";
+import { reasonOfExit, stackOfExit } from "../../../core/cluster/logged-errors.ts";
+import type { Stack } from "../../../core/cluster/logged-stacks.ts";
 import { FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
 

@@ -1,15 +1,15 @@
 /** The nodes of a real cluster and their state, which all faults and probes share. */
 
 import { join } from "node:path";
-import { readAssertions } from "../../../core/assertions/antithesis.ts";
 import type { LinkHandle } from "../../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import { type Regions, regionsOf } from "../../../core/plan/regions.ts";
+import { nodesOf } from "../../../core/plan/services.ts";
 import type { Plan } from "../../../core/plan.ts";
-import { type Regions, regionsOf } from "../../../core/regions.ts";
+import { readAssertions } from "../../../core/result/assertions/antithesis.ts";
 import type { NodeEnd } from "../../../core/result.ts";
 import { AssertionLog } from "../../../core/runtime/assertions.ts";
 import { wait } from "../../../core/runtime/wait.ts";
-import { nodesOf } from "../../../core/services.ts";
 import { optionsOf } from "../../../core/system.ts";
 import { withDescendants } from "../../proc.ts";
 import type { Trace } from "../../services/admin/events.ts";

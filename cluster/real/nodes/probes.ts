@@ -1,8 +1,8 @@
 /** The tester's own requests to real nodes, and whether they serve. */
 import net from "node:net";
 import type { Nanos, NodeId, Process } from "../../../core/history/op.ts";
+import type { ServiceAddresses } from "../../../core/plan/services.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import type { ServiceAddresses } from "../../../core/services.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { PROBE_PAUSE, Requests, TIMEOUT, TIMEOUTS_PER_PROBE } from "../../services/admin/requests.ts";

@@ -1,7 +1,7 @@
 /** The single requests `add`, `remove` and `transfer`, for a store whose members keep their names. */
 import type { MemberChanges, Transfers } from "../../../core/cluster.ts";
 import type { Json, NodeId } from "../../../core/history/op.ts";
-import { replicaNumber } from "../../../core/services.ts";
+import { replicaNumber } from "../../../core/plan/services.ts";
 import { nodeContext } from "../launch.ts";
 import type { AdminOperations, NamedMember } from "../program.ts";
 import { portsAt } from "../services.ts";

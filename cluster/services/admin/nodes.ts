@@ -1,9 +1,9 @@
 /** What administration needs of a cluster of programs, real or simulated. */
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import type { Regions } from "../../../core/plan/regions.ts";
+import { nodesOf } from "../../../core/plan/services.ts";
 import type { Plan } from "../../../core/plan.ts";
-import type { Regions } from "../../../core/regions.ts";
 import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
-import { nodesOf } from "../../../core/services.ts";
 import { optionsOf } from "../../../core/system.ts";
 import type { MemberSpec } from "../launch.ts";
 import type { NodeContext, Peer, RealSystem } from "../program.ts";

@@ -1,5 +1,5 @@
 /** Which abilities a definition provides by its admin operations and its events, as a system or as a service. */
-import { withImplied } from "../../../core/abilities.ts";
+import { withImplied } from "../../../core/cluster/abilities.ts";
 import type { Ability } from "../../../core/cluster.ts";
 import type { Plan } from "../../../core/plan.ts";
 import type { AdminOperations, RealSystem } from "../program.ts";

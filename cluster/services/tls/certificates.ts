@@ -4,7 +4,7 @@
  */
 import { createECDH, createHash, createPrivateKey } from "node:crypto";
 import { isIPv4 } from "node:net";
-import type { ServiceTls } from "../../../core/services.ts";
+import type { ServiceTls } from "../../../core/plan/services.ts";
 import { certificateInPem, der, integer, sequence } from "./der.ts";
 
 const AUTHORITY = "Faultline test CA";

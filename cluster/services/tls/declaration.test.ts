@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { tlsOf } from "../../../core/endpoint.ts";
+import { tlsOf } from "../../../core/cluster/endpoint.ts";
 import { layoutOf } from "../layout.ts";
 import { addressesOf } from "../services.ts";
 import { testCertificate } from "./certificates.ts";

@@ -1,8 +1,8 @@
 /** Reads and checks the `tls` of a service. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { z } from "zod";
+import type { ServiceTls } from "../../../core/plan/services.ts";
 import { parse } from "../../../core/plan.ts";
-import type { ServiceTls } from "../../../core/services.ts";
 import { optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Service } from "../services.ts";

@@ -1,9 +1,9 @@
 /** One host that runs Linux programs. Its sandbox, and so its files, last for the run. Each start has a new kernel. */
 
 import { appendFileSync } from "node:fs";
-import { readAssertions, sdkEnvironment } from "../../../core/assertions/antithesis.ts";
 import type { Nanos } from "../../../core/history/op.ts";
-import { hostNames } from "../../../core/services.ts";
+import { hostNames } from "../../../core/plan/services.ts";
+import { readAssertions, sdkEnvironment } from "../../../core/result/assertions/antithesis.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { installAdvice } from "../../installation.ts";
 import type { RealSystem } from "../../services/program.ts";

@@ -2,7 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import type { Child, ChildHandlers, ChildSettings } from "../../../core/child.ts";
+import type { Child, ChildHandlers, ChildSettings } from "../../../core/cluster/child.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Platform } from "../../../core/result.ts";
 import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";

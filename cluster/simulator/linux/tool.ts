@@ -1,5 +1,5 @@
 /** A Linux program that the tester speaks to in lines: a client, or a command of `setup` or `ready`. */
-import type { Child, ChildHandlers } from "../../../core/child.ts";
+import type { Child, ChildHandlers } from "../../../core/cluster/child.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import type { Runtime } from "../../../core/runtime/runtime.ts";
 import { run, signalGroup } from "./computer.ts";

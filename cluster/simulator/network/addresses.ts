@@ -1,7 +1,7 @@
 /** IP addresses, names, ports and directories of a simulated cluster. */
 import { isIP } from "node:net";
 import type { Nanos } from "../../../core/history/op.ts";
-import { hostNames } from "../../../core/services.ts";
+import { hostNames } from "../../../core/plan/services.ts";
 import type { Remarks } from "../world/remarks.ts";
 import { CLIENTS, type SimulatedNetwork } from "./network.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 
-import { Tally } from "../../../core/livelock/tally.ts";
+import { Tally } from "../../../core/result/livelock/tally.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { Brake } from "./brake.ts";
 

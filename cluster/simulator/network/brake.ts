@@ -8,7 +8,7 @@
  */
 
 import type { Nanos } from "../../../core/history/op.ts";
-import type { Series, Tally } from "../../../core/livelock/tally.ts";
+import type { Series, Tally } from "../../../core/result/livelock/tally.ts";
 import { crc32 } from "../../../core/runtime/crc32.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Link } from "./link.ts";

@@ -6,9 +6,9 @@
  */
 
 import type { Nanos } from "../../../core/history/op.ts";
-import type { ActiveFault } from "../../../core/link-faults.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import type { ActiveFault } from "../../link-faults.ts";
 import type { EventHandler, Lane } from "../world/agenda.ts";
 
 /** The time a message takes: base of the pair, plus jitter (exponential), plus now and then a tail (exponential). */

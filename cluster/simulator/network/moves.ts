@@ -2,7 +2,7 @@
  * Names that get a new address. A program that was configured with an address cannot know better, so the address
  * changes only for the hosts that have learnt it from a name.
  */
-import { CLIENTS } from "../../../core/regions.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 
 export class Moves {
   /** For each host, how each of its callers first found it. */

@@ -4,7 +4,6 @@
  */
 import type { LinkFault } from "../../../core/cluster.ts";
 import type { Nanos } from "../../../core/history/op.ts";
-import { ActiveFault } from "../../../core/link-faults.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import {
   type Connection,
@@ -15,6 +14,7 @@ import {
   type Protocol,
   SECOND,
 } from "../../../core/runtime/runtime.ts";
+import { ActiveFault } from "../../link-faults.ts";
 import type { Lane } from "../world/agenda.ts";
 import type { Actor, World } from "../world/world.ts";
 import { type LatencyProfile, Link, type LinkSite, LOCAL_AREA } from "./link.ts";
@@ -23,7 +23,7 @@ import { type End, openStream, type Pipe } from "./stream.ts";
 import { SimulatedTraffic } from "./traffic/traffic.ts";
 
 /** The host that all clients live on. */
-export { CLIENTS } from "../../../core/regions.ts";
+export { CLIENTS } from "../../../core/plan/regions.ts";
 
 export interface NetworkOptions {
   readonly latency: LatencyProfile;

@@ -8,13 +8,13 @@
  * follow Linux more closely (`tcp.ts`).
  */
 import type { Nanos } from "../../../core/history/op.ts";
-import { aimAt, refuses } from "../../../core/link-faults.ts";
 import {
   type Connection,
   type ConnectionHandlers,
   MILLISECOND,
   type Protocol,
 } from "../../../core/runtime/runtime.ts";
+import { aimAt, refuses } from "../../link-faults.ts";
 import { type EventHandle, NO_EVENT } from "../world/agenda.ts";
 import type { Actor } from "../world/world.ts";
 import type { Link } from "./link.ts";

@@ -1,5 +1,5 @@
 /** Bytes between guests that no conversation decodes, in a few words. */
-import { summaryOf } from "../../../core/wire/text.ts";
+import { summaryOf } from "../../../core/cluster/traffic/text.ts";
 import type { SimulationSettings } from "../definition.ts";
 import type { Segment } from "../network/socket.ts";
 

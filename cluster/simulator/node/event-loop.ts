@@ -6,7 +6,7 @@ import type { Script } from "node:vm";
 import seedrandom from "seedrandom";
 import type { SystemCall } from "../../../core/cluster.ts";
 import type { Nanos } from "../../../core/history/op.ts";
-import { CLIENTS } from "../../../core/regions.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 import { type Random, reseedsOf } from "../../../core/runtime/random.ts";
 import {
   MICROSECOND,

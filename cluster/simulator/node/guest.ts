@@ -4,7 +4,7 @@ import { Console } from "node:console";
 import { StringDecoder } from "node:string_decoder";
 import { inspect, types } from "node:util";
 import type { Script } from "node:vm";
-import { sdkEnvironment } from "../../../core/assertions/antithesis.ts";
+import { sdkEnvironment } from "../../../core/result/assertions/antithesis.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { type NodeCommand, parseCommand } from "../../services/command.ts";
 import type { Project } from "../../services/start/project.ts";

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { faultline } from "../../../src/compatibility/testing/command-line.ts";
 import { projectOf } from "../../../src/project/config.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
+import { faultline } from "../../../tests/compatibility/testing/command-line.ts";
 import register from "./testdata/register/system.ts";
 
 const REGISTER = fileURLToPath(new URL("testdata/register/system.ts", import.meta.url));

@@ -1,11 +1,11 @@
 /** The guests of one simulated cluster, and the event loop of its clients. */
 
-import { readAssertions } from "../../../core/assertions/antithesis.ts";
 import type { Nanos } from "../../../core/history/op.ts";
+import { readAssertions } from "../../../core/result/assertions/antithesis.ts";
 import { crc32 } from "../../../core/runtime/crc32.ts";
 import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { isRealServerHello } from "../../../core/wire/conversation.ts";
+import { isRealServerHello } from "../../../protocols/wire/conversation.ts";
 import { parseCommand } from "../../services/command.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
 import { SimulatedDisk } from "../files/disk.ts";

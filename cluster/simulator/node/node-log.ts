@@ -1,10 +1,10 @@
 /** What the programs of the nodes print, in virtual time, and what the system's patterns find in it. */
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { errorIn, reasonOfExit, SEARCHED_LINES, stackOfExit } from "../../../core/cluster/logged-errors.ts";
+import type { Stack } from "../../../core/cluster/logged-stacks.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { errorIn, reasonOfExit, SEARCHED_LINES, stackOfExit } from "../../../core/logged-errors.ts";
-import type { Stack } from "../../../core/logged-stacks.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { type CheckedLog, FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";

@@ -1,6 +1,6 @@
 /** Programs on the clients' host: clients in programs of their own, and the commands of `setup` and `ready`. */
 
-import type { Child, ChildHandlers, ChildSettings } from "../../../core/child.ts";
+import type { Child, ChildHandlers, ChildSettings } from "../../../core/cluster/child.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import type { Launch } from "../../services/launch.ts";
 import type { Step } from "../../services/start/job.ts";

@@ -1,9 +1,9 @@
 /** The simulator for all kinds of services: those written for it, guests, Linux programs, and servers in lock-step. */
 import type { Backend } from "../../../core/backend.ts";
 import type { Place } from "../../../core/place.ts";
-import { RAFT_EVENTS } from "../../../core/raft/roles.ts";
-import { nodesOf } from "../../../core/services.ts";
+import { nodesOf } from "../../../core/plan/services.ts";
 import { type ClientContext, optionsOf } from "../../../core/system.ts";
+import { RAFT_EVENTS } from "../../../protocols/raft/roles.ts";
 import { abilitiesOf } from "../../services/admin/abilities.ts";
 import { eventsOf, undeclared } from "../../services/admin/provided.ts";
 import { launchOf } from "../../services/launch.ts";

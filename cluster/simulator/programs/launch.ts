@@ -2,8 +2,8 @@
 
 import type { Ability } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
+import { nodesOf, providedBy } from "../../../core/plan/services.ts";
 import { awaitedEvents, type Plan, suggestion } from "../../../core/plan.ts";
-import { nodesOf, providedBy } from "../../../core/services.ts";
 import { completePlan, optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { eventsOf } from "../../services/admin/provided.ts";

@@ -1,7 +1,7 @@
 /** Simulated nodes of programs, for the administration that real clusters have too. */
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import type { Regions } from "../../../core/plan/regions.ts";
 import type { Plan } from "../../../core/plan.ts";
-import type { Regions } from "../../../core/regions.ts";
 import type { Runtime } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { LoggedEvents, type Trace } from "../../services/admin/events.ts";

@@ -1,15 +1,15 @@
 /** A system with programs or servers in lock-step, as the simulator runs it. Its clients have simulated sockets. */
 
-import { mayInject } from "../../../core/activity.ts";
-import type { ContextWithGuests, StartChild } from "../../../core/child.ts";
+import { mayInject } from "../../../core/cluster/activity.ts";
+import type { ContextWithGuests, StartChild } from "../../../core/cluster/child.ts";
 import type { Ability } from "../../../core/cluster.ts";
 import type { Watching } from "../../../core/place.ts";
+import { nodesOf } from "../../../core/plan/services.ts";
 import type { Plan } from "../../../core/plan.ts";
-import { fileEventOf } from "../../../core/raft/file-events.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
-import { nodesOf } from "../../../core/services.ts";
 import { optionsOf, type ServiceContext } from "../../../core/system.ts";
+import { fileEventOf } from "../../../protocols/raft/file-events.ts";
 import { Stuck } from "../../services/boot.ts";
 import { isNodeCommand } from "../../services/command.ts";
 import type { Launch } from "../../services/launch.ts";

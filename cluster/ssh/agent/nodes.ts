@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import type { LinkHandle } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
-import { CLIENTS } from "../../../core/regions.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 import type { ServedDisks } from "../../fuse/disks.ts";
 import { processMachines } from "../../processes/machines.ts";
 import type { Channel } from "../../real/channel.ts";

@@ -4,9 +4,9 @@
  * checker convicts by it.
  */
 import type { Cluster, ClusterEvent, Delivery } from "../../cluster.ts";
-import { isResponse } from "../../error-kinds.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op, type Process } from "../../history/op.ts";
 import type { Plan } from "../../plan.ts";
+import { isResponse } from "../../result/error-kinds.ts";
 import type { StoreTraits } from "../interfaces.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { Owners } from "./owners.ts";

@@ -1,7 +1,8 @@
 /** The readiness probe of a store that has none of its own: a read, which followers may refuse. */
-import { isResponse, TIMED_OUT } from "../../error-kinds.ts";
+
 import type { Nanos, NodeId } from "../../history/op.ts";
 import type { Plan } from "../../plan.ts";
+import { isResponse, TIMED_OUT } from "../../result/error-kinds.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 import type { ClientContext } from "../../system.ts";
 import type { StoreTraits } from "../interfaces.ts";

@@ -5,9 +5,9 @@
 
 import type { Verdict } from "../../checker.ts";
 import type { Cluster } from "../../cluster.ts";
-import { classify, faultStarts, isResponse, namesDefect } from "../../error-kinds.ts";
 import type { History } from "../../history/history.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op } from "../../history/op.ts";
+import { classify, faultStarts, isResponse, namesDefect } from "../../result/error-kinds.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 import { wait } from "../../runtime/wait.ts";
 import type { Omission, Omissions } from "../../scope.ts";

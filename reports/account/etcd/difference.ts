@@ -1,10 +1,10 @@
 /** Which keys of the store a stale replica is wrong about, by the names and values in which its result differs. */
 
 import { isSame, without } from "../../../checkers/serial/values.ts";
+import { mentions } from "../../../core/cluster/traffic/decoded.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { Json } from "../../../core/history/op.ts";
-import { mentions } from "../../../core/wire/decoded.ts";
-import type { Access, Change } from "../../../core/wire/etcd/store.ts";
+import type { Access, Change } from "../../../protocols/wire/etcd/store.ts";
 
 /** What the replica has of a key: nothing, an older value, or one although the key is deleted. */
 export type Staleness = "lacking" | "outdated" | "leftover";

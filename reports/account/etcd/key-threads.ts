@@ -6,11 +6,11 @@ import { LEFTOVER_KEY } from "../../../checkers/end-state/checkers.ts";
 import { patternOf } from "../../../checkers/end-state/keys.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { Nanos } from "../../../core/history/op.ts";
-import { CLIENTS } from "../../../core/regions.ts";
-import { covers, isOneKey } from "../../../core/wire/etcd/keys.ts";
-import type { Lease } from "../../../core/wire/etcd/leases.ts";
-import { isPut, type Write } from "../../../core/wire/etcd/store.ts";
-import { watchesIn } from "../../../core/wire/etcd/watches.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
+import { covers, isOneKey } from "../../../protocols/wire/etcd/keys.ts";
+import type { Lease } from "../../../protocols/wire/etcd/leases.ts";
+import { isPut, type Write } from "../../../protocols/wire/etcd/store.ts";
+import { watchesIn } from "../../../protocols/wire/etcd/watches.ts";
 import { counted, lasting } from "../../html/format.ts";
 import { leaseText } from "./texts.ts";
 import {

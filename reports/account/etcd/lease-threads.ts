@@ -1,14 +1,14 @@
 /** A lease that ended and took keys with it: its grant, its last renewals, and what its holder did afterwards. */
 import { MISSING_KEY } from "../../../checkers/end-state/checkers.ts";
 import { patternOf } from "../../../checkers/end-state/keys.ts";
+import { serviceName } from "../../../core/cluster/traffic/remote-calls.ts";
 import type { NodeId } from "../../../core/history/op.ts";
-import { CLIENTS } from "../../../core/regions.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import { covers } from "../../../core/wire/etcd/keys.ts";
-import type { Lease, LeaseEnd } from "../../../core/wire/etcd/leases.ts";
-import { type Access, isPut, type Recorded } from "../../../core/wire/etcd/store.ts";
-import { watchesIn } from "../../../core/wire/etcd/watches.ts";
-import { serviceName } from "../../../core/wire/remote-calls.ts";
+import { covers } from "../../../protocols/wire/etcd/keys.ts";
+import type { Lease, LeaseEnd } from "../../../protocols/wire/etcd/leases.ts";
+import { type Access, isPut, type Recorded } from "../../../protocols/wire/etcd/store.ts";
+import { watchesIn } from "../../../protocols/wire/etcd/watches.ts";
 import { counted, lasting, listed } from "../../html/format.ts";
 import { IN_FLIGHT, isStreamed, isWrite } from "../calls.ts";
 import { leaseText } from "./texts.ts";

@@ -3,8 +3,8 @@ import { createFileRegistry, fromBinary, fromJson, toBinary } from "@bufbuild/pr
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import { beforeEach, describe, expect, it } from "vitest";
 import { parseHistory } from "../../../core/history/notation.ts";
-import { etcdStreamEnd } from "../../../core/wire/etcd/messages.ts";
-import { Schemas } from "../../../core/wire/protobuf.ts";
+import { etcdStreamEnd } from "../../../protocols/wire/etcd/messages.ts";
+import { Schemas } from "../../../protocols/wire/protobuf.ts";
 import { descriptors } from "../../../systems/etcd/protocol/generated/descriptors.ts";
 import { storyOf } from "../../explain/story.ts";
 import { exchange, site } from "../../testdata/calls.ts";

@@ -3,14 +3,14 @@
  * that lost something, on the node that failed, and prefers the keys that the failure is about.
  */
 import { END_STATE, MISSING_KEY, newReplica } from "../../../checkers/end-state/checkers.ts";
+import { mentions } from "../../../core/cluster/traffic/decoded.ts";
+import { serviceName } from "../../../core/cluster/traffic/remote-calls.ts";
 import type { NodeId } from "../../../core/history/op.ts";
-import { CLIENTS } from "../../../core/regions.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 import type { MessageRecord } from "../../../core/result.ts";
-import { mentions } from "../../../core/wire/decoded.ts";
-import type { Keys } from "../../../core/wire/etcd/keys.ts";
-import { leasesIn, unreportedDeletions } from "../../../core/wire/etcd/leases.ts";
-import { accessesIn, changesIn, etcdFields, type Recorded } from "../../../core/wire/etcd/store.ts";
-import { serviceName } from "../../../core/wire/remote-calls.ts";
+import type { Keys } from "../../../protocols/wire/etcd/keys.ts";
+import { leasesIn, unreportedDeletions } from "../../../protocols/wire/etcd/leases.ts";
+import { accessesIn, changesIn, etcdFields, type Recorded } from "../../../protocols/wire/etcd/store.ts";
 import { factsOf } from "../../explain/incident.ts";
 import { RANK } from "../../explain/row.ts";
 import { where } from "../../html/format.ts";

@@ -1,8 +1,8 @@
 /** The calls of etcd in the words of etcdctl. A prefix ends in `*`. */
 import type { MessageRecord } from "../../../core/result.ts";
-import { isOneKey, type Keys } from "../../../core/wire/etcd/keys.ts";
-import type { EtcdMessage, Result, Step, Txn } from "../../../core/wire/etcd/messages.ts";
-import { etcdFields } from "../../../core/wire/etcd/store.ts";
+import { isOneKey, type Keys } from "../../../protocols/wire/etcd/keys.ts";
+import type { EtcdMessage, Result, Step, Txn } from "../../../protocols/wire/etcd/messages.ts";
+import { etcdFields } from "../../../protocols/wire/etcd/store.ts";
 import { counted } from "../../html/format.ts";
 
 /** The ids of a cluster's leases begin alike. */

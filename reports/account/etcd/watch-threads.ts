@@ -2,10 +2,10 @@
 
 import { groupBy } from "../../../core/history/group.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { CLIENTS } from "../../../core/regions.ts";
-import { covers, type Keys } from "../../../core/wire/etcd/keys.ts";
-import { type Change, isRead, type Read, type Recorded } from "../../../core/wire/etcd/store.ts";
-import { notReceived, startOf, type Watch, watchesIn } from "../../../core/wire/etcd/watches.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
+import { covers, type Keys } from "../../../protocols/wire/etcd/keys.ts";
+import { type Change, isRead, type Read, type Recorded } from "../../../protocols/wire/etcd/store.ts";
+import { notReceived, startOf, type Watch, watchesIn } from "../../../protocols/wire/etcd/watches.ts";
 import { counted, lasting } from "../../html/format.ts";
 import type { Diagnosis, Period } from "../background.ts";
 import { IN_FLIGHT } from "../calls.ts";

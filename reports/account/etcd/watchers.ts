@@ -3,8 +3,8 @@
  * theirs open at once: then one may be dead while the other gets every event.
  */
 import { groupBy } from "../../../core/history/group.ts";
-import type { Recorded } from "../../../core/wire/etcd/store.ts";
-import type { Watch } from "../../../core/wire/etcd/watches.ts";
+import type { Recorded } from "../../../protocols/wire/etcd/store.ts";
+import type { Watch } from "../../../protocols/wire/etcd/watches.ts";
 import { IN_FLIGHT } from "../calls.ts";
 import { keysText } from "./texts.ts";
 

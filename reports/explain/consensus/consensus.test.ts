@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { History } from "../../../core/history/history.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import { NEMESIS } from "../../../core/history/op.ts";
-import { BEAT, VOTE, Wire } from "../../../core/raft/testing/wire.ts";
+import { BEAT, VOTE, Wire } from "../../../protocols/raft/testing/wire.ts";
 import { withNames } from "../../names.ts";
 import { evidenceOf } from "../../pages/first-screen.ts";
 import { sceneOf } from "../scene.ts";

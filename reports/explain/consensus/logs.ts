@@ -1,6 +1,6 @@
 /** The nodes' replicated logs at a violation. */
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { LOG_SHOWN, type LogChange, ShownLog } from "../../../core/raft/shown-log.ts";
+import { LOG_SHOWN, type LogChange, ShownLog } from "../../../protocols/raft/shown-log.ts";
 import type { Incident, Recording } from "../incident.ts";
 import { breachIn, verdictIn } from "../raft.ts";
 

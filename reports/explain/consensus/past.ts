@@ -5,7 +5,7 @@
 
 import { type FaultSpan, fields, strings, tookEffect } from "../../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { fileEventOf, SNAPSHOT_FILE, TRUNCATED_FILE } from "../../../core/raft/file-events.ts";
+import { fileEventOf, SNAPSHOT_FILE, TRUNCATED_FILE } from "../../../protocols/raft/file-events.ts";
 import { at, listed } from "../../html/format.ts";
 import { faultLabel } from "../fault-effects.ts";
 import { isCausedBy } from "../fault-outages.ts";

@@ -2,7 +2,7 @@
 import { type CoreIsolation, coreIsolationOf, strings } from "../../../core/history/fault-spans.ts";
 import type { History } from "../../../core/history/history.ts";
 import type { NodeId } from "../../../core/history/op.ts";
-import { CLIENTS } from "../../../core/regions.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 import { at, listed } from "../../html/format.ts";
 import type { Incident, Recording } from "../incident.ts";
 

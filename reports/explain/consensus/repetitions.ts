@@ -2,9 +2,9 @@
 import { familyOf } from "../../../core/checker.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { Nanos } from "../../../core/history/op.ts";
-import { describeLivelock } from "../../../core/livelock/livelock.ts";
+import { describeLivelock } from "../../../core/result/livelock/livelock.ts";
 import type { MessageRecord } from "../../../core/result.ts";
-import { type Gist, gistOf } from "../../../core/wire/gist.ts";
+import { type Gist, gistOf } from "../../../protocols/wire/gist.ts";
 import { at, listed } from "../../html/format.ts";
 import type { Incident, Recording } from "../incident.ts";
 import { RANK, type Row } from "../row.ts";

@@ -1,7 +1,7 @@
 /** Outages and slow recoveries: the whole period, and what leaders and clients did in it. */
 import { faultSpans, tookEffect } from "../../../core/history/fault-spans.ts";
 import type { Nanos } from "../../../core/history/op.ts";
-import { CLIENTS } from "../../../core/regions.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 import { at, lasting, listed } from "../../html/format.ts";
 import { elected } from "../circumstances.ts";
 import type { Recording } from "../incident.ts";

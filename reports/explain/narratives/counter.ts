@@ -1,5 +1,5 @@
 /** A counter that is wrong after a client retried blindly, or paused under a lock. */
-import type { ClientNote } from "../../../core/client-notes.ts";
+import type { ClientNote } from "../../../core/cluster/client-notes.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import { lasting } from "../../html/format.ts";
 import type { Recording } from "../incident.ts";

@@ -1,5 +1,5 @@
 /** A violation in the terms of its workload: watches, leases or statements, in place of the raw operations of its witness. */
-import { type ClientNote, notesIn } from "../../../core/client-notes.ts";
+import { type ClientNote, notesIn } from "../../../core/cluster/client-notes.ts";
 import { type FaultSpan, type Fields, fields } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, Signature } from "../../../core/history/op.ts";

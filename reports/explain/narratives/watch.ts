@@ -1,6 +1,6 @@
 /** Lost watch events: where the stream broke, where it resumed, and which revision fell between. */
 import type { WatchSignature } from "../../../checkers/watch/signature.ts";
-import type { ClientNote } from "../../../core/client-notes.ts";
+import type { ClientNote } from "../../../core/cluster/client-notes.ts";
 import { type FaultSpan, fields, tookEffect } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";

@@ -1,7 +1,7 @@
 /** Runs trials on worker threads of this process. */
 
 import type { PlanInput } from "../../../core/plan.ts";
-import { failureOf } from "../../../core/shrink/failure.ts";
+import { failureOf } from "../../../core/result/failure.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import type { Project } from "../../project/config.ts";

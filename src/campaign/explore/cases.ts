@@ -1,6 +1,7 @@
 /** The cases of one workload: each event at each call of each of its scenes. */
-import { type CallFault, Case, EFFECTS, type Step } from "../../../core/case.ts";
-import { kindOfCall } from "../../../core/wire/remote-calls.ts";
+
+import { kindOfCall } from "../../../core/cluster/traffic/remote-calls.ts";
+import { type CallFault, Case, EFFECTS, type Step } from "../../../core/plan/case.ts";
 import {
   at,
   faultsAt,

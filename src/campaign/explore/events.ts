@@ -2,9 +2,10 @@
  * What may happen at the calls of an operation. Each event has a rank, and lower ones are tried first: most mistakes
  * lie between a read and a write, between two writes, or in the retry of a write.
  */
-import { type CallFault, turnOf } from "../../../core/case.ts";
-import { followsCall } from "../../../core/wire/errors/names.ts";
-import { kindOfCall } from "../../../core/wire/remote-calls.ts";
+
+import { kindOfCall } from "../../../core/cluster/traffic/remote-calls.ts";
+import { type CallFault, turnOf } from "../../../core/plan/case.ts";
+import { followsCall } from "../../../protocols/wire/errors/names.ts";
 import type { Call, Profile } from "./profile.ts";
 
 export interface Ranked {

@@ -1,7 +1,7 @@
 /** A source of trials: the cases of a service, the likeliest first. Its state is a fold over its journal's entries. */
 
 import { z } from "zod";
-import { AT_CALL, type CallFault, Case, faultsOf, isOutside } from "../../../core/case.ts";
+import { AT_CALL, type CallFault, Case, faultsOf, isOutside } from "../../../core/plan/case.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import type { Scope } from "../../../core/scope.ts";

@@ -1,10 +1,10 @@
 /** What exploring leaves out, as data: its bounds, and the operations, arguments and calls that got no case. */
 import { printed } from "../../../checkers/properties/values.ts";
 import { below, differences } from "../../../checkers/serial/values.ts";
-import { BRIEF_MS } from "../../../core/case.ts";
-import { MALFUNCTIONS } from "../../../core/error-kinds.ts";
+import { kindOfCall } from "../../../core/cluster/traffic/remote-calls.ts";
+import { BRIEF_MS } from "../../../core/plan/case.ts";
+import { MALFUNCTIONS } from "../../../core/result/error-kinds.ts";
 import type { Omission } from "../../../core/scope.ts";
-import { kindOfCall } from "../../../core/wire/remote-calls.ts";
 import { clipped } from "../../../reports/explain/values.ts";
 import { cutShort, type End, ONLY_SMALL_CASES, RUN_A_HUNT } from "../scope.ts";
 import type { Cases } from "./cases.ts";

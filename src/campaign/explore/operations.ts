@@ -1,8 +1,8 @@
 /** The operations of a workload as data, and the steps that cases make of them. */
 import { mapOrigins } from "../../../checkers/properties/values.ts";
 import { leavesOf, without } from "../../../checkers/serial/values.ts";
-import type { Step } from "../../../core/case.ts";
 import type { Json } from "../../../core/history/op.ts";
+import type { Step } from "../../../core/plan/case.ts";
 import type { ListedOperation } from "../../../core/workload.ts";
 import { type Arguments, argumentsOf } from "./variants.ts";
 

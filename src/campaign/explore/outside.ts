@@ -2,10 +2,11 @@
  * The cases of work outside of requests. Their step is no operation: a replica restarts, or time passes. Each call that
  * follows is a site, which gets its faults, and an operation in between. The serial runs have the same step.
  */
-import { BACKGROUND, type CallFault, Case, RESTART, type Step } from "../../../core/case.ts";
+
+import { kindOfCall, serviceName } from "../../../core/cluster/traffic/remote-calls.ts";
+import { BACKGROUND, type CallFault, Case, RESTART, type Step } from "../../../core/plan/case.ts";
 import { RETRY_MS } from "../../../core/runner/case.ts";
-import { followsCall } from "../../../core/wire/errors/names.ts";
-import { kindOfCall, serviceName } from "../../../core/wire/remote-calls.ts";
+import { followsCall } from "../../../protocols/wire/errors/names.ts";
 import type { Rules } from "./cases.ts";
 import {
   at,

@@ -1,12 +1,12 @@
 /** Learns from the wire which calls an operation makes, also later through a worker. */
 import { lastOf, resultOf } from "../../../checkers/serial/results.ts";
 import { leavesOf } from "../../../checkers/serial/values.ts";
-import type { Attempts, CallFault, Course, LoggedCall } from "../../../core/case.ts";
+import { kindOfCall, serviceName } from "../../../core/cluster/traffic/remote-calls.ts";
 import { groupBy } from "../../../core/history/group.ts";
-import { CLIENTS } from "../../../core/regions.ts";
+import type { Attempts, CallFault, Course, LoggedCall } from "../../../core/plan/case.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import { kindOfCall, serviceName } from "../../../core/wire/remote-calls.ts";
 
 export interface Call extends Pick<CallFault, "from" | "to" | "operation"> {
   /** The `nth` of its request and of its reply. A blocking call may have been sent before the operation. */

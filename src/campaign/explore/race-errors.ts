@@ -1,7 +1,7 @@
 /** A race holds a call back for so long that a timeout may end it. So an error counts only if it recurs with a brief hold. */
-import { BRIEF_MS, type Case, type Course } from "../../../core/case.ts";
-import { classify, isMalfunction, MALFUNCTIONS } from "../../../core/error-kinds.ts";
+import { BRIEF_MS, type Case, type Course } from "../../../core/plan/case.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { classify, isMalfunction, MALFUNCTIONS } from "../../../core/result/error-kinds.ts";
 
 /** A node may listen before it has connected to its dependencies. */
 const WARM_UP_MS = 5_000;

@@ -1,6 +1,6 @@
 /** The search for scenes, on services that are plain functions. */
 import { expect, it } from "vitest";
-import type { Case, Course, Step } from "../../../core/case.ts";
+import type { Case, Course, Step } from "../../../core/plan/case.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { uniqueId } from "../../../workloads/defined/arguments.ts";
 import { defineWorkload } from "../../../workloads/defined/define.ts";

@@ -2,7 +2,7 @@
  * Finds the scenes of a workload. A scene is an operation with its arguments, after a prefix. One run without faults
  * shows its way through the code, and it is kept if that way is new.
  */
-import { kindOfCall } from "../../../core/wire/remote-calls.ts";
+import { kindOfCall } from "../../../core/cluster/traffic/remote-calls.ts";
 import { IN_A_ROW, mayConflict } from "./events.ts";
 import { type Choice, nearest, type Operation, withMakers } from "./operations.ts";
 import type { Profile } from "./profile.ts";

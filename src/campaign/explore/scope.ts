@@ -1,8 +1,8 @@
 /** The scope of an exploration: the cases that were checked, and what it masked or left out. */
 
 import { SERIAL } from "../../../checkers/serial/serial-runs.ts";
-import { isOutside } from "../../../core/case.ts";
 import { groupBy } from "../../../core/history/group.ts";
+import { isOutside } from "../../../core/plan/case.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../../../core/scope.ts";
 import { learnFrom, masked } from "../../../core/secrets/masking.ts";
 import { counted } from "../../../reports/html/format.ts";

@@ -1,9 +1,10 @@
 /** Learns from the wire which calls the programs make by themselves: at a start, in a poll, a keep-alive or a timer. */
-import { type Attempts, type Course, type LoggedCall, RESTART } from "../../../core/case.ts";
+
+import { kindOfCall, serviceName } from "../../../core/cluster/traffic/remote-calls.ts";
 import { groupBy } from "../../../core/history/group.ts";
-import { CLIENTS } from "../../../core/regions.ts";
+import { type Attempts, type Course, type LoggedCall, RESTART } from "../../../core/plan/case.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import { kindOfCall, serviceName } from "../../../core/wire/remote-calls.ts";
 import {
   type Call,
   callOf,

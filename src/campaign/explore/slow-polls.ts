@@ -2,8 +2,9 @@
  * A slow poll that sees an operation's new state may refresh a copy that others use, or only compute statistics. So two
  * runs make all reads and writes, one before that poll and one after it. If they agree, no case waits for it.
  */
-import { Case, type Step } from "../../../core/case.ts";
-import { kindOfCall } from "../../../core/wire/remote-calls.ts";
+
+import { kindOfCall } from "../../../core/cluster/traffic/remote-calls.ts";
+import { Case, type Step } from "../../../core/plan/case.ts";
 import type { Rules } from "./cases.ts";
 import { gapAfter, LEAST_GAP_MS } from "./events.ts";
 import { type Choice, lacking, nearest, stepOf } from "./operations.ts";

@@ -1,10 +1,10 @@
 /** What exploring has covered, and whether that makes a verdict. */
 
 import { SERIAL } from "../../../checkers/serial/serial-runs.ts";
+import { kindOfCall } from "../../../core/cluster/traffic/remote-calls.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { Scope } from "../../../core/scope.ts";
 import { maskedText } from "../../../core/secrets/masking.ts";
-import { kindOfCall } from "../../../core/wire/remote-calls.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
 import { givenSecrets } from "../../store/masks.ts";

@@ -3,9 +3,9 @@
  * if it is still on offer, so a varied or outdated draft gives a plan that the system declares it survives.
  */
 import { z } from "zod";
+import { NO_WAIT, WAITS } from "../../../core/cluster/waits.ts";
 import type { Json } from "../../../core/history/op.ts";
 import { Reseed } from "../../../core/plan.ts";
-import { NO_WAIT, WAITS } from "../../../core/search/waits.ts";
 
 /** Seeds are drawn below this. */
 export const SEEDS = 1_000_000_000;

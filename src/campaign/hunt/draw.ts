@@ -1,13 +1,13 @@
 /** Builds a plan from choices. The `Chooser` decides how they are made. */
 
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
-import { MALFUNCTIONS } from "../../../core/error-kinds.ts";
 import type { Fault } from "../../../core/fault.ts";
+import { settingsOf } from "../../../core/plan/hints.ts";
+import { withReplicas } from "../../../core/plan/services.ts";
 import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
+import { MALFUNCTIONS } from "../../../core/result/error-kinds.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
-import { settingsOf } from "../../../core/search/hints.ts";
-import { drawNetwork, drawOptions, drawTimeout, timeoutForRegions } from "../../../core/search/swarm.ts";
-import { withReplicas } from "../../../core/services.ts";
+import { drawNetwork, drawOptions, drawTimeout, timeoutForRegions } from "../../../systems/swarm.ts";
 import { builtins } from "../../registry.ts";
 import type { Space, WorkloadChoice } from "./space.ts";
 import { drawClock, slowed } from "./time.ts";

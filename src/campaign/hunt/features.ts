@@ -4,13 +4,13 @@
  */
 import { basename } from "node:path";
 import { lowerBound } from "../../../checkers/bisect.ts";
+import type { Coverage } from "../../../core/cluster/coverage.ts";
+import { template } from "../../../core/cluster/template.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
-import type { Coverage } from "../../../core/coverage.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
-import { template } from "../../../core/search/template.ts";
 
 /** How many operations of a run have their values examined, and how deep. */
 const SAMPLED = 200;

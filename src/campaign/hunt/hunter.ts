@@ -3,8 +3,8 @@
  * does no I/O. Apart from the trials that are in progress, its state is a fold of `absorb` over tasks and results.
  */
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
+import { nodeNames } from "../../../core/plan/services.ts";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
-import { nodeNames } from "../../../core/services.ts";
 import { Corpus } from "./corpus.ts";
 import { workOf } from "./cost.ts";
 import type { Draft } from "./draft.ts";

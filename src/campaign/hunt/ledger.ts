@@ -1,13 +1,13 @@
 /** What a hunt has found and covered: a fold over the results of its trials. */
 
-import { mergeAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { mergeAssertions } from "../../../core/result/assertions/summary.ts";
+import { type Unsuccessful, unsuccessfulInAll } from "../../../core/result/unsuccessful.ts";
 import { hitsOf } from "../../../core/result.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
-import { type Unsuccessful, unsuccessfulInAll } from "../../../core/unsuccessful.ts";
 import { type Finding, findingOf } from "../../findings/finding.ts";
 import { Sightings, trialsOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";

@@ -1,7 +1,7 @@
 /** The summary of a hunt. */
 import { relative } from "node:path";
 import { z } from "zod";
-import { unmetAssertions } from "../../../core/assertions/summary.ts";
+import { unmetAssertions } from "../../../core/result/assertions/summary.ts";
 import { chartLook, drawn } from "../../../reports/charts/charts.ts";
 import { capital, counted } from "../../../reports/html/format.ts";
 import { Html, html, shortened } from "../../../reports/html/html.ts";

@@ -1,23 +1,23 @@
 /** Everything that a hunt may draw for a system on a backend, and what it has to leave out. */
 
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
+import { SLOW_FAULTS } from "../../../core/cluster/waits.ts";
 import type { Fault } from "../../../core/fault.ts";
 import type { Json } from "../../../core/history/op.ts";
+import { suits } from "../../../core/plan/hints.ts";
+import { sizesFor } from "../../../core/plan/regions.ts";
+import { nodeNames } from "../../../core/plan/services.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { sizesFor } from "../../../core/regions.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { STALL } from "../../../core/runtime/stalls.ts";
-import { suits } from "../../../core/search/hints.ts";
-import { OF_SERVICES, REGIONAL, survivedFaults, USUAL } from "../../../core/search/swarm.ts";
-import { SLOW_FAULTS } from "../../../core/search/waits.ts";
-import { nodeNames } from "../../../core/services.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { HookError } from "../../../systems/hooks/settings.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { ownRequestsOf } from "../../../systems/requests.ts";
+import { OF_SERVICES, REGIONAL, survivedFaults, USUAL } from "../../../systems/swarm.ts";
 import { OWN_CLIENT } from "../../../workloads/clients.ts";
 import {
   clientOf,

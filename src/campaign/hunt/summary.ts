@@ -1,11 +1,11 @@
 /** The results of a hunt, as plain data. */
 
-import { describeUnmet, unmetAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
+import type { SwarmHints } from "../../../core/plan/hints.ts";
+import { describeUnmet, unmetAssertions } from "../../../core/result/assertions/summary.ts";
 import { DEFINITION } from "../../../core/runner/interfaces.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import type { Scope } from "../../../core/scope.ts";
-import type { SwarmHints } from "../../../core/search/hints.ts";
 import type { Finding } from "../../findings/finding.ts";
 import type { ExploreCoverage } from "../explore/summary.ts";
 import { INTERRUPTED } from "../scope.ts";

@@ -1,8 +1,8 @@
 /** What a hunt of programs draws about time: the date, the time that code takes, and trials that outlast timers and leases. */
 import { servicesOf } from "../../../cluster/services/services.ts";
 import { areCertificatesValid } from "../../../cluster/services/tls/declaration.ts";
+import { SLOW_FAULTS, WAITS } from "../../../core/cluster/waits.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { SLOW_FAULTS, WAITS } from "../../../core/search/waits.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import type { Chooser } from "./draw.ts";
 import type { Space } from "./space.ts";

@@ -2,11 +2,11 @@
 
 import { z } from "zod";
 import type { Verdict } from "../../../core/checker.ts";
+import type { Clocks } from "../../../core/cluster/waits.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { isInferred } from "../../../core/runner/store/leaders.ts";
-import type { Clocks } from "../../../core/search/waits.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";

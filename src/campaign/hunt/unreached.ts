@@ -1,7 +1,7 @@
 /** The lines of the user's code that no trial has run. */
 
 import { relative } from "node:path";
-import type { Block, Coverage } from "../../../core/coverage.ts";
+import type { Block, Coverage } from "../../../core/cluster/coverage.ts";
 import { counted } from "../../../reports/html/format.ts";
 
 /** From a position up to another, each as `line * COLUMNS + column`. */

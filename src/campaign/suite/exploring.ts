@@ -1,6 +1,6 @@
 /** A cell that explores. One trial runs all of its cases, one at a time, beside the trials of other cells. */
 
-import { mergeAssertions } from "../../../core/assertions/summary.ts";
+import { mergeAssertions } from "../../../core/result/assertions/summary.ts";
 import { injectionsOf } from "../../../core/result.ts";
 import { mergeScopes } from "../../../core/scope.ts";
 import { kindOf } from "../../findings/violation.ts";

@@ -4,8 +4,8 @@
  */
 
 import { z } from "zod";
-import { int } from "../../../core/bounds.ts";
 import { isObject } from "../../../core/history/json.ts";
+import { int } from "../../../core/plan/bounds.ts";
 import { combinations, type PlanInput, parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { Plan, parsePlan } from "../../../systems/plan.ts";

@@ -3,9 +3,9 @@
 import type { Tallies } from "../../../checkers/isolation/checker.ts";
 import type { Validity } from "../../../core/checker.ts";
 import { groupBy } from "../../../core/history/group.ts";
+import type { Failure } from "../../../core/result/failure.ts";
 import type { FaultCount, RunResult } from "../../../core/result.ts";
 import type { Scope } from "../../../core/scope.ts";
-import type { Failure } from "../../../core/shrink/failure.ts";
 import type { Seen } from "../../findings/sightings.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import type { Observation } from "../hunt/trial.ts";

@@ -3,12 +3,12 @@
 import { dirname } from "node:path";
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
-import type { PairRun } from "../../../core/search/pairs.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { hasAccepted, type Scope, scopeOf } from "../../findings/review.ts";
 import { isDeterministic, type Registry } from "../../registry.ts";
 import { requireRunnable, resolve, withDefaults } from "../../run/resolve.ts";
 import type { Session } from "../../run/session.ts";
+import type { PairRun } from "../../search/pairs.ts";
 import { type Shard, shareOf } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { ScopeOutline } from "../../store/stored-json.ts";

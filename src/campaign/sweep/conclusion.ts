@@ -1,15 +1,14 @@
 /** The conclusion of a sweep. Its first failure is stored and shrunk. */
 
 import { dirname } from "node:path";
-import { describeUnmet, mergeAssertions, unmetAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
+import { describeUnmet, mergeAssertions, unmetAssertions } from "../../../core/result/assertions/summary.ts";
+import type { Failure } from "../../../core/result/failure.ts";
+import { unsuccessfulInAll } from "../../../core/result/unsuccessful.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
 import { mergeScopes, type Scope as VerdictScope } from "../../../core/scope.ts";
-import { type PairCoverage, type PairRun, pairCoverage } from "../../../core/search/pairs.ts";
-import type { Failure } from "../../../core/shrink/failure.ts";
-import { unsuccessfulInAll } from "../../../core/unsuccessful.ts";
 import { sitesOf } from "../../../systems/raftkv/coverage-points.ts";
 import { raftkv } from "../../../systems/raftkv/system.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
@@ -22,6 +21,7 @@ import { type Frame, frameOf } from "../../run/resolve.ts";
 import { isInterrupted, type Session, shrinkIn } from "../../run/session.ts";
 import { isShrinkable, type ShrunkRun } from "../../run/shrunk-run.ts";
 import { type RunSummary, runAndStore, type StoredRun } from "../../run/stored-run.ts";
+import { type PairCoverage, type PairRun, pairCoverage } from "../../search/pairs.ts";
 import { amount, cutShort, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { unreachedSites } from "./coverage.ts";
 import type { SeedResult } from "./trial.ts";

@@ -1,10 +1,10 @@
 /** The runs of a sweep over all pairs of faults. */
 
 import type { PlanInput } from "../../../core/plan.ts";
-import { type PairRun, pairRuns } from "../../../core/search/pairs.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
 import { requireRunnable, resolve, resolveAll } from "../../run/resolve.ts";
+import { type PairRun, pairRuns } from "../../search/pairs.ts";
 
 /** Together these workloads cover single keys, transactions, watches, leases and locks. */
 const WORKLOADS = ["register", "watch", "lock", "append", "registry", "kv"] as const;

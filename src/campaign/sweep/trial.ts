@@ -2,9 +2,9 @@
 
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
+import { type Failure, failureOf } from "../../../core/result/failure.ts";
 import type { RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { type Failure, failureOf } from "../../../core/shrink/failure.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Seen } from "../../findings/sightings.ts";
 import { type RunSummary, runInMemory, type StoredRun } from "../../run/stored-run.ts";

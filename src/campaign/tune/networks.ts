@@ -1,6 +1,7 @@
 /** The networks that a study compares configurations in. */
+
+import { longestRoundTripMs, type RegionOptions, regionNames } from "../../../core/plan/regions.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { longestRoundTripMs, type RegionOptions, regionNames } from "../../../core/regions.ts";
 
 export interface Network {
   readonly name: string;

@@ -1,9 +1,9 @@
 /** A study: which configurations to compare, in which networks, and by what. */
 
 import { z } from "zod";
-import { int } from "../../../core/bounds.ts";
+import { int } from "../../../core/plan/bounds.ts";
+import { RegionOptions } from "../../../core/plan/regions.ts";
 import { combinations, type PlanInput, parse, suggestion } from "../../../core/plan.ts";
-import { RegionOptions } from "../../../core/regions.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { isDeterministic } from "../../registry.ts";

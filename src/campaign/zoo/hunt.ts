@@ -1,9 +1,9 @@
 /** A timed hunt for a planted bug: it runs until a run fails, and then until clients see the bug. */
 
 import type { Plan, PlanInput } from "../../../core/plan.ts";
+import { isSeen } from "../../../core/result/failure.ts";
 import { CRASH, type RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { isSeen } from "../../../core/shrink/failure.ts";
 import { builtins } from "../../registry.ts";
 import { resolve } from "../../run/resolve.ts";
 import { withOverrides } from "../../settings/spellings.ts";

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { CommandLine } from "../../cli/testing/command-line.ts";
 import { type Folder, folder } from "../../project/testing/folder.ts";
 
-const STORE = "src/verdicts/testdata/own-store";
+const STORE = "tests/verdicts/testdata/own-store";
 const MAIN = join(import.meta.dirname, "../../../dist/src/cli/main.js");
 const CALM = "--faults none --duration 4s --rate 10 --seed 1 --shrink-budget 0";
 const CONFIG = "faultline.config.mjs";

@@ -3,8 +3,8 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { lacksDocker } from "../../../cluster/docker/abilities.ts";
 import { connect } from "../../../cluster/docker/daemon/engine.ts";
 import { helperImage } from "../../../cluster/docker/images/helper-image.ts";
+import { commandLines } from "../../../tests/docs/testing/pages.ts";
 import { CommandLine, NODE } from "../../cli/testing/command-line.ts";
-import { commandLines } from "../../docs/testing/pages.ts";
 import { type Folder, folder } from "../../project/testing/folder.ts";
 import { PAGE, patch, shown, tutorialProject } from "../../project/testing/store-tutorial.ts";
 

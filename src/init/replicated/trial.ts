@@ -6,11 +6,11 @@
 import { accepts } from "../../../cluster/services/probes.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { isOfWire } from "../../../core/raft/verdict.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import type { ClientContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { isOfWire } from "../../../protocols/raft/verdict.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { httpClient } from "../../../workloads/http/client.ts";
 import type { HttpResponse } from "../../../workloads/http/protocol.ts";

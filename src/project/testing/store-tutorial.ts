@@ -2,7 +2,7 @@
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { blocks, read, root } from "../../docs/testing/pages.ts";
+import { blocks, read, root } from "../../../tests/docs/testing/pages.ts";
 import { type Folder, folder } from "./folder.ts";
 
 export const PAGE = "docs/start/own-store.md";

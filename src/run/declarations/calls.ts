@@ -9,8 +9,8 @@
  */
 import { stateIn } from "../../../cluster/services/admin/node-state.ts";
 import type { Verdict } from "../../../core/checker.ts";
-import { isResponse } from "../../../core/error-kinds.ts";
 import type { Fault, Injector } from "../../../core/fault.ts";
+import { isResponse } from "../../../core/result/error-kinds.ts";
 import { DEFINITION } from "../../../core/runner/interfaces.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Hook, Role } from "../../../systems/hooks/catalogue.ts";

@@ -4,8 +4,8 @@ import { defineSystem, type SystemDefinition } from "../../../systems/define.ts"
 import { withReplacedHooks } from "../../../systems/hooks/catalogue.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { ownRequestsOf } from "../../../systems/requests.ts";
+import { HOOKS } from "../../../tests/verdicts/testing/hooks.ts";
 import { builtins } from "../../registry.ts";
-import { HOOKS } from "../../verdicts/testing/hooks.ts";
 import { HookCalls } from "./calls.ts";
 import { unusedIn, unusedMethods } from "./unused.ts";
 

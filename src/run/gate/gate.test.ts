@@ -6,7 +6,7 @@ import { split } from "shlex";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { withServices } from "../../../cluster/services/settings.ts";
-import { inert } from "../../../core/inert.ts";
+import { inert } from "../../../core/plan/inert.ts";
 import { defineSystem } from "../../../systems/define.ts";
 import { postgres } from "../../../systems/postgres/service.ts";
 import { redis } from "../../../systems/redis/service.ts";

@@ -1,10 +1,10 @@
 /**
  * Which values of a setting could name a program, image, module, file or host, going by its schema alone. Whatever the
- * schema does not prove harmless is guarded, so a new field is guarded until it is marked inert (core/inert.ts).
+ * schema does not prove harmless is guarded, so a new field is guarded until it is marked inert (core/plan/inert.ts).
  */
 import { isDeepStrictEqual } from "node:util";
 import type { z } from "zod";
-import { inertMark } from "../../../core/inert.ts";
+import { inertMark } from "../../../core/plan/inert.ts";
 
 /** A scalar, a list or an empty group, and the names that lead to it. A list is one value: it may be a command. */
 export interface Leaf {

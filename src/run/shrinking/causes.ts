@@ -2,18 +2,18 @@
 
 import { relative } from "node:path";
 import { unlessThrown } from "../../../core/attempt.ts";
-import type { Cause, Suspects } from "../../../core/cause.ts";
 import type { Plan } from "../../../core/plan.ts";
+import type { Cause, Suspects } from "../../../core/result/cause.ts";
+import type { Failure } from "../../../core/result/failure.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { type Experiment, experimentOn } from "../../../core/shrink/cause.ts";
-import { endingFault } from "../../../core/shrink/ending.ts";
-import type { Failure } from "../../../core/shrink/failure.ts";
-import { injectedIn } from "../../../core/shrink/needed-faults.ts";
-import { testNeeds } from "../../../core/shrink/needs.ts";
-import { PlanSpace } from "../../../core/shrink/plan-space.ts";
-import type { ShrinkOptions } from "../../../core/shrink/shrink.ts";
-import { Neighbours, type SuspectBlocks } from "../../../core/shrink/suspects.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { type Experiment, experimentOn } from "../../search/shrink/cause.ts";
+import { endingFault } from "../../search/shrink/ending.ts";
+import { injectedIn } from "../../search/shrink/needed-faults.ts";
+import { testNeeds } from "../../search/shrink/needs.ts";
+import { PlanSpace } from "../../search/shrink/plan-space.ts";
+import type { ShrinkOptions } from "../../search/shrink/shrink.ts";
+import { Neighbours, type SuspectBlocks } from "../../search/shrink/suspects.ts";
 import { readText } from "../../store/settings-file.ts";
 
 /** How many source lines of a suspect block are kept. */

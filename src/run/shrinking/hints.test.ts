@@ -1,8 +1,8 @@
 /** The shrinker with all its hints, on the built-in store. */
 import { expect, it } from "vitest";
-import { testNeeds } from "../../../core/shrink/needs.ts";
-import { shrink } from "../../../core/shrink/shrink.ts";
-import { play } from "../../../core/shrink/testing/shrinking.ts";
+import { testNeeds } from "../../search/shrink/needs.ts";
+import { shrink } from "../../search/shrink/shrink.ts";
+import { play } from "../../search/shrink/testing/shrinking.ts";
 import { resolveAll } from "../resolve.ts";
 import { shrinkHintsOf } from "./hints.ts";
 

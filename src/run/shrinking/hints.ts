@@ -1,13 +1,13 @@
 /** What the shrinker knows about a plan's system. */
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { operationsOf } from "../../../core/search/scripts/operations.ts";
-import { guessesFor } from "../../../core/shrink/guesses.ts";
-import type { ShrinkOptions } from "../../../core/shrink/shrink.ts";
 import type { Leadership } from "../../../reports/explain/leadership.ts";
 import { sceneOf } from "../../../reports/explain/scene.ts";
 import { ownRequestsOf } from "../../../systems/requests.ts";
 import { builtins } from "../../registry.ts";
+import { operationsOf } from "../../search/scripts/operations.ts";
+import { guessesFor } from "../../search/shrink/guesses.ts";
+import type { ShrinkOptions } from "../../search/shrink/shrink.ts";
 import { type Resolved, testOf } from "../assemble.ts";
 import { resolve } from "../resolve.ts";
 

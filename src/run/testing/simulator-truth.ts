@@ -1,11 +1,12 @@
 /** What was so in a simulated run, read from its links, hosts and nodes before every event. It uses no history and no trace. */
+
+import type { ActiveFault } from "../../../cluster/link-faults.ts";
 import type { NodeHandle } from "../../../cluster/simulator/definition.ts";
 import type { WorldWatching } from "../../../cluster/simulator/divergence.ts";
 import type { Machines } from "../../../cluster/simulator/machines.ts";
-import type { FinishedRun } from "../../../core/finished-run.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import type { ActiveFault } from "../../../core/link-faults.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import type { FinishedRun } from "../../../core/result/finished-run.ts";
 import { run } from "../../../core/runner/run.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { assemble } from "../assemble.ts";

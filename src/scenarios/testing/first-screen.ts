@@ -1,6 +1,6 @@
 /** What the first screen of each built-in scenario's report must say: its heading, then steps in their order. */
 import { expect } from "vitest";
-import type { FinishedRun } from "../../../core/finished-run.ts";
+import type { FinishedRun } from "../../../core/result/finished-run.ts";
 import { storyOf } from "../../../reports/explain/story.ts";
 import { firstScreen } from "../../../reports/pages/first-screen.ts";
 import { builtins, explainerOf } from "../../registry.ts";

@@ -2,7 +2,7 @@
 import type { Readable } from "node:stream";
 import tls from "node:tls";
 import * as grpc from "@grpc/grpc-js";
-import type { EndpointTls } from "../../../core/endpoint.ts";
+import type { EndpointTls } from "../../../core/cluster/endpoint.ts";
 
 export type Status = Pick<grpc.StatusObject, "code" | "details">;
 

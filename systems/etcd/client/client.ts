@@ -5,7 +5,7 @@
  */
 
 import * as grpc from "@grpc/grpc-js";
-import type { EndpointTls } from "../../../core/endpoint.ts";
+import type { EndpointTls } from "../../../core/cluster/endpoint.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import {

@@ -6,10 +6,10 @@ import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
 import { liveThreads } from "../../../cluster/proc.ts";
+import { failuresOf } from "../../../core/result/failure.ts";
 import { exitCode } from "../../../core/result.ts";
-import { failuresOf } from "../../../core/shrink/failure.ts";
 import { example, runLine } from "../../../src/cli/testing/maelstrom.ts";
-import { started } from "../../../src/compatibility/testing/command-line.ts";
+import { started } from "../../../tests/compatibility/testing/command-line.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-maelstrom-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));

@@ -7,7 +7,7 @@ import { RunResources } from "../../../cluster/real/host/resources.ts";
 import type { Ability, Processes } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import type { Place } from "../../../core/place.ts";
-import { withRegions } from "../../../core/regions.ts";
+import { withRegions } from "../../../core/plan/regions.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";

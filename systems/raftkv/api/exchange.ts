@@ -1,7 +1,7 @@
 /** One HTTP request and its response, over HTTP/1 or HTTP/2. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { ErrorCode } from "../../../core/http2/frames.ts";
-import { encodeFields, type Field } from "../../../core/http2/hpack.ts";
+import { ErrorCode } from "../../../protocols/http2/frames.ts";
+import { encodeFields, type Field } from "../../../protocols/http2/hpack.ts";
 import type { Stream } from "./http2/stream.ts";
 
 export interface Exchange {

@@ -1,6 +1,6 @@
 /** One call over gRPC: from the bytes of its requests to the status that it ends with. */
 
-import { encodeFields, type Field } from "../../../core/http2/hpack.ts";
+import { encodeFields, type Field } from "../../../protocols/http2/hpack.ts";
 import { STATUS_NUMBERS } from "../../etcd/protocol/status.ts";
 import { ACCEPTED_ENCODINGS, frameMessage, type MessageReader } from "./grpc-messages.ts";
 import type { Stream } from "./http2/stream.ts";

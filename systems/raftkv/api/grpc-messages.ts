@@ -1,6 +1,6 @@
 /** gRPC's messages in a stream of bytes: whether it is compressed, its length, and the message. */
 import zlib from "node:zlib";
-import { Framer } from "../../../core/wire/framer.ts";
+import { Framer } from "../../../protocols/wire/framer.ts";
 import { RpcError } from "./rpc.ts";
 
 const HEADER = 5;

@@ -4,8 +4,8 @@
  */
 import type { Duplex } from "node:stream";
 import { TLSSocket } from "node:tls";
-import { ErrorCode } from "../../../core/http2/frames.ts";
-import { encodeFields, type Field } from "../../../core/http2/hpack.ts";
+import { ErrorCode } from "../../../protocols/http2/frames.ts";
+import { encodeFields, type Field } from "../../../protocols/http2/hpack.ts";
 import { type Client, StreamingCall, statusOnly, UnaryCall } from "./grpc-call.ts";
 import { Budget, MessageReader } from "./grpc-messages.ts";
 import { Connection } from "./http2/connection.ts";

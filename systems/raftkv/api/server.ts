@@ -5,7 +5,7 @@
 import http from "node:http";
 import net from "node:net";
 import type tls from "node:tls";
-import { PREFACE } from "../../../core/http2/frames.ts";
+import { PREFACE } from "../../../protocols/http2/frames.ts";
 import { ElectionService } from "../../etcd/protocol/generated/election.ts";
 import { HealthService } from "../../etcd/protocol/generated/health.ts";
 import { LockService } from "../../etcd/protocol/generated/lock.ts";

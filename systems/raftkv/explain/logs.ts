@@ -1,9 +1,9 @@
 /** The nodes' logs, entry by entry, as they had come to be by some moment. Only the simulator sees them. */
 
-import type { FinishedRun } from "../../../core/finished-run.ts";
 import { strings } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import type { FinishedRun } from "../../../core/result/finished-run.ts";
 import type { Logs } from "../../../reports/explain/consensus/logs.ts";
 import { LAST_FOLLOWED } from "../observers/log-events.ts";
 

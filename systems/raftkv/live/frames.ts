@@ -1,7 +1,7 @@
 /** Messages on a byte stream: length, CRC-32, payload. TCP's own checksum is too weak for a store to rest on. */
 
 import { crc32 } from "../../../core/runtime/crc32.ts";
-import { Framer } from "../../../core/wire/framer.ts";
+import { Framer } from "../../../protocols/wire/framer.ts";
 import { getU32, putU32 } from "../node/bytes.ts";
 
 const HEADER_BYTES = 8;

@@ -1,8 +1,8 @@
 /** Writes down the keys that each node holds, as changes to those that it held before. For reports; nothing is checked here. */
 
+import { cut } from "../../../core/cluster/traffic/text.ts";
 import { KEYS_CHANGED, type KeyChange } from "../../../core/history/node-state.ts";
 import type { NodeId } from "../../../core/history/op.ts";
-import { cut } from "../../../core/wire/text.ts";
 import type { Applied } from "../kv/command.ts";
 import type { Hashed } from "../node/observer.ts";
 import type { Surroundings } from "./log-events.ts";

@@ -3,7 +3,7 @@
 import type { Simulation } from "../../../cluster/simulator/definition.ts";
 import type { Abilities, Lag } from "../../../core/cluster.ts";
 import type { Json, NodeId } from "../../../core/history/op.ts";
-import { longestRoundTripMs } from "../../../core/regions.ts";
+import { longestRoundTripMs } from "../../../core/plan/regions.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { isAlarm } from "../../etcd/errors.ts";

@@ -2,7 +2,7 @@
 import net from "node:net";
 import tls from "node:tls";
 import { DefiniteError } from "../../../core/client.ts";
-import type { Endpoint } from "../../../core/endpoint.ts";
+import type { Endpoint } from "../../../core/cluster/endpoint.ts";
 import { KeeperError } from "./errors.ts";
 import { int, Reader, sized, text } from "./jute.ts";
 

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import type { Client } from "../../../core/client.ts";
-import { type Noter, noter } from "../../../core/client-notes.ts";
+import { type Noter, noter } from "../../../core/cluster/client-notes.ts";
 import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";

@@ -2,9 +2,9 @@
 import type { Keys } from "../../../checkers/end-state/keys.ts";
 import type { Pair } from "../../../checkers/end-state/reads.ts";
 import { missingMaker } from "../../../checkers/properties/values.ts";
-import { abilityOf } from "../../../core/abilities.ts";
-import { classify } from "../../../core/error-kinds.ts";
+import { abilityOf } from "../../../core/cluster/abilities.ts";
 import type { Call, Json, Nanos, NodeId, Outcome } from "../../../core/history/op.ts";
+import { classify } from "../../../core/result/error-kinds.ts";
 import type { EndingScene } from "../../../core/runner/ending.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { int } from "../../../core/bounds.ts";
+import { int } from "../../../core/plan/bounds.ts";
 
 const feature = z.boolean().default(true);
 

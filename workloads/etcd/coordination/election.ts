@@ -6,9 +6,9 @@
  */
 import { z } from "zod";
 import { type ElectionSignature, electionChecker } from "../../../checkers/coordination/election.ts";
-import { int } from "../../../core/bounds.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import type { Call, Nanos } from "../../../core/history/op.ts";
+import { int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";

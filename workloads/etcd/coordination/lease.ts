@@ -3,12 +3,12 @@
 import { z } from "zod";
 import { type LeaseSignature, leaseChecker } from "../../../checkers/coordination/lease.ts";
 import { revisionDurability } from "../../../checkers/durability/revisions.ts";
-import { between, int } from "../../../core/bounds.ts";
 import { phases } from "../../../core/generator/combinators.ts";
 import { sleep } from "../../../core/generator/timing.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/history/op.ts";
+import { between, int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads, inTurn } from "../../final-reads.ts";

@@ -9,12 +9,12 @@ import {
   type LockSignature,
   mutualExclusionChecker,
 } from "../../../checkers/coordination/mutual-exclusion.ts";
-import { int, share } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
 import { concurrencyLimit, once, phases, repeat, untilOk } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import { delay, sleep, timeLimit } from "../../../core/generator/timing.ts";
 import type { Call, Nanos, Outcome } from "../../../core/history/op.ts";
+import { int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";

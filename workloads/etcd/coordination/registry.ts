@@ -10,12 +10,12 @@ import {
   registryChecker,
 } from "../../../checkers/coordination/registry.ts";
 import { revisionDurability } from "../../../checkers/durability/revisions.ts";
-import { between, int, share } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
 import { phases } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import { sleep } from "../../../core/generator/timing.ts";
 import type { Nanos, Outcome } from "../../../core/history/op.ts";
+import { between, int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads, inTurn } from "../../final-reads.ts";

@@ -3,8 +3,8 @@
 import { z } from "zod";
 import { causal as causalChecker } from "../../../checkers/ordering/causal.ts";
 import { sessionGuarantees, type VersionedSignature } from "../../../checkers/ordering/session.ts";
-import { int, share } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
+import { int, share } from "../../../core/plan/bounds.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../durable-registers.ts";
 import { NEW_NUMBER, whole } from "../../functions.ts";

@@ -3,10 +3,10 @@
 import { z } from "zod";
 import type { Evidence, Sight } from "../../../checkers/etcd/revisions.ts";
 import type { SnapshotSignature } from "../../../checkers/etcd/snapshot.ts";
-import { share } from "../../../core/bounds.ts";
 import type { Handlers } from "../../../core/client.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Call } from "../../../core/history/op.ts";
+import { share } from "../../../core/plan/bounds.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import type { Functions } from "../../../core/script/functions.ts";
 import { natural, whole } from "../../functions.ts";

@@ -1,9 +1,9 @@
 /** Updates a configuration of several parts while others read and follow it: nobody ever holds a mix of versions. */
 import { z } from "zod";
 import { type ConfigSignature, configChecker, type Part } from "../../../checkers/coordination/config.ts";
-import { int, share } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
 import type { Call, Nanos, Outcome } from "../../../core/history/op.ts";
+import { int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";

@@ -1,7 +1,7 @@
 /** A counter whose adds are each a read and a guarded write. */
 import { z } from "zod";
 import { DefiniteError } from "../../../core/client.ts";
-import { type Noter, noter } from "../../../core/client-notes.ts";
+import { type Noter, noter } from "../../../core/cluster/client-notes.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";

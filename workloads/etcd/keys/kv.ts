@@ -9,9 +9,9 @@ import { z } from "zod";
 import { etcdChecker } from "../../../checkers/etcd/checker.ts";
 import type { EtcdOperation, EtcdSignature } from "../../../checkers/etcd/signature.ts";
 import { recordedWatches } from "../../../checkers/etcd/watches.ts";
-import { int } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
 import { concat, concurrencyLimit, weightedMix } from "../../../core/generator/combinators.ts";
+import { int } from "../../../core/plan/bounds.ts";
 import type { Runtime } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import {

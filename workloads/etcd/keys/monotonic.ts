@@ -8,8 +8,8 @@ import {
   monotonic as monotonicChecker,
   type Stamped,
 } from "../../../checkers/ordering/monotonic.ts";
-import { share } from "../../../core/bounds.ts";
 import type { Call, Outcome } from "../../../core/history/op.ts";
+import { share } from "../../../core/plan/bounds.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
 import { natural } from "../../functions.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../../core/checker.ts";
-import { checkAll } from "../../../core/compose.ts";
+import { checkAll } from "../../../core/result/compose.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import type { WorkloadOptions } from "../../../core/workload.ts";
 import { Store } from "../../../systems/raftkv/kv/store.ts";

@@ -5,9 +5,9 @@
 
 import { z } from "zod";
 import { type ReplicaSignature, replicaChecker } from "../../../checkers/etcd/replica.ts";
-import { int, share } from "../../../core/bounds.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import type { Nanos } from "../../../core/history/op.ts";
+import { int, share } from "../../../core/plan/bounds.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { Functions } from "../../../core/script/functions.ts";

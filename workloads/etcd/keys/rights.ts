@@ -14,11 +14,11 @@ import {
   type PermissionsSignature,
   type Span,
 } from "../../../checkers/etcd/authorization.ts";
-import { int, share } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
 import type { OpGenerator } from "../../../core/generator/generator.ts";
 import type { History } from "../../../core/history/history.ts";
 import type { Call, Outcome } from "../../../core/history/op.ts";
+import { int, share } from "../../../core/plan/bounds.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { Functions } from "../../../core/script/functions.ts";

@@ -5,8 +5,8 @@ import {
   type SequentialSignature,
   sequential as sequentialChecker,
 } from "../../../checkers/ordering/sequential.ts";
-import { int, share } from "../../../core/bounds.ts";
 import type { Call } from "../../../core/history/op.ts";
+import { int, share } from "../../../core/plan/bounds.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";

@@ -6,10 +6,10 @@
 import { z } from "zod";
 import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
 import { type Entry, type SnapshotSignature, snapshotChecker } from "../../../checkers/etcd/snapshot.ts";
-import { int } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import type { Operation } from "../../../core/history/history.ts";
+import { int } from "../../../core/plan/bounds.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
 import { natural } from "../../functions.ts";

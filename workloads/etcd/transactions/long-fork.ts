@@ -5,7 +5,7 @@ import {
   type LongForkSignature,
   longFork as longForkChecker,
 } from "../../../checkers/transactions/long-fork.ts";
-import { int, share } from "../../../core/bounds.ts";
+import { int, share } from "../../../core/plan/bounds.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
 import { natural } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";

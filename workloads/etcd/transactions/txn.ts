@@ -4,8 +4,8 @@
  */
 import { z } from "zod";
 import type { Entry, MicroOp, TransactionSignature } from "../../../checkers/transactions/transaction.ts";
-import { int, share } from "../../../core/bounds.ts";
 import type { Json, Outcome, Signature } from "../../../core/history/op.ts";
+import { int, share } from "../../../core/plan/bounds.ts";
 import { untyped, type Workload, type WorkloadFactory } from "../../../core/workload.ts";
 import { inTurn } from "../../final-reads.ts";
 import { transactionFunctions } from "../../functions.ts";

@@ -8,9 +8,9 @@ import {
   lapse,
   tokenBound,
 } from "../../../checkers/progress/lapse.ts";
-import { int } from "../../../core/bounds.ts";
 import { stagger, timeLimit } from "../../../core/generator/timing.ts";
 import type { Nanos } from "../../../core/history/op.ts";
+import { int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { untyped, type WorkloadFactory, type WorkloadOptions } from "../../../core/workload.ts";

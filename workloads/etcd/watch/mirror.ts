@@ -5,14 +5,14 @@
 
 import { z } from "zod";
 import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
-import { int } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
-import { type Noter, noter } from "../../../core/client-notes.ts";
+import { type Noter, noter } from "../../../core/cluster/client-notes.ts";
 import { phases } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import { sleep } from "../../../core/generator/timing.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Call } from "../../../core/history/op.ts";
+import { int } from "../../../core/plan/bounds.ts";
 import { type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";

@@ -1,6 +1,6 @@
 /** A copy of all keys with a prefix, kept by one list and a watch, and the ways in which such copies go wrong. */
 
-import type { Noter } from "../../../core/client-notes.ts";
+import type { Noter } from "../../../core/cluster/client-notes.ts";
 import { MILLISECOND, type Runtime, type Timer } from "../../../core/runtime/runtime.ts";
 import type { KvApi, Watch, WatchResponse } from "../client/api.ts";
 import type { KeyValue } from "../client/request.ts";

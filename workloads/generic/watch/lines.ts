@@ -3,7 +3,7 @@ import { get, type IncomingMessage } from "node:http";
 import { get as getSecurely } from "node:https";
 import { text } from "node:stream/consumers";
 import { DefiniteError } from "../../../core/client.ts";
-import { httpOptionsOf, tlsOf } from "../../../core/endpoint.ts";
+import { httpOptionsOf, tlsOf } from "../../../core/cluster/endpoint.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { ClientError, shortened } from "../../client-errors.ts";
 import { HttpError } from "../../http/protocol.ts";

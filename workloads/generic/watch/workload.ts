@@ -1,10 +1,10 @@
 /** Writes unique values to a few keys, and watches them: each watch gets every write to its key, once and in order. */
 import { z } from "zod";
 import { watchChecker } from "../../../checkers/watch/checker.ts";
-import { between, int, share } from "../../../core/bounds.ts";
 import type { Checker } from "../../../core/checker.ts";
 import type { Handlers } from "../../../core/client.ts";
 import type { Outcome } from "../../../core/history/op.ts";
+import { between, int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import type { Omissions } from "../../../core/scope.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";

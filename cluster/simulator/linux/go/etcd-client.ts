@@ -3,8 +3,8 @@
  * caller's stack, and several callers may wait at once: their keys distinguish them.
  */
 import type { MessageFields } from "../../../../core/result.ts";
-import { keyText } from "../../../../core/wire/etcd/keys.ts";
-import type { EtcdMessage } from "../../../../core/wire/etcd/messages.ts";
+import { keyText } from "../../../../protocols/wire/etcd/keys.ts";
+import type { EtcdMessage } from "../../../../protocols/wire/etcd/messages.ts";
 import { long } from "../../../elf.ts";
 
 const WATCH = "v3.(*watcher).Watch";

@@ -5,9 +5,9 @@
 import { readFileSync, readlinkSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { unlessThrown } from "../../../../core/attempt.ts";
-import type { CallSite } from "../../../../core/call-site.ts";
+import type { CallSite } from "../../../../core/cluster/call-site.ts";
+import type { Decoded } from "../../../../core/cluster/traffic/decoded.ts";
 import type { MessageFields } from "../../../../core/result.ts";
-import type { Decoded } from "../../../../core/wire/decoded.ts";
 import { long } from "../../../elf.ts";
 import { type Caller, type Locate, MOST_CALLERS, Sources } from "../../sources.ts";
 import type { Task } from "../kernel/machine.ts";

@@ -1,6 +1,7 @@
 /** What the kernel needs from whatever intercepts system calls. Linux keeps memory, files, pids and pending signals. */
+
+import type { Stack } from "../../../../core/cluster/logged-stacks.ts";
 import type { Nanos } from "../../../../core/history/op.ts";
-import type { Stack } from "../../../../core/logged-stacks.ts";
 
 /** The mount point of a node's disk, a file system of its own. */
 export const DISK = "/faultline";

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { unlessThrown } from "../../../../core/attempt.ts";
+import type { Stack } from "../../../../core/cluster/logged-stacks.ts";
 import { groupBy } from "../../../../core/history/group.ts";
-import type { Stack } from "../../../../core/logged-stacks.ts";
 import { long } from "../../../elf.ts";
 import { bytesAt } from "../go/functions.ts";
 import { SIG, signalBit } from "../kernel/abi.ts";

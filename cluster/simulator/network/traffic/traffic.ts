@@ -1,7 +1,8 @@
 /** The ability `traffic`. Connections are decoded only in runs whose faults need it, and that alone changes no run. */
+
+import type { Traffic, WireCall } from "../../../../core/cluster/traffic/traffic.ts";
 import type { NodeId } from "../../../../core/history/op.ts";
-import { CLIENTS } from "../../../../core/regions.ts";
-import type { Traffic, WireCall } from "../../../../core/wire/traffic.ts";
+import { CLIENTS } from "../../../../core/plan/regions.ts";
 import type { SimulatedNetwork } from "../network.ts";
 import type { End } from "../stream.ts";
 import { type Shared, Wiretap } from "./wiretap.ts";

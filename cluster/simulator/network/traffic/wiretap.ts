@@ -1,22 +1,23 @@
 /** One connection, decoded as it is written. What a fault does to a message is marked at the gate where it will arrive. */
+
+import { summaryOf } from "../../../../core/cluster/traffic/text.ts";
+import type { WireCall, WireConnection, WireReply } from "../../../../core/cluster/traffic/traffic.ts";
 import type { Nanos, NodeId } from "../../../../core/history/op.ts";
-import { Conversation, type Message } from "../../../../core/wire/conversation.ts";
-import { httpSession } from "../../../../core/wire/errors/http.ts";
-import { http2Session } from "../../../../core/wire/errors/http2.ts";
-import { MysqlSession } from "../../../../core/wire/errors/mysql.ts";
-import { ERRORS } from "../../../../core/wire/errors/names.ts";
-import { PostgresSession } from "../../../../core/wire/errors/postgres.ts";
-import { type FirstWrites, RedisSession } from "../../../../core/wire/errors/redis.ts";
+import { Conversation, type Message } from "../../../../protocols/wire/conversation.ts";
+import { httpSession } from "../../../../protocols/wire/errors/http.ts";
+import { http2Session } from "../../../../protocols/wire/errors/http2.ts";
+import { MysqlSession } from "../../../../protocols/wire/errors/mysql.ts";
+import { ERRORS } from "../../../../protocols/wire/errors/names.ts";
+import { PostgresSession } from "../../../../protocols/wire/errors/postgres.ts";
+import { type FirstWrites, RedisSession } from "../../../../protocols/wire/errors/redis.ts";
 import {
   type Failure,
   type Replacement,
   type Session,
   STANDBY,
-} from "../../../../core/wire/errors/session.ts";
-import type { Side } from "../../../../core/wire/parser.ts";
-import { Schemas } from "../../../../core/wire/protobuf.ts";
-import { summaryOf } from "../../../../core/wire/text.ts";
-import type { WireCall, WireConnection, WireReply } from "../../../../core/wire/traffic.ts";
+} from "../../../../protocols/wire/errors/session.ts";
+import type { Side } from "../../../../protocols/wire/parser.ts";
+import { Schemas } from "../../../../protocols/wire/protobuf.ts";
 import type { World } from "../../world/world.ts";
 import type { End } from "../stream.ts";
 import { Flow } from "./flow.ts";

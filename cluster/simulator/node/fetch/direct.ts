@@ -5,9 +5,13 @@
 import { type IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { createRequire } from "node:module";
 import { isIPv4 } from "node:net";
+import type {
+  ExchangeEvents,
+  OutgoingRequest,
+  Transport,
+} from "../../../../core/cluster/traffic/transport.ts";
 import type { Nanos } from "../../../../core/history/op.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
-import type { ExchangeEvents, OutgoingRequest, Transport } from "../../../../core/wire/transport.ts";
 import { StreamSocket } from "../../network/socket.ts";
 import { current } from "../current.ts";
 import type { EventLoop, Handle } from "../event-loop.ts";

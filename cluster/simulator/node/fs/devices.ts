@@ -1,6 +1,6 @@
 /** The special files of a guest. */
 import { StringDecoder } from "node:string_decoder";
-import { SDK_FILE } from "../../../../core/assertions/antithesis.ts";
+import { SDK_FILE } from "../../../../core/result/assertions/antithesis.ts";
 import type { Random } from "../../../../core/runtime/random.ts";
 import { type Device, STANDARD_STREAMS } from "../../files/descriptors.ts";
 

@@ -14,8 +14,8 @@ import {
   MAX_WINDOW,
   Setting,
   words,
-} from "../../../../core/http2/frames.ts";
-import { encodeFields, type Field, TABLE_BYTES } from "../../../../core/http2/hpack.ts";
+} from "../../../../protocols/http2/frames.ts";
+import { encodeFields, type Field, TABLE_BYTES } from "../../../../protocols/http2/hpack.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { Carrier, StreamRequest } from "../stream-handle.ts";
 import { type Binding, type Callback, Failure } from "./native.ts";

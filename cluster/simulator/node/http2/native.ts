@@ -1,5 +1,5 @@
 /** The contract between Node's `internal/http2/core` and the native binding that `Session` and `Stream` stand in for. */
-import type { Field } from "../../../../core/http2/hpack.ts";
+import type { Field } from "../../../../protocols/http2/hpack.ts";
 
 /** The parts of the real binding that are plain data. */
 export interface Binding {

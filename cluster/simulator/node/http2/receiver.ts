@@ -11,8 +11,8 @@ import {
   Setting,
   unpadded,
   words,
-} from "../../../../core/http2/frames.ts";
-import { type Field, HeaderDecoder, sizeOf } from "../../../../core/http2/hpack.ts";
+} from "../../../../protocols/http2/frames.ts";
+import { type Field, HeaderDecoder, sizeOf } from "../../../../protocols/http2/hpack.ts";
 import { UV_EOF } from "../stream-handle.ts";
 import type { Connection } from "./connection.ts";
 import { Limits } from "./limits.ts";

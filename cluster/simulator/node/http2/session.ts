@@ -1,5 +1,5 @@
 /** The handle of an HTTP/2 session. Its public methods and fields are those that Node uses. */
-import { ErrorCode, FrameType, PREFACE, words } from "../../../../core/http2/frames.ts";
+import { ErrorCode, FrameType, PREFACE, words } from "../../../../protocols/http2/frames.ts";
 import type { Method } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 import { tcpHandleOf } from "../patches/tcp.ts";

@@ -1,6 +1,6 @@
 /** The settings and options of a session, and the arrays through which Node's `http2` passes them. */
-import { INITIAL_WINDOW, MAX_FRAME, Setting } from "../../../../core/http2/frames.ts";
-import { TABLE_BYTES } from "../../../../core/http2/hpack.ts";
+import { INITIAL_WINDOW, MAX_FRAME, Setting } from "../../../../protocols/http2/frames.ts";
+import { TABLE_BYTES } from "../../../../protocols/http2/hpack.ts";
 
 /** Values by identifier. */
 export type Settings = Map<number, number>;

@@ -1,7 +1,8 @@
 /** The handle of an HTTP/2 stream. Its public methods without a comment are those that Node calls. */
-import { ErrorCode, Flag, FrameType } from "../../../../core/http2/frames.ts";
-import { encodeFields, type Field } from "../../../../core/http2/hpack.ts";
+
 import { noteSetting } from "../../../../core/secrets/secrets.ts";
+import { ErrorCode, Flag, FrameType } from "../../../../protocols/http2/frames.ts";
+import { encodeFields, type Field } from "../../../../protocols/http2/hpack.ts";
 import { errno } from "../../files/constants.ts";
 import type { Within } from "../event-loop.ts";
 import { StreamHandle, type StreamRequest, UV_EOF } from "../stream-handle.ts";

@@ -1,6 +1,6 @@
 /** The counters of the user's modules, in all guests of one run. */
 import { basename } from "node:path";
-import type { Block, Coverage } from "../../../../core/coverage.ts";
+import type { Block, Coverage } from "../../../../core/cluster/coverage.ts";
 
 type Counts = Map<readonly Block[], Uint32Array>;
 /** The values of `COUNTS` and `FIRST` in one module. */

@@ -10,7 +10,7 @@ import { isAbsolute } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import type { AnyNode, Function as FunctionNode, Program, SourceLocation } from "acorn";
 import { eachChild, programOf } from "../../../../checkers/syntax.ts";
-import type { Block } from "../../../../core/coverage.ts";
+import type { Block } from "../../../../core/cluster/coverage.ts";
 import { built } from "../../../installation.ts";
 import { guestPath, hostPath } from "../../files/host-paths.ts";
 import { debugging } from "../debugger.ts";

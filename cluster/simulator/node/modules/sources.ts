@@ -6,7 +6,7 @@ import { dirname, extname, join } from "node:path/posix";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Script } from "node:vm";
 import { resolve as resolveImport } from "import-meta-resolve";
-import type { Block } from "../../../../core/coverage.ts";
+import type { Block } from "../../../../core/cluster/coverage.ts";
 import type { Plan } from "../../../../core/plan.ts";
 import { noteGuestCode } from "../../../../core/runtime/heap.ts";
 import { UsageError } from "../../../../core/usage-error.ts";

@@ -5,8 +5,8 @@
  * next call within the `release` of the last. For the rest, the requests of the first kind show which line makes which
  * operation, as does the text of a line, and that picks among the calls that were waiting.
  */
-import type { CallSite } from "../../../../core/call-site.ts";
-import { mentions } from "../../../../core/wire/decoded.ts";
+import type { CallSite } from "../../../../core/cluster/call-site.ts";
+import { mentions } from "../../../../core/cluster/traffic/decoded.ts";
 import type { Call, Evidence } from "./calls.ts";
 
 export interface Effect {

@@ -9,7 +9,7 @@ import {
   executionAsyncId,
   executionAsyncResource,
 } from "node:async_hooks";
-import type { CallSite } from "../../../../core/call-site.ts";
+import type { CallSite } from "../../../../core/cluster/call-site.ts";
 import { current } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 import { type Stack, StackReader } from "./frames.ts";

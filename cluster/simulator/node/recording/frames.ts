@@ -1,7 +1,7 @@
 /** The user's innermost line on the stack, and the packages that it has called. */
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { CallSite } from "../../../../core/call-site.ts";
+import type { CallSite } from "../../../../core/cluster/call-site.ts";
 import { built } from "../../../installation.ts";
 import { guestPath, hostPath } from "../../files/host-paths.ts";
 import { MOST_CALLERS, Sources } from "../../sources.ts";

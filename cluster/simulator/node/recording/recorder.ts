@@ -1,9 +1,9 @@
 /** The TCP traffic of guests as decoded messages, and in a replay their file operations and the lines behind both. */
-import type { CallSite, FileOperation } from "../../../../core/call-site.ts";
+import type { CallSite, FileOperation } from "../../../../core/cluster/call-site.ts";
 import type { Nanos, NodeId } from "../../../../core/history/op.ts";
 import type { MessageRecord } from "../../../../core/result.ts";
-import { Conversation, type Listener, type Message } from "../../../../core/wire/conversation.ts";
-import { Schemas } from "../../../../core/wire/protobuf.ts";
+import { Conversation, type Listener, type Message } from "../../../../protocols/wire/conversation.ts";
+import { Schemas } from "../../../../protocols/wire/protobuf.ts";
 import type { SimulationSettings } from "../../definition.ts";
 import { keepLast, type Recorder } from "../../message-log.ts";
 import { directoryOf } from "../../network/addresses.ts";

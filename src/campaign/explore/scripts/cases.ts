@@ -1,8 +1,10 @@
 /** Lists the cases of a replicated store under one workload, the likeliest first. Some follow from earlier results. */
+
+import { nodeNames } from "../../../../core/plan/services.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
 import type { Step } from "../../../../core/script/steps.ts";
-import type { Operations } from "../../../../core/search/scripts/operations.ts";
+import type { Operations } from "../../../search/scripts/operations.ts";
 import {
   contains,
   isTelling,
@@ -12,14 +14,8 @@ import {
   roundsOfNode,
   sidesOfSplits,
   variedRounds,
-} from "../../../../core/search/scripts/rounds.ts";
-import {
-  type CrashPoint,
-  type Occasion,
-  ScriptWriter,
-  type Style,
-} from "../../../../core/search/scripts/writer.ts";
-import { nodeNames } from "../../../../core/services.ts";
+} from "../../../search/scripts/rounds.ts";
+import { type CrashPoint, type Occasion, ScriptWriter, type Style } from "../../../search/scripts/writer.ts";
 import { type ScriptObservation, withEffect } from "./trial.ts";
 
 /** The kinds of case, in their order. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { expect, it, onTestFinished } from "vitest";
 import { defineSystem } from "../../../../systems/define.ts";
-import { root } from "../../../docs/testing/pages.ts";
+import { root } from "../../../../tests/docs/testing/pages.ts";
 import { projectOf } from "../../../project/config.ts";
 import { explorerOf } from "../source.ts";
 

@@ -3,7 +3,7 @@ import { fields } from "../../../../core/history/fault-spans.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import type { Step } from "../../../../core/script/steps.ts";
-import { LOAD_RATE, underWorkload } from "../../../../core/search/scripts/operations.ts";
+import { LOAD_RATE, underWorkload } from "../../../search/scripts/operations.ts";
 import type { Space } from "../../hunt/space.ts";
 import type { Pending, Subject } from "./cases.ts";
 import type { Tolerance } from "./tolerance.ts";

@@ -2,7 +2,7 @@
 import type { PlanInput } from "../../../../core/plan.ts";
 import { hashLabel, seededRandom } from "../../../../core/runtime/random.ts";
 import type { Omission } from "../../../../core/scope.ts";
-import { type Stallable, type StallScenario, StallWriter } from "../../../../core/search/scripts/stalls.ts";
+import { type Stallable, type StallScenario, StallWriter } from "../../../search/scripts/stalls.ts";
 import { amount, MORE_TIME, ONLY_SMALL_CASES, omitted, RUN_A_HUNT } from "../../scope.ts";
 import { type Pending, RANKS } from "./cases.ts";
 import { SEEDS } from "./plans.ts";

@@ -6,12 +6,13 @@
  * long as a failover has taken, and then go on. They do not wait at all while a node is away that the store cannot do
  * without, such as a controller or the only owner of a shard.
  */
+
+import { nodeNames } from "../../../../core/plan/services.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Step } from "../../../../core/script/steps.ts";
-import { plainRounds, type Round } from "../../../../core/search/scripts/rounds.ts";
-import { ScriptWriter, type Style } from "../../../../core/search/scripts/writer.ts";
-import { nodeNames } from "../../../../core/services.ts";
 import type { SystemDefinition } from "../../../../systems/define.ts";
+import { plainRounds, type Round } from "../../../search/scripts/rounds.ts";
+import { ScriptWriter, type Style } from "../../../search/scripts/writer.ts";
 import { type Pending, RANKS, type Subject } from "./cases.ts";
 import type { ScriptObservation } from "./trial.ts";
 

@@ -1,7 +1,7 @@
 /** One small script: a plan in, JSON out. */
 
 import { z } from "zod";
-import { onlyWatching } from "../../../../core/activity.ts";
+import { onlyWatching } from "../../../../core/cluster/activity.ts";
 import type { SystemCall } from "../../../../core/cluster.ts";
 import { fields } from "../../../../core/history/fault-spans.ts";
 import { NEMESIS, type Op } from "../../../../core/history/op.ts";

@@ -1,5 +1,5 @@
 /** Outlasts the timers, leases and retries that the simulator has seen in the programs, and breaks their watches. */
-import { type Clocks, NO_WAIT } from "../../../../core/search/waits.ts";
+import { type Clocks, NO_WAIT } from "../../../../core/cluster/waits.ts";
 import type { Hunter } from "../hunter.ts";
 import { drawOutlasting, type IsAllowed, mayOutlast, type Outlasting } from "./outlasting.ts";
 import type { Strategy } from "./strategy.ts";

@@ -1,9 +1,10 @@
 /** The trials of a system with leaders: which fault hits whom, and how long a failover takes. */
+
+import { WAITS } from "../../../../core/cluster/waits.ts";
 import type { ClusterEvent } from "../../../../core/cluster.ts";
 import { type FaultSpan, FOUND_LEADING, faultSpans } from "../../../../core/history/fault-spans.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { isInferred } from "../../../../core/runner/store/leaders.ts";
-import { WAITS } from "../../../../core/search/waits.ts";
 import { leadersOf } from "../../../../reports/explain/leadership.ts";
 import type { SystemDefinition } from "../../../../systems/define.ts";
 import { builtins } from "../../../registry.ts";

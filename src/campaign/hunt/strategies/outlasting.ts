@@ -1,8 +1,9 @@
 /** Trials with one kind of fault, which outlasts a clock or a failover of the programs, or breaks their watches. */
+
+import { type Clocks, NO_WAIT } from "../../../../core/cluster/waits.ts";
 import type { Fault } from "../../../../core/fault.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
-import { type Clocks, NO_WAIT } from "../../../../core/search/waits.ts";
 import { namesLeaders } from "../../../../nemesis/network/partition.ts";
 import { WeightedChooser } from "../chooser.ts";
 import { type Draft, SEEDS } from "../draft.ts";

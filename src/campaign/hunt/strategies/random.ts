@@ -1,7 +1,8 @@
 /** The ordinary trials: all that other strategies have left open is drawn by weight. */
+
+import { SLOW_FAULTS } from "../../../../core/cluster/waits.ts";
 import type { Fault } from "../../../../core/fault.ts";
 import { FAULTS_PER_ROUND } from "../../../../core/runner/load.ts";
-import { SLOW_FAULTS } from "../../../../core/search/waits.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { type Preferences, WeightedChooser } from "../chooser.ts";
 import { SEEDS, type Size } from "../draft.ts";

@@ -7,10 +7,11 @@
  * asked that other node. A rejected request got an error that the system also gives without any fault, such as a
  * conflict. That error is a response, and counts with the time that it took.
  */
-import { isResponse } from "../../../../core/error-kinds.ts";
+
 import { groupBy } from "../../../../core/history/group.ts";
 import type { Operation } from "../../../../core/history/history.ts";
 import type { Nanos } from "../../../../core/history/op.ts";
+import { isResponse } from "../../../../core/result/error-kinds.ts";
 import { type Arrivals, hasTimedOut } from "../../../../core/runner/arrivals.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 

@@ -6,13 +6,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { split } from "shlex";
 import { afterAll, expect, it } from "vitest";
-import { faultline, started } from "../../../compatibility/testing/command-line.ts";
+import { faultline, started } from "../../../../tests/compatibility/testing/command-line.ts";
 import { init } from "../../../project/testing/folder.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-hunt-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 const call = (line: string, env = {}) => faultline(split(line), home, undefined, env);
-const COUNTER = fileURLToPath(new URL("../../../docs/testing/counter.cjs", import.meta.url));
+const COUNTER = fileURLToPath(new URL("../../../../tests/docs/testing/counter.cjs", import.meta.url));
 
 it("finds a bug of a user's system, with a line that repeats it, and shrinks it", async () => {
   await init(home, "simulated");

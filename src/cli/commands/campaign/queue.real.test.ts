@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { blocks, read } from "../../../../tests/docs/testing/pages.ts";
 import { freePort, RedisServer } from "../../../campaign/executor/queue/testing/redis-server.ts";
-import { blocks, read } from "../../../docs/testing/pages.ts";
 import { background } from "../../testing/background-command.ts";
 import { smallSuite, suiteOutputs } from "../../testing/suite-outputs.ts";
 

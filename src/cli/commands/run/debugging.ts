@@ -3,7 +3,7 @@
 import { relative } from "node:path";
 import { stderr } from "node:process";
 import { type Command, Option } from "commander";
-import type { Coverage } from "../../../../core/coverage.ts";
+import type { Coverage } from "../../../../core/cluster/coverage.ts";
 import type { RunResult } from "../../../../core/result.ts";
 import { at } from "../../../../reports/html/format.ts";
 import { type InspectFlags, inspectionOf, PORT } from "../../../flags/inspect.ts";

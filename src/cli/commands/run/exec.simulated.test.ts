@@ -1,6 +1,6 @@
-/** `replay --exec` on each kind of node. src/verdicts/etcd-accounts.simulated.test.ts has etcd and a Go service. */
+/** `replay --exec` on each kind of node. tests/verdicts/etcd-accounts.simulated.test.ts has etcd and a Go service. */
 import { beforeAll, expect, it } from "vitest";
-import { type Project, projectsOf } from "../../../verdicts/testing/cases.ts";
+import { type Project, projectsOf } from "../../../../tests/verdicts/testing/cases.ts";
 import { NODE } from "../../testing/command-line.ts";
 
 const open = projectsOf("exec");

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { bounds, rate } from "../../../../core/shrink/futures.ts";
+import { bounds, rate } from "../../../../core/result/futures.ts";
 import { describeRise } from "../../../../reports/explain/cause.ts";
 import { timeBudget } from "../../../flags/limits.ts";
 import { exploreAndStore, type StoredFutures } from "../../../run/futures.ts";

@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { failuresOf } from "../../../../core/result/failure.ts";
 import { exitCode } from "../../../../core/result.ts";
-import { failuresOf } from "../../../../core/shrink/failure.ts";
 import { extracted } from "../../../../reports/html/html.ts";
-import { faultline } from "../../../compatibility/testing/command-line.ts";
+import { faultline } from "../../../../tests/compatibility/testing/command-line.ts";
 import { challenges, example, runLine } from "../../testing/maelstrom.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-maelstrom-"));

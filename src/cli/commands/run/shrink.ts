@@ -7,7 +7,6 @@ import { Command, Option } from "commander";
 import pc from "picocolors";
 import type { Plan, PlanInput } from "../../../../core/plan.ts";
 import { exitCode } from "../../../../core/result.ts";
-import { callsOf } from "../../../../core/shrink/shrinking.ts";
 import { describeCause } from "../../../../reports/explain/cause.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { ranked, scriptBlocks } from "../../../campaign/output/half-screen.ts";
@@ -28,6 +27,7 @@ import {
   usualShrinkBudget,
 } from "../../../run/shrunk-run.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
+import { callsOf } from "../../../search/shrink/shrinking.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { fromHere } from "../../../store/local-paths.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";

@@ -1,12 +1,12 @@
 /** A run of a built-in workload on the cluster: without faults, with a short load, and within the scratch keys. */
 import { RealRuntime } from "../../../../cluster/real/runtime.ts";
 import { Budget, type Validity } from "../../../../core/checker.ts";
-import { checkAll } from "../../../../core/compose.ts";
 import type { Source } from "../../../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../../../core/generator/generator.ts";
 import { clients } from "../../../../core/generator/threads.ts";
 import { History } from "../../../../core/history/history.ts";
 import type { Json, Op, Signature } from "../../../../core/history/op.ts";
+import { checkAll } from "../../../../core/result/compose.ts";
 import { Driver } from "../../../../core/runner/driver.ts";
 import { overallVerdict } from "../../../../core/runner/overall-verdict.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";

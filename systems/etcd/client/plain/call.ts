@@ -1,6 +1,6 @@
 /** One gRPC call: its messages on a stream, its deadline and its status. */
-import { encodeFields, type Field } from "../../../../core/http2/hpack.ts";
-import { Framer } from "../../../../core/wire/framer.ts";
+import { encodeFields, type Field } from "../../../../protocols/http2/hpack.ts";
+import { Framer } from "../../../../protocols/wire/framer.ts";
 import { STATUS_NUMBERS } from "../../protocol/status.ts";
 import type { Status } from "../channel.ts";
 import { WAITING } from "../failure.ts";

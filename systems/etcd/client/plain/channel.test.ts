@@ -12,8 +12,8 @@ import {
   PREFACE,
   Setting,
   words,
-} from "../../../../core/http2/frames.ts";
-import { encodeFields, type Field, HeaderDecoder } from "../../../../core/http2/hpack.ts";
+} from "../../../../protocols/http2/frames.ts";
+import { encodeFields, type Field, HeaderDecoder } from "../../../../protocols/http2/hpack.ts";
 import { CONNECTION_LOST, CONNECTION_REFUSED, DEADLINE_EXCEEDED, NOT_SENT } from "../../errors.ts";
 import { type Channel, openChannel, type Status } from "../channel.ts";
 import { failureOf } from "../failure.ts";

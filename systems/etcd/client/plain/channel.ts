@@ -5,8 +5,8 @@
 import { EventEmitter } from "node:events";
 import { Readable } from "node:stream";
 import type { Metadata } from "@grpc/grpc-js";
-import { encodeFields, type Field } from "../../../../core/http2/hpack.ts";
 import { noteSetting } from "../../../../core/secrets/secrets.ts";
+import { encodeFields, type Field } from "../../../../protocols/http2/hpack.ts";
 import { STATUS_NUMBERS } from "../../protocol/status.ts";
 import type { CallHandle, CallOptions, CallStream, Channel, Status } from "../channel.ts";
 import { NOBODY } from "../failure.ts";

@@ -18,8 +18,8 @@ import {
   Setting,
   unpadded,
   words,
-} from "../../../../core/http2/frames.ts";
-import { type Field, HeaderDecoder, TABLE_BYTES } from "../../../../core/http2/hpack.ts";
+} from "../../../../protocols/http2/frames.ts";
+import { type Field, HeaderDecoder, TABLE_BYTES } from "../../../../protocols/http2/hpack.ts";
 
 const NOTHING = Buffer.alloc(0);
 const SETTINGS = Buffer.concat([Buffer.of(0, Setting.initialWindowSize), words(INITIAL_WINDOW)]);

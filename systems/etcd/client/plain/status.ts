@@ -1,7 +1,7 @@
 /** How a call has ended, in the words of grpc-js. */
 import { unlessThrown } from "../../../../core/attempt.ts";
-import { ErrorCode } from "../../../../core/http2/frames.ts";
-import type { Field } from "../../../../core/http2/hpack.ts";
+import { ErrorCode } from "../../../../protocols/http2/frames.ts";
+import type { Field } from "../../../../protocols/http2/hpack.ts";
 import { STATUS_NUMBERS } from "../../protocol/status.ts";
 import type { Status } from "../channel.ts";
 import { LOST } from "../failure.ts";

@@ -12,8 +12,8 @@ import {
   MAX_WINDOW,
   PREFACE,
   Setting,
-} from "../../../../core/http2/frames.ts";
-import { encodeFields, type Field } from "../../../../core/http2/hpack.ts";
+} from "../../../../protocols/http2/frames.ts";
+import { encodeFields, type Field } from "../../../../protocols/http2/hpack.ts";
 import { Connection } from "./connection.ts";
 import type { Stream } from "./stream.ts";
 

@@ -18,8 +18,8 @@ import {
   PREFACE,
   Setting,
   unpadded,
-} from "../../../../core/http2/frames.ts";
-import { type Field, HeaderDecoder, TABLE_BYTES } from "../../../../core/http2/hpack.ts";
+} from "../../../../protocols/http2/frames.ts";
+import { type Field, HeaderDecoder, TABLE_BYTES } from "../../../../protocols/http2/hpack.ts";
 import { areTrailers, isRequest } from "./message.ts";
 import { Stream, type StreamHost } from "./stream.ts";
 

@@ -1,5 +1,5 @@
 /** Which header fields make a request (RFC 9113, sections 8.2 and 8.3). Whatever does not is malformed as a whole. */
-import type { Field } from "../../../../core/http2/hpack.ts";
+import type { Field } from "../../../../protocols/http2/hpack.ts";
 
 /** A token of HTTP's (RFC 9110, section 5.6.2), in lower case. */
 const NAME = /^[!#$%&'*+\-.^_`|~0-9a-z]+$/;

@@ -1,5 +1,5 @@
 /** One stream of an HTTP/2 connection: a request that comes, and a response that leaves as far as there is room. */
-import { ErrorCode, MAX_WINDOW } from "../../../../core/http2/frames.ts";
+import { ErrorCode, MAX_WINDOW } from "../../../../protocols/http2/frames.ts";
 
 /** What a stream needs of its connection. */
 export interface StreamHost {

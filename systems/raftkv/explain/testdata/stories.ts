@@ -1,4 +1,4 @@
-import type { FinishedRun } from "../../../../core/finished-run.ts";
+import type { FinishedRun } from "../../../../core/result/finished-run.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { run } from "../../../../core/runner/run.ts";
 import { assemble } from "../../../../src/run/assemble.ts";

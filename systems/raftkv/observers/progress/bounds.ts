@@ -5,8 +5,8 @@
 
 import { USUAL_SYNC } from "../../../../cluster/simulator/files/disk.ts";
 import type { Nanos } from "../../../../core/history/op.ts";
+import { longestRoundTripMs } from "../../../../core/plan/regions.ts";
 import type { Plan } from "../../../../core/plan.ts";
-import { longestRoundTripMs } from "../../../../core/regions.ts";
 import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
 import type { Store } from "../../kv/store.ts";
 import type { RaftKvOptions } from "../../options.ts";

@@ -1,7 +1,7 @@
 /** Opening what is no ordinary file: random devices, pipes by a name, and substitutes. */
 import fs from "node:fs";
 import { posix } from "node:path";
-import { SDK_FILE } from "../../../../../core/assertions/antithesis.ts";
+import { SDK_FILE } from "../../../../../core/result/assertions/antithesis.ts";
 import { targetOf } from "../../../../files.ts";
 import { AT_FDCWD, E, ERESTARTSYS, O_CLOEXEC, O_NONBLOCK } from "../abi.ts";
 import { pathAt, statOf } from "../disk/paths.ts";

@@ -4,7 +4,7 @@
  * numbers have no seed. The guest verifies the program's certificates; nobody verifies the handshake's signatures.
  */
 import type { KeyObject } from "node:crypto";
-import type { Side } from "../../../../../core/wire/parser.ts";
+import type { Side } from "../../../../../protocols/wire/parser.ts";
 import { certificateInPem } from "../../../../services/tls/der.ts";
 import type { Translator } from "../../../network/stream.ts";
 import { certificateOf } from "../context.ts";

@@ -1,6 +1,6 @@
 /** The cipher suites, the derivation of their keys, and the protection of records (RFC 8446, 5246 and 5288). */
 import { type CipherGCMTypes, createCipheriv, createDecipheriv, createHash, createHmac } from "node:crypto";
-import type { Side } from "../../../../../core/wire/parser.ts";
+import type { Side } from "../../../../../protocols/wire/parser.ts";
 import { TLS_1_2, TLS_1_3 } from "../messages.ts";
 import { RecordType, type TlsRecord } from "../records.ts";
 import { uint16, vector } from "./encoding.ts";

@@ -1,6 +1,6 @@
 /** What the scripts of a search have reached, what that says of the store, and what is missing. */
 
-import { LOG_LINE } from "../../../../../core/activity.ts";
+import { LOG_LINE } from "../../../../../core/cluster/activity.ts";
 import { hitsOf } from "../../../../../core/result.ts";
 import type { Omission } from "../../../../../core/scope.ts";
 import type { Step } from "../../../../../core/script/steps.ts";

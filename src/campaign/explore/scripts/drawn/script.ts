@@ -5,7 +5,7 @@
 import type { Random } from "../../../../../core/runtime/random.ts";
 import { SETTLING_SECONDS } from "../../../../../core/script/damage.ts";
 import type { Step } from "../../../../../core/script/steps.ts";
-import { withAnyNodes, withoutRoles } from "../../../../../core/search/scripts/roles.ts";
+import { withAnyNodes, withoutRoles } from "../../../../search/scripts/roles.ts";
 import { MOVES, type MoveKind, makeMoves } from "./moves.ts";
 import { type Side, servedWritesIn, strandedWrites } from "./sizes.ts";
 import { KEYS, type Knowledge, Sketch } from "./sketch.ts";

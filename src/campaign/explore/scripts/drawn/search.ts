@@ -1,11 +1,11 @@
 /** Chooses the next drawn script: a recovery, one that aims at a rare situation or repeats one, or a new one. */
-import { LOG_LINE } from "../../../../../core/activity.ts";
+import { LOG_LINE } from "../../../../../core/cluster/activity.ts";
+import { settingsOf } from "../../../../../core/plan/hints.ts";
 import { NetworkOptions, type PlanInput } from "../../../../../core/plan.ts";
 import { type Random, seededRandom } from "../../../../../core/runtime/random.ts";
 import type { Omission } from "../../../../../core/scope.ts";
-import { settingsOf } from "../../../../../core/search/hints.ts";
-import { drawOptions } from "../../../../../core/search/swarm.ts";
 import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
+import { drawOptions } from "../../../../../systems/swarm.ts";
 import type { Space } from "../../../hunt/space.ts";
 import { type Pending, RANKS, type Subject } from "../cases.ts";
 import type { Job } from "../explorer.ts";

@@ -1,5 +1,5 @@
 /** A situation is something that a node did, as seen from outside, together with the state that the script had put it in. */
-import { LOG_LINE } from "../../../../../core/activity.ts";
+import { LOG_LINE } from "../../../../../core/cluster/activity.ts";
 import type { ClusterEvent, SystemCall } from "../../../../../core/cluster.ts";
 import { fields, strings } from "../../../../../core/history/fault-spans.ts";
 import { groupBy } from "../../../../../core/history/group.ts";

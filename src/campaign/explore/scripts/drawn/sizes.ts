@@ -1,6 +1,6 @@
 /** Numbers of writes that follow from a store's own thresholds, and the share of a search that large numbers may take. */
 import type { Step } from "../../../../../core/script/steps.ts";
-import { SURPLUS_WRITES } from "../../../../../core/search/scripts/writer.ts";
+import { SURPLUS_WRITES } from "../../../../search/scripts/writer.ts";
 
 export type Side = "below" | "at" | "above";
 

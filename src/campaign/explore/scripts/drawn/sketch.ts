@@ -4,7 +4,7 @@ import type { SystemCall } from "../../../../../core/cluster.ts";
 import type { Fields } from "../../../../../core/history/fault-spans.ts";
 import type { Random } from "../../../../../core/runtime/random.ts";
 import type { Step } from "../../../../../core/script/steps.ts";
-import type { Style } from "../../../../../core/search/scripts/writer.ts";
+import type { Style } from "../../../../search/scripts/writer.ts";
 import type { Threshold } from "./sizes.ts";
 
 /** What a search knows of a store when it draws a script. */

@@ -1,0 +1,74 @@
+/** The calls and connections between nodes, as faults see them while they happen. */
+import type { Nanos, NodeId } from "../../history/op.ts";
+import type { Decoded } from "./decoded.ts";
+
+/** The TCP traffic between nodes. */
+export interface Traffic {
+  /** Calls `listener` within each write that completes a request. The function returned ends it. */
+  subscribe(listener: (call: WireCall) => void): () => void;
+  /** Like `subscribe`, for the requests of clients. */
+  subscribeToClients(listener: (call: WireCall) => void): () => void;
+  /** The open connections that have carried bytes, oldest first. */
+  connections(): readonly WireConnection[];
+  /**
+   * Gives the names of a node a new address. Returns the nodes that had looked one up: their connections to it are
+   * reset, and the old address refuses them.
+   */
+  move(node: NodeId): readonly NodeId[];
+}
+
+/** A request or a reply that has been sent, and has not arrived yet. */
+export interface WireMessage {
+  readonly text: string;
+  /** Its bytes that are still on the way. */
+  readonly bytes: Uint8Array;
+  /** Resets the connection in its place. */
+  lose(): void;
+  /** Holds it back, and all that follows it. The function returned releases it. */
+  hold(): () => void;
+  /** Delivers it in two pieces, the first of so many bytes. */
+  split(byte: number): void;
+  /** Closes the connection cleanly after so many of its bytes, which may be none. */
+  cut(byte: number): void;
+}
+
+/** The reply to a {@link WireCall}. */
+export interface WireReply extends WireMessage {
+  readonly isError: boolean;
+}
+
+/** A request. In a protocol that is not understood ("tcp"), it is the first write of each of the caller's turns. */
+export interface WireCall extends WireMessage {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly protocol: Decoded["protocol"] | "tcp";
+  /** The request without its values. */
+  readonly operation: string;
+  /** Whether it only sets the connection up or keeps it alive. */
+  readonly isRoutine: boolean;
+  /** The errors that the real server could reply with, such as "503", "40001" or "OOM". */
+  readonly errors: readonly string[];
+  /**
+   * Replies with one of `errors`. The request is not applied, and its transaction is aborted, unless the error's name
+   * ends in "-applied". `took` is called if the error is really sent, with whether the server has applied the request.
+   */
+  fail(error: string, took?: (isApplied: boolean) => void): void;
+  /** Calls `listener` within the write that completes the first reply. */
+  onReply(listener: (reply: WireReply) => void): void;
+}
+
+/** An open connection that `from` has dialled. */
+export interface WireConnection {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly protocol: WireCall["protocol"];
+  /** How long it has carried nothing, not even a keepalive probe of either end. */
+  readonly idle: Nanos;
+  readonly isDemoted: boolean;
+  /** Lets nothing through, in silence. After the function returned is called, an end that sends gets a reset. */
+  drop(): () => void;
+  /** Makes the server act as a standby on this connection. Returns false if its protocol has no such state. */
+  demote(): boolean;
+  /** Resets both ends. */
+  reset(): void;
+}

@@ -1,0 +1,31 @@
+/** A stored run, as reports and comparisons read it. */
+import type { FileOperation } from "../cluster/call-site.ts";
+import type { ClusterEvent } from "../cluster.ts";
+import type { History } from "../history/history.ts";
+import type { NodeId } from "../history/op.ts";
+import type { Plan } from "../plan.ts";
+import type { MessageRecord, RunResult } from "../result.ts";
+
+/** Everything a report needs to know about a run. */
+export interface FinishedRun {
+  readonly plan: Plan;
+  readonly history: History;
+  /** Whether the journal ends in the middle of a line, because Faultline was killed. */
+  readonly torn: boolean;
+  readonly trace: readonly ClusterEvent[];
+  readonly messages: readonly MessageRecord[];
+  /** The file operations of guests in a failed run, oldest first. A long run keeps only its last ones. */
+  readonly files?: readonly FileOperation[];
+  /** The log lines of the nodes, oldest first; undefined for simulated nodes. */
+  readonly logs?: readonly { readonly node: NodeId; readonly lines: Iterable<LogLine> }[];
+  /** Undefined if Faultline was killed before the verdict. */
+  readonly result: RunResult | undefined;
+  /** Parts that are empty here because they were too large to read. */
+  readonly omitted?: readonly ("trace" | "messages")[];
+}
+
+export interface LogLine {
+  /** The time on the node's own clock, in milliseconds since 1970. */
+  readonly wall: number;
+  readonly text: string;
+}

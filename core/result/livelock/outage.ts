@@ -1,0 +1,70 @@
+/** The period in which a store failed to serve or to catch up, and what the history says about its circumstances. */
+import { familyOf, type Verdict } from "../../checker.ts";
+import { faultSpans, fields, strings } from "../../history/fault-spans.ts";
+import type { History } from "../../history/history.ts";
+import { AWAIT_MAJORITY } from "../../history/minority.ts";
+import type { Nanos, NodeId } from "../../history/op.ts";
+import { SECOND } from "../../runtime/runtime.ts";
+
+export interface Outage {
+  readonly from: Nanos;
+  readonly until: Nanos;
+  /** The nodes that a fault kept down or apart. Whatever they repeat, the fault explains it. */
+  readonly away: readonly NodeId[];
+  /** How many operations the clients invoked meanwhile. */
+  readonly requests: number;
+  /** The beginnings of the first seconds in which the cluster served, before the outage. */
+  readonly healthy: readonly Nanos[];
+}
+
+const FAMILIES: readonly string[] = ["liveness", "availability"];
+/** A shorter period does not tell a loop from a failover. */
+const SHORTEST: Nanos = 2 * SECOND;
+/** How far a violation reaches back if its proof is a single moment. */
+const USUAL: Nanos = 30 * SECOND;
+const HEALTHY_SECONDS = 5;
+
+/** One for the first such violation of each checker. `end` is the time at which the run ended. */
+export function outagesIn(
+  verdicts: readonly Verdict[],
+  history: History,
+  nodes: readonly NodeId[],
+  end: Nanos,
+): Outage[] {
+  return verdicts.flatMap(({ validity, anomalies }) => {
+    const anomaly = anomalies.find(({ guarantee }) => FAMILIES.includes(familyOf(guarantee)));
+    if (validity !== "invalid" || anomaly === undefined) return [];
+    const times = anomaly.witness.flatMap((index) => history.events[index]?.time ?? []);
+    const until = times.length > 1 ? Math.max(...times) : (anomaly.time ?? end);
+    const from = times.length > 1 ? Math.min(...times) : Math.max(0, until - USUAL);
+    if (until - from < SHORTEST) return [];
+    const { client } = history;
+    const served = client.flatMap(({ type, completeTime }) =>
+      type === "ok" && completeTime < from ? Math.floor(completeTime / SECOND) * SECOND : [],
+    );
+    return {
+      from,
+      until,
+      away: awayAt((from + until) / 2, history, nodes),
+      requests: client.filter(({ invokeTime, completeTime }) => invokeTime < until && completeTime > from)
+        .length,
+      healthy: [...new Set(served)].sort((a, b) => a - b).slice(0, HEALTHY_SECONDS),
+    };
+  });
+}
+
+function awayAt(time: Nanos, history: History, nodes: readonly NodeId[]): readonly NodeId[] {
+  const last = history.nemesis.findLast((event) => event.time <= time);
+  if (last?.f === "heal-all") return [];
+  if (last?.f === AWAIT_MAJORITY) return strings(fields(last.value).away);
+  if (last?.f === "heal-core") {
+    const done = history.nemesis.find(({ index, type }) => index >= last.index && type !== "invoke");
+    return nodes.filter((node) => !strings(fields(done?.value ?? null).core).includes(node));
+  }
+  const spans = faultSpans(history).filter(({ from, until }) => from <= time && time <= until);
+  const cutFrom = (node: NodeId): number =>
+    nodes.filter((peer) => spans.some(({ cut }) => cut.some(([a, b]) => a === node && b === peer))).length;
+  return nodes.filter(
+    (node) => spans.some((span) => span.nodes.includes(node)) || 2 * cutFrom(node) >= nodes.length,
+  );
+}

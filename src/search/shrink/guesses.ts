@@ -1,0 +1,60 @@
+/** The shrinker's first guesses: small scripts by roles in place of the failing run. */
+import type { Plan } from "../../../core/plan.ts";
+import { type Failure, isSeen } from "../../../core/result/failure.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { lastStageFault } from "./ending.ts";
+import type { Found, Shrinking } from "./shrinking.ts";
+import { failoverScripts, longScripts, type StoreStyle, smallScripts } from "./small-scripts.ts";
+
+/** The share of the budget after which no guess is tried. */
+const GUESSED = 0.6;
+/** How many seeds each guess gets, unless runs are costly. */
+const CHEAP_SEEDS = 3;
+/** If the run had so many writes, further guesses have as many. */
+const LONG_WRITES = { least: 4, most: 500 };
+/** What a script reports of the outage that the last stage has found. */
+const NO_FAILOVER: Failure = { checker: "conditions", anomaly: "no failover" };
+
+/** The guesses for a plan, the likeliest first. They also have the fault of the last stage, if its `run` failed there. */
+export function guessesFor(plan: Plan, given: StoreStyle, run?: Run): Plan[] {
+  const successesOf = (name: string | undefined): number =>
+    run?.history.client.filter(({ f, type }) => f === name && type === "ok").length ?? 0;
+  const { operations } = given;
+  // The client may lack a function that the run has not called.
+  const further = operations?.further.filter((f) => successesOf(f) > 0) ?? [];
+  const style = { ...given, operations: operations && { ...operations, further } };
+  const last = run && lastStageFault(run);
+  if (last === undefined) {
+    const writes = successesOf(operations?.single?.write);
+    const isLong = writes >= LONG_WRITES.least && writes <= LONG_WRITES.most;
+    return [
+      ...smallScripts(plan, style),
+      ...failoverScripts(plan, style),
+      ...(isLong ? longScripts(plan, writes, style) : []),
+    ];
+  }
+  // A plan that allows that stage lets it take any one node away, for as long as it needs.
+  const { maxFaultDuration: _, ...unlimited } = plan;
+  const alone = smallScripts({ ...unlimited, target: "one", faults: [last] }, style);
+  return [
+    ...alone.map(({ target: __, ...each }) => each),
+    ...failoverScripts({ ...plan, faults: [...plan.faults, last] }, style),
+  ];
+}
+
+/**
+ * The first guess that shows a failure of the given run. One broken rule does not stand for another here, since a guess
+ * has nothing else in common with that run.
+ */
+export async function firstFailingGuess(shrinking: Shrinking): Promise<Found | undefined> {
+  const { best, all, options } = shrinking;
+  shrinking.allowed = GUESSED;
+  const wanted = all.filter(({ checker }) => isSeen(checker) || !isSeen(best.failure.checker));
+  if (lastStageFault(best.run) && best.failure.anomaly === NO_FAILOVER.anomaly) wanted.push(NO_FAILOVER);
+  for (const guess of options.guesses ?? [])
+    for (let i = 0; i < (options.costly === true ? 1 : CHEAP_SEEDS); i++) {
+      const found = await shrinking.fail({ ...guess, seed: guess.seed + i }, wanted);
+      if (found !== undefined && wanted.includes(found.failure)) return found;
+    }
+  return undefined;
+}

@@ -1,0 +1,114 @@
+/**
+ * Shrinks a failure of a real cluster, whose runs do not repeat, by running smaller plans: fewer kinds of faults, nodes
+ * and seconds. The result is run again a few times, and how often it fails is the evidence.
+ */
+
+import { withFewerNodes } from "../../../core/plan/regions.ts";
+import { withReplicas } from "../../../core/plan/services.ts";
+import type { Plan } from "../../../core/plan.ts";
+import type { Cause, Tally } from "../../../core/result/cause.ts";
+import type { Failure } from "../../../core/result/failure.ts";
+import { FEWEST } from "../../../core/result/futures.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { ddmin } from "./ddmin.ts";
+import { provedAt } from "./futures.ts";
+import { counting, evidenceOf, injectedIn, NO_RUNS, withoutFault } from "./needed-faults.ts";
+
+export interface RerunOptions {
+  /** Runs a plan, and resolves to whether it failed in the same way. Rejects with UsageError if it cannot be run. */
+  readonly fails: (plan: Plan) => Promise<boolean>;
+  /** The seconds of real time since the start, and the budget for them. */
+  readonly elapsed: () => number;
+  readonly budget: number;
+}
+
+/** How often a smaller plan is run before it is accepted or rejected. */
+const TRIES = 2;
+/** A run lasts this many times as long as it took to prove the failure. */
+const SLACK = 1.25;
+
+/** `run` is that of `plan`, and shows `failure`. */
+export async function shrinkByRerunning(
+  plan: Plan,
+  run: Pick<Run, "history" | "result">,
+  failure: Failure,
+  options: RerunOptions,
+): Promise<{ readonly plan: Plan; readonly cause: Cause }> {
+  const reruns = new Reruns(plan, options);
+  const lasting = (duration: number): Promise<boolean> =>
+    plan.script === undefined && duration < reruns.best.duration
+      ? reruns.accept({ ...reruns.best, duration }, "always")
+      : Promise.resolve(false);
+  // Shorter runs make all later steps cheaper.
+  await lasting(Math.ceil(provedAt(run, failure) * SLACK + 1));
+  const kinds = plan.script === undefined ? plan.faults : injectedIn(plan, run.result);
+  const having = (kept: readonly string[]): Plan =>
+    kinds.filter((kind) => !kept.includes(kind)).reduce(withoutFault, reruns.best);
+  const left = await ddmin(kinds, (kept) => reruns.accept(having(kept), "once"));
+  for (const nodes of [3, 1]) await reruns.accept(withFewerNodes(reruns.best, nodes), "always");
+  for (const [service, { replicas = 1 }] of Object.entries(plan.services ?? {}))
+    if (replicas > 1) await reruns.accept(withReplicas(reruns.best, service, 1), "always");
+  while (await lasting(Math.ceil(reruns.best.duration / 2)));
+  const repeated = await reruns.tally(reruns.best);
+  const faults = [];
+  for (const kind of left)
+    faults.push(evidenceOf(kind, repeated, await reruns.tally(withoutFault(reruns.best, kind))));
+  const removed = kinds.filter((kind) => !left.includes(kind));
+  return { plan: reruns.best, cause: { failure, faults, removed, repeated } };
+}
+
+class Reruns {
+  best: Plan;
+  readonly #options: RerunOptions;
+  /** Seconds that the last run took beyond its duration, to boot and to recover. */
+  #overhead = 0;
+  #runs = 0;
+
+  constructor(plan: Plan, options: RerunOptions) {
+    this.best = plan;
+    this.#options = options;
+  }
+
+  /**
+   * One failure proves that a fault is not needed. Fewer nodes or seconds have to fail each time, or the result would
+   * be a plan that rarely does.
+   */
+  async accept(plan: Plan, needs: "once" | "always"): Promise<boolean> {
+    if (plan === this.best) return false;
+    const reserve = Math.min(FEWEST * this.#cost(this.best), this.#options.budget / 2);
+    let fails: boolean | undefined;
+    try {
+      for (let i = 0; i < TRIES && (i === 0 || fails === (needs === "always")); i++)
+        fails = await this.#fails(plan, reserve);
+    } catch (error) {
+      // Some smaller plans cannot be run, such as a partition of one node.
+      if (error instanceof UsageError) return false;
+      throw error;
+    }
+    if (fails !== true) return false;
+    this.best = plan;
+    return true;
+  }
+
+  /** Counts the failures of new runs. The runs by which the plan was chosen would bias the result. */
+  async tally(plan: Plan): Promise<Tally> {
+    let tally = NO_RUNS;
+    for (let i = 0; i < FEWEST; i++) tally = counting(tally, await this.#fails(plan, 0));
+    return tally;
+  }
+
+  /** Undefined if the run would leave less than `reserve` seconds. The first run has the seed that failed. */
+  async #fails(plan: Plan, reserve: number): Promise<boolean | undefined> {
+    const { fails, elapsed, budget } = this.#options;
+    const before = elapsed();
+    if (before + this.#cost(plan) + reserve > budget) return undefined;
+    const hasFailed = await fails({ ...plan, seed: (plan.seed + this.#runs++) % Number.MAX_SAFE_INTEGER });
+    this.#overhead = elapsed() - before - plan.duration;
+    return hasFailed;
+  }
+
+  #cost({ duration }: Plan): number {
+    return duration + Math.max(0, this.#overhead);
+  }
+}

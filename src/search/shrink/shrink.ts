@@ -1,0 +1,109 @@
+/**
+ * Shrinks a failing simulated run to a small script by roles, if one fails. Otherwise it goes to a short run, to a simpler
+ * configuration (descend), to a script of its calls without the unneeded ones (ddmin), and at last to plainer values and
+ * roles. Every step is a run that was seen to fail with one of the signatures that the first run had.
+ */
+
+import { EXPECTATIONS } from "../../../core/history/step-calls.ts";
+import type { Plan } from "../../../core/plan.ts";
+import { type Failure, failuresOf, LIVENESS, shows } from "../../../core/result/failure.ts";
+import { joined, scriptOf, sizeOf } from "../../../core/script/recorded.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { thinSteps } from "./by-roles.ts";
+import { castInRoles } from "./casting.ts";
+import { endingFault } from "./ending.ts";
+import { finish } from "./finish.ts";
+import { firstFailingGuess } from "./guesses.ts";
+import { Rounds } from "./rounds.ts";
+import { callsOf, type Found, READABLE, Shrinking, type ShrinkOptions } from "./shrinking.ts";
+import { sizeOfSteps } from "./steps.ts";
+
+export type { ShrinkOptions };
+
+/** The result of {@link shrink}. */
+export interface Shrunk {
+  readonly plan: Plan;
+  readonly failure: Failure;
+  /** The size of the plan's run, even if the budget ended before the plan became a script. */
+  readonly size: ReturnType<typeof sizeOf>;
+  /** How many runs the search took. */
+  readonly runs: number;
+  /** True if the budget ended while calls were still being removed, so that a smaller plan may fail too. */
+  readonly isCutShort?: boolean | undefined;
+  /**
+   * A plan that failed in the same way, and whose script names nodes by their roles, such as the leader. Steps that the
+   * failure does not need are removed. This plan may be the same as `plan`.
+   */
+  readonly byRoles?: Plan | undefined;
+}
+
+/**
+ * Searches for the smallest plan that fails as `plan` does. It rejects with {@link UsageError} if `plan` does not fail.
+ *
+ * @example
+ * const deadline = Date.now() + 10_000;
+ * const smallest = await shrink(resolvePlan({ bug: "vote-twice" }), {
+ *   run: (plan) => run(assemble(plan), { record() {}, messages: false }),
+ *   spent: () => 1 - (deadline - Date.now()) / 10_000,
+ * });
+ */
+export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk> {
+  if (plan.exploredCase !== undefined)
+    throw new UsageError("the run is a case of exploring, and minimal as it is; open its report");
+  const first = await options.run(plan);
+  const failures = failuresOf(first.result);
+  const [failure] = failures;
+  if (failure === undefined) throw new UsageError("the run has no violation: there is nothing to shrink");
+  const sorted = plan.script === undefined ? plan : { ...plan, script: joined([plan.script]) };
+  const shrinking = new Shrinking(options, failures, { plan: sorted, run: first, failure });
+  const byRoles = await search(shrinking);
+  const { plan: smallest, failure: left, run } = shrinking.best;
+  const size = smallest.scriptSteps
+    ? {
+        ...sizeOfSteps(smallest.scriptSteps),
+        ...(smallest.scriptSteps.some(({ load }) => load) && { operations: run.history.client.length }),
+      }
+    : sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
+  const { runs, isCutShort } = shrinking;
+  return { plan: smallest, failure: left, size, runs: runs.count, isCutShort, byRoles };
+}
+
+/** Makes the best run of `shrinking` small. Resolves to a script by roles that fails too, if it has seen one. */
+async function search(shrinking: Shrinking): Promise<Plan | undefined> {
+  const { plan, options } = shrinking;
+  // Without a step, a correct system could miss a result that the script expects.
+  if (shrinking.best.run.result.verdicts.some(({ checker }) => checker === EXPECTATIONS))
+    return plan.scriptSteps && plan;
+  if (plan.scriptSteps !== undefined) {
+    await thinSteps(shrinking);
+    return shrinking.plan;
+  }
+  const isCheap = options.costly !== true;
+  if (plan.script === undefined) {
+    const rounds = new Rounds(shrinking);
+    const guess = await firstFailingGuess(shrinking);
+    // A finding is identified by the faults that it needs, so a short run without any is better than a guess with one.
+    if (guess && !(isCheap && guess.plan.faults.length > 0 && (await rounds.failsWithoutFaults())))
+      return thinned(shrinking, guess);
+    if (isCheap) await rounds.search();
+  }
+  const isReduced = isCheap && callsOf(shrinking.plan) <= READABLE;
+  await shrinking.controlled(() => finish(shrinking, plan.script ? "given" : isReduced ? "reduced" : "raw"));
+  const timed = shrinking.best;
+  const cast = await castInRoles(shrinking);
+  const byRoles = cast && (await thinned(shrinking, cast));
+  // Cheap runs get contrasts, which need fixed times. The calls of a register have few details to contrast.
+  if (isCheap && (plan.script !== undefined || plan.workload !== "register")) shrinking.best = timed;
+  return byRoles;
+}
+
+async function thinned(shrinking: Shrinking, byRoles: Found): Promise<Plan> {
+  shrinking.take(byRoles);
+  shrinking.failures = [byRoles.failure];
+  await thinSteps(shrinking);
+  const { run, failure } = shrinking.best;
+  // An outage after the fault at the end of a run gets another name once that fault is a step.
+  const isSpelled = LIVENESS.has(failure.checker) && endingFault(byRoles) !== undefined;
+  if (!isSpelled && !shows(run.result, byRoles.failure)) shrinking.take(byRoles);
+  return shrinking.plan;
+}

@@ -1,0 +1,55 @@
+/** The built command line, at work in a copy of what a release wrote. */
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { onTestFinished } from "vitest";
+import { V8_FLAGS } from "../../../src/cli/testing/main.ts";
+
+const MAIN = fileURLToPath(new URL("../../../dist/src/cli/main.js", import.meta.url));
+const { GITHUB_STEP_SUMMARY: _, ...inherited } = process.env;
+const env = { ...inherited, NO_COLOR: "1" };
+
+export interface Ended {
+  readonly status: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+export function faultline(
+  words: readonly string[],
+  cwd?: string,
+  main = MAIN,
+  added: NodeJS.ProcessEnv = {},
+): Promise<Ended> {
+  return new Promise((resolve) =>
+    execFile(
+      process.execPath,
+      [...V8_FLAGS, main, ...words],
+      { cwd, env: { ...env, ...added } },
+      (error, stdout, stderr) =>
+        resolve({ status: error === null ? 0 : Number(error.code ?? -1), stdout, stderr }),
+    ),
+  );
+}
+
+/** A server that ends with the test. */
+export function started(words: readonly string[], cwd: string, main = MAIN): ChildProcess {
+  const child = spawn(process.execPath, [main, ...words], { cwd, env, stdio: ["ignore", "pipe", "ignore"] });
+  const ended = once(child, "exit");
+  onTestFinished(async () => {
+    child.kill("SIGKILL");
+    await ended;
+  });
+  return child;
+}
+
+/** A scratch copy of what `release` wrote, which is removed after the test. */
+export function copyOf(release: string): string {
+  const home = mkdtempSync(join(tmpdir(), "faultline-compatibility-"));
+  cpSync(fileURLToPath(new URL(`../testdata/${release}`, import.meta.url)), home, { recursive: true });
+  onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+  return home;
+}

@@ -1,0 +1,100 @@
+/** Tables of the fields of plans, suites and studies. */
+import { z } from "zod";
+import { PlanFields, ScheduledFault, ScriptedCall } from "../../../../core/plan.ts";
+import { Step } from "../../../../core/script/steps.ts";
+import { Matrix, Suite } from "../../../../src/campaign/suite/suite.ts";
+import { metrics } from "../../../../src/campaign/tune/metrics.ts";
+import { networks } from "../../../../src/campaign/tune/networks.ts";
+import { Study } from "../../../../src/campaign/tune/study.ts";
+import { builtins } from "../../../../src/registry.ts";
+import { ScenarioFields } from "../../../../src/scenarios/scenario.ts";
+import { MaelstromOptions } from "../../../../systems/maelstrom/options.ts";
+import { patterns } from "../../../../systems/patterns/index.ts";
+import { Plan } from "../../../../systems/plan.ts";
+import { code, codes, type Parts, table } from "./markdown.ts";
+
+export type JsonSchema = z.core.JSONSchema.JSONSchema;
+
+/** What may be written for `schema`. The marks of the gate and zod's formats are no keywords of JSON Schema. */
+export function jsonSchemaOf(schema: z.core.$ZodType): JsonSchema {
+  const { $schema: _, ...json } = z.toJSONSchema(schema, {
+    io: "input",
+    target: "draft-7",
+    unrepresentable: "any",
+    override({ jsonSchema }) {
+      delete jsonSchema.inert;
+      delete jsonSchema.format;
+      if (jsonSchema.maximum === Number.MAX_SAFE_INTEGER) delete jsonSchema.maximum;
+    },
+  });
+  // The only references are to a recursive definition of any JSON value, which restricts nothing.
+  return JSON.parse(
+    JSON.stringify(json, (key, value) =>
+      ["$ref", "allOf", "definitions"].includes(key) ? undefined : value,
+    ),
+  );
+}
+
+export const propertiesOf = ({ properties = {} }: JsonSchema) =>
+  Object.entries(properties) as [string, JsonSchema][];
+
+/** The options of the built-in systems, by the name under which a plan has them. */
+export const systemOptions: readonly (readonly [name: string, options: z.ZodType])[] = [
+  ...builtins.systems
+    .filter((system) => !patterns.includes(system))
+    .map(({ name, options }) => [name, options as z.ZodType] as const),
+  ["maelstrom", MaelstromOptions],
+];
+
+/** The fields of groups are named by their paths. */
+function leaves(schema: JsonSchema, prefix = ""): [string, JsonSchema][] {
+  return propertiesOf(schema).flatMap(([name, field]) =>
+    field.properties === undefined ? [[prefix + name, field]] : leaves(field, `${prefix}${name}.`),
+  );
+}
+
+/** Throws if a field has no description. */
+export function fieldRow([name, { description, default: usual, enum: choices = [] }]: [
+  string,
+  JsonSchema,
+]): string[] {
+  if (description === undefined) throw new Error(`${name} needs a .describe()`);
+  const shown = typeof usual === "string" ? usual : (JSON.stringify(usual) ?? "");
+  const others = choices.filter((choice) => choice !== usual).map(String);
+  // Long lists, such as that of the consistency models, have a table of their own.
+  const choice = others.length === 0 || others.length > 8 ? "" : codes(others);
+  if (["", "{}", "[]"].includes(shown))
+    return [code(name), "", choice === "" ? description : `${description}: ${choice}`];
+  return [code(name), code(shown) + (choice === "" ? "" : ` (or ${choice})`), description];
+}
+
+const fields = (entries: [string, JsonSchema][]) =>
+  table(["Field", "Default", "Meaning"], entries.map(fieldRow));
+const fieldsOf = (schema: z.ZodType) => fields(leaves(jsonSchemaOf(schema)));
+
+export function fieldParts(): Parts {
+  const common = PlanFields.extend({
+    system: Plan.shape.system.describe(PlanFields.shape.system.description ?? ""),
+  });
+  const plan = leaves(jsonSchemaOf(common));
+  return {
+    plan: fields(plan.filter(([name]) => !name.includes("."))),
+    "plan-groups": fields(plan.filter(([name]) => name.includes("."))),
+    "fault-schedule": fieldsOf(ScheduledFault),
+    script: fieldsOf(ScriptedCall),
+    steps: fieldsOf(Step),
+    ...Object.fromEntries(systemOptions.map(([name, options]) => [`options:${name}`, fieldsOf(options)])),
+    scenario: fieldsOf(ScenarioFields),
+    suite: fieldsOf(Suite),
+    matrix: fieldsOf(Matrix),
+    study: fieldsOf(Study),
+    networks: table(
+      ["Network", "Conditions"],
+      networks.map(({ name, summary }) => [code(name), summary]),
+    ),
+    metrics: table(
+      ["Metric", "Unit", "Meaning"],
+      metrics.map(({ name, unit, summary }) => [code(name), unit, summary]),
+    ),
+  };
+}
