@@ -9,7 +9,7 @@ export type NodeVersion =
   | { readonly "node-version": string | number }
   | { readonly "node-version-file": string };
 
-const USUAL = 22;
+const USUAL = 24;
 /** Faultline itself does not run on an older one. */
 const OLDEST = 20;
 /** The names of the releases with long-term support are in alphabetical order, and Node 20 is Iron. */

@@ -1,4 +1,5 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -18,13 +19,13 @@ function stepsFor(files, parts = {}) {
 }
 const commandsFor = (files, parts = {}) =>
   stepsFor(files, parts)
-    .flatMap(({ run }) => run ?? [])
+    .flatMap(({ run, name }) => (name ? [] : (run ?? [])))
     .join("\n");
 const manifest = (fields) => ({ "package.json": fields });
 const engines = (node) => manifest({ engines: { node } });
 
 it.each([
-  [{}, 22],
+  [{}, 24],
   [{ ".nvmrc": "26\n" }, ".nvmrc"],
   [{ ".nvmrc": "v24.1.0\r\n", ...engines(">=18") }, ".nvmrc"],
   [{ ".nvmrc": "lts/*" }, ".nvmrc"],
@@ -32,27 +33,27 @@ it.each([
   [{ ".nvmrc": "18.20.4" }, 20],
   [{ ".nvmrc": "lts/hydrogen" }, 20],
   [{ ".nvmrc": "system", ".node-version": "24" }, ".node-version"],
-  [{ ".nvmrc": "24 }\n- run: other" }, 22],
+  [{ ".nvmrc": "24 }\n- run: other" }, 24],
   [{ ".tool-versions": "golang 1.25\nnodejs 24.3.0 22.1.0\n" }, "24.3.0"],
   [{ "mise.toml": '[tools]\nnode = "lts"\n' }, "lts/*"],
   [manifest({ volta: { node: "24.2.0" }, engines: { node: ">=20" } }), "24.2.0"],
   [manifest({ devEngines: { runtime: [{ name: "node", version: "^26" }] } }), 26],
   [engines(">=24"), 24],
-  [engines(">=16.14.0"), 22],
+  [engines(">=16.14.0"), 24],
   [engines(">=20 <23"), 20],
   [engines("^18 || ^20.19"), 20],
   [engines("22.11.x"), "22.11"],
-  [engines("*"), 22],
+  [engines("*"), 24],
   [{ ".nvmrc": "26", "app/package.json": { engines: { node: ">=20" } } }, "../.nvmrc"],
 ])("takes the version of Node from %j", (files, version) => {
   const input = /^\./.test(`${version}`) ? "node-version-file" : "node-version";
   expect(stepsFor(files)[1].with).toEqual({ [input]: version, "package-manager-cache": false });
 });
 
-const NPM = /^npm install\n.*\nnpm exec --call "faultline suite .*"$/;
+const NPM = /^npm install\nnpm exec --call "faultline suite .*"$/;
 const through = (name, installed = name) =>
   new RegExp(
-    `^npm install --global ${installed}\n(\\S+=false )?${name} install.*\n.*\n${name} (exec|run) .*faultline suite `,
+    `^npm install --global ${installed}\n(\\S+=false )?${name} install.*\n${name} (exec|run) .*faultline suite `,
   );
 const byCorepack = (name) => through(name, `corepack\ncorepack enable ${name}`);
 
@@ -83,7 +84,7 @@ it.each([
 
 it("starts the global copy if the package.json of another manager than npm cannot name Faultline", () => {
   expect(commandsFor({ "yarn.lock": "" }, { installation: "install copy", build: "build: it" })).toMatch(
-    /yarn install\ninstall copy\nbuild: it\n.*\nfaultline suite /,
+    /yarn install\ninstall copy\nbuild: it\nfaultline suite /,
   );
 });
 
@@ -92,4 +93,43 @@ it("uses no action that runs on Node 20", () => {
   const actions = [...(starterFiles("go").get(WORKFLOW) ?? "").matchAll(/actions\/([\w-]+).*@v(\d+)$/gm)];
   expect(actions).toHaveLength(6);
   for (const [, name, major] of actions) expect(Number(major)).toBeGreaterThanOrEqual(oldest[name]);
+});
+
+it("ends the suite before the job's time limit, and keeps its results for longer than the cache does", () => {
+  const job = parse(workflow({})).jobs.nightly;
+  const step = (part) => job.steps.find(({ uses, run }) => (uses ?? run).includes(part));
+  expect(step("faultline suite")["timeout-minutes"]).toBeLessThan(job["timeout-minutes"]);
+  expect(step("upload-artifact").with["retention-days"]).toBeGreaterThan(7);
+});
+
+/** Stands in for GitHub, where the runs 9, 8 and 7 exist. Each set of results has a finished and a killed night. */
+const GITHUB = `
+results() {
+  mkdir -p "$2/findings" "$2/suites/a b/finished" "$2/suites/a b/killed"
+  touch "$2/findings/$1.json" "$2/suites/a b"/{finished/summary.json,{finished,killed}/trials.jsonl}
+}
+gh() { if [ "$2" = list ]; then echo 9 8 7; else [ "$3" = "$ARTIFACT" ] && results "artifact-$3" "$7"; fi; }
+[ -z "$CACHED" ] || results cache store
+`;
+const NIGHTS = ["store/suites/a b/finished/summary.json", "store/suites/a b/killed/trials.jsonl"];
+
+it.skipIf(process.platform === "win32").each([
+  [{ CACHED: "suites-8-1", ARTIFACT: "8" }, ["store/findings/cache.json", ...NIGHTS]],
+  [{ CACHED: "suites-7-1", ARTIFACT: "8" }, ["store/findings/artifact-8.json", ...NIGHTS]],
+  [{ ARTIFACT: "7" }, ["store/findings/artifact-7.json", ...NIGHTS]],
+  [{}, ["lost.txt"]],
+  [{ GITHUB_RUN_NUMBER: "1" }, []],
+])("restores the newest results, or says that they are lost, with %j", (given, files) => {
+  const cwd = mkdtempSync(join(tmpdir(), "faultline-workflow-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const { run } = stepsFor({}).find(({ id }) => id === "memory");
+  const env = {
+    PATH: process.env.PATH,
+    RUNNER_TEMP: "temp",
+    GITHUB_OUTPUT: "lost.txt",
+    GITHUB_RUN_NUMBER: "3",
+  };
+  expect(spawnSync("bash", ["-ec", GITHUB + run], { cwd, env: { ...env, ...given } }).status).toBe(0);
+  const left = readdirSync(cwd, { recursive: true }).filter((path) => path.includes("."));
+  expect(left.sort()).toEqual(files);
 });

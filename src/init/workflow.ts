@@ -31,6 +31,29 @@ const INSTALLATIONS: { readonly [name in ManagerName]: string } = {
 // biome-ignore lint/suspicious/noTemplateCurlyInString: GitHub expands this expression.
 const SUITE = "suite suite.yaml --budget 1h --seed ${{ github.run_number }}0000";
 
+/**
+ * GitHub evicts a cache after a week without use, or sooner if space is short. This script takes the newest results
+ * that the cache or an artifact has. It skips the runs of pull requests, since anybody can start those.
+ */
+const RECOVERY = `own='.[] | select(.event | startswith("pull_request") | not) | .databaseId'
+for run in $(gh run list --workflow "$GITHUB_WORKFLOW" --branch "$GITHUB_REF_NAME" --json databaseId,event --jq "$own"); do
+  case "$CACHED" in "suites-$run-"*) break ;; esac
+  gh run download "$run" --name store --dir "$RUNNER_TEMP/$run" || continue
+  mkdir -p store
+  for part in suites findings corpus; do
+    if [ -d "$RUNNER_TEMP/$run/$part" ]; then rm -rf "store/$part"; mv "$RUNNER_TEMP/$run/$part" store/; fi
+  done
+  echo "::warning::The cache lacks the last night, so the earlier results come from the artifact of run $run."
+  break
+done
+if [ ! -d store/suites ] && [ "$GITHUB_RUN_NUMBER" != 1 ]; then echo lost=true >> "$GITHUB_OUTPUT"; fi
+# Only an unfinished night still needs its trials.
+for summary in store/suites/*/*/summary.json; do rm -f "$(dirname "$summary")/trials.jsonl"; done`;
+
+const LOST =
+  "The memory of earlier nights is gone: neither the cache nor an artifact has their results. " +
+  "This night has not tested their open findings, and has set new baselines for slowdowns.";
+
 /** Returns the commands that install the package manager at the project's version. */
 function managerCommands({ name, isPinned, version }: PackageManager): readonly string[] {
   // Node has no Corepack of its own from 25 on.
@@ -66,25 +89,42 @@ export function workflow(
 on:
   schedule: [{ cron: "0 2 * * *" }]
   workflow_dispatch:
+permissions: { actions: read, contents: read, packages: read }
+# Each night builds on the results of the night before, so two nights must not overlap.
+concurrency: faultline-\${{ github.ref }}
 jobs:
   nightly:
     runs-on: ubuntu-latest
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with: { ${node}, package-manager-cache: false }
-${preparation}${commands.map((line) => `      - run: ${line}\n`).join("")}      # Results of earlier nights show when a finding first appeared.
+${preparation}${commands.map((line) => `      - run: ${line}\n`).join("")}      # The results of earlier nights hold the open findings and the baselines of slowdowns.
       - uses: actions/cache/restore@v5
+        id: cache
         with: { path: "store/suites\\nstore/findings\\nstore/corpus", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}", restore-keys: suites- }
-      - run: rm -f store/suites/*/*/trials.jsonl # of earlier nights, only the summaries are needed
+      - name: Restore the earlier nights from an artifact if the cache lacks them
+        id: memory
+        env: { GH_TOKEN: "\${{ github.token }}", CACHED: "\${{ steps.cache.outputs.cache-matched-key }}" }
+        run: |
+${RECOVERY.replace(/^/gm, " ".repeat(10))}
       # This starts only the Faultline that is installed above, and never downloads a package of that name.
       - run: ${suiteCommand(manager.name, installation === undefined)}
+        timeout-minutes: 120 # less than the limit of the job, so that the results are still saved
       - uses: actions/cache/save@v5
         if: always()
         with: { path: "store/suites\\nstore/findings\\nstore/corpus", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}" }
       # To repeat or accept a finding on your machine, download this artifact into store/.
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: store, path: store }
+        with: { name: store, path: store, retention-days: 30 }
+      - name: Fail once if the earlier nights are lost
+        if: always() && steps.memory.outputs.lost
+        run: |
+          message="${LOST}"
+          echo "$message" >> "$GITHUB_STEP_SUMMARY"
+          echo "::error::$message"
+          exit 1
 `;
 }
