@@ -17,6 +17,7 @@ import type { Place, Stage } from "../core/place.ts";
 import { run } from "../core/runner/run.ts";
 import { SECOND } from "../core/runtime/runtime.ts";
 import { untyped, type Workload } from "../core/workload.ts";
+import { stagesOf } from "../src/run/stages.ts";
 import { Journal } from "../src/store/journal.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { ok } from "../workloads/etcd/client/outcome.ts";
@@ -122,7 +123,14 @@ async function measure(
   const plan = parsePlan({ concurrency, rate: 0, duration: seconds, faults: [], nodes: 1 });
   const before = process.cpuUsage();
   const { result } = await run(
-    { plan, place: placeOf(port), workload: untyped(asking), faults: [], checkers: [] },
+    {
+      plan,
+      place: placeOf(port),
+      workload: untyped(asking),
+      faults: [],
+      checkers: [],
+      stages: stagesOf({ plan }),
+    },
     { record, messages: false },
   );
   const { user, system } = process.cpuUsage(before);

@@ -17,9 +17,8 @@ import { mergeScopes } from "../scope.ts";
 import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
-import { scopeOfMinorities } from "./minority.ts";
+import type { OngoingRun } from "./ongoing-run.ts";
 import { overallVerdict } from "./overall-verdict.ts";
-import type { Phases } from "./phases.ts";
 import {
   scopeOfOperations,
   scopeOfRun,
@@ -27,8 +26,8 @@ import {
   scopeOfVerdicts,
   withEffective,
 } from "./run-scope.ts";
+import type { RunStage } from "./stage.ts";
 import { withoutStarved } from "./starvation.ts";
-import { scopeOfFinalReads } from "./unread.ts";
 
 const ONLY_READS: Verdict = {
   checker: "writes",
@@ -39,20 +38,19 @@ const ONLY_READS: Verdict = {
 };
 
 /** Closes the recording. `stuck` says why the run was cut off, and `stray` are assertions that failed outside of it. */
-export function checkedRun<Api>(
-  test: Test<Api>,
-  stage: Stage<Api>,
-  phases: Phases<Api>,
+export function checkedRun(
+  run: OngoingRun,
+  stages: RunStage,
   stuck: string | undefined,
   stray: readonly Verdict[],
 ): Run {
+  const { test, booted, recording, store } = run;
   const { plan, workload } = test;
-  const { recording, store } = phases;
   const { events } = recording;
-  const observed = stage.observed();
-  phases.close();
+  const observed = booted.observed();
+  run.close();
   const known = new History(events);
-  const history = cameToItsEnd(plan, phases.starts) ? known : known.unfinished();
+  const history = cameToItsEnd(plan, run.starts) ? known : known.unfinished();
   const checkers = [...workload.checkers, ...test.checkers];
   const checked = checkAll(checkers, history, new Budget(plan.budget));
   const found = [...withoutStarved(checked, history, observed.trace), ...observed.verdicts];
@@ -61,20 +59,20 @@ export function checkedRun<Api>(
   if (workload.lacksWrites && faultStarts(history).length > 0) found.push(ONLY_READS);
   const { summaries } = assertions;
   if (stuck !== undefined) found.push(cutShort(stuck, events.length));
-  const declared = withoutSecrets(test.reportDeclarations?.(found), stage);
+  const declared = withoutSecrets(test.reportDeclarations?.(found), booted);
   const verdicts = withLostHost([...(declared?.verdicts ?? []), ...found], observed.trace);
   const faults = withEffective(recording.faults(), history);
   const nodeEnds = observed.nodeEnds.map(withSignature);
-  const livelocks = livelocksIn(verdicts, history, observed, stage.cluster, recording.now());
-  const standIns = (stage.cluster.services ?? []).flatMap(({ name, standIn }) =>
+  const livelocks = livelocksIn(verdicts, history, observed, booted.cluster, recording.now());
+  const standIns = (booted.cluster.services ?? []).flatMap(({ name, standIn }) =>
     standIn === undefined ? [] : [{ service: name, ...standIn }],
   );
-  const { missedSteps } = phases;
+  const { missedSteps } = run;
   const overall = overallVerdict(verdicts, faults, nodeEnds, plan.script !== undefined, {
     stated: statedSteps(plan),
     missed: missedSteps,
   });
-  const rounds = [...phases.earlierRounds, overall.validity];
+  const rounds = [...run.earlierRounds, overall.validity];
   const unsuccessful =
     workload.operations && plan.script === undefined
       ? unsuccessfulIn(history, workload.operations())
@@ -92,9 +90,7 @@ export function checkedRun<Api>(
       scopeOfOperations(history),
       scopeOfUnsuccessful(unsuccessful),
       test.omissions,
-      test.ending?.omissions?.(),
-      scopeOfFinalReads(plan, workload),
-      scopeOfMinorities(test, stage.cluster),
+      stages.omissions?.(history),
       workload.omissions?.(),
       observed.omissions,
     ]),
@@ -102,7 +98,7 @@ export function checkedRun<Api>(
     faults,
     ...(missedSteps.length > 0 && { missedSteps }),
     nodeEnds,
-    ...(livelocks.length > 0 && { livelocks: withoutSecrets(livelocks, stage) }),
+    ...(livelocks.length > 0 && { livelocks: withoutSecrets(livelocks, booted) }),
     reached: { ...observed.reached, ...assertionPoints(assertions) },
     ...(summaries.length > 0 && { assertions: summaries }),
     counts: {
@@ -117,7 +113,7 @@ export function checkedRun<Api>(
     ...(unsuccessful && { unsuccessful }),
     traceHash: observed.traceHash,
     ...(observed.platform && { platform: observed.platform }),
-    phases: phases.starts,
+    phases: run.starts,
     notes: [],
     ...(remarks.length > 0 && { remarks }),
     ...(standIns.length > 0 && { standIns }),
@@ -125,12 +121,12 @@ export function checkedRun<Api>(
   const { trace, files, firstReached, coverage = [] } = observed;
   return {
     history,
-    result: withOutOfMemory(result, phases.memory?.outOfMemory),
+    result: withOutOfMemory(result, run.memory.outOfMemory),
     trace: store?.leaders.addedTo(trace) ?? trace,
     messages: observed.messages,
-    ...(phases.course && { course: phases.course }),
-    ...(phases.arrivals.length > 0 && { arrivals: phases.arrivals }),
-    ...(stage.clocks && { clocks: stage.clocks() }),
+    ...(run.course && { course: run.course }),
+    ...(run.arrivals.length > 0 && { arrivals: run.arrivals }),
+    ...(booted.clocks && { clocks: booted.clocks() }),
     ...(files && { files }),
     ...(firstReached && { firstReached }),
     ...(coverage.length > 0 && { coverage }),

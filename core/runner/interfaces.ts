@@ -15,6 +15,7 @@ import type { Omissions } from "../scope.ts";
 import type { Workload } from "../workload.ts";
 import type { Arrivals } from "./arrivals.ts";
 import type { Ending } from "./ending.ts";
+import type { StageFactory } from "./stage.ts";
 
 /**
  * What a user's replicated store declares.
@@ -79,6 +80,12 @@ export interface Test<Api> {
    * @hidden
    */
   readonly servesByMajority?: boolean;
+  /**
+   * What the runner plays between the boot and the check. The public `run` chooses them for a test that was made by hand.
+   *
+   * @hidden
+   */
+  readonly stages?: readonly StageFactory[];
   /**
    * What is done around the probes.
    *

@@ -77,6 +77,11 @@ export class Healer {
     this.#bound = this.#usualBound + backoff;
   }
 
+  /** How much longer than usual the present recovery may take. */
+  get backoff(): Nanos {
+    return this.#bound - this.#usualBound;
+  }
+
   async healAll(): Promise<Json> {
     const { can } = this.#cluster;
     await can.recovery?.releaseCore();

@@ -1,39 +1,30 @@
 /**
- * One run of a plan, from boot to verdict:
+ * One run of a plan: it boots the cluster, plays the test's stages on it, and checks the history. The usual stages are:
  *
- *   load      clients work while the nemesis breaks things
- *   recovery  a core of the cluster is healed and must make progress; the rest stays broken (liveness)
- *   final     everything is healed; the workload's last reads, and then its probes
- *   verdict   the history is checked, and the backend adds what it saw inside
- *
- * A plan with `roundsPerBoot` repeats the first three on one boot, in one history, until a check between two rounds fails.
+ *   setup        the nodes become ready, and the workload prepares its data
+ *   load         clients work while the nemesis breaks things
+ *   recovery     the faults are healed, and the system must serve again
+ *   final reads  clients read the state that the system has ended with
+ *   probes       each operation is tried on each node
  */
 
 import type { Ability } from "../cluster.ts";
 import { fields } from "../history/fault-spans.ts";
-import type { Nanos, Op } from "../history/op.ts";
+import type { Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
-import { waitingOf } from "../plan/case.ts";
 import { catchingAssertions, SetupAssertion, strayVerdict } from "../result/assertions/stray.ts";
-import { SECOND } from "../runtime/runtime.ts";
 import { missedNodes } from "../script/missed-nodes.ts";
 import { UsageError } from "../usage-error.ts";
 import { BootAgain } from "./boot-again.ts";
 import { checkedRun, concludedCase, failedAtBoot } from "./checking.ts";
 import { count } from "./counts.ts";
 import type { Run, Sink, Test } from "./interfaces.ts";
-import { Phases } from "./phases.ts";
+import { OngoingRun } from "./ongoing-run.ts";
 import { scopeOfResult, withNamedNodes } from "./run-scope.ts";
+import { type RunStage, sequence } from "./stage.ts";
 import { RunTasks } from "./tasks.ts";
 
 export type { Run, Sink, Test };
-
-/** How long setup, recovery and final reads may take together, beyond the plan's duration. */
-const GRACE: Nanos = 900 * SECOND;
-/** Extra grace, in round trips between regions: enough for two recoveries of 30 slow elections each. */
-const GRACE_ROUND_TRIPS = 1_500;
-/** Each step of a case may wait for a worker, and for its timeout. */
-const CASE_GRACES = 10;
 
 export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   let finished = await played(test, sink);
@@ -76,6 +67,7 @@ async function bootAndRun<Api>(
   record: Sink["record"],
   tasks: RunTasks,
 ): Promise<Run> {
+  if (test.stages === undefined) throw new Error("the test has no stages; make it with assemble");
   const { messages, callSites = false, remains } = sink;
   const watching = { messages, callSites, ...(remains === undefined ? {} : { remains }) };
   tasks.begin("preparing the cluster");
@@ -83,9 +75,9 @@ async function bootAndRun<Api>(
   await test.workload.prepare?.();
   test.requireGeneratedCalls?.();
   count({ kind: "boot" });
-  let stage: Stage<Api>;
+  let booted: Stage<Api>;
   try {
-    stage = await test.place.boot(test.plan, watching, needsOf(test));
+    booted = await test.place.boot(test.plan, watching, needsOf(test));
   } catch (error) {
     if (error instanceof SetupAssertion) return failedAtBoot([strayVerdict(error.message)]);
     // A remark may name the cause, such as another backend or port than the user expects.
@@ -95,23 +87,24 @@ async function bootAndRun<Api>(
   let failed = true;
   let finished: Run;
   try {
-    sink.onStage?.(stage);
-    const phases = new Phases(test, stage, record, tasks);
+    sink.onStage?.(booted);
+    const ongoing = new OngoingRun(test as Test<unknown>, booted, sink, record, tasks);
+    const stages = sequence(ongoing, test.stages);
     tasks.begin("setting up the workload");
     const { result: stuck, verdicts: stray } = await catchingAssertions(() =>
-      stage.drive(phases.playUntil(sink), limitOf(test, stage, phases)),
+      booted.drive(playUntilAborted(ongoing, stages), stages.limit + ongoing.grace),
     );
     tasks.begin("checking the history");
     (sink.onChecking ?? sink.judging)?.call(sink);
-    finished = checkedRun(test, stage, phases, stuck, stray);
+    finished = checkedRun(ongoing, stages, stuck, stray);
     failed = finished.result.validity === "invalid";
   } finally {
     tasks.begin("stopping the cluster");
-    await stage.close(failed);
+    await booted.close(failed);
   }
   const missed =
-    (test.plan.scriptSteps ?? test.plan.faultSchedule) && missedNodes(finished.history, stage.cluster.nodes);
-  const remarks = [test.remarks, missed, stage.remarks?.(), finished.result.remarks].flatMap(
+    (test.plan.scriptSteps ?? test.plan.faultSchedule) && missedNodes(finished.history, booted.cluster.nodes);
+  const remarks = [test.remarks, missed, booted.remarks?.(), finished.result.remarks].flatMap(
     (each) => each ?? [],
   );
   const { nodeNames } = test;
@@ -122,16 +115,27 @@ async function bootAndRun<Api>(
   };
 }
 
-/** The time after which a run counts as stuck. */
-function limitOf<Api>(
-  { plan, ending }: Test<Api>,
-  stage: Stage<Api>,
-  { longestWaiting }: Phases<Api>,
-): Nanos {
-  const grace = GRACE + GRACE_ROUND_TRIPS * (stage.cluster.can.regions?.longestRoundTrip ?? 0);
-  const round = Math.round(plan.duration * SECOND) + grace;
-  const limit = plan.exploredCase
-    ? CASE_GRACES * round + longestWaiting + waitingOf(plan.exploredCase)
-    : (plan.roundsPerBoot ?? 1) * (round + longestWaiting);
-  return limit + (ending?.limit ?? 0);
+function playUntilAborted(ongoing: OngoingRun, stages: RunStage): Promise<void> {
+  const { signal } = ongoing.sink;
+  if (signal === undefined) return play(ongoing, stages);
+  return new Promise((resolve, reject) => {
+    signal.throwIfAborted();
+    // The sockets of simulated clients may be closed only within an event.
+    const abort = (): void =>
+      void ongoing.runtime.timer(0, () => {
+        ongoing.close();
+        reject(signal.reason);
+      });
+    signal.addEventListener("abort", abort);
+    play(ongoing, stages)
+      .then(resolve, reject)
+      .finally(() => signal.removeEventListener("abort", abort));
+  });
+}
+
+/** Resolves when the last operation has completed. */
+async function play(ongoing: OngoingRun, stages: RunStage): Promise<void> {
+  await stages.play();
+  ongoing.enter("end");
+  ongoing.recording.driver.close();
 }

@@ -59,6 +59,7 @@ import { remarksOn } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
 import { isServingAgain } from "./serving-again.ts";
+import { stagesOf } from "./stages.ts";
 import { scopeOfStore, storeOf } from "./stores.ts";
 
 /** The checkers that every run gets, whatever its workload. */
@@ -147,6 +148,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
       withinService(declarations.watchedFault(fault), table.services, plan.target),
     ),
     checkers: checkersFor(plan, registry, workload),
+    stages: stagesOf({ plan, store }),
     isServingAgain,
     nodeNames: nodeNamesOf(system, plan),
     remarks,

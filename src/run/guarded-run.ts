@@ -8,6 +8,7 @@ import { warnIfStale } from "../store/stale-build.ts";
 import { checkersFor } from "./assemble.ts";
 import { FaultTable } from "./fault-table.ts";
 import { requireFaults } from "./guards.ts";
+import { stagesOf } from "./stages.ts";
 
 /**
  * Runs a {@link Test} without storing it. It adds the checkers that every run has, and the built-in faults that the
@@ -49,5 +50,8 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   const always = checkersFor(plan, builtins, test.workload).filter(
     ({ name }) => !given.some((checker) => checker.name === name),
   );
-  return runAsGiven({ ...test, faults, checkers: [...test.checkers, ...always] }, sink);
+  return runAsGiven(
+    { ...test, faults, checkers: [...test.checkers, ...always], stages: stagesOf(test) },
+    sink,
+  );
 }

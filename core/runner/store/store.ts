@@ -76,6 +76,10 @@ export class Store {
     return this.#hasWritten;
   }
 
+  get hasHadFault(): boolean {
+    return this.#hasHadFault;
+  }
+
   /** Whether the load has begun before the store took writes. */
   get isPremature(): boolean {
     return !this.#hasWritten && !this.#hasWaited && this.#load.failed > 0;
@@ -180,20 +184,7 @@ export class Store {
   }
 
   omissions(history: History): Omissions {
-    return {
-      notCompared: this.#undeclaredRefusals(history),
-      notTried: this.#hasHadFault ? this.#untriedMinority() : [],
-    };
-  }
-
-  #untriedMinority(): Omission[] {
-    const what = "serving without a minority";
-    const { quorum, hasLeads } = this.traits;
-    const why = this.exemption;
-    if (why !== undefined) return this.shouldServeByMajority ? [{ what, why }] : [];
-    if (quorum !== undefined || !hasLeads || this.#setting.nodes.length < 3) return [];
-    const remedy = 'If a majority of the nodes should keep serving, declare `quorum: "majority"`.';
-    return [{ what, why: "the system declares no quorum", remedy }];
+    return { notCompared: this.#undeclaredRefusals(history) };
   }
 
   /** Offers the declaration that makes a follower's refusal a definite failure. */

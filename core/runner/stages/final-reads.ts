@@ -1,0 +1,104 @@
+/** Makes the final reads of a run, and again while a wrong state may yet become right. */
+import { clients } from "../../generator/threads.ts";
+import { History } from "../../history/history.ts";
+import type { Nanos, Op } from "../../history/op.ts";
+import { wait } from "../../runtime/wait.ts";
+import { whyFinalIsLast } from "../load.ts";
+import type { OngoingRun } from "../ongoing-run.ts";
+import { longestWaiting, redeliveryTime } from "../patience.ts";
+import type { RunStage } from "../stage.ts";
+import { scopeOfFinalReads } from "../unread.ts";
+
+/** Later stages follow only if the cluster is fit for more operations. */
+export function finalReads(run: OngoingRun, read = readUntilSettled): RunStage {
+  const { plan, workload } = run.test;
+  const { healer } = run;
+  return {
+    limit: longestWaiting(workload, run.cluster.services !== undefined),
+    async play() {
+      run.enter("final");
+      run.announce("final reads");
+      const hasReads = (workload.final ?? workload.readBack) !== undefined;
+      if (hasReads && !(await healer.outlast(read(run, healer.backoff)))) {
+        run.enter("abandoned");
+        return "stop";
+      }
+      return healer.isHealthy ? "continue" : "stop";
+    },
+    omissions: () => scopeOfFinalReads(plan, workload),
+  };
+}
+
+/** A wrong state is read again while callers may still be backing off, or a queue may still redeliver. */
+export async function readUntilSettled(run: OngoingRun, backoff: Nanos): Promise<void> {
+  const { recording, healer } = run;
+  const { workload } = run.test;
+  const began = recording.now();
+  const isResumable = whyFinalIsLast(workload) === undefined;
+  if (backoff > 0 && !isResumable) await wait(run.runtime, backoff);
+  const isUnsettled = (some: readonly Op[]): boolean =>
+    run.check(new History(some)).some(({ validity }) => validity !== "valid");
+  await readUntil(run, backoff > 0 && isResumable ? began + healer.bound : 0, isUnsettled);
+  const redelivery = redeliveryTime(workload.redeliversAfter, run.booted.clocks?.());
+  const isMissing = (some: readonly Op[]): boolean => {
+    const anomalies = run.check(new History(some)).flatMap((verdict) => verdict.anomalies);
+    return anomalies.length > 0 && anomalies.every(({ facts }) => facts?.quietNs !== undefined);
+  };
+  if (redelivery > 0) await readAgain(run, began + redelivery, isMissing, recording.now() - began);
+}
+
+/** Makes the final reads, and repeats them until the deadline while the state is wrong. */
+export async function readUntil(
+  run: OngoingRun,
+  deadline: Nanos,
+  isWrong: (events: readonly Op[]) => boolean,
+): Promise<void> {
+  const { recording } = run;
+  const began = recording.now();
+  await readAll(run);
+  await readAgain(run, deadline, isWrong, recording.now() - began);
+}
+
+/** While the state is wrong, it is read again, until a read begins after the deadline. The last reads `took` so long. */
+async function readAgain(
+  run: OngoingRun,
+  deadline: Nanos,
+  isWrong: (events: readonly Op[]) => boolean,
+  took: Nanos,
+): Promise<void> {
+  const { recording } = run;
+  const { events } = recording;
+  const isLate = (): boolean => (events.findLast(({ type }) => type === "invoke")?.time ?? 0) >= deadline;
+  for (
+    let lead = Math.round(0.9 * took);
+    !recording.isClosed && !isLate() && isWrong(events.slice());
+    lead = 0
+  ) {
+    await wait(run.runtime, Math.max(0, deadline - lead - recording.now()));
+    await readAll(run);
+  }
+}
+
+/** With fewer threads than nodes, the threads move on to the next nodes and read again. */
+async function readAll(run: OngoingRun): Promise<void> {
+  const { plan, workload } = run.test;
+  const { recording } = run;
+  const last = workload.probes === undefined ? 0 : recording.nodes.length - 1;
+  for (let first = 0; first <= last; first += plan.concurrency) {
+    recording.moveClientsTo(first);
+    await readOnce(run);
+  }
+}
+
+/** A case has reads of its own. */
+async function readOnce(run: OngoingRun): Promise<void> {
+  const { recording } = run;
+  const { driver, events } = recording;
+  const { plan, workload } = run.test;
+  if (workload.final !== undefined) await driver.phase(clients(workload.final));
+  for (let pass = 0; workload.readBack && plan.exploredCase === undefined && !recording.isClosed; pass++) {
+    const reads = workload.readBack(new History(events.slice()), pass);
+    if (reads === undefined) return;
+    await driver.phase(clients(reads));
+  }
+}

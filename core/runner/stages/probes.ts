@@ -1,0 +1,21 @@
+/**
+ * Tries each operation on each node, and compares the end state if the test has an `ending`. This stage must be the
+ * last, since the history lacks its writes.
+ */
+import { PROBE } from "../../history/probed.ts";
+import type { OngoingRun } from "../ongoing-run.ts";
+import type { RunStage } from "../stage.ts";
+
+export function probes({ test, recording }: OngoingRun): RunStage {
+  const { plan, workload, ending, store } = test;
+  return {
+    limit: ending?.limit ?? 0,
+    async play() {
+      // A store's script has had each operation served by then.
+      const isProbed = workload.probes?.().length && !(store && plan.scriptSteps);
+      if (ending || isProbed) await recording.nemesisDoes({ f: PROBE, value: null });
+      return "continue";
+    },
+    omissions: () => ending?.omissions?.(),
+  };
+}

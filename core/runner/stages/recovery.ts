@@ -1,0 +1,35 @@
+/** Heals a quorum, which must serve while the other nodes stay broken. Then it heals everything, and waits for all nodes. */
+import { clients } from "../../generator/threads.ts";
+import type { OngoingRun } from "../ongoing-run.ts";
+import { endOfBackoff } from "../patience.ts";
+import type { RunStage } from "../stage.ts";
+
+export function recovery(run: OngoingRun): RunStage {
+  const { cluster, recording, healer } = run;
+  const { workload, faults } = run.test;
+  return {
+    // The healer bounds each wait, and the run's grace allows for those bounds.
+    limit: 0,
+    async play() {
+      enterRecovery(run);
+      healer.allow(
+        cluster.services ? Math.max(0, endOfBackoff(recording.history(), faults) - recording.now()) : 0,
+      );
+      if (workload.quiet !== undefined) {
+        for (const { name } of faults) await recording.nemesisDoes({ f: `heal-${name}`, value: null });
+        await recording.driver.phase(clients(workload.quiet));
+      }
+      if (cluster.can.recovery !== undefined && faults.length > 0)
+        await recording.nemesisDoes({ f: "heal-core", value: null });
+      await recording.nemesisDoes({ f: "heal-all", value: null });
+      return healer.isHopeless ? "stop" : "continue";
+    },
+  };
+}
+
+/** Begins the round's phase of recovery, unless an earlier stage has begun that phase. */
+export function enterRecovery(run: OngoingRun): void {
+  if (run.starts.recovery !== undefined) return;
+  run.enter("recovery");
+  run.announce("recovery");
+}

@@ -1,0 +1,22 @@
+/** Plays the plan's script in place of a random load. The later stages follow only if the script asks for them. */
+import { concludes } from "../../plan.ts";
+import { SECOND } from "../../runtime/runtime.ts";
+import { lengthOfSteps } from "../../script/player.ts";
+import { Load } from "../load.ts";
+import type { OngoingRun } from "../ongoing-run.ts";
+import type { RunStage } from "../stage.ts";
+
+export function script(run: OngoingRun): RunStage {
+  const { test, recording } = run;
+  const { plan, workload, faults } = test;
+  return {
+    limit: Math.round(plan.duration * SECOND) + lengthOfSteps(plan, run.healer.bound),
+    async play() {
+      test.requireGeneratedCalls?.();
+      const load = new Load(plan, workload.generator, faults, run.booted, run.playerFactory());
+      await recording.driver.phase(load.scripted(recording.now()));
+      run.player?.stop();
+      return concludes(plan.script ?? []) && !run.hasFailed ? "continue" : "stop";
+    },
+  };
+}
