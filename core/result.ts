@@ -1,45 +1,54 @@
 /** The result of a run. It holds nothing that differs between two simulated runs of one plan. */
 
-import type { Validity, Verdict } from "./checker.ts";
-import type { CallSite } from "./cluster/call-site.ts";
-import type { Decoded } from "./cluster/traffic/decoded.ts";
-import type { Json, Nanos, Process } from "./history/op.ts";
-import type { StandIn } from "./plan/services.ts";
+import { z } from "zod";
+import { Decoded } from "./cluster/traffic/decoded.ts";
+import type { Json } from "./history/op.ts";
+import { StandInFields } from "./plan/services.ts";
 import type { Plan, PlanInput } from "./plan.ts";
-import type { Cause } from "./result/cause.ts";
-import type { Livelock } from "./result/livelock/livelock.ts";
-import type { AssertionSummary } from "./runtime/assertions.ts";
-import type { Scope } from "./scope.ts";
+import { Cause } from "./result/cause.ts";
+import { Livelock } from "./result/livelock/livelock.ts";
+import {
+  AnyJson,
+  CallSiteSchema,
+  ScopeSchema,
+  unchecked,
+  ValiditySchema,
+  VerdictSchema,
+} from "./result/schemas.ts";
+import { AssertionSummary } from "./runtime/assertions.ts";
 
-/** What one fault did in a run. */
-export interface FaultSummary {
-  readonly fault: string;
+const FaultSummaryFields = z.object({
+  fault: z.string(),
   /** CSS colour of its spans in plots. */
-  readonly colour: string;
+  colour: z.string().default("gray"),
   /** Without those that waited for a moment that never came. */
-  readonly starts: number;
+  starts: z.number(),
   /** How many of its starts took effect; the others failed, or hit nothing. Missing in runs of earlier releases. */
-  readonly effective?: number;
+  effective: z.number().exactOptional(),
   /** How often it took visible effect; 0 makes the run vacuous. Results stored by version 0.1 have only `bites`. */
-  readonly hits?: number;
+  hits: z.number().exactOptional(),
   /** @deprecated The old name of `hits`. */
-  readonly bites: number;
+  bites: z.number(),
   /** How many waited so; missing if none did. */
-  readonly idle?: number;
+  idle: z.number().exactOptional(),
   /** How many starts failed with `NotInjectedError`. They are not among `starts`; missing if none did. */
-  readonly failed?: number;
+  failed: z.number().exactOptional(),
   /** Why a start failed, or a heal if the fault never took effect: the first line of the first such error. */
-  readonly error?: string;
+  error: z.string().exactOptional(),
   /**
    * Why a fault without effects would have none in a longer run either, with the remedy.
    *
    * @hidden
    */
-  readonly obstacle?: string;
-}
+  obstacle: z.string().exactOptional(),
+});
+/** What one fault did in a run. */
+export interface FaultSummary extends Readonly<z.infer<typeof FaultSummaryFields>> {}
+export const FaultSummary: z.ZodType<FaultSummary> = FaultSummaryFields;
 
 /** The part of a summary that campaigns store and send, under the keys that every version reads. */
-export type FaultCount = Pick<FaultSummary, "fault" | "starts" | "bites">;
+export const FaultCount = FaultSummaryFields.pick({ fault: true, starts: true, bites: true }).readonly();
+export type FaultCount = z.infer<typeof FaultCount>;
 
 export const faultCountOf = ({ fault, starts, bites }: FaultCount): FaultCount => ({ fault, starts, bites });
 
@@ -50,31 +59,36 @@ export const hitsOf = ({ bites }: FaultCount): number => bites;
 export const injectionsOf = ({ starts, effective }: Pick<FaultSummary, "starts" | "effective">): number =>
   effective ?? starts;
 
-/** A step of a script by roles, or an entry of a `faultSchedule`, that did not happen. */
-export interface MissedStep {
+const MissedStepFields = z.object({
   /** Its position, from 0. */
-  readonly step: number;
+  step: z.number(),
   /** As a clause: "its kill had no effect". */
-  readonly why: string;
-}
+  why: z.string(),
+});
+/** A step of a script by roles, or an entry of a `faultSchedule`, that did not happen. */
+export interface MissedStep extends Readonly<z.infer<typeof MissedStepFields>> {}
+export const MissedStep: z.ZodType<MissedStep> = MissedStepFields;
 
-/** A node that ended by itself: an exception in its code, or an exit it chose. */
-export interface NodeEnd {
-  readonly time: Nanos;
-  readonly node: string;
-  readonly kind: "crash" | "exit";
-  readonly reason: string;
+const NodeEndFields = z.object({
+  /** In nanoseconds. */
+  time: z.number(),
+  node: z.string(),
+  kind: z.enum(["crash", "exit"]),
+  reason: z.string(),
   /** Of a crash: its cause without what differs between two runs. Hunts and the shrinker tell crashes apart by it. */
-  readonly signature?: string;
+  signature: z.string().exactOptional(),
   /** Of a simulated crash: the name of what was thrown. */
-  readonly error?: string;
+  error: z.string().exactOptional(),
   /** Of a crash: the innermost functions that were running, the one that threw first. */
-  readonly functions?: readonly string[];
+  functions: z.array(z.string()).readonly().exactOptional(),
   /** Of a program's crash: its frames, innermost first, as "function (file:line)". A guest's also have a column. */
-  readonly stack?: readonly string[];
+  stack: z.array(z.string()).readonly().exactOptional(),
   /** Of a simulated crash of native code: the signal, such as "SIGSEGV". */
-  readonly signal?: string;
-}
+  signal: z.string().exactOptional(),
+});
+/** A node that ended by itself: an exception in its code, or an exit it chose. */
+export interface NodeEnd extends Readonly<z.infer<typeof NodeEndFields>> {}
+export const NodeEnd: z.ZodType<NodeEnd> = NodeEndFields;
 
 /**
  * A crash to which its backend gave no signature gets one where it is recorded or read from a file: the program's error
@@ -90,123 +104,148 @@ export const CRASH = "crash";
 
 export type MessageFields = { readonly type: string; readonly [field: string]: Json };
 
-/** A message between two hosts, for the report's viewer. Times as in the history. */
-export interface MessageRecord {
-  readonly from: string;
-  readonly to: string;
+const MessageRecordFields = z.object({
+  from: z.string(),
+  to: z.string(),
   /** What it says in a few words: "append 3..5, term 4", … */
-  readonly what: string;
+  what: z.string(),
   /** If `what` is truncated: more of the text, up to some two thousand characters. */
-  readonly whole?: string;
+  whole: z.string().exactOptional(),
   /** The same as data, if the system says: its `type`, and a few values such as `term`. Programs read these. */
-  readonly fields?: MessageFields;
-  readonly sent: Nanos;
+  fields: unchecked<MessageFields>().exactOptional(),
+  /** In nanoseconds. */
+  sent: z.number(),
   /** Null if it never arrived. */
-  readonly arrived: Nanos | null;
+  arrived: z.number().nullable(),
   /** True if it was not lost, but a fault still held it up when the run ended. */
-  readonly isHeld?: true;
+  isHeld: z.literal(true).exactOptional(),
   /** Of a message between a client and a node: for which process of the history it was. */
-  readonly process?: Process;
+  process: z.number().exactOptional(),
   /** Of an answer: when the request had been sent that it belongs to. */
-  readonly asked?: Nanos;
+  asked: z.number().exactOptional(),
   /** Of guests: the number of its TCP connection. */
-  readonly connection?: number;
+  connection: z.number().exactOptional(),
   /** Of guests, if its protocol is understood. `what` is then the message in full, with secrets masked. */
-  readonly decoded?: Decoded;
+  decoded: Decoded.exactOptional(),
   /** Of guests in a run that failed: the line that made it, if that is certain. */
-  readonly site?: CallSite;
+  site: CallSiteSchema.exactOptional(),
   /** Likewise: the `exchange` of the request that its sender was serving; null if it served none, as a worker. */
-  readonly serves?: number | null;
+  serves: z.number().nullable().exactOptional(),
   /** Likewise, without `serves`: its sender was serving some request, but which one is not known. */
-  readonly isAsked?: true;
+  isAsked: z.literal(true).exactOptional(),
   /** Likewise, of a request: the line at which its server still waited when the run ended. */
-  readonly waitsAt?: CallSite;
-}
+  waitsAt: CallSiteSchema.exactOptional(),
+});
+/** A message between two hosts, for the report's viewer. Times as in the history. */
+export interface MessageRecord extends Readonly<z.infer<typeof MessageRecordFields>> {}
+export const MessageRecord: z.ZodType<MessageRecord> = MessageRecordFields;
 
-/** The verdict of a run, with its evidence. */
-export interface RunResult {
-  readonly validity: Validity;
+export const Contrast = z
+  .object({
+    /** In words: "without a filter". */
+    change: z.string(),
+    /** The operation that was changed, by the index of its invocation; none if it was a setting. */
+    operation: z.number().exactOptional(),
+    /** What that was answered then, if it succeeded. */
+    answer: AnyJson.exactOptional(),
+  })
+  .readonly();
+export type Contrast = z.infer<typeof Contrast>;
+
+const ContrastsFields = z.object({
+  /** How many seeds it was run with, and with how many of them it failed in the same way. */
+  seeds: z.number(),
+  failing: z.number(),
+  /** Changes, each by itself, with which it violated no guarantee with any of them. */
+  cures: z.array(Contrast).readonly(),
+  /** What came of those that the workload had proposed, if it had any. */
+  experiments: z
+    .array(
+      z
+        .object({
+          change: z.string(),
+          /** What the last operation was answered. */
+          answer: AnyJson.default(null),
+          /** The explanation of what was wrong; none if the run was valid. */
+          found: z.string().exactOptional(),
+          /** What follows from that, if the workload says. */
+          conclusion: z.string().exactOptional(),
+        })
+        .readonly(),
+    )
+    .readonly()
+    .exactOptional(),
+});
+/** What other runs of the same script have shown. */
+export interface Contrasts extends Readonly<z.infer<typeof ContrastsFields>> {}
+export const Contrasts: z.ZodType<Contrasts> = ContrastsFields;
+
+export const RunResultFields = z.object({
+  validity: ValiditySchema,
   /** True if a requested fault never started or never took effect, or a step did not happen. The run then proves less than its plan says. */
-  readonly vacuous: boolean;
+  vacuous: z.boolean(),
   /** The verdict in one sentence. */
-  readonly summary: string;
+  summary: z.string(),
   /** What the verdict covers, and what it does not. Missing in runs of earlier releases. */
-  readonly scope?: Scope;
-  readonly verdicts: readonly Verdict[];
-  readonly faults: readonly FaultSummary[];
+  scope: ScopeSchema.exactOptional(),
+  verdicts: z.array(VerdictSchema).readonly(),
+  faults: z.array(FaultSummary).readonly(),
   /** The steps that did not happen, also the optional ones; missing if all did. */
-  readonly missedSteps?: readonly MissedStep[];
-  readonly nodeEnds: readonly NodeEnd[];
+  missedSteps: z.array(MissedStep).readonly().exactOptional(),
+  nodeEnds: z.array(NodeEnd).readonly(),
   /** What nodes only repeated while the store did not serve or catch up, the most telling first; missing if none did. */
-  readonly livelocks?: readonly Livelock[];
+  livelocks: z.array(Livelock).readonly().exactOptional(),
   /** Coverage points and protocol events, with how often they were reached. */
-  readonly reached: { readonly [site: string]: number };
+  reached: z.record(z.string(), z.number()).readonly(),
   /** What the nodes asserted; missing if they asserted nothing. */
-  readonly assertions?: readonly AssertionSummary[];
-  readonly counts: {
-    readonly operations: number;
-    /** The operations that are ok, and so had a result to check. Missing in runs of earlier releases. */
-    readonly succeeded?: number;
-    readonly events: number;
-    readonly virtualSeconds: number;
-  };
+  assertions: z.array(AssertionSummary).readonly().exactOptional(),
+  counts: z
+    .object({
+      operations: z.number(),
+      /** The operations that are ok, and so had a result to check. Missing in runs of earlier releases. */
+      succeeded: z.number().exactOptional(),
+      events: z.number(),
+      virtualSeconds: z.number(),
+    })
+    .readonly(),
   /** If the plan has `roundsPerBoot`: how many were run, and after how many of them every checker decided. */
-  readonly rounds?: { readonly run: number; readonly checked: number };
+  rounds: z.object({ run: z.number(), checked: z.number() }).readonly().exactOptional(),
   /** Rolling hash over every simulated event; "" outside the simulator. */
-  readonly traceHash: string;
+  traceHash: z.string(),
   /** For simulated Linux programs: the processor, and by path a hash of each file of their code. A replay needs the same. */
-  readonly platform?: { readonly processor: string; readonly files: { readonly [path: string]: string } };
+  platform: z
+    .object({ processor: z.string(), files: z.record(z.string(), z.string()).readonly() })
+    .readonly()
+    .exactOptional(),
   /** The time in the history at which each phase, such as recovery, began. */
-  readonly phases: { readonly [phase: string]: Nanos };
-  readonly notes: readonly Json[];
+  phases: z.record(z.string(), z.number()).readonly(),
+  notes: z.array(AnyJson).readonly(),
   /** If the same seed gave a guest two different runs, this says where they diverge. It is also among the `notes`. */
-  readonly nondeterminism?: string;
+  nondeterminism: z.string().exactOptional(),
   /** Set if the load ended early for lack of memory, after the event with this index. It depends on the machine. */
-  readonly outOfMemory?: { readonly event: number; readonly reason: string } | undefined;
+  outOfMemory: z.object({ event: z.number(), reason: z.string() }).readonly().optional(),
   /** The services that ran another program than their own. */
-  readonly standIns?: readonly (StandIn & { readonly service: string })[];
+  standIns: z
+    .array(z.object({ ...StandInFields.shape, service: z.string() }).readonly())
+    .readonly()
+    .exactOptional(),
   /** What the user calls each node, such as the name of its Compose service. */
-  readonly nodeNames?: { readonly [node: string]: string } | undefined;
+  nodeNames: z.record(z.string(), z.string()).readonly().optional(),
   /** What the backend says of the run, such as the endpoints that it was attached to. */
-  readonly remarks?: readonly string[];
+  remarks: z.array(z.string()).readonly().exactOptional(),
   /** In a workload of `defineWorkload`: the operations that never succeeded, each with an error, or "" if it never ran. */
-  readonly unsuccessful?: { readonly [f: string]: string };
+  unsuccessful: z.record(z.string(), z.string()).readonly().exactOptional(),
   /** For a short script that failed in the simulator: the results of variations of it. */
-  readonly contrasts?: Contrasts;
+  contrasts: Contrasts.exactOptional(),
   /**
    * The cause that shrinking found, in the shrunk run and in the original. It depends on a time budget, so it is stored
    * in a separate file.
    */
-  readonly cause?: Cause;
-}
-
-/** What other runs of the same script have shown. */
-export interface Contrasts {
-  /** How many seeds it was run with, and with how many of them it failed in the same way. */
-  readonly seeds: number;
-  readonly failing: number;
-  /** Changes, each by itself, with which it violated no guarantee with any of them. */
-  readonly cures: readonly Contrast[];
-  /** What came of those that the workload had proposed, if it had any. */
-  readonly experiments?: readonly {
-    readonly change: string;
-    /** What the last operation was answered. */
-    readonly answer: Json;
-    /** The explanation of what was wrong; none if the run was valid. */
-    readonly found?: string;
-    /** What follows from that, if the workload says. */
-    readonly conclusion?: string;
-  }[];
-}
-
-export interface Contrast {
-  /** In words: "without a filter". */
-  readonly change: string;
-  /** The operation that was changed, by the index of its invocation; none if it was a setting. */
-  readonly operation?: number;
-  /** What that was answered then, if it succeeded. */
-  readonly answer?: Json;
-}
+  cause: Cause.exactOptional(),
+});
+/** The verdict of a run, with its evidence. */
+export interface RunResult extends Readonly<z.infer<typeof RunResultFields>> {}
+export const RunResult: z.ZodType<RunResult> = RunResultFields;
 
 /** Whether a run reached its final reads. A script chooses its own operations, and need not have any. */
 export function cameToItsEnd({ script }: Pick<Plan, "script">, phases: RunResult["phases"]): boolean {

@@ -1,4 +1,7 @@
 /** Statistics for small samples: medians, proportions and differences, each with a confidence interval. */
+
+import { z } from "zod";
+import { numberOr } from "./result/schemas.ts";
 import type { Random } from "./runtime/random.ts";
 
 /** A median with its 95 % confidence interval, as far as the sample is large enough for one. */
@@ -9,11 +12,10 @@ export interface Estimate {
 }
 
 /** A measured value with its 95 % confidence interval. */
-export interface Interval {
-  readonly value: number;
-  readonly low: number;
-  readonly high: number;
-}
+export const Interval = z
+  .object({ value: numberOr(Number.NaN), low: numberOr(-Infinity), high: numberOr(Infinity) })
+  .readonly();
+export type Interval = z.infer<typeof Interval>;
 
 /** For an even number of values, returns the lower of the two in the middle; for none, NaN. */
 export function median(values: readonly number[]): number {

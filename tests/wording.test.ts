@@ -87,7 +87,7 @@ const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [
   [/^(blows?|deeds?|mend(s|ed)?|knobs?|condemn(s|ed)?)$/],
   [/^(quarry|quarries)$/, /^src\/campaign\/zoo\/(campaign|trial)\.ts$/],
   [/^weather$/, /^src\/campaign\/tune\//],
-  [/^toothless$/, /^src\/(campaign\/suite\/|compare\/compare\.test|store\/stored-json)/],
+  [/^toothless$/, /^src\/(campaign\/suite\/|compare\/compare\.test)/],
   [/^reigns?$/, /^reports\/explain\/scene\.ts$/],
   [/^ties$/, /\/agenda\.ts$/],
   [/^parcels?$/, /^src\/campaign\/executor\/queue\/|queue\.real\.test\.ts$/],
@@ -95,7 +95,7 @@ const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [
   [/^spoil$/, /^core\/(abilities|cluster)\.ts$|^nemesis\/network\/partition\.test\.ts$/],
   [
     /^bites$/,
-    /\.test\.ts$|\/(fault|result|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|declarations\/calls|fault-effects|stored-json|run-page)\.ts$/,
+    /\.test\.ts$|\/(fault|result|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|declarations\/calls|fault-effects|run-page)\.ts$/,
   ],
 ];
 

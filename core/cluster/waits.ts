@@ -2,6 +2,8 @@
  * The clocks of programs: their timers, the leases that they ask for, and their retries. The simulator sees them in any
  * language, and a hunt makes trials that outlast them.
  */
+
+import { z } from "zod";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
 
@@ -17,9 +19,15 @@ export const SLOW_FAULTS: readonly string[] = ["long-pause", "idle-drop"];
 export const NO_WAIT = 0;
 
 /** For each kind of clock, the `WAITS` that outlast those that were seen; and `NO_WAIT` if a watch was. */
-export type Clocks = { readonly [kind in "timers" | "leases" | "retries"]: readonly number[] } & {
-  readonly watches?: readonly number[];
-};
+export const Clocks = z
+  .object({
+    timers: z.array(z.number()).readonly(),
+    leases: z.array(z.number()).readonly(),
+    retries: z.array(z.number()).readonly(),
+    watches: z.array(z.number()).readonly().exactOptional(),
+  })
+  .readonly();
+export type Clocks = z.infer<typeof Clocks>;
 
 /** Seconds. Any trial outlasts a shorter timer. */
 const SHORTEST_TIMER = 15;

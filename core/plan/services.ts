@@ -1,4 +1,6 @@
 /** The services of a plan, and the names of their nodes. The plan alone determines them, so a stored run needs no code. */
+
+import { z } from "zod";
 import type { Ability } from "../cluster.ts";
 import type { NodeId } from "../history/op.ts";
 import type { PlanInput } from "../plan.ts";
@@ -25,11 +27,10 @@ export interface ServiceNodes {
   readonly standIn?: StandIn | undefined;
 }
 
+export const StandInFields = z.object({ by: z.string(), of: z.string() });
 /** Which program runs in place of which, where a backend cannot run a service's own. */
-export interface StandIn {
-  readonly by: string;
-  readonly of: string;
-}
+export interface StandIn extends Readonly<z.infer<typeof StandInFields>> {}
+export const StandIn: z.ZodType<StandIn> = StandInFields;
 
 /** The addresses of a service's nodes. */
 export interface ServiceAddress {

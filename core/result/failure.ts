@@ -1,5 +1,6 @@
 /** What broke, as far as it has to stay the same while the run around it shrinks. */
 
+import { z } from "zod";
 import { type Anomaly, precedence } from "../checker.ts";
 import { fields } from "../history/fault-spans.ts";
 import type { Operation } from "../history/history.ts";
@@ -8,13 +9,12 @@ import { CRASH, type NodeEnd, type RunResult, withSignature } from "../result.ts
 import type { Run } from "../runner/run.ts";
 import { ASSERTIONS } from "./assertions/verdict.ts";
 
+export const FailureFields = z.object({ checker: z.string(), anomaly: z.string() });
 /**
  * The signature of a failure: the checker and the name of the anomaly. Two runs fail in the same way if they share one.
  */
-export interface Failure {
-  readonly checker: string;
-  readonly anomaly: string;
-}
+export interface Failure extends Readonly<z.infer<typeof FailureFields>> {}
+export const Failure: z.ZodType<Failure> = FailureFields;
 
 /** What only those see who look inside the cluster, besides invariants. */
 const INSIDE: ReadonlySet<string> = new Set(["ground-truth", "progress", ASSERTIONS, CRASH]);

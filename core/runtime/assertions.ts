@@ -1,4 +1,6 @@
 /** Assertions from inside a system, as Antithesis has them, and the record of what they came to in one run. */
+
+import { z } from "zod";
 import type { Json, Nanos, NodeId } from "../history/op.ts";
 
 /**
@@ -28,13 +30,19 @@ export interface Evaluation {
   readonly location?: string | undefined;
 }
 
+const AssertionSummaryFields = z.object({
+  kind: z.enum(["always", "sometimes", "unreachable"]),
+  message: z.string(),
+  /** True if the assertion has to be reached, and to hold, in at least one run of a campaign. */
+  mustHit: z.boolean(),
+  passed: z.number(),
+  failed: z.number(),
+});
 /**
  * How often one assertion was reported to pass and to fail. SDKs report only the first of each outcome in a process.
  */
-export interface AssertionSummary extends Pick<Evaluation, "kind" | "message" | "mustHit"> {
-  readonly passed: number;
-  readonly failed: number;
-}
+export interface AssertionSummary extends Readonly<z.infer<typeof AssertionSummaryFields>> {}
+export const AssertionSummary: z.ZodType<AssertionSummary> = AssertionSummaryFields;
 
 export interface AssertionFailure extends Evaluation {
   readonly node: NodeId;

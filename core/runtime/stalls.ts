@@ -1,4 +1,6 @@
 /** Holding back one thread of a node, or one of its callbacks, while the rest of that node goes on. */
+
+import { z } from "zod";
 import type { NodeId } from "../history/op.ts";
 
 /** The name of the fault. */
@@ -43,13 +45,16 @@ export interface Stalls extends StallWatcher {
 }
 
 /** A point as a stall lists it. A stall with this `call`, `in` and `nth` holds the first thread that came this way. */
-export type SeenPoint = {
-  readonly call: string;
-  readonly in: string;
-  readonly source?: string;
-  readonly callers?: string;
-  readonly nth: number;
-  /** How often a thread came this way. */
-  readonly count: number;
-  readonly isLibrary?: true;
-};
+export const SeenPoint = z
+  .object({
+    call: z.string(),
+    in: z.string(),
+    source: z.string().exactOptional(),
+    callers: z.string().exactOptional(),
+    nth: z.number(),
+    /** How often a thread came this way. */
+    count: z.number(),
+    isLibrary: z.literal(true).exactOptional(),
+  })
+  .readonly();
+export type SeenPoint = z.infer<typeof SeenPoint>;

@@ -39,8 +39,8 @@ export function keepBisection(id: string, bisection: Bisection, store: string): 
   records.write({ ...record, bisection });
   return nightsOf(record, store).flatMap(({ directory, summary, finding }) => {
     const bisected = { ...finding, bisection };
-    const tracked = summary.tracked?.map((each) => (each === finding ? bisected : each));
-    directory.writeJson(SUITES.file, { ...summary, tracked });
+    const tracked = (summary.tracked ?? []).map((each) => (each === finding ? bisected : each));
+    directory.writeJson(SUITES, { ...summary, tracked });
     const page = join(directory.path, PAGE);
     const text = readPart(page, 0, Infinity)?.toString();
     if (text === undefined) return [];

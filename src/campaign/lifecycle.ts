@@ -4,6 +4,7 @@ import { realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
+import { UncheckedPlan } from "../../core/result/schemas.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Gate } from "../run/gate/gate.ts";
 import { allowFlags, projectFlags, quote } from "../run/repeat-line.ts";
@@ -33,8 +34,8 @@ export interface Merging<Settings, Entry, Outcome, Event = never> {
   readonly command: Stored["command"];
   /** The settings that the directory was created with, after they have passed the gate. */
   settings(directory: CampaignDirectory, gate: Gate): Settings;
-  /** The schema of the fields of an entry that the ledger relies on. `plan` is the gate's schema. */
-  outline(plan: z.ZodType<PlanInput>): z.ZodType;
+  /** The schema of a line of trials.jsonl. `plan` is the gate's schema. */
+  entry(plan: z.ZodType<PlanInput>): z.ZodType<Entry>;
   /** The ledger of all shards together. This machine may lack what is needed to run their trials. */
   join(
     settings: Settings,
@@ -65,7 +66,7 @@ export interface Joint<Entry, Outcome> extends Ledger<Entry, Outcome> {
   runsOf?(entry: Entry): readonly RunNames[];
 }
 
-type Recording = Pick<Merging<unknown, unknown, unknown>, "outline">;
+type Recording<Entry> = Pick<Merging<unknown, Entry, unknown>, "entry">;
 
 /**
  * Resumes the directory that the session names; if any of `limits` is set, they replace those that it began with.
@@ -181,8 +182,12 @@ function originOf({ campaign: { started, shard = WHOLE } }: CampaignDirectory): 
   return { started, shard };
 }
 
-function entriesIn<Entry>(directory: CampaignDirectory, kind: Recording, { gate }: Session): Iterable<Entry> {
-  return directory.trials(kind.outline(gate.schema(directory.path)));
+function entriesIn<Entry>(
+  directory: CampaignDirectory,
+  kind: Recording<Entry>,
+  { gate }: Session,
+): Iterable<Entry> {
+  return directory.trials(kind.entry(gate.schema(directory.path)));
 }
 
 /** What the campaign had spent so far, if the entry is one that ends a trial. */
@@ -202,17 +207,18 @@ function replay<Entry>(entries: Iterable<Entry>, ledger: { absorb(entry: Entry):
 
 function journalIn<Entry>(
   directory: CampaignDirectory,
-  kind: Recording,
+  kind: Recording<Entry>,
   plans: readonly PlanInput[],
   session: Session,
 ): Journal<Entry> {
   const { path, campaign } = directory;
+  const schema = kind.entry(UncheckedPlan);
   return {
     path,
     started: campaign.started,
     resume: resumeLine(campaign.command, path, plans, session),
     replay: (ledger) => replay(entriesIn<Entry>(directory, kind, session), ledger),
-    append: (entry) => directory.append(entry),
+    append: (entry) => directory.append(schema, entry),
     finish: () => finishDirectory(directory, plans, session),
   };
 }

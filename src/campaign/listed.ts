@@ -5,12 +5,13 @@ import type { Engine, Spent } from "./engine.ts";
 import type { TrialKind } from "./executor/executor.ts";
 import type { Part } from "./lifecycle.ts";
 import type { Tally } from "./progress.ts";
+import { SPENT } from "./trial.ts";
 
 /** `trial` counts from 0. */
 export type Listed<Result> = { readonly trial: number; readonly result: Result } & Spent;
 
-export function listedOutline(result: z.ZodType): z.ZodType {
-  return z.object({ trial: z.number().int().min(0), result, seconds: z.number(), cpuSeconds: z.number() });
+export function listedEntry<Result>(result: z.ZodType<Result>): z.ZodType<Listed<Result>> {
+  return z.object({ trial: z.number().int().min(0), result, ...SPENT });
 }
 
 export abstract class ListedTrials<Task, Result> {

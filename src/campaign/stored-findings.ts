@@ -1,16 +1,16 @@
-/** Where the stored campaigns have seen their findings, and in which runs. */
-import { z } from "zod";
-import { CampaignFiles, namesBelow } from "../store/campaign-files.ts";
+import type { TrackedFinding } from "../findings/finding.ts";
+import { CampaignFiles, namesBelow, type Shelf } from "../store/campaign-files.ts";
+import { EXPLORATIONS, type ExploreOutcome } from "./explore/campaign.ts";
+import type { HuntOutcome } from "./hunt/outcome.ts";
+import { HUNTS } from "./hunt/output.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./suite/output.ts";
+import type { SuiteSummary } from "./suite/summary.ts";
 
-const Run = z.object({ report: z.string() }).optional();
-const Listed = z.array(z.object({ id: z.string().optional(), shrunk: Run, stored: Run })).default([]);
-/** What the outcomes of all campaigns have in common. */
-const Outcome = z.object({ findings: Listed, earlier: Listed, tracked: Listed });
-const SHELVES = [
+const SHELVES: readonly Shelf<SuiteSummary | HuntOutcome | ExploreOutcome>[] = [
   SUITES,
   INTERRUPTED_NIGHTS,
-  ...["hunts", "explorations"].map((folder) => ({ folder, file: SUITES.file })),
+  HUNTS,
+  EXPLORATIONS,
 ];
 
 /** A finding in the outcome of one campaign. */
@@ -24,19 +24,24 @@ export interface Mention {
 
 /** The newest comes first. Of each suite and each system, only the `most` recent campaigns are read. */
 export function mentionsIn(store: string, most = Number.POSITIVE_INFINITY): Mention[] {
-  const all = SHELVES.flatMap(({ folder, file }) =>
-    namesBelow(store, folder)
-      .flatMap((subject) => CampaignFiles.below(store, folder, subject).slice(0, most))
+  const all = SHELVES.flatMap((shelf) =>
+    namesBelow(store, shelf.folder)
+      .flatMap((subject) => CampaignFiles.below(store, shelf.folder, subject).slice(0, most))
       .flatMap((directory) =>
-        Object.values(directory.outcome({ folder, file, parse: Outcome.parse }) ?? {})
-          .flat()
-          .map(({ id, stored, shrunk }) => ({
-            id,
-            directory,
-            stored: stored?.report,
-            shrunk: shrunk?.report,
-          })),
+        trackedIn(directory.outcome(shelf)).map(({ id, stored, shrunk }) => ({
+          id,
+          directory,
+          stored: stored?.report,
+          shrunk: shrunk?.report,
+        })),
       ),
   );
   return all.sort(({ directory: a }, { directory: b }) => Number(a.name < b.name) - Number(a.name > b.name));
+}
+
+function trackedIn(
+  outcome: SuiteSummary | HuntOutcome | ExploreOutcome | undefined,
+): readonly TrackedFinding[] {
+  if (outcome === undefined) return [];
+  return "cells" in outcome ? (outcome.tracked ?? []) : [...outcome.findings, ...outcome.earlier];
 }

@@ -1,33 +1,48 @@
 /** The result of a trial, which is JSON. Each kind of campaign adds what only it needs. */
+
+import { z } from "zod";
 import type { Validity } from "../../core/checker.ts";
 import { template } from "../../core/cluster/template.ts";
-import { type FaultCount, faultCountOf, type MissedStep, type RunResult } from "../../core/result.ts";
+import { FaultCount, faultCountOf, MissedStep, type RunResult, RunResultFields } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { type Seen, type StoredFinding, seenIn } from "../findings/sightings.ts";
+import { Seen, StoredFinding, seenIn } from "../findings/sightings.ts";
 
-export interface TrialResult
-  extends Pick<
-      RunResult,
-      "validity" | "summary" | "counts" | "assertions" | "unsuccessful" | "scope" | "outOfMemory"
-    >,
-    Seen {
-  readonly faults: readonly FaultCount[];
+export const TrialResultFields = z.object({
+  ...RunResultFields.pick({
+    validity: true,
+    summary: true,
+    counts: true,
+    assertions: true,
+    unsuccessful: true,
+    scope: true,
+    outOfMemory: true,
+  }).shape,
+  ...Seen.unwrap().shape,
+  faults: z.array(FaultCount).readonly(),
   /** The steps of a script that did not happen, if they made a valid run vacuous. */
-  readonly missedSteps?: readonly MissedStep[] | undefined;
+  missedSteps: z.array(MissedStep).readonly().optional(),
   /** The stored run, if it showed a new violation. */
-  readonly stored?: StoredFinding;
-}
+  stored: StoredFinding.exactOptional(),
+});
+export interface TrialResult extends Readonly<z.infer<typeof TrialResultFields>> {}
+export const TrialResult: z.ZodType<TrialResult> = TrialResultFields;
 
 /** A trial whose run could not be made, and so says nothing about the system. */
-export interface Breakdown {
-  readonly validity: "broken";
-  readonly summary: string;
-  /** The error without its numbers, by which breakdowns are grouped. */
-  readonly signature?: string;
-  /** Whether it is a usage error rather than an internal one. */
-  readonly refused: boolean;
-}
+export const Breakdown = z
+  .object({
+    validity: z.literal("broken"),
+    summary: z.string(),
+    /** The error without its numbers, by which breakdowns are grouped. */
+    signature: z.string().exactOptional(),
+    /** Whether it is a usage error rather than an internal one. */
+    refused: z.boolean(),
+  })
+  .readonly();
+export type Breakdown = z.infer<typeof Breakdown>;
+
+/** The fields by which an entry of a journal says what its campaign had spent so far. */
+export const SPENT = { seconds: z.number(), cpuSeconds: z.number() };
 
 export function resultOf(run: Run): TrialResult {
   const { validity, summary, counts, faults, assertions, unsuccessful, scope, outOfMemory } = run.result;

@@ -154,7 +154,7 @@ it("says that a file does not exist", () => {
 });
 
 it("refuses by name what is no tuning", () => {
-  expect(() => parseTuning({ rated: 3 }, "x.json")).toThrow("x.json: rated: 3 is not a list");
+  expect(() => parseTuning({ rated: 3 }, "x.json")).toThrow(/^x.json: .*rated: 3 is not a list/);
 });
 
 it("finds that a stored tuning is slower than another, but not the other way round", async ({

@@ -1,53 +1,19 @@
 /** Two tunings, as `faultline tune --json` writes them: the figures of each setting in each network. */
 
-import { z } from "zod";
 import { groupBy } from "../../core/history/group.ts";
-import { parse } from "../../core/plan.ts";
 import type { Scope } from "../../core/scope.ts";
 import type { Interval } from "../../core/statistics.ts";
+import { Conclusion } from "../campaign/tune/conclusion.ts";
 import { findMetric, kindOf, type Metric, possible } from "../campaign/tune/metrics.ts";
 import { fewestPairs, interval } from "../campaign/tune/paired.ts";
+import type { Rated } from "../campaign/tune/rating.ts";
 import { compare, type Pair } from "../campaign/tune/ratio.ts";
 import { givenSecrets } from "../store/masks.ts";
+import { parseStored } from "../store/stored-json.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
 import { differingSettings, SETTINGS } from "./settings.ts";
 
-/** As much of a tuning as is compared. JSON has null where a bound is infinite. */
-const Tuning = z.object({
-  study: z
-    .object({
-      goal: z.string().optional(),
-      margin: z.number().positive().optional(),
-      metrics: z.array(z.string()).optional(),
-      limits: z.record(z.string(), z.number()).optional(),
-    })
-    .default({}),
-  rated: z.array(
-    z.object({
-      network: z.string(),
-      setting: z.string(),
-      standing: z.string(),
-      plan: z.record(z.string(), z.json()).optional(),
-      figures: z.record(
-        z.string(),
-        z.object({ value: z.number(), low: z.number().nullable(), high: z.number().nullable() }),
-      ),
-      /** Missing if latency was measured in the old way. */
-      load: z.object({}).optional(),
-      readings: z
-        .array(
-          z.object({
-            seed: z.number(),
-            validity: z.string().default("valid"),
-            samples: z.record(z.string(), z.object({ value: z.number() })),
-          }),
-        )
-        .default([]),
-    }),
-  ),
-});
-export type Tuning = z.infer<typeof Tuning>;
-type Rated = Tuning["rated"][number];
+export type Tuning = Pick<Conclusion, "study" | "rated">;
 
 /** What both tunings are compared by, so that a change of the study alone makes neither worse. */
 interface Yardstick {
@@ -67,7 +33,7 @@ const MARGIN = 10;
 
 /** Throws UsageError that begins with `source`. */
 export function parseTuning(value: unknown, source: string): Tuning {
-  return parse(Tuning, value, source);
+  return parseStored(Conclusion, value, source);
 }
 
 /** A setting is worse if it violates a limit or a guarantee that it kept, or if a goal is worse. */
@@ -147,9 +113,7 @@ function whyOmitted(a: Rated, b: Rated, { goals, limits }: Yardstick): string | 
 
 function figureOf(rated: Rated | undefined, metric: string): Interval | undefined {
   const figure = rated?.figures[metric];
-  return (
-    figure && possible(metric, { value: figure.value, low: figure.low ?? 0, high: figure.high ?? Infinity })
-  );
+  return figure && possible(metric, figure);
 }
 
 function differences(a: Rated | undefined, b: Rated | undefined, yardstick: Yardstick): Difference[] {

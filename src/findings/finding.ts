@@ -1,15 +1,19 @@
 /** A bug with its history. Its record in the store and the types that campaigns return are views of it. */
+
+import { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
+import { UncheckedPlan } from "../../core/result/schemas.ts";
 import type { ShrunkRun } from "../run/shrunk-run.ts";
-import type { Bisection } from "../store/bisection.ts";
-import type { Commit } from "../store/commit.ts";
+import { Bisection } from "../store/bisection.ts";
+import { Commit } from "../store/commit.ts";
 import type { Acceptance } from "./accepted.ts";
 import type { Pattern } from "./pattern.ts";
-import type { Evidence } from "./presence.ts";
+import { StoredPattern } from "./pattern.ts";
+import { Evidence } from "./presence.ts";
 import type { Rechecked } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
-import { type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
-import type { Violation } from "./violation.ts";
+import { type Sighting, StoredFinding, trialsOf } from "./sightings.ts";
+import { Violation, ViolationFields } from "./violation.ts";
 
 export interface Bug {
   patterns: Pattern[];
@@ -56,105 +60,124 @@ export interface Reduction {
   readonly isProven: boolean;
 }
 
-/** What is known of the faults, calls and settings of a finding. Each is in words, and may be "". */
-export interface Conditions {
+const ConditionsFields = z.object({
   /** Its shrunk plan failed with each of these, and never without. */
-  readonly needed: string;
+  needed: z.string(),
   /** A run failed without each of these. */
-  readonly needless: string;
+  needless: z.string(),
   /** Its runs had these too. */
-  readonly untested: string;
-}
+  untested: z.string(),
+});
+/** What is known of the faults, calls and settings of a finding. Each is in words, and may be "". */
+export interface Conditions extends Readonly<z.infer<typeof ConditionsFields>> {}
+export const Conditions: z.ZodType<Conditions> = ConditionsFields;
 
-/** A finding, compared with those of earlier campaigns. */
-export interface TrackedFinding {
-  readonly id: string;
+export const TrackedFindingFields = z.object({
+  id: z.string(),
   /**
    * The state is "gone" if the finding's reproducer, the stored plan that showed it, has passed often enough. The
    * output calls this state "passing", because the fix may be partial, and only `faultline repro` searches for other
    * ways to trigger the bug. The state is "unconfirmed" if no trial showed the finding, and the reproducer was
    * inconclusive or was not run.
    */
-  readonly state: "new" | "ongoing" | "gone" | "unconfirmed";
-  readonly signature: string;
-  readonly headline: string;
+  state: z.enum(["new", "ongoing", "gone", "unconfirmed"]),
+  signature: z.string(),
+  headline: z.string(),
   /** For a service, the lines of its account: its operations, their calls, the fault and the wrong result. */
-  readonly explanation?: readonly string[];
+  explanation: z.array(z.string()).readonly().exactOptional(),
   /** The positions in `explanation` of the steps that a short verdict may leave out, most important first. */
-  readonly lesserSteps?: readonly number[];
+  lesserSteps: z.array(z.number()).readonly().exactOptional(),
   /** What a node kept repeating while the store did not serve, in words. */
-  readonly livelock?: string;
+  livelock: z.string().exactOptional(),
   /** The conditions under which it occurs, in words; "" if none are known. */
-  readonly needs: string;
+  needs: z.string(),
   /** True if experiments confirmed all of `needs`. */
-  readonly isProven: boolean;
+  isProven: z.boolean(),
   /** The same conditions, by what experiments have shown. Releases before 0.6 lack them. */
-  readonly conditions?: Conditions;
+  conditions: Conditions.exactOptional(),
   /** For a store, the lines of a plan file that shows it, with a script by roles if one fails. */
-  readonly script?: readonly string[];
-  readonly patterns: readonly Pattern[];
+  script: z.array(z.string()).readonly().exactOptional(),
+  patterns: z.array(StoredPattern).readonly(),
   /** The reason for which it is accepted. */
-  readonly accepted?: string;
+  accepted: z.string().exactOptional(),
   /**
    * Set if the finding was gone and has come back. Its `state` is then "new", and "ongoing" in later campaigns. `gone`
    * is the start time of the campaign that marked the finding as gone. If the finding had been accepted, that
    * acceptance no longer applies, and `accepted` has the reason that was given for it.
    */
-  readonly regressed?: { readonly gone: string; readonly accepted?: string };
+  regressed: z.object({ gone: z.string(), accepted: z.string().exactOptional() }).readonly().exactOptional(),
   /** The command that accepts it, if it fails. */
-  readonly accept?: string;
+  accept: z.string().exactOptional(),
   /** True if the finding makes the campaign invalid. */
-  readonly fails: boolean;
+  fails: z.boolean(),
   /** The start of the first and the last campaign that saw it, and the numbers of such campaigns and trials. */
-  readonly seen: Pick<FindingRecord, "first" | "last" | "campaigns" | "trials">;
+  seen: z
+    .object({ first: z.string(), last: z.string(), campaigns: z.number(), trials: z.number() })
+    .readonly(),
   /** Why it is unconfirmed. */
-  readonly why?: string;
+  why: z.string().exactOptional(),
   /** If it is gone or unconfirmed: the runs of its reproducer. */
-  readonly evidence?: Evidence;
+  evidence: Evidence.exactOptional(),
   /** True if it is unconfirmed and keeps the campaign from being valid. */
-  readonly isUndecided?: boolean;
+  isUndecided: z.boolean().exactOptional(),
   /** The command that tells whether it is fixed, if it fails or is unconfirmed. */
-  readonly repro?: string;
+  repro: z.string().exactOptional(),
   /** Its smallest run, made by this campaign. */
-  readonly shrunk?: StoredFinding;
+  shrunk: StoredFinding.exactOptional(),
   /** The run of a trial that showed it. */
-  readonly stored?: StoredFinding;
+  stored: StoredFinding.exactOptional(),
   /** How many trials of this campaign showed it, if any did. */
-  readonly trials?: number;
+  trials: z.number().exactOptional(),
   /** Its other symptoms in those trials. */
-  readonly also?: readonly Violation[];
+  also: z.array(Violation).readonly().exactOptional(),
   /** The workloads of those trials. */
-  readonly workloads?: readonly string[];
+  workloads: z.array(z.string()).readonly().exactOptional(),
   /** In a suite: the cells that showed it, or in which its stored plan was run. */
-  readonly cells?: readonly string[];
+  cells: z.array(z.string()).readonly().exactOptional(),
   /**
    * In a suite, the commits between which the finding appeared. `at` is the commit at which the suite first showed the
    * finding, or showed it again after it was gone. `after` is the commit of the last earlier run of the suite that
    * tested one of the finding's `cells` without showing the finding.
    */
-  readonly appeared?: { readonly after?: Commit; readonly at: Commit };
+  appeared: z.object({ after: Commit.exactOptional(), at: Commit }).readonly().exactOptional(),
   /** What `faultline bisect` has found out since it appeared. */
-  readonly bisection?: Bisection;
+  bisection: Bisection.exactOptional(),
   /** In a suite: true if its matrices list it as `known`. */
-  readonly known?: boolean;
+  known: z.boolean().exactOptional(),
   /** In a suite on a real cluster: how often its plans failed, of how many runs. */
-  readonly failed?: { readonly times: number; readonly of: number };
-}
+  failed: z.object({ times: z.number(), of: z.number() }).readonly().exactOptional(),
+});
+/** A finding, compared with those of earlier campaigns. */
+export interface TrackedFinding extends Readonly<z.infer<typeof TrackedFindingFields>> {}
+export const TrackedFinding: z.ZodType<TrackedFinding> = TrackedFindingFields;
 
-/** A violation that a hunt found, with the trials that showed it. */
-export interface Finding extends Violation {
+const FindingFields = z.object({
+  ...ViolationFields.shape,
   /** Signatures that showed in exactly the same trials, most likely as symptoms of the same bug. */
-  readonly also: readonly Violation[];
+  also: z.array(Violation).readonly(),
   /** How many trials showed it. */
-  readonly trials: number;
+  trials: z.number(),
   /** The number of the first such trial, from 1. */
-  readonly firstTrial: number;
-  readonly workloads: readonly string[];
+  firstTrial: z.number(),
+  workloads: z.array(z.string()).readonly(),
   /** The plan of that trial. */
-  readonly plan: PlanInput;
-  readonly stored?: StoredFinding;
-  readonly shrunk?: StoredFinding;
-}
+  plan: UncheckedPlan,
+  stored: StoredFinding.exactOptional(),
+  shrunk: StoredFinding.exactOptional(),
+});
+/** A violation that a hunt found, with the trials that showed it. */
+export interface Finding extends Readonly<z.infer<typeof FindingFields>> {}
+export const Finding: z.ZodType<Finding> = FindingFields;
+
+/** A finding that the trials of a campaign showed, with its history. */
+export const ShownFinding: z.ZodType<Finding & TrackedFinding> = TrackedFindingFields.extend(
+  FindingFields.shape,
+);
+
+/** A finding of a night. If a trial showed the finding, the night has also stored that trial's violation. */
+export const NightFinding: z.ZodType<TrackedFinding> = FindingFields.partial().extend(
+  TrackedFindingFields.shape,
+);
 
 /** The first of the sightings is its example. */
 export function findingOf(sightings: readonly Sighting[]): Finding {

@@ -33,6 +33,9 @@ export const Pattern = z.strictObject({
 });
 export type Pattern = z.infer<typeof Pattern>;
 
+/** A user's file must have no misspelled field, but a pattern in the store may have the fields of a later release. */
+export const StoredPattern: z.ZodType<Pattern> = z.object(Pattern.shape);
+
 const NEEDS = ["faults", "services", "functions", "settings"] as const;
 /** Faults that only change timing: slow messages alone can have the same effects inside a cluster. */
 const TIMING: readonly string[] = ["network", "pause"];

@@ -3,6 +3,7 @@
  * state "gone", after as many passes as its rate needs, in runs that reached the situation. gone.ts adds a hunt to that.
  */
 
+import { z } from "zod";
 import { unmetIn } from "../../core/history/unmet.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
@@ -10,7 +11,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { RAFT_INVARIANTS, RULES } from "../../protocols/raft/breaches.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { otherAims } from "./aims.ts";
-import { passesNeeded, type Rate, type Reproducer, type StoredReproducer } from "./reproducer.ts";
+import { passesNeeded, Rate, type Reproducer, type StoredReproducer } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";
 
 /** Plans in the order in which they are run. */
@@ -36,19 +37,21 @@ export interface Lab {
   readonly keepsTimings?: boolean | undefined;
 }
 
-/** What the runs of a reproducer have shown. */
-export interface Evidence {
+const EvidenceFields = z.object({
   /** How many runs were made, how many passes count, and how many it takes. */
-  readonly runs: number;
-  readonly counted: number;
-  readonly needed: number;
+  runs: z.number(),
+  counted: z.number(),
+  needed: z.number(),
   /** How often the reproducer failed while the bug was there. */
-  readonly rate: Rate;
+  rate: Rate,
   /** Set if the reproducer decided nothing, and all of so many cases near it passed instead. */
-  readonly explored?: number;
+  explored: z.number().exactOptional(),
   /** Only in the results of release 0.6: how many similar plans passed after the reproducer, and how many there were. */
-  readonly neighbours?: { readonly tried: number; readonly all: number };
-}
+  neighbours: z.object({ tried: z.number(), all: z.number() }).readonly().exactOptional(),
+});
+/** What the runs of a reproducer have shown. */
+export interface Evidence extends Readonly<z.infer<typeof EvidenceFields>> {}
+export const Evidence: z.ZodType<Evidence> = EvidenceFields;
 
 export interface Presence extends Evidence {
   readonly state: "there" | "gone" | "unknown";

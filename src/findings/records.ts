@@ -5,16 +5,13 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
-import { parse } from "../../core/plan.ts";
-import type { Cause } from "../../core/result/cause.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { LIMITS, requireBounded } from "../settings/limits.ts";
+import { Cause } from "../../core/result/cause.ts";
+import { requireBounded } from "../settings/limits.ts";
 import { Bisection } from "../store/bisection.ts";
 import { makeDirectory } from "../store/run-directory.ts";
-import { readPart, writeWhole } from "../store/run-files.ts";
-import { CauseOutline, parseJson } from "../store/stored-json.ts";
+import { parseStored, readJson, regularText, writeStored } from "../store/stored-json.ts";
 import { FoundBy } from "./found-by.ts";
-import { FindingId, Pattern } from "./pattern.ts";
+import { FindingId, StoredPattern } from "./pattern.ts";
 import { StoredReproducer } from "./reproducer.ts";
 
 const count = z.number().int().min(0);
@@ -25,7 +22,7 @@ const FindingRecord = z.object({
   system: z.string(),
   backend: z.string(),
   headline: z.string(),
-  patterns: z.array(Pattern).min(1),
+  patterns: z.array(StoredPattern).min(1),
   /** Whether experiments have shown that the first pattern needs its faults. */
   isProven: z.boolean().default(false),
   /** The settings of its trial without which its shrunk run fails. Before release 0.6, such faults of its patterns. */
@@ -35,7 +32,7 @@ const FindingRecord = z.object({
   /** The plans that decide whether it is gone, the best first. Earlier releases have none. */
   reproducers: z.array(StoredReproducer).optional(),
   /** The search that found it. Releases before 0.7 did not record that. */
-  foundBy: FoundBy.optional(),
+  foundBy: z.object(FoundBy.shape).optional(),
   /** Set by `bisect`, which asks only whether the script fails. A flag would be refused by a commit's older Faultline. */
   skipsHunt: z.boolean().optional(),
   /** The start time of the last campaign that added passes to them. */
@@ -56,7 +53,7 @@ const FindingRecord = z.object({
   /** What experiments on the shrunk plan have shown, and the trace hash of its run at that time. */
   experiments: z
     .object({
-      cause: z.custom<Cause>((value) => CauseOutline.safeParse(value).success),
+      cause: Cause,
       traceHash: z.string(),
     })
     .optional(),
@@ -109,13 +106,12 @@ export class FindingRecords {
 
   /** Throws UsageError. */
   read(id: string): FindingRecord {
-    const file = this.fileOf(id);
-    return { ...parse(FindingRecord, jsonIn(file), `${file}: is damaged`), id };
+    return { ...readKnown(this.fileOf(id), FindingRecord), id };
   }
 
   write(record: FindingRecord): void {
     makeDirectory(this.path);
-    writeWhole(this.fileOf(record.id), `${JSON.stringify(record)}\n`);
+    writeStored(this.fileOf(record.id), FindingRecord, record, 0);
   }
 
   remove(id: string): void {
@@ -130,20 +126,18 @@ export class FindingRecords {
   /** Throws UsageError. */
   readLater(key: string): LaterScript[] {
     const file = this.laterFileOf(key);
-    return existsSync(file) ? parse(Later, jsonIn(file), `${file}: is damaged`).scripts : [];
+    return existsSync(file) ? readKnown(file, Later).scripts : [];
   }
 
   writeLater(key: string, scripts: readonly LaterScript[]): void {
     makeDirectory(dirname(this.laterFileOf(key)));
-    writeWhole(this.laterFileOf(key), `${JSON.stringify({ version: 1, scripts })}\n`);
+    writeStored(this.laterFileOf(key), Later, { version: 1, scripts: [...scripts] }, 0);
   }
 }
 
-/** Throws UsageError. */
-function jsonIn(file: string): unknown {
-  const text = readPart(file, 0, LIMITS.jsonBytes)?.toString();
-  if (text === undefined) throw new UsageError(`${file}: is not a regular file`);
-  const value = parseJson(text, file);
-  requireBounded(value, file);
-  return value;
+/** Drops the fields of later releases, since parts of a record are copied into files that allow none. Throws UsageError. */
+function readKnown<T>(file: string, schema: z.ZodType<T>): T {
+  const json = readJson(file, regularText);
+  requireBounded(json, file);
+  return schema.parse(parseStored(schema, json, file));
 }

@@ -1,13 +1,14 @@
 /** What a run showed. Trials with the same violation and the same traits are folded into one sighting. */
 
+import { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { JUST_BEFORE } from "../run/repeatability.ts";
 import type { ShrunkRun } from "../run/shrunk-run.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { settingsOf } from "./settings.ts";
-import { NO_TRAITS, type Traits, traitsOf } from "./traits.ts";
-import { kindOf, type Violation, violationsOf } from "./violation.ts";
+import { NO_TRAITS, Traits, traitsOf } from "./traits.ts";
+import { kindOf, Violation, violationsOf } from "./violation.ts";
 
 export interface Sighting {
   readonly violation: Violation;
@@ -26,13 +27,15 @@ export interface Sighting {
   readonly shrunk?: ShrunkRun | undefined;
 }
 
-export interface StoredFinding {
-  readonly directory: string;
-  readonly report: string;
-  readonly repeat: string;
+const StoredFindingFields = z.object({
+  directory: z.string(),
+  report: z.string(),
+  repeat: z.string(),
   /** If the run does not repeat, this says which side differed, and where. */
-  readonly nondeterminism?: string | undefined;
-}
+  nondeterminism: z.string().optional(),
+});
+export interface StoredFinding extends Readonly<z.infer<typeof StoredFindingFields>> {}
+export const StoredFinding: z.ZodType<StoredFinding> = StoredFindingFields;
 
 export function locationOf({ directory, report, repeat, result }: StoredRun): StoredFinding {
   const nondeterminism = result.nondeterminism?.split(JUST_BEFORE)[0];
@@ -40,10 +43,10 @@ export function locationOf({ directory, report, repeat, result }: StoredRun): St
 }
 
 /** The sightings of a run as journals keep them. Those of earlier releases have no traits. */
-export interface Seen {
-  readonly violations: readonly Violation[];
-  readonly traits?: Traits | undefined;
-}
+export const Seen = z
+  .object({ violations: z.array(Violation).readonly(), traits: Traits.optional() })
+  .readonly();
+export type Seen = z.infer<typeof Seen>;
 
 export function seenIn(run: Run): Seen | undefined {
   const violations = violationsOf(run);

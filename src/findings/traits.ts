@@ -1,5 +1,6 @@
 /** The traits of a run: what happened in it, as far as that distinguishes bugs with the same signature. */
 
+import { z } from "zod";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { faults as builtinFaults } from "../../nemesis/index.ts";
@@ -7,16 +8,19 @@ import { type Outage, outagesOf } from "../../reports/explain/outages.ts";
 import { lastStageFault } from "../search/shrink/ending.ts";
 
 /** Each list is sorted. */
-export interface Traits {
-  /**
-   * The faults by their effect, so that a kill counts the same whichever fault made it: kill, power, pause, network,
-   * disk, clock, …
-   */
-  readonly faults: readonly string[];
-  /** The services whose nodes were killed or paused. */
-  readonly services: readonly string[];
-  readonly functions: readonly string[];
-}
+export const Traits = z
+  .object({
+    /**
+     * The faults by their effect, so that a kill counts the same whichever fault made it: kill, power, pause, network,
+     * disk, clock, …
+     */
+    faults: z.array(z.string()).readonly(),
+    /** The services whose nodes were killed or paused. */
+    services: z.array(z.string()).readonly(),
+    functions: z.array(z.string()).readonly(),
+  })
+  .readonly();
+export type Traits = z.infer<typeof Traits>;
 
 export const NO_TRAITS: Traits = { faults: [], services: [], functions: [] };
 

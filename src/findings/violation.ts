@@ -1,5 +1,6 @@
 /** What one run showed, under names that stay the same across runs, workloads and faults. */
 
+import { z } from "zod";
 import { classOf } from "../../checkers/classes.ts";
 import { detailOf } from "../../checkers/details.ts";
 import { type Anomaly, familyOf, precedence } from "../../core/checker.ts";
@@ -8,29 +9,31 @@ import { groupBy } from "../../core/history/group.ts";
 import type { Json } from "../../core/history/op.ts";
 import { probeResponses } from "../../core/history/probed.ts";
 import { ASSERTIONS } from "../../core/result/assertions/verdict.ts";
-import { DURABILITY, type Failure, isSeen, LIVENESS } from "../../core/result/failure.ts";
+import { DURABILITY, Failure, isSeen, LIVENESS } from "../../core/result/failure.ts";
 import { CRASH, type NodeEnd, withSignature } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { crashMessage, isOfProgram, logMessage } from "./last-words.ts";
 import { serviceOf, sorted } from "./traits.ts";
 
-export interface Violation {
+export const ViolationFields = z.object({
   /** "checker: anomaly"; a crash or a fatal log entry is named by its own signature. */
-  readonly signature: string;
+  signature: z.string(),
   /** What tells it from other violations of its signature, such as the message of a check without its data. */
-  readonly detail?: string;
+  detail: z.string().exactOptional(),
   /**
    * The kinds that it had in earlier releases, whose details said less.
    *
    * @hidden
    */
-  readonly formerKinds?: readonly string[];
+  formerKinds: z.array(z.string()).readonly().exactOptional(),
   /** The same violation in the shrinker's terms. */
-  readonly failure: Failure;
-  readonly summary: string;
+  failure: Failure,
+  summary: z.string(),
   /** The kinds of request that were served wrongly, if the checker names them. */
-  readonly requests?: readonly string[];
-}
+  requests: z.array(z.string()).readonly().exactOptional(),
+});
+export interface Violation extends Readonly<z.infer<typeof ViolationFields>> {}
+export const Violation: z.ZodType<Violation> = ViolationFields;
 
 type Checked = Pick<Run, "result" | "history">;
 

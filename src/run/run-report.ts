@@ -25,8 +25,9 @@ import { commitName } from "../store/commit.ts";
 import { readLines } from "../store/history-file.ts";
 import { fromHere, localPaths, portableCommand } from "../store/local-paths.ts";
 import { withLines, withPlaceholders } from "../store/masks.ts";
-import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.ts";
+import { digestOf, RECORD_VERSION, type RunRecord, StoredRecord } from "../store/report-file.ts";
 import { type Relation, RunDirectory, type RunParts } from "../store/run-directory.ts";
+import { checkWrite } from "../store/stored-json.ts";
 import { checkersOfPlan } from "./assemble.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
 import { Gate } from "./gate/gate.ts";
@@ -212,7 +213,7 @@ function recordOf(directory: RunDirectory, { result, torn }: FinishedRun): RunRe
   const plan = directory.plan();
   const { script, ...settings } = withPlaceholders(plan, variablesIn(plan, directory));
   const lines = readLines(directory.file("history"));
-  return {
+  const record: RunRecord = {
     version: RECORD_VERSION,
     plan: { ...withChanged(settings, localPaths(directory.path)), ...(script && { script }) },
     build: directory.build(),
@@ -226,6 +227,8 @@ function recordOf(directory: RunDirectory, { result, torn }: FinishedRun): RunRe
       checker: failureOf(result)?.checker,
     },
   };
+  checkWrite(StoredRecord, record, directory.file("report"));
+  return record;
 }
 
 /** Paths occur in the plan's settings, in stacks, in call sites, and in what nodes logged. The history and the script stay as they were recorded. */

@@ -1,11 +1,13 @@
 /** Runs one plan, and stores its journal, trace, result and report. */
 
+import { z } from "zod";
 import { hasEndlessLoop } from "../../cluster/simulator/program-crash.ts";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { Cause } from "../../core/result/cause.ts";
-import type { RunResult } from "../../core/result.ts";
+import { unchecked } from "../../core/result/schemas.ts";
+import { RunResult } from "../../core/result.ts";
 import { count } from "../../core/runner/counts.ts";
 import type { Run, Sink } from "../../core/runner/run.ts";
 import { masked } from "../../core/secrets/masking.ts";
@@ -38,7 +40,17 @@ export interface StoredRun extends Run {
 }
 
 /** Plain data, so that a worker can send it. Its plan is only shown. */
-export type RunSummary = Pick<StoredRun, "result" | "report" | "repeat"> & { readonly plan: Untrusted<Plan> };
+export const RunSummary = z
+  .object({
+    /** The path of its report. */
+    report: z.string(),
+    /** The command that repeats the run. */
+    repeat: z.string(),
+    plan: unchecked<Untrusted<Plan>>(),
+    result: RunResult,
+  })
+  .readonly();
+export type RunSummary = z.infer<typeof RunSummary>;
 
 /** Receives the progress of a run, in order to display it. */
 interface Progress {

@@ -56,7 +56,7 @@ const textOf = async (path: string): Promise<string> => (await ask(path)).text()
 
 function concluded(folder: string, file: string, outcome: object): void {
   const directory = CampaignFiles.make(join(store, folder));
-  directory.writeJson(file, outcome);
+  directory.write(file, JSON.stringify(outcome));
   directory.write("index.html", "the page");
 }
 

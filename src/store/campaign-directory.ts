@@ -17,6 +17,7 @@ import { CampaignFiles } from "./campaign-files.ts";
 import { Fingerprint } from "./fingerprint.ts";
 import { RunDirectory } from "./run-directory.ts";
 import { foldersIn } from "./run-files.ts";
+import { readText } from "./settings-file.ts";
 
 const CAMPAIGN = "campaign.json";
 const FINISHED = "finished";
@@ -33,6 +34,7 @@ const Campaign = z.object({
   settings: z.record(z.string(), z.unknown()),
 });
 export type Campaign = z.infer<typeof Campaign>;
+const STORED = { file: CAMPAIGN, schema: Campaign };
 
 export class CampaignDirectory extends CampaignFiles {
   readonly campaign: Campaign;
@@ -48,7 +50,7 @@ export class CampaignDirectory extends CampaignFiles {
     RunDirectory.requireWritable(store);
     const part = shard && `-${shard.index}of${shard.count}`;
     const files = CampaignFiles.make(join(store, "campaigns"), started, `${command}-`, part);
-    files.writeJson(CAMPAIGN, campaign);
+    files.writeJson(STORED, campaign);
     return new CampaignDirectory(files.path, campaign);
   }
 
@@ -62,7 +64,7 @@ export class CampaignDirectory extends CampaignFiles {
       throw new UsageError(
         `${path}: nothing to resume; expected a directory in store/campaigns, which --queue and --shard make`,
       );
-    const campaign = new CampaignFiles(path).read(CAMPAIGN, Campaign);
+    const campaign = new CampaignFiles(path).read(STORED, readText);
     requireBounded(campaign.settings, join(path, CAMPAIGN));
     return new CampaignDirectory(path, campaign);
   }

@@ -9,24 +9,34 @@
  *   summary.md     for the page of a job
  */
 
-import { existsSync } from "node:fs";
+import { existsSync, lstatSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { z } from "zod";
 import { slashed } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
-import { parse } from "../../core/plan.ts";
 import { LineLog } from "./line-log.ts";
 import { makeTimedDirectory } from "./run-directory.ts";
-import { foldersIn, readPart, writeWhole } from "./run-files.ts";
-import { readText } from "./settings-file.ts";
-import { outlined, parseJson, readJson } from "./stored-json.ts";
+import { foldersIn, writeWhole } from "./run-files.ts";
+import {
+  checkWrite,
+  parseJson,
+  parseStored,
+  problemOf,
+  readStored,
+  regularText,
+  writeStored,
+} from "./stored-json.ts";
+
+export interface JsonFile<Stored> {
+  readonly file: string;
+  readonly schema: z.ZodType<Stored>;
+  /** 0 for a file that only programs read. */
+  readonly indent?: number;
+}
 
 /** Where a kind of campaign keeps its outcomes. */
-export interface Shelf<Stored> {
+export interface Shelf<Stored> extends JsonFile<Stored> {
   readonly folder: string;
-  readonly file: string;
-  /** Throws if a field that readers rely on is missing or wrong. */
-  parse(json: unknown): Stored;
 }
 
 export interface Kept<Stored> {
@@ -35,8 +45,7 @@ export interface Kept<Stored> {
   readonly outcome: Stored | undefined;
 }
 
-/** A longer outcome is truncated, and so counts as damaged. */
-const MOST_BYTES = 1 << 28;
+export const TRIALS = "trials.jsonl";
 
 export class CampaignFiles {
   readonly path: string;
@@ -44,7 +53,7 @@ export class CampaignFiles {
 
   constructor(path: string) {
     this.path = slashed(path);
-    this.#trials = new LineLog(join(path, "trials.jsonl"));
+    this.#trials = new LineLog(join(path, TRIALS));
   }
 
   static make(parent: string, time = new Date().toISOString(), prefix = "", suffix = ""): CampaignFiles {
@@ -67,15 +76,19 @@ export class CampaignFiles {
   }
 
   /** Throws UsageError. */
-  read<T>(file: string, schema: z.ZodType<T>): T {
-    const path = join(this.path, file);
-    return parse(schema, readJson(path, readText), path);
+  read<T>({ file, schema }: JsonFile<T>, text = regularText): T {
+    return readStored(join(this.path, file), schema, text);
   }
 
-  /** A damaged outcome counts as missing, so that no later campaign fails because of it. */
-  outcome<Stored>(shelf: Shelf<Stored>): Stored | undefined {
-    const read = (): string => readPart(join(this.path, shelf.file), 0, MOST_BYTES)?.toString().trim() ?? "";
-    return unlessThrown(() => shelf.parse(JSON.parse(read())));
+  /** Undefined if the file is missing or cannot be read. `problemWith` tells these cases apart. */
+  outcome<T>(stored: JsonFile<T>): T | undefined {
+    return unlessThrown(() => this.read(stored));
+  }
+
+  /** Why the file cannot be read, with its path. Undefined if it can be read, or if it is known not to exist. */
+  problemWith(stored: JsonFile<unknown>): string | undefined {
+    const path = join(this.path, stored.file);
+    return problemOf(path, () => lstatSync(path, { throwIfNoEntry: false }) && this.read(stored));
   }
 
   /** Returns the path. */
@@ -85,19 +98,17 @@ export class CampaignFiles {
     return path;
   }
 
-  writeJson(file: string, value: unknown): void {
-    this.write(file, `${JSON.stringify(value, null, 2)}\n`);
+  writeJson<T>({ file, schema, indent }: JsonFile<T>, value: NoInfer<T>): void {
+    writeStored(join(this.path, file), schema, value, indent);
   }
 
-  /**
-   * `outline` validates the fields that the reader relies on. A line that a crash has truncated is left out, so its
-   * trial runs again. Throws UsageError.
-   */
-  trials<T>(outline: z.ZodType): Iterable<T> {
-    return this.#trials.read((line, source) => outlined<T>(outline, parseJson(line, source), source));
+  /** A last line that a crash has truncated is left out, so its trial runs again. Throws UsageError. */
+  trials<T>(schema: z.ZodType<T>): Iterable<T> {
+    return this.#trials.read((line, source) => parseStored(schema, parseJson(line, source), source));
   }
 
-  append(trial: unknown): void {
+  append<T>(schema: z.ZodType<T>, trial: NoInfer<T>): void {
+    checkWrite(schema, trial, join(this.path, TRIALS));
     this.#trials.append(trial);
   }
 }

@@ -5,16 +5,17 @@ import { z } from "zod";
 import type { Project } from "../project/config.ts";
 import type { Fingerprint } from "./fingerprint.ts";
 
-/** A Git commit that a suite has tested. */
-export interface Commit {
-  /** The full hash. */
-  readonly hash: string;
-  /** True if a tracked file had uncommitted changes, or if a source file of the project was not tracked. */
-  readonly isDirty: boolean;
-}
-
 export const Hash = z.string().regex(/^[0-9a-f]{40,64}$/);
-export const Commit: z.ZodType<Commit> = z.object({ hash: Hash, isDirty: z.boolean() });
+
+const CommitFields = z.object({
+  /** The full hash. */
+  hash: Hash,
+  /** True if a tracked file had uncommitted changes, or if a source file of the project was not tracked. */
+  isDirty: z.boolean(),
+});
+/** A Git commit that a suite has tested. */
+export interface Commit extends Readonly<z.infer<typeof CommitFields>> {}
+export const Commit: z.ZodType<Commit> = CommitFields;
 
 /** What is checked out where the project's config is, or else in the working directory. Undefined outside a repository. */
 export function commitOf(

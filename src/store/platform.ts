@@ -1,9 +1,9 @@
 /** Linux programs repeat only with the same code, on the same model of processor. */
 import { basename } from "node:path";
-import { z } from "zod";
 import type { Platform } from "../../core/result.ts";
+import { RunResultFields } from "../../core/result.ts";
 
-export const StoredPlatform = z.object({ processor: z.string(), files: z.record(z.string(), z.string()) });
+export const StoredPlatform = RunResultFields.shape.platform.unwrap();
 
 const SHOWN = 3;
 

@@ -5,6 +5,7 @@ import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { z } from "zod";
 import { slashed } from "../../cluster/files.ts";
 import { type Plan, parse } from "../../core/plan.ts";
+import { RunResultFields } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { extracted } from "../../reports/html/html.ts";
 import { RUN_RECORD } from "../../reports/pages/run.ts";
@@ -13,9 +14,9 @@ import { LIMITS, requireBounded } from "../settings/limits.ts";
 import { Build } from "./build.ts";
 import { wholeText } from "./file-pieces.ts";
 import { StoredPlatform } from "./platform.ts";
-import { OutOfMemory, type Untrusted } from "./stored-json.ts";
+import type { Untrusted } from "./stored-json.ts";
 
-const Outline = z.object({
+export const StoredRecord = z.object({
   version: z.number(),
   plan: z.looseObject({}),
   /** Missing if the run recorded none. */
@@ -29,14 +30,14 @@ const Outline = z.object({
       validity: z.string(),
       summary: z.string(),
       traceHash: z.string(),
-      outOfMemory: OutOfMemory,
+      outOfMemory: RunResultFields.shape.outOfMemory,
       /** The checker of the violation that the summary names. Missing in the reports of releases before 0.7. */
       checker: z.string().optional(),
     })
     .optional(),
 });
 
-export type RunRecord = Omit<z.infer<typeof Outline>, "plan"> & { readonly plan: Untrusted<Plan> };
+export type RunRecord = Omit<z.infer<typeof StoredRecord>, "plan"> & { readonly plan: Untrusted<Plan> };
 
 export const RECORD_VERSION = 1;
 
@@ -85,10 +86,10 @@ export function recordIn(page: string, path: string): RunRecord {
   }
   if (value === undefined) throw new UsageError(`${path}: ${whyWithoutPlan(page)}`);
   requireBounded(value, path);
-  const { version } = parse(Outline.pick({ version: true }), value, damaged);
+  const { version } = parse(StoredRecord.pick({ version: true }), value, damaged);
   if (version > RECORD_VERSION)
     throw new UsageError(`${path}: was written by a later release of Faultline; upgrade to repeat its run`);
-  const record = parse(Outline, value, damaged);
+  const record = parse(StoredRecord, value, damaged);
   return { ...record, plan: parsePlan(record.plan, path) };
 }
 

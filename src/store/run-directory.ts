@@ -36,10 +36,11 @@ import { unlessThrown } from "../../core/attempt.ts";
 import type { FileOperation } from "../../core/cluster/call-site.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import { History } from "../../core/history/history.ts";
-import { type Plan, parse } from "../../core/plan.ts";
-import type { Cause } from "../../core/result/cause.ts";
+import type { Plan } from "../../core/plan.ts";
+import { Cause } from "../../core/result/cause.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { cameToItsEnd, type MessageRecord, type RunResult } from "../../core/result.ts";
+import { ClusterEventSchema, FileOperationSchema } from "../../core/result/schemas.ts";
+import { cameToItsEnd, MessageRecord, RunResult, withSignature } from "../../core/result.ts";
 import { hasRoomFor, MEGABYTE } from "../../core/runtime/heap.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
@@ -53,7 +54,7 @@ import { Masks, maskedRun } from "./masks.ts";
 import { logsIn, readMemberLog } from "./member-log.ts";
 import { writeWhole } from "./run-files.ts";
 import { readText } from "./settings-file.ts";
-import { readCause, readJson, readResult } from "./stored-json.ts";
+import { parseStored, readJson, readStored, storedText, writeStored } from "./stored-json.ts";
 
 const FILES = {
   plan: "plan.json",
@@ -79,10 +80,31 @@ export type RunParts = Partial<Pick<FinishedRun, "history" | "trace" | "messages
 const HEAP_PER_BYTE = 2;
 /** The memory that rendering takes for a run of any length, mostly for the chart library. */
 const RENDERING = 32 * MEGABYTE;
+/** How many values are written at a time. All lines of a long run do not fit in one string. */
+const BATCH = 5_000;
 
 const SystemRecord = z.object({ file: z.string() });
 const PathInStore = z.string().regex(/^[^./\\][^/\\]*\/[^./\\][^/\\]*$/);
 const RelatedRuns = z.object({ original: PathInStore.optional(), shrunk: PathInStore.optional() });
+
+/** The schema of each JSON file, and of a line of each file of JSON lines. The plan and the journal have readers of their own. */
+const PARTS = {
+  build: Build,
+  commit: Commit,
+  system: SystemRecord,
+  result: RunResult,
+  cause: Cause,
+  related: RelatedRuns,
+  masks: Masks,
+  trace: ClusterEventSchema,
+  messages: MessageRecord,
+  files: FileOperationSchema,
+};
+type Part = keyof typeof PARTS;
+type Parts = { [Name in Part]: z.infer<(typeof PARTS)[Name]> };
+const SCHEMAS: { readonly [Name in Part]: z.ZodType<Parts[Name]> } = PARTS;
+
+const StoredPlan = z.custom<Plan>((json) => unlessThrown(() => parsePlan(json)), "is not a plan");
 
 export type Relation = keyof z.infer<typeof RelatedRuns>;
 
@@ -111,7 +133,7 @@ export class RunDirectory {
     RunDirectory.requireWritable(store);
     const parent = join(store, plan.workload);
     const run = new RunDirectory(makeTimedDirectory(parent, now.toISOString(), "", `-seed${plan.seed}`));
-    run.#write("plan", plan);
+    writeStored(run.file("plan"), StoredPlan, plan);
     run.#write("build", thisBuild());
     if (latest) run.pointLatest(store);
     return run;
@@ -149,8 +171,28 @@ export class RunDirectory {
     return resolve(this.path, FILES[name]);
   }
 
-  #write(name: keyof typeof FILES, value: unknown): void {
-    writeWhole(this.file(name), `${JSON.stringify(value, null, 2)}\n`);
+  #write<Name extends Part>(name: Name, value: Parts[Name]): void {
+    writeStored(this.file(name), SCHEMAS[name], value);
+  }
+
+  /** Undefined if the run has no such file. Throws UsageError. */
+  #read<Name extends Part>(name: Name, text?: typeof readText): Parts[Name] | undefined {
+    return existsSync(this.file(name)) ? readStored(this.file(name), SCHEMAS[name], text) : undefined;
+  }
+
+  #writeLines<Name extends Part>(name: Name, values: readonly Parts[Name][]): void {
+    const path = this.file(name);
+    writeFileSync(path, "");
+    for (let i = 0; i < values.length; i += BATCH) {
+      const lines = values.slice(i, i + BATCH).map((value) => storedText(SCHEMAS[name], value, path));
+      appendFileSync(path, lines.join(""));
+    }
+  }
+
+  #readLines<Name extends Part>(name: Name): readonly Parts[Name][] {
+    const path = this.file(name);
+    const values = existsSync(path) ? readValues(path) : [];
+    return values.map((json, i) => parseStored(SCHEMAS[name], json, `${path}:${i + 1}`));
   }
 
   openJournal(): Journal {
@@ -158,14 +200,14 @@ export class RunDirectory {
   }
 
   writeTrace(trace: readonly ClusterEvent[], messages: readonly MessageRecord[]): void {
-    writeLines(this.file("trace"), trace);
-    if (messages.length > 0) writeLines(this.file("messages"), messages);
+    this.#writeLines("trace", trace);
+    if (messages.length > 0) this.#writeLines("messages", messages);
   }
 
   /** Stores what a replay has recorded. Its messages replace the earlier ones. */
   writeCallSites(messages: readonly MessageRecord[], files: readonly FileOperation[]): void {
-    if (messages.length > 0) writeLines(this.file("messages"), messages);
-    if (files.length > 0) writeLines(this.file("files"), files);
+    if (messages.length > 0) this.#writeLines("messages", messages);
+    if (files.length > 0) this.#writeLines("files", files);
   }
 
   writeResult(result: RunResult): void {
@@ -182,8 +224,7 @@ export class RunDirectory {
 
   /** Undefined if the run was stored without masking. Throws UsageError. */
   masks(): Masks | undefined {
-    const file = this.file("masks");
-    return existsSync(file) ? parse(Masks, readJson(file), file) : undefined;
+    return this.#read("masks");
   }
 
   hasReport(): boolean {
@@ -200,7 +241,7 @@ export class RunDirectory {
 
   /** What `--system` said when the run was made, if that named a file. It is for showing, not for loading. */
   systemFile(): string | undefined {
-    return unlessThrown(() => SystemRecord.parse(readJson(this.file("system"), readText)).file);
+    return unlessThrown(() => this.#read("system", readText)?.file);
   }
 
   /** The store's directory, and the run's path within it. */
@@ -224,7 +265,8 @@ export class RunDirectory {
   }
 
   #relations(): z.infer<typeof RelatedRuns> {
-    return unlessThrown(() => RelatedRuns.parse(readJson(this.file("related"), readText))) ?? {};
+    // Callers follow every path, so the fields that were not validated are dropped.
+    return RelatedRuns.parse(unlessThrown(() => this.#read("related", readText)) ?? {});
   }
 
   /** The plan, for reading only: to be run again, it has to pass the gate. Throws UsageError. */
@@ -237,14 +279,12 @@ export class RunDirectory {
 
   /** Undefined if the run records none. Throws UsageError. */
   build(): Build | undefined {
-    const file = this.file("build");
-    return existsSync(file) ? parse(Build, readJson(file), file) : undefined;
+    return this.#read("build");
   }
 
   /** Undefined if the run records none. Throws UsageError. */
   commit(): Commit | undefined {
-    const file = this.file("commit");
-    return existsSync(file) ? parse(Commit, readJson(file), file) : undefined;
+    return this.#read("commit");
   }
 
   writeCommit(commit: Commit | undefined): void {
@@ -263,26 +303,36 @@ export class RunDirectory {
   /** Throws UsageError, also if a part does not fit in the heap. */
   read(known: RunParts = {}): FinishedRun {
     const { history, torn } = known.history ? { history: known.history, torn: false } : this.readJournal();
-    const optional = <T>(name: "trace" | "messages" | "files"): readonly T[] =>
-      existsSync(this.file(name)) ? (readValues(this.file(name)) as readonly T[]) : [];
     const plan = this.plan();
-    const result = existsSync(this.file("result")) ? readResult(this.file("result")) : undefined;
+    const result = this.result();
+    const cause = result && this.#cause();
     return {
       plan,
       history: cameToItsEnd(plan, result?.phases ?? {}) ? history : history.unfinished(),
       torn,
-      trace: known.trace ?? optional<ClusterEvent>("trace"),
-      messages: known.messages ?? optional<MessageRecord>("messages"),
-      ...(existsSync(this.file("files")) && { files: optional<FileOperation>("files") }),
+      trace: known.trace ?? this.#readLines("trace"),
+      messages: known.messages ?? this.#readLines("messages"),
+      ...(existsSync(this.file("files")) && { files: this.#readLines("files") }),
       ...(existsSync(this.file("members")) ? { logs: this.#logs() } : {}),
-      result: result && existsSync(this.file("cause")) ? { ...result, cause: this.#cause() } : result,
+      result: cause ? { ...result, cause } : result,
     };
   }
 
+  /** The result without its cause. Undefined if the run did not finish. Throws UsageError. */
+  result(): RunResult | undefined {
+    const result = this.#read("result");
+    return result && { ...result, nodeEnds: result.nodeEnds.map(withSignature) };
+  }
+
   /** In an original that an earlier release stored, only the link to the shrunk run says whose cause it is. */
-  #cause(): Cause {
-    const cause = readCause(this.file("cause"));
-    return this.#relations().shrunk === undefined ? cause : { ...cause, isOfAnotherRun: true };
+  #cause(): Cause | undefined {
+    try {
+      const cause = this.#read("cause");
+      return cause && this.#relations().shrunk !== undefined ? { ...cause, isOfAnotherRun: true } : cause;
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      throw new UsageError(`${error.message}; delete the file, and the run opens without it`);
+    }
   }
 
   /** Like `read`, for showing: its secrets are masked. */
@@ -369,15 +419,4 @@ function unwritable(path: string, error: unknown): UsageError {
   if (error instanceof UsageError) return error;
   const reason = (error as NodeJS.ErrnoException).code ?? String(error);
   return new UsageError(`${path}: cannot be written (${reason}); name another directory with --store`);
-}
-
-/** How many values are written at a time. All lines of a long run do not fit in one string. */
-const BATCH = 5_000;
-
-function writeLines(path: string, values: readonly unknown[]): void {
-  writeFileSync(path, "");
-  for (let i = 0; i < values.length; i += BATCH) {
-    const lines = values.slice(i, i + BATCH).map((value) => `${JSON.stringify(value)}\n`);
-    appendFileSync(path, lines.join(""));
-  }
 }

@@ -1,16 +1,14 @@
 /**
- * Reads back JSON that Faultline wrote. It may have been truncated or edited since, so the fields that readers rely on
- * are validated. Fields that later releases add pass through.
+ * Reads and writes the JSON of the store. Each file has one schema, from which its type is derived, and both its reader
+ * and its writer take that schema. A field that is added to a schema must be optional or have a default, so that the
+ * files of earlier releases still open.
  */
-import { z } from "zod";
-import { PHENOMENA } from "../../checkers/isolation/phenomena.ts";
+import { appendFileSync, lstatSync } from "node:fs";
+import type { z } from "zod";
 import { parse } from "../../core/plan.ts";
-import type { Cause } from "../../core/result/cause.ts";
-import { type RunResult, withSignature } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { Bisection } from "./bisection.ts";
-import { Commit } from "./commit.ts";
 import { wholeText } from "./file-pieces.ts";
+import { writeWhole } from "./run-files.ts";
 
 /**
  * A plan that somebody else may have written. Its fields can be shown, but nothing that runs a plan takes this type:
@@ -18,207 +16,119 @@ import { wholeText } from "./file-pieces.ts";
  */
 export type Untrusted<Plan> = Omit<Plan, "version"> & { readonly version: unknown };
 
-const validity = z.enum(["valid", "invalid", "unknown"]);
-const text = z.string();
-const texts = z.array(text);
-const count = z.number();
-const list = <Shape extends z.ZodRawShape>(shape: Shape) => z.array(z.object(shape));
-const faults = list({ fault: text, starts: count, bites: count });
-const failure = { checker: text, anomaly: text };
+/** A problem quotes the wrong values, which may be as long as their file. */
+const LONGEST_PROBLEM = 300;
 
-const tally = z.object({ runs: count, failed: count });
+/** Throws UsageError. */
+export function readStored<T>(path: string, schema: z.ZodType<T>, read?: (file: string) => string): T {
+  return parseStored(schema, readJson(path, read), path);
+}
 
-export const CauseOutline = z.object({
-  failure: z.object(failure),
-  faults: list({ fault: text, with: tally, without: tally, isNeeded: z.boolean() }),
-  settings: list({ setting: text, with: tally, without: tally, isNeeded: z.boolean() }).optional(),
-  ending: text.optional(),
-  foundAt: text.optional(),
-  removed: z.array(text),
-  repeated: tally.optional(),
-  futures: z
-    .object({ proved: count, moments: list({ at: count, futures: count, failed: count }).min(2) })
-    .optional(),
-  suspects: z
-    .object({
-      failing: count,
-      passing: count,
-      blocks: list({ file: text, line: count, column: count, source: z.array(text), passing: count }),
-    })
-    .optional(),
-});
+/**
+ * Validates freshly parsed JSON, and adds the schema's defaults to it. The fields that only another release knows are
+ * kept, so a file that is written back loses nothing. Throws UsageError.
+ */
+export function parseStored<T>(schema: z.ZodType<T>, json: unknown, source: string): T {
+  try {
+    return overlaid(json, schema.safeParse(json).data ?? parse(schema, json, "is damaged")) as T;
+  } catch (error) {
+    if (!(error instanceof UsageError && error.message.startsWith("is damaged"))) throw error;
+    throw new UsageError(`${source}: ${oneLine(error.message)}`);
+  }
+}
 
-const omissions = list({ what: text, why: text, detail: text.optional(), remedy: text.optional() });
+/** The file is either complete or unchanged, whenever the process is killed. */
+export function writeStored<T>(path: string, schema: z.ZodType<T>, value: NoInfer<T>, indent = 2): void {
+  writeWhole(path, storedText(schema, value, path, indent));
+}
 
-/** Missing in what earlier releases have stored. */
-export const ScopeOutline = z
-  .object({
-    checked: list({ kind: text, what: text, count, unit: text.optional() }),
-    notCompared: omissions,
-    notTried: omissions,
-  })
-  .optional();
+/** The text of a file or of one of its lines, with the line break. */
+export function storedText<T>(schema: z.ZodType<T>, value: NoInfer<T>, target: string, indent = 0): string {
+  checkWrite(schema, value, target);
+  return `${JSON.stringify(value, null, indent)}\n`;
+}
 
-export const AssertionsOutline = list({ kind: text, message: text, passed: count, failed: count }).optional();
+/**
+ * Faultline's own tests name a file here, and fail if anything is appended to it. An exception would not do, since
+ * many writers go on after an error.
+ */
+const MISMATCH_LOG = process.env.FAULTLINE_SCHEMA_LOG;
 
-export const OutOfMemory = z.object({ event: z.number(), reason: text }).optional();
+/** In tests, sends a value that is being stored through its reader. */
+export function checkWrite<T>(schema: z.ZodType<T>, value: NoInfer<T>, target: string): void {
+  if (!MISMATCH_LOG) return;
+  for (const mismatch of mismatchesOf(schema, JSON.parse(JSON.stringify(value))))
+    appendFileSync(MISMATCH_LOG, `${target}: ${mismatch}\n`);
+}
 
-const ResultOutline = z.object({
-  outOfMemory: OutOfMemory,
-  validity,
-  scope: ScopeOutline,
-  summary: text,
-  verdicts: list({
-    checker: text,
-    validity,
-    reason: text,
-    anomalies: list({ name: text, explanation: text, witness: z.array(count) }),
-  }),
-  faults,
-  nodeEnds: list({ node: text, reason: text }),
-  livelocks: list({ node: text, kind: text, what: text, count, from: count, until: count }).optional(),
-  reached: z.record(text, count),
-  counts: z.object({ operations: count }),
-  phases: z.record(text, count),
-  nodeNames: z.record(text, text).optional(),
-  remarks: z.array(text).optional(),
-  unsuccessful: z.record(text, text).optional(),
-});
+/** What the schema refuses in `json`, or else the fields that it does not know. */
+export function mismatchesOf(schema: z.ZodType, json: unknown): readonly string[] {
+  const { data, error } = schema.safeParse(json);
+  if (error !== undefined) return error.issues.map((issue) => JSON.stringify(issue));
+  return unknownFields(json, data).map((path) => `its schema lacks the field ${path}`);
+}
 
-const probes = { occurred: count, aborted: count, blocked: count, isolated: count };
+function unknownFields(json: unknown, parsed: unknown): string[] {
+  if (json === parsed || !hasFields(json) || !hasFields(parsed)) return [];
+  return Object.keys(json).flatMap((key) =>
+    key in parsed ? unknownFields(json[key], parsed[key]).map((rest) => `${key}.${rest}`) : key,
+  );
+}
 
-export const TrialOutline = z.object({
-  cell: text,
-  seed: count,
-  status: z.enum([...validity.options, "broken"]),
-  summary: text,
-  scope: ScopeOutline,
-  assertions: AssertionsOutline,
-  failure: z.object(failure).optional(),
-  failures: list({ ...failure, summary: text }).optional(),
-  seen: list({
-    violations: list({ signature: text, failure: z.object(failure), summary: text }),
-    traits: z.object({ faults: texts, services: texts, functions: texts }),
-  }).optional(),
-  runs: count.optional(),
-  operations: count,
-  injections: count.optional(),
-  seconds: count,
-  faults,
-  figures: z.record(text, z.number()).optional(),
-  phenomena: z.record(text, z.object(probes)).optional(),
-  run: text.optional(),
-  elapsed: count,
-});
+function overlaid(json: unknown, parsed: unknown): unknown {
+  if (json === parsed || !hasFields(json) || !hasFields(parsed)) return parsed;
+  for (const key of Object.keys(parsed))
+    if (json[key] !== parsed[key]) json[key] = overlaid(json[key], parsed[key]);
+  return json;
+}
 
-const location = z.object({ directory: text, report: text, repeat: text }).optional();
-const tracked = {
-  id: text,
-  state: z.enum(["new", "ongoing", "gone", "unconfirmed"]),
-  headline: text,
-  seen: z.object({ first: text, last: text, campaigns: count, trials: count }),
-};
+function hasFields(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null;
+}
 
-const night = z.object({ started: text, commit: Commit.optional() });
-
-export const SummaryOutline = z.object({
-  name: text,
-  started: text,
-  commit: Commit.optional(),
-  overrides: z.array(text).optional(),
-  state: z.enum([...validity.options, "broken"]),
-  scope: ScopeOutline,
-  stale: text.optional(),
-  trend: z
-    .object({
-      nights: count,
-      since: night.optional(),
-      compared: list({ cell: text, figure: text }),
-      uncompared: list({ cell: text, why: text }),
-      slowdowns: list({
-        cell: text,
-        figure: z.enum(["failover", "outage", "latency", "latency-p99"]),
-        before: count,
-        after: count,
-        between: z.tuple([night, night]),
-        atWidest: z.tuple([night, night]).optional(),
-      }),
-    })
-    .optional(),
-  cells: list({
-    id: text,
-    state: text,
-    toothless: z.array(text),
-    tested: z.object({ system: text, settings: texts, faults: texts, checkers: texts }).optional(),
-    figures: z
-      .object({ runs: count, operations: count, faults: count, medians: z.record(text, count) })
-      .optional(),
-    report: text.optional(),
-  }),
-  findings: list({
-    signature: text,
-    since: text,
-    cells: z.array(text),
-    example: z.object({}),
-    failed: z.object({}),
-    tracked: list(tracked).optional(),
-  }),
-  tracked: list({
-    ...tracked,
-    signature: text,
-    needs: text,
-    cells: texts,
-    also: list({ signature: text }).optional(),
-    regressed: z.object({ gone: text }).optional(),
-    appeared: z.object({ after: Commit.optional(), at: Commit }).optional(),
-    bisection: Bisection.optional(),
-    shrunk: location,
-    stored: location,
-  }).optional(),
-  gone: z.array(text),
-  broken: list({}),
-  isolation: list({
-    database: text,
-    level: text,
-    anomalies: z.record(z.enum(PHENOMENA), z.object({ result: text, ...probes })),
-  }).optional(),
-});
-
-/** All of these throw UsageError. */
+/** Throws UsageError. */
 export function readJson(path: string, read: (file: string) => string = wholeText): unknown {
   try {
     return parseJson(read(path), path);
   } catch (error) {
-    if (error instanceof UsageError) throw error;
-    throw new UsageError(
-      `${path}: cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
-    );
+    throw unreadable(path, error);
   }
 }
 
-export function readResult(path: string): RunResult {
-  const result = outlined<RunResult>(ResultOutline, readJson(path), path);
-  return { ...result, nodeEnds: result.nodeEnds.map(withSignature) };
+/** For a directory that may have come from somebody else, where a link, a pipe or a device must not be opened. */
+export function regularText(path: string): string {
+  if (!lstatSync(path).isFile()) throw new UsageError(`${path}: is not a regular file`);
+  return wholeText(path);
 }
 
-export function readCause(path: string): Cause {
+/** The message of the error with which `read` fails to read the file or folder at `path`, if it fails. */
+export function problemOf(path: string, read: () => unknown): string | undefined {
   try {
-    return outlined<Cause>(CauseOutline, readJson(path), path);
+    read();
+    return undefined;
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    throw new UsageError(`${error.message}; delete the file, and the run opens without it`);
+    return unreadable(path, error).message;
   }
 }
 
+function unreadable(path: string, error: unknown): UsageError {
+  if (error instanceof UsageError) return error;
+  const { code = String(error) } = error as NodeJS.ErrnoException;
+  return new UsageError(`${path}: cannot be read: ${code}${code === "EACCES" ? " (permission denied)" : ""}`);
+}
+
+/** Throws UsageError. */
 export function parseJson(json: string, source: string): unknown {
   try {
-    return JSON.parse(json);
+    // Trimming also removes the byte order mark that some editors add.
+    return JSON.parse(json.trim());
   } catch (error) {
-    throw new UsageError(`${source}: is not JSON: ${(error as Error).message.replace(/\s+/g, " ")}`);
+    const reason = json.trim() === "" ? "it is empty" : oneLine((error as Error).message);
+    throw new UsageError(`${source}: is not JSON: ${reason}`);
   }
 }
 
-export function outlined<T>(outline: z.ZodType, value: unknown, source: string): T {
-  parse(outline, value, `${source}: is damaged`);
-  return value as T;
+function oneLine(problem: string): string {
+  const start = problem.length > LONGEST_PROBLEM ? `${problem.slice(0, LONGEST_PROBLEM)}…` : problem;
+  return start.replace(/[\s\p{C}]+/gu, " ");
 }

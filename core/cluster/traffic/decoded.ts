@@ -1,17 +1,21 @@
 /** What is known of a message in a protocol that is understood. */
+import { z } from "zod";
 
-export interface Decoded {
-  readonly protocol: "http" | "grpc" | "resp" | "postgres" | "mysql";
-  /** What a server sends unasked, such as a notification, is a response without a request. */
-  readonly role: "request" | "response";
-  /** The request without its values, also for its responses: "POST /deposits", "RPUSH", a statement, "KV/Put". */
-  readonly operation: string;
-  /** The same for a request and its responses, and for no other message of the run. */
-  readonly exchange: number;
-  readonly isError?: true;
-  /** It sets the connection up or keeps it alive. */
-  readonly isRoutine?: true;
-}
+export const Decoded = z
+  .object({
+    protocol: z.enum(["http", "grpc", "resp", "postgres", "mysql"]),
+    /** What a server sends unasked, such as a notification, is a response without a request. */
+    role: z.enum(["request", "response"]),
+    /** The request without its values, also for its responses: "POST /deposits", "RPUSH", a statement, "KV/Put". */
+    operation: z.string(),
+    /** The same for a request and its responses, and for no other message of the run. */
+    exchange: z.number(),
+    isError: z.literal(true).exactOptional(),
+    /** It sets the connection up or keeps it alive. */
+    isRoutine: z.literal(true).exactOptional(),
+  })
+  .readonly();
+export type Decoded = z.infer<typeof Decoded>;
 
 const WORD = /[\p{L}\p{N}_]/u;
 

@@ -1,23 +1,28 @@
 /** What a node did over and over while a store did not serve. It explains a verdict, and never decides one. */
-import type { Nanos, NodeId } from "../../history/op.ts";
+
+import { z } from "zod";
 import { SECOND } from "../../runtime/runtime.ts";
 
-/** A loop that a node stayed in for the whole time that a violation of liveness or availability lasted. */
-export interface Livelock {
-  readonly node: NodeId;
+const LivelockFields = z.object({
+  node: z.string(),
   /** What repeats: an exit or crash of the node, an event, a log line, a system call, or its messages to a peer. */
-  readonly kind: "end" | "event" | "line" | "call" | "message";
+  kind: z.enum(["end", "event", "line", "call", "message"]),
   /** The reason of the last end, the name of the event, one of the lines, the call with its file, or the peer. */
-  readonly what: string;
+  what: z.string(),
   /** How often it happened between `from` and `until`, which are times of the history. */
-  readonly count: number;
-  readonly from: Nanos;
-  readonly until: Nanos;
+  count: z.number(),
+  /** In nanoseconds. */
+  from: z.number(),
+  /** In nanoseconds. */
+  until: z.number(),
   /** How often a second the busiest node did the same while the cluster was healthy. */
-  readonly usualRate: number;
+  usualRate: z.number(),
   /** True if the simulator delayed the node's messages, since they only repeated. */
-  readonly isSlowed?: true;
-}
+  isSlowed: z.literal(true).exactOptional(),
+});
+/** A loop that a node stayed in for the whole time that a violation of liveness or availability lasted. */
+export interface Livelock extends Readonly<z.infer<typeof LivelockFields>> {}
+export const Livelock: z.ZodType<Livelock> = LivelockFields;
 
 /** The usual events of a replicated log, the most telling first. */
 export const EVENT_WORDS: ReadonlyMap<string, string> = new Map([

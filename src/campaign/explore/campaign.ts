@@ -1,15 +1,17 @@
 /** Exploring as a campaign of its own. */
 
 import { z } from "zod";
-import type { Validity } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { mergeScopes, type Scope as VerdictScope } from "../../../core/scope.ts";
+import { ScopeOrEmpty, ValiditySchema } from "../../../core/result/schemas.ts";
+import { mergeScopes } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { hasAccepted, type Review, reviewFindings, type Scope, scopeOf } from "../../findings/review.ts";
+import { ShownFinding, TrackedFinding } from "../../findings/finding.ts";
+import { hasAccepted, reviewFindings, type Scope, scopeOf } from "../../findings/review.ts";
 import { Sightings } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { systemOf } from "../../registry.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
+import type { Shelf } from "../../store/campaign-files.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import type { CampaignKind, Origin } from "../lifecycle.ts";
@@ -21,25 +23,31 @@ import { type Sighted, sightedIn } from "../sighted.ts";
 import { CaseEntry } from "./explorer.ts";
 import { summaryOfExploration } from "./output.ts";
 import { type CaseSource, explorerOf } from "./source.ts";
-import type { ExploreCoverage } from "./summary.ts";
+import { ExploreCoverage } from "./summary.ts";
 
-/** The result of {@link explore}. */
-export interface ExploreOutcome extends Pick<Review, "findings" | "earlier"> {
-  readonly system: string;
+const ExploreOutcomeFields = z.object({
+  /** The findings that trials showed: new ones first, accepted ones last. */
+  findings: z.array(ShownFinding).readonly(),
+  /** The findings of earlier campaigns that no trial of this one showed. */
+  earlier: z.array(TrackedFinding).readonly(),
+  system: z.string(),
   /** It is "valid" only if every case was run, apart from a store's drawn scripts. */
-  readonly validity: Validity;
+  validity: ValiditySchema,
   /** Why it is unknown. */
-  readonly reason?: string | undefined;
-  readonly scope: VerdictScope;
-  readonly coverage: ExploreCoverage;
+  reason: z.string().optional(),
+  scope: ScopeOrEmpty,
+  coverage: ExploreCoverage,
   /** How many cases ended in an internal error. */
-  readonly broken: number;
-  readonly seconds: number;
-  readonly cpuSeconds: number;
+  broken: z.number(),
+  seconds: z.number(),
+  cpuSeconds: z.number(),
   /** The paths of index.html and summary.md, unless they could not be written. */
-  readonly page?: string | undefined;
-  readonly markdown?: string | undefined;
-}
+  page: z.string().optional(),
+  markdown: z.string().optional(),
+});
+/** The result of {@link explore}. */
+export interface ExploreOutcome extends Readonly<z.infer<typeof ExploreOutcomeFields>> {}
+export const ExploreOutcome: z.ZodType<ExploreOutcome> = ExploreOutcomeFields;
 
 const Fields = z.object({
   budget: z.number().positive().optional(),
@@ -50,13 +58,17 @@ type ExploreSettings = z.infer<typeof Fields> & { readonly input: PlanInput };
 
 /** In seconds. */
 const BUDGET = 600;
-const EXPLORATIONS = { folder: "explorations", file: "summary.json" };
+export const EXPLORATIONS: Shelf<ExploreOutcome> = {
+  folder: "explorations",
+  file: "summary.json",
+  schema: ExploreOutcome,
+};
 export const UNSHARDED = "exploring has no shards, since each case leads to others; use --queue";
 
 export const explorations: Omit<CampaignKind<ExploreSettings, CaseEntry, ExploreOutcome>, "join"> = {
   command: "explore",
   settings: (directory, gate) => directory.settings(Fields.extend({ input: gate.schema(directory.path) })),
-  outline: () => CaseEntry,
+  entry: () => CaseEntry,
   open: (settings, session, origin) => new Exploration(settings, session, origin),
 };
 

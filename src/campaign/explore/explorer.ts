@@ -9,37 +9,29 @@ import { testOf } from "../../run/assemble.ts";
 import { isOfWorkload, storedCase } from "../../run/gate/stored-plan.ts";
 import { resolveAll } from "../../run/resolve.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
-import { ScopeOutline } from "../../store/stored-json.ts";
-import type { Engine, Spent } from "../engine.ts";
+import type { Engine } from "../engine.ts";
 import { ExecutorError } from "../executor/executor.ts";
 import type { Space } from "../hunt/space.ts";
 import type { End } from "../scope.ts";
-import { breakdown } from "../trial.ts";
+import { breakdown, SPENT } from "../trial.ts";
 import { Cases, type Pending } from "./cases.ts";
 import { LONG_MS } from "./events.ts";
 import { briefly, failOnOf } from "./race-errors.ts";
 import { scopeOfCases, scopeOfExplorer } from "./scope.ts";
+import { ScriptResult } from "./scripts/trial.ts";
 import type { CaseSource } from "./source.ts";
 import { coverageOf, doubtOf, type ExploreCoverage } from "./summary.ts";
-import { BARE, type CaseResult, caseTrial, Waits } from "./trial.ts";
+import { BARE, CaseResult, caseTrial, Waits } from "./trial.ts";
 
 /**
  * Cases are numbered as they are discovered, so a journal holds no plan. Another release may number them otherwise,
  * which the digest shows.
  */
-export type CaseEntry =
-  | { readonly begun: number; readonly digest?: string | undefined }
-  | ({ readonly case: number; readonly outcome: CaseResult } & Spent);
-
 export const CaseEntry = z.union([
-  z.strictObject({ begun: z.int(), digest: z.string().optional() }),
-  z.strictObject({
-    case: z.int(),
-    outcome: z.object({ validity: z.enum(["valid", "invalid", "unknown", "broken"]), scope: ScopeOutline }),
-    seconds: z.number(),
-    cpuSeconds: z.number(),
-  }),
+  z.object({ begun: z.int(), digest: z.string().optional() }).readonly(),
+  z.object({ case: z.int(), outcome: z.union([CaseResult, ScriptResult]), ...SPENT }).readonly(),
 ]);
+export type CaseEntry = z.infer<typeof CaseEntry>;
 
 export interface Subject {
   readonly workload: string;
@@ -151,12 +143,13 @@ export class Explorer implements CaseSource {
       if (job && plan) job.plan = entry.digest === digestOf(plan) ? plan : undefined;
       return undefined;
     }
-    if (job?.plan === undefined) return this.#absorbForeign(entry.outcome);
+    // Only a store's explorer runs scripts.
+    const result = entry.outcome as CaseResult;
+    if (job?.plan === undefined) return this.#absorbForeign(result);
     // Releases 0.3.0 and 0.4.0 began such a case at a snapshot, so it runs again.
-    const seen = entry.outcome.validity === "broken" ? undefined : entry.outcome;
+    const seen = result.validity === "broken" ? undefined : result;
     if (seen?.snapshot === "used" || seen?.branching === "used") return undefined;
     this.open.delete(entry.case);
-    const { outcome: result } = entry;
     const { subject } = job;
     let { plan } = job;
     if (result.validity !== "broken") {

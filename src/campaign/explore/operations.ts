@@ -1,14 +1,26 @@
 /** The operations of a workload as data, and the steps that cases make of them. */
+
+import { z } from "zod";
 import { mapOrigins } from "../../../checkers/properties/values.ts";
 import { leavesOf, without } from "../../../checkers/serial/values.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { Step } from "../../../core/plan/case.ts";
 import type { ListedOperation } from "../../../core/workload.ts";
-import { type Arguments, argumentsOf } from "./variants.ts";
+import { Arguments, argumentsOf } from "./variants.ts";
 
-export interface Operation extends Omit<ListedOperation, "draw">, Arguments {
-  readonly isGenerated?: boolean | undefined;
-}
+export const Operation = z
+  .object({
+    f: z.string(),
+    isRead: z.boolean(),
+    /** How often a client sends it again while its outcome is unknown. */
+    retries: z.number().exactOptional(),
+    /** The operations whose results it takes, once for each call that must succeed before it. They form no cycle. */
+    needs: z.array(z.string()).readonly(),
+    ...Arguments.unwrap().shape,
+    isGenerated: z.boolean().optional(),
+  })
+  .readonly();
+export type Operation = z.infer<typeof Operation>;
 
 /** An operation with one of its variants. */
 export interface Choice {

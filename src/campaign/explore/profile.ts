@@ -1,63 +1,87 @@
 /** Learns from the wire which calls an operation makes, also later through a worker. */
+
+import { z } from "zod";
 import { lastOf, resultOf } from "../../../checkers/serial/results.ts";
 import { leavesOf } from "../../../checkers/serial/values.ts";
 import { kindOfCall, serviceName } from "../../../core/cluster/traffic/remote-calls.ts";
 import { groupBy } from "../../../core/history/group.ts";
-import type { Attempts, CallFault, Course, LoggedCall } from "../../../core/plan/case.ts";
+import type { Attempts, Course, LoggedCall } from "../../../core/plan/case.ts";
+import { CallFault } from "../../../core/plan/case.ts";
 import { CLIENTS } from "../../../core/plan/regions.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 
-export interface Call extends Pick<CallFault, "from" | "to" | "operation"> {
-  /** The `nth` of its request and of its reply. A blocking call may have been sent before the operation. */
-  readonly request?: number | undefined;
-  readonly reply?: number | undefined;
-  /** Whether its protocol has it for setting a connection up or keeping it alive. */
-  readonly isRoutine: boolean;
-  /** False if its first word says that it changes nothing. That only orders the work. */
-  readonly mayWrite: boolean;
-  /** Whether it was sent while an earlier one had no reply yet. */
-  readonly overlaps: boolean;
-  /** Whether it ended after the response. */
-  readonly isLate: boolean;
-  readonly errors: readonly string[];
-}
-
-export interface Profile {
-  readonly calls: readonly Call[];
-  /** The kinds of the calls in its time that get no fault, by the reason. */
-  readonly skipped: { readonly [why in "loop" | "setup" | "replication"]: readonly string[] };
-  /** The services that it calls in a protocol that is not decoded. */
-  readonly opaque: readonly string[];
-  /** Whether a call seems to have changed something. */
-  readonly hasWritten: boolean;
-  /** Whether it succeeds, or fails, the second time too. */
-  readonly isRepeatable: boolean;
-  /** The client's own requests. */
-  readonly requests: readonly Call[];
-  /** How long after the response its last call may end; 0 if all ended before. */
-  readonly lagMs: number;
-  /** What holds if its last calls are left out, which are slow polls that only read the new state. */
-  readonly unpolled?: Pick<Profile, "calls" | "lagMs">;
-  /** A hash of the results of its first round of reads. */
-  readonly readings?: number;
-  /** The way through the code of the operation, and of each one `after` it. */
-  readonly paths: readonly string[];
-  /** An item for each word of its calls that changes with every repetition, as a counter does. */
-  readonly changing?: readonly string[];
-  readonly error?: string | undefined;
-  readonly clocks?: Clocks;
-}
+export const Call = z
+  .object({
+    ...CallFault.pick({ from: true, to: true, operation: true }).shape,
+    /** The `nth` of its request and of its reply. A blocking call may have been sent before the operation. */
+    request: z.number().optional(),
+    reply: z.number().optional(),
+    /** Whether its protocol has it for setting a connection up or keeping it alive. */
+    isRoutine: z.boolean().default(false),
+    /** False if its first word says that it changes nothing. That only orders the work. */
+    mayWrite: z.boolean(),
+    /** Whether it was sent while an earlier one had no reply yet. */
+    overlaps: z.boolean(),
+    /** Whether it ended after the response. */
+    isLate: z.boolean(),
+    errors: z.array(z.string()).readonly(),
+  })
+  .readonly();
+export type Call = z.infer<typeof Call>;
 
 /** The longest timer that the programs have set, and the longest expiry that their calls name; rounded up. */
-export interface Clocks {
-  readonly hasWatches?: boolean;
-  readonly timerMs: number;
-  readonly leaseMs: number;
-}
+export const Clocks = z
+  .object({ hasWatches: z.boolean().exactOptional(), timerMs: z.number(), leaseMs: z.number() })
+  .readonly();
+export type Clocks = z.infer<typeof Clocks>;
+
+export const Profile = z
+  .object({
+    calls: z.array(Call).readonly(),
+    /** The kinds of the calls in its time that get no fault, by the reason. */
+    skipped: z
+      .object({
+        loop: z.array(z.string()).readonly(),
+        setup: z.array(z.string()).readonly(),
+        replication: z.array(z.string()).readonly(),
+      })
+      .readonly()
+      .default({ loop: [], setup: [], replication: [] }),
+    /** The services that it calls in a protocol that is not decoded. */
+    opaque: z.array(z.string()).readonly().default([]),
+    /** Whether a call seems to have changed something. */
+    hasWritten: z.boolean().default(false),
+    /** Whether it succeeds, or fails, the second time too. */
+    isRepeatable: z.boolean().default(false),
+    /** The client's own requests. */
+    requests: z.array(Call).readonly(),
+    /** How long after the response its last call may end; 0 if all ended before. */
+    lagMs: z.number(),
+    /** What holds if its last calls are left out, which are slow polls that only read the new state. */
+    unpolled: z
+      .object({
+        calls: z.array(Call).readonly(),
+        /** How long after the response its last call may end; 0 if all ended before. */
+        lagMs: z.number(),
+      })
+      .readonly()
+      .exactOptional(),
+    /** A hash of the results of its first round of reads. */
+    readings: z.number().exactOptional(),
+    /** The way through the code of the operation, and of each one `after` it. */
+    paths: z.array(z.string()).readonly(),
+    /** An item for each word of its calls that changes with every repetition, as a counter does. */
+    changing: z.array(z.string()).readonly().exactOptional(),
+    error: z.string().optional(),
+    clocks: Clocks.exactOptional(),
+  })
+  .readonly();
+export type Profile = z.infer<typeof Profile>;
 
 /** The calls that a system makes without any operation, such as polls, each with the milliseconds between two. */
-export type Idle = { readonly [signature: string]: number };
+export const Idle = z.record(z.string(), z.number()).readonly();
+export type Idle = z.infer<typeof Idle>;
 
 export interface Exchange {
   readonly first: LoggedCall;

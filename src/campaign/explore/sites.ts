@@ -1,40 +1,40 @@
 /** Learns from the wire which calls the programs make by themselves: at a start, in a poll, a keep-alive or a timer. */
 
+import { z } from "zod";
 import { kindOfCall, serviceName } from "../../../core/cluster/traffic/remote-calls.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import { type Attempts, type Course, type LoggedCall, RESTART } from "../../../core/plan/case.ts";
 import { CLIENTS } from "../../../core/plan/regions.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import {
-  type Call,
-  callOf,
-  ENDS_TRANSACTION,
-  type Exchange,
-  exchangesIn,
-  type Idle,
-  shapeOf,
-} from "./profile.ts";
+import { Call, callOf, ENDS_TRANSACTION, type Exchange, exchangesIn, Idle, shapeOf } from "./profile.ts";
 
 /** The first of the calls that have the same request and the same reply, but for their numbers. */
-export interface Site extends Call {
-  /** It tells requests apart, and `signature` also their replies. */
-  readonly name: string;
-  readonly signature: string;
-  /** When it was sent, since the step began. */
-  readonly atMs: number;
-  /** The longest time between two such requests of its node; 0 if there was one. */
-  readonly periodMs: number;
-  /** If a case lets `leadMs` pass first, the call has the position `request` or `reply` among those that follow. */
-  readonly leadMs: number;
-}
+export const Site = z
+  .object({
+    ...Call.unwrap().shape,
+    /** It tells requests apart, and `signature` also their replies. */
+    name: z.string(),
+    signature: z.string(),
+    /** When it was sent, since the step began. */
+    atMs: z.number(),
+    /** The longest time between two such requests of its node; 0 if there was one. */
+    periodMs: z.number(),
+    /** If a case lets `leadMs` pass first, the call has the position `request` or `reply` among those that follow. */
+    leadMs: z.number(),
+  })
+  .readonly();
+export type Site = z.infer<typeof Site>;
 
-export interface Sites {
-  readonly all: readonly Site[];
-  /** The simulator's events in the run. */
-  readonly events: number;
-  /** The calls of background work before any operation. */
-  readonly idle?: Idle;
-}
+export const Sites = z
+  .object({
+    all: z.array(Site).readonly(),
+    /** The simulator's events in the run. */
+    events: z.number(),
+    /** The calls of background work before any operation. */
+    idle: Idle.exactOptional(),
+  })
+  .readonly();
+export type Sites = z.infer<typeof Sites>;
 
 /** A case that waits for a timer arms its fault so long before the call. */
 export const MARGIN_MS = 5_000;

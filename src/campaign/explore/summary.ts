@@ -1,5 +1,6 @@
 /** What exploring has covered, and whether that makes a verdict. */
 
+import { z } from "zod";
 import { SERIAL } from "../../../checkers/serial/serial-runs.ts";
 import { kindOfCall } from "../../../core/cluster/traffic/remote-calls.ts";
 import { groupBy } from "../../../core/history/group.ts";
@@ -12,28 +13,30 @@ import type { Explorer } from "./explorer.ts";
 import { failingIn } from "./omissions.ts";
 import { isChecked, scopeOfExplorer } from "./scope.ts";
 
-/** What {@link explore} has covered. */
-export interface ExploreCoverage {
+const ExploreCoverageFields = z.object({
   /** How many operations were run, and how many kinds of call they made. */
-  readonly operations: number;
-  readonly calls: number;
+  operations: z.number(),
+  calls: z.number(),
   /** How many cases were checked, in all and by what happened in them, such as "lost-reply" or "race". */
-  readonly cases: number;
-  readonly events: { readonly [event: string]: number };
+  cases: z.number(),
+  events: z.record(z.string(), z.number()).readonly(),
   /** For a replicated store: up to how many rounds every script was run, and its cases in words. */
-  readonly rounds?: number;
-  readonly extent?: string;
+  rounds: z.number().exactOptional(),
+  extent: z.string().exactOptional(),
   /**
    * For a replicated store, the number of distinct situations that the random scripts reached. A situation combines
    * something that a node did, such as writing a file, with the node's state at that time, such as leading or being cut
    * off.
    */
-  readonly situations?: number;
+  situations: z.number().exactOptional(),
   /** How many known cases were not run. Running them may discover more. */
-  readonly remaining: number;
+  remaining: z.number(),
   /** The omissions of the scope, a sentence for each reason. */
-  readonly leftOut: readonly string[];
-}
+  leftOut: z.array(z.string()).readonly(),
+});
+/** What {@link explore} has covered. */
+export interface ExploreCoverage extends Readonly<z.infer<typeof ExploreCoverageFields>> {}
+export const ExploreCoverage: z.ZodType<ExploreCoverage> = ExploreCoverageFields;
 
 export function coverageOf(explorer: Explorer, scope: Scope = scopeOfExplorer(explorer)): ExploreCoverage {
   const { subjects, finished, open } = explorer;

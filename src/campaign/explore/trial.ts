@@ -17,13 +17,13 @@ import { notRepeated } from "../../run/repeatability.ts";
 import { resolve } from "../../run/resolve.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { type Played, play } from "../hunt/cost.ts";
-import { type Observation, observe } from "../hunt/trial.ts";
-import { type Breakdown, breakdown } from "../trial.ts";
+import { type Observation, ObservationFields, observe } from "../hunt/trial.ts";
+import { Breakdown, breakdown } from "../trial.ts";
 import { LONG_MS } from "./events.ts";
-import { type Operation, sampled } from "./operations.ts";
-import { type Clocks, type Idle, idleIn, type Profile, pollsIn, profileOf } from "./profile.ts";
+import { Operation, sampled } from "./operations.ts";
+import { Clocks, Idle, idleIn, Profile, pollsIn, profileOf } from "./profile.ts";
 import { briefly, malfunctioningIn } from "./race-errors.ts";
-import { type Sites, sitesIn } from "./sites.ts";
+import { Sites, sitesIn } from "./sites.ts";
 import { roomAmong } from "./variants.ts";
 
 interface CaseTask {
@@ -38,45 +38,53 @@ interface CaseTask {
 type CaseRun = Omit<Played, "cost">;
 
 /** What a run without operations shows. */
-export interface Survey {
-  readonly operations: readonly Operation[];
-  /** The functions that read the settled state, besides the operations. */
-  readonly reads: readonly string[];
-  readonly idle: Idle;
-  readonly polls: readonly string[];
-  readonly entry: string;
-  readonly replicas: number;
-  /** The first node of each service that calls others, and is no built-in server. */
-  readonly callers?: readonly string[];
-  readonly clocks?: Clocks;
-  /** The simulator's events in the run, which tell what waiting costs. */
-  readonly events?: number;
-}
+export const Survey = z
+  .object({
+    operations: z.array(Operation).readonly(),
+    /** The functions that read the settled state, besides the operations. */
+    reads: z.array(z.string()).readonly(),
+    idle: Idle,
+    polls: z.array(z.string()).readonly().default([]),
+    entry: z.string(),
+    replicas: z.number(),
+    /** The first node of each service that calls others, and is no built-in server. */
+    callers: z.array(z.string()).readonly().exactOptional(),
+    clocks: Clocks.exactOptional(),
+    /** The simulator's events in the run, which tell what waiting costs. */
+    events: z.number().exactOptional(),
+  })
+  .readonly();
+export type Survey = z.infer<typeof Survey>;
 
 export const Waits = Case.pick({ settleMs: true, rereadMs: true });
 type Waits = z.infer<typeof Waits>;
 
-interface CaseObservation extends Observation {
-  /** Whether its first two faults took effect. Later ones only repeat them. */
-  readonly isHit: boolean;
-  /** Whether no result was left to compare with serial runs. */
-  readonly isUncompared?: true;
-  /** Those of the run that decided. */
-  readonly waits: Waits;
-  /** Whether that run was `BARE`. */
-  readonly isBare?: true;
-  /** The operations of a race that ended in a malfunction. */
-  readonly malfunctioning?: readonly string[];
-  /** Whether the run that decided was that race with a brief hold. */
-  readonly isBrief?: true;
-  readonly survey?: Survey;
-  readonly profile?: Profile;
-  readonly sites?: Sites;
-}
+const CaseObservation = z
+  .object({
+    ...ObservationFields.shape,
+    /** Whether its first two faults took effect. Later ones only repeat them. */
+    isHit: z.boolean(),
+    /** Whether no result was left to compare with serial runs. */
+    isUncompared: z.literal(true).exactOptional(),
+    /** Those of the run that decided. */
+    waits: Waits,
+    /** Whether that run was `BARE`. */
+    isBare: z.literal(true).exactOptional(),
+    /** The operations of a race that ended in a malfunction. */
+    malfunctioning: z.array(z.string()).readonly().exactOptional(),
+    /** Whether the run that decided was that race with a brief hold. */
+    isBrief: z.literal(true).exactOptional(),
+    survey: Survey.exactOptional(),
+    profile: Profile.exactOptional(),
+    sites: Sites.exactOptional(),
+  })
+  .readonly();
+type CaseObservation = z.infer<typeof CaseObservation>;
 
 export const BARE: Partial<Case> = { after: [], reads: [], compare: false };
 
-export type CaseResult = CaseObservation | Breakdown;
+export const CaseResult = z.union([CaseObservation, Breakdown]);
+export type CaseResult = z.infer<typeof CaseResult>;
 
 /** Queues commonly take up to two minutes to notice that a worker has died, and locks as long to expire. */
 const RECOVERY_MS = 120_000;

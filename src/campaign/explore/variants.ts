@@ -1,31 +1,41 @@
 /** The arguments with which an operation is explored: each listed value, a few drawn ones, and their combinations. */
+
+import { z } from "zod";
 import { mapOrigins } from "../../../checkers/properties/values.ts";
 import { below, leavesOf } from "../../../checkers/serial/values.ts";
 import type { Json } from "../../../core/history/op.ts";
+import { AnyJson } from "../../../core/result/schemas.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import type { Choose, ListedOperation } from "../../../core/workload.ts";
 
 /** For each list, by its number, the position of a value. */
-type Picks = { readonly [list: number]: number };
+const Picks = z.record(z.number(), z.number()).readonly();
+type Picks = z.infer<typeof Picks>;
 
-export interface Variant {
-  /** For every serial number from 1, or only one if they are all equal. */
-  readonly values: readonly Json[];
-  readonly picks: Picks;
-  /** Which sample of the functions and ranges it has. */
-  readonly sample: number;
-}
+export const Variant = z
+  .object({
+    /** For every serial number from 1, or only one if they are all equal. */
+    values: z.array(AnyJson).readonly(),
+    picks: Picks,
+    /** Which sample of the functions and ranges it has. */
+    sample: z.number(),
+  })
+  .readonly();
+export type Variant = z.infer<typeof Variant>;
 
-export interface Arguments {
-  /** The first is the plainest. */
-  readonly variants: readonly Variant[];
-  /** How many of them, from the first, are always run. The others are combinations. */
-  readonly listed: number;
-  /** Whether it lists more than `MOST_VALUES`, or than fit its room. */
-  readonly isCut: boolean;
-  /** The paths of the arguments that a function or a range gives. */
-  readonly drawn: readonly string[];
-}
+export const Arguments = z
+  .object({
+    /** The first is the plainest. */
+    variants: z.array(Variant).readonly(),
+    /** How many of them, from the first, are always run. The others are combinations. */
+    listed: z.number(),
+    /** Whether it lists more than `MOST_VALUES`, or than fit its room. */
+    isCut: z.boolean(),
+    /** The paths of the arguments that a function or a range gives. */
+    drawn: z.array(z.string()).readonly(),
+  })
+  .readonly();
+export type Arguments = z.infer<typeof Arguments>;
 
 /** Every variant has values for a case of so many operations, besides its reads. */
 export const SERIALS = 24;

@@ -12,23 +12,21 @@ import { faultsFor, isDeterministic, lookUp, systemOf } from "../../registry.ts"
 import type { Session } from "../../run/session.ts";
 import { shareOf } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
-import { ScopeOutline } from "../../store/stored-json.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import { ExecutorError, OutOfTime } from "../executor/executor.ts";
 import { jobsIn } from "../executor/open.ts";
-import type { CaseResult } from "../explore/trial.ts";
 import { type CampaignKind, type Joint, type Origin, originOfAll, type Part } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import { type Sighted, sightedIn } from "../sighted.ts";
-import { breakdown } from "../trial.ts";
+import { breakdown, SPENT } from "../trial.ts";
 import { concludeHunt, type HuntEvent, type HuntOutcome } from "./conclusion.ts";
 import { SEEDS } from "./draft.ts";
 import { Hunter } from "./hunter.ts";
 import { Sizer } from "./size.ts";
-import { type Space, spaceOf } from "./space.ts";
+import { LeftOut, type Space, spaceOf, WorkloadChoice } from "./space.ts";
 import { StoredCorpus } from "./stored-corpus.ts";
 import { CaseEntry, Exploring } from "./strategies/exploring.ts";
-import { type HuntResult, type HuntTask, huntTrial } from "./trial.ts";
+import { HuntResult, type HuntTask, huntTrial } from "./trial.ts";
 
 const HuntFields = z.object({
   seed: z.number().int().min(0).optional(),
@@ -41,14 +39,30 @@ const HuntFields = z.object({
 export type HuntSettings = z.infer<typeof HuntFields> & { readonly input: PlanInput };
 
 /** What a shard's machine could draw from. */
-type StoredSpace = Pick<Space, "place" | "workloads" | "leftOut"> & { readonly faults: readonly string[] };
+const StoredSpace = z.object({
+  place: z.string(),
+  workloads: z.array(WorkloadChoice).readonly(),
+  leftOut: z.array(LeftOut).readonly(),
+  faults: z.array(z.string()).readonly(),
+});
+type StoredSpace = z.infer<typeof StoredSpace>;
 
-type Entry =
-  | CaseEntry
-  | { readonly space: StoredSpace }
-  | { readonly trial: number; readonly task: HuntTask }
-  | ({ readonly abandoned: number } & Spent)
-  | ({ readonly trial: number; readonly result: HuntResult } & Spent);
+const entryWith = (plan: z.ZodType<PlanInput>) =>
+  z.union([
+    z.object({ trial: z.number(), task: huntTrial.task(plan) }),
+    // An entry keeps its unknown fields, so a task could otherwise get past the gate in an entry of another kind.
+    z
+      .custom((entry) => !("task" in Object(entry)))
+      .pipe(
+        z.union([
+          CaseEntry,
+          z.object({ space: StoredSpace }),
+          z.object({ abandoned: z.number(), ...SPENT }),
+          z.object({ trial: z.number(), result: HuntResult, ...SPENT }),
+        ]),
+      ),
+  ]);
+type Entry = z.infer<ReturnType<typeof entryWith>>;
 
 /** The default budget in seconds, if neither a budget nor a number of trials is given. */
 const BUDGET = { simulated: 60, real: 600 };
@@ -58,32 +72,11 @@ const MOST_REAL_JOBS = 12;
 /** If this many trials at the start all break, the others would too. */
 const HOPELESS = 3;
 
-const named = z.array(z.object({ name: z.string() }));
-
 export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = {
   command: "hunt",
   settings: (directory, gate) =>
     directory.settings(HuntFields.extend({ input: gate.schema(directory.path) })),
-  outline: (plan) =>
-    z.union([
-      CaseEntry,
-      z.object({ trial: z.number(), task: huntTrial.task(plan) }),
-      z.strictObject({ abandoned: z.number(), seconds: z.number(), cpuSeconds: z.number() }),
-      z.object({
-        trial: z.number(),
-        task: z.never().optional(),
-        result: z.object({
-          validity: z.enum(["valid", "invalid", "unknown", "broken"]),
-          scope: ScopeOutline,
-        }),
-        seconds: z.number(),
-        cpuSeconds: z.number(),
-      }),
-      z.object({
-        task: z.never().optional(),
-        space: z.object({ place: z.string(), workloads: named, leftOut: named, faults: z.array(z.string()) }),
-      }),
-    ]),
+  entry: entryWith,
   open(settings, session, origin) {
     const space = spaceOf(settings.input, session.project);
     RunDirectory.requireWritable(session.store);
@@ -119,7 +112,7 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
  * A hunt in a single shard has cases too, and a merge counts each that failed as a trial. The journal has no plans of cases,
  * and another release would draw other scripts, so the plan comes from the stored run.
  */
-function countCase({ ledger }: Hunter, outcome: CaseResult, { gate }: Session): void {
+function countCase({ ledger }: Hunter, outcome: HuntResult, { gate }: Session): void {
   if (outcome.validity !== "invalid") return;
   ledger.trials.invalid++;
   const { stored, violations } = outcome;

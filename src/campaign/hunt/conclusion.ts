@@ -1,23 +1,16 @@
 /** Concludes a hunt after its trials, whether it was run, resumed or merged. */
 
-import { type Review, reviewFindings, type Scope } from "../../findings/review.ts";
+import { reviewFindings, type Scope } from "../../findings/review.ts";
 import { whyUndecided } from "../../findings/words.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { publish } from "../output/files.ts";
 import { withPictures } from "../output/summary.ts";
 import type { Hunter } from "./hunter.ts";
+import type { HuntOutcome } from "./outcome.ts";
 import { detailsOfHunt, HUNTS, summaryOfHunt } from "./output.ts";
 import { type Ending, type HuntSummary, summarize, verdictOf } from "./summary.ts";
 
-/** A hunt's summary, with its findings grouped by cause and compared with those of earlier hunts. */
-export interface HuntOutcome extends HuntSummary, Pick<Review, "earlier"> {
-  /** When the hunt started, in ISO 8601. */
-  readonly started: string;
-  readonly findings: Review["findings"];
-  /** The paths of index.html and summary.md, unless it is a shard or they could not be written. */
-  readonly page?: string | undefined;
-  readonly markdown?: string | undefined;
-}
+export type { HuntOutcome };
 
 export type HuntEvent =
   | {

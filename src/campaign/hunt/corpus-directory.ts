@@ -11,6 +11,7 @@ import { digestOf } from "../../../cluster/digest.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { makeDirectory } from "../../store/run-directory.ts";
 import { readPart } from "../../store/run-files.ts";
+import { storedText } from "../../store/stored-json.ts";
 import { Draft } from "./draft.ts";
 import type { Memory } from "./hunter.ts";
 
@@ -54,7 +55,7 @@ export class CorpusDirectory {
     const name = digestOf(JSON.stringify(draft), 16);
     const aside = join(this.path, `.${randomUUID()}.part`);
     try {
-      writeFileSync(aside, `${JSON.stringify({ version: VERSION, failing: true, draft })}\n`);
+      writeFileSync(aside, storedText(Entry, { version: VERSION, failing: true, draft }, this.path));
       renameSync(aside, join(this.path, `${name}.json`));
     } finally {
       rmSync(aside, { force: true });

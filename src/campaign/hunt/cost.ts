@@ -1,4 +1,6 @@
 /** Measures or estimates what the parts of a simulated run cost. */
+
+import { z } from "zod";
 import { programWork, realNow, threadCpu } from "../../../cluster/cpu-time.ts";
 import { NEMESIS, type Op } from "../../../core/history/op.ts";
 import { PROBE } from "../../../core/history/probed.ts";
@@ -10,17 +12,20 @@ import { resolve } from "../../run/resolve.ts";
 import type { TrialContext } from "../executor/executor.ts";
 
 /** In CPU-seconds, servers included. */
-export interface Cost {
-  /** Everything before the first operation, and so also `setup`. */
-  readonly boot: number;
-  /** All rounds, with their restarts and final reads. */
-  readonly load: number;
-  /** The probes and the last check. */
-  readonly end: number;
-  readonly restarts: number;
-  /** It was the first run of its thread, which has had to compile all code. */
-  readonly isCold: boolean;
-}
+export const Cost = z
+  .object({
+    /** Everything before the first operation, and so also `setup`. */
+    boot: z.number(),
+    /** All rounds, with their restarts and final reads. */
+    load: z.number(),
+    /** The probes and the last check. */
+    end: z.number(),
+    restarts: z.number(),
+    /** It was the first run of its thread, which has had to compile all code. */
+    isCold: z.boolean(),
+  })
+  .readonly();
+export type Cost = z.infer<typeof Cost>;
 
 /** No further round begins once the rounds have cost `cpuSeconds`, or the run has lasted `seconds`. */
 export interface Allowance {

@@ -4,8 +4,8 @@
  */
 import { z } from "zod";
 import { NO_WAIT, WAITS } from "../../../core/cluster/waits.ts";
-import type { Json } from "../../../core/history/op.ts";
 import { Reseed } from "../../../core/plan.ts";
+import { AnyJson } from "../../../core/result/schemas.ts";
 
 /** Seeds are drawn below this. */
 export const SEEDS = 1_000_000_000;
@@ -18,39 +18,25 @@ const Size = z.object({
 });
 export type Size = z.infer<typeof Size>;
 
-export interface Draft {
-  readonly seed: number;
-  readonly workload: string;
-  readonly faults: readonly string[];
-  /** For each label, the value that was picked. */
-  readonly choices: { readonly [label: string]: Json };
-  /** Missing for the full size. */
-  readonly size?: Size | undefined;
-  /** Seconds, if its fault or its idle period is to outlast a clock. */
-  readonly outlasts?: number | undefined;
-  /** The target of that fault, if it is to outlast a failover. */
-  readonly target?: string | undefined;
-  /** Only drafts of release 0.4.0 have it: the plan's `bootSeed`, and further `linuxPrograms`. */
-  readonly boot?:
-    | { readonly seed: number; readonly linuxPrograms?: readonly string[] | undefined }
-    | undefined;
-  /** Only drafts of release 0.3.0 have it: the run began after a clean restart of all nodes. */
-  readonly isRestored?: boolean | undefined;
-  /** Only drafts of release 0.2.0 have these moments, at which the run is reseeded. */
-  readonly branches?: readonly Reseed[] | undefined;
-}
-
 const Seed = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
 
-export const Draft: z.ZodType<Draft> = z.object({
+export const Draft = z.object({
   seed: Seed,
   workload: z.string(),
-  faults: z.array(z.string()),
-  choices: z.record(z.string(), z.json()),
+  faults: z.array(z.string()).readonly(),
+  /** For each label, the value that was picked. */
+  choices: z.record(z.string(), AnyJson),
+  /** Missing for the full size. */
   size: Size.optional(),
-  outlasts: z.literal([NO_WAIT, ...WAITS]).optional(),
+  /** Seconds, if its fault or its idle period is to outlast a clock. */
+  outlasts: z.literal<number[]>([NO_WAIT, ...WAITS]).optional(),
+  /** The target of that fault, if it is to outlast a failover. */
   target: z.string().optional(),
-  boot: z.object({ seed: Seed, linuxPrograms: z.array(z.string()).optional() }).optional(),
+  /** Only drafts of release 0.4.0 have it: the plan's `bootSeed`, and further `linuxPrograms`. */
+  boot: z.object({ seed: Seed, linuxPrograms: z.array(z.string()).readonly().optional() }).optional(),
+  /** Only drafts of release 0.3.0 have it: the run began after a clean restart of all nodes. */
   isRestored: z.boolean().optional(),
-  branches: z.array(Reseed).optional(),
+  /** Only drafts of release 0.2.0 have these moments, at which the run is reseeded. */
+  branches: z.array(Reseed).readonly().optional(),
 });
+export type Draft = Readonly<z.infer<typeof Draft>>;

@@ -1,9 +1,9 @@
 /** What a hunt has found and covered: a fold over the results of its trials. */
 
-import type { Validity } from "../../../core/checker.ts";
+import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
-import type { PlanInput } from "../../../core/plan.ts";
 import { mergeAssertions } from "../../../core/result/assertions/summary.ts";
+import { UncheckedPlan } from "../../../core/result/schemas.ts";
 import { type Unsuccessful, unsuccessfulInAll } from "../../../core/result/unsuccessful.ts";
 import { hitsOf } from "../../../core/result.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
@@ -13,15 +13,18 @@ import { Sightings, trialsOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
 import type { ExploreCoverage } from "../explore/summary.ts";
 import { scopeOfTrial } from "../scope.ts";
-import type { Breakdown } from "../trial.ts";
+import { Breakdown } from "../trial.ts";
 import type { Draft } from "./draft.ts";
 import type { HuntResult, HuntTask, Observation } from "./trial.ts";
 
-export interface BrokenTrials extends Pick<Breakdown, "summary" | "refused"> {
-  readonly trials: number;
+const BrokenTrialsFields = z.object({
+  ...Breakdown.unwrap().pick({ summary: true, refused: true }).shape,
+  trials: z.number(),
   /** The plan of the first trial that showed it. */
-  readonly plan: PlanInput;
-}
+  plan: UncheckedPlan,
+});
+export interface BrokenTrials extends Readonly<z.infer<typeof BrokenTrialsFields>> {}
+export const BrokenTrials: z.ZodType<BrokenTrials> = BrokenTrialsFields;
 
 /** Counts trials that a checker decided, valid or invalid: what was not checked covers nothing. */
 export interface WorkloadTally {
@@ -38,7 +41,13 @@ export interface WorkloadTally {
 }
 
 /** How often a checker gave each verdict, and how many things it looked at when it decided. */
-export type CheckerTally = { [count in Validity | "checked"]: number };
+export const CheckerTally = z.object({
+  valid: z.number(),
+  invalid: z.number(),
+  unknown: z.number(),
+  checked: z.number(),
+});
+export type CheckerTally = z.infer<typeof CheckerTally>;
 
 export class Ledger {
   readonly trials = { valid: 0, invalid: 0, unknown: 0, broken: 0 };

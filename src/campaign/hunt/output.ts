@@ -1,6 +1,5 @@
 /** The summary of a hunt. */
 import { relative } from "node:path";
-import { z } from "zod";
 import { unmetAssertions } from "../../../core/result/assertions/summary.ts";
 import { chartLook, drawn } from "../../../reports/charts/charts.ts";
 import { capital, counted } from "../../../reports/html/format.ts";
@@ -26,29 +25,14 @@ import {
   type TestCase,
   type Text,
 } from "../output/summary.ts";
-import type { HuntOutcome } from "./conclusion.ts";
+import { HuntOutcome } from "./outcome.ts";
 import type { Covered, HuntCoverage, HuntSummary } from "./summary.ts";
 import { rangeOf } from "./unreached.ts";
 
-const tracked = z.object({
-  id: z.string(),
-  state: z.enum(["new", "ongoing", "gone", "unconfirmed"]),
-  accepted: z.string().exactOptional(),
-});
-const PastHunt = z.object({
-  started: z.string(),
-  place: z.string(),
-  validity: z.enum(["valid", "invalid", "unknown", "broken"]),
-  trials: z.record(z.string(), z.number()),
-  findings: z.array(tracked),
-  earlier: z.array(tracked),
-  coverage: z.object({ features: z.number() }),
-});
-
-export const HUNTS: Listing<z.infer<typeof PastHunt>> = {
+export const HUNTS: Listing<HuntOutcome> = {
   folder: "hunts",
   file: "summary.json",
-  parse: PastHunt.parse,
+  schema: HuntOutcome,
   describe: (hunt) => ({
     started: hunt.started,
     verdict: hunt.validity,

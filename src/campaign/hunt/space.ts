@@ -1,5 +1,6 @@
 /** Everything that a hunt may draw for a system on a backend, and what it has to leave out. */
 
+import { z } from "zod";
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import { SLOW_FAULTS } from "../../../core/cluster/waits.ts";
 import type { Fault } from "../../../core/fault.ts";
@@ -8,6 +9,7 @@ import { suits } from "../../../core/plan/hints.ts";
 import { sizesFor } from "../../../core/plan/regions.ts";
 import { nodeNames } from "../../../core/plan/services.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { AnyJson, unchecked } from "../../../core/result/schemas.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { STALL } from "../../../core/runtime/stalls.ts";
@@ -54,21 +56,22 @@ export interface Space {
   readonly leftOut: readonly LeftOut[];
 }
 
-export interface WorkloadChoice {
-  readonly name: string;
-  readonly weight: number;
-  /** Values to draw from, by option. */
-  readonly options: { readonly [name: string]: readonly Json[] };
-  readonly fixed: Options;
-  /** Whether anything is checked after a service was restored from an older backup. */
-  readonly allowsForRollbacks?: boolean;
-}
+export const WorkloadChoice = z
+  .object({
+    name: z.string(),
+    weight: z.number(),
+    /** Values to draw from, by option. */
+    options: z.record(z.string(), z.array(AnyJson).readonly()).readonly(),
+    fixed: unchecked<Options>(),
+    /** Whether anything is checked after a service was restored from an older backup. */
+    allowsForRollbacks: z.boolean().exactOptional(),
+  })
+  .readonly();
+export type WorkloadChoice = z.infer<typeof WorkloadChoice>;
 
-export interface LeftOut {
-  readonly kind: "workload" | "fault";
-  readonly name: string;
-  readonly reason: string;
-}
+const LeftOutFields = z.object({ kind: z.enum(["workload", "fault"]), name: z.string(), reason: z.string() });
+export interface LeftOut extends Readonly<z.infer<typeof LeftOutFields>> {}
+export const LeftOut: z.ZodType<LeftOut> = LeftOutFields;
 
 /** The reason for leaving out a fault that could be run. */
 export const UNDECLARED = "not declared in swarm.faults";

@@ -1,83 +1,89 @@
 /** The results of a hunt, as plain data. */
 
-import type { Validity } from "../../../core/checker.ts";
+import { z } from "zod";
 import type { SwarmHints } from "../../../core/plan/hints.ts";
 import { describeUnmet, unmetAssertions } from "../../../core/result/assertions/summary.ts";
+import { byName, ScopeOrEmpty } from "../../../core/result/schemas.ts";
 import { DEFINITION } from "../../../core/runner/interfaces.ts";
-import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
-import type { Scope } from "../../../core/scope.ts";
-import type { Finding } from "../../findings/finding.ts";
-import type { ExploreCoverage } from "../explore/summary.ts";
+import { AssertionSummary } from "../../../core/runtime/assertions.ts";
+import { Finding } from "../../findings/finding.ts";
+import { ExploreCoverage } from "../explore/summary.ts";
 import { INTERRUPTED } from "../scope.ts";
 import { loadOf } from "./draw.ts";
 import type { Hunter } from "./hunter.ts";
-import type { BrokenTrials, CheckerTally, Ledger } from "./ledger.ts";
+import { BrokenTrials, CheckerTally } from "./ledger.ts";
 import { scopeOfHunt } from "./scope.ts";
-import { applies, type LeftOut } from "./space.ts";
-import { linesOf, type UnreachedLines } from "./unreached.ts";
+import { applies, LeftOut } from "./space.ts";
+import { linesOf, UnreachedLines } from "./unreached.ts";
 
-/** The verdict and the statistics of a hunt. */
-export interface HuntSummary {
-  readonly system: string;
-  readonly place: string;
-  readonly seed: number;
-  /** It is "broken" if nothing was found but a trial could not be run, and "unknown" if too little was checked. */
-  readonly validity: Validity | "broken";
-  /** Why the validity is unknown. */
-  readonly reason?: string;
-  readonly scope: Scope;
-  readonly trials: Readonly<Ledger["trials"]>;
-  /** The checked rounds. A trial has several if its boot is costly. Missing in the hunts of earlier releases. */
-  readonly rounds?: number;
-  /** @deprecated No trial begins at a snapshot, so it is never set. */
-  readonly snapshotTrials?: number;
-  readonly operations: number;
-  /** The total duration of all histories, which is virtual time in the simulator. */
-  readonly seconds: number;
-  readonly findings: readonly Finding[];
-  readonly broken: readonly BrokenTrials[];
-  /** For each checker, the number of trials in which it gave each verdict. */
-  readonly checkers: readonly (CheckerTally & { readonly checker: string })[];
-  readonly assertions: readonly AssertionSummary[];
-  readonly coverage: HuntCoverage;
-  /** The cases with which the hunt of a service began. Only those that failed are among its `trials`. */
-  readonly explored?: ExploreCoverage;
-}
+const CoveredFields = z.object({
+  covered: z.array(z.string()).readonly(),
+  missed: z.array(z.string()).readonly(),
+});
+export interface Covered extends Readonly<z.infer<typeof CoveredFields>> {}
+export const Covered: z.ZodType<Covered> = CoveredFields;
 
-/** What a hunt has covered. Only trials and cases that the checkers decided count. */
-export interface HuntCoverage {
-  readonly workloads: Covered;
+const HuntCoverageFields = z.object({
+  workloads: Covered,
   /** A fault is covered if it took effect. */
-  readonly faults: Covered;
+  faults: Covered,
   /** A function, named as "workload f", is covered if it succeeded. */
-  readonly functions: Covered;
+  functions: Covered,
   /** The operations of `defineWorkload` that succeeded in no trial, each with an error, or "" if it never ran. */
-  readonly unsuccessful?: { readonly [f: string]: string };
+  unsuccessful: z.record(z.string(), z.string()).readonly().exactOptional(),
   /** The coverage points that the system declares. */
-  readonly points: Covered;
+  points: Covered,
   /** How many assertions were seen, and a sentence for each that no trial satisfied, such as a `sometimes`. */
-  readonly assertions: { readonly count: number; readonly unmet: readonly string[] };
+  assertions: z.object({ count: z.number(), unmet: z.array(z.string()).readonly() }).readonly(),
   /** Combinations of a workload and a fault that took effect under it. */
-  readonly pairs: { readonly covered: number; readonly of: number };
+  pairs: z.object({ covered: z.number(), of: z.number() }).readonly(),
   /** Workloads that were run but never decided, with the latest reason. */
-  readonly undecided: readonly { readonly workload: string; readonly reason: string }[];
-  readonly leftOut: readonly LeftOut[];
-  readonly features: number;
+  undecided: z.array(z.object({ workload: z.string(), reason: z.string() }).readonly()).readonly(),
+  leftOut: z.array(LeftOut).readonly(),
+  features: z.number(),
   /**
    * The number of the last trial that reached a new feature, which is a behaviour that the hunt had not seen before. If
    * that trial is near the end, a longer hunt would probably cover more.
    */
-  readonly lastGrowth: number;
+  lastGrowth: z.number(),
   /** Samples of how coverage grew. Each has the number of a trial, and how many features the hunt had seen by then. */
-  readonly growth: readonly { readonly trial: number; readonly features: number }[];
+  growth: z.array(z.object({ trial: z.number(), features: z.number() }).readonly()).readonly(),
   /** The lines of the guests' own code that never ran. */
-  readonly unreachedLines: readonly UnreachedLines[];
-}
+  unreachedLines: z.array(UnreachedLines).readonly(),
+});
+/** What a hunt has covered. Only trials and cases that the checkers decided count. */
+export interface HuntCoverage extends Readonly<z.infer<typeof HuntCoverageFields>> {}
+export const HuntCoverage: z.ZodType<HuntCoverage> = HuntCoverageFields;
 
-export interface Covered {
-  readonly covered: readonly string[];
-  readonly missed: readonly string[];
-}
+export const HuntSummaryFields = z.object({
+  system: z.string(),
+  place: z.string(),
+  seed: z.number(),
+  /** It is "broken" if nothing was found but a trial could not be run, and "unknown" if too little was checked. */
+  validity: z.enum(["valid", "invalid", "unknown", "broken"]),
+  /** Why the validity is unknown. */
+  reason: z.string().exactOptional(),
+  scope: ScopeOrEmpty,
+  trials: byName(["valid", "invalid", "unknown", "broken"], z.number()),
+  /** The checked rounds. A trial has several if its boot is costly. Missing in the hunts of earlier releases. */
+  rounds: z.number().exactOptional(),
+  /** @deprecated No trial begins at a snapshot, so it is never set. */
+  snapshotTrials: z.number().exactOptional(),
+  operations: z.number(),
+  /** The total duration of all histories, which is virtual time in the simulator. */
+  seconds: z.number(),
+  findings: z.array(Finding).readonly(),
+  broken: z.array(BrokenTrials).readonly(),
+  /** For each checker, the number of trials in which it gave each verdict. */
+  checkers: z.array(z.object({ ...CheckerTally.shape, checker: z.string() }).readonly()).readonly(),
+  assertions: z.array(AssertionSummary).readonly(),
+  coverage: HuntCoverage,
+  /** The cases with which the hunt of a service began. Only those that failed are among its `trials`. */
+  explored: ExploreCoverage.exactOptional(),
+});
+/** The verdict and the statistics of a hunt. */
+export interface HuntSummary extends Readonly<z.infer<typeof HuntSummaryFields>> {}
+export const HuntSummary: z.ZodType<HuntSummary> = HuntSummaryFields;
 
 const GROWTH_POINTS = 100;
 /** The fewest checked rounds with which a hunt that its budget has ended is valid. */

@@ -1,10 +1,10 @@
 /** One trial of a hunt: a plan in, JSON out. It keeps no state, so any thread or machine can run it. */
 
 import { z } from "zod";
-import type { Verdict } from "../../../core/checker.ts";
-import type { Clocks } from "../../../core/cluster/waits.ts";
+import { Clocks } from "../../../core/cluster/waits.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import type { RunResult } from "../../../core/result.ts";
+import { ValiditySchema } from "../../../core/result/schemas.ts";
+import { RunResultFields } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { isInferred } from "../../../core/runner/store/leaders.ts";
 import { locationOf } from "../../findings/sightings.ts";
@@ -12,12 +12,12 @@ import { kindOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
-import { type Breakdown, breakdown, resultOf, type TrialResult } from "../trial.ts";
-import { type Allowance, type Cost, runMetered } from "./cost.ts";
+import { Breakdown, breakdown, resultOf, TrialResultFields } from "../trial.ts";
+import { type Allowance, Cost, runMetered } from "./cost.ts";
 import { Draft } from "./draft.ts";
 import { featuresOf } from "./features.ts";
 import { hasFailedOver } from "./strategies/failovers.ts";
-import { type Unreached, unreachedOf } from "./unreached.ts";
+import { Unreached, unreachedOf } from "./unreached.ts";
 
 export interface HuntTask {
   readonly plan: PlanInput;
@@ -30,29 +30,46 @@ export interface HuntTask {
   readonly isEstimated?: boolean | undefined;
 }
 
-/** What a hunt learns from a run. */
-export interface Observation extends TrialResult, Pick<RunResult, "rounds"> {
+export const ObservationFields = z.object({
+  ...TrialResultFields.shape,
+  ...RunResultFields.pick({ rounds: true }).shape,
   /** Missing in the journals of earlier releases. */
-  readonly verdicts?: readonly Pick<Verdict, "checker" | "validity" | "checked">[];
+  verdicts: z
+    .array(
+      z
+        .object({
+          checker: z.string(),
+          validity: ValiditySchema,
+          /** How many items were checked. With 0, the verdict cannot be valid. */
+          checked: z.number(),
+        })
+        .readonly(),
+    )
+    .readonly()
+    .exactOptional(),
   /** For each function, how often it succeeded. */
-  readonly successes: { readonly [f: string]: number };
-  readonly points: readonly string[];
-  readonly features: readonly number[];
+  successes: z.record(z.string(), z.number()).readonly(),
+  points: z.array(z.string()).readonly(),
+  features: z.array(z.number()).readonly(),
   /** The code of guests that did not run. */
-  readonly unreached?: Unreached;
-  readonly clocks?: Clocks;
+  unreached: Unreached.exactOptional(),
+  clocks: Clocks.exactOptional(),
   /** Another node took over while a leader was cut off. */
-  readonly hasFailedOver?: boolean;
+  hasFailedOver: z.boolean().exactOptional(),
   /** The system names no leader, but has shown one. */
-  readonly hasInferredLeader?: boolean;
-  readonly cost?: Cost;
+  hasInferredLeader: z.boolean().exactOptional(),
+  cost: Cost.exactOptional(),
   /** Only in journals of release 0.3.0: "used" if it began at a copy of the nodes' files. */
-  readonly snapshot?: unknown;
+  snapshot: z.unknown().exactOptional(),
   /** Only in journals of release 0.4.0: "used" if it began at a snapshot of the running system. */
-  readonly branching?: unknown;
-}
+  branching: z.unknown().exactOptional(),
+});
+/** What a hunt learns from a run. */
+export interface Observation extends Readonly<z.infer<typeof ObservationFields>> {}
+export const Observation: z.ZodType<Observation> = ObservationFields;
 
-export type HuntResult = Observation | Breakdown;
+export const HuntResult = z.union([Observation, Breakdown]);
+export type HuntResult = z.infer<typeof HuntResult>;
 
 export const huntTrial: TrialKind<HuntTask, HuntResult> = {
   name: "hunt",

@@ -1,24 +1,30 @@
 /** The lines of the user's code that no trial has run. */
 
 import { relative } from "node:path";
+import { z } from "zod";
 import type { Block, Coverage } from "../../../core/cluster/coverage.ts";
 import { counted } from "../../../reports/html/format.ts";
 
 /** From a position up to another, each as `line * COLUMNS + column`. */
-type Range = readonly [from: number, to: number];
+const Range = z.tuple([z.number(), z.number()]).readonly();
+type Range = z.infer<typeof Range>;
+
 const COLUMNS = 10_000;
 const MOST_RANGES = 24;
 
 /** For each file that was loaded, by its path from the working directory: what did not run, in order. */
-export type Unreached = { readonly [file: string]: readonly Range[] };
+export const Unreached = z.record(z.string(), z.array(Range).readonly()).readonly();
+export type Unreached = z.infer<typeof Unreached>;
 
-export interface UnreachedLines {
-  readonly file: string;
-  readonly line: number;
+const UnreachedLinesFields = z.object({
+  file: z.string(),
+  line: z.number(),
   /** Where the code begins in its first line, from 1. What stands before it may have run. */
-  readonly column?: number;
-  readonly endLine: number;
-}
+  column: z.number().exactOptional(),
+  endLine: z.number(),
+});
+export interface UnreachedLines extends Readonly<z.infer<typeof UnreachedLinesFields>> {}
+export const UnreachedLines: z.ZodType<UnreachedLines> = UnreachedLinesFields;
 
 export function unreachedOf(coverage: Coverage): Unreached {
   const files = new Map<string, { missed: Range[]; entered: number[] }>();

@@ -32,7 +32,7 @@ export interface Paths {
 
 /** Stores the outcome and the files of its summary in a new directory, and returns it with their paths. */
 export async function publish<Outcome extends object>(
-  shelf: Pick<Shelf<unknown>, "folder" | "file">,
+  shelf: Shelf<Outcome>,
   outcome: Outcome,
   { store, page }: Pick<Session, "store" | "page">,
   summarize: (outcome: Outcome) => Summary | Promise<Summary>,
@@ -41,7 +41,7 @@ export async function publish<Outcome extends object>(
     const summary = await summarize(outcome);
     const directory = CampaignFiles.make(join(store, shelf.folder, summary.subject), summary.started);
     const whole = { ...outcome, ...writeSummary(directory, summary, page) };
-    directory.writeJson(shelf.file, whole);
+    directory.writeJson(shelf, whole);
     return whole;
   });
   return published ?? outcome;

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { z } from "zod";
 import { textOf } from "../../../reports/html/html.ts";
 import { builtins } from "../../registry.ts";
 import { Gate } from "../../run/gate/gate.ts";
@@ -44,7 +45,8 @@ it("gives a new kind of campaign its page, JUnit file and summary", async () => 
     tally: { done: 0, planned: 2, invalid: 0, broken: 0 },
     next: ({ record }: Engine<number>) => (due.length > 0 ? Promise.resolve(record(due.shift())) : undefined),
     absorb: (roll: number) => void rolls.push(roll),
-    conclude: () => publish({ folder: "dice", file: "summary.json" }, { rolls }, session, summaryOf),
+    conclude: () =>
+      publish({ folder: "dice", file: "summary.json", schema: z.any() }, { rolls }, session, summaryOf),
   };
   const outcome = await conduct(dice, session);
   const directory = dirname(outcome.page);

@@ -13,7 +13,6 @@ import { requireRunnable, withDefaults } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { runAndStore } from "../../run/stored-run.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
-import { TrialOutline } from "../../store/stored-json.ts";
 import { type Campaign, conduct, type Engine } from "../engine.ts";
 import { requireQueue } from "../executor/open.ts";
 import { explorerOf } from "../explore/source.ts";
@@ -48,7 +47,7 @@ import {
 import { type Hands, schedule } from "./scheduler.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
-import { type Attempt, keyOf, type Trial } from "./trial.ts";
+import { type Attempt, keyOf, Trial } from "./trial.ts";
 import { keptOf, keptSuiteTrial, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
 
 /**
@@ -123,7 +122,7 @@ function conductSuite(
         cpuSeconds: 0,
       };
     },
-    append: (trial) => directory.append(trial),
+    append: (trial) => directory.append(Trial, trial),
     finish: () => part && finishDirectory(part, campaign.plans, session),
   });
 }
@@ -286,7 +285,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
 export const suiteShards: Merging<Suite, Trial, SuiteOutcome> = {
   command: "suite",
   settings: ({ path }, gate) => openSuite(path, gate).suite,
-  outline: () => TrialOutline,
+  entry: () => Trial,
   join(suite, session, shards) {
     const parts = shards.map((shard) => {
       const directory = SuiteDirectory.open(shard.path);
@@ -328,7 +327,7 @@ export const suiteShards: Merging<Suite, Trial, SuiteOutcome> = {
         const directories = parts.map(({ directory }) => directory);
         const merged = SuiteDirectory.merged(session, suite, originOfAll(shards).started, directories);
         const trials = canonical(cells, adopted);
-        for (const trial of trials) merged.append(trial);
+        for (const trial of trials) merged.append(Trial, trial);
         return concludeSuite(merged, cells, trials, session);
       },
     };

@@ -69,7 +69,7 @@ export async function concludeSuite(
     scope: mergeScopes([{ notCompared }, own.scope]),
   };
   // Without a summary, the night is unfinished: later ones do not compare themselves with it.
-  directory.writeJson((own.isInterrupted ? INTERRUPTED_NIGHTS : SUITES).file, summary);
+  directory.writeJson(own.isInterrupted ? INTERRUPTED_NIGHTS : SUITES, summary);
   const plans = plansOf(suite);
   // A page is sent around, so it does not name the queue.
   const resume = resumeLine("suite", path, plans, { project: session.project });

@@ -8,12 +8,12 @@ import { CampaignFiles, type Kept, keptIn } from "../../store/campaign-files.ts"
 import { Commit, commitOf, commonCommit, shortHash } from "../../store/commit.ts";
 import { Fingerprint, fingerprintOf } from "../../store/fingerprint.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
+import { readText } from "../../store/settings-file.ts";
 import { ownStaleness } from "../../store/stale-build.ts";
-import { TrialOutline } from "../../store/stored-json.ts";
 import { SUITES } from "./output.ts";
 import { parseSuite, type Suite } from "./suite.ts";
 import type { SuiteSummary } from "./summary.ts";
-import { latest, type Trial } from "./trial.ts";
+import { latest, Trial } from "./trial.ts";
 
 const SUITE = "suite.json";
 const Begun = z.object({
@@ -26,6 +26,7 @@ const Begun = z.object({
   origin: z.string().optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
+const BEGUN = { file: SUITE, schema: Begun };
 
 export class SuiteDirectory extends CampaignFiles {
   /** When the suite started, in ISO 8601. */
@@ -94,7 +95,7 @@ export class SuiteDirectory extends CampaignFiles {
     const stale = given.stale ?? ownStaleness();
     const begun = stale === undefined ? given : { ...given, commit: undefined, stale };
     const files = own ?? CampaignFiles.make(join(store, SUITES.folder, begun.suite.name), begun.started);
-    files.writeJson(SUITE, begun);
+    files.writeJson(BEGUN, begun);
     return new SuiteDirectory(files.path, begun);
   }
 
@@ -108,7 +109,7 @@ export class SuiteDirectory extends CampaignFiles {
       throw new UsageError(
         `${path}: no suite; expected a directory such as store/suites/nightly/2030-01-31-0200`,
       );
-    const { suite, ...begun } = new CampaignFiles(path).read(SUITE, Begun);
+    const { suite, ...begun } = new CampaignFiles(path).read(BEGUN, readText);
     requireBounded(suite, join(path, SUITE));
     return new SuiteDirectory(path, { ...begun, suite: parseSuite(suite, join(path, SUITE)) });
   }
@@ -127,7 +128,7 @@ export class SuiteDirectory extends CampaignFiles {
   }
 
   finished(): readonly Trial[] {
-    return latest([...this.trials<Trial>(TrialOutline)]);
+    return latest([...this.trials(Trial)]);
   }
 
   /** The earlier runs of the same suite that have a summary, newest first. */

@@ -1,8 +1,10 @@
 /** What the trials of a suite measure, and the sums of those measurements for a cell. */
 
+import { z } from "zod";
 import { isPrecise } from "../../../checkers/progress/outages.ts";
 import type { Wait } from "../../../checkers/progress/service.ts";
 import type { Nanos } from "../../../core/history/op.ts";
+import { byName } from "../../../core/result/schemas.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { median } from "../../../core/statistics.ts";
@@ -22,21 +24,24 @@ export const FIGURES: { readonly [figure in Watched]: { readonly name: string; r
 };
 
 /** The figures of a cell. A measurement is missing if no trial has it, as an outage is in a cell without faults. */
-export interface CellFigures {
-  /** A trial that explores, or that repeats a scenario, makes many runs. */
-  readonly runs: number;
-  readonly operations: number;
-  /** How many faults were injected. */
-  readonly faults: number;
-  /** The longest time from a fault until every kind of operation was served again, in seconds. */
-  readonly longestOutage?: number;
-  /** True if the end of some outage was not seen, so that the longest and the mean outage may have been longer. */
-  readonly isOutageLowerBound?: boolean;
-  /** How many failovers the valid trials have measured. */
-  readonly failovers?: number;
-  /** The medians over the valid trials. Latencies are in milliseconds, and the others in seconds. */
-  readonly medians: { readonly [figure in Watched]?: number };
-}
+export const CellFigures = z
+  .object({
+    /** A trial that explores, or that repeats a scenario, makes many runs. */
+    runs: z.number(),
+    operations: z.number(),
+    /** How many faults were injected. */
+    faults: z.number(),
+    /** The longest time from a fault until every kind of operation was served again, in seconds. */
+    longestOutage: z.number().exactOptional(),
+    /** True if the end of some outage was not seen, so that the longest and the mean outage may have been longer. */
+    isOutageLowerBound: z.boolean().exactOptional(),
+    /** How many failovers the valid trials have measured. */
+    failovers: z.number().exactOptional(),
+    /** The medians over the valid trials. Latencies are in milliseconds, and the others in seconds. */
+    medians: byName(WATCHED, z.number().exactOptional()),
+  })
+  .readonly();
+export type CellFigures = z.infer<typeof CellFigures>;
 
 export function figuresOfRun(run: Run): Attempt["figures"] {
   const measured = new Measured(run);

@@ -1,25 +1,29 @@
 /** Database × level × anomaly, as the trials of a suite's cells with the workload `isolation` measured it. */
 
+import { z } from "zod";
 import type { Tally } from "../../../checkers/isolation/checker.ts";
 import { PHENOMENA, type Phenomenon } from "../../../checkers/isolation/phenomena.ts";
+import { byName } from "../../../core/result/schemas.ts";
 import type { Section, Span } from "../output/summary.ts";
+import { PROBES } from "./phenomena.ts";
 import type { Cell } from "./suite.ts";
 import type { Trial } from "./trial.ts";
 
 /** "violation" means that the anomaly occurred although the level rules it out. */
-type Measured = "occurs" | "violation" | "prevented" | "not exercised";
+const Measured = z.enum(["occurs", "violation", "prevented", "not exercised"]);
+type Measured = z.infer<typeof Measured>;
 
-export interface IsolationRow {
-  readonly cell: string;
+const IsolationRowFields = z.object({
+  cell: z.string(),
   /** The name of the cell's matrix. */
-  readonly database: string;
+  database: z.string(),
   /** What is special about the cell. */
-  readonly level: string;
+  level: z.string(),
   /** With how many probes ended in each way. */
-  readonly anomalies: {
-    readonly [name in Phenomenon]: { readonly result: Measured } & Omit<Tally, "allowed">;
-  };
-}
+  anomalies: byName(PHENOMENA, z.object({ result: Measured, ...PROBES }).readonly()),
+});
+export interface IsolationRow extends Readonly<z.infer<typeof IsolationRowFields>> {}
+export const IsolationRow: z.ZodType<IsolationRow> = IsolationRowFields;
 
 export function isolationTable(cells: readonly Cell[], trials: readonly Trial[]): readonly IsolationRow[] {
   return cells

@@ -55,7 +55,7 @@ export function trendOfNight(
   const { started, commit, suite } = directory;
   const digests = new Map(summary.cells.map(({ id, tested }) => [id, tested?.digest]));
   const readings = readingsOf(cells, trials, ({ id }) => digests.get(id) ?? "");
-  directory.write(READINGS.file, `${JSON.stringify(readings)}\n`);
+  directory.writeJson(READINGS, readings);
   const past = earlier.slice(0, NIGHTS - 1).flatMap(({ directory: its, outcome }): MeasuredNight[] => {
     if (outcome?.trend === undefined || outcome.started < (suite.compareSince ?? "")) return [];
     const measured = its.outcome(READINGS);

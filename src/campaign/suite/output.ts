@@ -7,7 +7,6 @@ import type { TrackedFinding } from "../../findings/finding.ts";
 import { tallyOf } from "../../findings/words.ts";
 import type { Kept } from "../../store/campaign-files.ts";
 import { type Commit, shortHash } from "../../store/commit.ts";
-import { outlined, SummaryOutline } from "../../store/stored-json.ts";
 import { historySection, type Listing } from "../output/files.ts";
 import {
   errorSection,
@@ -23,7 +22,7 @@ import { INTERRUPTED } from "../scope.ts";
 import { CELL_TABLE_STYLE, cellSection, whyInconclusive } from "./cell-table.ts";
 import { isolationSection } from "./isolation-table.ts";
 import { NIGHTS } from "./suite.ts";
-import { type CellSummary, findingsIn, type SuiteSummary } from "./summary.ts";
+import { type CellSummary, findingsIn, SuiteSummary } from "./summary.ts";
 import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./trend-words.ts";
 
 /** A night has many facts, which would read as one paragraph without bullets. */
@@ -32,7 +31,7 @@ const FACT_STYLE = "header p.fact{display:list-item;margin:.25rem 0 .25rem 1.1re
 export const SUITES: Listing<SuiteSummary> = {
   folder: "suites",
   file: "summary.json",
-  parse: (json) => outlined(SummaryOutline, json, "summary.json"),
+  schema: SuiteSummary,
   describe: (suite) => ({
     started: suite.started,
     commit: suite.commit,

@@ -26,7 +26,8 @@ export type CellReadings = z.infer<typeof CellReadings>;
 export const READINGS: Shelf<readonly CellReadings[]> = {
   folder: "suites",
   file: "readings.json",
-  parse: (json) => z.array(CellReadings).parse(json),
+  schema: z.array(CellReadings),
+  indent: 0,
 };
 
 /** How many runs of a cell a night keeps the figures of. */

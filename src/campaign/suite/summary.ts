@@ -1,123 +1,144 @@
 /** The summary of a suite by cell and by finding. */
 
+import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
+import { ScopeSchema } from "../../../core/result/schemas.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
-import type { Scope } from "../../../core/scope.ts";
-import type { TrackedFinding } from "../../findings/finding.ts";
+import { NightFinding, type TrackedFinding, TrackedFindingFields } from "../../findings/finding.ts";
 import { areAccepted } from "../../findings/review.ts";
 import { isNamed, signatureOf } from "../../findings/violation.ts";
 import { variationIn } from "../../scenarios/words.ts";
-import type { Commit } from "../../store/commit.ts";
+import { Commit } from "../../store/commit.ts";
 import { isMostlyUnknown } from "../hunt/summary.ts";
-import type { CellFigures } from "./figures.ts";
-import { type IsolationRow, isolationTable } from "./isolation-table.ts";
+import { CellFigures } from "./figures.ts";
+import { IsolationRow, isolationTable } from "./isolation-table.ts";
 import { scopeOfSuite } from "./scope.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
-import type { Tested } from "./tested.ts";
-import type { Trend } from "./trend.ts";
-import { failuresIn, keyOf, kindsOf, latest, type Trial } from "./trial.ts";
+import { Tested } from "./tested.ts";
+import { Trend } from "./trend.ts";
+import { failuresIn, keyOf, kindsOf, latest, type Trial, TrialFields } from "./trial.ts";
 
 /** broken: an internal error. vacuous: a requested fault never took effect. The worst of a cell's trials counts. */
-export type CellState =
-  | "broken"
-  | "invalid"
-  | "known"
-  | "unknown"
-  | "vacuous"
-  | "valid"
-  | "not run"
-  | "impossible";
+export const CellState = z.enum([
+  "broken",
+  "invalid",
+  "known",
+  "unknown",
+  "vacuous",
+  "valid",
+  "not run",
+  "impossible",
+]);
+export type CellState = z.infer<typeof CellState>;
 
 /** A cell in one of these states makes its suite unknown. One that is impossible was declared optional, and does not. */
 const INCONCLUSIVE: readonly CellState[] = ["unknown", "vacuous", "not run"];
 
-export interface CellSummary {
-  readonly id: string;
-  readonly matrix: string;
-  readonly state: CellState;
-  readonly planned: number;
-  readonly valid: number;
-  readonly invalid: number;
-  readonly unknown: number;
-  readonly broken: number;
-  readonly operations: number;
-  readonly seconds: number;
+const CellSummaryFields = z.object({
+  id: z.string(),
+  matrix: z.string(),
+  state: CellState,
+  planned: z.number(),
+  valid: z.number(),
+  invalid: z.number(),
+  unknown: z.number(),
+  broken: z.number(),
+  operations: z.number(),
+  seconds: z.number(),
   /** The requested faults that never took effect. */
-  readonly toothless: readonly string[];
+  toothless: z.array(z.string()).readonly(),
   /** For a scenario: how its first failing run differs from its file. */
-  readonly variation?: string;
+  variation: z.string().exactOptional(),
   /** Why this machine cannot run it. */
-  readonly impossible?: string;
+  impossible: z.string().exactOptional(),
   /** What it has tested and measured. Missing in the summaries of earlier releases, and if it cannot run. */
-  readonly tested?: Tested;
-  readonly figures?: CellFigures;
+  tested: Tested.exactOptional(),
+  figures: CellFigures.exactOptional(),
   /** The path of the report of one of its runs: a failing run if one is stored, and otherwise its first. */
-  readonly report?: string;
-}
+  report: z.string().exactOptional(),
+});
+export interface CellSummary extends Readonly<z.infer<typeof CellSummaryFields>> {}
+export const CellSummary: z.ZodType<CellSummary> = CellSummaryFields;
 
-/** A view of the findings for programs: all trials that showed one kind of anomaly. */
-export interface SuiteFinding {
-  readonly signature: string;
-  readonly summary: string;
+const SuiteFindingFields = z.object({
+  signature: z.string(),
+  summary: z.string(),
   /** The suite lists it as known, or all of `tracked` are accepted. */
-  readonly known: boolean;
+  known: z.boolean(),
   /** The bugs behind it. Missing in the summaries of earlier releases. */
-  readonly tracked?: readonly Pick<
-    TrackedFinding,
-    "id" | "state" | "headline" | "seen" | "accepted" | "accept"
-  >[];
-  readonly trials: number;
-  readonly cells: readonly string[];
+  tracked: z
+    .array(
+      TrackedFindingFields.pick({
+        id: true,
+        state: true,
+        headline: true,
+        seen: true,
+        accepted: true,
+        accept: true,
+      }).readonly(),
+    )
+    .readonly()
+    .exactOptional(),
+  trials: z.number(),
+  cells: z.array(z.string()).readonly(),
   /** The first one that was kept, or else the first. */
-  readonly example: Pick<Trial, "cell" | "seed" | "run" | "repeat">;
+  example: TrialFields.pick({ cell: true, seed: true, run: true, repeat: true }).readonly(),
   /** Attempts at kept plans: how many failed, of how many. */
-  readonly failed: { readonly times: number; readonly of: number };
+  failed: z.object({ times: z.number(), of: z.number() }).readonly(),
   /** When the oldest of `tracked` was first seen, and by how many campaigns. */
-  readonly since: string;
-  readonly suites: number;
-}
+  since: z.string(),
+  suites: z.number(),
+});
+/** A view of the findings for programs: all trials that showed one kind of anomaly. */
+export interface SuiteFinding extends Readonly<z.infer<typeof SuiteFindingFields>> {}
+export const SuiteFinding: z.ZodType<SuiteFinding> = SuiteFindingFields;
 
-export interface SuiteSummary {
-  readonly name: string;
-  /** When the suite started, in ISO 8601. */
-  readonly started: string;
-  /** The Git commit that it tested: its `hash`, and `isDirty` if the tree had changes. Missing outside a repository. */
-  readonly commit?: Commit;
-  /** The project's files that Git ignores and that Faultline has not built. They may be older than the commit. */
-  readonly unbuilt?: readonly string[];
-  /**
-   * Set if Faultline's own build was out of date with its source code, and says why. The suite's result then has no
-   * `commit`, and is never valid.
-   */
-  readonly stale?: string;
-  /**
-   * Compares the measurements of this run of the suite with those of earlier runs. The field is missing if this run was
-   * interrupted, is only one shard, or has `stale` set.
-   */
-  readonly trend?: Trend;
-  /** The flags that changed the suite's plans, such as `--set nodes=5`. Missing in the summaries of earlier releases. */
-  readonly overrides?: readonly string[];
-  /** The time spent in milliseconds, without interruptions. */
-  readonly elapsed: number;
-  /** The worst of all cells; known findings do not count. */
-  readonly state: "broken" | "invalid" | "unknown" | "valid";
-  /** Missing in the summaries of earlier releases. */
-  readonly scope?: Scope;
-  /** True if a signal ended it. */
-  readonly isInterrupted?: boolean;
-  readonly planned: number;
-  readonly done: number;
-  readonly cells: readonly CellSummary[];
-  /** The bugs, each with its history. Missing in the summaries of earlier releases. */
-  readonly tracked?: readonly TrackedFinding[];
-  /** The failing trials by anomaly. */
-  readonly findings: readonly SuiteFinding[];
-  /** The signatures of the findings that are gone. */
-  readonly gone: readonly string[];
-  readonly broken: readonly Pick<Trial, "cell" | "seed" | "summary" | "refused">[];
-  /** The results of the cells with the workload `isolation`; missing if there are none. */
-  readonly isolation?: readonly IsolationRow[];
-}
+export const SuiteSummary = z
+  .object({
+    name: z.string(),
+    /** When the suite started, in ISO 8601. */
+    started: z.string(),
+    /** The Git commit that it tested: its `hash`, and `isDirty` if the tree had changes. Missing outside a repository. */
+    commit: Commit.exactOptional(),
+    /** The project's files that Git ignores and that Faultline has not built. They may be older than the commit. */
+    unbuilt: z.array(z.string()).readonly().exactOptional(),
+    /**
+     * Set if Faultline's own build was out of date with its source code, and says why. The suite's result then has no
+     * `commit`, and is never valid.
+     */
+    stale: z.string().exactOptional(),
+    /**
+     * Compares the measurements of this run of the suite with those of earlier runs. The field is missing if this run was
+     * interrupted, is only one shard, or has `stale` set.
+     */
+    trend: Trend.exactOptional(),
+    /** The flags that changed the suite's plans, such as `--set nodes=5`. Missing in the summaries of earlier releases. */
+    overrides: z.array(z.string()).readonly().exactOptional(),
+    /** The time spent in milliseconds, without interruptions. */
+    elapsed: z.number(),
+    /** The worst of all cells; known findings do not count. */
+    state: z.enum(["broken", "invalid", "unknown", "valid"]),
+    /** Missing in the summaries of earlier releases. */
+    scope: ScopeSchema.exactOptional(),
+    /** True if a signal ended it. */
+    isInterrupted: z.boolean().exactOptional(),
+    planned: z.number(),
+    done: z.number(),
+    cells: z.array(CellSummary).readonly(),
+    /** The bugs, each with its history. Missing in the summaries of earlier releases. */
+    tracked: z.array(NightFinding).readonly().exactOptional(),
+    /** The failing trials by anomaly. */
+    findings: z.array(SuiteFinding).readonly(),
+    /** The signatures of the findings that are gone. */
+    gone: z.array(z.string()).readonly(),
+    broken: z
+      .array(TrialFields.pick({ cell: true, seed: true, summary: true, refused: true }).readonly())
+      .readonly(),
+    /** The results of the cells with the workload `isolation`; missing if there are none. */
+    isolation: z.array(IsolationRow).readonly().exactOptional(),
+  })
+  .readonly();
+export type SuiteSummary = z.infer<typeof SuiteSummary>;
 
 export interface Reviewed {
   readonly tracked: readonly TrackedFinding[];

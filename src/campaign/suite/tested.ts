@@ -1,5 +1,6 @@
 /** What a cell has tested, as data and in words. */
 
+import { z } from "zod";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { type Checked, mergeScopes } from "../../../core/scope.ts";
@@ -11,22 +12,25 @@ import { digestOfSettings, isMeasured } from "./readings.ts";
 import type { Cell } from "./suite.ts";
 import type { Trial } from "./trial.ts";
 
-export interface Tested {
-  readonly kind: "plan" | "hunt" | "explore" | "scenario";
-  readonly system: string;
-  readonly place: string;
-  /** Missing if the cell's runs may differ in them. */
-  readonly workload?: string | undefined;
-  readonly nodes?: number | undefined;
-  readonly target?: string | undefined;
-  /** The options that the suite sets, each as "path=value". */
-  readonly settings: readonly string[];
-  /** The digest of all that the suite sets. Figures are comparable only between nights that agree in it. */
-  readonly digest: string;
-  /** The faults that took effect, and the checkers that checked something. */
-  readonly faults: readonly string[];
-  readonly checkers: readonly string[];
-}
+export const Tested = z
+  .object({
+    kind: z.enum(["plan", "hunt", "explore", "scenario"]),
+    system: z.string(),
+    place: z.string(),
+    /** Missing if the cell's runs may differ in them. */
+    workload: z.string().optional(),
+    nodes: z.number().optional(),
+    target: z.string().optional(),
+    /** The options that the suite sets, each as "path=value". */
+    settings: z.array(z.string()).readonly(),
+    /** The digest of all that the suite sets. Figures are comparable only between nights that agree in it. */
+    digest: z.string(),
+    /** The faults that took effect, and the checkers that checked something. */
+    faults: z.array(z.string()).readonly(),
+    checkers: z.array(z.string()).readonly(),
+  })
+  .readonly();
+export type Tested = z.infer<typeof Tested>;
 
 /** `written` is the cell's plan before the system's defaults were added. */
 export function testedBy(

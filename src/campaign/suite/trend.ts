@@ -1,8 +1,9 @@
 /** Compares the figures of a night with those of earlier nights, and finds the commits between which one became worse. */
 
+import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
 import { median } from "../../../core/statistics.ts";
-import type { Commit } from "../../store/commit.ts";
+import { Commit } from "../../store/commit.ts";
 import { LEVEL } from "../tune/paired.ts";
 import {
   apparentRise,
@@ -17,68 +18,82 @@ import type { CellReadings } from "./readings.ts";
 import { NIGHTS, type Suite, WATCHED, type Watched } from "./suite.ts";
 
 /** A night, by when it started and what it tested. */
-export interface NightName {
-  readonly started: string;
-  readonly commit?: Commit | undefined;
-}
+export const NightName = z.object({ started: z.string(), commit: Commit.optional() }).readonly();
+export type NightName = z.infer<typeof NightName>;
 
 export interface MeasuredNight extends NightName {
   readonly cells: readonly CellReadings[];
 }
 
 /** One figure of one cell. */
-export interface CellFigure {
-  readonly cell: string;
-  readonly figure: Watched;
-}
+export const CellFigure = z.object({ cell: z.string(), figure: z.enum(WATCHED) }).readonly();
+export type CellFigure = z.infer<typeof CellFigure>;
 
 /** A figure that is higher than it was. */
-export interface Increase extends CellFigure {
-  /** The medians of the runs before and since, in the figure's unit. */
-  readonly before: number;
-  readonly after: number;
-}
+export const Increase = z
+  .object({
+    ...CellFigure.unwrap().shape,
+    /** The medians of the runs before and since, in the figure's unit. */
+    before: z.number(),
+    after: z.number(),
+  })
+  .readonly();
+export type Increase = z.infer<typeof Increase>;
 
 /** A figure of a cell that has become worse, and has stayed so. */
-export interface Slowdown extends Increase {
-  /**
-   * The last night before the slowdown and the first night with it, as is most likely. A night with uncommitted changes
-   * gives way to the nearest one without, if there is one.
-   */
-  readonly between: readonly [NightName, NightName];
-  /** The range that the runs leave open, if it is wider. */
-  readonly atWidest?: readonly [NightName, NightName];
-  /** True if the cell runs in real time, so that the machine may be the cause. */
-  readonly isReal?: boolean;
-  /** True if it exceeds its limit but fails nothing, because tonight's own runs were as fast as those before it. */
-  readonly mayBeOver?: boolean;
-  /** The suite's `maxSlowdown` for this figure, if the slowdown exceeds it and so fails the night. */
-  readonly exceeds?: number;
-}
+export const Slowdown = z
+  .object({
+    ...Increase.unwrap().shape,
+    /**
+     * The last night before the slowdown and the first night with it, as is most likely. A night with uncommitted changes
+     * gives way to the nearest one without, if there is one.
+     */
+    between: z.tuple([NightName, NightName]).readonly(),
+    /** The range that the runs leave open, if it is wider. */
+    atWidest: z.tuple([NightName, NightName]).readonly().exactOptional(),
+    /** True if the cell runs in real time, so that the machine may be the cause. */
+    isReal: z.boolean().exactOptional(),
+    /** True if it exceeds its limit but fails nothing, because tonight's own runs were as fast as those before it. */
+    mayBeOver: z.boolean().exactOptional(),
+    /** The suite's `maxSlowdown` for this figure, if the slowdown exceeds it and so fails the night. */
+    exceeds: z.number().exactOptional(),
+  })
+  .readonly();
+export type Slowdown = z.infer<typeof Slowdown>;
 
 /** Why the figures of a cell could not be compared with earlier nights. */
-export type Obstacle = "no earlier night" | "same commit" | "same seeds" | "too few runs";
+export const Obstacle = z.enum(["no earlier night", "same commit", "same seeds", "too few runs"]);
+export type Obstacle = z.infer<typeof Obstacle>;
 
-export interface Uncompared extends CellFigure {
-  readonly why: Obstacle;
-  /** After about how many more nights it can be compared. Missing if nights with so few runs never suffice. */
-  readonly moreNights?: number | undefined;
-}
+export const Uncompared = z
+  .object({
+    ...CellFigure.unwrap().shape,
+    why: Obstacle,
+    /** After about how many more nights it can be compared. Missing if nights with so few runs never suffice. */
+    moreNights: z.number().optional(),
+  })
+  .readonly();
+export type Uncompared = z.infer<typeof Uncompared>;
 
-/** What the comparison with earlier nights has shown. */
-export interface Trend {
+const TrendFields = z.object({
   /** How many earlier nights had a cell with tonight's settings, and the oldest of those nights. */
-  readonly nights: number;
-  readonly since?: NightName;
+  nights: z.number(),
+  since: NightName.exactOptional(),
   /** The figures that had enough runs to show a slowdown, and the other figures that tonight has measured. */
-  readonly compared: readonly CellFigure[];
-  readonly uncompared: readonly Uncompared[];
+  compared: z.array(CellFigure).readonly(),
+  uncompared: z.array(Uncompared).readonly(),
   /** The figures that have a `maxSlowdown`, but were compared in no cell. */
-  readonly unchecked: readonly Watched[];
-  readonly slowdowns: readonly Slowdown[];
+  unchecked: z.array(z.enum(WATCHED)).readonly(),
+  slowdowns: z.array(Slowdown).readonly(),
   /** The large increases that are not significant, and whether each exceeds its `maxSlowdown`. They fail nothing. */
-  readonly unconfirmed?: readonly (Increase & { readonly isOverLimit: boolean })[];
-}
+  unconfirmed: z
+    .array(z.object({ ...Increase.unwrap().shape, isOverLimit: z.boolean() }).readonly())
+    .readonly()
+    .exactOptional(),
+});
+/** What the comparison with earlier nights has shown. */
+export interface Trend extends Readonly<z.infer<typeof TrendFields>> {}
+export const Trend: z.ZodType<Trend> = TrendFields;
 
 /** The probability that a night reports a slowdown although there is none. It is a tenth of a study's, since nights are many. */
 const NIGHTLY_LEVEL = LEVEL / 10;

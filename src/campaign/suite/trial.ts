@@ -1,21 +1,27 @@
 /** A trial: one cell of a suite with one seed, and its result. */
 
+import { z } from "zod";
 import type { Tallies } from "../../../checkers/isolation/checker.ts";
-import type { Validity } from "../../../core/checker.ts";
 import { groupBy } from "../../../core/history/group.ts";
-import type { Failure } from "../../../core/result/failure.ts";
-import type { FaultCount, RunResult } from "../../../core/result.ts";
-import type { Scope } from "../../../core/scope.ts";
-import type { Seen } from "../../findings/sightings.ts";
+import { Failure, FailureFields } from "../../../core/result/failure.ts";
+import { ScopeSchema } from "../../../core/result/schemas.ts";
+import type { RunResult } from "../../../core/result.ts";
+import { FaultCount, RunResultFields } from "../../../core/result.ts";
+import { Seen } from "../../findings/sightings.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import type { Observation } from "../hunt/trial.ts";
+import { TalliesSchema } from "./phenomena.ts";
 
 /** A violation by its checker and anomaly alone, as a matrix lists it under `known`. */
-interface Found extends Failure {
-  readonly summary: string;
-  /** The rerun that showed it, if the trial's own run did not. */
-  readonly run?: string;
-}
+const Found = z
+  .object({
+    ...FailureFields.shape,
+    summary: z.string(),
+    /** The rerun that showed it, if the trial's own run did not. */
+    run: z.string().exactOptional(),
+  })
+  .readonly();
+type Found = z.infer<typeof Found>;
 
 /** The result of one run. */
 export interface Attempt
@@ -41,44 +47,58 @@ export function isKept(attempt: Attempt): attempt is Kept {
   return "run" in attempt;
 }
 
-export interface Trial extends Pick<RunResult, "assertions" | "missedSteps"> {
-  readonly cell: string;
-  readonly seed: number;
+export const TrialFields = z.object({
+  ...RunResultFields.pick({ assertions: true, missedSteps: true }).shape,
+  cell: z.string(),
+  seed: z.number(),
   /** broken: it could not be run, and nothing is known of the system. */
-  readonly status: Validity | "broken";
+  status: z.enum(["valid", "invalid", "unknown", "broken"]),
   /** Whether a usage error broke it, rather than an internal one. */
-  readonly refused?: boolean;
-  readonly summary: string;
+  refused: z.boolean().exactOptional(),
+  summary: z.string(),
   /** Missing on an internal error, and in the trials of earlier releases. */
-  readonly scope?: Scope;
+  scope: ScopeSchema.exactOptional(),
   /** For a round of a hunt's scripts: the seed of their search. Its `scope` is that of all rounds so far. */
-  readonly search?: number;
+  search: z.number().exactOptional(),
   /** The first of `failures`, and all that release 0.1.0 kept. */
-  readonly failure?: Failure;
-  readonly failures?: readonly Found[];
+  failure: Failure.exactOptional(),
+  failures: z.array(Found).readonly().exactOptional(),
   /** The violations of each run that failed, the trial's own first. A case has a plan of its own. */
-  readonly seen?: readonly (Seen & Pick<Trial, "plan">)[];
+  seen: z
+    .array(
+      z
+        .object({
+          ...Seen.unwrap().shape,
+          /** The plan that a hunt drew, or the variation of a scenario, if it failed. It has not passed the gate. */
+          plan: z.record(z.string(), z.unknown()).readonly().exactOptional(),
+        })
+        .readonly(),
+    )
+    .readonly()
+    .exactOptional(),
   /** The plan that a hunt drew, or the variation of a scenario, if it failed. It has not passed the gate. */
-  readonly plan?: { readonly [field: string]: unknown };
+  plan: z.record(z.string(), z.unknown()).readonly().exactOptional(),
   /** How many runs it made, if it explored or repeated a scenario. */
-  readonly runs?: number;
-  readonly operations: number;
+  runs: z.number().exactOptional(),
+  operations: z.number(),
   /** How many faults were injected in all its runs. Missing in the trials of earlier releases. */
-  readonly injections?: number;
+  injections: z.number().exactOptional(),
   /** The duration of the history, in virtual or real time. */
-  readonly seconds: number;
-  readonly faults: readonly FaultCount[];
+  seconds: z.number(),
+  faults: z.array(FaultCount).readonly(),
   /** Missing on an internal error. */
-  readonly figures?: Attempt["figures"];
-  readonly phenomena?: Tallies;
+  figures: z.record(z.string(), z.number()).readonly().exactOptional(),
+  phenomena: TalliesSchema.exactOptional(),
   /** Where the run is kept, and the line that repeats it; missing if it was not kept. */
-  readonly run?: string;
-  readonly repeat?: string;
+  run: z.string().exactOptional(),
+  repeat: z.string().exactOptional(),
   /** How often it failed, of how many attempts at the same plan; missing if it did not. */
-  readonly failed?: { readonly times: number; readonly of: number };
+  failed: z.object({ times: z.number(), of: z.number() }).readonly().exactOptional(),
   /** Milliseconds that the suite had run when the trial was over, interruptions left out. */
-  readonly elapsed: number;
-}
+  elapsed: z.number(),
+});
+export interface Trial extends Readonly<z.infer<typeof TrialFields>> {}
+export const Trial: z.ZodType<Trial> = TrialFields;
 
 export function failuresIn({ failure, failures, summary }: Trial): readonly Found[] {
   return failures ?? (failure === undefined ? [] : [{ ...failure, summary }]);

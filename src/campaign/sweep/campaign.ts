@@ -11,7 +11,6 @@ import type { Session } from "../../run/session.ts";
 import type { PairRun } from "../../search/pairs.ts";
 import { type Shard, shareOf } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
-import { ScopeOutline } from "../../store/stored-json.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import type { RunNames } from "../executor/moved-run.ts";
 import { Draft } from "../hunt/draft.ts";
@@ -22,7 +21,7 @@ import type { Tally } from "../progress.ts";
 import { type Sighted, sightedIn } from "../sighted.ts";
 import { concludeSweep, type SweepEvent, type SweepSummary, type Tried } from "./conclusion.ts";
 import { planPairs, RUNS_PER_PAIR } from "./pairs.ts";
-import { type Attempt, sweepTrial } from "./trial.ts";
+import { Attempt, sweepTrial } from "./trial.ts";
 
 const validity = z.enum(["valid", "invalid", "unknown"]);
 
@@ -62,11 +61,16 @@ export interface SweepChoices {
   readonly requireSites?: boolean | undefined;
 }
 
-interface Entry extends Attempt, Spent {
-  readonly input: PlanInput;
-  /** How a guided sweep drew the input. */
-  readonly draft?: Draft;
-}
+const entryWith = (plan: z.ZodType<PlanInput>) =>
+  Attempt.unwrap().extend({
+    input: plan,
+    /** How a guided sweep drew the input. */
+    draft: Draft.exactOptional(),
+    /** Missing in the journals of the first releases. */
+    seconds: z.number().default(0),
+    cpuSeconds: z.number(),
+  });
+type Entry = Readonly<z.infer<ReturnType<typeof entryWith>>>;
 
 export const SEEDS = 200;
 /** The count of a sweep that only its budget ends. */
@@ -105,22 +109,7 @@ export const sweeps: CampaignKind<SweepSettings, Entry, SweepSummary, SweepEvent
   command: "sweep",
   settings: (directory, gate) =>
     directory.settings(SweepFields.extend({ input: gate.schema(directory.path) })),
-  outline: (plan) =>
-    z.object({
-      input: plan,
-      draft: Draft.optional(),
-      observed: z.object({ features: z.array(z.number()) }).optional(),
-      seconds: z.number().optional(),
-      cpuSeconds: z.number(),
-      result: z.object({
-        seed: z.number(),
-        validity,
-        counts: z.object({}),
-        faults: z.array(z.object({})),
-        reached: z.object({}),
-        scope: ScopeOutline,
-      }),
-    }),
+  entry: entryWith,
   open(settings, session, origin) {
     RunDirectory.requireWritable(session.store);
     requireRunnable(settings.input, session.project);

@@ -2,15 +2,15 @@
 
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
-import { type Failure, failureOf } from "../../../core/result/failure.ts";
-import type { RunResult } from "../../../core/result.ts";
+import { Failure, failureOf } from "../../../core/result/failure.ts";
+import { RunResultFields } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import type { Seen } from "../../findings/sightings.ts";
-import { type RunSummary, runInMemory, type StoredRun } from "../../run/stored-run.ts";
+import { Seen } from "../../findings/sightings.ts";
+import { RunSummary, runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
-import { type Observation, observe } from "../hunt/trial.ts";
-import { checkersSaying, resultOf, type TrialResult } from "../trial.ts";
+import { Observation, observe } from "../hunt/trial.ts";
+import { checkersSaying, resultOf, TrialResultFields } from "../trial.ts";
 
 const sweepTask = (plan: z.ZodType<PlanInput>) =>
   z.object({
@@ -25,25 +25,34 @@ const sweepTask = (plan: z.ZodType<PlanInput>) =>
   });
 type SweepTask = z.infer<ReturnType<typeof sweepTask>>;
 
-export interface Attempt {
-  readonly result: SeedResult;
-  /** Set if the sweep is guided. */
-  readonly observed?: Observation | undefined;
-}
+export const SeedResult = z
+  .object({
+    ...TrialResultFields.shape,
+    ...RunResultFields.pick({ vacuous: true, reached: true }).shape,
+    violations: TrialResultFields.shape.violations.default([]),
+    seed: z.number(),
+    /** Checkers that found something. */
+    found: z.array(z.string()).readonly(),
+    /** Checkers that could not decide. */
+    undecided: z.array(z.string()).readonly(),
+    /** Its signature, if it is invalid for a reason that has one. */
+    failure: Failure.optional(),
+    /** Where the journals of earlier releases have the violations. */
+    seen: Seen.exactOptional(),
+    /** Set if the run was stored. It may come from a worker or a shard, and so is untrusted. */
+    kept: RunSummary.exactOptional(),
+  })
+  .readonly();
+export type SeedResult = z.infer<typeof SeedResult>;
 
-export interface SeedResult extends TrialResult, Pick<RunResult, "vacuous" | "reached"> {
-  readonly seed: number;
-  /** Checkers that found something. */
-  readonly found: readonly string[];
-  /** Checkers that could not decide. */
-  readonly undecided: readonly string[];
-  /** Its signature, if it is invalid for a reason that has one. */
-  readonly failure: Failure | undefined;
-  /** Where the journals of earlier releases have the violations. */
-  readonly seen?: Seen;
-  /** Set if the run was stored. It may come from a worker or a shard, and so is untrusted. */
-  readonly kept?: RunSummary;
-}
+export const Attempt = z
+  .object({
+    result: SeedResult,
+    /** Set if the sweep is guided. */
+    observed: Observation.optional(),
+  })
+  .readonly();
+export type Attempt = z.infer<typeof Attempt>;
 
 export const sweepTrial: TrialKind<SweepTask, readonly Attempt[]> = {
   name: "sweep",

@@ -15,7 +15,7 @@ import { readNamed } from "../../store/settings-file.ts";
 import { type Campaign, conduct, type Engine } from "../engine.ts";
 import type { RunNames } from "../executor/moved-run.ts";
 import type { CampaignKind } from "../lifecycle.ts";
-import { type Listed, ListedTrials, listedOutline } from "../listed.ts";
+import { type Listed, ListedTrials, listedEntry } from "../listed.ts";
 import { publish } from "../output/files.ts";
 import { builtinStudies } from "./builtin.ts";
 import { type Conclusion, conclude } from "./conclusion.ts";
@@ -27,7 +27,7 @@ import { figureOfTuning } from "./page/figure.ts";
 import { runsSection } from "./page/runs.ts";
 import { decisive, type Rated, type Standing } from "./rating.ts";
 import { fewestSeeds } from "./ratio.ts";
-import { type Reading, ReadingOutline } from "./reading.ts";
+import { Reading } from "./reading.ts";
 import { realCommand } from "./simulator-limits.ts";
 import {
   type Candidate,
@@ -122,7 +122,7 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
     gate.require(plansOf(study), directory.path);
     return { ...stored, study };
   },
-  outline: () => listedOutline(ReadingOutline),
+  entry: () => listedEntry(Reading),
   open(settings, session, { shard }) {
     const candidates = candidatesIn(settings.study, session, (plan) =>
       requireRunnable(plan, session.project),

@@ -1,34 +1,55 @@
 /** Turns measurements into a recommendation: what to set, what to avoid, and how certain that is. */
 
+import { z } from "zod";
+import { ScopeOrEmpty, unchecked } from "../../../core/result/schemas.ts";
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
 import { amount, cutShort, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { answerFor, few, vacuousAnswer, warningOf } from "./answer.ts";
 import { ineffectiveSettings } from "./effect.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
-import { type Measurement, type Rated, rate, violationIn } from "./rating.ts";
+import { type Measurement, Rated, rate, violationIn } from "./rating.ts";
 import { remarksOn } from "./remarks.ts";
 import { whyBeyondSimulator } from "./simulator-limits.ts";
 import type { Study } from "./study.ts";
 
+/** The rules for a study's file differ between releases, so only what a comparison and a list use is validated. */
+const StudyHead = z.object({
+  question: z.string(),
+  goal: z.string().optional(),
+  margin: z.number().positive().optional(),
+  metrics: z.array(z.string()).optional(),
+  limits: z.record(z.string(), z.number()).optional(),
+});
+const StoredStudy = z.custom<Study>((study) => StudyHead.safeParse(study).success, "is not a study");
+
 /** The result of {@link tune}. */
-export interface Conclusion {
-  readonly study: Study;
-  /** What `--set` and `--place` changed in every configuration, by path. */
-  readonly overrides?: Study["base"];
-  /** The answer to the study's question, and what is undecided. */
-  readonly answer: string;
-  /** Set if the study recommends nothing, because these varied settings had no effect on any run. */
-  readonly vacuous?: { readonly settings: readonly string[] };
-  /** Set if real nodes may give another answer than the simulator. The command runs the study on real nodes. */
-  readonly beyondSimulator?: { readonly reason: string; readonly command?: string };
-  /** Sentences on how the load went, such as how many requests failed. */
-  readonly remarks?: readonly string[];
-  readonly rated: readonly Rated[];
-  readonly scope: Scope;
-  /** The paths of index.html and summary.md in the store. */
-  readonly page?: string;
-  readonly markdown?: string;
-}
+export const Conclusion = z
+  .object({
+    study: StoredStudy,
+    /** What `--set` and `--place` changed in every configuration, by path. */
+    overrides: unchecked<Study["base"]>().exactOptional(),
+    /** The answer to the study's question, and what is undecided. */
+    answer: z.string(),
+    /** Set if the study recommends nothing, because these varied settings had no effect on any run. */
+    vacuous: z
+      .object({ settings: z.array(z.string()).readonly() })
+      .readonly()
+      .exactOptional(),
+    /** Set if real nodes may give another answer than the simulator. The command runs the study on real nodes. */
+    beyondSimulator: z
+      .object({ reason: z.string(), command: z.string().exactOptional() })
+      .readonly()
+      .exactOptional(),
+    /** Sentences on how the load went, such as how many requests failed. */
+    remarks: z.array(z.string()).readonly().exactOptional(),
+    rated: z.array(Rated).readonly(),
+    scope: ScopeOrEmpty,
+    /** The paths of index.html and summary.md in the store. */
+    page: z.string().exactOptional(),
+    markdown: z.string().exactOptional(),
+  })
+  .readonly();
+export type Conclusion = z.infer<typeof Conclusion>;
 
 const ONLY_COMPUTING =
   "Computing takes no time in the simulator, so it also sees no effect of a setting that only changes how much a node computes.";

@@ -1,5 +1,6 @@
 /** The metrics of a run. Each gives one number, or none if the run has no data for it. */
 
+import { z } from "zod";
 import { isPrecise, Outages } from "../../../checkers/progress/outages.ts";
 import type { FaultSpan } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
@@ -11,15 +12,18 @@ import { faultsInForce } from "../../../reports/explain/in-force.ts";
 import { SUSPECT, TRUST } from "../../../systems/patterns/failure-detector.ts";
 import { byLatency, initialLatency, quantile, type Request, requestsOf, shareOf } from "./load/requests.ts";
 
-export interface Sample {
-  readonly value: number;
-  /** For a rate, how much was observed, in the unit that the rate is per. It says how much a rate of zero proves. */
-  readonly exposure?: number;
-  /** Set if no client was asking when an outage ended, so that the value may be far off. */
-  readonly isRough?: boolean;
-  /** Set if the true value may be far higher: a latency of a request that timed out, or a throughput that kept up. */
-  readonly isLowerBound?: boolean;
-}
+export const Sample = z
+  .object({
+    value: z.number(),
+    /** For a rate, how much was observed, in the unit that the rate is per. It says how much a rate of zero proves. */
+    exposure: z.number().exactOptional(),
+    /** Set if no client was asking when an outage ended, so that the value may be far off. */
+    isRough: z.boolean().exactOptional(),
+    /** Set if the true value may be far higher: a latency of a request that timed out, or a throughput that kept up. */
+    isLowerBound: z.boolean().exactOptional(),
+  })
+  .readonly();
+export type Sample = z.infer<typeof Sample>;
 
 export interface Metric {
   readonly name: string;

@@ -1,5 +1,3 @@
-/** The summary of a study: the question and its answer, the plots, and then the figures of each network. */
-import { z } from "zod";
 import { counted } from "../../../reports/html/format.ts";
 import { type Html, shortened } from "../../../reports/html/html.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -8,7 +6,7 @@ import { verdictTest } from "../output/junit.ts";
 import { type Section, type Summary, span, type TestCase, type Text } from "../output/summary.ts";
 import { type Answer, answerFor, vacuousAnswer, warningOf } from "./answer.ts";
 import { CHART_STYLE } from "./chart.ts";
-import type { Conclusion } from "./conclusion.ts";
+import { Conclusion } from "./conclusion.ts";
 import { metricOf } from "./metrics.ts";
 import { flagsOf, overridesNote } from "./overrides.ts";
 import { differencesOf } from "./page/figure.ts";
@@ -18,12 +16,10 @@ import { isOpen, type Rated, violationIn } from "./rating.ts";
 import { fewestSeeds } from "./ratio.ts";
 import type { Study } from "./study.ts";
 
-const PastTuning = z.object({ study: z.object({ question: z.string() }), answer: z.string() });
-
-export const TUNINGS: Listing<z.infer<typeof PastTuning>> = {
+export const TUNINGS: Listing<Conclusion> = {
   folder: "tunings",
   file: "tuning.json",
-  parse: PastTuning.parse,
+  schema: Conclusion,
   describe: ({ study, answer }) => ({
     headline: [span("strong", shortened(study.question, 200)), ` ${shortened(answer, 300)}`],
   }),

@@ -1,45 +1,51 @@
 /** Rates the configurations of one network: which are within the limits, and how each compares with the best. */
 
+import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
+import { UncheckedPlan } from "../../../core/result/schemas.ts";
 import type { Interval } from "../../../core/statistics.ts";
-import type { StoredFinding } from "../../findings/sightings.ts";
+import { StoredFinding } from "../../findings/sightings.ts";
 import { isDeterministic } from "../../registry.ts";
 import { differingPaths, type Runs, seedsAlike } from "./effect.ts";
-import { type Curves, type LoadFigures, meanCurves, meanLoad } from "./load/profile.ts";
+import { Curves, LoadFigures, meanCurves, meanLoad } from "./load/profile.ts";
 import { isThroughput, metricOf, possible } from "./metrics.ts";
 import { interval, paretoFront, rateOfNothing } from "./paired.ts";
-import { type Comparison, compare, pairsOf } from "./ratio.ts";
-import type { Reading } from "./reading.ts";
+import { Comparison, compare, pairsOf } from "./ratio.ts";
+import { Reading } from "./reading.ts";
 import { isRepeatable, type Study } from "./study.ts";
-import { compared, type Figures, figure, named } from "./words.ts";
+import { compared, Figures, figure, named } from "./words.ts";
 
 /**
  * `best` has the best mean of the goal among those within the limits. Compared with it, `as good` is equivalent within the
  * study's margin, `worse` is significantly worse, and `undecided` is not shown to be either. `bad` exceeds a limit or had
  * an invalid run, `doubtful` may exceed a limit or had no valid run. `measured` is for a study that is vacuous or has no goal.
  */
-export type Standing = "best" | "as good" | "undecided" | "worse" | "doubtful" | "bad" | "measured";
+export const Standing = z.enum(["best", "as good", "undecided", "worse", "doubtful", "bad", "measured"]);
+export type Standing = z.infer<typeof Standing>;
 
-export interface Rated extends Figures {
-  readonly network: string;
-  readonly setting: string;
-  readonly plan: PlanInput;
-  readonly standing: Standing;
+const RatedFields = z.object({
+  ...Figures.unwrap().shape,
+  network: z.string(),
+  setting: z.string(),
+  plan: UncheckedPlan,
+  standing: Standing,
   /** The reason for its standing. */
-  readonly reason: string;
+  reason: z.string(),
   /** Its goal, compared with that of the `best` in its network. */
-  readonly comparison?: Comparison;
+  comparison: Comparison.exactOptional(),
   /** If more seeds would not decide that comparison, this says why. */
-  readonly obstacle?: string;
+  obstacle: z.string().exactOptional(),
   /** Its first run that broke a guarantee: the directory, the report, and the command that repeats it. */
-  readonly stored?: StoredFinding;
+  stored: StoredFinding.exactOptional(),
   /** No other setting in this network is better by the goal or a limit without being worse by another. */
-  readonly pareto: boolean;
+  pareto: z.boolean(),
   /** How the load went, and what the page draws. Both are means over the runs. */
-  readonly load?: LoadFigures;
-  readonly curves?: Curves;
-  readonly readings: readonly Reading[];
-}
+  load: LoadFigures.exactOptional(),
+  curves: Curves.exactOptional(),
+  readings: z.array(Reading).readonly(),
+});
+export interface Rated extends Readonly<z.infer<typeof RatedFields>> {}
+export const Rated: z.ZodType<Rated> = RatedFields;
 
 export type Measurement = Runs & { readonly plan: PlanInput };
 type Figured = Measurement & Figures;

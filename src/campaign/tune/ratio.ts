@@ -1,19 +1,25 @@
 /** Compares two configurations that ran with the same seeds, by the ratio of their means. */
+
+import { z } from "zod";
+import { numberOr } from "../../../core/result/schemas.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
-import type { Interval } from "../../../core/statistics.ts";
+import { Interval } from "../../../core/statistics.ts";
 import type { Metric, Sample } from "./metrics.ts";
 import { fewestPairs, LEVEL, pairsNeeded } from "./paired.ts";
 
-export interface Comparison {
-  /** `equivalent` if the whole interval is within the margin; else `better` or `worse` if it excludes 1. */
-  readonly verdict: "better" | "worse" | "equivalent" | "undecided";
-  /** This configuration's mean, divided by the other's. Not a number if both are 0. */
-  readonly ratio: Interval;
-  /** The interval's confidence level. With too few seeds it is lower than a verdict needs. */
-  readonly confidence: number;
-  /** If undecided: about how many seeds in all would decide, provided that the measured ratio is true. */
-  readonly seedsNeeded?: number;
-}
+export const Comparison = z
+  .object({
+    /** `equivalent` if the whole interval is within the margin; else `better` or `worse` if it excludes 1. */
+    verdict: z.enum(["better", "worse", "equivalent", "undecided"]),
+    /** This configuration's mean, divided by the other's. Not a number if both are 0. */
+    ratio: Interval,
+    /** The interval's confidence level. With too few seeds it is lower than a verdict needs. */
+    confidence: z.number(),
+    /** If undecided: about how many seeds in all would decide, provided that the measured ratio is true. */
+    seedsNeeded: numberOr(Infinity).exactOptional(),
+  })
+  .readonly();
+export type Comparison = z.infer<typeof Comparison>;
 
 export interface Criteria extends Pick<Metric, "better"> {
   /** In percent. */

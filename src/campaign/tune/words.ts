@@ -1,16 +1,21 @@
 /** The figures of a study as text. */
+
+import { z } from "zod";
 import type { Json } from "../../../core/history/op.ts";
-import type { Interval } from "../../../core/statistics.ts";
+import { Interval } from "../../../core/statistics.ts";
 import { metricOf } from "./metrics.ts";
 import type { Comparison } from "./ratio.ts";
 
 /** What a configuration has measured. */
-export interface Figures {
-  /** By metric; without those that have no data. */
-  readonly figures: { readonly [metric: string]: Interval };
-  /** The metrics whose true value is at least their figure, and may be far more. */
-  readonly lowerBounds?: readonly string[];
-}
+export const Figures = z
+  .object({
+    /** By metric; without those that have no data. */
+    figures: z.record(z.string(), Interval).readonly(),
+    /** The metrics whose true value is at least their figure, and may be far more. */
+    lowerBounds: z.array(z.string()).readonly().exactOptional(),
+  })
+  .readonly();
+export type Figures = z.infer<typeof Figures>;
 
 /** Rounds to three digits, which is as precise as such measurements are. */
 export function figure(value: number): string {

@@ -12,12 +12,12 @@ import type { Shard } from "../../settings/shard.ts";
 import type { Campaign } from "../engine.ts";
 import { spaceOf } from "../hunt/space.ts";
 import type { CampaignKind } from "../lifecycle.ts";
-import { type Listed, ListedTrials, listedOutline } from "../listed.ts";
+import { type Listed, ListedTrials, listedEntry } from "../listed.ts";
 import { omitted, undecided } from "../scope.ts";
 import { blindPlan, huntingPlan } from "./hunt.ts";
 import { type Control, control, type Row, row, score, type Zoo } from "./matrix.ts";
 import { type BugTarget, equivalentsIn, isAimed, type Planted, plantedIn, systemWith } from "./targets.ts";
-import { type ZooResult, type ZooTask, zooTrial } from "./trial.ts";
+import { ZooResult, type ZooTask, zooTrial } from "./trial.ts";
 
 const ZooSettings = z.object({
   system: z.string(),
@@ -100,13 +100,7 @@ export const zoos: CampaignKind<ZooSettings, Listed<ZooResult>, Zoo, ZooEvent> =
     if (stored.overrides) gate.require([blindPlan({ ...stored, name: "" })], directory.path);
     return stored;
   },
-  outline() {
-    const effort = z.object({ seeds: z.number(), cpuSeconds: z.number() });
-    const sighting = effort.extend({ checkers: z.array(z.string()), plan: z.object({}) }).optional();
-    return listedOutline(
-      effort.extend({ found: sighting, seen: sighting, falseAlarms: z.array(z.object({})) }),
-    );
-  },
+  entry: () => listedEntry(ZooResult),
   open(settings, session, { shard }) {
     const zoo = new ZooRun(settings, session, shard);
     for (const plan of zoo.plans)

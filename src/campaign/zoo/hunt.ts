@@ -1,7 +1,9 @@
 /** A timed hunt for a planted bug: it runs until a run fails, and then until clients see the bug. */
 
+import { z } from "zod";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { isSeen } from "../../../core/result/failure.ts";
+import { unchecked } from "../../../core/result/schemas.ts";
 import { CRASH, type RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { builtins } from "../../registry.ts";
@@ -27,24 +29,30 @@ export interface HuntOptions {
 }
 
 /** What it took to see a bug. */
-export interface Sighting {
-  readonly seeds: number;
-  readonly cpuSeconds: number;
-  readonly checkers: readonly string[];
-  readonly plan: Plan;
-  readonly seed: number;
-}
+export const Sighting = z
+  .object({
+    seeds: z.number(),
+    cpuSeconds: z.number(),
+    checkers: z.array(z.string()).readonly(),
+    plan: unchecked<Plan>(),
+    seed: z.number(),
+  })
+  .readonly();
+export type Sighting = z.infer<typeof Sighting>;
 
-export interface Hunt {
-  readonly seeds: number;
-  /** The runs that were valid; an unknown one clears no checker of false alarms. */
-  readonly valid: number;
-  readonly cpuSeconds: number;
-  /** The first failing run; undefined if there was none within the limit. */
-  readonly found: Sighting | undefined;
-  /** The first run in which a checker failed that sees only what clients saw; undefined if there was none in time. */
-  readonly seen: Sighting | undefined;
-}
+export const Hunt = z
+  .object({
+    seeds: z.number(),
+    /** The runs that were valid; an unknown one clears no checker of false alarms. */
+    valid: z.number().default(0),
+    cpuSeconds: z.number(),
+    /** The first failing run; undefined if there was none within the limit. */
+    found: Sighting.optional(),
+    /** The first run in which a checker failed that sees only what clients saw; undefined if there was none in time. */
+    seen: Sighting.optional(),
+  })
+  .readonly();
+export type Hunt = z.infer<typeof Hunt>;
 
 /** The plan whose seeds hunt for a bug. */
 export function huntingPlan({ system, name, workload, plan, overrides }: BugTarget): PlanInput {

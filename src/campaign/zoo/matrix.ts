@@ -1,5 +1,6 @@
 /** Turns many hunts into the table that shows how reliably Faultline finds bugs. */
 
+import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Scope } from "../../../core/scope.ts";
 import { type Estimate, estimate, median } from "../../../core/statistics.ts";
@@ -9,12 +10,10 @@ import type { BugTarget, Planted } from "./targets.ts";
 const ANY = "any workload";
 
 /** The size of a bug's shrunk run. */
-export interface ShrunkSize {
-  readonly nodes: number;
-  readonly faults: number;
-  readonly operations: number;
-  readonly cpuSeconds: number;
-}
+export const ShrunkSize = z
+  .object({ nodes: z.number(), faults: z.number(), operations: z.number(), cpuSeconds: z.number() })
+  .readonly();
+export type ShrunkSize = z.infer<typeof ShrunkSize>;
 
 export interface Row {
   readonly bug: string;

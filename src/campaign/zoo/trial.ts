@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
+import { UncheckedPlan } from "../../../core/result/schemas.ts";
 import { type Run, run } from "../../../core/runner/run.ts";
 import { isDeterministic } from "../../registry.ts";
 import { assemble, resolveNames } from "../../run/assemble.ts";
@@ -10,8 +11,8 @@ import { shrinkHintsOf } from "../../run/shrinking/hints.ts";
 import { shrink } from "../../search/shrink/shrink.ts";
 import type { TrialKind } from "../executor/executor.ts";
 import { blindSearch } from "./blind.ts";
-import { aimedSearch, type Hunt, hunt, huntingPlan } from "./hunt.ts";
-import type { ShrunkSize } from "./matrix.ts";
+import { aimedSearch, Hunt, hunt, huntingPlan } from "./hunt.ts";
+import { ShrunkSize } from "./matrix.ts";
 import { type BugTarget, isAimed } from "./targets.ts";
 
 export interface ZooTask {
@@ -25,11 +26,15 @@ export interface ZooTask {
   readonly shrinkBudget: number;
 }
 
-export interface ZooResult extends Hunt {
-  readonly shrunk?: ShrunkSize;
-  /** Plans of a blind hunt that fail without the bug too. */
-  readonly falseAlarms: readonly PlanInput[];
-}
+export const ZooResult = z
+  .object({
+    ...Hunt.unwrap().shape,
+    shrunk: ShrunkSize.exactOptional(),
+    /** Plans of a blind hunt that fail without the bug too. */
+    falseAlarms: z.array(UncheckedPlan).readonly(),
+  })
+  .readonly();
+export type ZooResult = z.infer<typeof ZooResult>;
 
 export const zooTrial: TrialKind<ZooTask, ZooResult> = {
   name: "zoo",

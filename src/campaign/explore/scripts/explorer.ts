@@ -146,7 +146,7 @@ export class ScriptExplorer implements CaseSource {
       })
       .then((outcome) => {
         this.quickest = Math.min(this.quickest, engine.spent().seconds - began);
-        engine.record({ case: number, outcome, ...engine.spent() } as CaseEntry);
+        engine.record({ case: number, outcome, ...engine.spent() });
       })
       .finally(() => this.#running.delete(number));
     this.#running.set(number, running);

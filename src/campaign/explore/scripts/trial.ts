@@ -7,10 +7,10 @@ import { fields } from "../../../../core/history/fault-spans.ts";
 import { NEMESIS, type Op } from "../../../../core/history/op.ts";
 import { unmetIn } from "../../../../core/history/unmet.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
-import type { MissedStep } from "../../../../core/result.ts";
+import { MissedStep } from "../../../../core/result.ts";
 import type { Run, Sink } from "../../../../core/runner/run.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
-import { type SeenPoint, STALL } from "../../../../core/runtime/stalls.ts";
+import { SeenPoint, STALL } from "../../../../core/runtime/stalls.ts";
 import { withOptionalSteps } from "../../../../core/script/outcomes.ts";
 import { STEP_UNSERVED } from "../../../../core/script/position.ts";
 import type { Step } from "../../../../core/script/steps.ts";
@@ -20,10 +20,10 @@ import { kindOf } from "../../../findings/violation.ts";
 import { notRepeated } from "../../../run/repeatability.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../../executor/executor.ts";
-import { type Observation, observe } from "../../hunt/trial.ts";
+import { ObservationFields, observe } from "../../hunt/trial.ts";
 import { unreachedOf } from "../../hunt/unreached.ts";
-import { type Breakdown, breakdown } from "../../trial.ts";
-import { type Act, EVENT, keyOf, type Situation, situationsOf, timesOfSteps } from "./drawn/situations.ts";
+import { Breakdown, breakdown } from "../../trial.ts";
+import { type Act, EVENT, keyOf, Situation, situationsOf, timesOfSteps } from "./drawn/situations.ts";
 
 interface ScriptTask {
   readonly plan: PlanInput;
@@ -35,28 +35,33 @@ interface ScriptTask {
 
 const Calls = z.array(z.object({ name: z.string(), target: z.string(), count: z.int() }));
 
-export interface ScriptObservation extends Observation {
-  /** Whether each of its steps happened. */
-  readonly isHit: boolean;
-  /** If the run failed, the steps that did not happen. */
-  readonly missedSteps?: readonly MissedStep[] | undefined;
-  /** What the script waited for in vain. */
-  readonly lack?: string | undefined;
-  /** The kinds of call that the nodes made while a restart waited for another. */
-  readonly calls?: z.infer<typeof Calls> | undefined;
-  /** The points that the nodes passed while a stall held no thread. */
-  readonly stallPoints?: readonly SeenPoint[] | undefined;
-  /** The seconds for which it waited for a successor of a leader. */
-  readonly failovers?: readonly number[];
-  /** How often it went on without service, and the most seconds that one of its steps waited for service. */
-  readonly outages?: number;
-  readonly longestWait?: number;
-  /** All kinds of act of its nodes, and the situations that were new. */
-  readonly acts?: readonly string[];
-  readonly situations?: readonly Situation[];
-}
+export const ScriptObservation = z
+  .object({
+    ...ObservationFields.shape,
+    /** Whether each of its steps happened. */
+    isHit: z.boolean(),
+    /** If the run failed, the steps that did not happen. */
+    missedSteps: z.array(MissedStep).readonly().optional(),
+    /** What the script waited for in vain. */
+    lack: z.string().optional(),
+    /** The kinds of call that the nodes made while a restart waited for another. */
+    calls: Calls.optional(),
+    /** The points that the nodes passed while a stall held no thread. */
+    stallPoints: z.array(SeenPoint).readonly().optional(),
+    /** The seconds for which it waited for a successor of a leader. */
+    failovers: z.array(z.number()).readonly().exactOptional(),
+    /** How often it went on without service, and the most seconds that one of its steps waited for service. */
+    outages: z.number().exactOptional(),
+    longestWait: z.number().exactOptional(),
+    /** All kinds of act of its nodes, and the situations that were new. */
+    acts: z.array(z.string()).readonly().exactOptional(),
+    situations: z.array(Situation).readonly().exactOptional(),
+  })
+  .readonly();
+export type ScriptObservation = z.infer<typeof ScriptObservation>;
 
-export type ScriptResult = ScriptObservation | Breakdown;
+export const ScriptResult = z.union([ScriptObservation, Breakdown]);
+export type ScriptResult = z.infer<typeof ScriptResult>;
 
 export const scriptTrial: TrialKind<ScriptTask, ScriptResult> = {
   name: "script",

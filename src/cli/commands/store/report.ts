@@ -12,7 +12,6 @@ import { type ReportFlags, writeReport } from "../../../check/report.ts";
 import { megabytes, pack, SIZE_LIMIT } from "../../../pack/pack.ts";
 import { campaignAt, findingIn, type Subject } from "../../../pack/subject.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
-import { readResult } from "../../../store/stored-json.ts";
 import { guardingHeap } from "../../heap-guard.ts";
 import { requestOf, withCheckFlags } from "../../options/history-flags.ts";
 import { givenOptions, olderSpelling, storeOption, warnIfGiven } from "../../options/options.ts";
@@ -79,7 +78,7 @@ export function reportCommand(): Command {
 
 /** Says which run the link `latest` stands for. The run's folder is named after its workload and its time. */
 function nameNewest(latest: string): void {
-  const validity = unlessThrown(() => readResult(RunDirectory.open(latest).file("result")).validity);
+  const validity = unlessThrown(() => RunDirectory.open(latest).result()?.validity);
   const verdict = validity === undefined ? "" : `, which was ${validity.toUpperCase()}`;
   const folder = relative(".", realpathSync(latest));
   stderr.write(`${printable(`This is the report of the run ${folder}${verdict}.`)}\n`);

@@ -1,4 +1,6 @@
 /** A situation is something that a node did, as seen from outside, together with the state that the script had put it in. */
+
+import { z } from "zod";
 import { LOG_LINE } from "../../../../../core/cluster/activity.ts";
 import type { ClusterEvent, SystemCall } from "../../../../../core/cluster.ts";
 import { fields, strings } from "../../../../../core/history/fault-spans.ts";
@@ -20,32 +22,43 @@ export interface Act extends SystemCall {
   readonly writes?: number | undefined;
 }
 
-export type State =
-  | "leading"
-  | "following"
-  | "cut off"
-  | "deposed"
-  | "lagging"
-  | "former leader"
-  | "restarted"
-  | "removed"
-  | "joined"
-  | "faulty disk"
-  | "changing members"
-  | "catching up"
-  | `${"just before" | "just after" | "after"} ${string}`;
+export const State = z.union([
+  z.enum([
+    "leading",
+    "following",
+    "cut off",
+    "deposed",
+    "lagging",
+    "former leader",
+    "restarted",
+    "removed",
+    "joined",
+    "faulty disk",
+    "changing members",
+    "catching up",
+  ]),
+  z.templateLiteral([z.enum(["just before", "just after", "after"]), " ", z.string()]),
+]);
+export type State = z.infer<typeof State>;
 
 /** The first time that a run was in a situation. */
-export interface Situation extends Pick<Act, "name" | "target" | "writes"> {
-  readonly state: State;
-  /** The event that the state names, if the act is a call next to one. */
-  readonly phase?: string;
-  /** The position of the step that was playing. */
-  readonly step: number;
-  /** What the script can call the node there, and which such act of those nodes it was within the step. */
-  readonly nodes: string;
-  readonly nth: number;
-}
+export const Situation = z
+  .object({
+    /** The `name`, `target` and `writes` of the act. */
+    name: z.string(),
+    target: z.string(),
+    writes: z.number().optional(),
+    state: State,
+    /** The event that the state names, if the act is a call next to one. */
+    phase: z.string().exactOptional(),
+    /** The position of the step that was playing. */
+    step: z.number(),
+    /** What the script can call the node there, and which such act of those nodes it was within the step. */
+    nodes: z.string(),
+    nth: z.number(),
+  })
+  .readonly();
+export type Situation = z.infer<typeof Situation>;
 
 interface Period {
   readonly state: State;
