@@ -5,7 +5,6 @@ import type { NodeId } from "../core/history/op.ts";
 import type { ServiceNodes } from "../core/plan/services.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { UsageError } from "../core/usage-error.ts";
-import { isCut } from "./network/partition.ts";
 
 /** The targets that faults can have in any cluster. */
 export const targets = [
@@ -18,6 +17,26 @@ export const targets = [
   "all",
 ] as const;
 export type Target = (typeof targets)[number];
+
+/** The targets that say which links a partition cuts. */
+export const partitionShapes = [
+  "halves",
+  "random-halves",
+  "isolate-one",
+  "bridge",
+  "majorities-ring",
+  "isolate-leader",
+  "leader-in-minority",
+  "leader-in-majority",
+  "mute",
+  "deaf",
+] as const;
+export type Shape = (typeof partitionShapes)[number];
+
+/** Whether a plan's target describes a partition, and so does not restrict the victims of other faults. */
+export function isCut(target: string): boolean {
+  return target.includes("|") || partitionShapes.some((shape) => shape === target);
+}
 
 /**
  * Chooses the target of a fault, which says what nodes the fault hits. If the plan sets a target, such as "leaders", a
@@ -45,6 +64,13 @@ export function drawTarget(random: Random, options: FaultOptions, usual: readonl
 /** Whether the plan's target restricts all faults, and not only partitions. */
 export function namesNodes({ target }: FaultOptions): boolean {
   return target !== undefined && !isCut(target);
+}
+
+/** The field `target` for a fault that otherwise picks among all nodes. It is left out if the plan excludes no node. */
+export function restriction(options: FaultOptions): { readonly target?: string } {
+  const { target = "all", services } = options;
+  const isWhole = target === "all" || services?.every(({ name }) => name === target) === true;
+  return namesNodes(options) && !isWhole ? { target } : {};
 }
 
 /** Each service, and each of the general targets within it. */

@@ -9,8 +9,8 @@ import { parse } from "../core/plan.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { ERRORS } from "../protocols/wire/errors/names.ts";
 import { skews } from "./clock/skew.ts";
-import { parseGrudge, partitionShapes } from "./network/partition.ts";
-import { serviceTargets, targets } from "./targets.ts";
+import { parseGrudge } from "./network/partition.ts";
+import { partitionShapes, serviceTargets, targets } from "./targets.ts";
 
 /** What a value may name. */
 interface Names {
@@ -63,9 +63,9 @@ const RULES = {
       return void parseGrudge(value, names.nodes, names.services);
     const shapes = [...partitionShapes, "leaders"];
     const within = names.services.flatMap(({ name }) => shapes.map((shape) => `${name}:${shape}`));
-    return within.includes(String(value))
+    return within.includes(String(value)) || target(value, names) === undefined
       ? undefined
-      : oneOf(shapes)(value, names)?.concat(", or groups of nodes with | between them");
+      : oneOf(shapes)(value, names)?.concat(", a target, or groups of nodes with | between them");
   },
   nth: rule("a number from 1, or a list of them", (value) => [value].flat().every(isCount)),
   at: oneOf(["request", "reply"]),
@@ -134,7 +134,9 @@ const AT_EVENTS: readonly Taken[] = ["chance!", "holdMs", "lagMs", "event"];
 function takenBy(fault: string, value: Fields): readonly Taken[] {
   const unlessAimed = (field: Field): Taken[] => [value.nth === undefined ? `${field}!` : field, "nth", "at"];
   const table: readonly (readonly [faults: RegExp, fields: readonly Taken[]])[] = [
-    [/^(partition|one-way)$/, ["shape!"]],
+    [/^partition$/, ["shape!"]],
+    [/^one-way$/, ["shape!", "target"]],
+    [/^outrun$/, ["target"]],
     [/^flapping$/, ["shape!", "periodMs!"]],
     [/^(kill|power)$/, ABRUPT],
     [/^compact-kill$/, ["target!", "afterMs!"]],

@@ -14,6 +14,8 @@ import type { LockstepSystem } from "../cluster/simulator/lockstep/definition.ts
 import { isObject } from "../core/history/json.ts";
 import type { Place } from "../core/place.ts";
 import type { SearchableSystem } from "../core/plan/hints.ts";
+import { nested } from "../core/plan/layers.ts";
+import type { PlanInput } from "../core/plan.ts";
 import type { ClientContext, ServiceContext } from "../core/system.ts";
 import type { WorkloadFactory } from "../core/workload.ts";
 import type { RequestInput } from "../nemesis/consensus/own-request.ts";
@@ -176,6 +178,7 @@ export function defineSystem(given: object): SystemDefinition {
   const whole = {
     ...withQuorum(normalized(system)),
     ...(isObject(services) && { services: Object.fromEntries(named) }),
+    ...(isObject(system.defaults) && { defaults: nested(system.defaults) as PlanInput }),
     clients: clients ?? {},
   };
   return withComposeServices(withConnections(withHttp(withNamedErrors(whole))));

@@ -1,5 +1,6 @@
 /** The field `services` of a plan: for each service, its replicas and its own options. */
 
+import { merged } from "../../core/plan/layers.ts";
 import { nodesOf } from "../../core/plan/services.ts";
 import { type Plan, type PlanInput, suggestion } from "../../core/plan.ts";
 import { parseOptions } from "../../core/system.ts";
@@ -50,7 +51,12 @@ function settingsOf(
   given: NonNullable<PlanInput["services"]>[string] = {},
 ): Settings {
   const { replicas = service.replicas ?? 1, ...options } = given;
-  const parsed = parseOptions(name, service.options, { ...service.settings, ...options }, "services");
+  const parsed = parseOptions(
+    name,
+    service.options,
+    merged<object>(service.settings ?? {}, options),
+    "services",
+  );
   // Through JSON, as a stored plan would be: an option that is undefined is left out.
   return { replicas, ...JSON.parse(JSON.stringify(parsed)) };
 }

@@ -7,6 +7,7 @@ import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { spanFault } from "../spans.ts";
+import { restriction } from "../targets.ts";
 import { candidatesOf } from "./requests.ts";
 
 function adminFault<Needed extends Ability>(
@@ -23,7 +24,9 @@ function adminFault<Needed extends Ability>(
     needs: [needs],
     colour,
     stretch: 0.05,
-    draw: () => ({}),
+    // A compaction and a restore concern the whole cluster.
+    draw: (_random, options) =>
+      needs === "maintenance" || needs === "snapshots" ? restriction(options) : {},
     async begin(cluster, value, random) {
       const nodes = (await candidatesOf(value, cluster, random)) ?? cluster.nodes;
       const isRunning = (node: NodeId): boolean =>

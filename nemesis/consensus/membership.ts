@@ -9,6 +9,7 @@ import type { Random } from "../../core/runtime/random.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import { cutBetween } from "../network/partition.ts";
 import { type Damage, spanFault } from "../spans.ts";
+import { restriction } from "../targets.ts";
 import { withAbsence } from "./absence.ts";
 import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
 
@@ -27,7 +28,8 @@ export const membership: Fault = spanFault({
   needs: ["memberChanges"],
   leastNodes: 3,
   colour: "#16a085",
-  draw: (random) => ({
+  draw: (random, options) => ({
+    ...restriction(options),
     learner: random.chance(0.5),
     estranged: random.fork("estranged").chance(0.3),
     ...(random.fork("paired").chance(0.3) && { paired: true }),

@@ -4,6 +4,7 @@ import type { Cluster, Links } from "../../core/cluster.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { partitionShapes } from "../targets.ts";
 import {
   bridge,
   cutBetween,
@@ -13,7 +14,6 @@ import {
   grudge,
   majoritiesRing,
   parseGrudge,
-  partitionShapes,
 } from "./partition.ts";
 
 const names = (count: number): string[] => Array.from({ length: count }, (_, i) => `n${i + 1}`);

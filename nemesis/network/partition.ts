@@ -12,7 +12,9 @@ import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND, type Timer } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { candidatesOf } from "../consensus/requests.ts";
 import { type Damage, damageLinks, spanFault } from "../spans.ts";
+import { isCut, partitionShapes, resolveTarget, restriction, type Shape } from "../targets.ts";
 
 export type Grudge = readonly (readonly [from: NodeId, to: NodeId])[];
 
@@ -78,11 +80,8 @@ const shapes = {
     return cutTowards(nodes, [victim]);
   },
 } as const satisfies {
-  readonly [shape: string]: (nodes: readonly NodeId[], random: Random, leader: NodeId) => Grudge;
+  readonly [shape in Shape]: (nodes: readonly NodeId[], random: Random, leader: NodeId) => Grudge;
 };
-
-export type Shape = keyof typeof shapes;
-export const partitionShapes = Object.keys(shapes) as readonly Shape[];
 
 /** The pairs that a shape cuts. Only the shapes around the leader use `leader`. */
 export function grudge(shape: Shape, nodes: readonly NodeId[], random: Random, leader: NodeId): Grudge {
@@ -123,21 +122,23 @@ export function parseGrudge(
   return groups.flatMap((group, i) => groups.slice(i + 1).flatMap((other) => cutBetween(group, other)));
 }
 
-/** Whether a plan's target describes a partition, and so does not restrict the victims of other faults. */
-export function isCut(target: string): boolean {
-  return target.includes("|") || Object.hasOwn(shapes, target);
-}
-
 /** Whether a target names the leaders, of the cluster or of a service. As a shape, it cuts them off from all nodes. */
 export function namesLeaders(target: string): boolean {
   return /^([^:|]+:)?leaders$/.test(target);
 }
 
-/** The shape that the plan's target names, or else one of `usual`. */
-function drawShape(random: Random, { target, services }: FaultOptions, usual: readonly Shape[]): string {
-  if (target !== undefined && (isCut(target) || namesLeaders(target))) return target;
+/** The shape that the plan's target names, or else one of `usual`. As a shape, a target of nodes cuts those nodes off. */
+function drawShape(
+  random: Random,
+  { target = "all", services }: FaultOptions,
+  usual: readonly Shape[],
+): string {
+  if (isCut(target) || namesLeaders(target)) return target;
   const cuts = services === undefined ? [] : serviceCuts(services, target, random, usual);
-  return random.pick(cuts.length > 0 ? cuts : usual);
+  // It is drawn in any case, so that the fault's other parameters do not depend on the target.
+  const drawn = random.pick(cuts.length > 0 ? cuts : usual);
+  const isOfService = services?.some(({ name, nodes }) => [name, `${name}:all`, ...nodes].includes(target));
+  return target === "all" || (isOfService && cuts.length > 0) ? drawn : target;
 }
 
 /**
@@ -147,11 +148,11 @@ function drawShape(random: Random, { target, services }: FaultOptions, usual: re
  */
 function serviceCuts(
   services: readonly ServiceNodes[],
-  target: string | undefined,
+  target: string,
   random: Random,
   usual: readonly Shape[],
 ): string[] {
-  const [named = ""] = target?.split(":") ?? [];
+  const [named = ""] = target.split(":");
   const aim = services.find(({ name, nodes }) => name === named || nodes.includes(named));
   const side = (service: ServiceNodes): string => {
     if (service.nodes.includes(named)) return named;
@@ -161,8 +162,11 @@ function serviceCuts(
     const needed = services.filter(({ name }) => service.dependsOn.includes(name));
     const edges = needed.filter((other) => aim === undefined || aim === service || aim === other);
     const isCluster = service.nodes.length > 1 && (aim ?? service) === service;
+    const between = edges.map((other) => `${side(service)}|${side(other)}`);
+    if (isCluster && service.nodes.includes(named))
+      return [...between, needed.length === 0 ? `${named}|${others(service.nodes, named)}` : named];
     return [
-      ...edges.map((other) => `${side(service)}|${side(other)}`),
+      ...between,
       ...(isCluster && needed.length === 0 ? [`${service.name}:${random.pick(usual)}`] : []),
       ...(isCluster && needed.length > 0 && service.hasLeader ? [`${service.name}:leaders`] : []),
     ];
@@ -178,6 +182,15 @@ async function cutPairs(shape: string, cluster: Cluster<unknown>, random: Random
     const victims = leaders.length > 0 ? leaders : [random.pick(nodes)];
     const rest = cluster.nodes.filter((node) => !victims.includes(node));
     return [...cutBetween(victims, rest), ...cutTowards(victims, victims)];
+  }
+  if (!isCut(within as string)) {
+    const targeted = await resolveTarget(shape, cluster, random);
+    // To cut off all followers would be to cut off the leader.
+    const minority = Math.max(1, Math.ceil(nodes.length / 2) - 1);
+    const victims =
+      within === "followers" ? random.shuffle(targeted).slice(0, random.between(1, minority)) : targeted;
+    const rest = cluster.nodes.filter((node) => !victims.includes(node));
+    return rest.length > 0 ? cutBetween(victims, rest) : cutTowards(victims, victims);
   }
   const pairs = grudge(within as Shape, nodes, random, await anyLeader(cluster, random, nodes));
   // Two nodes have no bridge and no ring.
@@ -204,14 +217,26 @@ export const partition: Fault = spanFault({
   begin: cutShape,
 });
 
+const DIRECTIONS: readonly string[] = ["mute", "deaf"];
+
 export const oneWay: Fault = spanFault({
   name: "one-way",
   summary: "drops all that one node sends, or all that it receives",
   needs: ["links"],
   leastNodes: 2,
   colour: "#d4ac0d",
-  draw: (random) => ({ shape: random.pick(["mute", "deaf"]) }),
-  begin: cutShape,
+  draw: (random, options) => ({
+    shape: DIRECTIONS.find((shape) => shape === options.target) ?? random.pick(DIRECTIONS),
+    ...restriction(options),
+  }),
+  async begin(cluster, value, random) {
+    const shape = String(value.shape);
+    const candidates = DIRECTIONS.includes(shape) && (await candidatesOf(value, cluster, random));
+    if (!candidates) return cutShape(cluster, value, random);
+    const victim = [random.pick(candidates)];
+    const { nodes } = cluster;
+    return cut(cluster, shape, shape === "mute" ? cutTowards(victim, nodes) : cutTowards(nodes, victim));
+  },
 });
 
 async function cutShape(cluster: Cluster<unknown>, value: Fields, random: Random): Promise<Damage> {
@@ -250,11 +275,13 @@ export const outrun: Fault = spanFault({
   leastNodes: 3,
   colour: "#b9770e",
   stretch: 0.2,
-  draw: () => ({}),
-  async begin(cluster, _value, random, runtime) {
+  draw: (_random, options) => (namesLeaders(options.target ?? "") ? {} : restriction(options)),
+  async begin(cluster, value, random, runtime) {
     const logs = abilityOf(cluster, "logs");
     const leader = await anyLeader(cluster, random);
-    const victim = random.pick(others(cluster.nodes, leader));
+    const followers = others((await candidatesOf(value, cluster, random)) ?? cluster.nodes, leader);
+    // If the target is the leader, its successor has to outrun it.
+    const victim = followers.length > 0 ? random.pick(followers) : leader;
     const { evidence, heal } = await cut(cluster, "isolate-one", isolate(cluster.nodes, victim));
     return {
       evidence,

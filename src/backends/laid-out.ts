@@ -13,6 +13,7 @@ import { PUBLISHED, type PublishingProgram } from "../../cluster/services/layout
 import type { NodeContext, Program } from "../../cluster/services/program.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { Backend } from "../../core/backend.ts";
+import { merged } from "../../core/plan/layers.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { Omission } from "../../core/scope.ts";
 import { completePlan } from "../../core/system.ts";
@@ -49,7 +50,7 @@ function isComposed({ compose, program, node, simulation, lockstep, places }: Sy
 /** The file gives the number of nodes. What is wrong with it is reported when the run is checked. */
 function withSize(input: PlanInput, system: SystemDefinition): PlanInput {
   if ((input.nodes ?? system.defaults?.nodes) !== undefined) return input;
-  const plan = completePlan({ ...system.defaults, ...input }, system);
+  const plan = completePlan(merged<PlanInput>(system.defaults ?? {}, input), system);
   const layout = unlessThrown(() => uniformLayout(system, plan));
   return layout === undefined ? input : { ...input, nodes: layout.nodes.length };
 }

@@ -5,6 +5,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { loadProject } from "../project/load.ts";
 import { parseAllowance } from "../run/gate/allowance.ts";
 import { Gate } from "../run/gate/gate.ts";
+import { idleSettings, layerIn } from "../run/idle-settings.ts";
 import { type PlanRequest, prepare, type RunOptions } from "../run/run-plan.ts";
 import type { CampaignEvent as CommonEvent, Session } from "../run/session.ts";
 import { parseShard } from "../settings/shard.ts";
@@ -17,9 +18,10 @@ import { type Merged, mergeShards, type OwnEvent } from "./merge.ts";
 import { rechecking } from "./recheck/rechecking.ts";
 import { runSuite } from "./suite/campaign.ts";
 import type { SuiteOutcome } from "./suite/conclusion.ts";
+import { idleInSuite } from "./suite/idle.ts";
 import { type SuiteChoices, suiteOf } from "./suite/named.ts";
 import { overrideFlags } from "./suite/series.ts";
-import type { SuiteInput } from "./suite/suite.ts";
+import type { Suite, SuiteInput } from "./suite/suite.ts";
 import { type SweepChoices, sweepSettings, sweeps } from "./sweep/campaign.ts";
 import type { SweepSummary } from "./sweep/conclusion.ts";
 import { type TuneChoices, tuneSettings, tunings } from "./tune/campaign.ts";
@@ -166,7 +168,12 @@ export async function suite(given: string | SuiteInput, options: SuiteOptions = 
   const { session } = await open(options);
   const overrides = overrideFlags({ system: options.system, settings: options.settings });
   const named = typeof given === "string" ? given : undefined;
-  return runSuite(session, () => suiteOf(given, options, session.project), options.budget, overrides, named);
+  const fresh = (): Suite => {
+    const chosen = suiteOf(given, options, session.project);
+    for (const message of idleInSuite(chosen, session.project)) session.notify({ kind: "warning", message });
+    return chosen;
+  };
+  return runSuite(session, fresh, options.budget, overrides, named);
 }
 
 /**
@@ -255,5 +262,7 @@ async function open<Options>(
     signal,
     notify: options.onEvent ?? warn,
   };
+  const asked = { plan: input, layers: [layerIn("plan", input)], isSearched: true };
+  for (const message of idleSettings([asked], project)) session.notify({ kind: "warning", message });
   return { session, input };
 }

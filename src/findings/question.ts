@@ -1,14 +1,15 @@
 /** The question whether a bug is gone, in the same form for a finding, a saved scenario and a stored run. */
 
 import { settingsOf } from "../../core/plan/hints.ts";
+import { merged } from "../../core/plan/layers.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Project } from "../project/config.ts";
 import { systemOf } from "../registry.ts";
 import type { Session } from "../run/session.ts";
-import { assumedFor, type FoundBy, limitsOf, withoutGroups } from "./found-by.ts";
+import { assumedFor, type FoundBy, limitsOf } from "./found-by.ts";
 import { readPlan, type Terms } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
-import { withoutSettings, withSettings } from "./settings.ts";
+import { withoutSettings } from "./settings.ts";
 
 export interface Question {
   /** The id of the finding. A scenario or a run has none. */
@@ -60,10 +61,6 @@ export function huntedPlanOf({ plan, given, foundBy }: Question, project: Projec
   const changed = settingsOf(withoutSettings(plan, {}, project), system);
   const drawn = Object.entries(changed).filter(([option]) => option in declared);
   const own = drawn.length > 0 ? { [system]: Object.fromEntries(drawn) } : {};
-  const stated = overlaid(overlaid(own, limitsOf(foundBy.limits)), limitsOf(given));
+  const stated = merged(merged<PlanInput>(own, limitsOf(foundBy.limits)), limitsOf(given));
   return { ...stated, system, workload, ...(client && { client }), ...(bug && { bug }), place: "simulated" };
-}
-
-function overlaid(below: PlanInput, above: PlanInput): PlanInput {
-  return withSettings({ ...below, ...withoutGroups(above) }, above);
 }

@@ -5,6 +5,7 @@
 
 import { unlessThrown } from "../../core/attempt.ts";
 import { isObject } from "../../core/history/json.ts";
+import { merged } from "../../core/plan/layers.ts";
 import { type PlanInput, withSetting } from "../../core/plan.ts";
 import type { Project } from "../project/config.ts";
 import { leavesOf } from "../run/gate/guarded-values.ts";
@@ -61,7 +62,7 @@ function pathOf(setting: string): string {
 }
 
 export function withSettings(plan: PlanInput, given: PlanInput): PlanInput {
-  return overlaid(plan, settingsIn(given)) as PlanInput;
+  return merged(plan, settingsIn(given));
 }
 
 /** The groups of settings in a plan, and its planted bug. */
@@ -78,10 +79,4 @@ function difference(value: unknown, usual: unknown): unknown {
     .map(([name, inner]) => [name, difference(inner, usual[name])])
     .filter(([, inner]) => inner !== undefined);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
-}
-
-function overlaid(value: unknown, over: unknown): unknown {
-  if (!isObject(value) || !isObject(over)) return over ?? value;
-  const entries = Object.entries(over).map(([name, inner]) => [name, overlaid(value[name], inner)]);
-  return { ...value, ...Object.fromEntries(entries) };
 }

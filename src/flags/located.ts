@@ -49,7 +49,7 @@ function cellOf(record: FindingRecord, context: FlagContext): PlanInput | undefi
   if (record.suite === undefined || !existsSync(record.suite.file)) return undefined;
   const { file, cell, set, isApproximate } = record.suite;
   const written = suiteOf(file, { system: record.system }, context.project);
-  const suite = suiteWith(written, set.length > 0 ? { set } : {}, { ...context, warn() {} });
+  const suite = suiteWith(written, set.length > 0 ? { set } : {}, context);
   const cells = cellsOf(suite, () => {}).map((each) => ({ ...each, given: each.plan }));
   const all = cells.map(({ given }) => given);
   return homeOf(record, [cell], cells)?.given ?? (isApproximate ? nearestOf(all, record) : undefined);

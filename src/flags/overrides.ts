@@ -1,15 +1,13 @@
 /** What `--set` and `--place` change in plans that come from elsewhere: a suite, a study, a scenario or a planted bug. */
 
-import { unlessThrown } from "../../core/attempt.ts";
+import { settingAt } from "../../core/plan/layers.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { parsePlan } from "../../systems/plan.ts";
-import { plansOf as plansOfSuite, type Suite } from "../campaign/suite/suite.ts";
-import { plansOf as plansOfStudy, type Study } from "../campaign/tune/study.ts";
+import { eachOnce, type Suite } from "../campaign/suite/suite.ts";
+import type { Study } from "../campaign/tune/study.ts";
 import { systemOf } from "../registry.ts";
-import { overriddenFields } from "../run/idle-fields.ts";
-import { idleFlags } from "../run/idle-flags.ts";
-import { FLAG_NAMES, planOf, type Settings } from "../settings/spellings.ts";
+import { idleSettings, layerOfSet } from "../run/idle-settings.ts";
+import { byPath, FLAG_NAMES, layered, type Settings } from "../settings/spellings.ts";
 import { assignment, type FlagContext } from "./plan.ts";
 
 interface OverridingFlags {
@@ -28,38 +26,34 @@ export function overridesOf(
 ): Overrides {
   const name = system ?? systemOf({}, project).name;
   const own = project.systems.find((each) => each.name === name);
-  const assigned = set.map((text) => assignment(text, own)).map(([path, value]) => [fieldOf(path), value]);
-  if (assigned.some(([path]) => path === "seed")) throw new UsageError("--set seed: use --seed");
-  return { ...(place !== undefined && { place }), ...Object.fromEntries(assigned) };
+  const layers = set.map((text) => Object.fromEntries([assignment(text, own)]));
+  const overrides = byPath([{ place }, ...layers], "--set") as Overrides;
+  if ("seed" in overrides) throw new UsageError("--set seed: use --seed");
+  return overrides;
 }
 
 /** The suite with `--set` in every cell. A matrix that varies such a setting keeps only this value. Throws UsageError. */
 export function suiteWith(suite: Suite, { set }: OverridingFlags, context: Context): Suite {
-  for (const { name, base, vary } of suite.matrices) {
-    // The suite's own base may be meant for other matrices.
-    const stated = Object.keys({
-      ...((suite.base.script !== undefined || suite.matrices.length === 1) && suite.base),
-      ...base,
-      ...vary,
-    });
-    const plan =
-      (base.script ?? suite.base.script) && unlessThrown(() => parsePlan(planOf([suite.base, base], name)));
-    for (const sentence of plan ? overriddenFields(stated, plan) : []) context.warn(`${name}: ${sentence}`);
-  }
   if (set === undefined) return suite;
-  const paths = new Set<string>();
   const matrices = suite.matrices.map((matrix) => {
     const overrides = overridesOf({ set }, matrix.base.system ?? suite.base.system, context);
-    for (const path of Object.keys(overrides)) paths.add(path);
-    const vary = Object.entries(matrix.vary).map(([varied, values]) => {
-      if (Object.hasOwn(overrides, fieldOf(varied))) return [varied, [overrides[fieldOf(varied)]]];
-      refuseOverlap(overrides, varied, `matrix ${matrix.name} varies ${varied}`);
-      return [varied, values];
-    });
-    return { ...matrix, base: overridden(matrix.base, overrides), vary: Object.fromEntries(vary) };
+    const vary = Object.entries(matrix.vary).map(([varied, values]) => [
+      varied,
+      values.map((value) => overriddenValue(varied, value, overrides, matrix.name)),
+    ]);
+    return { ...matrix, base: overridden(matrix.base, overrides), vary: eachOnce(Object.fromEntries(vary)) };
   });
-  const changed = { ...suite, matrices };
-  warnIfIdle([...paths], plansOfSuite(changed), context);
+  return { ...suite, matrices };
+}
+
+/** One value of a varied setting, with the overrides of those fields that the value has. Throws UsageError. */
+function overriddenValue(varied: string, value: unknown, overrides: Overrides, matrix: string): unknown {
+  const own = byPath([{ [varied]: value }]);
+  const rivals = Object.fromEntries(
+    Object.entries(overrides).filter(([path]) => Object.keys(own).some((each) => overlap(path, each))),
+  );
+  const changed = settingAt(layered([own, rivals], "--set"), fieldOf(varied));
+  if (changed === undefined) refuseOverlap(rivals, varied, `matrix ${matrix} varies ${varied}`);
   return changed;
 }
 
@@ -67,51 +61,36 @@ export function suiteWith(suite: Suite, { set }: OverridingFlags, context: Conte
 export function studyWith(study: Study, flags: OverridingFlags, context: Context): Study {
   const overrides = overridesOf(flags, study.base.system, context);
   if (Object.keys(overrides).length === 0) return study;
-  for (const compared of Object.values(study.settings).flatMap(Object.keys))
+  for (const compared of Object.values(study.settings).flatMap((each) => Object.keys(byPath([each]))))
     refuseOverlap(overrides, compared, `study ${study.name} compares values of ${compared}`);
-  const changed = { ...study, base: overridden(study.base, overrides) };
-  warnIfIdle(Object.keys(overrides), plansOfStudy(changed), context);
-  return changed;
+  return { ...study, base: overridden(study.base, overrides) };
 }
 
-/** Warns of each path of a `--set` that has no effect on any of the plans. */
+/** Warns of each setting of `--set` that has no effect on the search in any of the plans. */
 export function warnIfIdle(
-  paths: readonly string[],
+  overrides: Settings,
   plans: readonly PlanInput[],
   { project, warn }: Context,
 ): void {
-  for (const path of paths) {
-    let sentence: string | undefined;
-    const isIdle = (plan: PlanInput): boolean => {
-      try {
-        [sentence] = idleFlags({}, [path], plan, project);
-        return sentence !== undefined;
-      } catch (error) {
-        // The campaign refuses such a plan, or skips it.
-        if (error instanceof UsageError) return false;
-        throw error;
-      }
-    };
-    if (plans.every(isIdle) && sentence !== undefined) warn(sentence);
-  }
+  const all = plans.map((plan) => ({ plan, layers: [layerOfSet(overrides)], isSearched: true }));
+  for (const warning of idleSettings(all, project)) warn(warning);
 }
 
-/** Within one layer the last path wins, so what an override replaces is left out. */
 function overridden(base: Overrides, overrides: Overrides): Overrides {
-  const isReplaced = (path: string): boolean => Object.keys(overrides).some((each) => isWithin(path, each));
-  return { ...Object.fromEntries(Object.entries(base).filter(([path]) => !isReplaced(path))), ...overrides };
+  return byPath([base, overrides], "--set") as Overrides;
 }
 
 function refuseOverlap(overrides: Settings, path: string, reason: string): void {
-  const clash = Object.keys(overrides).find((each) => isWithin(path, each) || isWithin(each, path));
+  const clash = Object.keys(overrides).find((each) => overlap(path, each));
   if (clash !== undefined)
     throw new UsageError(
       `${clash === "place" ? "--place" : `--set ${clash}`}: ${reason}; change its file instead`,
     );
 }
 
-function isWithin(path: string, group: string): boolean {
-  return `${fieldOf(path)}.`.startsWith(`${fieldOf(group)}.`);
+/** Whether two paths are equal, or one lies within the other. */
+function overlap(one: string, other: string): boolean {
+  return `${one}.`.startsWith(`${other}.`) || `${other}.`.startsWith(`${one}.`);
 }
 
 function fieldOf(path: string): string {

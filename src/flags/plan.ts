@@ -4,12 +4,11 @@ import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
 import { isCode } from "../project/load.ts";
-import { builtins, systemOf } from "../registry.ts";
+import { builtins, isDeterministic, systemOf } from "../registry.ts";
 import { requireDependencies } from "../run/dependency-guards.ts";
 import type { Gate } from "../run/gate/gate.ts";
-import { overriddenFields } from "../run/idle-fields.ts";
-import { idleFlags } from "../run/idle-flags.ts";
-import { withDefaults } from "../run/resolve.ts";
+import { idleSettings, layerIn, layerOfSet } from "../run/idle-settings.ts";
+import { frameOf, withDefaults } from "../run/resolve.ts";
 import { number } from "../settings/numbers.ts";
 import { faultList, groupOf, nodesOf, planOf, seconds, threads } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
@@ -36,6 +35,7 @@ export interface PlanFlags extends HostFlags, AttachFlags {
   readonly bug?: string;
   readonly budget?: string;
   readonly steps?: string;
+  readonly shrinkBudget?: string;
   readonly failFast?: boolean;
   readonly swarm?: boolean;
   readonly nodeVersion?: readonly string[];
@@ -47,6 +47,8 @@ export interface PlanFlags extends HostFlags, AttachFlags {
 export interface FlagContext {
   readonly project: Project;
   readonly gate: Gate;
+  /** Set if the command chooses the settings that its plan leaves open, as a hunt does. */
+  readonly isSearched?: boolean;
   warn(message: string): void;
 }
 
@@ -56,7 +58,7 @@ const STEPS_PER_SECOND = 1_000_000;
 /** What the flags and the file say, nothing added. `stored` is the plan of the run that `--plan` names. Throws UsageError. */
 export function planInput(
   flags: PlanFlags,
-  { project, gate, warn }: FlagContext,
+  { project, gate, warn, isSearched }: FlagContext,
   stored?: RunRecord["plan"],
 ): PlanInput {
   const complete = (plan: PlanInput): PlanInput => withDefaults(plan, project);
@@ -112,16 +114,25 @@ export function planInput(
   parsePlan({ system: system?.name, ...input }, flags.plan ?? "plan");
   const own = [...Object.entries(given), ...assignments];
   const plan: PlanInput = isData ? gate.allowing(own).admit(input, flags.plan ?? "plan") : input;
-  const paths = [
-    ...assignments.map(([path]) => path),
-    ...Object.keys(given).filter((path) => path.startsWith("ssh.")),
-  ];
   requireDependencies(plan, project);
-  for (const sentence of idleFlags(flags, paths, plan, project)) warn(sentence);
-  // A stored plan has every field.
-  const stated = [...(isData ? [] : Object.keys(file)), ...(flags.faults === undefined ? [] : ["faults"])];
-  for (const sentence of overriddenFields(stated, plan)) warn(sentence);
+  const { plan: whole } = frameOf(plan, project);
+  if (
+    Number.parseFloat(flags.shrinkBudget ?? "") > 0 &&
+    !(isDeterministic(whole) && whole.script === undefined)
+  )
+    warn("--shrink-budget has no effect: only simulated runs without a script are shrunk");
+  const stated = [
+    layerIn(flags.plan ?? "plan", isData ? {} : file),
+    { settings: given, name: flagOf },
+    ...assignments.map(([path, value]) => layerOfSet({ [path]: value })),
+  ];
+  for (const warning of idleSettings([{ plan, layers: stated, isSearched }], project)) warn(warning);
   return plan;
+}
+
+function flagOf(path: string): string {
+  const words = path.replace(/^(ssh\.(?=hosts)|upgrade\.(?=rollback))/, "").split(/\.|(?=[A-Z])/);
+  return `--${words.join("-").toLowerCase()}`;
 }
 
 /** Reads a file of settings. The plan of a report or of a run directory is untrusted data, unlike the user's own file. */

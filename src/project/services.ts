@@ -3,8 +3,7 @@
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { suggestion } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { partitionShapes } from "../../nemesis/network/partition.ts";
-import { targets } from "../../nemesis/targets.ts";
+import { partitionShapes, targets } from "../../nemesis/targets.ts";
 import type { ServiceDefinition, SystemDefinition } from "../../systems/define.ts";
 
 /** A name is a host name, a target and a part of a setting's path. Its end must not look like a replica's number. */

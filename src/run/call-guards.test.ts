@@ -10,7 +10,6 @@ import { builtins } from "../registry.ts";
 import { shrink } from "../search/shrink/shrink.ts";
 import { assemble } from "./assemble.ts";
 import { requireCalls } from "./call-guards.ts";
-import { overriddenFields } from "./idle-fields.ts";
 import { resolve } from "./resolve.ts";
 import { runInMemory } from "./stored-run.ts";
 
@@ -203,15 +202,6 @@ it.each([
   ["{ at: 1, f: heal-kill, value: { target: n1 } }", "script.0.value has no effect"],
 ])("names the idle field of %s", (steps, remark) => {
   expect(assemble(planOf(steps, { workload: "set" })).remarks).toEqual([expect.stringContaining(remark)]);
-});
-
-it("names the fields of a plan that its script overrides", () => {
-  const stated = { nodes: 3, duration: 9, rate: 5, target: "n1", faults: ["kill", "pause"] };
-  const idle = (script) =>
-    overriddenFields(Object.keys(stated), { ...stated, script }).map((each) => each.split(/\W/)[0]);
-  expect(idle([{ fault: "kill", target: "n2" }])).toEqual(["duration", "rate", "target", "faults"]);
-  expect(idle([{ load: true }, { fault: "kill" }, { fault: "pause" }])).toEqual(["duration"]);
-  expect(idle(undefined)).toEqual([]);
 });
 
 it("names a fault whose node was paused already", async () => {

@@ -10,16 +10,17 @@ import type { ServiceNodes } from "../../core/plan/services.ts";
 import { type Plan, type PlanInput, type ScriptedCall, statedSteps } from "../../core/plan.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { playedFaults, playOf } from "../../core/script/play.ts";
+import { playOf } from "../../core/script/play.ts";
 import type { Step } from "../../core/script/steps.ts";
 import { faults as builtins } from "../../nemesis/index.ts";
-import { partitionShapes } from "../../nemesis/network/partition.ts";
+import { partitionShapes } from "../../nemesis/targets.ts";
 import { fieldsOfFault } from "../../nemesis/values.ts";
 
 /** Why a field of a valid plan has no effect beside its script, if so. */
 export function whyOverridden(field: string, plan: PlanInput): string | undefined {
   const play = playOf(plan);
-  if (field === "outageWait" && play.kind !== "steps") return "the plan has no script by roles";
+  if (["outageWait", "scriptTiming"].includes(field) && play.kind !== "steps")
+    return "the plan has no script by roles";
   if (play.kind !== "steps" && play.kind !== "calls") return undefined;
   const steps = play.kind === "steps" ? play.steps : [];
   const faults = steps.filter(({ fault }) => fault !== undefined);
@@ -49,19 +50,6 @@ export function whyOverridden(field: string, plan: PlanInput): string | undefine
     default:
       return undefined;
   }
-}
-
-/** A sentence for each of the `stated` fields that the plan's script overrides. */
-export function overriddenFields(stated: readonly string[], plan: PlanInput): string[] {
-  const started = plan.script !== undefined && stated.includes("faults") && playedFaults(plan);
-  const unused = (plan.faults ?? []).filter((fault) => started && !started.includes(fault));
-  return [
-    ...stated.flatMap((field) => {
-      const why = whyOverridden(field, plan);
-      return why === undefined ? [] : `${field} has no effect: ${why}`;
-    }),
-    ...(unused.length > 0 ? [`faults: the script never starts ${unused.join(", ")}`] : []),
-  ];
 }
 
 /** A sentence for each field of a fault's step or call that has no effect, apart from those in the value of a start. */
@@ -153,5 +141,9 @@ export function usesTarget(fault: Fault, services: readonly ServiceNodes[], plan
     return JSON.stringify(simulate(nemesis(limit(1, fault.schedule({ ...options, ...aim })))));
   };
   const seeds = Array.from({ length: DRAWS }, (_, seed) => seed);
-  return target === undefined || seeds.some((seed) => firstCall(seed, { target }) !== firstCall(seed, {}));
+  if (target === undefined) return true;
+  return seeds.some((seed) => {
+    const aimed = firstCall(seed, { target });
+    return aimed.includes(`"target":${JSON.stringify(target)}`) || aimed !== firstCall(seed, {});
+  });
 }

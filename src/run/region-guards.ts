@@ -4,8 +4,7 @@ import { CLIENTS, leastNodes, regionNames, regionsOf } from "../../core/plan/reg
 import type { Plan } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { partitionShapes } from "../../nemesis/network/partition.ts";
-import { targets } from "../../nemesis/targets.ts";
+import { partitionShapes, targets } from "../../nemesis/targets.ts";
 
 /** Throws UsageError. */
 export function requireRegions(plan: Plan, nodes: readonly NodeId[]): void {

@@ -195,7 +195,7 @@ function planWords(input: PlanInput, defaults: PlanInput, system?: SystemDefinit
   );
 }
 
-/** The settings that differ from the `usual` ones, by path. Groups are taken apart as far as defaults are merged. */
+/** The settings that differ from the `usual` ones, by path. A map that is the value of an option stays whole. */
 function changesIn(path: readonly string[], value: unknown, usual: unknown): (readonly [string, unknown])[] {
   if (value === undefined || JSON.stringify(value) === JSON.stringify(usual)) return [];
   const isMerged = isObject(value) && path.length <= (path[0] === "services" ? 2 : 1);

@@ -2,8 +2,8 @@
 
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
-import { isObject } from "../../core/history/json.ts";
 import { settingsOf } from "../../core/plan/hints.ts";
+import { merged } from "../../core/plan/layers.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { playedFaults } from "../../core/script/play.ts";
 import { optionsOf } from "../../core/system.ts";
@@ -99,7 +99,10 @@ export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOpt
   const plan = drawn ? parsePlan(withSupervised(drawn, system, registry.faults)) : framed;
   if (isNative(system)) return plan;
   const [workload, options] = [workloadOf(plan, registry), optionsOf(system, plan)];
-  const workloadOptions = { ...system.workloadDefaults?.(workload.name, options), ...plan.workloadOptions };
+  const workloadOptions = merged(
+    { ...system.workloadDefaults?.(workload.name, options) },
+    plan.workloadOptions,
+  );
   // With these and the client's kind, the run can be checked where the system's code is missing.
   return withBuiltinOptions({ ...plan, workloadOptions, client: clientOf(workload), [system.name]: options });
 }
@@ -131,15 +134,8 @@ export function withSystem<Base extends object>(
 
 /** Groups of settings are merged field by field; the workload's options go with the workload they were written for. */
 export function withOwnDefaults(input: PlanInput, { defaults = {}, services }: SystemDefinition): PlanInput {
-  const all: Record<string, unknown> = { ...(services && SERVICE_DEFAULTS), ...defaults };
+  const all: PlanInput = { ...(services && SERVICE_DEFAULTS), ...defaults };
   if (input.workload !== undefined && input.workload !== (defaults.workload ?? input.workload))
     delete all.workloadOptions;
-  for (const [field, value] of Object.entries(input)) {
-    const before = all[field];
-    if (value !== undefined)
-      all[field] = isObject(before) && isObject(value) ? { ...before, ...value } : value;
-  }
-  for (const [name, settings] of Object.entries(input.services ?? {}))
-    all.services = { ...Object(all.services), [name]: { ...defaults.services?.[name], ...settings } };
-  return all;
+  return merged(all, input);
 }

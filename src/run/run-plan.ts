@@ -9,8 +9,10 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { type Config, type Project, projectOf } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
+import { planOf } from "../settings/spellings.ts";
 import { warnIfStale } from "../store/stale-build.ts";
 import { requireDependencies } from "./dependency-guards.ts";
+import { idleSettings, layerIn } from "./idle-settings.ts";
 import { withDefaults } from "./resolve.ts";
 import { storedStory } from "./run-report.ts";
 import { extent, isShrinkable, scriptLines, shrinkAndStore } from "./shrunk-run.ts";
@@ -54,6 +56,7 @@ export async function runPlan<Options>(
   options: RunOptions = {},
 ): Promise<StoredRun> {
   const { input, project } = prepare(request, options);
+  warnIfIdle(input, project);
   return runAndStore(input, project, options.store ?? "store");
 }
 
@@ -72,6 +75,7 @@ export async function assertValid<Options>(
   if (!Number.isInteger(seeds) || seeds < 1)
     throw new UsageError(`seeds: ${seeds} is not a whole number of at least 1`);
   const { input: first, project } = prepare(request, options);
+  warnIfIdle(first, project);
   const repeats = isDeterministic(withDefaults(first, project));
   for (let i = 0; i < seeds; i++) {
     const input = { ...first, seed: (first.seed ?? 0) + i };
@@ -99,10 +103,16 @@ export function prepare<Options>(
   const attaching = { attachments: [], isConfirmed: yes };
   const project = loaded ?? projectOf({ ...config, systems: [...given, ...others] }, "config", attaching);
   const { name } = systemOf(typeof system === "string" ? { system } : {}, project);
-  const input = { ...plan, system: name, ...(options === undefined ? {} : { [name]: options }) };
+  const layers = [plan, { system: name, [name]: options }];
+  const input: PlanInput = planOf(layers, "plan", (partial) => withDefaults(partial, project));
   parsePlan(input);
   requireDependencies(input, project);
   return { input, project };
+}
+
+function warnIfIdle(plan: PlanInput, project: Project): void {
+  for (const warning of idleSettings([{ plan, layers: [layerIn("plan", plan)] }], project))
+    process.emitWarning(warning);
 }
 
 function describe(found: StoredRun, shrunk: StoredRun | undefined, project: Project): string {

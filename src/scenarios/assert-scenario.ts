@@ -5,6 +5,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { projectOf } from "../project/config.ts";
 import { findConfig, loadProject } from "../project/load.ts";
 import { isDeterministic } from "../registry.ts";
+import { idleSettings, layerIn } from "../run/idle-settings.ts";
 import { placeIn } from "../run/resolve.ts";
 import { type PlanRequest, prepare, type RunOptions } from "../run/run-plan.ts";
 import { storedStory } from "../run/run-report.ts";
@@ -13,6 +14,7 @@ import { withOverrides } from "../settings/spellings.ts";
 import { readScenarioFile, scenarioFiles } from "../store/scenario-files.ts";
 import { runForm } from "./runner.ts";
 import { formsOf, parseScenario, planOf } from "./scenario.ts";
+import { statedIn } from "./stated.ts";
 import { outcomeInWords } from "./words.ts";
 
 /** The options of {@link assertScenario}. */
@@ -51,6 +53,11 @@ export async function assertScenario(path: string, options: ScenarioOptions = {}
       return { scenario, form, plan: { ...input, place: placeIn(input, project) } };
     });
   });
+  const stated = forms.map(({ scenario, form, plan }) => ({
+    plan,
+    layers: [statedIn(scenario, form), layerIn("settings", settings)],
+  }));
+  for (const warning of idleSettings(stated, project)) process.emitWarning(warning);
   const failures: string[] = [];
   for (const { scenario, form, plan } of forms) {
     // A deterministic run can be repeated, so it is stored only if it fails the test.

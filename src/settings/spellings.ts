@@ -2,11 +2,14 @@
 
 import { z } from "zod";
 import type { SystemOfServices } from "../../cluster/services/definition.ts";
+import { isObject } from "../../core/history/json.ts";
+import { flattened, merged, nested, type Settings, settingAt } from "../../core/plan/layers.ts";
 import { PlanFields, type PlanInput, withSetting } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, tooDeep } from "./limits.ts";
+import { withoutForeignOptions } from "./workload-options.ts";
 
-export type Settings = { readonly [name: string]: unknown };
+export type { Settings };
 
 const MILLISECONDS: Settings = {
   ms: 1,
@@ -77,8 +80,23 @@ export function planOf(
   source: string,
   complete: Complete = (plan) => plan,
 ): Record<string, unknown> {
-  const plan = layers.reduce((below, layer) => withSettings(below, layer, source), {});
-  return normalized(plan, source, complete);
+  return normalized(layered(layers, source), source, complete);
+}
+
+/** Merges layers, the last on top, and leaves their values as they were written. Throws UsageError. */
+export function layered(layers: readonly Settings[], source = "plan"): Settings {
+  return withoutForeignOptions(layers.map((layer) => grouped(layer, source))).reduce((below, above) => {
+    // A higher layer could turn the value into a group again, and the lower group would be lost without an error.
+    for (const [field, value] of Object.entries(above))
+      if (Object.hasOwn(below, field) && isObject(below[field]) && !isObject(value))
+        throw new UsageError(`${source}: ${field}: ${JSON.stringify(value)} is not a map of settings`);
+    return merged(below, above);
+  }, {});
+}
+
+/** What the layers set, with each value under its whole path. Throws UsageError. */
+export function byPath(layers: readonly Settings[], source?: string): Settings {
+  return flattened(layered(layers, source));
 }
 
 /** `plan` with the settings of `--set` on top. Throws UsageError. */
@@ -100,8 +118,8 @@ export const FLAG_NAMES: ReadonlyMap<string, string> = new Map([
   ["fail-fast", "failFast"],
 ]);
 
-/** `plan` with `settings` on top, each named by its field, its path or its flag. Throws UsageError. */
-function withSettings(plan: Settings, settings: Settings, source: string): Record<string, unknown> {
+/** Turns settings that are named by their path or their flag into fields and groups. Throws UsageError. */
+function grouped(settings: Settings, source: string): Settings {
   const entries = Object.entries(settings).map(
     ([path, value]) => [FLAG_NAMES.get(path) ?? path, value] as const,
   );
@@ -110,12 +128,8 @@ function withSettings(plan: Settings, settings: Settings, source: string): Recor
     throw new UsageError(
       `${source}: names ${paths.length} settings by their path; the limit is ${LIMITS.paths}`,
     );
-  let result = { ...plan, ...Object.fromEntries(entries.filter(([path]) => !path.includes("."))) };
-  for (const [path, value] of paths) {
-    if (path.split(".").length > LIMITS.depth) throw tooDeep(source);
-    result = withSetting(result, path, value);
-  }
-  return result;
+  if (paths.some(([path]) => path.split(".").length > LIMITS.depth)) throw tooDeep(source);
+  return nested(Object.fromEntries(entries));
 }
 
 export const TIMES = [
@@ -149,7 +163,7 @@ export const NUMBERS = ["nodes", "rate", "seed", "budget"];
 function normalized(plan: Settings, source: string, complete: Complete): Record<string, unknown> {
   let result = { ...plan };
   const read = (path: string, meaning: (name: string, text: string) => unknown): void => {
-    const value = path.split(".").reduce<unknown>((group, name) => Object(group)[name], result);
+    const value = settingAt(result, path);
     if (typeof value === "string")
       result = withSetting(result, path, meaning(`${source}: ${path}`, value.trim()));
   };

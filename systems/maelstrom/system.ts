@@ -3,6 +3,7 @@
 import { split } from "shlex";
 import { z } from "zod";
 import { inert } from "../../core/plan/inert.ts";
+import { merged } from "../../core/plan/layers.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -30,15 +31,17 @@ export function maelstrom(given: MaelstromProgram & { readonly defaults?: PlanIn
     options: MaelstromOptions.extend({
       program: inert(z.string().overwrite(() => text)).default(text),
     }),
-    defaults: {
-      place: program.isNode ? "simulated" : "processes",
-      workload,
-      faults: [],
-      duration: 20,
-      // Also under a swarm: Maelstrom's network loses and doubles nothing but by a fault.
-      network: { latencyMs: 0, loss: 0, duplicate: 0 },
-      ...given.defaults,
-    },
+    defaults: merged<PlanInput>(
+      {
+        place: program.isNode ? "simulated" : "processes",
+        workload,
+        faults: [],
+        duration: 20,
+        // Also under a swarm: Maelstrom's network loses and doubles nothing but by a fault.
+        network: { latencyMs: 0, loss: 0, duplicate: 0 },
+      },
+      given.defaults ?? {},
+    ),
     swarm: {
       faults: ["partition", "one-way", "pause", "delay", "loss", "reorder"],
       // The system has a client for every workload, but a program speaks only one.

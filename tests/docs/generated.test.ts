@@ -4,8 +4,7 @@
  */
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { partitionShapes } from "../../nemesis/network/partition.ts";
-import { targets } from "../../nemesis/targets.ts";
+import { partitionShapes, targets } from "../../nemesis/targets.ts";
 import { listCheckers } from "../../src/catalogue.ts";
 import { headings, names, pages, read, root } from "./testing/pages.ts";
 import { checkerParts, meaningOf, sourceOf } from "./testing/parts/checkers.ts";

@@ -85,7 +85,9 @@ export function sectionOf(own: Section, linkTo: LinkTo): Html {
     notes.map((note) => html`<p>${inline(note, linkTo)}</p>`),
     figure,
   ];
-  return section(title.toLowerCase().replace(/\W+/g, "-"), title, content, { isOpen: !isFolded });
+  return section(title.toLowerCase().replace(/[^\p{L}\p{N}_]+/gu, "-"), title, content, {
+    isOpen: !isFolded,
+  });
 }
 
 /** A point in time to the minute, UTC. */

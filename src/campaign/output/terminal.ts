@@ -2,6 +2,7 @@
 import type { Scope } from "../../../core/scope.ts";
 import { MARKS } from "../../../reports/account/text.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
+import { widthOf } from "../../../reports/html/width.ts";
 import { briefLines, SCOPE_ROWS } from "../../../reports/scope/brief.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
 import { labelOf } from "../../findings/words.ts";
@@ -183,10 +184,10 @@ function tableLines({ columns = [], rows = [], isGrouped = false }: Section): Te
   const titles = columns.map((column) => titleOf(column).split(/ (.*)/));
   const heads = [0, 1].map((line) => titles.map((title) => title[line])).filter((head) => head.some(Boolean));
   const body = rows.map((row) => row.map(cut));
-  const widths = columns.map((_, i) => Math.max(...[...heads, ...body].map((row) => plain(row[i]).length)));
+  const widths = columns.map((_, i) => Math.max(...[...heads, ...body].map((row) => widthOf(plain(row[i])))));
   const line = (row: readonly Text[]): Text =>
     columns.map((column, i) => {
-      const gap = " ".repeat((widths[i] ?? 0) - plain(row[i]).length);
+      const gap = " ".repeat((widths[i] ?? 0) - widthOf(plain(row[i])));
       return isGrouped && i === 0 ? "" : ["  ", typeof column === "string" ? [row[i], gap] : [gap, row[i]]];
     });
   return [

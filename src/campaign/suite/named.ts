@@ -2,6 +2,7 @@
 import { UsageError } from "../../../core/usage-error.ts";
 import { builtins, type Registry, systemOf, workloadsFor } from "../../registry.ts";
 import { defaultPlace, withSystem } from "../../run/resolve.ts";
+import { layered } from "../../settings/spellings.ts";
 import { readNamed } from "../../store/settings-file.ts";
 import { builtinSuiteFor, builtinSuites } from "./builtin.ts";
 import { isolationSuite } from "./isolation.ts";
@@ -32,9 +33,11 @@ export function suiteOf(given: string | SuiteInput, choices: SuiteChoices, proje
     typeof given === "string" ? given : "suite",
   );
   const file = typeof given === "string" ? given : undefined;
+  const base = builtin === undefined ? withSystem(suite.base, system, project) : suite.base;
   return {
     ...suite,
-    base: { ...(builtin === undefined ? withSystem(suite.base, system, project) : suite.base), ...settings },
+    base:
+      Object.keys(settings).length === 0 ? base : (layered([base, settings], suite.name) as Suite["base"]),
     matrices: suite.matrices.map((matrix) => ({
       ...withScenariosRead(matrix, file),
       first: matrix.first + first,

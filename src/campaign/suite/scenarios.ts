@@ -1,7 +1,7 @@
 /** The scenarios of a suite's matrix. Their files are read once, so a stored suite has all that it runs. */
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { slashed } from "../../../cluster/files.ts";
-import { isObject } from "../../../core/history/json.ts";
+import { merged } from "../../../core/plan/layers.ts";
 import { PlanFields } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { layersOf, parseScenario, type Scenario, withLimits } from "../../scenarios/scenario.ts";
@@ -52,12 +52,4 @@ export function scenarioSettings(
     (isSame && (OF_SYSTEM.includes(field) || !Object.hasOwn(PlanFields.shape, field)));
   const plan = merged(Object.fromEntries(Object.entries(shared).filter(isInherited)), own);
   return withLimits(scenario, plan, complete);
-}
-
-function merged(below: Settings, above: Settings): Settings {
-  const entries = Object.entries(above).map(([field, value]) => {
-    const lower = below[field];
-    return [field, isObject(lower) && isObject(value) ? merged(lower, value) : value];
-  });
-  return { ...below, ...Object.fromEntries(entries) };
 }

@@ -11,11 +11,11 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { Plan, parsePlan } from "../../../systems/plan.ts";
 import type { Scenario } from "../../scenarios/scenario.ts";
 import { requireFewCells } from "../../settings/limits.ts";
+import { FolderName, Name } from "../../settings/names.ts";
 import type { Shard } from "../../settings/shard.ts";
 import { type Complete, planOf } from "../../settings/spellings.ts";
 import { scenarioSettings, scenariosOf } from "./scenarios.ts";
 
-const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is not a name; use letters, digits, dots and dashes");
 const settings = z.record(z.string(), z.json());
 
 /** How many nights of a suite are shown and compared. */
@@ -26,7 +26,7 @@ export const WATCHED = ["failover", "outage", "latency", "latency-p99"] as const
 export type Watched = (typeof WATCHED)[number];
 
 export const Matrix = z.strictObject({
-  name: name.describe("unique in the suite"),
+  name: Name.describe("unique in the suite"),
   base: settings.default({}).describe("plan settings that override those of the suite"),
   vary: z
     .record(z.string(), z.array(z.json()).min(1))
@@ -70,8 +70,8 @@ export const Matrix = z.strictObject({
 export type Matrix = z.infer<typeof Matrix>;
 
 export const Suite = z.strictObject({
-  name: name.describe(
-    "the suite's name, which also names its folder; letters, digits, dots, dashes and underscores",
+  name: FolderName.describe(
+    "the suite's name, which also names its folder; it may have spaces and letters of any language",
   ),
   base: settings.default({}).describe("plan settings that all tests share"),
   matrices: z.array(Matrix).min(1).describe("what to run"),
@@ -128,6 +128,13 @@ export function parseSuite(value: unknown, source: string): Suite {
   const twice = names.find((each, index) => names.indexOf(each) !== index);
   if (twice !== undefined) throw new UsageError(`${source}: two matrices are called ${twice}`);
   for (const matrix of suite.matrices) {
+    // The id of a cell is the name of its matrix, a colon, and what is special about the cell.
+    const hasSeveral = matrix.scenarios !== undefined || Object.keys(matrix.vary).length > 0;
+    const alike = hasSeveral && names.find((each) => each.startsWith(`${matrix.name}: `));
+    if (alike)
+      throw new UsageError(
+        `${source}: the matrix "${alike}" is named like a test of the matrix "${matrix.name}"; rename one of the two`,
+      );
     const [one, other] = (["hunt", "explore", "scenarios"] as const).filter((field) => matrix[field]);
     if (other !== undefined)
       throw new UsageError(`${source}: ${matrix.name} has both ${one} and ${other}; give each a matrix`);
@@ -186,7 +193,7 @@ export function cellsOf(
 }
 
 /** What is special about each cell of a matrix: its scenario, and the values of what varies. */
-function choicesIn(matrix: Matrix, suite: string) {
+export function choicesIn(matrix: Matrix, suite: string) {
   const scenarios =
     matrix.scenarios === undefined ? [undefined] : scenariosOf(matrix, `${suite}, ${matrix.name}`);
   return scenarios.flatMap((scenario) =>
@@ -221,7 +228,7 @@ export function isSimulated({ plan }: Cell): boolean {
 }
 
 /** A value that is listed twice would make two cells of one name, whose trials could not be distinguished. */
-function eachOnce(vary: Matrix["vary"]): Matrix["vary"] {
+export function eachOnce(vary: Matrix["vary"]): Matrix["vary"] {
   const once = <T>(values: readonly T[]): T[] => [
     ...new Map(values.map((value) => [JSON.stringify(value), value])).values(),
   ];

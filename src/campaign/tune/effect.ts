@@ -3,9 +3,9 @@
  * exercises gives the very same run for the same seed. Real runs always differ, and so prove neither.
  */
 import { createHash } from "node:crypto";
-import { isObject } from "../../../core/history/json.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { byPath } from "../../settings/spellings.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
 
@@ -54,12 +54,7 @@ export function seedsAlike(a: Runs, b: Runs): number {
 
 /** The values that a configuration or the study's base gives, by their whole paths. */
 export function valuesOf({ base, settings }: Study, setting: string): ReadonlyMap<string, Json> {
-  const flat = (path: string, value: Json): (readonly [string, Json])[] =>
-    isObject(value) && Object.keys(value).length > 0
-      ? Object.entries(value).flatMap(([name, inner]) => flat(`${path}.${name}`, inner))
-      : [[path, value]];
-  const layers = [base, settings[setting] ?? {}].flatMap((layer) => Object.entries(layer));
-  return new Map(layers.flatMap(([path, value]) => flat(path, value as Json)));
+  return new Map(Object.entries(byPath([base, settings[setting] ?? {}]) as Study["base"]));
 }
 
 /** The paths of the settings that do not have one value in all of these configurations. */

@@ -8,6 +8,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { isDeterministic } from "../../registry.ts";
 import { requireFewCells } from "../../settings/limits.ts";
+import { FolderName } from "../../settings/names.ts";
 import { type Complete, planOf } from "../../settings/spellings.ts";
 import { findMetric, isThroughput, metrics } from "./metrics.ts";
 import { type Network, networksOf, uniformRegions } from "./networks.ts";
@@ -25,10 +26,9 @@ const metric = z.string().refine((name) => findMetric(name) !== undefined, {
 const settings = z.record(z.string(), z.json());
 
 export const Study = z.strictObject({
-  name: z
-    .string()
-    .regex(/^[A-Za-z0-9][\w.-]*$/, "is not a valid name; use letters, digits, dots and dashes")
-    .describe("letters, digits, dots and dashes"),
+  name: FolderName.describe(
+    "the study's name, which also names its folder; it may have spaces and letters of any language",
+  ),
   question: z.string().min(1).describe("what the study should answer; the output repeats it"),
   base: settings.default({}).describe("plan settings that all runs share"),
   networks: z

@@ -2,6 +2,7 @@
 import pc from "picocolors";
 import { counted } from "../../../reports/html/format.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
+import { widthOf } from "../../../reports/html/width.ts";
 import type { CellsProgress, Progress } from "../../campaign/progress.ts";
 import type { CellEvent, CellsEvent } from "../../run/session.ts";
 import { shortHash } from "../../store/commit.ts";
@@ -30,10 +31,9 @@ export class SuiteLines {
 
   /** "suite cluster, commit 9dcfeee, 10 tests (…)". A user reads of a cell as a test. */
   heading({ name, commit, ids }: CellsEvent): string {
-    this.#nameWidth = ids.reduce(
-      (most, { length }) => Math.max(most, length > MOST_NAME_WIDTH ? 0 : length),
-      0,
-    );
+    this.#nameWidth = ids
+      .map(widthOf)
+      .reduce((most, width) => Math.max(most, width > MOST_NAME_WIDTH ? 0 : width), 0);
     const tested = commit ? [`commit ${shortHash(commit.hash)}${commit.isDirty ? " with changes" : ""}`] : [];
     const size = `${counted(ids.length, "test")} (a trial is one test with one seed)`;
     return printable([`suite ${name}`, ...tested, size].join(", "));
@@ -45,7 +45,7 @@ export class SuiteLines {
     const [name, said] = [printable(id), printable(abridged(text.split("\n", 1)[0] as string, MOST_TEXT))];
     const line = this.#row(label, name, said);
     const below = (): string[] => rowsOf([" ".repeat(LABEL_WIDTH + 5) + said], columns, Infinity);
-    const rows = line.length < columns ? [line] : [this.#row(label, name, "").trimEnd(), ...below()];
+    const rows = widthOf(line) < columns ? [line] : [this.#row(label, name, "").trimEnd(), ...below()];
     return rows.join("\n").replace(label, colour(label));
   }
 
@@ -65,7 +65,7 @@ export class SuiteLines {
   }
 
   #row(label: string, name: string, text: string): string {
-    return `  ${label.padEnd(LABEL_WIDTH)} ${name.padEnd(this.#nameWidth)}  ${text}`;
+    return `  ${label.padEnd(LABEL_WIDTH)} ${name.padEnd(this.#nameWidth + name.length - widthOf(name))}  ${text}`;
   }
 }
 

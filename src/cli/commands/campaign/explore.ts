@@ -61,7 +61,11 @@ export function exploreCommand(): Command {
     .action(async (flags: ExploreFlags) => {
       const { budget: _, keepGoing = false, ...planFlags } = flags;
       const limits = { budget: timeBudget(flags).budget, trials: rangeOf(command).seeds };
-      const settings = () => ({ input: planInput(planFlags, context()), ...limits, keepGoing });
+      const settings = () => ({
+        input: planInput(planFlags, { ...context(), isSearched: true }),
+        ...limits,
+        keepGoing,
+      });
       const session = sessionOf(campaignFlags(command, ["budget", "trials"]));
       const campaign = runCampaign(explorations, session, settings, limits);
       printJson(await finishing(campaign as Promise<ExploreOutcome>, finishExploration));

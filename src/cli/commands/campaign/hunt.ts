@@ -151,7 +151,7 @@ async function huntBlind(flags: HuntFlags): Promise<HuntOutcome | undefined> {
   const { budget: _, keepGoing = false, corpus, ...planFlags } = flags;
   const limits = { budget: timeBudget(flags).budget, trials: natural("--trials", flags.trials, 1) };
   const settings = (): HuntSettings => {
-    const { seed, ...input } = planInput(planFlags, context());
+    const { seed, ...input } = planInput(planFlags, { ...context(), isSearched: true });
     return { input, seed, ...limits, keepGoing, corpus };
   };
   return finishing(runCampaign(hunts, sessionOf(flags, showHunt), settings, limits), finishHunt);
@@ -172,7 +172,7 @@ async function huntAimed(bugs: readonly Planted[], command: Command): Promise<vo
   const { budget } = timeBudget(flags);
   const overrides = overridesOf(flags, bugs[0]?.system, context());
   const plans = bugs.filter(isAimed).map((bug) => huntingPlan({ ...bug, overrides }));
-  warnIfIdle(Object.keys(overrides), plans, context());
+  warnIfIdle(overrides, plans, context());
   const missed: string[] = [];
   const outcomes: object[] = [];
   let fails = false;

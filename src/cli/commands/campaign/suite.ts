@@ -2,18 +2,20 @@ import { relative } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import { slashed } from "../../../../cluster/files.ts";
+import { merged } from "../../../../core/plan/layers.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { builtinSuites } from "../../../campaign/suite/builtin.ts";
 import { runSuite } from "../../../campaign/suite/campaign.ts";
 import type { SuiteOutcome } from "../../../campaign/suite/conclusion.ts";
+import { idleInSuite } from "../../../campaign/suite/idle.ts";
 import { suiteOf } from "../../../campaign/suite/named.ts";
 import { summaryOfSuite } from "../../../campaign/suite/output.ts";
 import { overrideFlags } from "../../../campaign/suite/series.ts";
-import { parseSuite, type Suite } from "../../../campaign/suite/suite.ts";
+import { type Matrix, parseSuite, type Suite } from "../../../campaign/suite/suite.ts";
 import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
-import { suiteWith } from "../../../flags/overrides.ts";
+import { overridesOf, suiteWith } from "../../../flags/overrides.ts";
 import { assignment } from "../../../flags/plan.ts";
 import { findConfig } from "../../../project/load.ts";
 import { seconds } from "../../../settings/spellings.ts";
@@ -113,6 +115,9 @@ function chosenSuite(name: string, command: Command): Suite {
     flags,
     context(),
   );
+  const setIn = ({ base }: Matrix): Suite["base"] =>
+    overridesOf({ set: flags.set }, base.system ?? suite.base.system, context());
+  for (const warning of idleInSuite(suite, project(), setIn)) warn(warning);
   const elsewhere = suite.matrices.filter(({ base, vary }) => (vary.place ?? base.place ?? place) !== place);
   if (flags.place !== undefined && elsewhere.length > 0)
     warn(
@@ -135,7 +140,9 @@ function overridesIn(flags: SuiteFlags): readonly string[] {
     config: configFile === findConfig(".") ? undefined : configFile,
     system: systemFile === undefined ? flags.system : slashed(relative(".", systemFile)),
     place: placeOf(flags) ?? ((flags.hosts ?? flags.hostsFile) && "ssh"),
-    settings: Object.fromEntries((flags.set ?? []).map((text) => assignment(text, undefined))),
+    settings: (flags.set ?? [])
+      .map((text) => Object.fromEntries([assignment(text, undefined)]))
+      .reduce(merged, {}),
   });
 }
 

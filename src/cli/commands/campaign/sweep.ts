@@ -81,7 +81,10 @@ export function sweepCommand(): Command {
       const choices = { ...rangeOf(command), budget, guided, pairs, keepGoing, requireSites };
       const settings = () =>
         sweepSettings(
-          planInput({ ...planFlags, ...(!budget && steps && { budget: steps }) }, context()),
+          planInput(
+            { ...planFlags, ...(!budget && steps && { budget: steps }) },
+            { ...context(), isSearched: flags.swarm !== false },
+          ),
           choices,
           project(),
         );

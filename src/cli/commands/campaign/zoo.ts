@@ -81,9 +81,8 @@ export function zooCommand(): Command {
       const settings = (): ReturnType<typeof zooSettings> => {
         const chosen = zooSettings({ system, bugs, blind, ...numbers }, project());
         const overrides = overridesOf(flags, chosen.system, context());
-        const paths = Object.keys(overrides);
-        warnIfIdle(paths, [blindPlan({ ...chosen, name: "", overrides })], context());
-        return paths.length === 0 ? chosen : { ...chosen, overrides };
+        warnIfIdle(overrides, [blindPlan({ ...chosen, name: "", overrides })], context());
+        return Object.keys(overrides).length === 0 ? chosen : { ...chosen, overrides };
       };
       finishZoo(await runCampaign(zoos, session, settings));
     });

@@ -15,10 +15,10 @@ import type { Presence } from "../../../findings/presence.ts";
 import type { Question } from "../../../findings/question.ts";
 import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
-import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
+import { overridesOf } from "../../../flags/overrides.ts";
 import { isFile } from "../../../project/load.ts";
 import { isDeterministic, lookUp } from "../../../registry.ts";
-import { overriddenFields } from "../../../run/idle-fields.ts";
+import { idleSettings, layerOfSet } from "../../../run/idle-settings.ts";
 import { setFlags } from "../../../run/repeat-line.ts";
 import { placeIn, requireRunnable } from "../../../run/resolve.ts";
 import { runInMemory, type StoredRun } from "../../../run/stored-run.ts";
@@ -34,6 +34,7 @@ import {
   type Scenario,
   varied,
 } from "../../../scenarios/scenario.ts";
+import { statedIn } from "../../../scenarios/stated.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
 import { readScenarioFile, scenarioFiles } from "../../../store/scenario-files.ts";
 import { execute } from "../../execute.ts";
@@ -246,17 +247,11 @@ function prepared(scenario: Scenario, command: Command) {
     const isChanged = !isDeepStrictEqual(plan, withOverrides(own, hostSettings(flags)));
     return { form, plan: { ...plan, place: placeIn(plan, project()) }, isChanged };
   });
-  warnIfIdle(
-    Object.keys(overrides),
-    plans.map(({ plan }) => plan),
-    context(),
-  );
-  // Other timings keep the limit.
-  const stated = Object.keys(scenario.isDemonstration ? {} : scenario.settings).filter(
-    (field) => field !== "maxFaultDuration" || !scenario.varyTimings,
-  );
-  for (const sentence of overriddenFields(stated, plans[0]?.plan ?? {}))
-    context().warn(`${printable(scenario.name)}: ${sentence}`);
+  const stated = plans.map(({ form, plan }) => ({
+    plan,
+    layers: [statedIn(scenario, form), layerOfSet(overrides)],
+  }));
+  for (const warning of idleSettings(stated, project())) context().warn(warning);
   const changes = plans.some(({ isChanged }) => isChanged) ? setFlags(overrides) : [];
   return { scenario, plans, changes: printable(changes.join(" ")) };
 }

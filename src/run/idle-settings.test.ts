@@ -1,0 +1,46 @@
+import { expect, it } from "vitest";
+import type { PlanInput } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import { builtins } from "../registry.ts";
+import { idleSettings, layerIn } from "./idle-settings.ts";
+
+const idle = (plan: PlanInput, isSearched = false): string[] =>
+  idleSettings([{ plan, layers: [layerIn("f", plan)], isSearched }], builtins);
+
+it.each<[PlanInput, RegExp]>([
+  [{ faults: [], faultInterval: 2 }, /^f: faultInterval has no effect: there are no faults/],
+  [{ faults: ["kill"], target: "halves" }, /halves does not apply to kill/],
+  [{ faults: ["partition", "compact"], target: "one" }, /no effect on compact,/],
+  [{ script: [], rate: 5 }, /^f: rate .* script/],
+  [{ etcd: { electionMs: 500 } }, /^f: etcd.electionMs .* the system is raftkv/],
+  [{ docker: { baseImage: "node" } }, /the backend is simulated/],
+  [{ place: "processes", simulatedClock: { readMs: 1 } }, /the backend is processes/],
+  [{ retry: { backoff: 2 } }, /retry.after is not set/],
+])("warns of %j", (plan, warning) => {
+  expect(idle(plan)).toEqual([expect.stringMatching(warning)]);
+});
+
+it.each<PlanInput>([
+  { faults: ["kill", "partition"], target: "halves" },
+  { faults: ["kill", "partition"], target: "one" },
+  { faults: ["kill", "transfer"], target: "leaders" },
+  { faults: ["clock"], target: "n2" },
+])("does not warn of %j", (plan) => {
+  const groups = { raftkv: { tickMs: 50 }, network: { loss: 0.1 }, workloadOptions: { keys: 1 } };
+  expect(idle({ ...plan, ...groups, faultInterval: 2, rate: 5 })).toEqual([]);
+});
+
+it("does not warn of the fields of a complete plan, or of those that a search may use", () => {
+  expect(idle(parsePlan({ faults: [] }))).toEqual([]);
+  expect(idle({ outageWait: 3 })).toHaveLength(1);
+  expect(idle({ outageWait: 3 }, true)).toEqual([]);
+});
+
+it("names the fields of a plan that its script overrides", () => {
+  const stated = { nodes: 3, duration: 9, rate: 5, target: "n1", faults: ["kill", "pause"] };
+  const fields = (script: PlanInput["script"]) =>
+    idle({ ...stated, script }).map((each) => each.split(/\W+/)[1]);
+  expect(fields([{ fault: "kill", target: "n2" }])).toEqual(["duration", "rate", "target", "faults"]);
+  expect(fields([{ load: true }, { fault: "kill" }, { fault: "pause" }])).toEqual(["duration"]);
+  expect(fields(undefined)).toEqual([]);
+});

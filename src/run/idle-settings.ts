@@ -1,0 +1,198 @@
+/** Finds the settings that have no effect, whether a flag, a file or a function's argument gives them. */
+import { servicesOf } from "../../cluster/services/services.ts";
+import { kindOf } from "../../cluster/simulator/programs/launch.ts";
+import { type Settings, settingAt } from "../../core/plan/layers.ts";
+import { providedBy } from "../../core/plan/services.ts";
+import { PlanFields, type PlanInput } from "../../core/plan.ts";
+import { playedFaults } from "../../core/script/play.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { isCut } from "../../nemesis/targets.ts";
+import { faultsFor, isDeterministic, type Registry } from "../registry.ts";
+import { byPath } from "../settings/spellings.ts";
+import { usesTarget, whyOverridden } from "./idle-fields.ts";
+import { type Frame, frameOf } from "./resolve.ts";
+
+/** Settings that a user has written in one place. */
+export interface Layer {
+  readonly settings: Settings;
+  /** How a warning names the setting at a path, such as "--set network.loss". */
+  name(path: string): string;
+}
+
+/** A plan with the layers that it was made from, the last on top. */
+export interface LayeredPlan {
+  readonly plan: PlanInput;
+  readonly layers: readonly Layer[];
+  /** Set if a search, such as a hunt, chooses the settings that the plan leaves open. */
+  readonly isSearched?: boolean | undefined;
+}
+
+/** The fields that every complete plan has. */
+const FILLED_IN: readonly string[] = Object.keys(PlanFields.parse({ system: "" }));
+
+/** A complete plan, such as a copy of a stored plan, has fields that nobody has chosen. It gets no warnings. */
+export function layerIn(source: string, settings: Settings): Layer {
+  const isComplete = FILLED_IN.every((field) => field in settings);
+  return { settings: isComplete ? {} : settings, name: (path) => `${source}: ${path}` };
+}
+
+export function layerOfSet(settings: Settings): Layer {
+  return { settings, name: (path) => `--set ${path}` };
+}
+
+/**
+ * A warning for each setting that is idle in every plan that it reaches. A setting that several plans share may be meant
+ * for only one of them. A setting does not reach a plan in which a higher layer overrides it.
+ */
+export function idleSettings(plans: readonly LayeredPlan[], registry: Registry): string[] {
+  /** For each setting and value, its warning, or undefined once it has had its effect on some plan. */
+  const warnings = new Map<string, string | undefined>();
+  for (const { plan, layers, isSearched } of plans) {
+    let subject: Subject | undefined;
+    const stated = layers.flatMap(({ settings, name }) =>
+      Object.entries(byPath([settings])).map(
+        ([path, value]) => [path, { value, label: name(path) }] as const,
+      ),
+    );
+    for (const [path, { value, label }] of new Map(stated)) {
+      const key = JSON.stringify([label, value]);
+      if (path === "system") continue;
+      if (warnings.has(key) && warnings.get(key) === undefined) continue;
+      try {
+        subject ??= subjectOf(plan, isSearched === true, registry);
+        const complaint = complaintOf(path, subject);
+        warnings.set(key, complaint && (warnings.get(key) ?? label + complaint));
+      } catch (error) {
+        // Such a plan is refused or skipped later, with a message of its own.
+        if (!(error instanceof UsageError)) throw error;
+        warnings.set(key, undefined);
+      }
+    }
+  }
+  return [...new Set(warnings.values())].flatMap((warning) => warning ?? []);
+}
+
+interface Subject extends Frame {
+  readonly isSearched: boolean;
+  /** Undefined if the faults are yet to be drawn. */
+  readonly faults: readonly string[] | undefined;
+}
+
+function subjectOf(asked: PlanInput, isSearched: boolean, registry: Registry): Subject {
+  const frame = frameOf(asked, registry);
+  const isOpen = (isSearched || frame.plan.swarm) && (asked.faults ?? playedFaults(asked)) === undefined;
+  return { ...frame, isSearched, faults: isOpen ? undefined : frame.plan.faults };
+}
+
+/** The words that follow the name of the setting in its warning. */
+function complaintOf(path: string, subject: Subject): string | undefined {
+  const why = whyIdle(path, subject);
+  if (why !== undefined) return ` has no effect: ${why}`;
+  if (path === "target") return complaintOfTarget(subject);
+  const { plan } = subject;
+  const started = path === "faults" && plan.script !== undefined && playedFaults(plan);
+  const unused = plan.faults.filter((fault) => started && !started.includes(fault));
+  return unused.length > 0 ? `: the script never starts ${unused.join(", ")}` : undefined;
+}
+
+function whyIdle(path: string, subject: Subject): string | undefined {
+  const { plan, input, isSearched } = subject;
+  const [field = ""] = path.split(".");
+  if (!(field in PlanFields.shape) && field !== plan.system) return `the system is ${plan.system}`;
+  // A search writes scripts of its own.
+  const overridden = isSearched && plan.script === undefined ? undefined : whyOverridden(field, plan);
+  const why = overridden ?? (RULES.get(path) ?? RULES.get(field))?.(subject);
+  if (why) return why;
+  if (settingAt(input, path) !== undefined) return undefined;
+  // The plan has left the setting out.
+  if (field === "workloadOptions") return `workload ${plan.workload} does not inherit that option`;
+  return (field === "network" && unlessSimulated(subject)) || undefined;
+}
+
+/** Says why a setting has no effect, if that is so. */
+type Rule = (subject: Subject) => string | false | undefined;
+
+const unlessSimulated: Rule = ({ plan }) => !isDeterministic(plan) && `the backend is ${plan.place}`;
+const unlessFaults: Rule = ({ faults }) => faults?.length === 0 && "there are no faults";
+const unlessPaced: Rule = ({ plan }) =>
+  plan.rate === 0 && "the rate is 0, so no request has a time at which it is due";
+const unlessPrograms: Rule = (subject) =>
+  unlessSimulated(subject) ||
+  (subject.system.places === undefined &&
+    servicesOf(subject.system, subject.plan).every((service) => kindOf(service) === "native") &&
+    `the nodes of ${subject.plan.system} are written for the simulator, and are no programs`);
+
+/** The faults that start at random times; undefined if they are yet to be drawn. */
+function randomFaults({
+  faults,
+  plan: { faultSchedule = [], script },
+}: Subject): readonly string[] | undefined {
+  return faults?.filter((name) => script === undefined && faultSchedule.every(({ fault }) => fault !== name));
+}
+
+/** The entries of the plan's schedule, if no other fault starts. */
+function onlySchedule(subject: Subject): PlanInput["faultSchedule"] {
+  const { script, faultSchedule } = subject.plan;
+  return script === undefined && randomFaults(subject)?.length === 0 ? faultSchedule : undefined;
+}
+
+/** By the path of a setting, or by its group. */
+const RULES: ReadonlyMap<string, Rule> = new Map(
+  Object.entries<Rule>({
+    faultInterval: (subject) =>
+      unlessFaults(subject) || (onlySchedule(subject) && "faultSchedule says when all faults start"),
+    faultDuration: (subject) =>
+      unlessFaults(subject) ||
+      (onlySchedule(subject)?.every(({ duration }) => duration !== undefined) &&
+        "faultSchedule says how long each fault lasts"),
+    maxFaultDuration: unlessFaults,
+    target: (subject) =>
+      unlessFaults(subject) ||
+      (onlySchedule(subject)?.every(({ target, value }) => (target ?? value) !== undefined) &&
+        "faultSchedule names the target of each fault"),
+    upgrade: ({ faults }) => faults?.includes("upgrade") === false && "upgrade is not among the faults",
+    arrivalProcess: unlessPaced,
+    burstSize: unlessPaced,
+    "retry.backoff": ({ plan }) => plan.retry.after === undefined && "retry.after is not set",
+    docker: ({ plan }) => plan.place !== "docker" && `the backend is ${plan.place}`,
+    ssh: ({ plan }) => plan.place !== "ssh" && `the backend is ${plan.place}`,
+    simulatedClock: unlessSimulated,
+    beginsAtSnapshot: unlessSimulated,
+    linuxPrograms: unlessSimulated,
+    modules: unlessPrograms,
+    addons: unlessPrograms,
+    "network.split": unlessPrograms,
+    "simulatedClock.readMs": unlessPrograms,
+    setupSnapshot: () => "it is only accepted so that old plans still load",
+  }),
+);
+
+/** These faults take no target, but the node that they disturb is a leader. */
+const ON_LEADERS: readonly string[] = ["transfer", "depose", "leader-hunt", "commit-hunt"];
+
+/** Names the faults that would take their target from the plan, and that ignore it. */
+function complaintOfTarget(subject: Subject): string | undefined {
+  const { plan, system, registry } = subject;
+  const { target = "", scriptSteps, faultSchedule = [] } = plan;
+  const unaimed = (scriptSteps ?? faultSchedule).filter((step) => (step.target ?? step.value) === undefined);
+  const names = [...(randomFaults(subject) ?? []), ...unaimed.map(({ fault }) => fault)];
+  const services = servicesOf(system, plan);
+  const isService = plan.services !== undefined && services.some(({ name }) => name === target);
+  const faults = faultsFor(system, registry).filter(({ name }) => names.includes(name));
+  const ignoring = faults
+    .filter(({ needs }) => !(isService && providedBy(services, needs).length > 0))
+    .filter((fault) => !usesTarget(fault, services, plan))
+    .map(({ name }) => name);
+  const see = "(see docs/reference/faults.md)";
+  if (faults.length > 0 && ignoring.length === faults.length)
+    return ` has no effect: ${target} does not apply to ${ignoring.join(", ")} ${see}`;
+  // The shape of a partition is only meant for partitions.
+  const unrestricted = ignoring.filter((name) =>
+    isCut(target)
+      ? name === "one-way" || name === "outrun"
+      : target !== "all" && !(target.endsWith("leaders") && ON_LEADERS.includes(name)),
+  );
+  return unrestricted.length > 0
+    ? ` has no effect on ${unrestricted.join(", ")}, which ${target} does not restrict ${see}`
+    : undefined;
+}
