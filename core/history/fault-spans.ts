@@ -1,6 +1,6 @@
 /**
  * Reads from the nemesis's operations in a history which faults were injected, and on which nodes. The times are the
- * bounds that the history proves, for checkers. What is shown or measured has those of `reports/explain/in-force.ts`.
+ * bounds that the history proves, for checkers. What is shown or measured has those of `core/timeline/in-force.ts`.
  */
 import { endsSpan, faultCall, spanKey } from "./fault-call.ts";
 import type { History } from "./history.ts";

@@ -4,7 +4,7 @@ import { tookEffect } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { changesByEvidence, clockChanges, DRIFT_READINGS, readingsOf } from "../explain/clocks.ts";
+import { changesByEvidence, clockChanges, DRIFT_READINGS, readingsOf } from "../../core/timeline/clocks.ts";
 import type { Scene } from "../explain/scene.ts";
 import { lasting } from "../html/format.ts";
 import type { Axis, Point } from "./plot.ts";

@@ -3,7 +3,7 @@
 import { groupBy } from "../../core/history/group.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { Reading } from "../explain/clocks.ts";
+import type { Reading } from "../../core/timeline/clocks.ts";
 
 export type Outcome = Operation["type"];
 export const OUTCOMES: readonly Outcome[] = ["ok", "fail", "info"];

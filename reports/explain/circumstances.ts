@@ -6,12 +6,12 @@
 import { tookEffect } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
+import { isCausedBy } from "../../core/timeline/fault-outages.ts";
+import { CAUSES, type Outage, returnOf } from "../../core/timeline/node-outages.ts";
 import { at, counted, listed, where } from "../html/format.ts";
 import { faultLabel } from "./fault-effects.ts";
-import { isCausedBy } from "./fault-outages.ts";
 import type { Incident, Recording } from "./incident.ts";
 import { type Leadership, leaderLabel, type Overlap, overlapsOf } from "./leadership.ts";
-import { CAUSES, type Outage, returnOf } from "./outages.ts";
 import { type NodeEvent, RANK, type Row } from "./row.ts";
 import { concernedIn, MOST_DRAWN, type Suspects } from "./suspects.ts";
 import { clipped } from "./values.ts";

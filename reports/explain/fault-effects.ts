@@ -4,9 +4,9 @@ import { type FaultSpan, type Fields, fields, strings } from "../../core/history
 import type { NodeId } from "../../core/history/op.ts";
 import { AT_CALL } from "../../core/plan/case.ts";
 import { STALL } from "../../core/runtime/stalls.ts";
+import { isCausedBy } from "../../core/timeline/fault-outages.ts";
+import type { Outage } from "../../core/timeline/node-outages.ts";
 import { lasting } from "../html/format.ts";
-import { isCausedBy } from "./fault-outages.ts";
-import type { Outage } from "./outages.ts";
 import type { Scene } from "./scene.ts";
 import { literal } from "./values.ts";
 

@@ -2,8 +2,8 @@
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
+import { type Outage, outagesOf, type Traced } from "../../core/timeline/node-outages.ts";
 import { termOf } from "../../protocols/wire/gist.ts";
-import { type Outage, outagesOf, type Traced } from "./outages.ts";
 
 /** One node leading one term. `term` is 0 in a system without terms. */
 export interface Leadership {

@@ -2,8 +2,8 @@
 import type { FileOperation } from "../../core/cluster/call-site.ts";
 import { tookEffect } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { CAUSES, returnOf } from "../../core/timeline/node-outages.ts";
 import { faultLabel } from "./fault-effects.ts";
-import { CAUSES, returnOf } from "./outages.ts";
 import { RANK, type Row } from "./row.ts";
 import type { Scene } from "./scene.ts";
 

@@ -2,8 +2,8 @@
 import type { FileOperation } from "../../core/cluster/call-site.ts";
 import { type FaultSpan, type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { Traced } from "../../core/timeline/node-outages.ts";
 import { counted, listed, where } from "../html/format.ts";
-import type { Traced } from "./outages.ts";
 import { literal } from "./values.ts";
 
 export interface DataLoss {

@@ -3,9 +3,9 @@
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { faultsInForce } from "./in-force.ts";
+import { faultsInForce } from "../../core/timeline/in-force.ts";
+import { type Outage, outagesOf, type Traced } from "../../core/timeline/node-outages.ts";
 import { endedByLaterTerm, type Leadership, leadersOf } from "./leadership.ts";
-import { type Outage, outagesOf, type Traced } from "./outages.ts";
 import { type DataLoss, dataLosses } from "./power-loss.ts";
 import { successionOf } from "./succession.ts";
 

@@ -6,8 +6,8 @@ import type { ClusterEvent } from "../../core/cluster.ts";
 import { type FaultSpan, FOUND_LEADING } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { Outage, Traced } from "../../core/timeline/node-outages.ts";
 import { endedByOutage, type Leadership } from "./leadership.ts";
-import type { Outage, Traced } from "./outages.ts";
 
 type Sign = "elected" | "found" | "stepped down";
 

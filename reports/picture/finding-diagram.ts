@@ -2,8 +2,8 @@
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
+import { isCausedBy } from "../../core/timeline/fault-outages.ts";
 import { faultLabel } from "../explain/fault-effects.ts";
-import { isCausedBy } from "../explain/fault-outages.ts";
 import { leaderLabel } from "../explain/leadership.ts";
 import {
   type Edge,

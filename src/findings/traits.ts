@@ -3,8 +3,8 @@
 import { z } from "zod";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { type Outage, outagesOf } from "../../core/timeline/node-outages.ts";
 import { faults as builtinFaults } from "../../nemesis/index.ts";
-import { type Outage, outagesOf } from "../../reports/explain/outages.ts";
 import { lastStageFault } from "../search/shrink/ending.ts";
 
 /** Each list is sorted. */

@@ -5,13 +5,13 @@
 
 import { type FaultSpan, fields, strings, tookEffect } from "../../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { isCausedBy } from "../../../core/timeline/fault-outages.ts";
+import type { Outage } from "../../../core/timeline/node-outages.ts";
 import { fileEventOf, SNAPSHOT_FILE, TRUNCATED_FILE } from "../../../protocols/raft/file-events.ts";
 import { at, listed } from "../../html/format.ts";
 import { faultLabel } from "../fault-effects.ts";
-import { isCausedBy } from "../fault-outages.ts";
 import { factsOf, type Incident, type Recording } from "../incident.ts";
 import { turnsIn } from "../last-stage.ts";
-import type { Outage } from "../outages.ts";
 import { shortPath } from "../power-loss.ts";
 import { awayIn, failedMajorityOf } from "./stuck.ts";
 

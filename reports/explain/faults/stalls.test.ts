@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { spanOf } from "../../../core/history/fault-spans.ts";
-import { describeStalls, whileHeld } from "./stalls.ts";
+import { whileHeld } from "../../../core/timeline/holds.ts";
+import { describeStalls } from "./stalls.ts";
 
 const PLACE = { call: "fsync", in: "main.save" };
 const TRACE: ClusterEvent[] = [

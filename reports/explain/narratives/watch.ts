@@ -5,7 +5,7 @@ import { type FaultSpan, fields, tookEffect } from "../../../core/history/fault-
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import { isCausedBy } from "../fault-outages.ts";
+import { isCausedBy } from "../../../core/timeline/fault-outages.ts";
 import type { Recording } from "../incident.ts";
 import type { Row } from "../row.ts";
 import type { Scene } from "../scene.ts";

@@ -8,7 +8,7 @@ import type { Json, Nanos } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Interval } from "../../../core/statistics.ts";
-import { faultsInForce } from "../../../reports/explain/in-force.ts";
+import { faultsInForce } from "../../../core/timeline/in-force.ts";
 import { SUSPECT, TRUST } from "../../../systems/patterns/failure-detector.ts";
 import { byLatency, initialLatency, quantile, type Request, requestsOf, shareOf } from "./load/requests.ts";
 

@@ -1,7 +1,7 @@
 /** When each node was down or paused, from the trace of any backend. */
-import type { ClusterEvent } from "../../core/cluster.ts";
-import type { Nanos, NodeId } from "../../core/history/op.ts";
-import type { NodeEnd } from "../../core/result.ts";
+import type { ClusterEvent } from "../cluster.ts";
+import type { Nanos, NodeId } from "../history/op.ts";
+import type { NodeEnd } from "../result.ts";
 
 export interface Traced {
   readonly trace: readonly ClusterEvent[];

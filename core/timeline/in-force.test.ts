@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { parseHistory } from "../../core/history/notation.ts";
-import { event } from "../testdata/trace.ts";
+import { event } from "../../reports/testdata/trace.ts";
+import { parseHistory } from "../history/notation.ts";
 import { faultsInForce } from "./in-force.ts";
 
 /** A fault whose start takes from 1 s to 2 s, and whose heal from 5 s to 6 s. */

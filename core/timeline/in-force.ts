@@ -7,7 +7,7 @@
  * Where it has none, the bounds stay.
  */
 
-import type { ClusterEvent } from "../../core/cluster.ts";
+import type { ClusterEvent } from "../cluster.ts";
 import {
   type CoreIsolation,
   coreIsolationOf,
@@ -16,15 +16,15 @@ import {
   fields,
   LINKS_BROKEN,
   LINKS_HEALED,
-} from "../../core/history/fault-spans.ts";
-import type { History } from "../../core/history/history.ts";
-import type { Nanos } from "../../core/history/op.ts";
-import { AT_CALL } from "../../core/plan/case.ts";
-import { STALL } from "../../core/runtime/stalls.ts";
+} from "../history/fault-spans.ts";
+import type { History } from "../history/history.ts";
+import type { Nanos } from "../history/op.ts";
+import { AT_CALL } from "../plan/case.ts";
+import { STALL } from "../runtime/stalls.ts";
 import { type ClockChange, clockChanges, isReset } from "./clocks.ts";
 import { isCausedBy, narrowed } from "./fault-outages.ts";
-import { whileHeld } from "./faults/stalls.ts";
-import { type Outage, outagesOf, type Traced } from "./outages.ts";
+import { whileHeld } from "./holds.ts";
+import { type Outage, outagesOf, type Traced } from "./node-outages.ts";
 
 /** These take effect with their signal: a node may turn clients away long before it has shut down. */
 const GRACEFUL: ReadonlySet<string> = new Set(["stop", "upgrade"]);

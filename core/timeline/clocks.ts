@@ -1,8 +1,8 @@
 /** How far each node's wall clock was from true time, whichever fault moved it. */
-import type { ClusterEvent } from "../../core/cluster.ts";
-import { type FaultSpan, fields } from "../../core/history/fault-spans.ts";
-import { CLOCK_RESET, CLOCK_SET } from "../../core/history/node-state.ts";
-import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import type { ClusterEvent } from "../cluster.ts";
+import { type FaultSpan, fields } from "../history/fault-spans.ts";
+import { CLOCK_RESET, CLOCK_SET } from "../history/node-state.ts";
+import type { Json, Nanos, NodeId } from "../history/op.ts";
 
 /** What it leaves undefined stays as it was. */
 export interface ClockChange {

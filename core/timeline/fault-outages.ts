@@ -1,8 +1,8 @@
 /** Which fault made which node go down or pause. */
-import { LOG_LINE } from "../../core/cluster/activity.ts";
-import { type FaultSpan, fields, strings } from "../../core/history/fault-spans.ts";
-import type { Nanos, NodeId } from "../../core/history/op.ts";
-import type { Outage } from "./outages.ts";
+import { LOG_LINE } from "../cluster/activity.ts";
+import { type FaultSpan, fields, strings } from "../history/fault-spans.ts";
+import type { Nanos, NodeId } from "../history/op.ts";
+import type { Outage } from "./node-outages.ts";
 
 /** Whether a node went down or was paused at `time` by this fault: when it began, or at a moment that it aimed at. */
 export function isCausedBy(span: FaultSpan, node: NodeId, time: Nanos): boolean {
