@@ -1,6 +1,6 @@
 /**
  * A run is a list of stages, which the runner plays in order on one cluster. The folder `stages` has a file for each,
- * and src/run/stages.ts chooses the list. (The type `Stage` of core/place.ts is something else: a booted cluster.)
+ * and stage-lists.ts has the lists. (The type `Stage` of core/place.ts is something else: a booted cluster.)
  */
 import type { History } from "../history/history.ts";
 import type { Nanos } from "../history/op.ts";

@@ -22,6 +22,7 @@ import { nodeNames } from "../../core/plan/services.ts";
 import { concludes, type Plan } from "../../core/plan.ts";
 import { whyOneRound } from "../../core/runner/load.ts";
 import type { Test } from "../../core/runner/run.ts";
+import { stagesOf } from "../../core/runner/stage-lists.ts";
 import { allowingFollowers } from "../../core/runner/store/readiness.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -59,7 +60,6 @@ import { remarksOn } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
 import { isServingAgain } from "./serving-again.ts";
-import { stagesOf } from "./stages.ts";
 import { scopeOfStore, storeOf } from "./stores.ts";
 
 /** The checkers that every run gets, whatever its workload. */

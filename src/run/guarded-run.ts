@@ -1,6 +1,7 @@
 /** `run` of the public API: a test that was put together by hand gets the guards and checkers of the command line. */
 import { suggestion } from "../../core/plan.ts";
 import { type Run, run as runAsGiven, type Sink, type Test } from "../../core/runner/run.ts";
+import { stagesOf } from "../../core/runner/stage-lists.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { builtins, lookUp } from "../registry.ts";
@@ -8,7 +9,6 @@ import { warnIfStale } from "../store/stale-build.ts";
 import { checkersFor } from "./assemble.ts";
 import { FaultTable } from "./fault-table.ts";
 import { requireFaults } from "./guards.ts";
-import { stagesOf } from "./stages.ts";
 
 /**
  * Runs a {@link Test} without storing it. It adds the checkers that every run has, and the built-in faults that the

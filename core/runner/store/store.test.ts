@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { History } from "../../history/history.ts";
 import { type Call, type Json, NEMESIS, type Op } from "../../history/op.ts";
+import { storeMinority } from "../stages/store-minority.ts";
 import { Store } from "./store.ts";
 
 type Served = readonly [f: string, key: string, output: Json];
@@ -64,5 +65,13 @@ it.each([
   const setting = { nodes, cluster: { nodes, can: { links: {} } }, leaders: { record() {} } };
   const store = new Store(test as never, traits as never, setting as never);
   store.record({ process: NEMESIS, type: "invoke", f: "start-kill", index: 0, time: 0 } as Op, false);
-  expect(store.omissions(new History([])).notTried.map(({ why }) => why)).toEqual(reasons);
+  const stage = storeMinority({
+    ...setting,
+    test,
+    store,
+    recording: { nodes },
+    healer: {},
+    minority: {},
+  } as never);
+  expect(stage.omissions?.(new History([]))?.notTried?.map(({ why }) => why)).toEqual(reasons);
 });
