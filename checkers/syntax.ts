@@ -7,6 +7,21 @@ export function programOf(code: string, options: Partial<Options>): Program | un
   return unlessThrown(() => parse(code, { ecmaVersion: "latest", ...options }));
 }
 
+/** The syntax of a function or a method. A bound or native function has none. */
+export function syntaxOf(code: object): (AnyNode & FunctionNode) | undefined {
+  // The function is cut off from the module and the class around it.
+  const options = {
+    allowImportExportEverywhere: true,
+    allowSuperOutsideMethod: true,
+    checkPrivateFields: false,
+  };
+  const program =
+    programOf(`(${code})`, options) ??
+    programOf(`({${code}})`, options) ??
+    programOf(`(class {${code}})`, options);
+  return program && nodesIn(program, false).find(isFunction);
+}
+
 /** This runs for millions of nodes, so it makes no arrays. */
 export function eachChild(node: AnyNode, visit: (child: AnyNode, field: string) => void): void {
   for (const field in node) {

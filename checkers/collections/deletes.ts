@@ -3,6 +3,17 @@ import { groupBy } from "../../core/history/group.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Signature } from "../../core/history/op.ts";
 import { type Findings, who } from "../findings.ts";
+import { type Bit, type BitWrite, linearizableBit, regularBit } from "./bit.ts";
+
+type Read = Operation & { readonly output: readonly number[] };
+type Level = "linearizable" | "regular" | "eventual";
+
+const BITS: { readonly [level in Level]: (writes: readonly BitWrite[]) => Bit } = {
+  linearizable: linearizableBit,
+  regular: (writes) => regularBit(writes, () => true),
+  // A node that has not heard of an add rightly deletes nothing. So a write is sure to replace only those of its node.
+  eventual: (writes) => regularBit(writes, (later, earlier) => later.node === earlier.node),
+};
 
 function effective<S extends Signature>(history: History<S>, f: string): Operation[] {
   return (history as unknown as History).byFunction(f).filter(({ type }) => type !== "fail");
@@ -18,39 +29,63 @@ export function firstDeletes<S extends Signature>(history: History<S>): Map<numb
 }
 
 /**
- * A read must lack an element whose delete was acknowledged before the read began, if every add of the element had been
- * acknowledged before the delete began.
- *
- * If reads are not fresh, the node that deletes may not have heard of the add, and then rightly deletes nothing. So a
- * delete counts there only if its node had acknowledged the add itself.
+ * Checks each deleted element as a register of one bit, which its adds set and its deletes clear. What goes wrong before
+ * an element's first delete, or without any add, is left to set.ts.
  */
 export function checkDeleted<S extends Signature>(
   history: History<S>,
-  reads: readonly (Operation & { readonly output: readonly number[] })[],
-  isFresh: boolean,
+  reads: readonly Read[],
+  level: Level,
   findings: Findings,
 ): void {
-  const deletes = effective(history, "delete").filter(({ type }) => type === "ok");
-  if (deletes.length === 0) return;
+  const deletes = groupBy(effective(history, "delete"), ({ input }) => input as number);
+  if (deletes.size === 0) return;
   const adds = groupBy(effective(history, "add"), ({ input }) => input);
-  const follows = (deletion: Operation, add: Operation): boolean =>
-    add.type === "ok" && add.completeIndex < deletion.invokeIndex && (isFresh || add.node === deletion.node);
-  const binding = groupBy(
-    deletes.filter((each) => adds.get(each.input)?.every((add) => follows(each, add))),
-    ({ input }) => input,
-  );
-  for (const read of reads)
-    for (const element of read.output) {
-      const deletion = binding.get(element)?.find(({ completeIndex }) => completeIndex < read.invokeIndex);
-      if (deletion === undefined) continue;
-      binding.delete(element);
-      findings.add(
-        "deleted element",
-        "set: a deleted element stays deleted",
-        [deletion.completeIndex, read.invokeIndex, read.completeIndex],
-        () =>
-          `Element ${element} was deleted by ${who(deletion)} before ${who(read)} began a read that has it.`,
-        { element },
-      );
-    }
+  let open = [...deletes].map(([element, own]) => {
+    const writes = [...own, ...(adds.get(element) ?? [])].map((by) => ({ by, value: by.f === "add" }));
+    const from = Math.max(...[own, adds.get(element)].map((all) => all?.[0]?.invokeIndex ?? Infinity));
+    return { element, writes, from, allows: BITS[level](writes) };
+  });
+  for (const read of reads.toSorted((a, b) => a.completeIndex - b.completeIndex)) {
+    const values = new Set(read.output);
+    open = open.filter(({ element, writes, from, allows }) => {
+      if (allows(read, values.has(element))) return true;
+      if (read.completeIndex > from) report(element, read, writes, reads, level, findings);
+      return false;
+    });
+  }
+}
+
+function report(
+  element: number,
+  read: Read,
+  writes: readonly BitWrite[],
+  reads: readonly Read[],
+  level: Level,
+  findings: Findings,
+): void {
+  const has = read.output.includes(element);
+  const differs = (other: Read): boolean => other.output.includes(element) !== has;
+  const precedes = ({ type, completeIndex }: Operation): boolean =>
+    type === "ok" && completeIndex < read.invokeIndex;
+  const returns = (): boolean =>
+    reads.some((other) => other.invokeIndex > read.completeIndex && differs(other));
+  const [name, guarantee] = has
+    ? ["deleted element", "set: a deleted element stays deleted"]
+    : level !== "eventual" && returns()
+      ? ["stale read", level === "regular" ? "set: regular reads" : "set: linearizability"]
+      : ["lost element", "set: nothing acknowledged is lost"];
+  findings.addLazily(name, guarantee, () => {
+    const write = writes.findLast(({ by, value }) => value !== has && precedes(by))?.by;
+    // If the writes alone allow the result, an earlier read has ruled it out.
+    const isRuledOut = level === "linearizable" && BITS.regular(writes)(read, has);
+    const seen = isRuledOut ? reads.findLast((other) => precedes(other) && differs(other)) : undefined;
+    const earlier = seen && seen.completeIndex > (write?.invokeIndex ?? -1) ? seen : (write ?? read);
+    const [saw, wrote] = has ? ["found deleted", "deleted"] : ["read", "added"];
+    return {
+      witness: [earlier.completeIndex, read.invokeIndex, read.completeIndex],
+      explanation: `Element ${element} was ${earlier === write ? wrote : saw} by ${who(earlier)} before ${who(read)} began a read that ${has ? "has" : "lacks"} it.`,
+      facts: { element },
+    };
+  });
 }

@@ -73,15 +73,16 @@ class LogCheck {
   #polled = 0;
   /** The reason why polled messages cannot be attributed to their sends, if there is one. */
   #doubt: string | undefined;
+  /** The messages that were sent twice. Only the others are checked. */
+  readonly #ambiguous = new Set<Message>();
 
   constructor(history: History<KafkaSignature>) {
     this.#history = history;
   }
 
   verdict(checksEnds: boolean) {
+    for (const act of this.#history.client) this.#noteSenders(act);
     for (const act of this.#history.client) this.#noteSends(act);
-    if (this.#doubt !== undefined)
-      return new Findings().verdict("kafka", this.#logs.size, "keys", { doubt: this.#doubt });
     for (const act of this.#history.client) this.#notePolls(act);
     for (const [key, log] of this.#logs) {
       this.#checkOrder(key, log);
@@ -98,6 +99,8 @@ class LogCheck {
       }
     this.#reportLosses(sent);
     this.#checkContinuity();
+    if (this.#doubt !== undefined && this.#findings.none)
+      return this.#findings.verdict("kafka", this.#logs.size, "keys", { doubt: this.#doubt });
     const unpolled =
       checksEnds && unseen > 0
         ? `${unseen} of ${sent} acknowledged messages were never polled, and may be lost`
@@ -135,15 +138,26 @@ class LogCheck {
     return message;
   }
 
+  #noteSenders(act: Act): void {
+    if (act.f !== "send" && act.f !== "txn") return;
+    for (const step of act.input) {
+      if (step[0] !== "send") continue;
+      const message = this.#message(nameOf(step[1]), step[2]);
+      if (message.sender !== undefined) {
+        this.#ambiguous.add(message);
+        this.#doubt ??= `${message.text} was sent to ${nameOf(step[1])} twice, so a poll does not show which it got`;
+      }
+      message.sender = act;
+    }
+  }
+
   #noteSends(act: Act): void {
     if (act.f !== "send" && act.f !== "txn") return;
     act.input.forEach((step, i) => {
       if (step[0] !== "send") return;
       const [, key, value] = step;
       const message = this.#message(nameOf(key), value);
-      if (message.sender !== undefined)
-        this.#doubt ??= `${message.text} was sent to ${nameOf(key)} twice, so a poll does not show which it got`;
-      message.sender = act;
+      if (this.#ambiguous.has(message)) return;
       const answer = act.output?.[i]?.[2] as Json | undefined;
       if (
         !Array.isArray(answer) ||
@@ -159,6 +173,7 @@ class LogCheck {
     for (const [key, entries] of polledBy(act))
       for (const [offset, value] of entries) {
         const message = this.#message(key, value);
+        if (this.#ambiguous.has(message)) continue;
         this.#polled++;
         this.#checkOrigin(key, message, act);
         message.poller ??= act;

@@ -1,5 +1,5 @@
 /**
- * First in, first out, for queues whose elements are enqueued at most once. Losses are checked by `total-queue`.
+ * First in, first out, among the elements that were enqueued only once. Losses are checked by `total-queue`.
  *
  * The bad patterns of Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs" (CONCUR 2013,
  * section 3): an element taken before its enqueue began; and one that overtakes another, though it was enqueued
@@ -7,6 +7,7 @@
  * O(n log n).
  */
 import type { Checker } from "../../core/checker.ts";
+import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import { Findings, who } from "../findings.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
@@ -23,14 +24,11 @@ export const queue: Checker<QueueSignature> = {
   check(history) {
     const findings = new Findings();
     const enqueues = new Map<number | string, Enqueue>();
-    for (const enqueue of history.byFunction("enqueue")) {
-      const { input } = enqueue;
-      if (enqueues.has(input))
-        return findings.verdict("queue", 1, "elements", {
-          doubt: `element ${JSON.stringify(input)} was enqueued more than once, so the order is unknown`,
-        });
-      enqueues.set(input, enqueue);
-    }
+    let doubt: string | undefined;
+    for (const [element, [enqueue, again]] of groupBy(history.byFunction("enqueue"), ({ input }) => input))
+      if (again === undefined) enqueues.set(element, enqueue as Enqueue);
+      else
+        doubt ??= `element ${JSON.stringify(element)} was enqueued more than once, so the order is unknown`;
     const takings = new Map<number | string, Taking>();
     for (const { value, by } of taken(history)) {
       const other = takings.get(value);
@@ -44,7 +42,10 @@ export const queue: Checker<QueueSignature> = {
     checkLeftBehind(elements, history, findings);
     for (const all of [...history.byFunction("drain"), ...history.byFunction("browse")])
       if (all.type === "ok") checkAll(all, enqueues, findings);
-    return findings.verdict("queue", elements.filter(({ by }) => by !== undefined).length, "elements");
+    const checked = elements.filter(({ by }) => by !== undefined).length;
+    return findings.verdict("queue", doubt === undefined ? checked : Math.max(1, checked), "elements", {
+      doubt,
+    });
   },
 };
 

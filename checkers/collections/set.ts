@@ -12,7 +12,7 @@
  * A *regular* read, such as a scan of several shards, is no snapshot. It must contain the elements whose adds were
  * acknowledged before it began, but not those that only another read has shown. It may return an element twice.
  *
- * Once a `delete` of an element has been invoked, no read has to contain the element. See deletes.ts for the rest.
+ * Once a `delete` of an element has been invoked, deletes.ts decides which reads must contain the element.
  */
 import type { Anomaly, Checker, Facts } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
@@ -35,6 +35,8 @@ export interface SetCheckerOptions {
   readonly regular?: boolean;
   /** If reads may lag, how long after the last add and the last fault they must have caught up. The default is 0. */
   readonly settle?: Nanos;
+  /** If true, a read may have an element once for each of its adds, as that of a store which keeps a list does. */
+  readonly allowsCopies?: boolean;
 }
 
 type Add = OperationOf<SetSignature, "add">;
@@ -44,9 +46,12 @@ type Answered = Read & { readonly type: "ok" };
 /** What became of one element. */
 interface Element {
   readonly value: number;
+  /** Its first add that did not fail, if any, and how many of those it has. */
   add: Add | undefined;
+  adds: number;
   firstRead: Read | undefined;
-  /** Completion of `add` or of `firstRead`, whichever came first; every read invoked later must have it. */
+  /** The first add or read that showed it, and its completion; every read invoked later must have it. */
+  knownBy: Add | Read | undefined;
   knownAt: number;
   knownTime: Nanos;
   /** The invocation of its first delete that did not fail. A read that completes later may lack it. */
@@ -77,7 +82,9 @@ class Elements {
       element = {
         value,
         add: undefined,
+        adds: 0,
         firstRead: undefined,
+        knownBy: undefined,
         knownAt: Number.POSITIVE_INFINITY,
         knownTime: Number.POSITIVE_INFINITY,
         deletedAt: Number.POSITIVE_INFINITY,
@@ -96,7 +103,12 @@ class Elements {
   }
 }
 
-export function setChecker({ linearizable, regular, settle }: SetCheckerOptions): Checker<SetSignature> {
+export function setChecker({
+  linearizable,
+  regular,
+  settle,
+  allowsCopies = false,
+}: SetCheckerOptions): Checker<SetSignature> {
   const isRegular = regular === true && !linearizable;
   const isFresh = linearizable || isRegular;
   return {
@@ -120,17 +132,14 @@ export function setChecker({ linearizable, regular, settle }: SetCheckerOptions)
 
       for (const add of history.byFunction("add")) {
         const element = elements.get(add.input);
-        // Adding an element again changes nothing.
+        if (add.type === "ok") noteKnown(element, add);
+        if (add.type !== "fail") element.adds++;
         if (element.add !== undefined && element.add.type !== "fail") continue;
         element.add = add;
-        if (add.type === "ok") {
-          element.knownAt = add.completeIndex;
-          element.knownTime = add.completeTime;
-        }
         counts[add.type === "ok" ? "added" : add.type === "fail" ? "failed" : "unknown"]++;
       }
       const reads = history.byFunction("read").filter((read) => read.type === "ok");
-      for (const read of reads) noteSeen(read, elements, isRegular ? undefined : findings);
+      for (const read of reads) noteSeen(read, elements, allowsCopies, isRegular ? undefined : findings);
       for (const [value, { invokeIndex }] of firstDeletes(history))
         elements.get(value).deletedAt = invokeIndex;
       for (const element of elements.all) {
@@ -139,7 +148,12 @@ export function setChecker({ linearizable, regular, settle }: SetCheckerOptions)
       }
       noteAbsences(elements.all, reads);
       const last = isFresh ? reads : lastReads(history, settle);
-      checkDeleted(history, last, isFresh, findings);
+      checkDeleted(
+        history,
+        last,
+        linearizable ? "linearizable" : isRegular ? "regular" : "eventual",
+        findings,
+      );
       const missing = isFresh ? undefined : missingIn(last, elements.all);
 
       const ends = isFresh ? [] : last.map((read) => [read, new Set(read.output)] as const);
@@ -198,11 +212,25 @@ export function setChecker({ linearizable, regular, settle }: SetCheckerOptions)
   };
 }
 
+function noteKnown(element: Element, by: Add | Read): void {
+  if (by.completeIndex >= element.knownAt) return;
+  element.knownBy = by;
+  element.knownAt = by.completeIndex;
+  element.knownTime = by.completeTime;
+}
+
 /** Without `findings`, the read is a regular one: it may repeat an element, and makes no element known. */
-function noteSeen(read: Answered, elements: Elements, findings: Findings | undefined): void {
-  const seen = new Set<number>();
+function noteSeen(
+  read: Answered,
+  elements: Elements,
+  allowsCopies: boolean,
+  findings: Findings | undefined,
+): void {
+  const seen = new Map<number, number>();
   for (const value of read.output) {
-    if (seen.has(value))
+    const element = elements.get(value);
+    const copies = (seen.get(value) ?? 0) + 1;
+    if (copies > 1 && !(allowsCopies && copies <= element.adds))
       findings?.add(
         "duplicated element",
         "set: each element once",
@@ -210,12 +238,8 @@ function noteSeen(read: Answered, elements: Elements, findings: Findings | undef
         () => `${who(read)} read element ${value} more than once in one read.`,
         { value },
       );
-    seen.add(value);
-    const element = elements.get(value);
-    if (findings !== undefined && read.completeIndex < element.knownAt) {
-      element.knownAt = read.completeIndex;
-      element.knownTime = read.completeTime;
-    }
+    seen.set(value, copies);
+    if (findings !== undefined) noteKnown(element, read);
     if (element.firstRead === undefined || read.completeIndex < element.firstRead.completeIndex)
       element.firstRead = read;
   }
@@ -327,7 +351,6 @@ function reportStale(element: Element, findings: Findings, isRegular: boolean): 
 }
 
 /** How it became known. */
-function origin({ add, firstRead, knownAt }: Element): string {
-  if (add !== undefined && add.completeIndex === knownAt) return `added by ${who(add)}`;
-  return `read by ${firstRead === undefined ? "nobody" : who(firstRead)}`;
+function origin({ knownBy }: Element): string {
+  return `${knownBy?.f === "add" ? "added" : "read"} by ${knownBy === undefined ? "nobody" : who(knownBy)}`;
 }

@@ -18,9 +18,12 @@ export const causalReverse: Checker<SetSignature> = {
   name: "causal-reverse",
   check(history) {
     const findings = new Findings();
+    /** For each element, its first add that did not fail. A later add need not be the one that a read shows. */
     const adds = new Map<number, Add>();
-    for (const add of history.byFunction("add")) adds.set(add.input, add);
-    const acknowledged = [...adds.values()]
+    for (const add of history.byFunction("add"))
+      if ((adds.get(add.input)?.type ?? "fail") === "fail") adds.set(add.input, add);
+    const acknowledged = history
+      .byFunction("add")
       .filter((add) => add.type === "ok")
       .sort((a, b) => a.completeIndex - b.completeIndex);
     const deletes = firstDeletes(history);

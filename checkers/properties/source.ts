@@ -1,6 +1,6 @@
 /** Answers the questions about a check that no call of it can answer, from its syntax. */
-import { type AnyNode, parseExpressionAt } from "acorn";
-import { isFunction, nodesIn } from "../syntax.ts";
+import type { AnyNode } from "acorn";
+import { isFunction, nodesIn, syntaxOf } from "../syntax.ts";
 
 /** Bundlers add prefixes, as in `(0, _nodeAssert.default)(…)`. */
 const ASSERTS = /^(assert|expect)([A-Z]\w*)?$|^(_|import_)\w*([aA]ssert|strict)$|^should$/;
@@ -108,17 +108,9 @@ function namesOf(node: AnyNode): string[] {
 
 /** The function's own node, and all within it. A bound or native function has none. */
 function nodesOf(check: object): readonly AnyNode[] {
-  // A method parses only inside an object.
-  const nodes = parsed.get(check) ?? functionIn(`[${check}]`) ?? functionIn(`{${check}}`) ?? [];
-  parsed.set(check, nodes);
-  return nodes;
-}
-
-function functionIn(text: string): AnyNode[] | undefined {
-  try {
-    const found = nodesIn(parseExpressionAt(text, 0, { ecmaVersion: "latest" }), false).find(isFunction);
-    return found && nodesIn(found);
-  } catch {
-    return undefined;
+  if (!parsed.has(check)) {
+    const whole = syntaxOf(check);
+    parsed.set(check, whole ? nodesIn(whole) : []);
   }
+  return parsed.get(check) ?? [];
 }

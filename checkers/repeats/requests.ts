@@ -13,7 +13,13 @@ export const REPEAT = "repeat";
  * The value of a `repeat`, whose key is that of its request. The request is the latest call with this function, key and
  * value, not counting the last `skip` of them. Unlike an index, that still names it in a shrunk run.
  */
-export type Repetition = { readonly f: string; readonly value: Json; readonly skip?: number };
+export type Repetition = {
+  readonly f: string;
+  readonly value: Json;
+  readonly skip?: number;
+  /** Set if only the default of a parameter suggests that the client takes an id. The store may then know no ids. */
+  readonly guessed?: boolean;
+};
 
 /** The attempts of one request, in the order of their invocation. */
 export interface Request {
@@ -21,8 +27,14 @@ export interface Request {
   readonly repeats: readonly Operation[];
 }
 
-/** Says of a repetition whether it counts as a request of its own: for certain, perhaps, or not. */
-export type Reading = (repeat: Operation) => "again" | "perhaps again" | undefined;
+/** The repetitions that count as a further application of their request, for certain or perhaps. */
+export type Reading = ReadonlyMap<Operation, "again" | "perhaps again">;
+
+/** A time at which a store may apply a request: from the invocation of one attempt to the outcome of `ending`. */
+export interface Application {
+  readonly attempt: Operation;
+  readonly ending: Operation;
+}
 
 /** It is equal for the calls that a {@link Repetition} counts. */
 export function contentOf(f: string, key: string | undefined, value: Json): string {
@@ -54,9 +66,20 @@ export function repeatedIn({ client }: Pick<History, "client">): Request[] {
   return [...repeats].map(([first, own]) => ({ first, repeats: own }));
 }
 
-/** The attempts that may have been applied. */
-export function effectiveIn({ first, repeats }: Request): Operation[] {
-  return [first, ...repeats].filter(({ type }) => type !== "fail");
+/**
+ * One application for each attempt that did not fail. The first one stands for the request, and lasts from the earliest
+ * attempt to the first acknowledgement. If those are two attempts, they exchange their outcomes.
+ */
+export function applicationsOf({ first, repeats }: Request): Application[] {
+  const attempts = [first, ...repeats].filter(({ type }) => type !== "fail");
+  const [earliest = first] = attempts;
+  const [acknowledged = earliest] = attempts
+    .filter(({ type }) => type === "ok")
+    .sort((a, b) => a.completeIndex - b.completeIndex);
+  return attempts.map((attempt) => ({
+    attempt,
+    ending: attempt === earliest ? acknowledged : attempt === acknowledged ? earliest : attempt,
+  }));
 }
 
 /** The columns that say how an operation ended. */
@@ -64,7 +87,8 @@ const ENDING = ["type", "completeNode", "completeIndex", "completeTime", "output
 
 /**
  * The history without `repeat`. A request is one operation, from its first attempt that did not fail to its first
- * acknowledgement. Events keep their indexes, so a witness in this history is one in the original.
+ * acknowledgement. A `reading` only adds operations to those. Events keep their indexes, so a witness in this history is
+ * one in the original.
  */
 export function asRequests<S extends Signature>(typed: History<S>, reading?: Reading): History<S> {
   if (!hasRepeats(typed)) return typed;
@@ -76,16 +100,14 @@ export function asRequests<S extends Signature>(typed: History<S>, reading?: Rea
   const dropped = new Set<Operation>();
   for (const request of repeatedIn(history)) {
     const { first } = request;
-    const [earliest, ...later] = effectiveIn(request);
-    if (earliest === undefined) continue;
-    if (earliest !== first) dropped.add(first);
-    const separate = later.filter((attempt) => reading?.(attempt) !== undefined);
-    const [acknowledged = earliest] = [earliest, ...later]
-      .filter((attempt) => attempt.type === "ok" && !separate.includes(attempt))
-      .sort((a, b) => a.completeIndex - b.completeIndex);
-    kept.set(earliest, { first, ending: acknowledged });
-    for (const attempt of separate)
-      kept.set(attempt, { first, ending: reading?.(attempt) === "again" ? attempt : undefined });
+    const [own, ...further] = applicationsOf(request);
+    if (own === undefined) continue;
+    if (own.attempt !== first) dropped.add(first);
+    kept.set(own.attempt, { first, ending: own.ending });
+    for (const { attempt, ending } of further) {
+      const isCertain = reading?.get(attempt) === "again" && ending.type === "ok";
+      if (reading?.has(attempt)) kept.set(attempt, { first, ending: isCertain ? ending : undefined });
+    }
   }
   const remaining = client.filter((each) => kept.has(each) || (each.f !== REPEAT && !dropped.has(each)));
   const columns = gathered(

@@ -136,7 +136,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "a watch never received the {change} of {key} at revision {revision}",
     "a watch skipped changes of {key} before revision {upTo}",
   ],
-  "deleted element": ["Deleted element returned", "a read has {element} after its delete was acknowledged"],
+  "deleted element": ["Deleted element returned", "a read has {element} after it was deleted"],
   "wrong total": [
     "Wrong total",
     "the accounts sum to {value} instead of {expected}, as if the transfer of {amount} from {from} to {to} were torn: only its {half} shows",

@@ -26,6 +26,8 @@ export function withDeletes(
     ...workload,
     functions: () => ({
       ...workload.functions(),
+      // The elements of a script need not be unique, since it may add a deleted element again.
+      add: { argument: whole, draw: (serial) => serial },
       delete: { argument: whole.nullable(), example: 1, draw: () => null },
     }),
     generator: deferred(() =>

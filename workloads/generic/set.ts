@@ -41,8 +41,8 @@ export const genericSet: WorkloadFactory<SystemConnection<SetClient>> = {
   create(run) {
     const options = parseOptions("set", Options, run.options);
     const { reads, consistency, settleMs, deletes } = options;
-    const regular = setChecker({ linearizable: false, regular: true });
-    const snapshots = [setChecker({ linearizable: true }), causalReverse];
+    const regular = setChecker({ linearizable: false, regular: true, allowsCopies: true });
+    const snapshots = [setChecker({ linearizable: true, allowsCopies: true }), causalReverse];
     const workload = {
       linearizable: setWorkload(
         reads,
@@ -50,7 +50,7 @@ export const genericSet: WorkloadFactory<SystemConnection<SetClient>> = {
       ),
       regular: setWorkload(reads, [regular]),
       eventual: {
-        ...setWorkload(reads, [setChecker({ linearizable: false })]),
+        ...setWorkload(reads, [setChecker({ linearizable: false, allowsCopies: true })]),
         final: settled<SetSignature>(settlingMs(run, settleMs), finalReads(READ)),
         omissions: () => eventualOmissions("scans"),
       },

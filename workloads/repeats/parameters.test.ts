@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { inNamespace } from "../namespace.ts";
-import { takingIds } from "./parameters.ts";
+import { parameterOf, takingIds } from "./parameters.ts";
 
 /** A client whose `add` has this source, whatever the compiler of the tests would make of it. */
 const clientWith = (source: string): object => ({
@@ -15,6 +15,9 @@ it.each([
   "({ n = [1, 2] }, idempotencyKey) => {}",
   "(amount, token = crypto.randomUUID()) => {}",
   "(amount, id = nextId()) => {}",
+  "(amount = /[,)]/, id) => import.meta.url",
+  "async #add(amount, id = this.#next()) { super.add(); }",
+  "[named('add')](amount, id) {}",
 ])("takes %j for a method with a request id", (source) => {
   expect(takingIds(clientWith(source), { add: 1 })).toEqual(["add"]);
 });
@@ -29,11 +32,25 @@ it.each([
   "add(amount, options, callback) {}",
   "add(amount, counterId) {}",
   "add(amount, { id } = {}) {}",
+  '(amount, mode = "random") => {}',
+  "(amount, session = this.uuid) => {}",
   "(...args) => {}",
   '(amount = ",id,") => {}',
   "function () { [native code] }",
 ])("gives %j no id", (source) => {
   expect(takingIds(clientWith(source), { add: 1 })).toEqual([]);
+});
+
+it.each([
+  ["id = randomUUID()", "named"],
+  ["traceId = randomUUID()", "guessed"],
+  ["label = 'op' + count++", "guessed"],
+  ["nonce = Math.random().toString(36)", "guessed"],
+  ["timestamp = ++clock", "unclear"],
+  ["node = randomNode()", "unclear"],
+  ["headers = { trace: randomUUID() }", "unclear"],
+])("the parameter %j is %s", (parameter, role) => {
+  expect(parameterOf(Reflect.get(clientWith(`(amount, ${parameter}) => {}`), "add"), 1)?.role).toBe(role);
 });
 
 it("follows a declaration, and refuses a wrong one", () => {

@@ -60,7 +60,12 @@ export function withRequestIds<S extends Signature, Client extends RequestIdClie
   const repeatable = Object.keys(positions).filter((f) => !unrepeated.includes(f));
   const log = new RequestLog();
   /** What the setup has learnt of the client. */
-  let known = { taking: [] as string[], isGuessed: false, unclear: [] as Omission[] };
+  let known = {
+    taking: [] as string[],
+    isUndeclared: false,
+    guessed: [] as string[],
+    unclear: [] as Omission[],
+  };
   const repeated = (): string[] => known.taking.filter((f) => repeatable.includes(f));
   /** Whether the call that was bound last, and whose handler runs next, is a step of a script. */
   let isStep = false;
@@ -79,9 +84,17 @@ export function withRequestIds<S extends Signature, Client extends RequestIdClie
     ...(readBack && { readBack: (history, pass) => readBack(asRequests(history), pass) }),
     checkers: workload.checkers.map((checker) => atMostOnce(checker, remembered)),
     setup(client) {
-      const [taking, isGuessed] = [takingIds(client, positions), client.requestIds === undefined];
-      const others = isGuessed ? repeatable.filter((f) => !taking.includes(f)) : [];
-      known = { taking, isGuessed, unclear: others.flatMap((f) => unclear(client, f, positions)) };
+      const [taking, isUndeclared] = [takingIds(client, positions), client.requestIds === undefined];
+      const parameters = (isUndeclared ? repeatable : []).map((f) => ({
+        f,
+        ...parameterOf(Reflect.get(client, f), positions[f] as number),
+      }));
+      known = {
+        taking,
+        isUndeclared,
+        guessed: parameters.flatMap(({ f, role }) => (role === "guessed" ? f : [])),
+        unclear: parameters.flatMap(({ f, role, name = "" }) => (role === "unclear" ? unclear(f, name) : [])),
+      };
       if (run.options.repeats !== undefined && repeats > 0 && repeated().length === 0)
         throw new UsageError(`the option repeats requires that ${needsId(repeatable)}`);
       return workload.setup(client);
@@ -89,7 +102,7 @@ export function withRequestIds<S extends Signature, Client extends RequestIdClie
     bind(given) {
       const call = workload.bind?.(given) ?? given;
       isStep = given.isStep === true;
-      return call.f === REPEAT ? log.repetitionOf(call) : call;
+      return call.f === REPEAT ? log.repetitionOf(call, known.guessed) : call;
     },
     omissions() {
       const own = workload.omissions?.();
@@ -97,7 +110,7 @@ export function withRequestIds<S extends Signature, Client extends RequestIdClie
       const isOff = repeats === 0 && repeated().length > 0;
       return { ...own, notTried: [...(own?.notTried ?? []), ...known.unclear, ...(isOff ? [off] : [])] };
     },
-    remarks: (history) => remarksOn(history, repeated(), known.isGuessed),
+    remarks: (history) => remarksOn(history, repeated(), known.isUndeclared),
     handlers(connection, process, runtime) {
       // The same seed must not give the same ids in two runs on an attached cluster, which remembers them.
       const namespace = (connection as SystemConnection<Client>).context.endpoint?.namespace ?? "";
@@ -163,8 +176,11 @@ class RequestLog {
     return alike?.at(-1 - skip) ?? alike?.[0];
   }
 
-  /** The `repeat` as the history records it. One without a value stands for the script's latest write that has not failed. */
-  repetitionOf(given: Call): Call {
+  /**
+   * The `repeat` as the history records it. One without a value stands for the script's latest write that has not failed.
+   * It says whether its method is among the `guessed`, since a stored run is checked without its client.
+   */
+  repetitionOf(given: Call, guessed: readonly string[]): Call {
     const stated = given.value as Repetition | null;
     const fits = ({ call, hasFailed }: Sent): boolean =>
       (given.key === undefined || given.key === call.key) &&
@@ -177,7 +193,8 @@ class RequestLog {
     const { f, key, value } = sent.call;
     const alike = this.#byContent.get(contentOf(f, key, value)) ?? [];
     const skip = alike.length - 1 - alike.lastIndexOf(sent);
-    return { ...sent.call, f: REPEAT, value: { f, value, ...(skip > 0 && { skip }) } };
+    const repetition = { f, value, ...(skip > 0 && { skip }), ...(guessed.includes(f) && { guessed: true }) };
+    return { ...sent.call, f: REPEAT, value: repetition };
   }
 }
 
@@ -187,6 +204,7 @@ function withRepeat(functions: Functions, repeatable: readonly string[]): Functi
       f: z.literal(f),
       value: functions[f]?.argument ?? z.null().default(null),
       skip: z.int().min(0).optional(),
+      guessed: z.boolean().optional(),
     }),
   );
   const keys = functions[repeatable[0] as string]?.keys;
@@ -211,21 +229,17 @@ function needsId(methods: readonly string[]): string {
   return `the client's ${methods.join(" or ")} takes a request id; name its last parameter id, or give the client requestIds: true`;
 }
 
-/** A parameter without a default in the position of the id, whose name does not say that it is one. */
-function unclear(client: object, f: string, positions: Writes["positions"]): Omission[] {
-  const parameter = parameterOf(Reflect.get(client, f), positions[f] as number);
-  if (parameter === undefined || parameter.initial !== undefined) return [];
-  const why = `its parameter ${parameter.name} does not look like a request id`;
-  return [
-    { what: `repetitions of ${f}`, why, remedy: "Declare `requestIds: true` or `false` in the client." },
-  ];
+/** For a parameter in the position of the id that may be one, and gets none. */
+function unclear(f: string, parameter: string): Omission {
+  const why = `its parameter ${parameter} does not look like a request id`;
+  return { what: `repetitions of ${f}`, why, remedy: "Declare `requestIds: true` or `false` in the client." };
 }
 
-function remarksOn(history: History, methods: readonly string[], isGuessed: boolean): string[] {
+function remarksOn(history: History, methods: readonly string[], isUndeclared: boolean): string[] {
   const count = history.columns.functions.includes(REPEAT) ? history.byFunction(REPEAT).length : 0;
   if (count === 0) return [];
   const times = count === 1 ? "once" : `${count} times`;
-  const off = isGuessed
+  const off = isUndeclared
     ? `since ${methods[0]} seems to take one. If it does not, give the client requestIds: false.`
     : "which --set workloadOptions.repeats=0 turns off.";
   return [`Requests were repeated with the same id ${times}, ${off}`];
