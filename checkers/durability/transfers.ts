@@ -62,11 +62,12 @@ export function transferDurability(accounts: readonly string[], balance: number)
     return [];
   };
 
-  /** The last final read, unless any of them has all transfers, or a wrong total explains it. */
+  /** The last final read, unless the last one of any node has all transfers, or a wrong total explains it. */
   const mismatch = (history: History<BankSignature>): Read | undefined => {
     const reads = finalReads(history);
     const last = reads.at(-1);
-    if (last === undefined || reads.some((read) => fitting(history, read).fits())) return undefined;
+    const latest = [...new Map(reads.map((read) => [read.node, read])).values()];
+    if (last === undefined || latest.some((read) => fitting(history, read).fits())) return undefined;
     const total = Object.values(balancesIn(last.output)).reduce<number>((sum, each) => sum + (each ?? 0), 0);
     return total === accounts.length * balance ? last : undefined;
   };

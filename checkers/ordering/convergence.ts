@@ -11,13 +11,13 @@ import { mayHaveWorked, writtenBy } from "./stale-reads.ts";
 
 const NAME = "convergence";
 
-/** A node's last read of a key, and an acknowledged write that it lacks although another node has it. */
+/** A node's last read of a key, and an acknowledged write that it lacks although another final read had it. */
 interface Lag {
   readonly read: Operation;
   readonly write: Operation;
 }
 
-/** A write that every node lacks is for the checker of durability. */
+/** A write that every final read lacks is for the checker of durability. */
 export function lagsIn(history: History): Lag[] {
   const healed = lastHeal(history)?.index ?? Infinity;
   return [...groupBy(history.client, ({ key }) => key).values()].flatMap((own) => {
@@ -33,7 +33,7 @@ export function lagsIn(history: History): Lag[] {
     );
     const last = [...new Map(finals.map((read) => [read.node, read])).values()];
     const lagging = last.filter(({ output }) => isOlder(output));
-    return lagging.length === last.length ? [] : lagging.map((read) => ({ read, write }));
+    return finals.every(({ output }) => isOlder(output)) ? [] : lagging.map((read) => ({ read, write }));
   });
 }
 
@@ -45,7 +45,7 @@ export const convergence: Checker = {
     const lags = lagsIn(history);
     const healed = lastHeal(history)?.time ?? 0;
     const inWords = ({ read, write }: Lag): string =>
-      `${seconds(read.invokeTime - healed)} after the faults, ${read.node} still returns ${JSON.stringify(read.output)} for ${read.key}, although ${write.f === "delete" ? "its delete" : `the write of ${JSON.stringify(writtenBy(write))}`} was acknowledged and other nodes have it`;
+      `${seconds(read.invokeTime - healed)} after the faults, ${read.node} still returns ${JSON.stringify(read.output)} for ${read.key}, although ${write.f === "delete" ? "its delete" : `the write of ${JSON.stringify(writtenBy(write))}`} was acknowledged and another read has shown it`;
     for (const lag of lags.filter(({ read }) => read.invokeTime - healed >= STALE)) {
       const { read, write } = lag;
       const witness = [write.invokeIndex, write.completeIndex, read.invokeIndex, read.completeIndex];
