@@ -7,7 +7,8 @@ import manifest from "./package.json" with { type: "json" };
 import { packScript, pageScript } from "./reports/html/script.ts";
 import { INPUTS, inputsOf, recordInputs } from "./src/store/stale-build.ts";
 import { writeLicences } from "./tools/licences.ts";
-import { writePackingRules } from "./tools/packing-rules.ts";
+import { restoreSchemaComments } from "./tools/schema-comments.ts";
+import { exportedDeclarations, writePackingRules } from "./tools/packing-rules.ts";
 import { buildSupervisor } from "./tools/supervisor.ts";
 
 const common = { platform: "node", target: "node20", logLevel: "warning" } satisfies BuildOptions;
@@ -138,5 +139,6 @@ const inputs = inputsOf(".");
 rmSync(INPUTS, { force: true });
 writeFileSync("dist/code-hashes.json", JSON.stringify(hashesOfSource(".")));
 writeLicences([await bundlePackage(), bundleStandalonePrograms(), bundleAgent(), bundleServer()]);
+for (const file of exportedDeclarations()) restoreSchemaComments(`dist/${file}`);
 writePackingRules();
 recordInputs(".", inputs);

@@ -42,6 +42,7 @@ export default defineConfig({
   test: {
     testTimeout: 600_000,
     hookTimeout: 300_000,
+    setupFiles: ["tests/stored-files.setup.ts"],
     execArgv,
     experimental,
     sequence: { sequencer: LongFirst },

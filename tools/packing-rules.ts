@@ -23,7 +23,7 @@ export function writePackingRules(): void {
 }
 
 /** The declarations of the exports and all that they import, by their paths in dist/. */
-function exportedDeclarations(): ReadonlySet<string> {
+export function exportedDeclarations(): ReadonlySet<string> {
   const found = new Set(Object.values(manifest.exports).map(({ types }) => posix.relative("dist", types)));
   for (const file of found)
     for (const [, path] of fs.readFileSync(`dist/${file}`, "utf8").matchAll(RELATIVE_IMPORT)) {
