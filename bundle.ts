@@ -7,8 +7,8 @@ import manifest from "./package.json" with { type: "json" };
 import { packScript, pageScript } from "./reports/html/script.ts";
 import { INPUTS, inputsOf, recordInputs } from "./src/store/stale-build.ts";
 import { writeLicences } from "./tools/licences.ts";
-import { restoreSchemaComments } from "./tools/schema-comments.ts";
 import { exportedDeclarations, writePackingRules } from "./tools/packing-rules.ts";
+import { restoreSchemaComments } from "./tools/schema-comments.ts";
 import { buildSupervisor } from "./tools/supervisor.ts";
 
 const common = { platform: "node", target: "node20", logLevel: "warning" } satisfies BuildOptions;

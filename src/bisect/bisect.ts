@@ -5,6 +5,7 @@ import { join, relative, resolve } from "node:path";
 import { slashed } from "../../cluster/files.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { SUITES } from "../campaign/suite/output.ts";
 import { reproducersIn } from "../findings/recheck.ts";
 import type { FindingRecord } from "../findings/records.ts";
 import { trustedShareOf } from "../findings/reproducer.ts";
@@ -12,6 +13,7 @@ import type { Project } from "../project/config.ts";
 import { BUILTIN_PREFIX, MAELSTROM_PREFIX } from "../project/load.ts";
 import { builtins, systemOf } from "../registry.ts";
 import type { Bisection } from "../store/bisection.ts";
+import { problemsOn } from "../store/campaign-files.ts";
 import { shortHash } from "../store/commit.ts";
 import { nightsOf } from "./nights.ts";
 import { isInside } from "./packages.ts";
@@ -91,6 +93,7 @@ function startOf({ record, store, repository, warn, ...flags }: Request): Start 
   const [best] = reproducersIn(record);
   if (best === undefined)
     throw new UsageError(`${record.id} has no stored plan; run the search that found it again`);
+  for (const problem of problemsOn(store, SUITES)) warn(`${problem}; the commits of that night are not used`);
   const appeared = nightsOf(record, store).find(({ finding }) => finding.appeared)?.finding.appeared;
   const good = flags.good === undefined ? recorded(appeared?.after?.hash) : required("--good", flags.good);
   const measured = [best.commit?.hash ?? []].flat().filter(isOwn);

@@ -6,7 +6,7 @@ import { HUNTS } from "./hunt/output.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./suite/output.ts";
 import type { SuiteSummary } from "./suite/summary.ts";
 
-const SHELVES: readonly Shelf<SuiteSummary | HuntOutcome | ExploreOutcome>[] = [
+export const SHELVES: readonly Shelf<SuiteSummary | HuntOutcome | ExploreOutcome>[] = [
   SUITES,
   INTERRUPTED_NIGHTS,
   HUNTS,

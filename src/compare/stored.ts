@@ -35,7 +35,7 @@ export function compare(a: string, b: string): Comparison {
   };
   switch (kind) {
     case "suites":
-      return of(suiteOf, compareSuites, scopeOfSuites);
+      return of(suiteOf, compareSuites, scopeOfSuites, remarksOnSuites);
     case "tunings":
       return of(tuningOf, compareTunings, scopeOfTunings, remarksOnTunings);
     case "runs":
@@ -57,12 +57,24 @@ function kindOf(path: string): Comparison["kind"] {
 
 function suiteOf(path: string): FinishedSuite {
   const directory = SuiteDirectory.open(path);
+  const problem = directory.problemWith(SUITES);
+  if (problem !== undefined)
+    throw new UsageError(`${problem}; restore the file from a copy, or compare another night`);
   const summary = directory.outcome(SUITES);
   if (summary === undefined)
     throw new UsageError(
       `${path}: the suite is unfinished; resume it with npx faultline suite --resume ${quote(path)}`,
     );
   return { summary, trials: directory.finished() };
+}
+
+function remarksOnSuites(a: FinishedSuite, b: FinishedSuite): readonly string[] {
+  return Object.entries({ A: a, B: b })
+    .filter(([, { summary, trials }]) => trials.length < summary.done)
+    .map(
+      ([side, { summary, trials }]) =>
+        `The trials.jsonl of ${side} has only ${trials.length} of ${summary.done} trials, so the figures of the other trials were not compared.`,
+    );
 }
 
 function tuningOf(path: string) {

@@ -1,15 +1,15 @@
 /**
  * What campaigns remember of their findings: `STORE/findings/ID.json`. As in the corpus, each has its own file, so that
- * campaigns can share the directory, and a damaged file loses one record.
+ * campaigns can share the directory, and damage to a file affects only one record.
  */
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { lstatSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { Cause } from "../../core/result/cause.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Bisection } from "../store/bisection.ts";
 import { makeDirectory } from "../store/run-directory.ts";
-import { parseStored, readJson, regularText, writeStored } from "../store/stored-json.ts";
+import { parseStored, problemOf, readJson, regularText, writeStored } from "../store/stored-json.ts";
 import { FoundBy } from "./found-by.ts";
 import { FindingId, StoredPattern } from "./pattern.ts";
 import { StoredReproducer } from "./reproducer.ts";
@@ -94,10 +94,24 @@ export class FindingRecords {
 
   /** Throws if the directory cannot be read. */
   ids(): readonly string[] {
-    const names = existsSync(join(this.path, "/")) ? readdirSync(this.path).sort() : [];
+    const names = lstatSync(this.path, { throwIfNoEntry: false }) ? readdirSync(this.path).sort() : [];
     return names.flatMap((name) =>
       name.endsWith(".json") ? (FindingId.safeParse(name.slice(0, -5)).data ?? []) : [],
     );
+  }
+
+  /** The files that cannot be read, or else the directory itself. Each `problem` is a message that names its path. */
+  unreadable(): readonly { readonly path: string; readonly problem: string }[] {
+    const tried = (path: string, read: () => unknown) => {
+      const problem = problemOf(path, read);
+      return problem === undefined ? [] : [{ path, problem }];
+    };
+    const directory = tried(this.path, () => this.ids());
+    if (directory.length > 0) return directory;
+    return this.ids().flatMap((id) => [
+      ...tried(this.fileOf(id), () => this.read(id)),
+      ...tried(this.laterFileOf(id), () => this.readLater(id)),
+    ]);
   }
 
   fileOf(id: string): string {
@@ -126,7 +140,7 @@ export class FindingRecords {
   /** Throws UsageError. */
   readLater(key: string): LaterScript[] {
     const file = this.laterFileOf(key);
-    return existsSync(file) ? readKnown(file, Later).scripts : [];
+    return lstatSync(file, { throwIfNoEntry: false }) ? readKnown(file, Later).scripts : [];
   }
 
   writeLater(key: string, scripts: readonly LaterScript[]): void {

@@ -5,13 +5,14 @@ import { isFile, statsOf } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { PAGE } from "../campaign/output/files.ts";
-import { mentionsIn } from "../campaign/stored-findings.ts";
+import { mentionsIn, SHELVES } from "../campaign/stored-findings.ts";
 import { asId, requireRecord } from "../findings/accept.ts";
 import { FindingRecords } from "../findings/records.ts";
 import type { Project } from "../project/config.ts";
+import { reportOmission } from "../run/best-effort.ts";
 import { quote } from "../run/repeat-line.ts";
 import { runReport } from "../run/run-report.ts";
-import { namesBelow } from "../store/campaign-files.ts";
+import { namesBelow, problemsOn } from "../store/campaign-files.ts";
 import { locateHistory } from "../store/history-location.ts";
 import { keptReport, namesOfRun } from "../store/night-reports.ts";
 import { RunDirectory } from "../store/run-directory.ts";
@@ -89,6 +90,8 @@ function isCampaign(directory: string): boolean {
 export async function findingIn(store: string, name: string, project: Project): Promise<Subject> {
   const records = new FindingRecords(store);
   const { id } = requireRecord(asId(name), records);
+  for (const problem of SHELVES.flatMap((shelf) => problemsOn(store, shelf)))
+    reportOmission(`${problem}; that campaign was not searched for runs of ${id}`);
   const mentions = mentionsIn(store).filter((each) => each.id === id);
   for (const kind of ["shrunk", "stored"] as const)
     for (const { directory, [kind]: report } of mentions) {

@@ -13,6 +13,7 @@ import { INTERRUPTED_NIGHTS, SUITES, summaryOfSuite } from "../campaign/suite/ou
 import { seriesIn } from "../campaign/suite/series.ts";
 import { NIGHTS } from "../campaign/suite/suite.ts";
 import { findingsIn, type SuiteSummary } from "../campaign/suite/summary.ts";
+import { problemOfNight } from "../campaign/suite/unreadable.ts";
 import { TUNINGS } from "../campaign/tune/output.ts";
 import { quote } from "../run/repeat-line.ts";
 import { CampaignFiles, type Kept, keptIn, namesBelow } from "../store/campaign-files.ts";
@@ -74,16 +75,27 @@ export function findingsPage(store: string): Html | undefined {
     const [last] = nights;
     return last === undefined
       ? []
-      : findingsOverNights(suite, main, links, html`${unfinished(last)}${otherSeries(suite, others)}`);
+      : findingsOverNights(
+          suite,
+          main,
+          links,
+          html`${unfinished(last)}${unreadable(nights)}${otherSeries(suite, others)}`,
+        );
   });
   const open = openFindings(store, shown, links);
   return suites.length === 0 ? open : html`${shown.size > 0 ? [suites, open] : [open, suites]}`;
 }
 
-function unfinished({ directory, outcome }: Kept<SuiteSummary>): Html | undefined {
-  if (outcome !== undefined) return undefined;
+function unfinished({ directory, outcome, problem }: Kept<SuiteSummary>): Html | undefined {
+  if (outcome !== undefined || problem !== undefined) return undefined;
   const state = directory.has(INTERRUPTED_NIGHTS.file) ? "was interrupted" : "is running, or was interrupted";
   return html`<p>Its <a href="${linkTo(join(directory.path, PAGE))}">latest night</a> ${state}.</p>`;
+}
+
+function unreadable(nights: readonly Kept<SuiteSummary>[]): Html[] {
+  return nights
+    .flatMap(({ directory }) => problemOfNight(directory) ?? [])
+    .map((problem) => html`<p><span class="badge unknown">unreadable</span> ${problem}</p>`);
 }
 
 function nightsOf(store: string, suite: string): readonly Kept<SuiteSummary>[] {
@@ -101,7 +113,7 @@ export function suitePage(store: string, suite: string): Html | undefined {
   if (nights.length === 0) return undefined;
   const [main = [], ...others] = recentSeries(nights);
   const findings = [main, ...others].map((series) => findingsOverNights(suite, series, linksOf(store)));
-  return html`${findings}${sectionOf(historySection("Nights", SUITES, nights.slice(0, NIGHTS)), linkTo)}`;
+  return html`${unreadable(nights)}${findings}${sectionOf(historySection("Nights", SUITES, nights.slice(0, NIGHTS)), linkTo)}`;
 }
 
 /** It is rendered from its summary, which is all that a CI cache has to keep. Undefined if there is no such night. */
@@ -110,7 +122,14 @@ export function nightPage(store: string, suite: string, night: string): Html | u
   const position = all.findIndex(({ name }) => name === night);
   const directory = all[position];
   if (directory === undefined) return undefined;
-  const summary = directory.outcome(SUITES) ?? directory.outcome(INTERRUPTED_NIGHTS);
+  const summary = directory.outcome(directory.has(SUITES.file) ? SUITES : INTERRUPTED_NIGHTS);
+  const problem = summary === undefined ? problemOfNight(directory) : undefined;
+  if (problem !== undefined)
+    return notice(
+      `Suite ${suite}`,
+      "This night cannot be read. Restore this file, or delete the night's directory:",
+      html`<code>${problem}</code>`,
+    );
   const resume = `npx faultline suite --resume ${quote(directory.path)}`;
   return summary === undefined
     ? notice(`Suite ${suite}`, "It is running, or was interrupted. To resume:", html`<code>${resume}</code>`)

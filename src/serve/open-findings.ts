@@ -8,9 +8,10 @@ import { PAGE } from "../campaign/output/files.ts";
 import { type LinkTo, minute } from "../campaign/output/page.ts";
 import { mentionsIn } from "../campaign/stored-findings.ts";
 import { NIGHTS } from "../campaign/suite/suite.ts";
-import { readAccepted } from "../findings/accepted.ts";
+import { ACCEPTED, readAccepted } from "../findings/accepted.ts";
 import { type FindingRecord, FindingRecords } from "../findings/records.ts";
 import { hasLapsed } from "../findings/regression.ts";
+import { problemOf } from "../store/stored-json.ts";
 
 interface Sighting {
   readonly id: string | undefined;
@@ -27,9 +28,12 @@ export function openFindings(
   const records = new FindingRecords(store);
   const all = unlessThrown(() => records.ids(), [])
     .filter((id) => !shown.has(id))
-    .map((id) => ({ id, record: unlessThrown(() => records.read(id)) }));
-  const damaged = all.flatMap(({ id, record }) => (record ? [] : id));
-  const open = all.flatMap(({ record }) => (record && record.gone === undefined ? record : []));
+    .flatMap((id) => unlessThrown(() => records.read(id)) ?? []);
+  const damaged = [
+    ...records.unreadable().map(({ problem }) => problem),
+    problemOf(ACCEPTED, readAccepted) ?? [],
+  ].flat();
+  const open = all.filter(({ gone }) => gone === undefined);
   if (open.length + damaged.length === 0) return undefined;
   const sightings = sightingsIn(store, linksOf);
   const accepted = unlessThrown(() => readAccepted(), []);
@@ -47,7 +51,7 @@ export function openFindings(
   return html`<header class="nights ${open.every(isAccepted) ? "unknown" : "invalid"}">
 <h1>${counted(open.length, shown.size > 0 ? "other open finding" : "open finding")}</h1>
 ${rows.length > 0 ? table(["State", "Finding", "Since", "Last seen"], rows) : undefined}
-${damaged.map((id) => html`<p>The record of <code>${id}</code> is damaged.</p>`)}</header>`;
+${damaged.map((problem) => html`<p><span class="badge unknown">unreadable</span> ${problem}</p>`)}</header>`;
 }
 
 function rowOf(record: FindingRecord, isAccepted: boolean, sightings: readonly Sighting[]): Html {

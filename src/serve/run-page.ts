@@ -1,7 +1,6 @@
 /** The page of one run: its verdict, and links to all its files. */
 
-import { z } from "zod";
-import { hitsOf } from "../../core/result.ts";
+import { hitsOf, RunResult } from "../../core/result.ts";
 import { counted } from "../../reports/html/format.ts";
 import { type Html, html, shortened, shown } from "../../reports/html/html.ts";
 import { abridged } from "../../reports/html/remedy.ts";
@@ -25,15 +24,6 @@ export interface RunPage {
   /** Runs that it can be compared with. */
   readonly others: readonly ListedRun[];
 }
-
-/** The part of a result that this page shows. */
-const Result = z.object({
-  verdicts: z.array(
-    z.object({ checker: z.string(), validity: z.string(), reason: z.string(), checked: z.number() }),
-  ),
-  faults: z.array(z.object({ fault: z.string(), starts: z.number(), bites: z.number() })),
-  counts: z.object({ operations: z.number(), virtualSeconds: z.number() }),
-});
 
 const PARTS: { readonly [path: string]: string } = {
   "plan.json": "the plan",
@@ -89,9 +79,9 @@ function compareForm(here: string, others: readonly ListedRun[]): Html {
 }
 
 function verdicts(text: string): Html {
-  let parsed: ReturnType<typeof Result.safeParse>;
+  let parsed: ReturnType<typeof RunResult.safeParse>;
   try {
-    parsed = Result.safeParse(JSON.parse(text));
+    parsed = RunResult.safeParse(JSON.parse(text));
   } catch {
     return html`<section><h2>Checkers</h2><p>result.json is not JSON.</p></section>`;
   }

@@ -43,6 +43,8 @@ export interface Kept<Stored> {
   readonly directory: CampaignFiles;
   /** Undefined if the campaign is under way or was interrupted, or if its file is damaged. */
   readonly outcome: Stored | undefined;
+  /** Why the file cannot be read, if it is damaged. */
+  readonly problem?: string | undefined;
 }
 
 export const TRIALS = "trials.jsonl";
@@ -134,7 +136,15 @@ export function keptIn<Stored extends object>(
     const start = outcome && "started" in outcome ? outcome.started : directory;
     if (starts.has(start) || !wanted(outcome)) continue;
     starts.add(start);
-    if (kept.push({ directory, outcome }) === most) break;
+    const problem = outcome === undefined ? directory.problemWith(shelf) : undefined;
+    if (kept.push({ directory, outcome, problem }) === most) break;
   }
   return kept;
+}
+
+/** A message for each outcome on the shelf that cannot be read. */
+export function problemsOn(store: string, shelf: Shelf<unknown>): readonly string[] {
+  return namesBelow(store, shelf.folder)
+    .flatMap((subject) => CampaignFiles.below(store, shelf.folder, subject))
+    .flatMap((directory) => directory.problemWith(shelf) ?? []);
 }

@@ -1,5 +1,14 @@
 /** A file that grows line by line, and whose writer may be killed at any moment. It may be larger than memory. */
-import { appendFileSync, closeSync, existsSync, lstatSync, openSync, readSync, truncateSync } from "node:fs";
+import {
+  appendFileSync,
+  closeSync,
+  existsSync,
+  lstatSync,
+  openSync,
+  readSync,
+  statSync,
+  truncateSync,
+} from "node:fs";
 import { UsageError } from "../../core/usage-error.ts";
 
 const PIECE_BYTES = 1 << 20;
@@ -46,6 +55,8 @@ export class LineLog {
   /** Yields each complete line with its line break. */
   *#wholeLines(): Generator<Buffer> {
     if (!existsSync(this.#file)) return;
+    // Opening a pipe would wait for ever.
+    if (!statSync(this.#file).isFile()) throw new UsageError(`${this.#file}: is no regular file`);
     const descriptor = openSync(this.#file, "r");
     try {
       const piece = Buffer.allocUnsafe(PIECE_BYTES);

@@ -37,6 +37,13 @@ export function foldersIn(path: string): readonly string[] {
     .map(({ name }) => name);
 }
 
+/** Names of the links in a folder. */
+export function linksIn(path: string): readonly string[] {
+  return readdirSync(path, { withFileTypes: true }).flatMap((entry) =>
+    entry.isSymbolicLink() ? entry.name : [],
+  );
+}
+
 /** Every regular file below `directory`, by path. Links are left out, and folders behind them. */
 export async function filesOf(directory: string): Promise<readonly StoredFile[]> {
   const paths = readdirSync(directory, { recursive: true, withFileTypes: true })

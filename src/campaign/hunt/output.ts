@@ -117,7 +117,7 @@ export async function detailsOfHunt(outcome: HuntOutcome, store: string): Promis
     HUNTS,
     CampaignFiles.below(store, HUNTS.folder, system),
     NIGHTS,
-    (hunt) => hunt?.place === place && hunt.started < started,
+    (hunt) => hunt === undefined || (hunt.place === place && hunt.started < started),
   );
   return [
     { title: "Lines that no trial reached", from: "page", columns: ["Where", "Code"], rows },

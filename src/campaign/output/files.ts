@@ -99,15 +99,17 @@ export function historySection<Stored>(
   listing: Listing<Stored>,
   all: readonly Kept<Stored>[],
 ): Section {
-  const rows = all.map(({ directory: { path, name }, outcome }): Text[] => {
+  const rows = all.map(({ directory: { path, name }, outcome, problem }): Text[] => {
     const described = outcome && listing.describe(outcome);
     const { started, commit, overrides = [], verdict, headline, findings = [], extent } = described ?? {};
     return [
       { text: started === undefined ? begun(name) || name : minute(started), path: join(path, PAGE) },
       commit && span("code", commitName(commit)),
       overrides.length > 0 ? span("code", overrides.join(" ")) : undefined,
-      described === undefined ? span("unknown", "unfinished") : verdict && span(toneOf(verdict), verdict),
-      headline ?? "under way, interrupted or damaged",
+      described === undefined
+        ? span("unknown", problem ? "unreadable" : "unfinished")
+        : verdict && span(toneOf(verdict), verdict),
+      headline ?? problem ?? "under way or interrupted",
       findings.map((each) => [span("code", each.id || (each.signature ?? "")), ` ${labelOf(each)} `]),
       extent,
     ];

@@ -20,6 +20,7 @@ import { seriesIn } from "./series.ts";
 import { type Cell, plansOf } from "./suite.ts";
 import { canonical, type SuiteSummary, summarize } from "./summary.ts";
 import type { Trial } from "./trial.ts";
+import { unreadableFor, withUnreadable } from "./unreadable.ts";
 
 /** The result of {@link suite}. */
 export interface SuiteOutcome extends SuiteSummary {
@@ -47,11 +48,15 @@ export async function concludeSuite(
   const isWhole = !CampaignDirectory.isAt(path);
   // The directories beside a shard are not its earlier nights.
   const earlier = isWhole ? directory.earlier() : [];
+  const unreadable = isWhole ? unreadableFor(directory, session.store) : [];
   const { series, ...past } = pastOf(directory, earlier);
   const scope = { accepted: readAccepted(), isWhole, ...past };
   const ordered = canonical(cells, trials);
   const reviewed = await reviewSuite(directory, cells, ordered, scope, session);
-  const bare = summarize(suite, cells, trials, started, reviewed, isInterrupted(session));
+  const bare = withUnreadable(
+    summarize(suite, cells, trials, started, reviewed, isInterrupted(session)),
+    unreadable,
+  );
   const measured = withFigures(bare, suite, cells, ordered, session.project);
   const trend =
     isWhole && !bare.isInterrupted && stale === undefined

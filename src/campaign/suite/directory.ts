@@ -26,7 +26,7 @@ const Begun = z.object({
   origin: z.string().optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
-const BEGUN = { file: SUITE, schema: Begun };
+export const BEGUN = { file: SUITE, schema: Begun };
 
 export class SuiteDirectory extends CampaignFiles {
   /** When the suite started, in ISO 8601. */

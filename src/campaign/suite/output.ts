@@ -11,6 +11,7 @@ import { historySection, type Listing } from "../output/files.ts";
 import {
   errorSection,
   exitCodeOf,
+  type Section,
   type Summary,
   span,
   type TestCase,
@@ -22,7 +23,7 @@ import { INTERRUPTED } from "../scope.ts";
 import { CELL_TABLE_STYLE, cellSection, whyInconclusive } from "./cell-table.ts";
 import { isolationSection } from "./isolation-table.ts";
 import { NIGHTS } from "./suite.ts";
-import { type CellSummary, findingsIn, SuiteSummary } from "./summary.ts";
+import { type CellSummary, findingsIn, SuiteSummary, type Unreadable } from "./summary.ts";
 import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./trend-words.ts";
 
 /** A night has many facts, which would read as one paragraph without bullets. */
@@ -60,7 +61,7 @@ export function summaryOfSuite(
   const series = earlier.flatMap(({ outcome }) =>
     outcome && (outcome.overrides ?? []).join(" ") === overrides.join(" ") ? outcome : [],
   );
-  const { stale, trend } = suite;
+  const { stale, trend, unreadable = [] } = suite;
   // Beside a failure, the speed matters only if it has changed.
   const isSpeedShown =
     trend !== undefined && (trend.slowdowns.length > 0 || !findings.some(({ fails }) => fails));
@@ -105,6 +106,7 @@ export function summaryOfSuite(
     style: CELL_TABLE_STYLE + FACT_STYLE,
     findings,
     sections: [
+      unreadableSection(unreadable),
       isolationSection(isolation),
       errorSection(broken.map(({ cell, seed, summary }) => `${cell}, seed ${seed}: ${summary}`)),
       slowdownSection(trend?.slowdowns),
@@ -113,8 +115,23 @@ export function summaryOfSuite(
     ],
     scope: suite.scope,
     isScopeFolded: true,
-    tests: matrices.map(([matrix, own]) => [matrix, own.map((cell) => testOf(cell, suite, findings))]),
+    tests: [
+      ...matrices.map(([matrix, own]) => [matrix, own.map((cell) => testOf(cell, suite, findings))] as const),
+      ["store", unreadable.map(unreadableTest)],
+    ],
   };
+}
+
+function unreadableSection(unreadable: readonly Unreadable[]): Section {
+  const notes = unreadable.map(({ problem, remedy }) => [
+    span("unknown", "unreadable"),
+    ` ${problem}. ${remedy}`,
+  ]);
+  return { title: "No night can pass while these stored files cannot be read", from: "terminal", notes };
+}
+
+function unreadableTest({ path, problem, remedy }: Unreadable): TestCase {
+  return { name: path, element: "error", results: [{ type: "unreadable", message: problem, text: remedy }] };
 }
 
 function commitFact({ hash, isDirty }: Commit): Text {
@@ -141,10 +158,12 @@ function staleFact(reason: string): Text {
 }
 
 function headlineOf(suite: SuiteSummary): string {
-  const { broken, cells, done } = suite;
+  const { broken, cells, done, unreadable = [] } = suite;
   const counts = {
     "usage error": broken.filter(({ refused }) => refused),
     "internal error": broken.filter(({ refused }) => !refused),
+    "unreadable night": unreadable.filter(({ kind }) => kind === "night"),
+    "unreadable finding": unreadable.filter(({ kind }) => kind === "finding"),
     "inconclusive test": cells.filter(({ state }) => state === "unknown" || state === "vacuous"),
   };
   const parts = Object.entries(counts).flatMap(([noun, { length }]) =>

@@ -93,6 +93,19 @@ const SuiteFindingFields = z.object({
 export interface SuiteFinding extends Readonly<z.infer<typeof SuiteFindingFields>> {}
 export const SuiteFinding: z.ZodType<SuiteFinding> = SuiteFindingFields;
 
+const Unreadable = z
+  .object({
+    kind: z.enum(["night", "finding"]),
+    /** The directory of the night, or the file of the finding. */
+    path: z.string(),
+    /** Which file cannot be read, and why. */
+    problem: z.string(),
+    /** What the user can do about it. */
+    remedy: z.string(),
+  })
+  .readonly();
+export type Unreadable = z.infer<typeof Unreadable>;
+
 export const SuiteSummary = z
   .object({
     name: z.string(),
@@ -107,6 +120,8 @@ export const SuiteSummary = z
      * `commit`, and is never valid.
      */
     stale: z.string().exactOptional(),
+    /** The stored nights and findings that could not be read. If there are any, the result is never valid. */
+    unreadable: z.array(Unreadable).readonly().exactOptional(),
     /**
      * Compares the measurements of this run of the suite with those of earlier runs. The field is missing if this run was
      * interrupted, is only one shard, or has `stale` set.
