@@ -8,7 +8,7 @@ import { slashed } from "../../../cluster/files.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { FindingRecords } from "../../findings/records.ts";
 import { quote } from "../../run/repeat-line.ts";
-import { CampaignFiles, TRIALS } from "../../store/campaign-files.ts";
+import { CampaignFiles, type JsonFile, TRIALS } from "../../store/campaign-files.ts";
 import { linksIn, readPart } from "../../store/run-files.ts";
 import { begun } from "../../store/run-list.ts";
 import { problemOf } from "../../store/stored-json.ts";
@@ -19,6 +19,8 @@ import { READINGS } from "./readings.ts";
 import { NIGHTS } from "./suite.ts";
 import type { SuiteSummary, Unreadable } from "./summary.ts";
 import { keyOf, Trial } from "./trial.ts";
+
+export const NIGHT_FILES: readonly JsonFile<unknown>[] = [SUITES, INTERRUPTED_NIGHTS, BEGUN, READINGS];
 
 /** The other nights of tonight's suite, and the findings of the store, that cannot be read. */
 export function unreadableFor(tonight: CampaignFiles, store: string): readonly Unreadable[] {
@@ -56,8 +58,8 @@ export function problemOfNight(night: CampaignFiles, readsAll = false): string |
   // A night that is running writes its page after its summary, so the page has to be looked for first.
   const hasPage = night.has(PAGE);
   const summary = night.outcome(SUITES);
-  for (const file of [...(summary ? [] : [SUITES]), INTERRUPTED_NIGHTS, BEGUN, READINGS]) {
-    const problem = night.problemWith(file);
+  for (const file of NIGHT_FILES) {
+    const problem = file === SUITES && summary ? undefined : night.problemWith(file);
     if (problem !== undefined) return problem;
   }
   const needed = [
