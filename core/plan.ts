@@ -351,6 +351,12 @@ export const PlanFields = z.strictObject({
     .describe(
       "in a stored plan, the steps that you wrote under `script`; Faultline moves them here, and leaves only the call `conclude` in `script`",
     ),
+  scriptTiming: z
+    .enum(["varied", "exact"])
+    .optional()
+    .describe(
+      "`varied`, the default for a script by roles that you write, lets the seed add pauses before and between the steps; `exact` adds none",
+    ),
   exploredCase: inert(Case).optional().describe("a case of `faultline explore`; its `script` is empty"),
   setupSnapshot: inert(z.boolean())
     .optional()

@@ -32,6 +32,8 @@ export class Clients {
   readonly #feed: Feed;
   readonly #damage: Damage;
   readonly #sleep: (time: Nanos) => Promise<void>;
+  /** How long a store is left alone if it begins to serve only during the script. */
+  readonly #settling: Nanos;
   #acknowledgedKey: string | undefined;
   /** The node whose client has last opened a session. */
   #inSession: NodeId | undefined;
@@ -46,7 +48,15 @@ export class Clients {
   #onMessage: ((delivery: Delivery) => void) | undefined;
   #isListening = false;
 
-  constructor(scene: Scene, feed: Feed, damage: Damage, calls: Calls, sleep: (time: Nanos) => Promise<void>) {
+  constructor(
+    scene: Scene,
+    feed: Feed,
+    damage: Damage,
+    calls: Calls,
+    sleep: (time: Nanos) => Promise<void>,
+    settling: Nanos,
+  ) {
+    this.#settling = settling;
     this.#scene = scene;
     this.#feed = feed;
     this.#damage = damage;
@@ -166,8 +176,13 @@ export class Clients {
         runtime.timer(0, () => void poll.ask(node));
       }
     });
+    const [began, isBooting] = [now(), !this.hasServed && this.#feed.lastFault < 0];
     const isServed = await poll.run();
     this.#onMessage = undefined;
+    const waited = now() - began;
+    // A long first election shows that the store's other timers are long too.
+    if (isServed && isBooting && this.#settling > 0 && waited > this.patience)
+      await this.#sleep(Math.max(this.#settling, waited));
     return isServed;
   }
 

@@ -59,6 +59,14 @@ export function statedCalls(plan: Scripts): StatedCall[] {
     .sort((a, b) => a.at - b.at);
 }
 
+/** Gives a script by roles, as it was written, this timing unless the plan states one. */
+export function withTiming<P extends Pick<PlanInput, "script" | "scriptTiming">>(
+  plan: P,
+  timing: "varied" | "exact",
+): P {
+  return isByRoles(plan.script) ? { ...plan, scriptTiming: plan.scriptTiming ?? timing } : plan;
+}
+
 const ByRoles = z.object({ script: PlanFields.shape.scriptSteps });
 
 /**
@@ -73,7 +81,11 @@ export function parsePlanWith<T>(schema: z.ZodType<T>, given: unknown, source: s
       if (mistake !== undefined) throw new UsageError(`${source}: ${field}.${i}: ${mistake}`);
     }
   const withSteps = (steps: unknown): T =>
-    parse(schema, { ...Object(given), script: [{ at: 0, f: CONCLUDE }], scriptSteps: steps }, source);
+    parse(
+      schema,
+      { ...withTiming(Object(given), "varied"), script: [{ at: 0, f: CONCLUDE }], scriptSteps: steps },
+      source,
+    );
   if (isByRoles(script)) return withSteps(parse(ByRoles, { script }, source).script);
   if (script === undefined && scriptSteps !== undefined) return withSteps(scriptSteps);
   // Only the first invalid call is reported: an error for each of a million calls would fill the heap.

@@ -21,6 +21,7 @@ import { Outcomes } from "./outcomes.ts";
 import { STEP_BEGINS } from "./position.ts";
 import type { OptionsOf, Scene } from "./scene.ts";
 import { ROLES, type Step, valueOfFault, wordsOf } from "./steps.ts";
+import { type Pauses, pausesOf } from "./timing.ts";
 
 /** The partitions that stand for the targets which are drawn. */
 const SHAPES: { readonly [target: string]: string } = {
@@ -44,6 +45,7 @@ export class Player {
   readonly #clients: Clients;
   readonly #cast: Cast;
   readonly #outcomes: Outcomes;
+  readonly #pauses: Pauses;
   /** For each step that is played, its position in the plan. A schedule is played in the order of its times. */
   #positions: readonly number[] | undefined;
   readonly #timers = new Set<Timer>();
@@ -58,7 +60,9 @@ export class Player {
     this.feed = new Feed(scene.wake);
     this.#damage = new Damage(scene, this.feed);
     this.#outcomes = new Outcomes(scene);
-    this.#clients = new Clients(scene, this.feed, this.#damage, new Calls(scene, this.#outcomes), sleep);
+    this.#pauses = pausesOf(scene.plan);
+    const calls = new Calls(scene, this.#outcomes);
+    this.#clients = new Clients(scene, this.feed, this.#damage, calls, sleep, this.#pauses.settling);
     this.#cast = new Cast(scene, this.#damage, this.#clients, sleep);
   }
 
@@ -126,10 +130,12 @@ export class Player {
 
   async #playSteps(steps: readonly Step[]): Promise<void> {
     const { now, plan, isViolated } = this.#scene;
+    const { settling, before } = this.#pauses;
+    if (settling > 0) await this.#sleep(settling);
     const start = now();
     for (const [position, step] of steps.entries()) {
       const due = step.at === undefined ? undefined : start + Math.round(step.at * SECOND);
-      await this.#sleepUntil(due ?? 0);
+      await this.#sleepUntil(due ?? now() + (before[position] ?? 0));
       // Further faults would only make the failure look as if it needed them.
       if (step.fault !== undefined && plan.scriptSteps !== undefined && isViolated()) return;
       if (plan.scriptSteps !== undefined) this.#scene.runtime.trace(STEP_BEGINS, { position });

@@ -1,6 +1,6 @@
 /** What a campaign keeps of a finding: the runs that a reader needs, its plans, and its reproducers. */
 import type { PlanInput } from "../../core/plan.ts";
-import { playOf } from "../../core/script/play.ts";
+import { playOf, withTiming } from "../../core/script/play.ts";
 import { isDeterministic } from "../registry.ts";
 import type { Session } from "../run/session.ts";
 import type { Bug } from "./finding.ts";
@@ -42,7 +42,8 @@ export async function keptOf(
     return { shrunk: await simulator.store(source.plans[0]), script: source.plans[0] };
   const { given } = source;
   const [plan] = source.plans;
-  const bare = (whole: PlanInput) => ({ ...withoutSettings(whole, given, session.project) });
+  const bare = (whole: PlanInput) =>
+    withTiming({ ...withoutSettings(whole, given, session.project) }, "varied");
   const kept = (all: readonly Reproducer[]) => all.map((each) => ({ ...each, plan: bare(each.plan) }));
   const rate = example && scope.rateOf?.(trialsOf(cases));
   const stored = example && (await storedOf(bug, example, scope, mayRun, simulator));

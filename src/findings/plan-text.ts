@@ -4,6 +4,7 @@ import { Document, isCollection, isScalar, isSeq, type YAMLMap } from "yaml";
 import { unlessThrown } from "../../core/attempt.ts";
 import { isObject } from "../../core/history/json.ts";
 import { type PlanInput, withSetting } from "../../core/plan.ts";
+import { withTiming } from "../../core/script/play.ts";
 import { isByRoles } from "../../core/script/steps.ts";
 import { builtins, type Registry, systemOf } from "../registry.ts";
 import { resolve } from "../run/resolve.ts";
@@ -15,7 +16,9 @@ const LISTS = ["faultSchedule", "script", "scriptSteps"];
 /** Leaves out each field, and each field of a group, without which the plan resolves to the same. */
 export function shortest(given: PlanInput, project: Registry): PlanInput {
   const { version: _, scriptSteps, ...whole } = plain(resolve(given, project)) as PlanInput;
-  let plan: Settings = isByRoles(scriptSteps) ? { ...whole, script: scriptSteps } : { ...whole, scriptSteps };
+  let plan: Settings = isByRoles(scriptSteps)
+    ? withTiming({ ...whole, script: scriptSteps }, "exact")
+    : { ...whole, scriptSteps };
   // A swarm would draw what is left out, and each seed something else.
   if (whole.swarm && whole.script === undefined) return plain(plan);
   plan = { ...plan, swarm: false };

@@ -4,6 +4,7 @@ import { cpuClock } from "../../cluster/cpu-time.ts";
 import { Case } from "../../core/plan/case.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { withTiming } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Cores } from "../campaign/recheck/cores.ts";
 import { isDeterministic } from "../registry.ts";
@@ -89,7 +90,8 @@ export function readPlan(
   { given, source }: Pick<Terms, "given" | "source">,
   { gate, project }: Pick<Session, "gate" | "project">,
 ): Plan {
-  const plan = withSettings(parse(gate.schema(source), stored, source), given);
+  // A stored script that states no timing has failed without pauses.
+  const plan = withSettings(withTiming(parse(gate.schema(source), stored, source), "exact"), given);
   return resolve(given.place === undefined ? plan : { ...plan, place: given.place }, project);
 }
 

@@ -1,5 +1,6 @@
 /** A finding as the text of a scenario file, which has only what differs from the defaults. */
 import type { PlanInput } from "../../core/plan.ts";
+import { withTiming } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type FoundBy, withoutGroups } from "../findings/found-by.ts";
 import type { Pattern } from "../findings/pattern.ts";
@@ -40,7 +41,7 @@ export function savedScenario(
 ): { readonly text: string; readonly scenario: Scenario } {
   if (best === undefined)
     throw new UsageError(`${id} has no stored plan to save; run the campaign that found it again`);
-  const plan = shortest({ ...best.plan, bug: undefined }, project);
+  const plan = withTiming(shortest({ ...best.plan, bug: undefined }, project), "varied");
   const [secret] = Object.keys(variablesOf(plan));
   if (secret !== undefined)
     throw new UsageError(

@@ -118,6 +118,7 @@ varyTimings: true
 nodes: 3
 seed: 7
 raftkv: { checkQuorum: false }
+scriptTiming: varied
 script:
   - { f: write, key: "true", value: "1" }
   - { fault: partition, target: leader|rest, as: old }
@@ -144,9 +145,15 @@ script:
     expect(formsOf(scenario).map((form) => planOf(scenario, form).bug)).toEqual(["vote-twice", undefined]);
   });
 
+  it("keeps the exact timing of a script that Faultline has generated, also if the file does not state it", () => {
+    const { text } = save({ scriptSteps: script });
+    for (const file of [text, text.replace("scriptTiming: exact\n", "")])
+      expect(resolve(planOf(read(file), "right")).scriptTiming).toBe("exact");
+  });
+
   it("keeps a headline as text", () => {
     const { text } = save({ script }, { headline: "a\netcd: { binary: /bin/evil }\n---\n# b" });
-    expect(Object.keys(read(text).settings)).toEqual(["script"]);
+    expect(Object.keys(read(text).settings)).toEqual(["scriptTiming", "script"]);
   });
 
   it("names a program only if that is allowed", () => {

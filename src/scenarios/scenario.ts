@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { PlanFields, type PlanInput, parse, suggestion } from "../../core/plan.ts";
-import { playedFaults } from "../../core/script/play.ts";
+import { playedFaults, withTiming } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { FoundBy } from "../findings/found-by.ts";
@@ -131,7 +131,8 @@ export function parseScenario(file: Settings, name: string): Scenario {
     name,
     anomalies: [anomaly].flat(),
     rate: failed === undefined ? undefined : rateIn(failed, name),
-    settings,
+    // `repro --save` writes these two fields. If such a file states no timing, its rate was measured without pauses.
+    settings: own.version !== undefined && failed !== undefined ? withTiming(settings, "exact") : settings,
     broken,
     right: right ?? { settings: {} },
   };

@@ -17,7 +17,16 @@ import { withOwnDefaults } from "../resolve.ts";
 /** A report shows these fields elsewhere, or they are the course of the run and not its settings. */
 const NOT_LISTED: ReadonlySet<string> = new Set([
   ...["version", "system", "place", "workload", "nodes", "seed", "bug", "faults"],
-  ...["script", "scriptSteps", "exploredCase", "faultSchedule", "future", "branches", "bootSeed"],
+  ...[
+    "script",
+    "scriptSteps",
+    "scriptTiming",
+    "exploredCase",
+    "faultSchedule",
+    "future",
+    "branches",
+    "bootSeed",
+  ],
   ...["swarm", "failFast", "failOn", "setupSnapshot", "beginsAtSnapshot"],
 ]);
 /** The fields that only size the load and the faults are listed last, since they rarely explain a failure. */

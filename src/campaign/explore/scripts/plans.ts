@@ -43,6 +43,8 @@ export function planOf(
   const options: unknown = Object(settings)[system.name];
   const rate = operations.single ? settings.rate : Math.min(settings.rate ?? LOAD_RATE, 2 * LOAD_RATE);
   return {
+    // The search draws its own waits, and aims at the calls that an earlier run has recorded.
+    scriptTiming: "exact",
     ...tolerance.settings(nodes),
     ...settings,
     ...(rate !== undefined && { rate }),
