@@ -9,22 +9,16 @@ import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { OPTIMIZE_LATE } from "./src/cli/testing/main.ts";
 import { laneOf, parseCosts, rowOf, TABLE } from "./tools/ci/costs.ts";
 import { ciPool } from "./tools/ci/pool.ts";
 import { minutes, REAL_FILES_AT_ONCE } from "./tools/ci/tiers.ts";
-import { ANY, execArgv, experimental } from "./vitest.config.ts";
+import { COMPILED, compiledModules } from "./tools/compiled-modules.ts";
+import { ANY, execArgv, experimental, THRIFTY } from "./vitest.config.ts";
 
 /** Needs Compose itself, at DOCKER_COMPOSE. */
 const COMPOSE = "cluster/docker/compose/oracle.simulated.test.ts";
 const costs = parseCosts(readFileSync(TABLE, "utf8"));
 const TIMED = costs.filter((check) => laneOf(check) === "timed").map(({ name }) => name);
-
-/**
- * V8 spends spare cores on making a program end sooner, and a machine that runs tests has none. These flags, which the
- * tests also give to the command line, save a sixth of the CPU time of a short simulation.
- */
-const THRIFTY = ["--single-threaded-gc", "--min-semi-space-size=16", OPTIMIZE_LATE];
 
 const times = process.env.CI_TIMES;
 const poolOf = (isolated: boolean) => (times === undefined ? "forks" : ciPool({ times, isolated }));
@@ -39,12 +33,14 @@ class LongFirst extends BaseSequencer {
 }
 
 export default defineConfig({
+  plugins: compiledModules(),
   test: {
     testTimeout: 600_000,
     hookTimeout: 300_000,
     setupFiles: ["tests/stored-files.setup.ts"],
     execArgv,
     experimental,
+    server: { deps: { external: [COMPILED] } },
     sequence: { sequencer: LongFirst },
     projects: [
       {

@@ -12,12 +12,14 @@ import { pages } from "./docs/testing/pages.ts";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const read = (path: string) => readFileSync(join(root, path), "utf8");
 
-const sources = "bench checkers cluster core examples nemesis reports src systems workloads"
+const sources = "bench checkers cluster core examples nemesis protocols reports src systems tests workloads"
   .split(" ")
   .flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true }).map((path) => `${folder}/${path}`),
   )
-  .filter((path) => path.endsWith(".ts") && !/node_modules|^src\/(compatibility\/|wording)/.test(path));
+  .filter(
+    (path) => path.endsWith(".ts") && !/node_modules|^(src|tests)\/(compatibility\/|wording)/.test(path),
+  );
 
 /** A private word, and what the field says. JavaScript's promises are left alone. */
 const DIALECT = [
@@ -87,12 +89,12 @@ const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [
   [/^(blows?|deeds?|mend(s|ed)?|knobs?|condemn(s|ed)?)$/],
   [/^(quarry|quarries)$/, /^src\/campaign\/zoo\/(campaign|trial)\.ts$/],
   [/^weather$/, /^src\/campaign\/tune\//],
-  [/^toothless$/, /^src\/(campaign\/suite\/|compare\/compare\.test)/],
+  [/^toothless$/, /^src\/(campaign\/suite\/|compare\/compare\.slow\.test)/],
   [/^reigns?$/, /^reports\/explain\/scene\.ts$/],
   [/^ties$/, /\/agenda\.ts$/],
   [/^parcels?$/, /^src\/campaign\/executor\/queue\/|queue\.real\.test\.ts$/],
   [/^judging$/, /^core\/runner\/(run|interfaces)\.ts$/],
-  [/^spoil$/, /^core\/(abilities|cluster)\.ts$|^nemesis\/network\/partition\.test\.ts$/],
+  [/^spoil$/, /^core\/(cluster\/abilities|cluster)\.ts$|^nemesis\/network\/partition\.test\.ts$/],
   [
     /^bites$/,
     /\.test\.ts$|\/(fault|result|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|declarations\/calls|fault-effects|run-page)\.ts$/,

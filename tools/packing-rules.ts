@@ -17,7 +17,7 @@ export function writePackingRules(): void {
   const rules = [
     ...["*.d.ts", ...[...exportedDeclarations()].map(keep)],
     ...["*.js", ...["bundle/*.js", "agent/**/*.js", ...programs].map(keep)],
-    ...["*.tsbuildinfo", "/inputs.json", "/bench", "/projects"],
+    ...["*.js.map", "*.tsbuildinfo", "/inputs.json", "/bench", "/projects"],
   ];
   fs.writeFileSync("dist/.npmignore", `${rules.join("\n")}\n`);
 }

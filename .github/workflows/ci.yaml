@@ -3,6 +3,7 @@ name: CI
 
 on:
   push:
+    branches: [main]
   pull_request:
   schedule:
     - cron: "17 2 * * *"
@@ -10,6 +11,11 @@ on:
 
 permissions:
   contents: read
+
+# A new commit of a pull request cancels the run of the previous commit. Every other run completes.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
 
 jobs:
   gate:
@@ -29,7 +35,6 @@ jobs:
       - run: .ci/run
         env:
           # A push to main is compared with the commit before the push, which a forced push may have removed.
-          # Without a base, the gate compares another branch with origin/main.
           CI_BASE: >-
             ${{ github.event.pull_request.base.sha
             || (github.ref == 'refs/heads/main' && !github.event.forced && !github.event.created && github.event.before)
@@ -42,9 +47,10 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 24
       - run: npm ci
       - run: npm test
+      - run: npm run test:slow
       - run: npm run test:system tests/portable
 
   windows:
@@ -67,12 +73,11 @@ jobs:
       - uses: actions/checkout@v6
       - run: npm audit --omit=dev
 
-  # Each shard is a result of its own for the commit, and "Re-run failed jobs" repeats only the shards that failed.
   # A patch of Node can change what guests rely on, and reaches Debian and conda-forge only later.
   latest-node:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
@@ -84,8 +89,11 @@ jobs:
           node-version: ${{ matrix.node }}
           check-latest: true
       - run: npm ci
+      - run: npm test
+      - run: npm run test:slow
       - run: OTHER_NODES=$(command -v node) npm run test:system -- node/conformance node/modules node/phases
 
+  # Each shard is a result of its own for the commit, and "Re-run failed jobs" repeats only the shards that failed.
   full:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest

@@ -20,7 +20,7 @@ export const FOLDERS: readonly string[] = [
 ];
 
 /** The checks that are commands in `.ci/run`. Each other check is a file of system tests. */
-export const STEPS: readonly string[] = ["lint", "types", "unit", "zoo"];
+export const STEPS: readonly string[] = ["lint", "slow", "types", "unit", "zoo"];
 /** What `.ci/install` fetches for the files that need it. The gate has no such file. */
 export const DOWNLOADS: readonly string[] = [
   "compose",

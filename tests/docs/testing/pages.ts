@@ -20,9 +20,8 @@ export const pointers =
     .split(/\s+/)
     .map((name) => `docs/${name}.md`);
 export const pages = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", ...docs];
-export const FOLDERS = "src systems core workloads nemesis checkers cluster reports bench examples".split(
-  " ",
-);
+export const FOLDERS =
+  "src systems core protocols tests workloads nemesis checkers cluster reports bench examples".split(" ");
 export const sources = FOLDERS.flatMap((folder) =>
   readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
     .filter((name) => /\.(ts|[cm]js|ya?ml|py|sh)$/.test(name) && !/testdata|node_modules/.test(name))

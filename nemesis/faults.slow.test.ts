@@ -62,7 +62,7 @@ async function play(fault: string, seed: number): Promise<RunResult> {
   return result;
 }
 
-// network/region.test.ts tests the faults of regions. Traffic faults need services, and stalls need programs.
+// network/region.slow.test.ts tests the faults of regions. Traffic faults need services, and stalls need programs.
 const ordinary = faults.filter(
   ({ name, needs }) =>
     !elsewhere.has(name) && !needs.some((each) => ["regions", "traffic", "stalls"].includes(each)),
