@@ -82,7 +82,7 @@ export default defineConfig({
     testTimeout: HUNG_MS,
     hookTimeout: HUNG_MS,
     expect: { poll: { timeout: HUNG_MS } },
-    setupFiles: ["core/testing/seed.ts"],
+    setupFiles: ["core/testing/seed.ts", "tests/stored-files.setup.ts"],
     // On macOS the temporary directory is behind a link. No test may find the machine's Docker daemon.
     env: { TMPDIR: realpathSync(tmpdir()), DOCKER_HOST: "unix:///nowhere/docker.sock" },
     // One more than the default on two cores, which keeps one for whoever waits.

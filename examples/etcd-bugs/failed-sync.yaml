@@ -1,4 +1,5 @@
 # The plan for failed-sync.mjs.
+scriptTiming: exact
 script:
   - { f: write, key: x, value: 1 }
   - { wait: 1 }

@@ -3,6 +3,7 @@
 # at least its own. Raft compares the lengths only when the terms are equal. Here the old leader has the longer log, and
 # the follower has the later term. Each node refuses to vote for the other, so this majority never elects a leader.
 seed: 1
+scriptTiming: exact
 script:
   - { f: send }
   - { fault: partition, target: leader, as: old }

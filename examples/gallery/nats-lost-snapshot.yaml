@@ -3,6 +3,7 @@
 # snapshot. A power loss soon afterwards damages or removes the snapshot. With some seeds, the stream never accepts a
 # message again. The run also shows the known loss of messages that were not synced.
 seed: 3
+scriptTiming: exact
 script:
   - { f: send }
   - { fault: stop, target: all, as: down }

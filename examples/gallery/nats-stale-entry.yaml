@@ -4,6 +4,7 @@
 # before it. The node then applies its stale message in place of the committed entry. Clients see the difference only
 # if that node wins the next election, so only some seeds show the bug.
 seed: 1
+scriptTiming: exact
 script:
   - { f: send }
   - { fault: partition, target: leader, as: old }

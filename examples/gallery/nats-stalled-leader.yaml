@@ -4,6 +4,7 @@
 # entry, and serves the wrong message if it wins the next election. Depending on the seed, clients see a lost message,
 # a duplicated message or no error.
 seed: 1
+scriptTiming: exact
 script:
   - { f: send }
   - fault: stall

@@ -6,6 +6,7 @@
 system: libraft
 seed: 1
 availability: { minority: 10s }
+scriptTiming: exact
 script:
   - { f: write }
   - { fault: disk-error, target: follower, value: { probability: 1 }, as: broken }

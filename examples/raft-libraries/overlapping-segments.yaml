@@ -4,6 +4,7 @@
 # files now begin with the same entry, and uvSegmentLoadAll refuses to load them at every later start.
 system: libraft
 seed: 1
+scriptTiming: exact
 script:
   - { f: write }
   - { fault: partition, target: leader, as: old }

@@ -5,6 +5,7 @@
 system: libraft
 seed: 1
 availability: { minority: false }
+scriptTiming: exact
 script:
   - { f: write }
   - { fault: disk-error, target: leader, value: { probability: 1 }, as: broken }

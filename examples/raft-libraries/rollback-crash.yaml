@@ -5,6 +5,7 @@
 system: libraft
 libraft: { snapshotEntries: 8, trailingEntries: 4 }
 seed: 1
+scriptTiming: exact
 script:
   - { f: write, times: 10 } # a snapshot replaces the entry with the first configuration
   - { fault: partition, target: leader, as: old }

@@ -7,6 +7,7 @@ hashicorp: { trailingEntries: 10 }
 seed: 1
 timeout: 10
 availability: { minority: 3s }
+scriptTiming: exact
 script:
   - { f: write }
   - { fault: partition, target: leader, as: old }

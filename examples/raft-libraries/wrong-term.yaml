@@ -5,6 +5,7 @@
 # the nodes never notice the conflict, and they apply different commands.
 system: hashicorp
 seed: 1
+scriptTiming: exact
 script:
   - { f: write }
   - { fault: stall, target: leader, value: { call: clock_gettime, in: "raft.(*Raft).dispatchLogs" }, as: old }

@@ -16,7 +16,7 @@ async function verdictsOf(settings) {
   const verdicts = [];
   for (let seed = 0; seed < 8; seed++) {
     const plan = resolve({ nodes: 3, raftkv: { readMode: "lease" }, script, seed, ...settings });
-    verdicts.push((await run(assemble(plan))).result.validity);
+    verdicts.push((await run(assemble(plan), { record() {} })).result.validity);
   }
   return verdicts;
 }

@@ -235,7 +235,7 @@ describe("a step that did not happen", () => {
 
 it("runs the workload's load only while the script asks for it", async () => {
   const script = [{ wait: 1 }, { load: true }, { wait: 2 }, { load: false }, { wait: 2 }];
-  const { history, result } = await play(script, { workload: "set" });
+  const { history, result } = await play(script, { workload: "set", scriptTiming: "exact" });
   const times = history
     .byFunction("add")
     .map(({ invokeTime }) => (invokeTime - Number(result.phases.load)) / 1e9);
