@@ -80,3 +80,16 @@ describe("a program of 0.6.0", () => {
     });
   });
 });
+
+describe("a program of 0.7.0", () => {
+  it("has its arguments accepted", () => {
+    const loaded = open("0.7.0/programs").evaluate(`await load("./arguments.ts").then(
+      ({ plan, system }) => [plan.scriptSteps[0].optional, system.name])`);
+    expect(loaded).toEqual([true, "store"]);
+  });
+
+  it("from init cluster runs its study", async () => {
+    const { call } = open("0.7.0/projects/cluster");
+    expect(await call("tune tuning.yaml --trials 2 --set rate=10 --jobs 1")).toMatchObject({ status: 0 });
+  });
+});

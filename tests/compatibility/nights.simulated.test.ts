@@ -1,0 +1,72 @@
+/** The nights with figures and the stalls of 0.7.0 work with the packed package. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { expectPages, installed } from "./testing/package.ts";
+
+const { open } = installed();
+
+describe("four consecutive nights", () => {
+  const [GREEN, RED] = ["090439", "090449"].map((time) => `store/suites/nightly/2027-01-02-${time}`);
+  const FINDING = "F-ef0185";
+
+  function project() {
+    const copy = open("0.7.0/projects/nights");
+    /** None of the twelve trials from the seed 12 on shows the bug. */
+    async function night(delayMs, forgets, seed = 12) {
+      const code = `export const [delayMs, forgets] = [${delayMs}, ${forgets}];`;
+      writeFileSync(join(copy.path, "code.mjs"), code);
+      const { status, stdout } = await copy.call(`suite --jobs 1 --shrink-budget 0 --seed ${seed} --json`);
+      return { status, ...JSON.parse(stdout) };
+    }
+    return { ...copy, night };
+  }
+
+  it("all count, and the bug that the last one forgot fails each night until it is fixed", async () => {
+    const { night } = project();
+    const tracked = (state) => [{ id: FINDING, state }];
+    expect(await night(10, true)).toMatchObject({ status: 1, trend: { nights: 4 }, tracked: tracked("ongoing") });
+    expect(await night(10, false)).toMatchObject({ status: 0, trend: { nights: 5 }, tracked: tracked("gone") });
+  });
+
+  it("give the baseline of a slowdown", async () => {
+    const { status, trend } = await project().night(30, false, 5000);
+    expect(status).toBe(1);
+    expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
+  });
+
+  it("are compared and served", async () => {
+    const { call, serve } = project();
+    expect(await call(`compare ${GREEN} ${RED}`)).toMatchObject({ status: 1 });
+    await expectPages(await serve(), [["/findings/", FINDING]]);
+  });
+
+  it("have a study beside them that is compared with a new one", async () => {
+    const { call } = project();
+    expect(await call("tune --jobs 1 --json new.json")).toMatchObject({ status: 0 });
+    expect(await call("compare store/tunings/rates/2027-01-02-090523 new.json")).toMatchObject({ status: 0 });
+  });
+});
+
+describe("a stall whose bug needs a process that has just started", () => {
+  const RUN = "store/counter/2027-01-02-090533-seed0";
+
+  it.each([
+    `check ${RUN}`,
+    `run --plan ${RUN}/plan.json --shrink-budget 0`,
+    "repro F-15d780 --trials 1",
+    "repro saved.yaml --trials 1",
+    "repro stall.yaml --jobs 1",
+  ])("fails %s", async (line) => {
+    expect(await open("0.7.0/projects/race").call(line)).toMatchObject({
+      status: 1,
+      stdout: expect.stringMatching(/missed increment|below the bounds/i),
+    });
+  });
+
+  it("passes with the fix", async () => {
+    const { path, call } = open("0.7.0/projects/race");
+    writeFileSync(join(path, "code.mjs"), "export const isFixed = true;");
+    expect(await call(`run --plan ${RUN}/plan.json`)).toMatchObject({ status: 0 });
+  });
+});
