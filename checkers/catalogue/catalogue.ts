@@ -17,6 +17,7 @@ import { totalQueue } from "../collections/total-queue.ts";
 import { uniqueIds } from "../collections/unique-ids.ts";
 import { configChecker } from "../coordination/config.ts";
 import { electionChecker } from "../coordination/election.ts";
+import { EXPIRY_SLACK } from "../coordination/expiry.ts";
 import { leaseChecker } from "../coordination/lease.ts";
 import { mutualExclusionChecker } from "../coordination/mutual-exclusion.ts";
 import { registryChecker } from "../coordination/registry.ts";
@@ -113,7 +114,6 @@ export interface Specification {
 
 /** The clock slack that the workloads of such histories assume by default. */
 const CLOCK_SLACK = 500_000_000;
-const EXPIRY_SLACK = 10_000_000_000;
 
 /** What the weak levels are called in words. */
 const LEVELS = {

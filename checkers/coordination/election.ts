@@ -16,7 +16,9 @@ import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
+import { EXPIRY_SLACK } from "./expiry.ts";
 import { type Act, begin, checkTokens, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import { checkOverdueLeaders } from "./overdue-holders.ts";
 
 const PROCLAIMED = "proclaimed a value";
 
@@ -60,6 +62,8 @@ export type ElectionSignature = {
 export interface ElectionOptions {
   /** Taken off each guaranteed life. */
   readonly clockSlack: Nanos;
+  /** How much later than its ttl a lease must have gone. The default is 10 s. */
+  readonly expirySlack?: Nanos;
 }
 
 type Campaign = OperationOf<ElectionSignature, "campaign"> & { readonly type: "ok" };
@@ -122,7 +126,10 @@ class ElectionCheck {
   readonly #sights: { readonly sight: Sight; readonly views: readonly View[] }[] = [];
   readonly #outlived: number;
 
-  constructor(history: History<ElectionSignature>, { clockSlack }: ElectionOptions) {
+  constructor(
+    history: History<ElectionSignature>,
+    { clockSlack, expirySlack = EXPIRY_SLACK }: ElectionOptions,
+  ) {
     this.#collect(history, clockSlack);
     for (const { sight, views } of this.#sights) for (const view of views) this.#checkValue(sight, view);
     this.#checkTerms();
@@ -130,6 +137,8 @@ class ElectionCheck {
     this.#checkRealTime();
     this.#checkAgreement();
     this.#outlived = this.#checkLives();
+    // An observation that is stale or wrong says nothing of a lease.
+    if (this.#findings.none) checkOverdueLeaders(history, expirySlack, this.#findings);
   }
 
   verdict() {

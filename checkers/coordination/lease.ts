@@ -5,12 +5,13 @@
  * succeeded, unless its revocation was invoked before. It is *sure to be dead* once a revocation was
  * acknowledged. Keys are put once, each under one lease, so a missing key can only have gone with its lease;
  * reads carry the store's revision, and one revision must separate a lease's keys from their absence.
- * Times are those of the tester.
+ * expiry.ts decides by when a lease must be gone during a run. Times are those of the tester.
  */
 import type { Checker, Verdict } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
+import { Expiry, type LeaseLife } from "./expiry.ts";
 import { type Act, firstHeardOf } from "./lease-lifetime.ts";
 
 const SECOND = 1_000_000_000;
@@ -53,7 +54,7 @@ export type LeaseSignature = {
 export interface LeaseCheckerOptions {
   /** How much earlier than guaranteed a lease may expire: for servers whose clocks run fast. */
   readonly clockSlack: Nanos;
-  /** How much later than its ttl a lease must have gone for a settled read. Elections start leases afresh. */
+  /** How much later than its ttl a lease must have gone. Elections start leases afresh. */
   readonly expirySlack: Nanos;
 }
 
@@ -69,6 +70,7 @@ interface Lease {
   renewal: Act;
   /** Cannot live longer than its ttl after this: the completion of the last grant or keepalive, successful or unknown. */
   lastRenewal: Nanos;
+  readonly renewals: LeaseLife["renewals"][number][];
   ttl: number;
   /** Index of the first invocation of a revocation whose effect cannot be excluded. */
   revokeAsked: number;
@@ -105,6 +107,7 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
       checkKeepalives(history, leases, options, findings);
       checkInspections(history, leases, options, findings);
       checkReads(history, leases, options, findings);
+      checkExpiry(history, leases, options, findings);
       for (const lease of leases.values()) {
         if (lease.revoked !== undefined) evidence.revoked++;
         else if (lease.absent !== undefined) evidence.seenExpired++;
@@ -137,6 +140,7 @@ function collectLeases(history: History<LeaseSignature>, findings: Findings): Re
       aliveUntil: grant.invokeTime + ttl * SECOND,
       renewal: grant,
       lastRenewal: grant.completeTime,
+      renewals: [grant],
       ttl,
       revokeAsked: Number.POSITIVE_INFINITY,
       revoked: undefined,
@@ -159,6 +163,7 @@ function collectLeases(history: History<LeaseSignature>, findings: Findings): Re
       (operation.type === "info" || (operation.output?.ttl ?? 0) > 0)
     ) {
       lease.lastRenewal = Math.max(lease.lastRenewal, operation.completeTime);
+      lease.renewals.push(operation);
       if (operation.type !== "ok") continue;
       const until = operation.invokeTime + operation.output.ttl * SECOND;
       if (until <= lease.aliveUntil) continue;
@@ -238,6 +243,36 @@ function checkAlive(
       `Lease ${lease.id}, granted to ${who(lease.grant)} for ${lease.ttl} s, was ${lease.renewal === lease.grant ? "never renewed" : `last renewed by ${who(lease.renewal)}`}. Counted from ${(Math.max(lease.lastRenewal, since) / SECOND).toFixed(3)} s, ${since > lease.lastRenewal ? "since when clients had seen the same leader (a new one would count afresh)" : "the latest that its time can have begun"}, and with an allowance of ${expirySlack / SECOND} s, it had to be gone by ${((observation.invokeTime - over) / SECOND).toFixed(3)} s; but ${(over / SECOND).toFixed(3)} s after that, ${who(observation)} ${how}.`,
     { lease: lease.id, elapsedNs: over },
   );
+}
+
+/** The signs of life before the settled reads. A lease that lives after its revocation breaks other rules. */
+function checkExpiry(
+  history: History<LeaseSignature>,
+  leases: ReadonlyMap<string, Lease>,
+  { expirySlack }: LeaseCheckerOptions,
+  findings: Findings,
+): void {
+  const done = history.client.filter((each) => each.type === "ok");
+  const writes = done.filter(({ f }) => f === "grant" || f === "put" || f === "revoke");
+  const stamped = done.filter((each) => each.f === "put" || each.f === "read");
+  const byTerm = new Expiry(history, expirySlack, { writes, stamped });
+  // The other responses name no term, so they may come from a former leader, or from one that nobody has heard of.
+  const byFaults = new Expiry(history, expirySlack, { writes });
+  const alive = (id: string, look: Act, how: string, hasTerm: boolean): void => {
+    const lease = leases.get(id);
+    if (lease === undefined || (lease.revoked?.invokeIndex ?? Infinity) < look.completeIndex) return;
+    const life = { ttl: lease.ttl * SECOND, renewals: lease.renewals };
+    if (hasTerm || byFaults.overdue(life, look) > 0) byTerm.check(id, life, look, how, findings);
+  };
+  for (const look of done)
+    if (look.f === "put") alive(look.input.lease, look, "put a key under it", true);
+    else if (look.f === "keepalive" && look.output.ttl > 0)
+      alive(look.input.lease, look, "renewed it", false);
+    else if (look.f === "inspect" && look.output.ttl >= 0)
+      alive(look.input.lease, look, "found it alive", false);
+    else if (look.f === "read" && !look.input.settled && !byTerm.isStale(look))
+      for (const id of new Set(Object.values(look.output.leases)))
+        alive(id, look, "still read its keys", true);
 }
 
 function checkKeepalives(

@@ -7,10 +7,11 @@
  * A renewal that is refused ends the hold, and so does one of unknown outcome, after which the client is closed.
  */
 import type { Checker } from "../../core/checker.ts";
-import type { History } from "../../core/history/history.ts";
+import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
+import { Expiry } from "./expiry.ts";
 import { type Act, begin, checkTokens, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 
 export type HoldsSignature = {
@@ -62,6 +63,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
         FENCES,
       );
       checkFreed(history, findings);
+      if (findings.none) checkExpiry(history, findings);
       return findings.verdict("lock", certain.length, "holds of the lock", {
         doubt:
           certain.length === 1 && !wasContested(certain[0] as Hold, history)
@@ -150,6 +152,42 @@ function checkFreed(history: History<HoldsSignature>, findings: Findings): void 
     },
     { elapsedNs: waited },
   );
+}
+
+/**
+ * During the run, a lock with a lease must not be refused long after anybody can have acquired or renewed it. Where no
+ * client calls `renew`, a holder may keep a session alive unseen, so its lease counts only once it has let go or is closed.
+ */
+function checkExpiry(history: History<HoldsSignature>, findings: Findings): void {
+  const { client } = history;
+  const leaseMs = history.byFunction("acquire").find(({ type }) => type === "ok")?.output?.leaseMs ?? null;
+  if (leaseMs === null) return;
+  const isRefusal = (each: Operation<HoldsSignature>): boolean =>
+    each.f === "try" ? each.output?.acquired === false : each.error?.endsWith(TAKEN) === true;
+  const ttl = leaseMs * MILLISECOND;
+  const expiry = new Expiry(history, freedWithin(leaseMs) - ttl, {
+    writes: client.filter((each) => each.type === "ok" || isRefusal(each)),
+    errors: client.filter((each) => each.type !== "ok" && !isRefusal(each)),
+  });
+  const isRenewedUnseen = history.byFunction("renew").length === 0;
+  const holders = new Set<Process>();
+  /** Of the operations so far, the last to end, and the last that may have begun or prolonged a hold. */
+  let [busyUntil, last] = [-1, undefined as Operation | undefined];
+  for (const [i, each] of client.entries()) {
+    const { f, type, process, invokeIndex, completeIndex } = each;
+    const letsGo =
+      (type === "info" || (type === "ok" && (f === "release" || f === "try"))) && holders.delete(process);
+    if (f === "acquire" && type === "ok") holders.add(process);
+    // Two clients that ask at once may both be refused, as when each gets half of the nodes.
+    const isAlone = busyUntil < invokeIndex && completeIndex < (client[i + 1]?.invokeIndex ?? Infinity);
+    busyUntil = Math.max(busyUntil, completeIndex);
+    if (letsGo || !isRefusal(each)) last = last && last.completeIndex > completeIndex ? last : each;
+    else if (last && isAlone && !(isRenewedUnseen && holders.size > 0)) {
+      // The slack of this lock also covers a request that arrives after its timeout.
+      const life = { ttl, renewals: [{ ...last, type: "ok" as const }] };
+      expiry.check("of the lock's holder", life, each, "was refused the lock", findings);
+    }
+  }
 }
 
 /** Whether an acquire may have taken effect without a release that succeeded. */

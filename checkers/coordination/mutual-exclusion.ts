@@ -9,7 +9,8 @@
  *  - no client is given the lock whose ownership key is gone by then, with its lease;
  *  - the fencing token, the create revision of the ownership key, grows from hold to hold;
  *  - no write guarded by the ownership key succeeds once a client was given the lock with a greater token;
- *  - writes guarded by the ownership key are never lost.
+ *  - writes guarded by the ownership key are never lost;
+ *  - a lease that is not renewed ends (overdue-holders.ts).
  * Overlaps behind the end of a guaranteed life are the holder's doing. They are counted, and the first is described in
  * the evidence, so that they are not mistaken for a bug of the server.
  * Times are those of the tester. `clockSlack` shortens each guaranteed life for servers whose clocks run fast.
@@ -19,7 +20,9 @@ import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
+import { EXPIRY_SLACK } from "./expiry.ts";
 import { begin, checkTokens, type Overlap, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import { checkOverdueHolders } from "./overdue-holders.ts";
 
 export type LockSignature = {
   /** Grants a lease of `ttl` seconds and waits for the lock, keeping the lease alive meanwhile. */
@@ -52,6 +55,8 @@ export type LockSignature = {
 export interface MutualExclusionOptions {
   /** Taken off each guaranteed life. */
   readonly clockSlack: Nanos;
+  /** How much later than its ttl a lease must have gone. The default is 10 s. */
+  readonly expirySlack?: Nanos;
 }
 
 type Acquire = OperationOf<LockSignature, "acquire"> & { readonly type: "ok" };
@@ -80,6 +85,7 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
       checkIncrements(written, findings);
       const unknown = increments.filter((i) => i.type === "info").length;
       checkFinalReads(history, written, unknown, findings);
+      checkOverdueHolders(history, options.expirySlack ?? EXPIRY_SLACK, findings);
       return findings.verdict("mutual-exclusion", holds.length, "holds of the lock", {
         evidence: {
           holds: holds.length,

@@ -131,7 +131,8 @@ describe("registry checker", () => {
           ),
         );
         if (!possible) wrong++;
-        const text = looks.map(({ revision, ids }, i) => list(5_000 + i * 20, revision, ids)).join("");
+        // By then, each lease may have expired, and none is overdue.
+        const text = looks.map(({ revision, ids }, i) => list(2_500 + i * 20, revision, ids)).join("");
         const verdict = check(register(0, 1, 2) + register(20, 2, 3) + register(40, 3, 4) + text);
         expect(verdict.validity).toBe(possible ? "valid" : "invalid");
       }),

@@ -5,13 +5,14 @@
  * an entry is there, or is gone, at a revision of the store. The checks:
  *  - that the claims agree: all clients see the same at one revision, and an entry that is gone stays gone;
  *  - that no entry vanishes while its lease is sure to live and no client requested its end (checkers/coordination/lease-lifetime.ts);
- *  - that none lingers: not at the revision at which its end was acknowledged, and not without faults, long after its ttl.
+ *  - that none lingers: not at the revision at which its end was acknowledged, and not long after its ttl (expiry.ts).
  * O(n log n) in the size of the responses.
  */
 import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
+import { Expiry, type LeaseLife } from "./expiry.ts";
 import { type Act, begin, firstHeardOf, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 
 const SECOND = 1_000_000_000;
@@ -52,7 +53,7 @@ export type RegistrySignature = {
 export interface RegistryOptions {
   /** How much earlier than guaranteed a lease may expire: for servers whose clocks run fast. */
   readonly clockSlack: Nanos;
-  /** How much later than its ttl an entry must have gone for a settled list. Elections start leases afresh. */
+  /** How much later than its ttl an entry must have gone. Elections start leases afresh. */
   readonly expirySlack: Nanos;
 }
 
@@ -70,8 +71,7 @@ interface Entry {
   /** Undefined if it is not known whether it was made. */
   readonly tenure: Tenure | undefined;
   readonly ttl: number;
-  /** Cannot live longer than its ttl after this. */
-  lastRenewal: Nanos;
+  readonly renewals: LeaseLife["renewals"][number][];
   deregistered: (OperationOf<RegistrySignature, "deregister"> & { readonly type: "ok" }) | undefined;
   /** The greatest revision at which it is claimed to be there, the least at which it is claimed to be gone. */
   there: Claim | undefined;
@@ -108,7 +108,7 @@ class RegistryCheck {
       for (const look of history.byFunction(f)) if (look.type === "ok") this.#collectClaims(look);
     this.#claimAbsences();
     for (const entry of this.#entries.values()) this.#checkEntry(entry);
-    this.#checkSettled(history);
+    this.#checkExpiry(history);
   }
 
   verdict() {
@@ -134,7 +134,7 @@ class RegistryCheck {
           register: operation,
           tenure,
           ttl,
-          lastRenewal: operation.completeTime,
+          renewals: [operation],
           deregistered: undefined,
           there: made ? { revision: token, by: operation } : undefined,
           gone: undefined,
@@ -147,7 +147,7 @@ class RegistryCheck {
       const entry = current.get(process);
       if (entry?.tenure === undefined || operation.type === "fail") continue;
       if (f === "keepalive") {
-        entry.lastRenewal = Math.max(entry.lastRenewal, operation.completeTime);
+        entry.renewals.push(operation);
         if (operation.type === "ok") renew(entry.tenure, operation, operation.output.ttl, clockSlack);
       } else if (f === "deregister") {
         entry.tenure.endAsked = Math.min(entry.tenure.endAsked, operation.invokeIndex);
@@ -268,16 +268,23 @@ class RegistryCheck {
     );
   }
 
-  /** Without faults, entries that are not renewed must disappear soon. A new leader restarts all leases. */
-  #checkSettled(history: History<RegistrySignature>): void {
-    const began = firstHeardOf([...history.byFunction("register"), ...history.byFunction("list")]);
-    for (const list of history.byFunction("list")) {
-      if (list.type !== "ok" || !list.input.settled) continue;
+  /** Entries that are not renewed must disappear soon. A new leader restarts all leases. */
+  #checkExpiry(history: History<RegistrySignature>): void {
+    const { expirySlack } = this.#options;
+    const done = history.client.filter((each) => each.type === "ok");
+    const writes = done.filter(({ f }) => f === "register" || f === "deregister");
+    const stamped = done.filter((each) => each.f === "register" || each.f === "list");
+    const [began, expiry] = [firstHeardOf(stamped), new Expiry(history, expirySlack, { writes, stamped })];
+    for (const list of stamped) {
+      if (list.f !== "list" || (!list.input.settled && expiry.isStale(list))) continue;
       for (const id of list.output.ids) {
         const entry = this.#entries.get(id);
         if (entry === undefined) continue;
-        const since = Math.max(entry.lastRenewal, began.get(list.output.term) as Nanos);
-        const over = list.invokeTime - (since + entry.ttl * SECOND + this.#options.expirySlack);
+        const [{ renewals }, ttl] = [entry, entry.ttl * SECOND];
+        const since = Math.max(renewals.at(-1)?.completeTime ?? 0, began.get(list.output.term) as Nanos);
+        const over = list.input.settled
+          ? list.invokeTime - (since + ttl + expirySlack)
+          : expiry.overdue({ ttl, renewals }, list);
         if (over <= 0) continue;
         this.#findings.add(
           "lingering entry",

@@ -16,3 +16,7 @@ export const maxLifetimeMs = positive(3_600_000)
 export const clockSlackMs = between(0, 3_600_000)
   .default(500)
   .describe("greatest clock error of a server over one TTL");
+
+export const expirySlackMs = between(0, 3_600_000)
+  .default(10_000)
+  .describe("a lease must be gone this long after its TTL, unless a fault or an election hinders the store");

@@ -1,10 +1,12 @@
 /** Deletes, repeated requests, renewals and regular scans: each passes a correct store and finds a planted mistake. */
 import { describe, expect, it } from "vitest";
+import { Budget } from "../../core/checker.ts";
 import type { Run } from "../../core/runner/run.ts";
 import type { Step } from "../../core/script/steps.ts";
 import { certify } from "../../reports/certificate/certificate.ts";
 import { storyOfHistory } from "../../reports/explain/story.ts";
 import { play, type Setting } from "../testing/optional-store.ts";
+import { genericCounter } from "./counter.ts";
 
 const anomalies = ({ result }: Run) => result.verdicts.flatMap((verdict) => verdict.anomalies);
 const names = (run: Run) => anomalies(run).map(({ name }) => name);
@@ -56,6 +58,13 @@ describe("a delete", () => {
   it.each(["linearizable", "regular", "eventual"])("of a set's element must last under %s", async (level) => {
     const run = await play("set", { mistake: "undeletes", workloadOptions: { consistency: level } });
     expect(new Set(names(run))).toEqual(new Set(["deleted element"]));
+  });
+
+  it("may be followed by another add of the element in a script", async () => {
+    const again = ["add", "delete", "add", "delete"].map((f) => ({ f, value: 7 }));
+    const steps = scripted(...again, { wait: 1 }, { f: "read" });
+    expect(doubts(await play("set", steps))).toEqual([]);
+    expect(names(await play("set", { ...steps, mistake: "undeletes" }))).toEqual(["deleted element"]);
   });
 
   it("is a step without a value", async () => {
@@ -120,6 +129,20 @@ describe("a repeated request", () => {
     const { result } = await play("counter", { ...steps, mistake: "forgets-ids", workloadOptions });
     expect(result.validity).toBe("valid");
     expect(result.scope?.notCompared).toMatchObject([{ what: "late repetitions" }]);
+  });
+
+  it("convicts only of other mistakes if its id is guessed from a default, also in a stored run", async () => {
+    let count = 0;
+    const change: Setting["change"] = ({ add, ...others }) => ({
+      ...others,
+      add: (value: number, _traceId = `t${count++}`) => add?.(value),
+    });
+    const run = await play("counter", { change, duration: 1 });
+    const doubt = { validity: "unknown", reason: expect.stringContaining("requestIds") };
+    expect(doubts(run)).toMatchObject([doubt]);
+    const [checker] = genericCounter.create({ options: {}, nodes: [] } as never).checkers;
+    expect(checker?.check(run.history, new Budget(0))).toMatchObject(doubt);
+    expect(names(await play("set", { change, duration: 2, mistake: "short-scan" }))).toContain("stale read");
   });
 
   it.each<[string, boolean, NonNullable<Setting["change"]>]>([

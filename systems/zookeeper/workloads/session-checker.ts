@@ -1,12 +1,14 @@
 /**
  * A session and its ephemeral znode live for at least its timeout from when it was asked for; once the znode is gone,
- * both are, for good; and after the healing, every abandoned one expires.
+ * both are, for good; and every abandoned one expires, during the run and after the healing.
  *
  * A resume is not counted as a renewal, and one that is refused not as the end: the leader decides both alone, and the
  * next leader may know of neither. A list follows a write, and so shows what was committed.
  */
+import { Expiry } from "../../../checkers/coordination/expiry.ts";
 import { Findings, who } from "../../../checkers/findings.ts";
 import type { Checker } from "../../../core/checker.ts";
+import { groupBy } from "../../../core/history/group.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
@@ -40,6 +42,7 @@ export const sessionExpiry: Checker<SessionSignature> = {
     const expired = checkLives(history, opens, findings);
     const timeoutMs = opens.reduce((longest, { output }) => Math.max(longest, output.timeoutMs), 0);
     const doubt = checkFinalLists(history, timeoutMs, findings);
+    if (findings.none) checkExpiry(history, timeoutMs, findings);
     return findings.verdict("session-expiry", opens.length, "sessions", { doubt, evidence: { expired } });
   },
 };
@@ -95,6 +98,30 @@ function checkLives(history: History<SessionSignature>, opens: readonly Open[], 
     }
   }
   return gone.size;
+}
+
+/** The lists of the load. Any resume that was not refused may have renewed its session. */
+function checkExpiry(history: History<SessionSignature>, timeoutMs: number, findings: Findings): void {
+  const { client } = history;
+  const ttl = timeoutMs * MILLISECOND;
+  const lists = history.byFunction("list");
+  const expiry = new Expiry(history, expiresWithin(timeoutMs) - ttl, {
+    writes: lists.filter(({ type }) => type === "ok"),
+    errors: lists.filter(({ type }) => type !== "ok"),
+  });
+  const uses = groupBy(
+    client.filter(({ output }) => output !== "expired"),
+    ({ input }) => input,
+  );
+  for (const list of lists)
+    for (const id of list.output ?? [])
+      expiry.check(
+        `of session ${id}`,
+        { ttl, renewals: uses.get(id) ?? [] },
+        list,
+        "still found its znode",
+        findings,
+      );
 }
 
 /** Returns a doubt if the lists ended before all sessions had expired or one was overdue. */

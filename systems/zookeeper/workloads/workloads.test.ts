@@ -69,6 +69,17 @@ it.each([
   expect((await run(workload, bug)).names).toEqual(expect.arrayContaining(expected));
 });
 
+it("session finds a session that expires late, but before the final lists", () => {
+  const history = parseHistory(`
+    0ms     0 invoke open 1
+    10ms    0 ok     open {"timeoutMs":1000}
+    40000ms 0 invoke list
+    40010ms 0 ok     list [1]
+    41000ms 0 invoke final-list
+    41010ms 0 ok     final-list []`);
+  expect(sessionExpiry.check(history).anomalies).toMatchObject([{ name: "gone late" }]);
+});
+
 it.each([
   ["sequential", { key: "k0" }],
   ["watch", {}],

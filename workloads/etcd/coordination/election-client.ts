@@ -1,5 +1,6 @@
 /** The client of the election workload, after etcd's client/v3/concurrency/election.go. */
 import type { ElectionSignature, Leader, View } from "../../../checkers/coordination/election.ts";
+import { GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
 import type { Client } from "../../../core/client.ts";
 import type { Nanos, Outcome } from "../../../core/history/op.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
@@ -82,7 +83,7 @@ export class ElectionClient
       if (revision === undefined) {
         // The lease takes the place in the queue with it; only its revocation makes the failure definite.
         await api.request({ kind: "lease-revoke", id: lease.id });
-        return { type: "fail", error: "gave up waiting" };
+        return { type: "fail", error: GAVE_UP };
       }
       this.#leadership = { lease: lease.id, key, term };
       return ok({ term, revision, ttl: lease.ttl, renewed: lease.renewed });

@@ -12,7 +12,7 @@ import { int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
-import { parseOptions } from "../../options.ts";
+import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../../options.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { patience } from "../client/wait-limit.ts";
@@ -25,6 +25,7 @@ const Options = z.strictObject({
   steps: int(1, 1_000).default(4).describe("most proclamations and renewals of one term"),
   maxLifetimeMs: shared.maxLifetimeMs,
   clockSlackMs: shared.clockSlackMs,
+  expirySlackMs: shared.expirySlackMs,
 });
 type Options = z.infer<typeof Options>;
 
@@ -44,9 +45,11 @@ export const election: WorkloadFactory<KvApi> = {
   summary:
     "clients elect a leader among themselves: there is at most one leader at a time, and one in each term",
   swarm: { options: { ttl: [1, 2, 2, 5], patienceMs: [200, 3_000, 3_000], steps: [1, 4, 10] } },
-  create({ options, concurrency, timeout }) {
+  create(run) {
+    const { options, concurrency, timeout } = run;
     const parsed = parseOptions("election", Options, options);
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
+    const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
     return untyped<ElectionSignature, KvApi>({
       name: "election",
       functions: electionFunctions,
@@ -54,7 +57,7 @@ export const election: WorkloadFactory<KvApi> = {
         stateful<ElectionSignature, Turn>({ values: 0, left: undefined, due: 0 }, turns(parsed, concurrency)),
       ),
       final: finalReads(OBSERVE),
-      checkers: [electionChecker({ clockSlack })],
+      checkers: [electionChecker({ clockSlack, expirySlack })],
       open: (api, _process, runtime) =>
         new ElectionClient(api, runtime, { patience: patience(parsed.patienceMs, timeout) }),
     });

@@ -8,7 +8,7 @@ import { sleep } from "../../../core/generator/timing.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/history/op.ts";
-import { between, int } from "../../../core/plan/bounds.ts";
+import { int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads, inTurn } from "../../final-reads.ts";
@@ -25,9 +25,7 @@ const Options = z
     maxTtl: int(1, 3_600).default(12).describe("longest TTL, in seconds"),
     pool: int(1, 1_000).default(12).describe("leases in use at a time"),
     clockSlackMs: shared.clockSlackMs,
-    expirySlackMs: between(0, 3_600_000)
-      .default(10_000)
-      .describe("without faults, a lease must be gone this long after its TTL"),
+    expirySlackMs: shared.expirySlackMs,
   })
   .refine(({ minTtl, maxTtl }) => minTtl <= maxTtl, { path: ["minTtl"], message: "is greater than maxTtl" });
 

@@ -9,6 +9,7 @@ import {
   type LockSignature,
   mutualExclusionChecker,
 } from "../../../checkers/coordination/mutual-exclusion.ts";
+import { GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
 import type { Client } from "../../../core/client.ts";
 import { concurrencyLimit, once, phases, repeat, untilOk } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
@@ -19,7 +20,7 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
-import { parseOptions } from "../../options.ts";
+import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../../options.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
 import { beforeWriting } from "../client/adapter.ts";
 import type { KvApi } from "../client/api.ts";
@@ -48,6 +49,7 @@ const Options = z.strictObject({
     .default(true)
     .describe("the lock has a lease; otherwise it stays until its holder deletes it"),
   clockSlackMs: shared.clockSlackMs,
+  expirySlackMs: shared.expirySlackMs,
 });
 
 type Options = z.infer<typeof Options>;
@@ -83,10 +85,12 @@ export const lock: WorkloadFactory<KvApi> = {
       pauses: [0, 0.05, 0.3],
     },
   },
-  create({ options, timeout }) {
+  create(run) {
+    const { options, timeout } = run;
     const parsed = parseOptions("lock", Options, options);
     const { ttl } = parsed;
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
+    const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
     // Whoever gives up within a few round trips would blame the cluster for his own haste.
     const patient = parsed.patienceMs < FINAL_PATIENCE_MS && { patienceMs: FINAL_PATIENCE_MS };
     const acquire: Call<LockSignature> = { f: "acquire", value: { ttl, ...patient } };
@@ -102,7 +106,7 @@ export const lock: WorkloadFactory<KvApi> = {
         eachThread(once(RELEASE)),
         finalReads(READ),
       ),
-      checkers: [mutualExclusionChecker({ clockSlack })],
+      checkers: [mutualExclusionChecker({ clockSlack, expirySlack })],
       open: (api, _process, runtime) =>
         new LockClient(api, runtime, {
           ...parsed,
@@ -278,5 +282,4 @@ class LockClient
   }
 }
 
-const GAVE_UP = "gave up waiting";
 const NOT_HOLDING = { type: "fail", error: "not holding the lock" } as const;

@@ -15,7 +15,7 @@ import { phases } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import { sleep } from "../../../core/generator/timing.ts";
 import type { Nanos, Outcome } from "../../../core/history/op.ts";
-import { between, int, share } from "../../../core/plan/bounds.ts";
+import { int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads, inTurn } from "../../final-reads.ts";
@@ -40,9 +40,7 @@ const Options = z
       .describe("entries have leases; otherwise they stay until they are deleted"),
     maxLifetimeMs: shared.maxLifetimeMs,
     clockSlackMs: shared.clockSlackMs,
-    expirySlackMs: between(0, 3_600_000)
-      .default(10_000)
-      .describe("without faults, an entry must be gone this long after its TTL"),
+    expirySlackMs: shared.expirySlackMs,
   })
   .refine(({ minTtl, maxTtl }) => minTtl <= maxTtl, { path: ["minTtl"], message: "is greater than maxTtl" });
 type Options = z.infer<typeof Options>;

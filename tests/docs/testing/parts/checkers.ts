@@ -11,6 +11,8 @@ import { requirementOf } from "../../../../systems/raftkv/explain/glossary.ts";
 import { read } from "../pages.ts";
 import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
 
+const EXPIRY = "checkers/coordination/expiry.ts";
+
 /** The files in which each checker names its anomalies. */
 const SOURCES: { readonly [checker: string]: readonly string[] } = {
   linearizable: ["checkers/linearizable/explanation.ts", "checkers/models/mutex.ts"],
@@ -21,7 +23,10 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   watch: ["checkers/watch/comparison.ts", "checkers/watch/log.ts"],
   api: ["checker", "observation"].map((file) => `workloads/etcd/conformance/${file}.ts`),
   ...inFolder("etcd", "authorization replica snapshot"),
-  ...inFolder("coordination", "lock mutual-exclusion lease registry config election"),
+  ...inFolder("coordination", "lease registry config"),
+  lock: ["checkers/coordination/lock.ts", EXPIRY],
+  "mutual-exclusion": ["checkers/coordination/mutual-exclusion.ts", EXPIRY],
+  election: ["checkers/coordination/election.ts", EXPIRY],
   ...inFolder("collections", "counter unique-ids total-queue queue kafka offsets whole-log redelivery"),
   set: ["set", "deletes"].map((file) => `checkers/collections/${file}.ts`),
   ...inFolder("transactions", "bank long-fork g2"),
@@ -36,7 +41,7 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   liveness: ["checkers/progress/liveness.ts", "core/runner/checking.ts"],
   "ordered-sequential": ["systems/zookeeper/workloads/sequential-checker.ts"],
   "znode-watch": ["systems/zookeeper/workloads/watch-checker.ts"],
-  "session-expiry": ["systems/zookeeper/workloads/session-checker.ts"],
+  "session-expiry": ["systems/zookeeper/workloads/session-checker.ts", EXPIRY],
   "raft-invariants": ["systems/raftkv/raft/violation.ts"],
   "progress-invariants": ["systems/raftkv/observers/progress/subject.ts"],
   "ground-truth": ["systems/raftkv/observers/ground-truth.ts"],

@@ -1,0 +1,80 @@
+import { describe, expect, it } from "vitest";
+import { Budget, type Checker } from "../../core/checker.ts";
+import { History } from "../../core/history/history.ts";
+import { type Json, NEMESIS, type Op } from "../../core/history/op.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { EXPIRY_SLACK } from "./expiry.ts";
+import { lockChecker, TAKEN } from "./lock.ts";
+import { registryChecker } from "./registry.ts";
+
+type Event = Omit<Op, "index">;
+
+/** An operation that begins at this second. An error "timeout" leaves its outcome unknown. */
+function op(second: number, process: number, f: string, input: Json, result: Json | Error): Event[] {
+  const ending =
+    result instanceof Error
+      ? { type: result.message === "timeout" ? "info" : "fail", value: input, error: result.message }
+      : { type: "ok", value: result };
+  return [
+    { time: second * SECOND, process, f, type: "invoke", value: input },
+    { time: second * SECOND + 1_000, process, f, ...ending } as Event,
+  ];
+}
+
+function namesIn(checker: object, events: readonly Event[]): string[] {
+  const sorted = events.toSorted((a, b) => a.time - b.time).map((each, index) => ({ ...each, index }) as Op);
+  return (checker as Checker).check(new History(sorted), new Budget(0)).anomalies.map(({ name }) => name);
+}
+
+const fault = (name: string, did: Json = {}) => op(1, NEMESIS, `start-${name}`, null, did);
+
+describe("an entry with a TTL of 2 s that is listed after 20 s", () => {
+  const register = (second: number, id: number) =>
+    op(
+      second,
+      id,
+      "register",
+      { id, ttl: id === 0 ? 2 : 60 },
+      { revision: id + 1, ttl: id === 0 ? 2 : 60, term: 1 },
+    );
+  const writes = (...seconds: number[]) => seconds.flatMap((second, i) => register(second, i + 1));
+  const steady = writes(4, 8, 12, 16, 19);
+
+  it.each<[string, boolean, Event[], object?]>([
+    ["no fault", true, []],
+    ["a clock that has jumped", true, fault("clock", { kind: "jump-back" })],
+    ["a partition that lets writes commit", true, [...fault("partition"), ...steady, ...register(21, 6)]],
+    ["a renewal only afterwards", true, op(21, 0, "keepalive", null, { ttl: 2 })],
+    ["a slow clock", false, [...fault("clock", { kind: "drift", rate: 0.05 }), ...steady]],
+    ["a pause that held up the writes", false, [...fault("pause"), ...writes(16, 19, 21)]],
+    ["a stalled thread", false, [...fault("stall"), ...steady, ...register(21, 6)]],
+    ["no write since a fault", false, [...fault("kill"), ...op(2, NEMESIS, "heal-kill", null, null)]],
+    ["a new leader", false, [], { term: 2 }],
+    ["a stale read", false, steady, { revision: 1 }],
+    ["a renewal of unknown outcome", false, op(1, 0, "keepalive", null, new Error("timeout"))],
+  ])("with %s is overdue: %s", (_, isOverdue, events, listed = {}) => {
+    const list = op(20, 9, "list", { settled: false }, { revision: 9, term: 1, ids: [0], ...listed });
+    const checker = registryChecker({ clockSlack: 0, expirySlack: EXPIRY_SLACK });
+    expect(namesIn(checker, [...register(0, 0), ...events, ...list]).includes("lingering entry")).toBe(
+      isOverdue,
+    );
+  });
+});
+
+describe("a lock with a lease of 1 s that is refused after 50 s", () => {
+  const refused = (process: number, second = 50) => op(second, process, "acquire", null, new Error(TAKEN));
+  const closed = [...op(1, 0, "release", null, new Error("timeout")), ...refused(1, 2)];
+
+  it.each<[string, boolean, Event[]]>([
+    ["was closed", true, closed],
+    ["stopped renewing it", true, op(0.5, 0, "renew", null, true)],
+    ["may keep a session alive", false, []],
+    ["was closed, in a partition", false, [...closed, ...fault("partition")]],
+    ["was closed, and rivals ask at once", false, [...closed, ...refused(2)]],
+    ["may be another client", false, [...closed, ...op(45, 2, "acquire", null, new Error("timeout"))]],
+  ])("whose holder %s is overdue: %s", (_, isOverdue, events) => {
+    const acquire = op(0, 0, "acquire", null, { token: null, leaseMs: 1_000 });
+    const names = namesIn(lockChecker({ clockDrift: 0.1 }), [...acquire, ...events, ...refused(1)]);
+    expect(names).toEqual(isOverdue ? ["gone late"] : []);
+  });
+});
