@@ -16,6 +16,7 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { cpuClock } from "../cluster/cpu-time.ts";
 import type { RunResult } from "../core/result.ts";
+import { Cutoff } from "../core/runtime/cutoff.ts";
 import type { Engine } from "../src/campaign/engine.ts";
 import type { TrialContext, TrialKind } from "../src/campaign/executor/executor.ts";
 import type { Hunt } from "../src/campaign/hunt/campaign.ts";
@@ -63,15 +64,15 @@ async function hunted(build: string, name: string, store: string): Promise<Case[
   const origin = { started: "", shard: { index: 1, count: 1 } };
   const hunt: Hunt = hunts.open(settings, { project, store, notify() {} }, origin);
   const cases: Case[] = [];
-  const found = new AbortController();
+  const found = new Cutoff();
   const keep: TrialContext["keep"] = () => {
-    found.abort();
+    found.cut("interruption");
     throw found.signal.reason;
   };
   async function run(kind: TrialKind, task: unknown): Promise<unknown> {
     const result = await kind.run(task, {
       project,
-      signal: found.signal,
+      cutoff: found,
       keep,
       keepIf: async () => undefined,
     });

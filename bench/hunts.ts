@@ -16,6 +16,7 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { cpuClock } from "../cluster/cpu-time.ts";
 import type { RunResult } from "../core/result.ts";
+import { Cutoff } from "../core/runtime/cutoff.ts";
 import { hashLabel } from "../core/runtime/random.ts";
 import type { Engine } from "../src/campaign/engine.ts";
 import type { TrialContext, TrialKind } from "../src/campaign/executor/executor.ts";
@@ -172,15 +173,15 @@ async function hunterOf(
 
   /** A trial asks for its run to be kept once it has a finding, and is ended there. */
   async function play(kind: TrialKind, task: unknown): Promise<Took & { readonly result?: unknown }> {
-    const [cpu, ending] = [cpuClock(), new AbortController()];
+    const [cpu, ending] = [cpuClock(), new Cutoff()];
     let failed: RunResult | undefined;
-    const keep: TrialContext["keep"] = (_, result) => {
-      failed = result;
-      ending.abort();
+    const keep: TrialContext["keep"] = (_, run) => {
+      failed = run?.result;
+      ending.cut("interruption");
       throw ending.signal.reason;
     };
     const result = await kind
-      .run(task, { project, signal: ending.signal, keep, keepIf: async () => undefined })
+      .run(task, { project, cutoff: ending, keep, keepIf: async () => undefined })
       .catch((error: unknown) => ending.signal.aborted || Promise.reject(error));
     const { counts } = failed ?? (result as Partial<RunResult>);
     return {

@@ -145,6 +145,12 @@ export interface Checker<S extends Signature = Signature> {
    * @hidden
    */
   linearizations?(history: History<S>): readonly Linearization[];
+  /**
+   * Set if it checks a share of the whole load. If the load was cut short, it gets the history as an unfinished one.
+   *
+   * @hidden
+   */
+  readonly needsWholeLoad?: boolean;
 }
 
 /** The end of an order of one object's operations. `last` is empty if finding one takes too long. */

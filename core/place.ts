@@ -84,12 +84,6 @@ export interface Stage<Api> {
    * @hidden
    */
   bootProgress?(): string | undefined;
-  /**
-   * Writes the logs that are kept in memory until `close`, for a process that is about to end.
-   *
-   * @hidden
-   */
-  writeLogs?(): void;
   /** What the backend itself observed. Call it after the last `drive`. */
   observed(): Observed;
   /** Stops everything. If `failed`, the backend keeps what the nodes leave behind. */
@@ -100,6 +94,12 @@ export interface Stage<Api> {
 
 /** What a backend has observed inside the cluster. */
 export interface Observed {
+  /**
+   * Set if this machine has kept the nodes from working, and says how.
+   *
+   * @hidden
+   */
+  readonly hindrance?: string | undefined;
   /** Verdicts that need internal state: protocol invariants, equal replicas, durability. */
   readonly verdicts: readonly Verdict[];
   readonly nodeEnds: readonly NodeEnd[];

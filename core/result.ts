@@ -16,6 +16,7 @@ import {
   VerdictSchema,
 } from "./result/schemas.ts";
 import { AssertionSummary } from "./runtime/assertions.ts";
+import { CUT_CAUSES } from "./runtime/cutoff.ts";
 
 const FaultSummaryFields = z.object({
   fault: z.string(),
@@ -224,6 +225,14 @@ export const RunResultFields = z.object({
   nondeterminism: z.string().exactOptional(),
   /** Set if the load ended early for lack of memory, after the event with this index. It depends on the machine. */
   outOfMemory: z.object({ event: z.number(), reason: z.string() }).readonly().optional(),
+  /**
+   * Set if a budget or an interruption ended the run, whose history then had so many `events`. A simulated run with a
+   * long random load also has a shorter `duration`, which covers what ran.
+   */
+  cutShort: z
+    .object({ by: z.enum(CUT_CAUSES), events: z.number(), duration: z.number().exactOptional() })
+    .readonly()
+    .exactOptional(),
   /** The services that ran another program than their own. */
   standIns: z
     .array(z.object({ ...StandInFields.shape, service: z.string() }).readonly())
@@ -249,6 +258,7 @@ export const RunResult: z.ZodType<RunResult> = RunResultFields;
 
 /** Whether a run reached its final reads. A script chooses its own operations, and need not have any. */
 export function cameToItsEnd({ script }: Pick<Plan, "script">, phases: RunResult["phases"]): boolean {
+  if (phases.cut !== undefined) return false;
   return script !== undefined || (phases.final !== undefined && phases.abandoned === undefined);
 }
 

@@ -10,6 +10,7 @@ export const TESTER_STALLED = "tester-stalled";
 export function successRate(least: number): Checker {
   return {
     name: "success-rate",
+    needsWholeLoad: true,
     check(history) {
       const ended = history.client.filter(({ completeIndex }) => Number.isFinite(completeIndex));
       const counted = ended.filter(

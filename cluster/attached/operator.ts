@@ -45,14 +45,6 @@ export interface Operated {
   insist(attempt: () => Promise<void>): Promise<void>;
 }
 
-/** The operators of this process that have requested a removal, and have yet to restore the members. */
-const unrestored = new Set<Operator>();
-
-/** For a process that is about to exit amid runs. The reaper cannot do this, since it does not have the system's code. */
-export function restoreMembers(): Promise<unknown> | undefined {
-  return unrestored.size > 0 ? Promise.all([...unrestored].map((each) => each.restore())) : undefined;
-}
-
 export class Operator {
   /** The nodes whose removal was requested, and that have not been added since. */
   readonly absent = new Set<NodeId>();
@@ -91,7 +83,6 @@ export class Operator {
     this.#restored ??= this.#removals.then(async () => {
       for (const node of this.absent) await this.#cluster.insist(() => this.#rejoin(node)).catch(() => {});
       for (const node of this.#doubtful) await this.#add(node).catch(() => {});
-      unrestored.delete(this);
     });
     return this.#restored;
   }
@@ -107,7 +98,6 @@ export class Operator {
 
   async #remove(node: NodeId, on?: NodeId): Promise<Json> {
     if (this.#restored !== undefined) throw new NotInjectedError("the run is ending");
-    unrestored.add(this);
     await this.#cluster.noteAbsent([...this.absent.add(node)]);
     return this.#send("remove", node, on).catch((error: unknown) => {
       this.#doubtful.add(node);

@@ -1,6 +1,7 @@
 /** A booted cluster of real members, in real time. */
 
 import fs from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Verdict } from "../../core/checker.ts";
 import type { Ability } from "../../core/cluster.ts";
@@ -11,6 +12,7 @@ import { asTask } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { isDiskFull, tolerateFullDisk } from "../full-disk.ts";
 import { RealCluster } from "./cluster.ts";
 import { noteStarvation } from "./host/starvation.ts";
 import { Nodes, type NodesOptions } from "./nodes/nodes.ts";
@@ -78,11 +80,14 @@ class RealStage<Api> implements Stage<Api> {
   }
 
   async drive(work: Promise<void>, limit: Nanos): Promise<string | undefined> {
-    const stuck = await this.#within(work, limit);
-    // A run that ended before its final reads may have left nodes broken.
-    if (this.#nodes.hasReached("final")) this.#states = await this.cluster.compareStates();
-    await Promise.all(this.#nodes.names.map((node) => this.#nodes.collectAssertions(node)));
-    return stuck;
+    try {
+      const stuck = await this.#within(work, limit);
+      // A run that ended before its final reads may have left nodes broken.
+      if (this.#nodes.hasReached("final")) this.#states = await this.cluster.compareStates();
+      return stuck;
+    } finally {
+      await Promise.all(this.#nodes.names.map((node) => this.#nodes.collectAssertions(node)));
+    }
   }
 
   #within(work: Promise<void>, limit: Nanos): Promise<string | undefined> {
@@ -103,13 +108,25 @@ class RealStage<Api> implements Stage<Api> {
     });
   }
 
+  /** A node may stop serving if it cannot write its data, and may crash if it cannot write its log. */
+  #hindrance(): string | undefined {
+    const hasCrash = this.#nodes.ends.some(({ kind }) => kind === "crash");
+    const hasLocalData = this.#nodes.plan.place === "processes";
+    const full = [hasLocalData ? tmpdir() : [], hasCrash ? this.#remains : []].flat().find(isDiskFull);
+    return (
+      full && `the disk of ${full} is full, so crashes and outages of the nodes do not count; free some space`
+    );
+  }
+
   observed(): Observed {
+    const hindrance = this.#hindrance();
     const { search } = this.cluster;
     const states = this.#states === undefined ? [] : [this.#states];
     return {
-      verdicts: [...verdictsOf(this.#nodes), ...states, ...search.verdicts()],
+      verdicts: [...(hindrance ? [] : verdictsOf(this.#nodes)), ...states, ...search.verdicts()],
       omissions: { notTried: search.notTried(this.#nodes.plan) },
-      nodeEnds: this.#nodes.ends,
+      nodeEnds: this.#nodes.ends.map((end) => (hindrance ? { ...end, kind: "exit" } : end)),
+      hindrance,
       trace: this.runtime.events,
       messages: [],
       reached: this.#nodes.events.counts,
@@ -134,6 +151,8 @@ class RealStage<Api> implements Stage<Api> {
         const { project } = this.#nodes.launch(node);
         if (project !== undefined) removeUnchanged(kept, project.folder);
       }
+    } catch (error) {
+      tolerateFullDisk(error);
     } finally {
       await machines.close();
     }

@@ -180,12 +180,6 @@ export interface SimulationHooks
    */
   bootNotes?(node: NodeId): readonly string[];
   /**
-   * Writes the logs that `close` would, for a run that is interrupted.
-   *
-   * @hidden
-   */
-  writeLogs?(): void;
-  /**
    * Returns what the pattern for fatal log lines has found, or undefined if there is no pattern. The logs of all
    * services get one verdict.
    */

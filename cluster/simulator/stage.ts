@@ -93,10 +93,6 @@ export class SimulatedStage<Api> implements Stage<Api> {
     return this.cluster.bootProgress();
   }
 
-  writeLogs(): void {
-    for (const hooks of this.#machines.allHooks) hooks.writeLogs?.();
-  }
-
   clocks(): Clocks {
     return this.#machines.clockLog.clocks;
   }

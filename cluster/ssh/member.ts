@@ -1,6 +1,7 @@
 /** A node on a host, as the tester sees it. Its log arrives here as it is written. */
 import fs from "node:fs";
 import type { Json, NodeId } from "../../core/history/op.ts";
+import { unlessDiskFull } from "../full-disk.ts";
 import type { Member, MemberOptions } from "../real/machines.ts";
 import type { Launch, MemberSpec } from "../services/launch.ts";
 import type { Translation } from "./files.ts";
@@ -28,7 +29,7 @@ export class RemoteMember implements Member {
   }
 
   log(bytes: Buffer): void {
-    fs.appendFileSync(this.#options.log, bytes);
+    unlessDiskFull(() => fs.appendFileSync(this.#options.log, bytes));
   }
 
   ended(how: number | string): void {

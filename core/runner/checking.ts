@@ -1,14 +1,16 @@
 /** The last phase of a run: from its history, and what the backend saw inside, to its verdict. */
 
-import { Budget, type Verdict } from "../checker.ts";
+import { Budget, type Checker, type Verdict } from "../checker.ts";
 import { History } from "../history/history.ts";
 import { type Json, NEMESIS, type Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
-import { statedSteps } from "../plan.ts";
+import { type Plan, statedSteps } from "../plan.ts";
 import { assertionPoints, assertionVerdicts } from "../result/assertions/verdict.ts";
 import { checkAll } from "../result/compose.ts";
+import { withCut, withoutSignalled } from "../result/cut-short.ts";
 import { faultStarts } from "../result/error-kinds.ts";
+import { withHindrance } from "../result/hindered.ts";
 import { livelocksIn } from "../result/livelock/find.ts";
 import { unsuccessfulIn } from "../result/unsuccessful.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
@@ -51,18 +53,21 @@ export function checkedRun(
   run.close();
   const known = new History(events);
   const history = cameToItsEnd(plan, run.starts) ? known : known.unfinished();
-  const checkers = [...workload.checkers, ...test.checkers];
+  const checkers = [...workload.checkers, ...test.checkers].map((each) => (run.cut ? afterCut(each) : each));
   const checked = checkAll(checkers, history, new Budget(plan.budget));
   const found = [...withoutStarved(checked, history, observed.trace), ...observed.verdicts];
   const { assertions = new AssertionLog() } = observed;
   found.push(...assertionVerdicts(assertions), ...stray, ...(store?.verdicts() ?? []));
   if (workload.lacksWrites && faultStarts(history).length > 0) found.push(ONLY_READS);
   const { summaries } = assertions;
-  if (stuck !== undefined) found.push(cutShort(stuck, events.length));
+  if (stuck !== undefined) found.push(noProgress(stuck, events.length));
   const declared = withoutSecrets(test.reportDeclarations?.(found), booted);
-  const verdicts = withLostHost([...(declared?.verdicts ?? []), ...found], observed.trace);
+  const verdicts = withLostHost(
+    withHindrance([...(declared?.verdicts ?? []), ...found], observed.hindrance),
+    observed.trace,
+  );
   const faults = withEffective(recording.faults(), history);
-  const nodeEnds = observed.nodeEnds.map(withSignature);
+  const nodeEnds = withoutSignalled(observed.nodeEnds, run.cut, plan).map(withSignature);
   const livelocks = livelocksIn(verdicts, history, observed, booted.cluster, recording.now());
   const standIns = (booted.cluster.services ?? []).flatMap(({ name, standIn }) =>
     standIn === undefined ? [] : [{ service: name, ...standIn }],
@@ -113,7 +118,7 @@ export function checkedRun(
     ...(unsuccessful && { unsuccessful }),
     traceHash: observed.traceHash,
     ...(observed.platform && { platform: observed.platform }),
-    phases: run.starts,
+    phases: { ...run.starts },
     notes: [],
     ...(remarks.length > 0 && { remarks }),
     ...(standIns.length > 0 && { standIns }),
@@ -121,7 +126,7 @@ export function checkedRun(
   const { trace, files, firstReached, coverage = [] } = observed;
   return {
     history,
-    result: withOutOfMemory(result, run.memory.outOfMemory),
+    result: withOutOfMemory(withCut(result, run.cut, plan, events.length), run.memory.outOfMemory),
     trace: store?.leaders.addedTo(trace) ?? trace,
     messages: observed.messages,
     ...(run.course && { course: run.course }),
@@ -131,6 +136,22 @@ export function checkedRun(
     ...(firstReached && { firstReached }),
     ...(coverage.length > 0 && { coverage }),
   };
+}
+
+/** A real run that was cut short may still have its final reads, but a share of its shortened load proves nothing. */
+function afterCut(checker: Checker): Checker {
+  if (!checker.needsWholeLoad) return checker;
+  return { ...checker, check: (history, budget) => checker.check(history.unfinished(), budget) };
+}
+
+/** The result of a run of which only the journal is left, because its process was killed. */
+export function checkedJournal(history: History, checkers: readonly Checker[], plan: Plan): RunResult {
+  const verdicts = checkAll(checkers, history.unfinished(), new Budget(plan.budget));
+  const at = history.events.at(-1)?.time ?? 0;
+  const [operations, virtualSeconds] = [history.rows.length, Math.round(at / 1e6) / 1e3];
+  const counts = { operations, succeeded: history.succeeded, events: 0, virtualSeconds };
+  const result = { ...failedAtBoot(verdicts).result, counts, phases: { load: 0, cut: at } };
+  return withCut(result, { by: "interruption", at }, plan, history.events.length);
 }
 
 /** The report quotes the errors of the user's functions, which may hold a password. */
@@ -182,7 +203,7 @@ export function failedAtBoot(verdicts: readonly Verdict[]): Run {
 }
 
 /** The verdict for a run that was aborted because it did not finish. */
-function cutShort(reason: string, events: number): Verdict {
+function noProgress(reason: string, events: number): Verdict {
   return {
     checker: "progress",
     validity: "invalid",

@@ -80,6 +80,8 @@ export class Driver {
     this.#hasCeased = false;
     return new Promise((resolve, reject) => {
       if (this.#failure) throw this.#failure.error;
+      // The stages of a run that was cut short may still go on, but must start nothing.
+      if (this.#closed) return;
       this.#finish = resolve;
       this.#fail = reject;
       this.#advance();

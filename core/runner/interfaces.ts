@@ -11,6 +11,7 @@ import type { Place, Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
 import type { Plan } from "../plan.ts";
 import type { RunResult } from "../result.ts";
+import type { Cutoff } from "../runtime/cutoff.ts";
 import type { Omissions } from "../scope.ts";
 import type { Workload } from "../workload.ts";
 import type { Arrivals } from "./arrivals.ts";
@@ -136,6 +137,12 @@ export interface Sink {
   readonly remains?: string;
   /** Ends the run without a verdict: it stops its cluster, and rejects. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Cuts the run short. Unlike `signal`, it leaves a verdict on the history so far.
+   *
+   * @hidden
+   */
+  readonly cutoff?: Cutoff | undefined;
   /** Called between two rounds. If it returns true, the run ends as if its plan had no more. */
   isEnough?(): boolean;
   /**
@@ -150,8 +157,7 @@ export interface Sink {
    * @hidden
    */
   onStage?(
-    stage: Pick<Stage<unknown>, "bootProgress" | "writeLogs"> &
-      Partial<Pick<Stage<unknown>, "cluster" | "runtime">>,
+    stage: Pick<Stage<unknown>, "bootProgress"> & Partial<Pick<Stage<unknown>, "cluster" | "runtime">>,
   ): void;
   /**
    * Whether another case has shown this difference from serial runs, and it has outlasted all their repetitions.

@@ -9,6 +9,7 @@ import { UNMET } from "../history/unmet.ts";
 import type { Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
 import { checkAll, worst } from "../result/compose.ts";
+import type { Cut } from "../result/cut-short.ts";
 import type { MissedStep } from "../result.ts";
 import { type Runtime, SECOND } from "../runtime/runtime.ts";
 import { boundOfSteps, Player } from "../script/player.ts";
@@ -66,6 +67,8 @@ export class OngoingRun {
   isLoading = false;
   /** A violation was found during the load, and the plan has `failFast`. */
   hasFailed = false;
+  /** Set once a budget or an interruption has taken a part of the run away. */
+  cut: Cut | undefined;
   /** Plays the script, or this round's schedule of faults. */
   player: Player | undefined;
   course: Course | undefined;

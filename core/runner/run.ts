@@ -13,6 +13,7 @@ import { fields } from "../history/fault-spans.ts";
 import type { Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import { catchingAssertions, SetupAssertion, strayVerdict } from "../result/assertions/stray.ts";
+import { withCut } from "../result/cut-short.ts";
 import { missedNodes } from "../script/missed-nodes.ts";
 import { UsageError } from "../usage-error.ts";
 import { BootAgain } from "./boot-again.ts";
@@ -21,22 +22,31 @@ import { count } from "./counts.ts";
 import type { Run, Sink, Test } from "./interfaces.ts";
 import { OngoingRun } from "./ongoing-run.ts";
 import { scopeOfResult, withNamedNodes } from "./run-scope.ts";
-import { type RunStage, sequence } from "./stage.ts";
+import { sequence } from "./stage.ts";
+import { playUntilCut } from "./stages/until-cut.ts";
 import { RunTasks } from "./tasks.ts";
 
 export type { Run, Sink, Test };
 
 export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
-  let finished = await played(test, sink);
-  count({ kind: "run", events: finished.result.counts.events });
-  if (finished.course !== undefined) finished = await concludedCase(finished, finished.course, test, sink);
-  return finished;
+  const finished = await played(test, sink);
+  const { course, result, history } = finished;
+  count({ kind: "run", events: result.counts.events });
+  if (course === undefined || result.cutShort !== undefined) return finished;
+  const signal = sink.signal ?? sink.cutoff?.signal;
+  return concludedCase(finished, course, test, { ...sink, signal }).catch((error: unknown) => {
+    const by = sink.cutoff?.cause;
+    if (by === undefined) throw error;
+    const cut = { by, at: result.phases.end ?? 0 };
+    return { ...finished, result: withCut(result, cut, test.plan, history.events.length) };
+  });
 }
 
 /** Resolves to the run before any comparison with serial runs. */
 async function played<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   let hasBegun = false;
   const record = (event: Op): void => {
+    if (!hasBegun) sink.cutoff?.onMilestone("recording");
     hasBegun = true;
     sink.record(event);
   };
@@ -45,6 +55,11 @@ async function played<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     try {
       return await bootAndRun(test, sink, record, tasks);
     } catch (error) {
+      const by = sink.cutoff?.cause;
+      if (by !== undefined && !hasBegun) {
+        const empty = failedAtBoot([]);
+        return { ...empty, result: withCut(empty.result, { by, at: 0 }, test.plan, 0) };
+      }
       if (hasBegun || !(error instanceof BootAgain)) throw error;
     } finally {
       tasks.end();
@@ -71,13 +86,15 @@ async function bootAndRun<Api>(
   const { messages, callSites = false, remains } = sink;
   const watching = { messages, callSites, ...(remains === undefined ? {} : { remains }) };
   tasks.begin("preparing the cluster");
-  if (test.prepare) await test.prepare(sink.signal);
+  sink.cutoff?.signal.throwIfAborted();
+  if (test.prepare) await test.prepare(sink.signal ?? sink.cutoff?.signal);
   await test.workload.prepare?.();
   test.requireGeneratedCalls?.();
   count({ kind: "boot" });
   let booted: Stage<Api>;
   try {
-    booted = await test.place.boot(test.plan, watching, needsOf(test));
+    const booting = test.place.boot(test.plan, watching, needsOf(test));
+    booted = await (test.plan.place === "simulated" ? booting : unlessInterrupted(booting, sink));
   } catch (error) {
     if (error instanceof SetupAssertion) return failedAtBoot([strayVerdict(error.message)]);
     // A remark may name the cause, such as another backend or port than the user expects.
@@ -92,9 +109,15 @@ async function bootAndRun<Api>(
     const stages = sequence(ongoing, test.stages);
     tasks.begin("setting up the workload");
     const { result: stuck, verdicts: stray } = await catchingAssertions(() =>
-      booted.drive(playUntilAborted(ongoing, stages), stages.limit + ongoing.grace),
+      booted.drive(playUntilCut(ongoing, stages), stages.limit + ongoing.grace).catch((error: unknown) => {
+        if (ongoing.cut === undefined) throw error;
+        // The history is checked as a prefix, whatever has ended the run after the cut.
+        ongoing.starts.cut ??= ongoing.recording.now();
+        return undefined;
+      }),
     );
     tasks.begin("checking the history");
+    sink.cutoff?.onMilestone("checking");
     (sink.onChecking ?? sink.judging)?.call(sink);
     finished = checkedRun(ongoing, stages, stuck, stray);
     failed = finished.result.validity === "invalid";
@@ -115,27 +138,15 @@ async function bootAndRun<Api>(
   };
 }
 
-function playUntilAborted(ongoing: OngoingRun, stages: RunStage): Promise<void> {
-  const { signal } = ongoing.sink;
-  if (signal === undefined) return play(ongoing, stages);
+/** A real cluster may take minutes to build its images, which an interruption does not wait for. */
+function unlessInterrupted<Api>(booting: Promise<Stage<Api>>, { cutoff }: Sink): Promise<Stage<Api>> {
   return new Promise((resolve, reject) => {
-    signal.throwIfAborted();
-    // The sockets of simulated clients may be closed only within an event.
-    const abort = (): void =>
-      void ongoing.runtime.timer(0, () => {
-        ongoing.close();
-        reject(signal.reason);
-      });
-    signal.addEventListener("abort", abort);
-    play(ongoing, stages)
-      .then(resolve, reject)
-      .finally(() => signal.removeEventListener("abort", abort));
+    const stopListening = cutoff?.onCut((cause) => {
+      if (cause !== "interruption") return;
+      reject(cutoff.signal.reason);
+      // If the process ends first, the cluster's reaper removes it.
+      booting.then((booted) => booted.close(false)).catch(() => {});
+    });
+    booting.finally(stopListening).then(resolve, reject);
   });
-}
-
-/** Resolves when the last operation has completed. */
-async function play(ongoing: OngoingRun, stages: RunStage): Promise<void> {
-  await stages.play();
-  ongoing.enter("end");
-  ongoing.recording.driver.close();
 }

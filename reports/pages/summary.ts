@@ -101,6 +101,7 @@ function headline({ result, history, torn }: FinishedRun, { source }: Origin): C
     const open = result.verdicts
       .filter(({ validity }) => validity === "unknown")
       .map(({ checker }) => checker);
+    if (result.cutShort) return said("No verdict", `: the run was cut short after ${operations}`);
     if (result.outOfMemory && open.length === 1)
       return said("No anomaly", ` in ${operations}, but ${result.outOfMemory.reason}`);
     return said(

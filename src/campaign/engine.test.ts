@@ -2,14 +2,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { builtins } from "../registry.ts";
 import { Gate } from "../run/gate/gate.ts";
 import type { CampaignEvent, Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { WHOLE } from "../settings/shard.ts";
 import { conduct, type Engine, type Journal } from "./engine.ts";
-import { beforeDeadline } from "./executor/deadline.ts";
 import { OutOfTime } from "./executor/executor.ts";
+import { awaitTrial } from "./executor/patience.ts";
 import { hunts } from "./hunt/campaign.ts";
 import { observe } from "./hunt/trial.ts";
 import { Interrupted } from "./progress.ts";
@@ -61,22 +62,16 @@ function journal(seconds = 0): Journal<number> & { entries: number[]; isFinished
   };
 }
 
-it("does not wait for a trial when it is interrupted, nor record it, and resumes to the same end", async () => {
+it("records the trial that an interruption has met, begins no other, and resumes to the same end", async () => {
   const [written, interruption] = [journal(), new AbortController()];
-  let release = () => {};
-  const stuck = counting(4, async (n) => {
-    if (n < 2) return;
-    interruption.abort("why");
-    await new Promise<void>((resolve) => {
-      release = resolve;
-    });
+  const cut = counting(4, async (n) => {
+    if (n === 2) interruption.abort("why");
+    await new Promise(setImmediate);
   });
-  const error = await conduct(stuck, { ...session, signal: interruption.signal }, written).catch((e) => e);
+  const error = await conduct(cut, { ...session, signal: interruption.signal }, written).catch((e) => e);
   expect(error).toBeInstanceOf(Interrupted);
-  expect(error).toMatchObject({ progress: { done: 2, planned: 4 }, resume: "the command", cause: "why" });
-  release();
-  await new Promise(setImmediate);
-  expect(written).toMatchObject({ entries: [0, 1], isFinished: false });
+  expect(error).toMatchObject({ progress: { done: 3, planned: 4 }, resume: "the command", cause: "why" });
+  expect(written).toMatchObject({ entries: [0, 1, 2], isFinished: false });
   expect(await conduct(counting(4), session, written)).toEqual([0, 1, 2, 3]);
   expect(written).toMatchObject({ entries: [0, 1, 2, 3], isFinished: true });
 });
@@ -87,7 +82,10 @@ it("counts the time before an interruption towards the budget", async () => {
 
 it("does not take the budget for the time that is left before a trial has ended", async () => {
   const interruption = new AbortController();
-  const stuck = counting(1, () => new Promise(() => interruption.abort()));
+  const stuck = counting(1, async () => {
+    interruption.abort();
+    throw new OutOfTime();
+  });
   const error = await conduct({ ...stuck, budget: 7_200 }, { ...session, signal: interruption.signal }).catch(
     (e) => e,
   );
@@ -163,15 +161,15 @@ it("ends a trial in its middle once the budget is used up, and concludes without
 });
 
 it.each([
-  ["gives up a trial that ignores the deadline", 500, expect.any(OutOfTime)],
+  ["gives up a trial that ignores the cut", 500, expect.any(OutOfTime)],
   ["waits for a trial that has meanwhile found a failure to store", 60_000, "stored"],
 ])("%s", async (_, laterPatience, outcome) => {
   vi.useFakeTimers();
-  const ending = new AbortController();
+  const cutoff = new Cutoff();
   const patience = vi.fn(() => laterPatience).mockReturnValueOnce(500);
   const trial = new Promise((resolve) => setTimeout(resolve, 30_000, "stored"));
-  const awaited = beforeDeadline(trial, ending.signal, patience).catch((error) => error);
-  ending.abort();
+  const awaited = awaitTrial(() => trial, cutoff, patience).catch((error) => error);
+  cutoff.cut("budget");
   await vi.runAllTimersAsync();
   expect(await awaited).toEqual(outcome);
 });

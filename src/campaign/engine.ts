@@ -4,14 +4,16 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { setMaxListeners } from "node:events";
 import { basename } from "node:path";
+import { fitsOnDisk } from "../../cluster/full-disk.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
+import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { remarksOn } from "../run/remarks.ts";
 import { frameOf } from "../run/resolve.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
+import { BegunRuns } from "./executor/begun-runs.ts";
 import { type Executor, OutOfTime } from "./executor/executor.ts";
 import { type Needs, openExecutor } from "./executor/open.ts";
 import { Interrupted, type Progress, type Tally } from "./progress.ts";
@@ -34,8 +36,10 @@ export interface Engine<Entry> {
   spent(): Spent;
   /** Seconds until the budget ends. */
   remaining(): number;
-  /** Aborted with OutOfTime shortly after that. The executor heeds it by itself. */
-  readonly deadline?: AbortSignal | undefined;
+  /** Cuts running trials short, soon after the budget has ended or at an interruption. The executor heeds it by itself. */
+  readonly cutoff: Cutoff;
+  /** Undefined unless the campaign can be resumed. The executor adds its own runs. */
+  readonly begun?: BegunRuns | undefined;
   /** Appends the entry to the journal, and folds it into the ledger. */
   record(entry: Entry): void;
   /** Reports violations that no entry has yet. */
@@ -43,7 +47,7 @@ export interface Engine<Entry> {
 }
 
 export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs {
-  /** The number of seconds after which no new trial starts, and running ones are given up. */
+  /** The number of seconds after which no new trial starts, and running ones are cut short. */
   readonly budget?: number | undefined;
   /** Whether its first finding ends it. */
   readonly endsAtFinding?: boolean;
@@ -83,7 +87,10 @@ const SAVING = 60_000;
 /** Seconds after the budget in which running trials may still finish. */
 const GRACE = 2;
 
-/** Runs a campaign to its conclusion. If the session's signal is aborted, it concludes early and rejects with Interrupted. */
+/**
+ * Runs a campaign to its conclusion. Trials that are cut short are awaited, since their histories may have violations. If
+ * the session's signal is aborted, the campaign concludes early and rejects with Interrupted.
+ */
 export async function conduct<Entry, Outcome>(
   campaign: Campaign<Entry, Outcome>,
   session: Session,
@@ -95,25 +102,26 @@ export async function conduct<Entry, Outcome>(
   for (const message of new Set(campaign.plans.flatMap((plan) => remarksFor(plan, session))))
     session.notify({ kind: "warning", message });
   const lineage = journal === undefined ? randomUUID() : `${basename(journal.path)} ${journal.started}`;
+  const begun = journal && (await BegunRuns.open(journal.path, session));
   const started = Date.now();
-  const ending = new AbortController();
-  setMaxListeners(0, ending.signal);
-  const deadline = Number.isFinite(campaign.budget) ? ending.signal : undefined;
+  const cutoff = new Cutoff();
   const seconds = (): number => before.seconds + (Date.now() - started) / 1_000;
   let isOver = false;
+  let isJournalWhole = true;
   const sightings = new SightingReporter((event) => isOver || session.notify(event), seconds);
   const sight = (sighted: Sighted): void => sightings.sight(sighted);
-  const executor = await openExecutor(session, campaign, lineage, deadline, sight);
+  const executor = await openExecutor(session, campaign, lineage, cutoff, sight, begun);
   const engine: Engine<Entry> = {
     executor,
-    deadline,
+    cutoff,
+    begun,
     sight,
     spent: () => ({ seconds: seconds(), cpuSeconds: before.cpuSeconds + executor.cpuSeconds() }),
     remaining: () => (campaign.budget ?? Number.POSITIVE_INFINITY) - seconds(),
     record(entry) {
-      // An abandoned trial is not recorded, so it runs again when the campaign is resumed.
+      // A trial that outlasts an error of the campaign runs again when the campaign is resumed.
       if (isOver) return;
-      journal?.append(entry);
+      isJournalWhole &&= fitsOnDisk(() => journal?.append(entry));
       campaign.absorb(entry);
       const sighted = campaign.sightingIn?.(entry);
       if (sighted !== undefined) sightings.record(sighted);
@@ -131,12 +139,12 @@ export async function conduct<Entry, Outcome>(
       ...tally,
       ...own,
       seconds: seconds(),
-      budget: deadline && campaign.budget,
+      budget: Number.isFinite(campaign.budget) ? campaign.budget : undefined,
       secondsLeft: Number.isFinite(left) ? left : undefined,
     };
   };
   const step = async (): Promise<boolean> => {
-    if (isOver) return false;
+    if (isOver || cutoff.cause !== undefined) return false;
     const trial = campaign.reopen?.(engine) ?? (engine.remaining() > 0 ? campaign.next(engine) : undefined);
     await trial?.catch((error: unknown) => {
       if (!(error instanceof OutOfTime)) throw error;
@@ -145,9 +153,10 @@ export async function conduct<Entry, Outcome>(
   };
   const timers = [
     setInterval(() => session.notify({ kind: "progress", ...progress() }), REPORTING),
-    setInterval(() => engine.remaining() < -GRACE && ending.abort(new OutOfTime()), REPORTING),
+    setInterval(() => engine.remaining() < -GRACE && cutoff.cut("budget"), REPORTING),
     setInterval(() => campaign.save?.(), SAVING),
   ];
+  const stopFollowing = cutoff.follow(session.signal);
   let spent: Spent;
   try {
     session.notify({
@@ -156,14 +165,15 @@ export async function conduct<Entry, Outcome>(
       endsAtFinding: campaign.endsAtFinding === true,
     });
     campaign.start?.(engine);
-    await untilAborted(() => executor.saturate(step), session.signal);
+    await executor.saturate(step);
     spent = engine.spent();
-    for (const signature of isInterrupted(session) || ending.signal.aborted ? sightings.undecided : []) {
+    for (const signature of cutoff.cause === undefined ? [] : sightings.undecided) {
       const message = `${signature} was neither confirmed nor dismissed before the search ended, and is not in its verdict`;
       session.notify({ kind: "warning", message });
     }
   } finally {
     isOver = true;
+    stopFollowing();
     for (const timer of timers) clearInterval(timer);
     campaign.save?.();
     campaign.stop?.();
@@ -178,7 +188,8 @@ export async function conduct<Entry, Outcome>(
   );
   if (isInterrupted(session))
     throw new Interrupted(progress(), journal?.resume, session.signal?.reason, outcome);
-  journal?.finish();
+  // A shard that lacks entries must be resumed before it is merged.
+  if (isJournalWhole) fitsOnDisk(() => journal?.finish());
   return outcome as Outcome;
 }
 
@@ -192,15 +203,4 @@ function remarksFor(input: PlanInput, { project }: Session): string[] {
     if (error instanceof UsageError) return [];
     throw error;
   }
-}
-
-function untilAborted(work: () => Promise<void>, signal: AbortSignal | undefined): Promise<void> {
-  return new Promise((resolve, reject) => {
-    if (signal?.aborted) return resolve();
-    const abort = (): void => resolve();
-    signal?.addEventListener("abort", abort, { once: true });
-    work()
-      .then(resolve, reject)
-      .finally(() => signal?.removeEventListener("abort", abort));
-  });
 }

@@ -52,7 +52,7 @@ export interface CampaignOptions extends RunOptions {
   readonly resume?: string;
   /** Values that a resumed or merged campaign may have, as for `--allow`. */
   readonly allow?: readonly string[];
-  /** Aborting this signal abandons the trials. The campaign stores its findings so far, and rejects with {@link Interrupted}. */
+  /** Aborting this signal cuts the trials short. The campaign checks them, stores its findings, and rejects with {@link Interrupted}. */
   readonly signal?: AbortSignal;
   /** Gets progress, warnings and findings as they come. By default, warnings go to `process.emitWarning`. */
   readonly onEvent?: (event: CampaignEvent) => void;

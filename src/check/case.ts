@@ -130,6 +130,7 @@ function ownCase({ name, notes }: HistoryInput, directory: RunDirectory, flags: 
     about: [
       ...notes,
       ...(torn ? [TORN] : []),
+      ...(result?.cutShort ? ["This run was cut short, so it cannot count as a pass."] : []),
       ...(result?.outOfMemory ? [`In this run ${result.outOfMemory.reason}`] : []),
     ],
     run,

@@ -235,13 +235,17 @@ describe("a run that is ended early", () => {
   it.each([
     ["SIGINT", 130],
     ["SIGTERM", 143],
-  ] as const)("by %s says how to check what there is", async (signal, status) => {
+    ["SIGHUP", 129],
+  ] as const)("by %s has a verdict, which is no pass", async (signal, status) => {
     const { ended, kill } = await running(20_000);
     kill(signal);
-    const { code, err } = await ended;
-    expect(code).toBe(status);
-    const command = /interrupted; npx faultline (check \S+)/.exec(err)?.[1] as string;
-    expect([0, 2]).toContain(faultline(command.split(" ")).code);
+    expect((await ended).code).toBe(status);
+    expect(JSON.parse(latest("result.json"))).toMatchObject({
+      validity: "unknown",
+      cutShort: { by: "interruption" },
+    });
+    expect(faultline(["check", "store/latest"]).code).toBe(2);
+    expect(faultline(["replay"]).out).toMatch(/^IDENTICAL/);
   });
 });
 

@@ -7,10 +7,13 @@ import { stderr, stdout } from "node:process";
 import { inspect } from "node:util";
 import { type Command, CommanderError } from "commander";
 import pc from "picocolors";
+import { lostWrite, reportLostWriteTo, tolerateFullDisk } from "../../cluster/full-disk.ts";
 import { isReportedByRun } from "../../core/result/assertions/stray.ts";
 import { assertionMessage } from "../../core/result/assertions/thrown.ts";
+import { CutShort } from "../../core/runtime/cutoff.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { Interrupted } from "../campaign/progress.ts";
+import { UnfinishedStudy } from "../campaign/tune/unfinished.ts";
 import { thrownByProject } from "../project/thrown.ts";
 import { reportOmissionsTo } from "../run/best-effort.ts";
 import { renderHeldReports } from "../run/held-reports.ts";
@@ -22,6 +25,8 @@ import { noteSpellings } from "./options/options.ts";
 import { heedRepeats } from "./options/repeated-flags.ts";
 import { printable, warn } from "./output/terminal.ts";
 
+const INVALID = 1;
+const UNKNOWN = 2;
 export const USAGE = 254;
 const BROKEN = 255;
 /** Characters kept at either end of a message that quotes a huge value. */
@@ -51,9 +56,11 @@ function prepare(command: Command, path: string): void {
 export async function runProgram(root: Command): Promise<void> {
   resetCommandState();
   prepare(root, root.name());
-  reportOmissionsTo(warn);
-  // A reader that closes the pipe (`| head`) is no failure: the work continues, and its exit code holds.
-  stdout.on("error", ignoreClosedPipe);
+  // On a full disk, one message stands for all the files that are missing.
+  reportOmissionsTo((sentence) => lostWrite() === undefined && warn(sentence));
+  reportLostWriteTo(warn);
+  // A closed pipe (`| head`), a closed terminal or a full disk is no failure: the work continues, and its exit code holds.
+  stdout.on("error", ignoreLostOutput);
   // An error on standard error cannot be reported anywhere.
   stderr.on("error", () => {});
   process.on("uncaughtException", (error) => isReportedByRun(error) || process.exit(failed(error)));
@@ -62,9 +69,10 @@ export async function runProgram(root: Command): Promise<void> {
       process.exitCode = broken("deadlock: the event loop is empty, but the command has not finished");
   });
   const code = await exitCode(root);
-  const signalled = deferredSignal();
-  if (signalled !== undefined) stderr.write("interrupted\n");
-  process.exitCode = signalled ?? code;
+  const signalled = await deferredSignal();
+  if (signalled !== undefined && signalled !== code) stderr.write("interrupted\n");
+  // A violation outweighs a full disk, but a command whose results are not stored does not pass.
+  process.exitCode = signalled ?? (code === 0 && lostWrite() !== undefined ? USAGE : code);
 }
 
 async function exitCode(root: Command): Promise<number> {
@@ -85,6 +93,8 @@ function failed(error: unknown): number {
     stderr.write(`${error.message}\n`);
     return Number(error.cause);
   }
+  // The run has printed its verdict, and the signal gives the exit code.
+  if (error instanceof CutShort) return UNKNOWN;
   const message =
     error instanceof UsageError
       ? error.message
@@ -92,7 +102,7 @@ function failed(error: unknown): number {
   if (message === undefined) return broken(error);
   const short = message.length > 2 * KEPT ? `${message.slice(0, KEPT)} … ${message.slice(-KEPT)}` : message;
   stderr.write(`${pc.red("faultline:")} ${short.split("\n").map(printable).join("\n")}\n`);
-  return USAGE;
+  return error instanceof UnfinishedStudy && error.violations.length > 0 ? INVALID : USAGE;
 }
 
 /** An assertion that fails before or after a run has no verdict to go into. */
@@ -108,8 +118,9 @@ function broken(error: unknown): number {
   return BROKEN;
 }
 
-function ignoreClosedPipe(error: NodeJS.ErrnoException): void {
-  if (error.code !== "EPIPE" && error.code !== "ERR_STREAM_DESTROYED") throw error;
+function ignoreLostOutput(error: NodeJS.ErrnoException): void {
+  if (!["EPIPE", "EIO", "ERR_STREAM_DESTROYED"].includes(error.code ?? ""))
+    tolerateFullDisk(Object.assign(error, { path: "standard output" }));
 }
 
 /** Node's exit code for a top-level await that never settles. */

@@ -1,73 +1,57 @@
-/** Handles SIGINT and SIGTERM: what a command prints and leaves when it is interrupted. */
-import { stderr } from "node:process";
+/**
+ * Handles Ctrl-C, SIGTERM and SIGHUP. Once a command has something to lose, the first signal only asks it to check and
+ * report what it has. A second signal ends the process at once, and the reapers then remove its clusters.
+ */
+import { Cutoff } from "../../core/runtime/cutoff.ts";
+import { ECHO_MS, hearCtrlCInThread } from "./ctrl-c-thread.ts";
 
 /** Exit codes that shells report of a process which these signals ended. */
-const CODES = { SIGINT: 130, SIGTERM: 143 } as const;
-/** npx passes on the Ctrl-C that its whole process group got, so one key press arrives twice within this time. */
-const ECHO_MS = 300;
+const CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
+type Signal = keyof typeof CODES;
+const SIGNALS = Object.keys(CODES) as Signal[];
 
-/**
- * Until the returned function is called, a signal prints the result of `message` and exits. Afterwards a signal ends
- * the process silently.
- */
-export function onInterrupt(message: () => string): () => void {
-  return listen((code) => {
-    stderr.write(`${message()}\n`);
-    process.exit(code);
-  });
+let controller = new AbortController();
+/** Set while signals are deferred. */
+let deferral: { readonly cutoff: Cutoff; end(): void } | undefined;
+
+/** Aborted by the first signal after `deferSignals`, with the signal's exit code as the reason. */
+export function interruption(): AbortSignal {
+  return controller.signal;
 }
 
-/**
- * The same for work that ends by itself: the first signal aborts `controller`, with its exit code as the reason.
- * The second one ends the process.
- */
-export function abortOnSignal(controller: AbortController): () => void {
-  const deaf = listen((code) => {
-    setTimeout(deaf, ECHO_MS).unref();
-    controller.abort(code);
-  });
-  return deaf;
+/** From now until the command ends, the first signal only aborts `interruption()`, and cuts the returned cutoff. */
+export function deferSignals(): Cutoff {
+  if (deferral !== undefined) return deferral.cutoff;
+  const own = controller;
+  const stopListening = (signals: readonly Signal[]): void => {
+    for (const signal of signals) process.off(signal, heard);
+  };
+  const heard = (signal: Signal): void => {
+    releaseThread();
+    // A terminal that closes may send SIGHUP more than once, and nobody is waiting at that terminal.
+    setTimeout(stopListening, ECHO_MS, ["SIGINT", "SIGTERM"]).unref();
+    own.abort(CODES[signal]);
+  };
+  for (const signal of SIGNALS) process.on(signal, heard);
+  const releaseThread = hearCtrlCInThread(() => heard("SIGINT"));
+  deferral = { cutoff: new Cutoff(), end: () => stopListening(SIGNALS) };
+  deferral.cutoff.follow(own.signal);
+  return deferral.cutoff;
 }
 
-let deferral: { readonly signal: AbortSignal; readonly deaf: () => void } | undefined;
-
-/**
- * For a command that has printed the path of a report. From now on the first signal only aborts the returned one, so
- * that the command still writes that report.
- */
-export function deferSignals(): AbortSignal {
-  if (deferral === undefined) {
-    const controller = new AbortController();
-    deferral = { signal: controller.signal, deaf: abortOnSignal(controller) };
-  }
-  return deferral.signal;
+/** Resolves to whether a signal has come, also while this thread was computing. */
+export async function hasBeenInterrupted(): Promise<boolean> {
+  // Signals are delivered when the event loop polls, which it does between two turns.
+  for (let turn = 0; turn < 2 && deferral !== undefined; turn++) await new Promise(setImmediate);
+  return controller.signal.aborted;
 }
 
-/** Undoes `deferSignals` at the end of a command. Returns the exit code of the signal, if one has come. */
-export function deferredSignal(): number | undefined {
-  const ended = deferral;
+/** Undoes `deferSignals` at the end of a command. Resolves to the exit code of the signal, if one has come. */
+export async function deferredSignal(): Promise<number | undefined> {
+  const code = (await hasBeenInterrupted()) ? controller.signal.reason : undefined;
+  // The echo of a signal must not end the process before its output is written.
+  if (code === undefined) deferral?.end();
   deferral = undefined;
-  ended?.deaf();
-  return ended?.signal.reason;
-}
-
-let repair: () => Promise<unknown> | undefined = () => undefined;
-
-/** From now on a signal first waits for the work that `begin` returns, if any. A second signal ends the wait. */
-export function repairOnSignal(begin: typeof repair): void {
-  repair = begin;
-}
-
-function listen(heard: (code: number) => void): () => void {
-  let firstAt: number | undefined;
-  const handler = (signal: keyof typeof CODES): void => {
-    firstAt ??= performance.now();
-    const repairing = performance.now() - firstAt < ECHO_MS ? repair() : undefined;
-    if (repairing === undefined) heard(CODES[signal]);
-    else void repairing.finally(() => heard(CODES[signal]));
-  };
-  for (const signal of Object.keys(CODES)) process.on(signal, handler);
-  return () => {
-    for (const signal of Object.keys(CODES)) process.off(signal, handler);
-  };
+  controller = new AbortController();
+  return code;
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { warnIfStale } from "../store/stale-build.ts";
+import { allowCtrlCThread } from "./ctrl-c-thread.ts";
 import { runProgram } from "./entry.ts";
 import { exitNow } from "./exit.ts";
 /** The command line. */
@@ -9,5 +10,6 @@ import { programFor, titleOf } from "./program.ts";
 const words = process.argv.slice(2);
 startProgress(titleOf(words));
 warnIfStale();
+allowCtrlCThread();
 await runProgram(await programFor(words));
 await exitNow();

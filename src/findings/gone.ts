@@ -12,7 +12,7 @@ import { hashLabel } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Searched } from "../campaign/recheck/search.ts";
 import { reasonOf } from "../run/best-effort.ts";
-import type { Session } from "../run/session.ts";
+import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory, type StoredRun } from "../run/stored-run.ts";
 import { Attribution } from "./attribution.ts";
 import { FLOOR, shareOfHunt, usualRunsFor } from "./hunt-length.ts";
@@ -103,7 +103,8 @@ class Inquiry {
   }
 
   async answer(script: Script): Promise<Answer> {
-    const mayRun = (runs: number): boolean => this.#limitAfter(runs) === undefined;
+    const mayRun = (runs: number): boolean =>
+      this.#limitAfter(runs) === undefined && !isInterrupted(this.#session);
     const earlier = await this.#later.test(this.#hunted, this.#attribution, mayRun);
     if (earlier.sighting !== undefined)
       return { ...there({ ...NO_PLAN, runs: earlier.runs }, earlier.sighting), foundIn: "an earlier hunt" };
@@ -113,6 +114,7 @@ class Inquiry {
     if (own.state === "there" || own.runs === 0) return own;
     const renamed = await this.#attribution.firstCounting(own.otherSightings ?? []);
     if (renamed !== undefined) return there(own, renamed);
+    if (isInterrupted(this.#session)) return unknown(own, "its runs were interrupted");
     const limit = this.#limitAfter(0);
     if (limit !== undefined) return unknown(own, `${limit} left no room for a hunt; raise it`);
     return this.#afterHunt(own).catch((error: unknown) => {
@@ -142,6 +144,7 @@ class Inquiry {
   async #afterHunt(own: Rechecked): Promise<Answer> {
     const { hunt, failing } = await this.#hunt(own.isMoot === true);
     if (failing !== undefined) return { ...(await this.#shrink(own, failing)), hunt, foundIn: "this hunt" };
+    if (isInterrupted(this.#session)) return { ...unknown(own, "the hunt was interrupted"), hunt };
     const runs = hunt.cases + hunt.trials;
     if (hunt.valid === 0 || hunt.valid < LEAST_VALID * runs) {
       const why = hunt.cutShort && runs === 0 ? `raise ${hunt.cutShort.by}` : hunt.lastProblem;

@@ -3,7 +3,9 @@
 import { cpuClock } from "../../cluster/cpu-time.ts";
 import { Case } from "../../core/plan/case.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
+import { isCutInVain } from "../../core/result/cut-short.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { withTiming } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Cores } from "../campaign/recheck/cores.ts";
@@ -160,10 +162,14 @@ class FindingLab implements Lab {
 
   async run(plan: PlanInput): Promise<Run> {
     const { project } = this.#session;
-    const run = await this.#budget.spend(
-      (signal) =>
-        this.#terms.run?.(plan) ?? this.cores.timed(() => runInMemory(plan, project, undefined, { signal })),
-    );
+    const run = await this.#budget.spend(async (signal) => {
+      const cutoff = new Cutoff();
+      cutoff.follow(signal);
+      const made = await (this.#terms.run?.(plan) ??
+        this.cores.timed(() => runInMemory(plan, project, undefined, { cutoff })));
+      if (isCutInVain(made.result)) signal.throwIfAborted();
+      return made;
+    });
     this.runs++;
     return run;
   }

@@ -44,13 +44,21 @@ export function locationOf({ directory, report, repeat, result }: StoredRun): St
 
 /** The sightings of a run as journals keep them. Those of earlier releases have no traits. */
 export const Seen = z
-  .object({ violations: z.array(Violation).readonly(), traits: Traits.optional() })
+  .object({
+    violations: z.array(Violation).readonly(),
+    traits: Traits.optional(),
+    /** If the run was cut short: the duration with which its plan is run again. */
+    duration: z.number().positive().optional(),
+  })
   .readonly();
 export type Seen = z.infer<typeof Seen>;
 
 export function seenIn(run: Run): Seen | undefined {
   const violations = violationsOf(run);
-  return violations.length === 0 ? undefined : { violations, traits: traitsOf(run) };
+  const { duration } = run.result.cutShort ?? {};
+  return violations.length === 0
+    ? undefined
+    : { violations, traits: traitsOf(run), ...(duration && { duration }) };
 }
 
 export function sightingsOf(seen: Seen | undefined, plan: PlanInput, given: PlanInput = {}): Sighting[] {
@@ -75,8 +83,10 @@ export class Sightings {
     return violations.filter((each) => this.all.every(({ violation }) => kindOf(violation) !== kindOf(each)));
   }
 
-  add(trial: number, workload: string, plan: PlanInput, outcome: Outcome): void {
-    const { violations, shrunk, given } = outcome;
+  add(trial: number, workload: string, whole: PlanInput, outcome: Outcome): void {
+    const { violations, shrunk, given, duration } = outcome;
+    // The review runs a plan again, and the whole plan of a trial that was cut short may take hours.
+    const plan = duration === undefined ? whole : { ...whole, duration };
     if (violations.length === 0) return;
     // The merge of a hunt copies only these runs from its shards.
     const stored =

@@ -110,9 +110,8 @@ export class Simulator {
 
   /** A small script in place of a trial whose shrinking was interrupted, or had too little time. */
   async guess(trial: PlanInput, patterns: readonly Pattern[]): Promise<PlanInput | undefined> {
-    const { project, sources } = this.#session;
-    // Without worker threads, an abandoned trial may still be running in this one.
-    if (this.#budget === 0 || (isInterrupted(this.#session) && sources === undefined)) return undefined;
+    const { project } = this.#session;
+    if (this.#budget === 0) return undefined;
     return bestEffort("the script of a finding", () =>
       smallScriptFor(trial, patterns, project, this.#guesses),
     );

@@ -8,6 +8,13 @@ import { givenSecrets, mayHaveSecrets } from "../store/masks.ts";
 import { maskLogs } from "../store/member-log.ts";
 import { bestEffort } from "./best-effort.ts";
 
+const collected = new WeakMap<Run["history"], Secrets>();
+
+/** The secrets that a run has used. A run that is stored after it has ended needs them for its masks. */
+export function secretsOf({ history }: Run): Secrets | undefined {
+  return collected.get(history);
+}
+
 /**
  * The values of the history stay as they were, since the shrinker and later checks need them. `given` receives the
  * secrets of the run.
@@ -35,6 +42,7 @@ export async function runMasked(test: Test<unknown>, sink: Sink, given?: Secrets
   learnFrom(finished.result, secrets);
   const result = masked(finished.result, secrets);
   const history = withEvents(finished.history, (event) => withMaskedError(event, secrets));
+  collected.set(history, secrets);
   const { trace, messages, files } = finished;
   for (const { what, whole } of messages) secrets.learn(whole ?? what);
   maskRemains();

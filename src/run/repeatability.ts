@@ -66,7 +66,7 @@ export async function firstDifference(resolved: Resolved): Promise<string | unde
 
 /** Guests were not written for the simulator, so their run is made again to see whether it repeats. */
 function needsReplay(result: RunResult, { plan, costly }: Resolved): boolean {
-  if (!isDeterministic(plan) || !costly || result.outOfMemory) return false;
+  if (!isDeterministic(plan) || !costly || result.outOfMemory || result.cutShort) return false;
   // Nodes that spin are the most costly to simulate, and the verdict does not depend on the replay.
   if (result.livelocks?.some(({ isSlowed }) => isSlowed)) return false;
   return (result.validity === "invalid" || result.counts.events <= CHEAP) && !hasEndlessLoop(result);

@@ -8,6 +8,7 @@ import { History } from "../../core/history/history.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import type { Run, Sink } from "../../core/runner/run.ts";
+import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Story } from "../../reports/explain/story.ts";
@@ -92,7 +93,11 @@ export function storedRun(given: string, project: Project, gate: Gate): Replayab
     replay: () => replayRun(plan, directory, project),
     journal: async () => {
       const { result } = directory.read({ history: new History([]), trace: [], messages: [] });
-      return { lines: linesOf(directory), isWhole: result !== undefined, outOfMemory: result?.outOfMemory };
+      return {
+        lines: linesOf(directory),
+        isWhole: result !== undefined && !result.cutShort,
+        outOfMemory: result?.outOfMemory,
+      };
     },
   };
 }
@@ -128,9 +133,10 @@ async function replayReport(
   { history, result, platform }: RunRecord,
   project: Project,
 ): Promise<Replay> {
-  const now = await remember(plan, project, result ?? {}, result === undefined ? history.events : undefined);
-  const { events, hash } = digestOf(result === undefined ? now.lines.slice(0, history.events) : now.lines);
-  const isSame = hash === history.hash && (result === undefined || result.traceHash === now.traceHash);
+  const isWhole = result !== undefined && !result.cutShort;
+  const now = await remember(plan, project, result ?? {}, isWhole ? undefined : history.events);
+  const { events, hash } = digestOf(isWhole ? now.lines : now.lines.slice(0, history.events));
+  const isSame = hash === history.hash && (!isWhole || result.traceHash === now.traceHash);
   const outcome = (count: number, ended: RunRecord["result"]): string =>
     `${count} events${ended === undefined ? "" : `, ${ended.validity}: ${ended.summary}`}`.replaceAll(
       "\n",
@@ -142,11 +148,11 @@ async function replayReport(
     plan,
     difference: isSame
       ? undefined
-      : `${what}\n  was: ${outcome(history.events, result)}\n  now: ${outcome(events, now.run?.result)}`,
-    otherPlatform: otherPlatformNote(platform, now.run?.result.platform),
+      : `${what}\n  was: ${outcome(history.events, result)}\n  now: ${outcome(events, now.run.result)}`,
+    otherPlatform: otherPlatformNote(platform, now.run.result.platform),
     events,
-    result: result && now.run?.result,
-    coverage: now.run?.coverage,
+    result: result && now.run.result,
+    coverage: now.run.coverage,
   };
 }
 
@@ -156,18 +162,22 @@ export async function replayRun(plan: Plan, directory: RunDirectory, project: Pr
   const { result, history } = directory.read({ trace: [], messages: [] });
   const replay = await repeat(
     plan,
-    { lines: linesOf(directory), traceHash: result?.traceHash, outOfMemory: result?.outOfMemory },
+    {
+      lines: linesOf(directory),
+      traceHash: result?.cutShort ? undefined : result?.traceHash,
+      outOfMemory: result?.outOfMemory,
+    },
     project,
   );
   if (result !== undefined)
     return { ...replay, otherPlatform: otherPlatformNote(result.platform, replay.result?.platform) };
   const last = (history.events.at(-1)?.time ?? 0) / SECOND + 1;
-  return { ...replay, plan: { ...plan, duration: Math.min(plan.duration, last) } };
+  return { ...replay, result: undefined, plan: { ...plan, duration: Math.min(plan.duration, last) } };
 }
 
 function linesOf(directory: RunDirectory): string[] {
   const text = wholeText(directory.file("history"), 2);
-  return text.slice(0, text.lastIndexOf("\n")).split("\n");
+  return text.split("\n").slice(0, -1);
 }
 
 interface Remembered extends Pick<RunResult, "outOfMemory"> {
@@ -183,22 +193,15 @@ async function remember(
   project: Project,
   replayed?: Sink["replayed"],
   most = Number.POSITIVE_INFINITY,
-): Promise<Remembered & { readonly run: Run | undefined }> {
+): Promise<Remembered & { readonly run: Run }> {
   const lines: string[] = [];
-  const enough = new Error("enough events");
-  const run = await runInMemory(
-    plan,
-    project,
-    (event) => {
-      // A shorter duration would not do: it decides when faults start.
-      if (lines.push(JSON.stringify(event)) > most && event.type === "invoke") throw enough;
-    },
-    { replayed },
-  ).catch((error: unknown) => {
-    if (error !== enough) throw error;
-    return undefined;
-  });
-  return { lines, traceHash: run?.result.traceHash, outOfMemory: run?.result.outOfMemory, run };
+  const cutoff = new Cutoff();
+  const record: Sink["record"] = (event) => {
+    // A shorter duration would not do: it decides when faults start.
+    if (lines.push(JSON.stringify(event)) > most) cutoff.cut("interruption");
+  };
+  const run = await runInMemory(plan, project, record, { replayed, cutoff });
+  return { lines, traceHash: run.result.traceHash, outOfMemory: run.result.outOfMemory, run };
 }
 
 async function repeat(plan: Plan, was: Remembered, project: Project): Promise<Replay> {
@@ -208,8 +211,8 @@ async function repeat(plan: Plan, was: Remembered, project: Project): Promise<Re
     plan,
     difference: differenceOf(was, now),
     events: was.lines.length,
-    result: ended ? now.run?.result : undefined,
-    coverage: now.run?.coverage,
+    result: now.run.result,
+    coverage: now.run.coverage,
   };
 }
 

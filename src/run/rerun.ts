@@ -3,6 +3,7 @@ import { uptime } from "node:process";
 import { isDeepStrictEqual } from "node:util";
 import type { Plan } from "../../core/plan.ts";
 import { failuresOf, LIVENESS, sameFailure } from "../../core/result/failure.ts";
+import type { Cutoff } from "../../core/runtime/cutoff.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { shrinkByRerunning } from "../search/shrink/rerun.ts";
@@ -26,7 +27,7 @@ export async function rerunAndStore(
   plan: Plan,
   original: RunDirectory,
   project: Project,
-  { store, budget }: { readonly store: string; readonly budget: number },
+  { store, budget, cutoff }: { readonly store: string; readonly budget: number; readonly cutoff?: Cutoff },
   progress?: (tried: Plan, seconds: number) => void,
 ): Promise<Reruns> {
   const { history, result } = original.read({ trace: [], messages: [] });
@@ -41,11 +42,14 @@ export async function rerunAndStore(
   let runs = 0;
   const { plan: small, cause: found } = await shrinkByRerunning(plan, { history, result }, failure, {
     async fails(tried) {
+      if (cutoff?.cause !== undefined) return undefined;
       progress?.(tried, elapsed());
-      const kept = await runAndStoreIf(tried, project, store, (run) => !!sameFailure(failures, run.result));
+      const kept = await runAndStoreIf(tried, project, store, (run) => !!sameFailure(failures, run.result), {
+        cutoff,
+      });
       runs++;
       if (kept !== undefined) failed.set({ ...tried, seed: plan.seed }, kept);
-      return kept !== undefined;
+      return kept === undefined && cutoff?.cause !== undefined ? undefined : kept !== undefined;
     },
     elapsed,
     budget,

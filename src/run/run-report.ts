@@ -224,6 +224,7 @@ function recordOf(directory: RunDirectory, { result, torn }: FinishedRun): RunRe
       summary: result.summary,
       traceHash: result.traceHash,
       outOfMemory: result.outOfMemory,
+      ...(result.cutShort && { cutShort: result.cutShort }),
       checker: failureOf(result)?.checker,
     },
   };

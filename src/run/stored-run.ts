@@ -1,6 +1,7 @@
 /** Runs one plan, and stores its journal, trace, result and report. */
 
 import { z } from "zod";
+import { fitsOnDisk, isDiskFull } from "../../cluster/full-disk.ts";
 import { hasEndlessLoop } from "../../cluster/simulator/program-crash.ts";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
@@ -10,20 +11,21 @@ import { unchecked } from "../../core/result/schemas.ts";
 import { RunResult } from "../../core/result.ts";
 import { count } from "../../core/runner/counts.ts";
 import type { Run, Sink } from "../../core/runner/run.ts";
+import type { Cutoff } from "../../core/runtime/cutoff.ts";
 import { masked } from "../../core/secrets/masking.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { builtins, isDeterministic, type Registry } from "../registry.ts";
 import { contrasts } from "../search/shrink/contrast.ts";
 import { commitOf } from "../store/commit.ts";
+import type { Journal } from "../store/journal.ts";
 import { givenSecrets, masksOf, mayHaveSecrets } from "../store/masks.ts";
-import { maskLogs } from "../store/member-log.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import type { Untrusted } from "../store/stored-json.ts";
 import { freshTest, type Resolved } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
 import type { CpuBudget } from "./cpu-budget.ts";
-import { runMasked } from "./masked-run.ts";
+import { runMasked, secretsOf } from "./masked-run.ts";
 import { repeatLine } from "./repeat-line.ts";
 import { CHEAP, replayed, withCallSites } from "./repeatability.ts";
 import { resolveAll } from "./resolve.ts";
@@ -55,7 +57,7 @@ export type RunSummary = z.infer<typeof RunSummary>;
 /** Receives the progress of a run, in order to display it. */
 interface Progress {
   record(event: Op): void;
-  /** Gets the cluster, if the backend has made one. Its logs are written without secrets. */
+  /** Gets the cluster, if the backend has made one. */
   onStage?: Sink["onStage"];
   /** Called when checking starts. */
   checking(): void;
@@ -66,7 +68,7 @@ export async function runInMemory(
   input: PlanInput,
   registry: Registry,
   record: (event: Op) => void = () => {},
-  limits: Pick<Sink, "signal" | "isEnough" | "replayed" | "onStage"> = {},
+  limits: Pick<Sink, "signal" | "cutoff" | "isEnough" | "replayed" | "onStage"> = {},
 ): Promise<Run> {
   return runMasked(await freshTest(resolveAll(input, registry)), { ...limits, record, messages: false });
 }
@@ -76,7 +78,7 @@ export async function runAndStore(
   input: PlanInput,
   project: Project,
   store: string,
-  options: Pick<Following, "follow" | "announce" | "failed" | "signal" | "cause" | "shrinks"> = {},
+  options: Omit<Following, "wanted" | "original"> = {},
 ): Promise<StoredRun> {
   return (await runInto(input, project, store, options)) as StoredRun;
 }
@@ -99,12 +101,9 @@ export function runAndStoreIf(
   project: Project,
   store: string,
   wanted: (run: Run, directory: RunDirectory) => boolean,
-  {
-    checking = () => {},
-    ...options
-  }: Pick<Following, "signal" | "messages"> & Partial<Pick<Progress, "checking">> = {},
+  options: Pick<Following, "cutoff" | "messages" | "onDirectory"> = {},
 ): Promise<StoredRun | undefined> {
-  return runInto(input, project, store, { wanted, ...options, follow: () => ({ record() {}, checking }) });
+  return runInto(input, project, store, { wanted, ...options });
 }
 
 /** Adds call sites to a run of guests that a search has stored. Taking them costs several times as much as the run. */
@@ -128,7 +127,13 @@ export async function storeCallSites(
 }
 
 interface Following {
-  /** A run that it aborts leaves no directory. */
+  /** Cuts the run short. The run is then checked and stored as far as it has come. */
+  readonly cutoff?: Cutoff | undefined;
+  /** A run of the plan that is in memory. It is stored in place of a new run. */
+  readonly made?: Run | undefined;
+  /** Gets the run's directory before the first event. */
+  readonly onDirectory?: ((directory: RunDirectory) => void) | undefined;
+  /** Only for the second run of a plan that has its verdict: a run that this signal aborts leaves no directory. */
   readonly signal?: AbortSignal | undefined;
   /** Whether the messages between nodes are recorded, as they are by default. */
   readonly messages?: boolean | undefined;
@@ -148,75 +153,75 @@ async function runInto(
   input: PlanInput,
   project: Project,
   store: string,
-  { follow, announce, wanted, cause, original, failed, signal, shrinks, messages = true }: Following,
+  following: Following,
 ): Promise<StoredRun | undefined> {
+  const { follow, announce, wanted, cause, original, failed, signal, cutoff, made, shrinks } = following;
   const resolved = resolveAll(input, project);
   const { plan } = resolved;
   const test = await freshTest(resolved);
   const isTentative = wanted !== undefined || signal !== undefined;
   const directory = RunDirectory.create(store, plan, new Date(), { latest: !isTentative });
-  const systemFile = project.systemFiles?.[plan.system];
-  if (systemFile !== undefined) directory.writeSystemFile(systemFile);
-  // The project's commit says nothing of a built-in system, or of a cluster that others have deployed.
-  const isBuiltIn = builtins.systems.some(
-    (each) => each.name === plan.system && project.systems.includes(each),
-  );
-  if (!isBuiltIn && plan.place !== "attached") directory.writeCommit(commitOf(project, { files: {} }));
-  if (original !== undefined) directory.relate("original", original);
-  if (cause !== undefined) directory.writeCause(cause);
+  // After a write that did not fit, nothing more is stored: a result beside half a journal would pass it off as whole.
+  let hasRoom = RunDirectory.find(directory.path) !== undefined;
+  const write = (part: () => unknown): void => {
+    hasRoom &&= fitsOnDisk(part);
+  };
+  let journal: Journal | undefined;
+  write(() => {
+    writeOrigin(directory, plan, project);
+    if (original !== undefined) directory.relate("original", original);
+    if (cause !== undefined) directory.writeCause(cause);
+    journal = directory.openJournal();
+  });
+  following.onDirectory?.(directory);
   const secrets = givenSecrets(plan);
-  const journal = directory.openJournal();
   const progress = follow?.(plan, directory);
+  const sink: Sink = {
+    record(event) {
+      write(() => journal?.append(event));
+      progress?.record(event);
+    },
+    onStage: (stage) => progress?.onStage?.(stage),
+    onChecking: () => progress?.checking(),
+    messages: following.messages ?? true,
+    signal,
+    cutoff,
+    ...(hasRoom && !isDiskFull(directory.path) && { remains: directory.file("members") }),
+  };
   try {
-    const first = await runMasked(
-      test,
-      {
-        record(event) {
-          journal.append(event);
-          progress?.record(event);
-        },
-        onStage: (stage) =>
-          progress?.onStage?.({
-            bootProgress: () => stage.bootProgress?.(),
-            writeLogs() {
-              stage.writeLogs?.();
-              if (stage.writeLogs && mayHaveSecrets(plan)) maskLogs(directory.file("members"), secrets);
-            },
-          }),
-        onChecking: () => progress?.checking(),
-        messages,
-        signal,
-        remains: directory.file("members"),
-      },
-      secrets,
-    );
+    for (const event of made?.history.events ?? []) sink.record(event);
+    const first = made ?? (await runMasked(test, sink, secrets));
     if (wanted?.(first, directory) === false) return void directory.remove();
     if (isTentative) directory.pointLatest(store);
-    if (mayHaveSecrets(plan)) directory.writeMasks(masksOf({ ...first, plan }, secrets));
+    if (mayHaveSecrets(plan))
+      write(() => directory.writeMasks(masksOf({ ...first, plan }, secretsOf(first) ?? secrets)));
     const repeat = repeatLine(input, directory, project);
-    const writeTrace = (): void => directory.writeTrace(first.trace, first.messages);
-    // Further runs may be interrupted, so the trace and the verdict are stored first. Without them, the trace can wait.
+    const writeTrace = (): void => write(() => directory.writeTrace(first.trace, first.messages));
+    // Further runs may be killed, so the verdict and the trace are stored first. Without them, the trace can wait.
     const isTraceLast = announce !== undefined && !resolved.costly && plan.script === undefined;
+    write(() => directory.writeResult(first.result));
     if (!isTraceLast) writeTrace();
-    directory.writeResult(first.result);
     const takesSites =
       !shrinks || (plan.services ?? plan.script) !== undefined || plan.workload !== "register";
-    const finished = await replayed(first, resolved, failed, takesSites);
-    if (finished.files !== undefined) directory.writeCallSites(finished.messages, finished.files);
-    if (finished.result !== first.result) directory.writeResult(finished.result);
+    const mayRunAgain = !made && !first.result.cutShort && cutoff?.cause !== "interruption";
+    const finished = mayRunAgain ? await replayed(first, resolved, failed, takesSites) : first;
+    const { files } = finished;
+    if (files !== undefined) write(() => directory.writeCallSites(finished.messages, files));
+    if (finished.result !== first.result) write(() => directory.writeResult(finished.result));
     const experiments = { ...resolved, run: (other: PlanInput) => runInMemory(other, project) };
     const found =
+      mayRunAgain &&
       isDeterministic(plan) &&
       // These runs have no budget, and guests take a good part of a second to boot.
       !resolved.costly &&
       !hasEndlessLoop(finished.result) &&
       (await bestEffort("the variations of the script", () => contrasts(plan, finished, experiments)));
-    if (found) directory.writeResult({ ...finished.result, contrasts: masked(found, secrets) });
+    if (found) write(() => directory.writeResult({ ...finished.result, contrasts: masked(found, secrets) }));
     const result = cause === undefined ? finished.result : { ...finished.result, cause };
     const run = { ...finished, result, plan, directory, report: `${directory.path}/report.html`, repeat };
     announce?.(run);
     if (isTraceLast) writeTrace();
-    await storeReport(directory, project, { command: repeat, known: finished });
+    if (hasRoom) await storeReport(directory, project, { command: repeat, known: finished });
     return run;
   } catch (error) {
     if (signal?.aborted) directory.remove();
@@ -226,6 +231,16 @@ async function runInto(
       cause: error,
     });
   } finally {
-    journal.close();
+    journal?.close();
   }
+}
+
+function writeOrigin(directory: RunDirectory, plan: Plan, project: Project): void {
+  const systemFile = project.systemFiles?.[plan.system];
+  if (systemFile !== undefined) directory.writeSystemFile(systemFile);
+  // The project's commit says nothing of a built-in system, or of a cluster that others have deployed.
+  const isBuiltIn = builtins.systems.some(
+    (each) => each.name === plan.system && project.systems.includes(each),
+  );
+  if (!isBuiltIn && plan.place !== "attached") directory.writeCommit(commitOf(project, { files: {} }));
 }

@@ -3,6 +3,7 @@
  * `store/suites/nightly/2030-01-31-020000/`.
  *
  *   trials.jsonl   the result of each trial, written when it ends, if the campaign can be resumed
+ *   begun.jsonl    the real runs that it has begun, so that their histories are checked if it is killed and resumed
  *   summary.json   the outcome; tuning.json for a tuning
  *   index.html     the page that a person opens
  *   junit.xml      for build servers
@@ -13,6 +14,7 @@ import { existsSync, lstatSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { z } from "zod";
 import { slashed } from "../../cluster/files.ts";
+import { unlessDiskFull } from "../../cluster/full-disk.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { LineLog } from "./line-log.ts";
 import { makeTimedDirectory } from "./run-directory.ts";
@@ -101,7 +103,7 @@ export class CampaignFiles {
   }
 
   writeJson<T>({ file, schema, indent }: JsonFile<T>, value: NoInfer<T>): void {
-    writeStored(join(this.path, file), schema, value, indent);
+    unlessDiskFull(() => writeStored(join(this.path, file), schema, value, indent));
   }
 
   /** A last line that a crash has truncated is left out, so its trial runs again. Throws UsageError. */

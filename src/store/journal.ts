@@ -4,19 +4,29 @@
  * Each line is handed to the operating system before the driver goes on, so a tester that dies at any moment, even
  * by SIGKILL, leaves every invocation it sent. Only the machine losing power can take the tail.
  */
-import { closeSync, openSync, writeSync } from "node:fs";
+import { closeSync, openSync, writeFileSync, writeSync } from "node:fs";
 import type { Op } from "../../core/history/op.ts";
 
 export class Journal {
+  readonly #path: string;
   readonly #descriptor: number;
 
   /** Creates the file; throws if it exists, for a journal is never overwritten. */
   constructor(path: string) {
+    this.#path = path;
     this.#descriptor = openSync(path, "wx");
   }
 
   append(event: Op): void {
-    writeSync(this.#descriptor, `${JSON.stringify(event)}\n`);
+    const line = `${JSON.stringify(event)}\n`;
+    try {
+      const written = writeSync(this.#descriptor, line);
+      // A disk that fills up takes a part of the line, and reports the error only for the rest.
+      if (written < Buffer.byteLength(line))
+        writeFileSync(this.#descriptor, Buffer.from(line).subarray(written));
+    } catch (error) {
+      throw Object.assign(error as Error, { path: this.#path });
+    }
   }
 
   close(): void {

@@ -31,6 +31,7 @@ export const StoredRecord = z.object({
       summary: z.string(),
       traceHash: z.string(),
       outOfMemory: RunResultFields.shape.outOfMemory,
+      cutShort: RunResultFields.shape.cutShort,
       /** The checker of the violation that the summary names. Missing in the reports of releases before 0.7. */
       checker: z.string().optional(),
     })

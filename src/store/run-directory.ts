@@ -31,6 +31,7 @@ import {
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { z } from "zod";
 import { slashed } from "../../cluster/files.ts";
+import { fitsOnDisk, unlessDiskFull } from "../../cluster/full-disk.ts";
 import { TRACE_DROPPED } from "../../cluster/simulator/trace-limit.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { FileOperation } from "../../core/cluster/call-site.ts";
@@ -133,8 +134,10 @@ export class RunDirectory {
     RunDirectory.requireWritable(store);
     const parent = join(store, plan.workload);
     const run = new RunDirectory(makeTimedDirectory(parent, now.toISOString(), "", `-seed${plan.seed}`));
-    writeStored(run.file("plan"), StoredPlan, plan);
-    run.#write("build", thisBuild());
+    unlessDiskFull(() => {
+      writeStored(run.file("plan"), StoredPlan, plan);
+      run.#write("build", thisBuild());
+    });
     if (latest) run.pointLatest(store);
     return run;
   }
@@ -182,11 +185,15 @@ export class RunDirectory {
 
   #writeLines<Name extends Part>(name: Name, values: readonly Parts[Name][]): void {
     const path = this.file(name);
-    writeFileSync(path, "");
-    for (let i = 0; i < values.length; i += BATCH) {
-      const lines = values.slice(i, i + BATCH).map((value) => storedText(SCHEMAS[name], value, path));
-      appendFileSync(path, lines.join(""));
-    }
+    const isWhole = fitsOnDisk(() => {
+      writeFileSync(path, "");
+      for (let i = 0; i < values.length; i += BATCH) {
+        const lines = values.slice(i, i + BATCH).map((value) => storedText(SCHEMAS[name], value, path));
+        appendFileSync(path, lines.join(""));
+      }
+    });
+    // A part of the file would mislead, and its room may be enough for the report.
+    if (!isWhole) rmSync(path, { force: true });
   }
 
   #readLines<Name extends Part>(name: Name): readonly Parts[Name][] {
@@ -403,6 +410,11 @@ export function makeDirectory(path: string): void {
 /** Creates a directory that is named by an ISO 8601 time, and by a number if another process has taken that name. */
 export function makeTimedDirectory(parent: string, time: string, prefix: string, suffix: string): string {
   const name = prefix + time.replaceAll(":", "").replace("T", "-").slice(0, 17) + suffix;
+  // On a full disk, the work goes on without its directory.
+  return unlessDiskFull(() => makeNewDirectory(parent, name)) ?? join(parent, `${name}-unstored`);
+}
+
+function makeNewDirectory(parent: string, name: string): string {
   makeDirectory(parent);
   for (let attempt = 0; ; attempt++) {
     const path = join(parent, attempt === 0 ? name : `${name}-${attempt}`);
@@ -418,5 +430,7 @@ export function makeTimedDirectory(parent: string, time: string, prefix: string,
 function unwritable(path: string, error: unknown): UsageError {
   if (error instanceof UsageError) return error;
   const reason = (error as NodeJS.ErrnoException).code ?? String(error);
-  return new UsageError(`${path}: cannot be written (${reason}); name another directory with --store`);
+  return new UsageError(`${path}: cannot be written (${reason}); name another directory with --store`, {
+    cause: error,
+  });
 }

@@ -6,6 +6,7 @@ import type { Json } from "../../../core/history/op.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { countServerCpu } from "../../cpu-time.ts";
 import { targetOf } from "../../files.ts";
+import { unlessDiskFull } from "../../full-disk.ts";
 import { allPids, cpuSeconds, liveThreads } from "../../proc.ts";
 import { until } from "../../real/host/process-set.ts";
 import type { MemberOptions } from "../../real/machines.ts";
@@ -172,7 +173,7 @@ export class ContainerMember {
       return { code: code.catch(() => KILLED), silence };
     } catch (error) {
       if (statusOf(error) === undefined || this.#incarnations === 0) throw error;
-      fs.appendFileSync(this.#options.log, `${reasonOf(error)}\n`);
+      unlessDiskFull(() => fs.appendFileSync(this.#options.log, `${reasonOf(error)}\n`));
       return undefined;
     }
   }
@@ -199,7 +200,7 @@ export class ContainerMember {
       exit.then(ended, () => ended(KILLED));
     } catch (error) {
       if ((await life.container.inspect()).State.Running)
-        fs.appendFileSync(this.#options.log, `${reasonOf(error)}\n`);
+        unlessDiskFull(() => fs.appendFileSync(this.#options.log, `${reasonOf(error)}\n`));
       ended(NOT_STARTED);
     }
   }
@@ -223,7 +224,7 @@ export class ContainerMember {
   #log(): Writable {
     return new Writable({
       write: (chunk: Buffer, _encoding, done) => {
-        fs.appendFileSync(this.#options.log, chunk);
+        unlessDiskFull(() => fs.appendFileSync(this.#options.log, chunk));
         done();
       },
     });

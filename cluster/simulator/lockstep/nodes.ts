@@ -61,7 +61,6 @@ export class LockstepNodes {
       if (remains !== undefined) for (const log of logs) log.write(remains);
     };
     this.hooks = {
-      writeLogs,
       // The event loops of guests exist only while the world runs.
       node: (runtime) => void runtime.timer(0, () => this.#start(runtime)),
       stop: (node) => this.#stop(node),

@@ -2,6 +2,7 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { unlessDiskFull } from "../../full-disk.ts";
 import { match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
 import { KEPT, logLine, SHOWN } from "../node/node-log.ts";
@@ -51,6 +52,11 @@ export class ServerLog {
 
   write(directory: string): void {
     mkdirSync(directory, { recursive: true });
-    appendFileSync(join(directory, `${this.node}.log`), this.#kept.map((each) => logLine(...each)).join(""));
+    unlessDiskFull(() =>
+      appendFileSync(
+        join(directory, `${this.node}.log`),
+        this.#kept.map((each) => logLine(...each)).join(""),
+      ),
+    );
   }
 }

@@ -6,6 +6,7 @@ import type { Stack } from "../../../core/cluster/logged-stacks.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import { unlessDiskFull } from "../../full-disk.ts";
 import { type CheckedLog, FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
 import type { Machines } from "../machines.ts";
@@ -128,7 +129,7 @@ export class NodeLogs {
       const lines = events.map(({ time, kind, detail }) =>
         logLine(time, kind === LOG ? String(detail.line) : `-- ${MARKS[kind]}`),
       );
-      appendFileSync(join(directory, `${node}.log`), lines.join(""));
+      unlessDiskFull(() => appendFileSync(join(directory, `${node}.log`), lines.join("")));
     }
   }
 }

@@ -126,7 +126,6 @@ export async function guestSystem(
           omissions: guests.guests.hooks.omissions,
           bootLog: (node) => guests.logs.latest(node)?.tail,
           bootNotes: (node) => guests.bootNotes(node),
-          writeLogs,
           checkedLogs: () => guests.logs.checked(),
           run: (isDone, limit) => runOrFallBack(guests, isDone, limit),
           async close() {

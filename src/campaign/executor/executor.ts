@@ -2,8 +2,8 @@
 
 import type { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
-import type { RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import type { Cutoff } from "../../../core/runtime/cutoff.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Project } from "../../project/config.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
@@ -12,8 +12,8 @@ import type { RunDirectory } from "../../store/run-directory.ts";
 /** What a trial may use of the machine that it runs on. */
 export interface TrialContext {
   readonly project: Project;
-  /** Aborted when the campaign's budget is used up. */
-  readonly signal?: AbortSignal | undefined;
+  /** Cuts the trial's runs short. A trial rejects if that has left it without a verdict: see `unlessCutInVain`. */
+  readonly cutoff?: Cutoff | undefined;
   /** Reports violations that the trial has yet to confirm, each as "checker: anomaly". A queue does not pass them on. */
   suspect?(signatures: readonly string[]): void;
   /** Reports that these suspects have turned out to be no violations. */
@@ -21,9 +21,9 @@ export interface TrialContext {
   /**
    * Runs a plan into a new run directory. If that is on another machine, the directory is sent to the coordinator's
    * store, and its path is corrected wherever the trial's result has it.
-   * `failed` is the result of an earlier run of the plan. Its failure is reported as by `suspect`.
+   * `failed` is an earlier run of the plan. Its failure is reported as by `suspect`.
    */
-  keep(plan: PlanInput, failed?: RunResult): Promise<StoredRun>;
+  keep(plan: PlanInput, failed?: Run): Promise<StoredRun>;
   /** Like `keep`, but removes the directory unless `wanted` returns true for the finished run. */
   keepIf(
     plan: PlanInput,
@@ -61,10 +61,10 @@ export interface Executor {
 /** The executor cannot run trials any more. The waiting trial is not at fault, and runs again on resume. */
 export class ExecutorError extends UsageError {}
 
-/** The campaign's budget has ended a trial, which counts for nothing. */
+/** A budget or an interruption has ended a trial before it found a violation. The trial counts for nothing. */
 export class OutOfTime extends ExecutorError {
   constructor() {
-    super("the budget has ended");
+    super("the trial was cut short");
   }
 }
 

@@ -1,19 +1,22 @@
 /** Where a campaign's trials run: in the calling thread, on worker threads, or on the workers of a queue. */
 
 import { availableParallelism } from "node:os";
-import { MessageChannel } from "node:worker_threads";
 import { cpuClock } from "../../../cluster/cpu-time.ts";
+import { noteLostWrite } from "../../../cluster/full-disk.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { Cutoff } from "../../../core/runtime/cutoff.ts";
 import { areReportsHeld } from "../../run/held-reports.ts";
 import { placeIn } from "../../run/resolve.ts";
 import { storeReport } from "../../run/run-report.ts";
 import type { Session } from "../../run/session.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Sighted } from "../sighted.ts";
-import { beforeDeadline } from "./deadline.ts";
+import type { BegunRuns } from "./begun-runs.ts";
 import type { Executor, TrialKind } from "./executor.ts";
 import { Lanes } from "./lanes.ts";
+import { awaitTrial, PATIENCE_MS } from "./patience.ts";
 import { closePool, workerPool } from "./pool.ts";
+import { runInPool } from "./pooled-trial.ts";
 import { connect } from "./queue/connection.ts";
 import { Coordinator } from "./queue/coordinator.ts";
 import { type Assignment, type Completion, type Line, rethrow, runTrial } from "./threads.ts";
@@ -21,8 +24,6 @@ import { type Assignment, type Completion, type Line, rethrow, runTrial } from "
 export const TRIAL_WORKER = "src/campaign/trial-worker";
 /** The default of `--queue-timeout`, in seconds. */
 export const QUEUE_TIMEOUT = 60;
-/** How long a trial is awaited after the deadline. What a worker of a queue is doing is unknown. */
-const PATIENCE_MS = { usual: 500, holding: 3_600_000, queued: 10_000 };
 
 /** What a campaign requires of its executor. */
 export interface Needs {
@@ -58,32 +59,32 @@ export async function requireQueue({ queue }: Session): Promise<void> {
 
 /**
  * Opens an executor, which the caller closes. `lineage` identifies the campaign, also after it is resumed. Running
- * trials end at the `deadline`, and what they have yet to confirm goes to `sight`. Rejects with UsageError.
+ * trials are cut short by `cutoff`, and what they have yet to confirm goes to `sight`. Rejects with UsageError.
  */
 export async function openExecutor(
   session: Session,
   needs: Needs,
   lineage: string,
-  deadline?: AbortSignal,
+  cutoff = new Cutoff(),
   sight: (sighted: Sighted) => void = () => {},
+  begun?: BegunRuns,
 ): Promise<Executor> {
   const { project, sources, store, queue } = session;
-  const limited = async <Result>(trial: () => Promise<Result>, patienceMs: () => number): Promise<Result> => {
-    deadline?.throwIfAborted();
-    return deadline === undefined ? trial() : beforeDeadline(trial(), deadline, patienceMs);
-  };
+  const warn = (message: string): void => session.notify({ kind: "warning", message });
   if (queue !== undefined) {
-    const warn = (message: string): void => session.notify({ kind: "warning", message });
     const options = { project, store, lineage, timeoutMs: 1_000 * (queue.timeout ?? QUEUE_TIMEOUT), warn };
     const coordinator = new Coordinator(await connect(queue.address), options);
+    cutoff.onCut((cause) => coordinator.cut(cause));
     return {
       get machines() {
         return coordinator.machines;
       },
       run: (kind, task) =>
-        limited(
+        awaitTrial(
           () => coordinator.run(kind, task),
-          () => PATIENCE_MS.queued,
+          cutoff,
+          // A worker gives up its own trials, and then replies.
+          () => (coordinator.hasWorkers ? PATIENCE_MS.checking : 0),
         ),
       saturate: (step) => coordinator.saturate(step),
       cpuSeconds: () => coordinator.cpuSeconds(),
@@ -94,36 +95,38 @@ export async function openExecutor(
   const runtime = needs.isTimed ? "child_process" : "worker_threads";
   const pool = sources && workerPool(TRIAL_WORKER, lanes.count, runtime);
   const run = (assignment: Assignment, kind: TrialKind, report: Line["report"]): Promise<Completion> => {
-    if (pool === undefined) return runTrial(assignment, [kind], project, { signal: deadline, report });
-    // A port cannot be sent to another process.
-    if (needs.isTimed && deadline === undefined) return pool.run({ ...assignment, sources });
-    const mayAbort = needs.overlaps === true || deadline !== undefined;
-    const { port1, port2: port } = new MessageChannel();
-    port1.on("message", report).unref();
-    const abort = (): void => port1.postMessage("abort");
-    deadline?.addEventListener("abort", abort);
-    return pool.run({ ...assignment, sources, port, mayAbort }, { transferList: [port] }).finally(() => {
-      deadline?.removeEventListener("abort", abort);
-      port1.close();
-    });
+    // A trial in this thread cannot be given up, since no other simulation may begin beside it.
+    if (pool === undefined || sources === undefined)
+      return awaitTrial(() => runTrial(assignment, [kind], project, { cutoff, report }), cutoff);
+    if (!needs.isTimed) return runInPool(pool, { ...assignment, sources }, { cutoff, report });
+    // A port cannot be sent to another process. Such a trial only measures how soon a planted bug is found.
+    return awaitTrial(
+      () => pool.run({ ...assignment, sources }).catch(rethrow),
+      cutoff,
+      () => 0,
+    );
   };
   return {
     machines: 1,
     async run(kind, task) {
       const release = lanes.occupy();
-      // A trial in this thread cannot be ended from outside, and no other simulation may begin beside it.
-      let isHolding = pool === undefined;
       const suspects: string[] = [];
-      const report: Line["report"] = (state) => {
-        if (typeof state === "object") suspects.push(...state.signatures);
-        if (state === "holding") isHolding = true;
-        else if (state !== "checking") sight(state);
-        else if (needs.overlaps) release();
+      const report: Line["report"] = (news) => {
+        if (typeof news === "string") {
+          if (news === "checking" && needs.overlaps) release();
+        } else if ("begun" in news) begun?.add(news.begun);
+        else if ("warning" in news) warn(news.warning);
+        else if ("lostWrite" in news) noteLostWrite(news.lostWrite);
+        else {
+          suspects.push(...news.signatures);
+          sight(news);
+        }
       };
       const holdsReports = pool !== undefined && areReportsHeld();
-      const trial = limited(
-        () => run({ kind: kind.name, task, store, holdsReports }, kind, report).catch(rethrow),
-        () => PATIENCE_MS[isHolding ? "holding" : "usual"],
+      const trial = run(
+        { kind: kind.name, task, store, holdsReports, failedBefore: begun?.failed },
+        kind,
+        report,
       );
       const { result, kept } = await trial.finally(release);
       for (const { path, repeat } of holdsReports ? kept : []) {

@@ -1,15 +1,23 @@
 /** Runs trials on worker threads of this process. */
 
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import type { PlanInput } from "../../../core/plan.ts";
+import { isCutInVain, unlessCutInVain } from "../../../core/result/cut-short.ts";
 import { failureOf } from "../../../core/result/failure.ts";
+import { Cutoff, CutShort, type Milestone } from "../../../core/runtime/cutoff.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic } from "../../registry.ts";
-import { placeIn } from "../../run/resolve.ts";
-import { runAndStore, runAndStoreIf } from "../../run/stored-run.ts";
+import { placeIn, resolve } from "../../run/resolve.ts";
+import { runAndStore, runAndStoreIf, type StoredRun } from "../../run/stored-run.ts";
+import type { RunDirectory } from "../../store/run-directory.ts";
 import type { Sighted } from "../sighted.ts";
-import type { TrialKind } from "./executor.ts";
+import { reopenRun } from "./abandoned-run.ts";
+import type { BegunRun } from "./begun-runs.ts";
+import type { TrialContext, TrialKind } from "./executor.ts";
+import { keepFailure } from "./kept-failure.ts";
 import type { RunNames } from "./moved-run.ts";
 
 /** The message that a thread receives. */
@@ -20,6 +28,8 @@ export interface Assignment {
   readonly store: string;
   /** Whether those runs get only an interim report. */
   readonly holdsReports?: boolean;
+  /** The failing real runs from before the campaign was resumed. Each is taken in place of a new run of its plan. */
+  readonly failedBefore?: readonly BegunRun[] | undefined;
 }
 
 /** The message that a thread sends back. */
@@ -43,53 +53,92 @@ export function rethrow(error: unknown): never {
 /** A run directory that a trial made. */
 export interface KeptRun extends RunNames {
   readonly input: PlanInput;
+  readonly isInvalid: boolean;
 }
+
+/** holding: the trial has a failure to store or a real cluster to stop, so its thread must not be ended. */
+export type TrialState = Milestone | "holding";
+
+/** What a trial reports while it runs. Sighted are violations that it has yet to confirm, or has dismissed. */
+export type News =
+  | TrialState
+  | Sighted
+  | { readonly begun: BegunRun }
+  | { readonly warning: string }
+  | { readonly lostWrite: string };
 
 /** How a trial and its executor reach each other while it runs. */
 export interface Line {
-  readonly signal?: AbortSignal | undefined;
-  /**
-   * holding: the trial has a failure to store or a real cluster to stop, so its thread must not be ended.
-   * checking: a run of `keepIf` no longer needs its cluster.
-   * Sighted: the trial has yet to confirm these violations, or has dismissed them.
-   */
-  report(state: "holding" | "checking" | Sighted): void;
+  readonly cutoff: Cutoff;
+  report(news: News): void;
 }
 
-/** Runs in the worker thread. */
+/** Runs in the trial's own thread. */
 export async function runTrial(
-  { kind: name, task, store }: Assignment,
+  { kind: name, task, store, failedBefore = [] }: Assignment,
   kinds: readonly TrialKind[],
   project: Project,
-  { signal, report }: Line = { report() {} },
+  { cutoff: shared, report }: Line = { cutoff: new Cutoff(), report() {} },
 ): Promise<Completion> {
   const kind = kinds.find((each) => each.name === name);
   if (kind === undefined) throw new Error(`there is no kind of trial called ${name}`);
   const kept: KeptRun[] = [];
+  const cutoff = new Cutoff(report);
+  const stopListening = shared.onCut((cause) => cutoff.cut(cause));
   if (kind.isSerial?.(task)) report("holding");
   const suspect = (signatures: readonly string[]): void => report({ signatures });
-  const result = await kind.run(task, {
+  const noted = (run: StoredRun, input: PlanInput): StoredRun => {
+    const isInvalid = run.result.validity === "invalid";
+    // A run that did not fit on the disk has nothing to send or to render.
+    if (existsSync(run.directory.file("result")))
+      kept.push({ path: run.directory.path, repeat: run.repeat, input, isInvalid });
+    return run;
+  };
+  /** Returns the options of a stored run of the plan, and the earlier run that takes its place, if there is one. */
+  const begin = (plan: PlanInput) => {
+    cutoff.signal.throwIfAborted();
+    report("holding");
+    const key = createHash("sha256")
+      .update(JSON.stringify(resolve(plan, project)))
+      .digest("hex");
+    const isReal = !isDeterministic({ place: placeIn(plan, project) });
+    const onDirectory = ({ path }: RunDirectory): unknown => isReal && report({ begun: { key, path } });
+    const before = failedBefore.find((each) => each.key === key);
+    return { cutoff, onDirectory, earlier: before && reopenRun(before.path, project) };
+  };
+  const context: TrialContext = {
     project,
-    signal,
+    cutoff,
     suspect,
     dismiss: (signatures) => report({ signatures, isDismissed: true }),
     async keep(plan, failed) {
-      report("holding");
-      const failure = failed && failureOf(failed);
-      if (failure !== undefined) suspect([signatureOf(failure)]);
-      // A simulated run is kept because it has failed, which no budget may hide.
-      const isReal = !isDeterministic({ place: placeIn(plan, project) });
-      const run = await runAndStore(plan, project, store, { failed, ...(isReal && { signal }) });
-      kept.push({ path: run.directory.path, repeat: run.repeat, input: plan });
-      return run;
+      if (failed !== undefined) {
+        report("holding");
+        const failure = failureOf(failed.result);
+        if (failure !== undefined) suspect([signatureOf(failure)]);
+        return noted(await keepFailure(plan, failed, { project, store, cutoff }), plan);
+      }
+      const { earlier, ...options } = begin(plan);
+      const run = earlier ?? (await runAndStore(plan, project, store, options));
+      if (isCutInVain(run.result))
+        report({
+          warning: `a run was cut short without a violation, and does not count; report: ${run.report}`,
+        });
+      return noted(unlessCutInVain(run), plan);
     },
-    async keepIf(plan, wanted, options) {
-      report("holding");
-      const checking = (): void => report("checking");
-      const run = await runAndStoreIf(plan, project, store, wanted, { ...options, checking, signal });
-      if (run !== undefined) kept.push({ path: run.directory.path, repeat: run.repeat, input: plan });
-      return run;
+    async keepIf(plan, wanted, given) {
+      const { earlier, ...options } = begin(plan);
+      if (earlier !== undefined) return wanted(earlier, earlier.directory) ? noted(earlier, plan) : undefined;
+      let isInVain = false;
+      const isWanted: typeof wanted = (run, directory) => {
+        isInVain = isCutInVain(run.result);
+        return !isInVain && wanted(run, directory);
+      };
+      const run = await runAndStoreIf(plan, project, store, isWanted, { ...given, ...options });
+      if (isInVain) throw new CutShort();
+      return run && noted(run, plan);
     },
-  });
+  };
+  const result = await kind.run(task, context).finally(stopListening);
   return { result: JSON.stringify(result ?? null), kept };
 }

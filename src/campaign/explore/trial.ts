@@ -102,7 +102,7 @@ export const caseTrial: TrialKind<CaseTask, CaseResult> = {
     }),
   run: (task, context) =>
     runWhole(task, context).catch((error: unknown) => {
-      context.signal?.throwIfAborted();
+      context.cutoff?.signal.throwIfAborted();
       return breakdown(error);
     }),
 };
@@ -130,7 +130,7 @@ async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObser
 
 /** Follows a run of the case with those that its verdict still needs. */
 async function decided(task: CaseTask, run: CaseRun, context: TrialContext): Promise<CaseObservation> {
-  const longer = longerWaits(run, task.idle);
+  const longer = run.result.cutShort ? undefined : longerWaits(run, task.idle);
   const seen = observed(task, run, context);
   const isNew = hasNew(seen, task);
   if (longer === undefined) return isNew ? kept(task, seen, run, context) : seen;
@@ -204,17 +204,21 @@ function kindOfDifference({ name, facts }: Anomaly): string {
 async function kept(
   task: CaseTask,
   seen: CaseObservation,
-  { result, test }: CaseRun,
+  run: CaseRun,
   context: TrialContext,
 ): Promise<CaseObservation> {
-  const given = test.plan.exploredCase as Case;
+  const given = run.test.plan.exploredCase as Case;
   // Only the comparison may need more reads and writes to show what is wrong.
   if (given.after.length + given.reads.length > 0 && !differs(seen)) {
     const shorter = { ...task.plan, exploredCase: { ...given, ...BARE } };
-    const bare = await runCase({ ...task, plan: shorter }, context);
-    if (bare.stored !== undefined) return { ...bare, isBare: true };
+    const bare = await runCase({ ...task, plan: shorter }, context).catch((error: unknown) => {
+      // The violation counts, even if no time is left to look for a shorter case.
+      if (context.cutoff?.cause === undefined) throw error;
+      return undefined;
+    });
+    if (bare?.stored !== undefined) return { ...bare, isBare: true };
   }
-  const again = await context.keep(task.plan, result);
+  const again = await context.keep(task.plan, run);
   if (again.result.validity !== "invalid") throw vanished(again.result, seen);
   return { ...seen, stored: locationOf(again) };
 }

@@ -245,7 +245,9 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   async #run(trial: number, task: HuntTask, engine: Engine<Entry>): Promise<void> {
     const { ledger } = this.hunter;
     const result = await engine.executor.run(huntTrial, task).catch((error: unknown) => {
-      if (error instanceof OutOfTime) engine.record({ abandoned: trial, ...engine.spent() });
+      // A trial that was interrupted stays open, so that it runs again if the hunt is resumed.
+      if (error instanceof OutOfTime && engine.cutoff.cause === "budget")
+        engine.record({ abandoned: trial, ...engine.spent() });
       if (error instanceof ExecutorError) throw error;
       return breakdown(error);
     });

@@ -5,6 +5,7 @@ import { programWork, realNow, threadCpu } from "../../../cluster/cpu-time.ts";
 import { NEMESIS, type Op } from "../../../core/history/op.ts";
 import { PROBE } from "../../../core/history/probed.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
+import { unlessCutInVain } from "../../../core/result/cut-short.ts";
 import type { Run, Sink, Test } from "../../../core/runner/run.ts";
 import { freshTest, resolveNames } from "../../run/assemble.ts";
 import { runMasked } from "../../run/masked-run.ts";
@@ -41,7 +42,7 @@ export interface Played extends Run {
   readonly cost: Cost;
 }
 
-export interface Metering extends Pick<TrialContext, "project" | "signal"> {
+export interface Metering extends Pick<TrialContext, "project" | "cutoff"> {
   /** An estimate is the same on every machine, but does not see what a program computes. */
   readonly isEstimated?: boolean | undefined;
   readonly isKnown?: Sink["isKnown"];
@@ -56,11 +57,11 @@ export async function runMetered(plan: PlanInput, how: Metering, allowance?: All
 
 export async function play(
   plan: Plan,
-  { project, signal, isEstimated, isKnown }: Metering,
+  { project, cutoff, isEstimated, isKnown }: Metering,
   { cpuSeconds, seconds = Infinity }: Allowance = { cpuSeconds: Infinity },
 ): Promise<Played> {
   const test = await freshTest(resolveNames(plan, project));
-  await test.prepare?.(signal);
+  await test.prepare?.(cutoff?.signal);
   const [before, deadline] = [threadCpu(), realNow() + 1_000 * seconds];
   const earlier = { ...programWork };
   let operations = 0;
@@ -77,7 +78,7 @@ export async function play(
     if (process === NEMESIS && f === PROBE) marks.end ??= used();
   };
   const isEnough = (): boolean => used() - (marks.load ?? 0) >= cpuSeconds || realNow() >= deadline;
-  const run = await runMasked(test, { record, messages: false, signal, isEnough, isKnown });
+  const run = unlessCutInVain(await runMasked(test, { record, messages: false, cutoff, isEnough, isKnown }));
   const own = used();
   const { load = own, end = own } = marks;
   // The events and a server's time are known only at the end, so they are spread over the parts.

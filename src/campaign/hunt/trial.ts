@@ -83,7 +83,7 @@ export const huntTrial: TrialKind<HuntTask, HuntResult> = {
     }),
   run: (task, context) =>
     (isDeterministic(task.plan) ? simulated(task, context) : real(task, context)).catch((error: unknown) => {
-      if (error === context.signal?.reason) throw error;
+      context.cutoff?.signal.throwIfAborted();
       return breakdown(error);
     }),
 };
@@ -117,7 +117,7 @@ async function simulated(task: HuntTask, context: TrialContext): Promise<Observa
     ...(draft.target !== undefined && { hasFailedOver: hasFailedOver(first, draft.target) }),
   };
   if (!isNew(seen, known)) return seen;
-  const again = await context.keep(asRun(task, seen).plan, first.result);
+  const again = await context.keep(asRun(task, seen).plan, first);
   if (!isNew(observe(draft.workload, again), known))
     throw notRepeated(
       again.result,

@@ -4,6 +4,7 @@
  */
 import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { Cutoff } from "../../../core/runtime/cutoff.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Series } from "../../findings/presence.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -23,6 +24,8 @@ export class Cores {
   /** By their JSON, whether the plans that threads have run passed. */
   readonly #passed = new Map<string, boolean>();
   #executor: Executor | undefined;
+  readonly #cutoff = new Cutoff();
+  #stopFollowing = (): void => {};
   #runs = 0;
   #leastSeconds = Infinity;
 
@@ -55,6 +58,7 @@ export class Cores {
   }
 
   async close(): Promise<void> {
+    this.#stopFollowing();
     await this.#executor?.close();
   }
 
@@ -62,8 +66,9 @@ export class Cores {
     const worthwhile = Math.floor((runs * this.#leastSeconds) / WARM_UP_SECONDS);
     if (worthwhile < 2 || !isDeterministic(plan)) return undefined;
     const jobs = Math.min(worthwhile, jobsIn(this.#session, { plans: [plan] }));
-    if (jobs > 1)
-      this.#executor = await openExecutor(this.#session, { plans: [plan], jobs }, "", this.#session.signal);
+    if (jobs <= 1) return undefined;
+    this.#stopFollowing = this.#cutoff.follow(this.#session.signal);
+    this.#executor = await openExecutor(this.#session, { plans: [plan], jobs }, "", this.#cutoff);
     return this.#executor;
   }
 

@@ -11,6 +11,6 @@ export const passTrial: TrialKind<
 > = {
   name: "pass",
   task: (plan) => z.object({ plan, signatures: z.array(z.string()) }),
-  run: async ({ plan, signatures }, { project, signal }) =>
-    whyNoPass(await runInMemory(plan, project, undefined, { signal }), signatures) === undefined,
+  run: async ({ plan, signatures }, { project, cutoff }) =>
+    whyNoPass(await runInMemory(plan, project, undefined, { cutoff }), signatures) === undefined,
 };

@@ -18,6 +18,7 @@ import { Hunt } from "../hunt/campaign.ts";
 import { type Space, spaceOf } from "../hunt/space.ts";
 import type { HuntResult } from "../hunt/trial.ts";
 import type { Tally } from "../progress.ts";
+import { Interrupted } from "../progress.ts";
 
 interface SearchRequest {
   /** What all plans have in common. Its `faults` are those that the user has named, if any. */
@@ -63,10 +64,13 @@ export interface Searched {
 
 type HuntEntry = Parameters<Hunt["absorb"]>[0];
 
-/** Rejects with UsageError if no plan can be run. */
+/** After an interruption, it resolves to what it has found so far. Rejects with UsageError if no plan can be run. */
 export function search(request: SearchRequest, given: Session): Promise<Searched> {
-  const session = { ...given, queue: undefined, signal: undefined, confirm: async () => {} };
-  return conduct(new Search(request, session), session);
+  const session = { ...given, queue: undefined, confirm: async () => {} };
+  return conduct(new Search(request, session), session).catch((error: unknown) => {
+    if (error instanceof Interrupted && error.outcome !== undefined) return error.outcome as Searched;
+    throw error;
+  });
 }
 
 /**

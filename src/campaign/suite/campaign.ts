@@ -14,7 +14,12 @@ import { isInterrupted, type Session } from "../../run/session.ts";
 import { runAndStore } from "../../run/stored-run.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import { type Campaign, conduct, type Engine } from "../engine.ts";
+import { reopenRun } from "../executor/abandoned-run.ts";
+import { OutOfTime, type TrialKind } from "../executor/executor.ts";
+import { unlessOverdue } from "../executor/kept-failure.ts";
 import { requireQueue } from "../executor/open.ts";
+import { awaitTrial } from "../executor/patience.ts";
+import { type News, runTrial } from "../executor/threads.ts";
 import { explorerOf } from "../explore/source.ts";
 import { Hunter } from "../hunt/hunter.ts";
 import { Sizer } from "../hunt/size.ts";
@@ -37,13 +42,7 @@ import { type ExploredCell, exploreCell, HuntScripts } from "./exploring.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import { SuiteProgress } from "./progress.ts";
-import {
-  type Decided,
-  realScenarioTrial,
-  type ScenarioTask,
-  scenarioTrial,
-  tryScenario,
-} from "./scenario-trial.ts";
+import { type Decided, realScenarioTrial, type ScenarioTask, scenarioTrial } from "./scenario-trial.ts";
 import { type Hands, schedule } from "./scheduler.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
@@ -212,28 +211,47 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   }
 
   start(engine: Engine<Trial>): void {
-    const { executor, record, spent, deadline } = engine;
+    const { executor, record, spent, cutoff, begun } = engine;
     const { project, store, queue } = this.#session;
     const done = [...this.#trials.values()];
     const { suite, commit } = this.#directory;
     this.#session.notify({ kind: "cells", name: suite.name, commit, ids: this.#cells.map(({ id }) => id) });
     this.#progress.start();
+    /** A real run is made in this thread, since it mostly waits. */
+    const runHere = async <Task, Result>(
+      kind: TrialKind<Task, Result>,
+      task: Task,
+      key: string,
+    ): Promise<Result> => {
+      const report = (news: News): void => {
+        if (typeof news === "string") return;
+        if ("begun" in news) begun?.add({ ...news.begun, key });
+        if ("warning" in news) this.#session.notify({ kind: "warning", message: news.warning });
+      };
+      const trial = () => runTrial({ kind: kind.name, task, store }, [kind], project, { cutoff, report });
+      return JSON.parse((await awaitTrial(trial, cutoff)).result);
+    };
     const hands: Hands = {
       follow: (cell, trial) => this.#progress.follow(cell, trial, () => spent().seconds),
       simulate: (plan) => executor.run(suiteTrial, plan),
       simulateAndKeep: (plan) => executor.run(keptSuiteTrial, plan),
-      async perform(plan, isReal) {
-        const kept = keptOf(await runAndStore(plan, project, store, isReal ? { signal: deadline } : {}));
-        // The reruns of a real cluster come before its trial is recorded.
-        engine.sight?.({ signatures: kept.violations.map(({ signature }) => signature) });
-        return kept;
+      async perform(plan, key) {
+        if (key !== undefined) return runHere(realSuiteTrial, plan, key);
+        const again = await unlessOverdue(cutoff, (signal) => runAndStore(plan, project, store, { signal }));
+        if (again === undefined) throw new OutOfTime();
+        return keptOf(again);
+      },
+      failedBefore(key) {
+        const before = begun?.failed.find((each) => each.key === key);
+        const run = before && reopenRun(before.path, project);
+        return run && { ...keptOf(run), plan: run.plan };
       },
       ...(queue !== undefined && { performElsewhere: (plan) => executor.run(realSuiteTrial, plan) }),
       scenario: {
         simulate: async (task) => this.#admitted(task, await executor.run(scenarioTrial, task)),
-        perform: async (task) =>
+        perform: async (task, key) =>
           queue === undefined
-            ? tryScenario(task, (plan) => runAndStore(plan, project, store, { signal: deadline }), keptOf)
+            ? runHere(realScenarioTrial, task, key)
             : this.#admitted(task, await executor.run(realScenarioTrial, task)),
       },
       hunter: (cell) => this.#hunt(cell, done.length).hunter,

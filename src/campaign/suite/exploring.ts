@@ -101,10 +101,9 @@ function trialOfCases(
     ...resultOf(explorer, own, cell, isInterrupted(session) ? "interruption" : "budget"),
     elapsed: Math.round(1_000 * engine.spent().seconds),
   });
-  // The cases that an interruption abandons end in errors, which say nothing.
   const record = (entry: CaseEntry): void => {
     const before = explorer.finished.length;
-    const finished = isInterrupted(session) ? undefined : explorer.absorb(entry);
+    const finished = explorer.absorb(entry);
     own.push(...explorer.finished.slice(before));
     const sighted = finished && sightedIn(finished.result);
     if (sighted !== undefined) engine.sight?.(sighted);

@@ -64,7 +64,15 @@ export const scenarioTrial: TrialKind<ScenarioTask, Decided<Attempt>> = {
       anomalies: z.array(z.string()).default([]),
       seed: z.int().min(0),
     }),
-  run: (task, context) => tryScenario(task, (plan) => runMetered(plan, context), attemptOf),
+  run: (task, context) =>
+    tryScenario(
+      task,
+      async (plan) => {
+        const run = await runMetered(plan, context);
+        return run.result.cutShort ? context.keep(plan, run) : run;
+      },
+      (run, plan) => ("directory" in run ? keptOf(run) : attemptOf(run, plan)),
+    ),
 };
 
 /** The same trial on a real cluster. */

@@ -163,6 +163,9 @@ describe("a failing trial", () => {
     await conduct([cell("a", 1, { place: "processes" })], [], bench, all);
     expect(bench.performed).toHaveLength(3);
     expect(bench.trials).toMatchObject([
+      // A kill during a rerun must not lose the failure.
+      { status: "invalid", failed: { times: 1, of: 1 } },
+      { status: "invalid", failed: { times: 1, of: 2 } },
       { status: "invalid", failed: { times: 2, of: 3 }, run: "store/a 0" },
     ]);
   });
@@ -171,7 +174,7 @@ describe("a failing trial", () => {
     const bench = new Bench();
     bench.outcome = (_, performed) => attempt("invalid", performed === 2 ? "lost update" : "stale read");
     await conduct([cell("a", 1, { place: "processes" })], [], bench, all);
-    expect(bench.trials[0]?.failures).toEqual([
+    expect(bench.trials.at(-1)?.failures).toEqual([
       found("stale read"),
       { ...found("lost update"), run: "store/a 0" },
     ]);

@@ -4,7 +4,7 @@
  */
 
 import type { PlanInput } from "../../../core/plan.ts";
-import { reasonOf } from "../../run/best-effort.ts";
+import { bestEffort, reasonOf } from "../../run/best-effort.ts";
 import { planFlags } from "../../run/repeat-line.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import { type Executor, ExecutorError, isRefusal, OutOfTime } from "../executor/executor.ts";
@@ -28,14 +28,19 @@ export interface Hands {
   simulate(plan: PlanInput): Promise<Attempt>;
   /** Like `simulate`, but stores the run if it is valid. */
   simulateAndKeep?(plan: PlanInput): Promise<Attempt | Kept>;
-  /** Runs a plan and stores the run. It is called for one plan at a time. The budget ends only a real run. */
-  perform(plan: PlanInput, isReal: boolean): Promise<Kept>;
+  /**
+   * Runs a plan and stores the run. It is called for one plan at a time. `key` is that of the trial, if the run is real.
+   * Rejects with OutOfTime if the run is cut short without a verdict.
+   */
+  perform(plan: PlanInput, key?: string): Promise<Kept>;
+  /** The failing real run of a trial that was not recorded, because the suite was killed. */
+  failedBefore?(key: string): Decided<Kept> | undefined;
   /** Like `perform`, for real clusters on another machine. It is called for one plan per machine at a time. */
   performElsewhere?(plan: PlanInput): Promise<Kept>;
   /** The same for all the runs of a scenario. Its `perform` runs elsewhere if plans do. */
   readonly scenario?: {
     simulate(task: ScenarioTask): Promise<Decided<Attempt>>;
-    perform(task: ScenarioTask): Promise<Decided<Kept>>;
+    perform(task: ScenarioTask, key: string): Promise<Decided<Kept>>;
   };
   /** The hunter of a cell that is a hunt. Every call for a cell returns the same one. */
   hunter?(cell: Cell): Pick<Hunter, "next" | "absorb">;
@@ -43,7 +48,7 @@ export interface Hands {
   explore?(cell: Cell, seed: number): Promise<void> | undefined;
   /** Gets each trial that begins, and returns what is awaited in its place. */
   follow?(cell: Cell, trial: Promise<void>): Promise<void>;
-  /** Called once for each trial, when it is over. */
+  /** Called when a trial is over, and for a real failure also before each rerun. The last call for a trial counts. */
   record(trial: Trial): void;
   /** Milliseconds that the suite has run. */
   elapsed(): number;
@@ -150,6 +155,18 @@ function trialsBefore(round: number, cell: Cell): number {
   return cell.hunt && isSimulated(cell) && round > 0 ? 1 + (round - 1) * HUNT_TURNS : round;
 }
 
+function unlessOutOfTime(error: unknown): undefined {
+  if (!(error instanceof OutOfTime)) throw error;
+}
+
+/** The outcome of a real failure whose plan has had these further runs. */
+function withReruns(first: Kept, further: readonly Kept[]): Outcome {
+  const reruns = further.filter(({ validity }) => validity === "invalid");
+  const later = reruns.flatMap(({ failures, run }) => failures.map((failure) => ({ ...failure, run })));
+  const attempt = { ...first, failures: distinct([...first.failures, ...later]) };
+  return { attempt, kept: first, reruns, failed: { times: 1 + reruns.length, of: 1 + further.length } };
+}
+
 class TrialRunner {
   readonly #hands: Hands;
   /** For each kind of failure, the lowest seed of which a run is kept: the order in which trials end must not matter. */
@@ -174,15 +191,18 @@ class TrialRunner {
   async #confirm(cell: Cell, seed: number, plan: PlanInput, known: Attempt | undefined): Promise<Outcome> {
     const isWanted = isFirstTrial(cell, seed) && (known?.validity ?? "valid") === "valid";
     const own = isWanted ? await this.#hands.simulateAndKeep?.(plan) : undefined;
+    if (own !== undefined && isKept(own) && own.validity === "invalid") return { attempt: own, kept: own };
     // A run that is stored records its messages, so it may run out of memory where another does not.
     const attempt = known ?? (own && !own.outOfMemory ? own : await this.#hands.simulate(plan));
     if (own !== undefined && isKept(own) && attempt.validity === "valid") return { attempt, kept: own };
+    if (isKept(attempt)) return { attempt, kept: attempt };
     if (
       attempt.validity === "valid" ||
       !this.#isFirst(kindsOf(cell.id, attempt.failures, attempt.validity), seed)
     )
       return { attempt };
-    const again = await this.#perform(plan, false);
+    const again = await this.#perform(plan).catch(unlessOutOfTime);
+    if (again === undefined) return { attempt };
     // Memory runs short at another event each time, so only one of the two may have reached a violation.
     if (attempt.outOfMemory ?? again.outOfMemory)
       return attempt.validity === "invalid" && again.validity !== "invalid"
@@ -195,40 +215,41 @@ class TrialRunner {
 
   /** A failing plan is run again, and the suite reports how often it failed. */
   async real({ cell, seed }: Due): Promise<void> {
+    const key = keyOf({ cell: cell.id, seed });
+    const before = this.#hands.failedBefore?.(key);
+    if (before !== undefined) {
+      const plan = cell.hunt || cell.scenario ? before.plan : undefined;
+      return this.#record(cell, seed, { ...withReruns(before, []), plan });
+    }
     await this.#guard(cell, seed, async (given) => {
-      const decided = cell.scenario && (await this.#performScenario({ ...cell.scenario, plan: given, seed }));
+      const decided =
+        cell.scenario && (await this.#performScenario({ ...cell.scenario, plan: given, seed }, key));
       const plan = decided?.plan ?? given;
-      const perform = (): Promise<Kept> => this.#hands.performElsewhere?.(plan) ?? this.#perform(plan, true);
+      const perform = (): Promise<Kept> => this.#hands.performElsewhere?.(plan) ?? this.#perform(plan, key);
       const attempt = decided ?? (await perform());
       if (attempt.validity !== "invalid") return { attempt, kept: attempt };
       const reruns: Kept[] = [];
-      let runs = 1;
-      for (; runs <= cell.reruns; runs++) {
-        // The failure counts, even if the budget leaves no time to repeat it.
-        const again = await perform().catch((error: unknown) => {
-          if (!(error instanceof OutOfTime)) throw error;
-        });
+      const soFar = (): Outcome => ({
+        ...withReruns(attempt, reruns),
+        plan: cell.hunt ? plan : decided?.plan,
+      });
+      while (reruns.length < cell.reruns) {
+        // The failure counts, whatever keeps it from being repeated: a kill, the budget, or an error.
+        this.#record(cell, seed, soFar());
+        const again = await bestEffort("the rerun of a failure", () => perform().catch(unlessOutOfTime));
         if (again === undefined) break;
-        if (again.validity === "invalid") reruns.push(again);
+        reruns.push(again);
       }
-      const later = reruns.flatMap(({ failures, run }) => failures.map((failure) => ({ ...failure, run })));
-      const all = { ...attempt, failures: distinct([...attempt.failures, ...later]) };
-      return {
-        attempt: all,
-        kept: attempt,
-        reruns,
-        plan: decided?.plan,
-        failed: { times: 1 + reruns.length, of: runs },
-      };
+      return soFar();
     });
   }
 
-  #perform(plan: PlanInput, isReal: boolean): Promise<Kept> {
-    return this.#inTurn(() => this.#hands.perform(plan, isReal));
+  #perform(plan: PlanInput, key?: string): Promise<Kept> {
+    return this.#inTurn(() => this.#hands.perform(plan, key));
   }
 
-  async #performScenario(task: ScenarioTask): Promise<Decided<Kept> | undefined> {
-    const perform = async () => this.#hands.scenario?.perform(task);
+  async #performScenario(task: ScenarioTask, key: string): Promise<Decided<Kept> | undefined> {
+    const perform = async () => this.#hands.scenario?.perform(task, key);
     return this.#hands.performElsewhere === undefined ? this.#inTurn(perform) : perform();
   }
 
@@ -259,40 +280,44 @@ class TrialRunner {
     return { ...outcome, plan: task.plan };
   }
 
+  #record(cell: Cell, seed: number, { attempt, kept, failed, reruns = [], plan }: Outcome): void {
+    const { validity, summary, failures, counts, faults, figures, phenomena, scope, assertions } = attempt;
+    const { runs, injections } = attempt;
+    const [first] = failures;
+    const seen = [attempt, ...reruns].flatMap(({ violations, traits, duration }) =>
+      traits ? { violations, traits, ...(duration && { duration }) } : [],
+    );
+    this.#hands.record({
+      cell: cell.id,
+      seed,
+      status: validity,
+      summary,
+      ...(scope && { scope }),
+      ...(assertions && { assertions }),
+      ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
+      ...(seen.length > 0 && { seen, ...(plan && { plan: { ...plan } }) }),
+      ...(runs !== undefined && { runs }),
+      operations: counts.operations,
+      ...(injections !== undefined && { injections }),
+      seconds: counts.virtualSeconds,
+      faults,
+      ...(attempt.missedSteps && { missedSteps: attempt.missedSteps }),
+      figures,
+      ...(phenomena && { phenomena }),
+      ...(kept && { run: kept.run, repeat: kept.repeat }),
+      ...(failed && { failed }),
+      elapsed: this.#hands.elapsed(),
+    });
+  }
+
   async #guard(cell: Cell, seed: number, run: (plan: PlanInput) => Promise<Outcome>): Promise<void> {
-    const where = { cell: cell.id, seed };
     try {
-      const { attempt, kept, failed, reruns = [], plan } = await this.#withPlan(cell, seed, run);
-      const { validity, summary, failures, counts, faults, figures, phenomena, scope, assertions } = attempt;
-      const { runs, injections } = attempt;
-      const [first] = failures;
-      const seen = [attempt, ...reruns].flatMap(({ violations, traits }) =>
-        traits ? { violations, traits } : [],
-      );
-      this.#hands.record({
-        ...where,
-        status: validity,
-        summary,
-        ...(scope && { scope }),
-        ...(assertions && { assertions }),
-        ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
-        ...(seen.length > 0 && { seen, ...(plan && { plan: { ...plan } }) }),
-        ...(runs !== undefined && { runs }),
-        operations: counts.operations,
-        ...(injections !== undefined && { injections }),
-        seconds: counts.virtualSeconds,
-        faults,
-        ...(attempt.missedSteps && { missedSteps: attempt.missedSteps }),
-        figures,
-        ...(phenomena && { phenomena }),
-        ...(kept && { run: kept.run, repeat: kept.repeat }),
-        ...(failed && { failed }),
-        elapsed: this.#hands.elapsed(),
-      });
+      this.#record(cell, seed, await this.#withPlan(cell, seed, run));
     } catch (error) {
       if (error instanceof ExecutorError) throw error;
       this.#hands.record({
-        ...where,
+        cell: cell.id,
+        seed,
         status: "broken",
         ...(isRefusal(error) && { refused: true }),
         summary: reasonOf(error),

@@ -23,29 +23,32 @@ export function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable
   };
 }
 
-export const suiteTrial: TrialKind<PlanInput, Attempt> = {
+export const suiteTrial: TrialKind<PlanInput, Attempt | Kept> = {
   name: "suite",
   task: (plan) => plan,
   async run(plan, context) {
-    const attempt = attemptOf(await runMetered(plan, context), plan);
+    const run = await runMetered(plan, context);
+    // A run that was cut short cannot be confirmed by a second one, so it is stored as it is.
+    if (run.result.cutShort) return keptOf(await context.keep(plan, run));
+    const attempt = attemptOf(run, plan);
     if (attempt.validity === "invalid")
       context.suspect?.(attempt.violations.map(({ signature }) => signature));
     return attempt;
   },
 };
 
-/** Like `suiteTrial`, but a run that is valid is stored. A failure is stored later, by a second run that confirms it. */
+/** Like `suiteTrial`, but a run that is valid is stored too. A whole run that fails is stored later, by a second run. */
 export const keptSuiteTrial: TrialKind<PlanInput, Attempt | Kept> = {
   ...suiteTrial,
   name: "suite-kept",
   async run(plan, { keepIf, suspect }) {
     const attempts: Attempt[] = [];
-    const isValid = (run: Run): boolean => {
+    const isWanted = (run: Run): boolean => {
       attempts.push(attemptOf(run, plan));
-      return run.result.validity === "valid";
+      return run.result.validity === "valid" || run.result.cutShort !== undefined;
     };
     // Messages would take a fifth of a night's time, and explain nothing in a run that has passed.
-    const stored = await keepIf(plan, isValid, { messages: false });
+    const stored = await keepIf(plan, isWanted, { messages: false });
     const attempt = attempts[0] as Attempt;
     if (attempt.validity === "invalid") suspect?.(attempt.violations.map(({ signature }) => signature));
     return stored ? { ...attempt, run: stored.directory.path, repeat: stored.repeat } : attempt;

@@ -8,6 +8,7 @@ import { describeUnmet, mergeAssertions, unmetAssertions } from "../../../core/r
 import type { Failure } from "../../../core/result/failure.ts";
 import { unsuccessfulInAll } from "../../../core/result/unsuccessful.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
+import { Cutoff } from "../../../core/runtime/cutoff.ts";
 import { mergeScopes, type Scope as VerdictScope } from "../../../core/scope.ts";
 import { sitesOf } from "../../../systems/raftkv/coverage-points.ts";
 import { raftkv } from "../../../systems/raftkv/system.ts";
@@ -22,6 +23,7 @@ import { isInterrupted, type Session, shrinkIn } from "../../run/session.ts";
 import { isShrinkable, type ShrunkRun } from "../../run/shrunk-run.ts";
 import { type RunSummary, runAndStore, type StoredRun } from "../../run/stored-run.ts";
 import { type PairCoverage, type PairRun, pairCoverage } from "../../search/pairs.ts";
+import { unlessOverdue } from "../executor/kept-failure.ts";
 import { amount, cutShort, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { unreachedSites } from "./coverage.ts";
 import type { SeedResult } from "./trial.ts";
@@ -119,14 +121,17 @@ export async function concludeSweep(swept: Swept, session: Session<SweepEvent>):
   };
   session.notify({ kind: "swept", summary });
   if (worst === undefined) return summary;
-  // Without worker threads, an abandoned trial may still be running in this one, and no other simulation may begin.
-  if (isInterrupted(session) && session.sources === undefined && worst.kept === undefined)
-    return { ...summary, tracked: (early ?? (await review(swept, plan, session)))?.findings ?? [] };
-  const elsewhere = isDeterministic(plan) ? undefined : worst.kept;
+  const mayRepeat = isDeterministic(plan) && !worst.kept?.result.cutShort && !isInterrupted(session);
+  const elsewhere = mayRepeat ? undefined : worst.kept;
   const shrinks = shrinkBudget !== 0 && early === undefined;
-  const here =
-    elsewhere === undefined ? await runAndStore(worst.input, project, store, { shrinks }) : undefined;
-  const run = (here ?? elsewhere) as RunSummary;
+  const cutoff = new Cutoff();
+  const repeat = (signal: AbortSignal) => runAndStore(worst.input, project, store, { shrinks, signal });
+  const here = elsewhere
+    ? undefined
+    : await unlessOverdue(cutoff, repeat).finally(cutoff.follow(session.signal));
+  const run = here ?? worst.kept;
+  if (run === undefined)
+    return { ...summary, tracked: (early ?? (await review(swept, plan, session)))?.findings ?? [] };
   session.notify({ kind: "kept", run, checkers: worst.found });
   if (early !== undefined) return { ...summary, run };
   const isShrunk = here !== undefined && isShrinkable(here) && shrinkBudget !== 0 && !isInterrupted(session);
@@ -175,9 +180,15 @@ async function review({ scope, results }: Swept, plan: Plan, session: Session): 
   const sightings = new Sightings();
   for (const result of results) {
     const { seed, input, kept, shrunk } = result;
-    const { violations = [], traits } = result.seen ?? result;
+    const { violations = [], traits, duration } = result.seen ?? result;
     const stored = kept && { directory: dirname(kept.report), report: kept.report, repeat: kept.repeat };
-    sightings.add(seed, input.workload ?? plan.workload, input, { violations, traits, stored, shrunk });
+    sightings.add(seed, input.workload ?? plan.workload, input, {
+      violations,
+      traits,
+      duration,
+      stored,
+      shrunk,
+    });
   }
   if (sightings.all.length === 0) return undefined;
   const rateOf: Scope["rateOf"] = ({ length }) => ({ failed: length, runs: results.length });

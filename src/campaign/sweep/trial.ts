@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
+import { unlessCutInVain } from "../../../core/result/cut-short.ts";
 import { Failure, failureOf } from "../../../core/result/failure.ts";
 import { RunResultFields } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
@@ -63,9 +64,12 @@ export const sweepTrial: TrialKind<SweepTask, readonly Attempt[]> = {
 /** Runs one seed. An error names the seed. */
 async function attempt(input: PlanInput, keep: boolean, context: TrialContext): Promise<Run | StoredRun> {
   try {
-    return await (keep
-      ? context.keep(input)
-      : runInMemory(input, context.project, undefined, { signal: context.signal }));
+    if (keep) return await context.keep(input);
+    const { project, cutoff } = context;
+    const run = unlessCutInVain(await runInMemory(input, project, undefined, { cutoff }));
+    // After the cut, the conclusion may have no time to make this run again.
+    const isLate = cutoff?.cause !== undefined && run.result.validity === "invalid";
+    return isLate ? await context.keep(input, run) : run;
   } catch (error) {
     if (error instanceof UsageError) throw new UsageError(`seed ${input.seed}: ${error.message}`);
     throw new Error(`seed ${input.seed}`, { cause: error });
@@ -75,7 +79,13 @@ async function attempt(input: PlanInput, keep: boolean, context: TrialContext): 
 async function sweepSeeds(task: SweepTask, context: TrialContext): Promise<readonly Attempt[]> {
   const attempts: Attempt[] = [];
   for (const input of task.inputs) {
-    const run = await attempt(input, task.keep, context);
+    const run = await attempt(input, task.keep, context).catch((error: unknown) => {
+      // The cut must not take the failures of earlier seeds with it.
+      const hasFailure = attempts.some(({ result }) => result.validity === "invalid");
+      if (context.cutoff?.cause === undefined || !hasFailure) throw error;
+      return undefined;
+    });
+    if (run === undefined) break;
     const { validity, vacuous, reached } = run.result;
     const result = {
       ...resultOf(run),

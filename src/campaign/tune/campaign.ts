@@ -25,7 +25,7 @@ import { summaryOfTuning, TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";
 import { figureOfTuning } from "./page/figure.ts";
 import { runsSection } from "./page/runs.ts";
-import { decisive, type Rated, type Standing } from "./rating.ts";
+import { decisive, type Rated, type Standing, violationIn } from "./rating.ts";
 import { fewestSeeds } from "./ratio.ts";
 import { Reading } from "./reading.ts";
 import { realCommand } from "./simulator-limits.ts";
@@ -39,6 +39,7 @@ import {
   type StudyInput,
 } from "./study.ts";
 import { type TuneTask, tuneTrial } from "./trial.ts";
+import { UnfinishedStudy, violationSentence, withoutFigures } from "./unfinished.ts";
 
 /** `budget` is in seconds. The `overrides` are in the study's base already, and are kept to be named in the result. */
 export type TuneSettings = {
@@ -286,7 +287,7 @@ class Tuning
     return decisive(this.#study).find((metric) => first.every(({ samples }) => !(metric in samples)));
   }
 
-  /** Where the budget ended the study early, the seeds that not all candidates had are left out. */
+  /** Where the budget ended the study early, the seeds that not all candidates had count only with their violations. */
   async conclude(): Promise<Conclusion | undefined> {
     if (this.shard.count > 1) return undefined;
     const metric = this.#unmeasured();
@@ -302,14 +303,23 @@ class Tuning
     let done = 0;
     while (done < this.count && this.results.has(done)) done++;
     const seeds = Math.floor(done / length);
-    if (seeds < 2)
-      throw new UsageError(
-        `--budget: ran out after ${done} of ${this.count} runs, and a result needs two seeds; raise it, or make the study smaller`,
-      );
-    const measured = this.#candidates.map((candidate, i) => ({
-      ...candidate,
-      readings: Array.from({ length: seeds }, (_, seed) => this.results.get(seed * length + i) as Reading),
-    }));
+    const inOrder = [...this.results].sort(([a], [b]) => a - b);
+    const measured = this.#candidates.map((candidate, i) => {
+      const own = inOrder.flatMap(([trial, reading]) => (trial % length === i ? reading : []));
+      const first = own.findIndex((reading) => this.isInvalid(reading));
+      const late = first < seeds ? [] : [withoutFigures(own[first] as Reading)];
+      return { ...candidate, readings: [...own.slice(0, seeds), ...late] };
+    });
+    if (seeds < 2) {
+      const violations = measured.flatMap((each) => {
+        const broken = violationIn(each);
+        return broken ? violationSentence(each.setting, broken) : [];
+      });
+      // An interrupted campaign rejects with another error.
+      for (const message of this.#session && isInterrupted(this.#session) ? violations : [])
+        this.#session?.notify({ kind: "warning", message });
+      throw new UnfinishedStudy(done, this.count, violations);
+    }
     if (this.#session === undefined) return conclude(this.#study, measured);
     const { project } = this.#session;
     const conclusion = conclude(

@@ -126,7 +126,7 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
         ...undecided("run", all.filter(({ validity }) => validity === "unknown").length),
       ],
       notTried: cutShort(
-        amount(study.seeds - (measured[0]?.readings.length ?? 0), "seed"),
+        amount(study.seeds - Math.min(...measured.map(({ readings }) => readings.length)), "seed"),
         isInterrupted ? "interruption" : "budget",
       ),
     },

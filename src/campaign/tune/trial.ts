@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { unlessCutInVain } from "../../../core/result/cut-short.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { mergeScopes } from "../../../core/scope.ts";
@@ -177,9 +178,9 @@ type Runner = (
 ) => Promise<{ readonly run: Run; readonly stored: StoredRun | undefined }>;
 
 /** A simulated run is made again to be stored, since recording the messages of every run costs more. */
-const unrecorded: Runner = async (plan, isKept, { project, signal, keep }) => {
-  const run = await runInMemory(plan, project, undefined, { signal });
-  return { run, stored: isKept(run) ? await keep(plan, run.result) : undefined };
+const unrecorded: Runner = async (plan, isKept, { project, cutoff, keep }) => {
+  const run = unlessCutInVain(await runInMemory(plan, project, undefined, { cutoff }));
+  return { run, stored: isKept(run) ? await keep(plan, run) : undefined };
 };
 
 /** A real run cannot be repeated, so it is always recorded. That also gives all runs the same overhead. */

@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { stderr, stdout } from "node:process";
 import { type Command, Help, Option } from "commander";
+import { unlessDiskFull } from "../../../cluster/full-disk.ts";
 import { requireWritable } from "../../store/file-errors.ts";
 import { beforeEachCommand } from "../command-state.ts";
 
@@ -74,7 +75,8 @@ export function printJson(value: unknown): void {
 
 /** Writes the file of `--json` ahead of a step that may be interrupted. */
 export function draftJson(value: unknown): void {
-  if (jsonFile !== undefined) writeFileSync(jsonFile, `${JSON.stringify(value, null, 2)}\n`);
+  const file = jsonFile;
+  if (file !== undefined) unlessDiskFull(() => writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`));
 }
 
 export function addVerboseOption(command: Command): Command {

@@ -5,6 +5,7 @@ import { stdout } from "node:process";
 import pc from "picocolors";
 import { failedWithoutFault } from "../../../checkers/progress/errors.ts";
 import { commonestError } from "../../../checkers/progress/stats.ts";
+import { lostWrite } from "../../../cluster/full-disk.ts";
 import type { Verdict } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { describeLivelock } from "../../../core/result/livelock/livelock.ts";
@@ -136,7 +137,7 @@ export function printResult(
   const unit = isDeterministic(plan) ? "virtual seconds" : "seconds";
   const early = result.outOfMemory
     ? ", ended early for lack of memory"
-    : result.phases.recovery === undefined
+    : result.cutShort || result.phases.recovery === undefined
       ? ", ended early"
       : "";
   const explanation = explanationOf(run);
@@ -184,7 +185,10 @@ export function printResult(
     always([...omissionLines(result), ...remarks.slice(0, 1)]),
     ...ranked(1, indented(remarks.slice(1))),
     always((result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line)))),
-    always([...(isBrief ? [] : extent), `report: ${printable(report)}`]),
+    always([
+      ...(isBrief ? [] : extent),
+      `report: ${printable(report)}${lostWrite() === undefined ? "" : " (may be missing, since the disk is full)"}`,
+    ]),
     always(isRepeated ? [`${repeatLabel(plan)}: ${pc.bold(printable(repeat))}`] : []),
   ]);
 }

@@ -16,8 +16,11 @@ import { provedAt } from "./futures.ts";
 import { counting, evidenceOf, injectedIn, NO_RUNS, withoutFault } from "./needed-faults.ts";
 
 export interface RerunOptions {
-  /** Runs a plan, and resolves to whether it failed in the same way. Rejects with UsageError if it cannot be run. */
-  readonly fails: (plan: Plan) => Promise<boolean>;
+  /**
+   * Runs a plan, and resolves to whether it failed in the same way, or to undefined if the run was cut short before that
+   * was known. Rejects with UsageError if the plan cannot be run.
+   */
+  readonly fails: (plan: Plan) => Promise<boolean | undefined>;
   /** The seconds of real time since the start, and the budget for them. */
   readonly elapsed: () => number;
   readonly budget: number;

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { unlessDiskFull } from "../../../cluster/full-disk.ts";
 import { signal } from "../../../cluster/proc.ts";
 import { environmentOf } from "../../../cluster/real/host/mark.ts";
 import { ProcessSet } from "../../../cluster/real/host/process-set.ts";
@@ -162,7 +163,9 @@ export class NodeProcess {
   }
 
   #flush(): void {
-    if (this.#log !== undefined && !this.#isClosed) fs.writeSync(this.#log, this.#unlogged.join(""));
+    const log = this.#log;
+    if (log !== undefined && !this.#isClosed)
+      unlessDiskFull(() => fs.writeSync(log, this.#unlogged.join("")));
     this.#unlogged = [];
   }
 }

@@ -6,7 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Queue } from "bullmq";
 import type { Redis } from "ioredis";
 import { cpuClock } from "../../../../cluster/cpu-time.ts";
+import { tolerateFullDisk } from "../../../../cluster/full-disk.ts";
 import { within } from "../../../../cluster/within.ts";
+import type { CutCause } from "../../../../core/runtime/cutoff.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { Project } from "../../../project/config.ts";
 import { fingerprintOf } from "../../../store/fingerprint.ts";
@@ -73,6 +75,7 @@ export class Coordinator implements Executor {
   /** Deletes the lease when the command is interrupted, so that the workers stop at once and clean up. */
   readonly #dropLease = (): void => void this.#connection.redis.del(keyOf(this.#id, "lease")).catch(() => {});
   #lanes: Lanes | undefined;
+  #cut: CutCause | undefined;
   #trials = 0;
   #workersCpu = 0;
   /** Counted in watchdog ticks, not in time, so that this thread's own long computations do not count as an outage. */
@@ -105,6 +108,16 @@ export class Coordinator implements Executor {
 
   get machines(): number {
     return Math.max(1, this.#roster.fitting.length);
+  }
+
+  /** Whether a reply can be expected. */
+  get hasWorkers(): boolean {
+    return this.#roster.fitting.length > 0 && this.#without.redis < QUIET_MS;
+  }
+
+  /** Asks the workers to cut the open trials short, and to reply with what those have found. */
+  cut(cause: CutCause): void {
+    this.#cut = cause;
   }
 
   run<Task, Result>(kind: TrialKind<Task, Result>, task: Task): Promise<Result> {
@@ -174,6 +187,7 @@ export class Coordinator implements Executor {
       redis.set(keyOf(this.#id, "lease"), "open", "PX", LEASE_MS),
       redis.hset(CAMPAIGNS, this.#id, this.#announcement),
       redis.hgetall(keyOf(this.#id, "workers")),
+      this.#cut && redis.set(keyOf(this.#id, "cut"), this.#cut, "PX", LEASE_MS),
     ]);
     if (this.#refused === undefined) this.#without.redis = 0;
     this.#roster.update(offers, performance.now());
@@ -227,7 +241,10 @@ export class Coordinator implements Executor {
       if (trial === undefined) return;
       const moves: Move[] = [];
       for (const archive of outcome.parcels) {
-        const move = await receiveRun(redis, this.#id, archive, this.#options);
+        const move = await receiveRun(redis, this.#id, archive, this.#options).catch(
+          // The trial's result counts, even if there is no room for its run.
+          (error: unknown) => tolerateFullDisk(error) ?? { from: archive, to: archive },
+        );
         if (move === undefined) return void this.#open.set(id, trial);
         moves.push(move);
       }

@@ -3,6 +3,7 @@
  *
  *   faultline:campaigns       hash: the announcement of each campaign, by its id
  *   faultline:ID:lease        "open" or "closing"; expires if the coordinator dies
+ *   faultline:ID:cut          "budget" or "interruption", once the running trials are to be cut short
  *   faultline:ID:workers      hash: each worker's offer, or its refusal
  *   faultline:ID:parallel:…   BullMQ's queue of trials
  *   faultline:ID:serial:…     the same for trials of which a worker runs one at a time
@@ -62,10 +63,12 @@ export const Reply = z.object({
 });
 export type Reply = z.infer<typeof Reply>;
 
-/** Only an open campaign gets the reply: once it is removed, nobody would find the key again. */
-export async function sendReply(redis: Redis, campaign: string, reply: Reply): Promise<void> {
-  const script = "if redis.call('get', KEYS[1]) == 'open' then redis.call('rpush', KEYS[2], ARGV[1]) end";
-  await redis.eval(script, 2, keyOf(campaign, "lease"), keyOf(campaign, "replies"), JSON.stringify(reply));
+/** Resolves to whether the reply was sent. Only an open campaign gets it, since nobody would remove the key later. */
+export async function sendReply(redis: Redis, campaign: string, reply: Reply): Promise<boolean> {
+  const script =
+    "if redis.call('get', KEYS[1]) == 'open' then return redis.call('rpush', KEYS[2], ARGV[1]) end";
+  const keys = [keyOf(campaign, "lease"), keyOf(campaign, "replies")];
+  return (await redis.eval(script, 2, ...keys, JSON.stringify(reply))) !== null;
 }
 
 /** Returns undefined if the text does not match `schema`. */

@@ -1,12 +1,13 @@
 /** A worker's part in one campaign: it takes trials from the campaign's queues and replies. */
 import { randomUUID } from "node:crypto";
-import { setMaxListeners } from "node:events";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import type { Job, Worker } from "bullmq";
+import { type CutCause, Cutoff } from "../../../../core/runtime/cutoff.ts";
 import { reasonOf } from "../../../run/best-effort.ts";
-import { isRefusal } from "../executor.ts";
+import { isRefusal, OutOfTime } from "../executor.ts";
+import { GivenUp } from "../patience.ts";
 import type { Assignment, Completion } from "../threads.ts";
 import type { Admission } from "./admission.ts";
 import type { Connection } from "./connection.ts";
@@ -25,8 +26,9 @@ export interface ShiftOptions {
   readonly store: string;
   /** How many milliseconds after a worker's death its trials are given to other workers. */
   readonly leaseMs: number;
-  /** Rejects when `signal` aborts. */
-  runTrial(assignment: Assignment, signal: AbortSignal): Promise<Completion>;
+  /** Rejects with OutOfTime if `cutoff` ends the trial before it has found a violation. */
+  runTrial(assignment: Assignment, cutoff: Cutoff): Promise<Completion>;
+  log(message: string): void;
   /** The CPU time that was used since the last call. */
   cpuSeconds(): number;
 }
@@ -41,13 +43,13 @@ export class Shift {
   readonly #campaign: string;
   readonly #place: ShiftOptions;
   readonly #workers: readonly Worker[];
-  readonly #abandoned = new AbortController();
+  readonly #cutoff = new Cutoff();
+  #isAbandoned = false;
   #isClosing = false;
 
   constructor(campaign: string, place: ShiftOptions) {
     this.#campaign = campaign;
     this.#place = place;
-    setMaxListeners(0, this.#abandoned.signal);
     const { bullmq, redis } = place.connection;
     this.#workers = QUEUES.map((queue) =>
       new bullmq.Worker(queue, (job, token) => this.#process(job, token), {
@@ -70,29 +72,36 @@ export class Shift {
     await Promise.allSettled(this.#workers.map((worker) => worker.close()));
   }
 
-  /** Aborts the running trials, and puts them back into the queue. */
+  /** Cuts the trials short at the coordinator's request. Each of them still gets a reply. */
+  cut(cause: CutCause): void {
+    this.#cutoff.cut(cause);
+  }
+
+  /** Cuts the running trials short, and puts those without a violation back into the queue. */
   abandon(): void {
-    this.#abandoned.abort();
+    this.#isAbandoned = true;
+    this.cut("interruption");
   }
 
   async #process(job: Job, token: string | undefined): Promise<void> {
-    const { connection, name, jobs, slots, serialSlot } = this.#place;
+    const { connection, jobs, slots, serialSlot } = this.#place;
     const task = this.#admit(job);
     const isSuspect = job.stalledCounter >= SUSPECT_AFTER;
-    const attempt = () => slots.use(isSuspect ? jobs : 1, () => this.#attempt(job, task, isSuspect));
-    const outcome = await (job.queueName === "serial" ? serialSlot.use(1, attempt) : attempt());
-    if (outcome === undefined) {
-      await job.moveToWait(token);
-      throw new connection.bullmq.WaitingError();
-    }
-    const reply: Reply = {
-      trial: String(job.id),
-      worker: name,
-      cpuSeconds: this.#place.cpuSeconds(),
-      outcome,
-    };
-    await sendReply(connection.redis, this.#campaign, reply);
+    // A trial that is cut while it waits does not run, so it need not wait for the trials of other campaigns.
+    const cutoff = this.#cutoff;
+    const attempt = () => slots.use(isSuspect ? jobs : 1, () => this.#attempt(job, task, isSuspect), cutoff);
+    if (await (job.queueName === "serial" ? serialSlot.use(1, attempt, cutoff) : attempt())) return;
+    await job.moveToWait(token);
+    throw new connection.bullmq.WaitingError();
+  }
+
+  /** Resolves to whether the campaign was still open. */
+  async #reply(job: Job, outcome: Reply["outcome"]): Promise<boolean> {
+    const { connection, name: worker, cpuSeconds } = this.#place;
+    const reply: Reply = { trial: String(job.id), worker, cpuSeconds: cpuSeconds(), outcome };
+    const isSent = await sendReply(connection.redis, this.#campaign, reply);
     this.replies++;
+    return isSent;
   }
 
   #admit(job: Job): unknown {
@@ -105,30 +114,37 @@ export class Shift {
     }
   }
 
-  /** Undefined if the trial is left to another worker. */
-  async #attempt(job: Job, task: unknown, isSuspect: boolean): Promise<Reply["outcome"] | undefined> {
-    if (this.#isClosing) return undefined;
+  /** Resolves to false if the trial is left to another worker. */
+  async #attempt(job: Job, task: unknown, isSuspect: boolean): Promise<boolean> {
+    if (this.#isClosing) return false;
     const { redis } = this.#place.connection;
-    const { signal } = this.#abandoned;
     const suspects = keyOf(this.#campaign, "suspects");
     if (isSuspect && (await redis.sadd(suspects, String(job.id))) === 0) {
       const error = `the trial ended ${job.stalledCounter} workers, the last while it ran alone; it may crash them or exhaust their memory`;
-      return { error, stack: `Error: ${error}` };
+      await this.#reply(job, { error, stack: `Error: ${error}` });
+      return true;
     }
     const store = join(this.#place.store, `outgoing-${randomUUID()}`);
+    const remove = (): void => rmSync(store, { recursive: true, force: true, maxRetries: 3 });
+    const parcels: RunArchive[] = [];
+    let completion: Completion;
     try {
-      const { result, kept } = await this.#place.runTrial({ kind: job.name, task, store }, signal);
-      const parcels: RunArchive[] = [];
-      for (const run of kept) parcels.push(await sendRun(redis, this.#campaign, run));
-      rmSync(store, { recursive: true, force: true });
-      return { result, parcels };
+      completion = await this.#place.runTrial({ kind: job.name, task, store }, this.#cutoff);
+      for (const run of completion.kept) parcels.push(await sendRun(redis, this.#campaign, run));
     } catch (error) {
-      // The run with the internal error stays on this machine, at the path that the error names.
-      if (!signal.aborted)
-        return { error: reasonOf(error), stack: inspect(error), refused: isRefusal(error) };
-      rmSync(store, { recursive: true, force: true, maxRetries: 3 });
-      if (isSuspect) await redis.srem(suspects, String(job.id));
-      return undefined;
+      // A run that was not checked stays on this machine. An internal error names its path.
+      if (error instanceof OutOfTime && !(error instanceof GivenUp)) remove();
+      if (this.#isAbandoned) {
+        if (isSuspect) await redis.srem(suspects, String(job.id));
+        return false;
+      }
+      await this.#reply(job, { error: reasonOf(error), stack: inspect(error), refused: isRefusal(error) });
+      return true;
     }
+    const failed = completion.kept.find(({ isInvalid }) => isInvalid);
+    if ((await this.#reply(job, { result: completion.result, parcels })) || failed === undefined) remove();
+    else
+      this.#place.log(`a trial found a violation after its campaign had ended; the run is in ${failed.path}`);
+    return true;
   }
 }

@@ -4,6 +4,7 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { cpuClock } from "../../../../cluster/cpu-time.ts";
 import { within } from "../../../../cluster/within.ts";
+import { CUT_CAUSES } from "../../../../core/runtime/cutoff.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import type { Project } from "../../../project/config.ts";
 import type { Allowance } from "../../../run/gate/allowance.ts";
@@ -23,11 +24,10 @@ import {
 import { Shift, type ShiftOptions } from "./shift.ts";
 import { Slots } from "./slots.ts";
 
-export interface WorkerOptions extends Pick<ShiftOptions, "jobs" | "store" | "leaseMs" | "runTrial"> {
+export interface WorkerOptions extends Pick<ShiftOptions, "jobs" | "store" | "leaseMs" | "runTrial" | "log"> {
   readonly project: Project;
   readonly kinds: readonly TrialKind[];
   readonly allowances: readonly Allowance[];
-  log(message: string): void;
 }
 
 interface Membership {
@@ -58,6 +58,7 @@ export class QueueWorker {
     this.#fingerprint = fingerprintOf(project);
     this.#place = {
       ...options,
+      log,
       connection,
       name: this.name,
       slots: new Slots(options.jobs),
@@ -116,6 +117,9 @@ export class QueueWorker {
     for (const { id, announcement } of open) {
       if (!this.#campaigns.has(id) && !this.#isStopping) this.#join(id, announcement);
       await this.#offer(id);
+      const cut = await redis.get(keyOf(id, "cut"));
+      const cause = CUT_CAUSES.find((each) => each === cut);
+      if (cause !== undefined) this.#campaigns.get(id)?.shift?.cut(cause);
     }
   }
 

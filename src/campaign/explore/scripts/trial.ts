@@ -7,6 +7,7 @@ import { fields } from "../../../../core/history/fault-spans.ts";
 import { NEMESIS, type Op } from "../../../../core/history/op.ts";
 import { unmetIn } from "../../../../core/history/unmet.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
+import { unlessCutInVain } from "../../../../core/result/cut-short.ts";
 import { MissedStep } from "../../../../core/result.ts";
 import type { Run, Sink } from "../../../../core/runner/run.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
@@ -68,7 +69,7 @@ export const scriptTrial: TrialKind<ScriptTask, ScriptResult> = {
   task: (plan) => z.object({ plan, known: z.array(z.string()), reached: z.array(z.string()).optional() }),
   run: (task, context) =>
     runScript(task, context).catch((error: unknown) => {
-      context.signal?.throwIfAborted();
+      context.cutoff?.signal.throwIfAborted();
       return breakdown(error);
     }),
 };
@@ -81,8 +82,8 @@ async function runScript(
   const watcher = reached && new Watcher();
   const { coverage, ...run } = await runInMemory(plan, context.project, watcher?.record, {
     ...(watcher && { onStage: watcher.attach }),
-    signal: context.signal,
-  });
+    cutoff: context.cutoff,
+  }).then(unlessCutInVain);
   const situations = watcher && situationsOf(steps, watcher.actsIn(run), run.trace, run.history.nemesis);
   const old = new Set(reached);
   const seen: ScriptObservation = {
@@ -103,7 +104,7 @@ async function runScript(
     }),
   };
   if (seen.violations.every((each) => known.includes(kindOf(each)))) return seen;
-  const again = await context.keep(planOfFinding(plan, seen), run.result);
+  const again = await context.keep(planOfFinding(plan, seen), run);
   if (again.result.validity !== "invalid")
     throw notRepeated(
       again.result,

@@ -93,6 +93,7 @@ export async function findCapacity<Made extends Step>(
   const behind = search.hasFaults ? BEHIND.withFaults : BEHIND.calm;
   for (let down = 0; down < MOST_STEPS_DOWN && servedShare(lightest) < behind; down++) {
     const lighter = await at(lightest.load.rate / FACTOR);
+    if (lighter.ceiling === "violation") return result(lighter.ceiling);
     if (lighter.ceiling !== undefined || servedShare(lightest) >= behind * servedShare(lighter)) break;
     lightest = lighter;
   }

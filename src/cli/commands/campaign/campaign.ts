@@ -14,7 +14,7 @@ import type { CampaignEvent, Session } from "../../../run/session.ts";
 import { parseShard, shardName } from "../../../settings/shard.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { CampaignDirectory } from "../../../store/campaign-directory.ts";
-import { abortOnSignal } from "../../interrupt.ts";
+import { deferSignals, interruption } from "../../interrupt.ts";
 import { givenOptions, warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
 import { campaignLine } from "../../output/progress.ts";
@@ -98,7 +98,6 @@ export function sessionOf<Own extends { readonly kind: string } = never>(
   else if (timeout !== undefined && timeout < 3)
     throw new UsageError(`--queue-timeout: ${flags.queueTimeout} is too short; at least 3s`);
   else warnIfGiven({ "--jobs": jobs }, "with --queue, each worker has its own");
-  const interruption = new AbortController();
   return {
     project: project(),
     sources: sources(),
@@ -111,14 +110,11 @@ export function sessionOf<Own extends { readonly kind: string } = never>(
     queue: queue === undefined ? undefined : { address: queueAddress(queue), timeout },
     shard: shard === undefined ? undefined : parseShard(shard),
     shrinkBudget: shrinkBudget === undefined ? undefined : budgetOf(flags),
-    signal: interruption.signal,
+    signal: interruption(),
     rechecking,
-    notify: listener(flags, interruption, show as (event: unknown) => void),
+    notify: listener(flags, show as (event: unknown) => void),
   };
 }
-
-/** Ends the handling of signals for the campaign that is running. */
-let deaf = (): void => {};
 
 /**
  * Gives the outcome to `finish`, which prints it and returns what is left for `--json`. An interrupted campaign has one
@@ -136,13 +132,11 @@ export async function finishing<Outcome, Json>(
     throw error;
   } finally {
     await renderHeldReports();
-    deaf();
   }
 }
 
 function listener(
   { queue, shard, resume }: CampaignFlags,
-  interruption: AbortController,
   show?: (event: unknown) => void,
 ): (event: unknown) => void {
   const status = new Status();
@@ -166,8 +160,7 @@ function listener(
     else if (event.kind === "started") {
       // A campaign that goes on may take hours, in which its reports are opened or its process is killed.
       if (event.endsAtFinding) holdReports();
-      deaf();
-      deaf = abortOnSignal(interruption);
+      deferSignals();
       // This is printed at the start, since a process that is killed cannot print it.
       if (event.resume !== undefined && resume === undefined && (queue ?? shard) !== undefined)
         stderr.write(`if interrupted, resume with ${event.resume}\n`);

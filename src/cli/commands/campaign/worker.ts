@@ -6,9 +6,10 @@ import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { TRIAL_WORKER } from "../../../campaign/executor/open.ts";
 import { closePool, workerPool } from "../../../campaign/executor/pool.ts";
+import { runInPool } from "../../../campaign/executor/pooled-trial.ts";
 import { connect } from "../../../campaign/executor/queue/connection.ts";
 import { QueueWorker } from "../../../campaign/executor/queue/worker.ts";
-import { rethrow } from "../../../campaign/executor/threads.ts";
+import type { News } from "../../../campaign/executor/threads.ts";
 import { trialKinds } from "../../../campaign/trial-kinds.ts";
 import { jobsOf } from "../../../flags/limits.ts";
 import { reasonOf } from "../../../run/best-effort.ts";
@@ -63,6 +64,9 @@ async function work(flags: WorkerFlags): Promise<void> {
   const log = (message: string): void => void stdout.write(`${printable(message)}\n`);
   // An error between two trials, in what one left behind; the pool replaces the thread.
   pool.on("error", (error) => log(`a thread ended: ${reasonOf(error)}`));
+  const report = (news: News): void => {
+    if (typeof news === "object" && "lostWrite" in news) log(news.lostWrite);
+  };
   const worker = new QueueWorker(connection, {
     project: project(),
     kinds: trialKinds,
@@ -70,8 +74,8 @@ async function work(flags: WorkerFlags): Promise<void> {
     jobs,
     store: flags.store,
     leaseMs: Math.round(lease * 1_000),
-    runTrial: (assignment, signal) =>
-      pool.run({ ...assignment, sources: sources() }, { signal }).catch(rethrow),
+    runTrial: (assignment, cutoff) =>
+      runInPool(pool, { ...assignment, sources: sources() }, { cutoff, report }),
     log,
   });
   const stop = signalled().then(() =>
@@ -86,10 +90,10 @@ async function work(flags: WorkerFlags): Promise<void> {
   await closePool(pool);
 }
 
-/** Resolves at the next SIGINT or SIGTERM, or after `ms`. */
+/** Resolves at the next SIGINT, SIGTERM or SIGHUP, or after `ms`. */
 function signalled(ms?: number): Promise<void> {
   return new Promise((resolve) => {
-    for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => resolve());
+    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => resolve());
     if (ms !== undefined) setTimeout(resolve, ms);
   });
 }

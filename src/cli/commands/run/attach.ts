@@ -4,7 +4,6 @@ import { stderr, stdin } from "node:process";
 import { createInterface } from "node:readline/promises";
 import { type Command, Option } from "commander";
 import { awaitReapers } from "../../../../cluster/attached/claims.ts";
-import { restoreMembers } from "../../../../cluster/attached/operator.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { ATTACHED } from "../../../attached/backend.ts";
@@ -13,7 +12,6 @@ import { PASSWORD } from "../../../flags/attached.ts";
 import { intentions } from "../../../flags/intentions.ts";
 import type { Project } from "../../../project/config.ts";
 import { placeIn } from "../../../run/resolve.ts";
-import { repairOnSignal } from "../../interrupt.ts";
 import { collect } from "../../options/options.ts";
 import { resumeProgress } from "../../output/status.ts";
 import { printable } from "../../output/terminal.ts";
@@ -68,7 +66,6 @@ export async function confirmFaults(
       "--queue: an attached cluster takes one trial at a time, from this machine; leave it out",
     );
   process.once("exit", awaitReapers);
-  repairOnSignal(restoreMembers);
   const lines = intentions(plans, registry);
   if (lines.length === 0) return;
   stderr.write(lines.map((line) => `${printable(line)}\n`).join(""));

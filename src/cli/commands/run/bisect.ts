@@ -16,7 +16,7 @@ import { quote } from "../../../run/repeat-line.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { namesCommit } from "../../../store/bisection.ts";
 import { shortHash } from "../../../store/commit.ts";
-import { abortOnSignal } from "../../interrupt.ts";
+import { deferSignals, interruption } from "../../interrupt.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, printJson } from "../../output/output.ts";
@@ -91,13 +91,18 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
     if (steps.push(step) === 1) printLines([[span("strong", id), ` ${headline}`]]);
     printLines(stepLines(step, repository));
   };
-  const controller = new AbortController();
-  const { signal } = controller;
-  const deaf = abortOnSignal(controller);
+  deferSignals();
+  const signal = interruption();
   const flags = { good, bad, build, jobs, store, set, allow, seed, trials, timeoutSeconds };
-  const result = await bisect({ ...flags, record, repository, project: project(), signal, warn, onStep })
-    .catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)))
-    .finally(deaf);
+  const result = await bisect({
+    ...flags,
+    record,
+    repository,
+    project: project(),
+    signal,
+    warn,
+    onStep,
+  }).catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
   if (signal.aborted) {
     stderr.write(
       `interrupted after ${counted(steps.length, "test")}; go on with: ${continuation(steps, repository)}\n`,

@@ -19,6 +19,7 @@ import { allowFlags, projectFlags, quote, setFlags } from "../../../run/repeat-l
 import { resolve } from "../../../run/resolve.ts";
 import { runAndStore, runAndStoreIf, type StoredRun } from "../../../run/stored-run.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
+import { deferSignals } from "../../interrupt.ts";
 import { warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
 import { printReport } from "../../output/page.ts";
@@ -65,14 +66,21 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   // A finding's plans take only some of the settings, so a misspelt one would go unnoticed.
   for (const plan of plans.slice(0, 1)) resolve({ ...plan, ...given }, project());
   await confirmFaults(plans, project());
+  const cutoff = deferSignals();
   let stored: StoredRun | undefined;
   // A real run cannot be made again, so it is stored at once.
   const keep = async (plan: PlanInput): Promise<Run> => {
     let finished: Run | undefined;
-    stored = await runAndStoreIf(plan, project(), store, (run) => {
-      finished = run;
-      return run.result.validity === "invalid";
-    });
+    stored = await runAndStoreIf(
+      plan,
+      project(),
+      store,
+      (run) => {
+        finished = run;
+        return run.result.validity === "invalid";
+      },
+      { cutoff },
+    );
     return finished as Run;
   };
   const status = new Status();

@@ -21,6 +21,7 @@ import { resolve } from "../../../run/resolve.ts";
 import type { CampaignEvent, Session } from "../../../run/session.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
+import { interruption } from "../../interrupt.ts";
 import { rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { explanationOf, scriptOf } from "../../output/print.ts";
 import { Status } from "../../output/status.ts";
@@ -56,6 +57,7 @@ export function reproSession(command: Command, status = new Status()): Session {
     gate: gate(),
     store: flags.store,
     jobs: jobsOf(flags),
+    signal: interruption(),
     rechecking,
     notify,
   };

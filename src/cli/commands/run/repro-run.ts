@@ -19,12 +19,11 @@ import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { storedRun } from "../../../run/replay.ts";
 import { resolve } from "../../../run/resolve.ts";
-import { runInMemory } from "../../../run/stored-run.ts";
 import { runRegression } from "../../../scenarios/runner.ts";
 import { openRun, planOfStored } from "../../../store/open-run.ts";
 import { locateReport, readPage } from "../../../store/report-file.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
-import { execute } from "../../execute.ts";
+import { execute, executeAgain, executeInMemory } from "../../execute.ts";
 import { givenOptions, warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
 import { printPage, printReport } from "../../output/page.ts";
@@ -139,7 +138,7 @@ async function testFix(given: PlanInput, { summary, signatures }: Failed, comman
       {
         run(each, earlier) {
           status.update(() => `with other seeds: ${counted(earlier, "run")}`);
-          return cores.timed(() => runInMemory(each, project()));
+          return cores.timed(() => executeInMemory(each, session.store));
         },
         most,
         secondsLeft,
@@ -153,7 +152,7 @@ async function testFix(given: PlanInput, { summary, signatures }: Failed, comman
   const question =
     whyNoHunt(plan, "simulated", command) ?? questionOfPlan(summary, stated, signatures, undefined, command);
   const answer = await isGone(question, script, allowance, session).finally(() => status.clear());
-  const shown = answer.failing && (answer.shrunk ?? (await execute(answer.failing, session.store)));
+  const shown = answer.failing && (answer.shrunk ?? (await executeAgain(answer.failing, session.store)));
   printFitted([
     { lines: [painted([labelOf(answer), `  ${shown ? headlineOf(shown) : summary}`])] },
     ...evidenceBlocks(answer, shown),

@@ -21,7 +21,7 @@ import { isDeterministic, lookUp } from "../../../registry.ts";
 import { idleSettings, layerOfSet } from "../../../run/idle-settings.ts";
 import { setFlags } from "../../../run/repeat-line.ts";
 import { placeIn, requireRunnable } from "../../../run/resolve.ts";
-import { runInMemory, type StoredRun } from "../../../run/stored-run.ts";
+import type { StoredRun } from "../../../run/stored-run.ts";
 import { namedScenarios, parseBuiltin } from "../../../scenarios/builtin/index.ts";
 import { attemptsOf, departure, type Outcome, runForm } from "../../../scenarios/runner.ts";
 import {
@@ -37,7 +37,7 @@ import {
 import { statedIn } from "../../../scenarios/stated.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
 import { readScenarioFile, scenarioFiles } from "../../../store/scenario-files.ts";
-import { execute } from "../../execute.ts";
+import { execute, executeAgain, executeInMemory } from "../../execute.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
 import {
   allowOption,
@@ -203,8 +203,14 @@ async function reproduce(name: string, command: Command): Promise<number> {
     );
     if (!isFolder) printFitted([{ lines: heading }]);
     const shown: Shown[] = [];
-    for (const { form, plan } of plans)
-      shown.push(await runAndKeep(scenario, form, plan, allowance, command));
+    try {
+      for (const { form, plan } of plans)
+        shown.push(await runAndKeep(scenario, form, plan, allowance, command));
+    } catch (error) {
+      // An interruption must not hide that an earlier scenario has failed.
+      if (results.some(({ code }) => code === 1)) printFolder(results);
+      throw error;
+    }
     const forms = formLines(scenario, shown, changes);
     if (!isFolder) printFitted([{ lines: forms }]);
     results.push({
@@ -287,7 +293,7 @@ async function runAndKeep(
     const attempt = (): string => attemptLine(scenario, form, earlier + 1, limit, attempts.at(-1));
     if (isDeterministic(plan)) status.update(attempt);
     else stderr.write(`${attempt()}\n`);
-    if (!storesAll) return cores.timed(() => runInMemory(each, project()));
+    if (!storesAll) return cores.timed(() => executeInMemory(each, store));
     const stored = await execute(each, store);
     attempts.push({ number: earlier + 1, run: stored, code: departure(scenario, form, stored) });
     return stored;
@@ -309,7 +315,7 @@ async function runAndKeep(
     ...outcome,
     form,
     attempts,
-    run: storesAll ? (outcome.run as StoredRun) : await execute(outcome.plan, store),
+    run: storesAll ? (outcome.run as StoredRun) : await executeAgain(outcome.plan, store),
   });
   const question = form === "right" && !scenario.isDemonstration && questionFor(scenario, plan, command);
   if (!question || question === OWN_TIMINGS) return shownOf(await script(trials));
@@ -318,7 +324,7 @@ async function runAndKeep(
   const code = EXIT_CODES[answer.state];
   if (own !== undefined && answer.foundIn === undefined)
     return { ...(await shownOf(own)), code, presence: answer, answer };
-  const failed = answer.shrunk ?? (await execute(answer.failing as PlanInput, store));
+  const failed = answer.shrunk ?? (await executeAgain(answer.failing as PlanInput, store));
   return { code, form, attempts, run: failed, plan: failed.plan, presence: answer, answer };
 }
 

@@ -2,7 +2,6 @@
 
 import { dirname } from "node:path";
 import { stdout } from "node:process";
-import { setImmediate } from "node:timers/promises";
 import { Command, Option } from "commander";
 import pc from "picocolors";
 import type { Plan, PlanInput } from "../../../../core/plan.ts";
@@ -31,7 +30,7 @@ import { callsOf } from "../../../search/shrink/shrinking.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { fromHere } from "../../../store/local-paths.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
-import { deferSignals } from "../../interrupt.ts";
+import { deferSignals, hasBeenInterrupted } from "../../interrupt.ts";
 import { AliasOption, allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
@@ -105,9 +104,7 @@ export function willShrink(found: Pick<StoredRun, "plan" | "result">, flags: Shr
 /** Shrinks what `executed` found, if it is a simulated failure, the budget allows it and it is not a script already. */
 export async function shrinkFailure(found: StoredRun, flags: ShrinkFlags): Promise<StoredRun | undefined> {
   if (!willShrink(found, flags)) return undefined;
-  // A signal that has come since the verdict is delivered when the event loop turns.
-  const signal = await setImmediate(deferSignals());
-  return signal.aborted ? undefined : shrinkAndKeep(found.plan, flags, found, found);
+  return (await hasBeenInterrupted()) ? undefined : shrinkAndKeep(found.plan, flags, found, found);
 }
 
 /** Shrinks a plan, runs what is left with everything kept, and prints it. A signal ends the search, as the budget does. */
@@ -119,7 +116,7 @@ async function shrinkAndKeep(
 ): Promise<StoredRun> {
   const budget = budgetOf(flags, [plan]);
   const status = new Status();
-  const signal = deferSignals();
+  const { signal } = deferSignals();
   const shrunk = await shrinkAndStore(
     plan,
     project(),
@@ -146,7 +143,7 @@ async function rerun(
     plan,
     directory,
     project(),
-    { store: flags.store, budget },
+    { store: flags.store, budget, cutoff: deferSignals() },
     (tried, spent) =>
       status.update(
         () => `shrinking the failing run  ${spent.toFixed(0)} of ${budget} seconds  trying ${extent(tried)}`,

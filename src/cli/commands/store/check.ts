@@ -71,8 +71,8 @@ async function check(path: string, asked: Flags): Promise<void> {
   printJson({ validity, about: [...given.about, ...hints], verdicts, scope });
   if (flags.json !== true) printVerdicts(verdicts);
   if (flags.json !== true && validity !== "invalid") stdout.write(omissionsText(scope, "--json"));
-  const { vacuous = false, outOfMemory } = given.run?.result ?? {};
-  settle(exitCode({ validity, vacuous: vacuous || outOfMemory !== undefined }));
+  const { vacuous = false, outOfMemory, cutShort } = given.run?.result ?? {};
+  settle(exitCode({ validity, vacuous: vacuous || (outOfMemory ?? cutShort) !== undefined }));
   const headline =
     flags.json !== true && validity === "invalid" ? headlineOf(input, given, verdicts) : undefined;
   if (headline !== undefined) printHeadline(headline);

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
 import { type ServeFlags, startServer } from "../../../serve/server.ts";
-import { onInterrupt } from "../../interrupt.ts";
+import { deferSignals, interruption } from "../../interrupt.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { openInBrowser, openOption } from "../../output/page.ts";
 import { hideProgress } from "../../output/status.ts";
@@ -34,9 +34,10 @@ export function serveCommand(): Command {
         stderr.write(
           "Anyone who can reach this address can read all runs and replay them: there is no password.\n",
         );
-      onInterrupt(() => {
+      deferSignals().onCut(() => {
         replays.stopAll();
-        return "ended";
+        stderr.write("ended\n");
+        process.exit(interruption().reason);
       });
       if (flags.open) void openInBrowser(url);
       await once(server, "close");

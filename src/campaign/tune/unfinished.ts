@@ -1,0 +1,24 @@
+/** What a study says of the seeds that a budget or an interruption has kept some configurations from running. */
+import { UsageError } from "../../../core/usage-error.ts";
+import type { Reading } from "./reading.ts";
+
+/** Too few runs have ended for a comparison. A violation in one of them is reported all the same. */
+export class UnfinishedStudy extends UsageError {
+  /** A sentence for each configuration that broke a guarantee. */
+  readonly violations: readonly string[];
+
+  constructor(done: number, planned: number, violations: readonly string[]) {
+    const shortage = `--budget: ran out after ${done} of ${planned} runs, and a result needs two seeds; raise it, or make the study smaller`;
+    super([...violations, shortage].join("\n"));
+    this.violations = violations;
+  }
+}
+
+export function violationSentence(setting: string, { seed, headline, summary, stored }: Reading): string {
+  return `${setting} broke a guarantee with seed ${seed}: ${headline ?? summary}${stored ? `; report: ${stored.report}` : ""}`;
+}
+
+/** A run whose verdict counts, but whose figures cannot be compared with those of other configurations. */
+export function withoutFigures({ load: _, curves: __, fingerprint: ___, ...reading }: Reading): Reading {
+  return { ...reading, samples: {} };
+}
