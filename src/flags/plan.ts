@@ -10,7 +10,7 @@ import type { Gate } from "../run/gate/gate.ts";
 import { idleSettings, layerIn, layerOfSet } from "../run/idle-settings.ts";
 import { frameOf, withDefaults } from "../run/resolve.ts";
 import { number } from "../settings/numbers.ts";
-import { faultList, groupOf, nodesOf, planOf, seconds, threads } from "../settings/spellings.ts";
+import { faultList, groupOf, planOf, seconds, threads } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
 import { locateReport, type RunRecord, readPage, recordIn } from "../store/report-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
@@ -79,6 +79,9 @@ export function planInput(
   put("system", flags.system);
   put("place", placeOf(flags));
   put("nodes", number("--nodes", flags.nodes));
+  // It stays a text, since "2n" depends on the number of nodes, which any layer may set.
+  if (flags.concurrency !== undefined) threads("--concurrency", flags.concurrency, 1);
+  put("concurrency", flags.concurrency);
   put("rate", number("--rate", flags.rate));
   put("duration", seconds("--duration", flags.duration));
   put("timeout", seconds("--timeout", flags.timeout));
@@ -109,8 +112,6 @@ export function planInput(
     input.faults = [...new Set([...(input.faults ?? []), "upgrade"])];
   if (flags.rollback === true && Object(input.upgrade).to === undefined)
     throw new UsageError("--rollback: there is no upgrade to roll back; add --upgrade-to VERSION");
-  if (flags.concurrency !== undefined)
-    input.concurrency = threads("--concurrency", flags.concurrency, nodesOf(input, complete));
   parsePlan({ system: system?.name, ...input }, flags.plan ?? "plan");
   const own = [...Object.entries(given), ...assignments];
   const plan: PlanInput = isData ? gate.allowing(own).admit(input, flags.plan ?? "plan") : input;

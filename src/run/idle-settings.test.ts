@@ -15,6 +15,8 @@ it.each<[PlanInput, RegExp]>([
   [{ etcd: { electionMs: 500 } }, /^f: etcd.electionMs .* the system is raftkv/],
   [{ docker: { baseImage: "node" } }, /the backend is simulated/],
   [{ place: "processes", simulatedClock: { readMs: 1 } }, /the backend is processes/],
+  [{ availability: { minority: 5 } }, /neither a minority test nor a script/],
+  [{ script: [], availability: { awaits: "outage" } }, /has a script/],
   [{ retry: { backoff: 2 } }, /retry.after is not set/],
 ])("warns of %j", (plan, warning) => {
   expect(idle(plan)).toEqual([expect.stringMatching(warning)]);

@@ -5,12 +5,15 @@ import { type Settings, settingAt } from "../../core/plan/layers.ts";
 import { providedBy } from "../../core/plan/services.ts";
 import { PlanFields, type PlanInput } from "../../core/plan.ts";
 import { playedFaults } from "../../core/script/play.ts";
+import { isByRoles } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isCut } from "../../nemesis/targets.ts";
-import { faultsFor, isDeterministic, type Registry } from "../registry.ts";
+import { faultsFor, isDeterministic, type Registry, workloadOf } from "../registry.ts";
 import { byPath } from "../settings/spellings.ts";
+import { checkersOfPlan } from "./assemble.ts";
 import { usesTarget, whyOverridden } from "./idle-fields.ts";
 import { type Frame, frameOf } from "./resolve.ts";
+import { storeOf } from "./stores.ts";
 
 /** Settings that a user has written in one place. */
 export interface Layer {
@@ -122,6 +125,15 @@ const unlessPrograms: Rule = (subject) =>
     servicesOf(subject.system, subject.plan).every((service) => kindOf(service) === "native") &&
     `the nodes of ${subject.plan.system} are written for the simulator, and are no programs`);
 
+const unlessMinority: Rule = (subject) =>
+  subject.plan.scriptSteps === undefined &&
+  !mayTestMinority(subject) &&
+  "the run has neither a minority test nor a script";
+
+function mayTestMinority({ plan, system, registry, isSearched }: Subject): boolean {
+  return isSearched || (system.services ?? storeOf(system, workloadOf(plan, registry), plan)) !== undefined;
+}
+
 /** The faults that start at random times; undefined if they are yet to be drawn. */
 function randomFaults({
   faults,
@@ -145,7 +157,34 @@ const RULES: ReadonlyMap<string, Rule> = new Map(
       unlessFaults(subject) ||
       (onlySchedule(subject)?.every(({ duration }) => duration !== undefined) &&
         "faultSchedule says how long each fault lasts"),
-    maxFaultDuration: unlessFaults,
+    maxFaultDuration(subject) {
+      const { faultDuration = Infinity, maxFaultDuration = Infinity } = subject.plan;
+      const schedule = onlySchedule(subject);
+      const isExceeded = schedule?.some(({ duration = faultDuration }) => duration > maxFaultDuration);
+      // The limit also turns the minority test off.
+      if (!isExceeded && mayTestMinority(subject)) return undefined;
+      return unlessFaults(subject) || (schedule && "faultSchedule says how long each fault lasts");
+    },
+    essentialNodes: (subject) =>
+      !subject.plan.faultSchedule?.some(({ target }) => target?.includes("follower")) &&
+      unlessMinority(subject),
+    scriptSteps: ({ input }) =>
+      isByRoles(input.script) && "the field script has steps too, which replace these",
+    "availability.awaits": ({ plan }) =>
+      plan.script !== undefined && "the plan has a script, which says when the run ends",
+    "availability.minority": (subject) =>
+      subject.plan.availability.minority !== false && unlessMinority(subject),
+    failOn: ({ plan, registry, isSearched }) =>
+      !isSearched &&
+      plan.failOn?.length !== 0 &&
+      checkersOfPlan(plan, registry).others.every(({ name }) => name !== "errors") &&
+      `the errors of workload ${plan.workload} are not checked`,
+    "network.duplicate": ({ plan, isSearched }) =>
+      !(isSearched || plan.swarm) &&
+      plan.network.duplicate > 0 &&
+      plan.system === "raftkv" &&
+      plan.raftkv.peerTransport === "stream" &&
+      "only datagrams are duplicated, and raftkv.peerTransport is stream",
     target: (subject) =>
       unlessFaults(subject) ||
       (onlySchedule(subject)?.every(({ target, value }) => (target ?? value) !== undefined) &&
@@ -158,7 +197,7 @@ const RULES: ReadonlyMap<string, Rule> = new Map(
     ssh: ({ plan }) => plan.place !== "ssh" && `the backend is ${plan.place}`,
     simulatedClock: unlessSimulated,
     beginsAtSnapshot: unlessSimulated,
-    linuxPrograms: unlessSimulated,
+    linuxPrograms: unlessPrograms,
     modules: unlessPrograms,
     addons: unlessPrograms,
     "network.split": unlessPrograms,

@@ -28,3 +28,10 @@ it.each([
   expect(() => parseSettings(text, "f")).toThrow(UsageError);
   expect(() => parseSettings(text, "f")).toThrow(message);
 });
+
+it.each([
+  ["nodes:\u00a03\nrate: 5", /no-break/],
+  ["nodes\uff1a3\nrate: 5", /full-width colon/],
+])("names the character that makes %j unreadable", (text, cause) => {
+  expect(() => parseSettings(text, "f")).toThrow(cause);
+});

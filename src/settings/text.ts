@@ -72,7 +72,14 @@ function parseYaml(text: string, adjust?: (document: Document) => void): unknown
   if (at === undefined) return document.toJS({ maxAliasCount: LIMITS.cells });
   const { line, col } = lineCounter.linePos(at);
   const said = error?.code === "MULTIPLE_DOCS" ? "a second document begins" : message;
-  throw new Error(`${said} at line ${line}, column ${col}`);
+  throw new Error(`${said} at line ${line}, column ${col}${lookalikeIn(text.split("\n")[line - 1] ?? "")}`);
+}
+
+/** Web pages and keyboards for Chinese produce characters that look like YAML's own. */
+function lookalikeIn(line: string): string {
+  if (/[\u00a0\u3000]/.test(line))
+    return "; that line has a no-break or full-width space, so type its spaces again";
+  return line.includes("\uff1a") ? '; that line has a full-width colon, so write ": " instead' : "";
 }
 
 function repeatedKey(document: Document): { readonly message: string; readonly at: number } | undefined {
