@@ -17,6 +17,7 @@ import {
 } from "./result/schemas.ts";
 import { AssertionSummary } from "./runtime/assertions.ts";
 import { CUT_CAUSES } from "./runtime/cutoff.ts";
+import { OutageSummary } from "./result/outage.ts";
 
 const FaultSummaryFields = z.object({
   fault: z.string(),
@@ -196,6 +197,8 @@ export const RunResultFields = z.object({
   nodeEnds: z.array(NodeEnd).readonly(),
   /** What nodes only repeated while the store did not serve or catch up, the most telling first; missing if none did. */
   livelocks: z.array(Livelock).readonly().exactOptional(),
+  /** The longest time for which no node served some kind of operation; null if there was none. Missing in runs of earlier releases. */
+  longestOutage: OutageSummary.nullable().exactOptional(),
   /** Coverage points and protocol events, with how often they were reached. */
   reached: z.record(z.string(), z.number()).readonly(),
   /** What the nodes asserted; missing if they asserted nothing. */

@@ -5,9 +5,10 @@
  * when it begins, and completes them with what it saw: `recovered`, nanoseconds until every healed member served,
  * or null if one had not by `bound`; `unserving` then names those that had not. What clients invoke after `heal-all`
  * has completed is the final phase. Its last call, `probe`, names the operations that some node still does not serve.
+ * The same bound holds during the load, whenever the system is left alone (standstills.ts).
  */
 
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Verdict } from "../../core/checker.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields, strings } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
@@ -16,9 +17,12 @@ import type { Json, Nanos, NodeId, Op } from "../../core/history/op.ts";
 import { PROBE, probedIn } from "../../core/history/probed.ts";
 import { classify, mayBeRole, namesDefect, TIMED_OUT } from "../../core/result/error-kinds.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { periodAt } from "../../core/timeline/periods.ts";
+import { timelineOf } from "../../core/timeline/timeline.ts";
 import { Findings, who } from "../findings.ts";
 import { FINAL, FINAL_TIMEOUT } from "../properties/settling.ts";
 import { type Excused, excusing } from "./excused.ts";
+import { type Allowances, checkStandstills } from "./standstills.ts";
 
 const HEALS: readonly string[] = ["heal-core", "heal-all"];
 
@@ -38,109 +42,124 @@ type Healed = {
  * nanoseconds (a last election may be due), but later ones must succeed, and none may take longer than `bound`.
  * `unknown` if nothing was healed, or if no operation of the final phase succeeded though none had to.
  */
-export const liveness: Checker = {
-  name: "liveness",
-  check(history) {
-    const findings = new Findings();
-    const evidence: { [heal: string]: Json } = {};
-    let checked = 0;
-    let begun = 0;
-    let last: { readonly event: Op; readonly healed: Healed } | undefined;
-    for (const event of history.nemesis) {
-      if (!HEALS.includes(event.f)) continue;
-      if (event.type === "invoke") begun = event.index;
-      if (event.type !== "ok") continue;
-      const healed = healedOf(event.value);
-      if (healed === undefined) continue;
-      checked++;
-      evidence[event.f] = { recovered: healed.recovered };
-      if (event.f === "heal-all") last = { event, healed };
-      if (healed.recovered !== null) continue;
-      const what =
-        event.f === "heal-core"
-          ? "a quorum of the nodes was up and connected"
-          : "every fault had been healed";
-      findings.add(
-        "no recovery",
-        "liveness",
-        [begun, event.index],
-        () => {
-          const { bound, unserving } = healed;
-          const lack =
-            unserving.length > 0 ? `${unserving.join(", ")} did not serve` : "not all nodes served";
-          return `by ${seconds(event.time - bound)} ${what}, but ${seconds(bound)} later ${lack}.`;
-        },
-        { limitNs: healed.bound, ...(healed.unserving.length > 0 && { nodes: healed.unserving }) },
-      );
-    }
-    if (last === undefined) {
-      const doubt = "The run was never healed as a whole.";
-      const verdict = findings.verdict("liveness", checked, "heals", { doubt });
-      const attempt = history.nemesis.findLast(({ f }) => f === "heal-all");
-      return verdict.validity === "unknown" && attempt?.type === "info"
-        ? { ...verdict, reason: `the faults could not be healed: ${attempt.error}` }
-        : verdict;
-    }
+export const liveness: Checker = livenessWith({});
 
-    const { event, healed } = last;
-    const unprobed = checkProbes(history, event, findings);
-    const finals = history.client.filter(({ f }) => f === FINAL);
-    const lastRead = new Map(
-      finals.flatMap(({ type, askedNode, invokeIndex }) => (type === "ok" ? [[askedNode, invokeIndex]] : [])),
+/** The same checker for a run whose plan may explain a lack of service. */
+export function livenessWith(allowances: Allowances): Checker {
+  return { name: "liveness", check: (history) => checkLiveness(history, allowances) };
+}
+
+function checkLiveness(history: History, allowances: Allowances): Verdict {
+  const findings = new Findings();
+  const evidence: { [heal: string]: Json } = {};
+  let checked = 0;
+  let begun = 0;
+  let usualBound = Infinity;
+  let last: { readonly event: Op; readonly healed: Healed } | undefined;
+  for (const event of history.nemesis) {
+    if (!HEALS.includes(event.f)) continue;
+    if (event.type === "invoke") begun = event.index;
+    if (event.type !== "ok") continue;
+    const healed = healedOf(event.value);
+    if (healed === undefined) continue;
+    checked++;
+    usualBound = Math.min(usualBound, healed.bound);
+    evidence[event.f] = { recovered: healed.recovered };
+    if (event.f === "heal-all") last = { event, healed };
+    if (healed.recovered !== null) continue;
+    const what =
+      event.f === "heal-core" ? "a quorum of the nodes was up and connected" : "every fault had been healed";
+    const lastError = lastErrorOf(history, healed.unserving, event.time);
+    findings.add(
+      "no recovery",
+      "liveness",
+      [begun, event.index],
+      () => {
+        const { bound, unserving } = healed;
+        const lack = unserving.length > 0 ? `${unserving.join(", ")} did not serve` : "not all nodes served";
+        return `by ${seconds(event.time - bound)} ${what}, but ${seconds(bound)} later ${lack}${lastError === undefined ? "" : `; clients last got: ${lastError}`}.`;
+      },
+      { limitNs: healed.bound, ...(healed.unserving.length > 0 && { nodes: healed.unserving }), lastError },
     );
-    // A later round, or a script, may inject faults again.
-    const relapse = history.nemesis.find(
-      ({ f, index }) => index > event.index && (faultCall(f).verb === "start" || f === AWAIT_MAJORITY),
-    );
-    // What never succeeded anywhere is in the scope already.
-    const excused: Excused[] = (probedIn(history)?.refused ?? []).filter(({ f }) =>
-      history.byFunction(f).some(({ type }) => type === "ok"),
-    );
-    const removed = strings(fields(event.value).removed);
-    let successes = 0;
-    let operations = 0;
-    for (const operation of history.client) {
-      if (operation.invokeIndex < event.index || operation.completeIndex > (relapse?.index ?? Infinity))
+  }
+  const inLoad = checkStandstills(history, usualBound, allowances, findings);
+  if (last === undefined) {
+    const doubt = "The run was never healed as a whole.";
+    const verdict = findings.verdict("liveness", checked, "heals", { doubt });
+    const attempt = history.nemesis.findLast(({ f }) => f === "heal-all");
+    return verdict.validity === "unknown" && attempt?.type === "info"
+      ? { ...verdict, reason: `the faults could not be healed: ${attempt.error}` }
+      : verdict;
+  }
+
+  const { event, healed } = last;
+  const unprobed = checkProbes(history, event, findings);
+  const finals = history.client.filter(({ f }) => f === FINAL);
+  const lastRead = new Map(
+    finals.flatMap(({ type, askedNode, invokeIndex }) => (type === "ok" ? [[askedNode, invokeIndex]] : [])),
+  );
+  // A later round, or a script, may inject faults again.
+  const relapse = history.nemesis.find(
+    ({ f, index }) => index > event.index && (faultCall(f).verb === "start" || f === AWAIT_MAJORITY),
+  );
+  // What never succeeded anywhere is in the scope already.
+  const excused: Excused[] = (probedIn(history)?.refused ?? []).filter(({ f }) =>
+    history.byFunction(f).some(({ type }) => type === "ok"),
+  );
+  const removed = strings(fields(event.value).removed);
+  let unread: string | undefined;
+  let successes = 0;
+  let operations = 0;
+  for (const operation of history.client) {
+    if (operation.invokeIndex < event.index || operation.completeIndex > (relapse?.index ?? Infinity))
+      continue;
+    if (removed.includes(operation.node ?? "")) continue;
+    // A run that was cut short has not waited for its open operations.
+    const isPending =
+      operation.completeIndex === Infinity && history.end - operation.invokeTime <= healed.bound;
+    if (history.columns.unfinished && isPending) continue;
+    operations++;
+    const { f, type, invokeTime, completeTime, invokeIndex, completeIndex, error } = operation;
+    const late = completeTime - invokeTime > healed.bound;
+    if (type === "ok") successes++;
+    if (!late && (type === "ok" || invokeTime - event.time < healed.bound)) continue;
+    // The state is polled for long, in reads of many requests. Only a node that stays unreadable has failed.
+    if (f === FINAL) {
+      const mayBeLong = error === TIMED_OUT && completeTime - invokeTime > FINAL_TIMEOUT / 2;
+      const isExcused = lastRead.size === 0 ? mayBeLong : mayBeRole(classify(operation, true));
+      if ((lastRead.get(operation.askedNode) ?? -1) >= invokeIndex) continue;
+      if (history.columns.unfinished && (lastRead.get(operation.askedNode) ?? -1) > event.index) {
+        unread ??= `the run ended before the state was read again after an error: ${error}`;
         continue;
-      if (removed.includes(operation.node ?? "")) continue;
-      operations++;
-      const { f, type, invokeTime, completeTime, invokeIndex, completeIndex, error } = operation;
-      const late = completeTime - invokeTime > healed.bound;
-      if (type === "ok") successes++;
-      if (!late && (type === "ok" || invokeTime - event.time < healed.bound)) continue;
-      // The state is polled for long, in reads of many requests. Only a node that stays unreadable has failed.
-      if (f === FINAL) {
-        const mayBeLong = error === TIMED_OUT && completeTime - invokeTime > FINAL_TIMEOUT / 2;
-        const isExcused = lastRead.size === 0 ? mayBeLong : mayBeRole(classify(operation, true));
-        if ((lastRead.get(operation.askedNode) ?? -1) >= invokeIndex) continue;
-        if (isExcused) {
-          excused.push(operation);
-          continue;
-        }
       }
-      findings.add(
-        "no progress",
-        "liveness",
-        [event.index, invokeIndex, completeIndex],
-        () => {
-          const outcome =
-            type === "ok" ? `took ${seconds(completeTime - invokeTime)}` : `ended as ${type} (${error})`;
-          const since = seconds(invokeTime - event.time);
-          return `${f} by ${who(operation)}, invoked ${since} after all faults were healed at ${seconds(event.time)}, ${outcome}.`;
-        },
-        { f, limitNs: healed.bound },
-      );
+      if (isExcused) {
+        excused.push(operation);
+        continue;
+      }
     }
-    const idle = operations > 0 && successes === 0;
-    operations += probedIn(history)?.pairs ?? 0;
-    const verdict = findings.verdict("liveness", checked + operations, "heals and final operations", {
-      doubt: idle ? "No operation of the final phase succeeded." : unprobed,
-      evidence,
-    });
-    if (verdict.validity === "valid" && operations === 0) return { ...verdict, reason: ONLY_PROBED };
-    return excusing(verdict, "they lasted to the end, but look like deliberate refusals", excused);
-  },
-};
+    findings.add(
+      "no progress",
+      "liveness",
+      [event.index, invokeIndex, completeIndex],
+      () => {
+        const outcome =
+          type === "ok" ? `took ${seconds(completeTime - invokeTime)}` : `ended as ${type} (${error})`;
+        const since = seconds(invokeTime - event.time);
+        return `${f} by ${who(operation)}, invoked ${since} after all faults were healed at ${seconds(event.time)}, ${outcome}.`;
+      },
+      { f, limitNs: healed.bound },
+    );
+  }
+  const idle = operations > 0 && successes === 0;
+  operations += probedIn(history)?.pairs ?? 0;
+  const found = findings.verdict("liveness", checked + operations, "heals and final operations", {
+    doubt: idle ? "No operation of the final phase succeeded." : (unprobed ?? unread ?? inLoad.doubt),
+    evidence,
+  });
+  const verdict = inLoad.excused.reduce((sum, each) => excusing(sum, each.why, [each]), found);
+  if (verdict.validity === "valid" && operations === 0) return { ...verdict, reason: ONLY_PROBED };
+  return excusing(verdict, "they lasted to the end, but look like deliberate refusals", excused);
+}
 
 /** Adds the operations that have certainly not recovered, and returns a doubt about any other. */
 function checkProbes(history: History, healed: Op, findings: Findings): string | undefined {
@@ -173,6 +192,14 @@ function checkProbes(history: History, healed: Op, findings: Findings): string |
     });
   }
   return doubt;
+}
+
+/** The error of the last request to one of these nodes, if that request failed while no fault was in force. */
+function lastErrorOf(history: History, nodes: readonly NodeId[], before: Nanos): string | undefined {
+  const last = history.client.findLast(
+    ({ askedNode = "", invokeTime }) => nodes.includes(askedNode) && invokeTime < before,
+  );
+  return last && periodAt(timelineOf(history).calm, last.invokeTime) && last.error?.split("\n", 1)[0];
 }
 
 function healedOf(value: Json): Healed | undefined {

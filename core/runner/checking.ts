@@ -29,7 +29,8 @@ import {
   withEffective,
 } from "./run-scope.ts";
 import type { RunStage } from "./stage.ts";
-import { withoutStarved } from "./starvation.ts";
+import { withoutExited, withoutStarved } from "./starvation.ts";
+import { longestOutageIn } from "../timeline/summary.ts";
 
 const ONLY_READS: Verdict = {
   checker: "writes",
@@ -55,7 +56,13 @@ export function checkedRun(
   const history = cameToItsEnd(plan, run.starts) ? known : known.unfinished();
   const checkers = [...workload.checkers, ...test.checkers].map((each) => (run.cut ? afterCut(each) : each));
   const checked = checkAll(checkers, history, new Budget(plan.budget));
-  const found = [...withoutStarved(checked, history, observed.trace), ...observed.verdicts];
+  const found = [
+    ...withoutExited(withoutStarved(checked, history, observed.trace), {
+      trace: observed.trace,
+      result: observed,
+    }),
+    ...observed.verdicts,
+  ];
   const { assertions = new AssertionLog() } = observed;
   found.push(...assertionVerdicts(assertions), ...stray, ...(store?.verdicts() ?? []));
   if (workload.lacksWrites && faultStarts(history).length > 0) found.push(ONLY_READS);
@@ -104,6 +111,7 @@ export function checkedRun(
     ...(missedSteps.length > 0 && { missedSteps }),
     nodeEnds,
     ...(livelocks.length > 0 && { livelocks: withoutSecrets(livelocks, booted) }),
+    longestOutage: longestOutageIn(history),
     reached: { ...observed.reached, ...assertionPoints(assertions) },
     ...(summaries.length > 0 && { assertions: summaries }),
     counts: {

@@ -4,7 +4,7 @@ import type { Cluster } from "../cluster.ts";
 import type { History } from "../history/history.ts";
 import { AWAIT_MAJORITY, END_MINORITY, type Minority } from "../history/minority.ts";
 import { type Call, IDLE, type Json, type Nanos, type Op } from "../history/op.ts";
-import { PROBE } from "../history/probed.ts";
+import { PROBE, type Probed } from "../history/probed.ts";
 import { UNMET } from "../history/unmet.ts";
 import type { Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
@@ -27,6 +27,7 @@ import type { Caller } from "./serving.ts";
 import { InferredLeaders } from "./store/leaders.ts";
 import { Store } from "./store/store.ts";
 import type { RunTasks } from "./tasks.ts";
+import { retryLateRefusals } from "./late-refusals.ts";
 
 /** How long setup, recovery and final reads may take together, beyond the limits of the stages. */
 const GRACE: Nanos = 900 * SECOND;
@@ -270,6 +271,7 @@ export class OngoingRun {
       timeout: plan.timeout * SECOND,
       store: this.store?.leaders,
     };
-    return ending?.play(scene, () => probeAll(probing)) ?? probeAll(probing);
+    const probe = (): Promise<Probed> => (workload.probes ? probeAll(probing) : retryLateRefusals(scene));
+    return ending?.play(scene, probe) ?? probe();
   }
 }

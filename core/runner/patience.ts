@@ -2,7 +2,7 @@
 
 import type { Clocks } from "../cluster/waits.ts";
 import { effectOf, type Fault } from "../fault.ts";
-import { faultSpans } from "../history/fault-spans.ts";
+import { type FaultSpan, faultSpans } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, Signature } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
@@ -24,12 +24,14 @@ export function endOfBackoff(history: History, faults: readonly Fault[], lasting
   const spans = faultSpans(history);
   const open = spans.findLast(({ fault }) => fault === lasting);
   const ends = spans
-    .filter(
-      (span) =>
-        span !== open && effectOf(span.fault, faults) !== "degraded" && span.until - span.from > SHORT_OUTAGE,
-    )
-    .map(({ from, until }) => until + Math.min(until - from, LONGEST_BACKOFF));
+    .filter((span) => span !== open && effectOf(span.fault, faults) !== "degraded" && backoffAfter(span) > 0)
+    .map((span) => span.until + backoffAfter(span));
   return Math.max(0, ...ends);
+}
+
+/** How long callers may go on backing off after a fault, beyond the usual bounds. */
+export function backoffAfter({ from, until }: FaultSpan): Nanos {
+  return until - from > SHORT_OUTAGE ? Math.min(until - from, LONGEST_BACKOFF) : 0;
 }
 
 /** How long a queue may take to redeliver; 0 unless its programs have a timer or a lease that is longer than `usual`. */

@@ -12,6 +12,7 @@ import { namesAssertion } from "../result/assertions/thrown.ts";
 import { classify, faultStarts, isMalfunction, isResponse, mayBeRole } from "../result/error-kinds.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
+import { lacksSpace, symptomOf } from "../timeline/symptoms.ts";
 import type { Probe } from "../workload.ts";
 
 export interface Probing {
@@ -139,7 +140,14 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
   if (succeeded > 0) return undefined;
   const servesElsewhere = serving > 0 && serving >= together();
   if (servesElsewhere) return mayBeRole(error) ? undefined : unserved(false);
-  if (error.kind !== "refusal") return unserved(hasWorked && faultStarts(history).length > 0);
+  // No store is full on purpose, and a client that knows a write has failed may still say that the store is unavailable.
+  if (serving === 0 && hasWorked && lacksSpace(failure.error) && faultStarts(history).length === 0)
+    return unserved(true);
+  if (
+    error.kind !== "refusal" ||
+    (serving === 0 && symptomOf("fail", failure.error) === "unavailable" && error.status === undefined)
+  )
+    return unserved(hasWorked && faultStarts(history).length > 0);
   // The state may rightly have changed for good, as when an item is sold out, but seldom just at a fault.
   const refusing = all.filter((other) => other.probe === probe && other.succeeded === 0);
   return refusing.every((other) => refusesSinceFault(other, history)) ? unserved(false) : undefined;

@@ -1,8 +1,9 @@
-/** What came too late proves nothing about the system if the machine, or the way it moves clocks, has held that up. */
+/** What came too late proves nothing about the system if the machine or the tester has held that up. */
 import { type Anomaly, familyOf, type Verdict } from "../checker.ts";
 import type { ClusterEvent } from "../cluster.ts";
 import type { History } from "../history/history.ts";
-import type { Nanos } from "../history/op.ts";
+import type { Nanos, NodeId } from "../history/op.ts";
+import { outagesOf, type Traced } from "../timeline/node-outages.ts";
 
 /** An event of the trace: of the `span` before it, the tester or a node has `lost` so much waiting for a processor. */
 export const STARVED = "starved";
@@ -30,22 +31,48 @@ export function withoutStarved(
     ? `after a thread of ${mistimed.node} had waited by its moved clock, which the kernel does not follow; confirm it with --place simulated`
     : "while this machine was short of CPU; run it on a less busy machine";
   if (samples.length === 0 && !mistimed) return verdicts;
-  const isStarved = ({ guarantee, witness, time }: Anomaly): boolean => {
+  const isStarved = ({ guarantee, witness, time, facts }: Anomaly): boolean => {
     if (!TIMELY.has(guarantee) && !TIMELY.has(familyOf(guarantee))) return false;
     if (mistimed) return true;
     const times = [...witness.map((index) => history.events[index]?.time), time].filter(
       (t) => t !== undefined,
     );
+    if (typeof facts?.fromNs === "number") times.push(facts.fromNs, facts.fromNs + Number(facts.elapsedNs));
     const [from, until] = [Math.min(...times), Math.max(...times)];
     const wait = until > from ? { from, until } : { from: 0, until: history.end };
     return lostIn(samples, wait.from, wait.until) > TOLERATED * (wait.until - wait.from);
   };
+  return without(verdicts, isStarved, ({ name }) => `${name} ${excuse}`);
+}
+
+/**
+ * A node may exit on purpose, as after a disk error, and only the final recovery starts it again. So a lack of service
+ * during the load proves nothing while such a node is down.
+ */
+export function withoutExited(verdicts: readonly Verdict[], run: Traced): readonly Verdict[] {
+  const exitedIn = ({ guarantee, facts }: Anomaly): NodeId | undefined => {
+    if (guarantee !== "liveness" || typeof facts?.fromNs !== "number") return undefined;
+    const middle = facts.fromNs + Number(facts.elapsedNs) / 2;
+    return outagesOf(run).find(({ from, until }) => from <= middle && middle <= until)?.node;
+  };
+  return without(
+    verdicts,
+    (anomaly) => exitedIn(anomaly) !== undefined,
+    (anomaly) =>
+      `${exitedIn(anomaly)} had exited, and nothing restarted it during the load; ${anomaly.explanation}`,
+  );
+}
+
+function without(
+  verdicts: readonly Verdict[],
+  isExcused: (anomaly: Anomaly) => boolean,
+  reasonFor: (anomaly: Anomaly) => string,
+): readonly Verdict[] {
   return verdicts.map((verdict) => {
-    const anomalies = verdict.anomalies.filter((anomaly) => !isStarved(anomaly));
+    const anomalies = verdict.anomalies.filter((anomaly) => !isExcused(anomaly));
     if (verdict.validity !== "invalid" || anomalies.length === verdict.anomalies.length) return verdict;
     if (anomalies.length > 0) return { ...verdict, anomalies };
-    const reason = `${verdict.anomalies[0]?.name} ${excuse}`;
-    return { ...verdict, validity: "unknown", reason, anomalies };
+    return { ...verdict, validity: "unknown", reason: reasonFor(verdict.anomalies[0] as Anomaly), anomalies };
   });
 }
 

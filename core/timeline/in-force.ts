@@ -103,6 +103,6 @@ function outsideOf(isolation: CoreIsolation | undefined, span: FaultSpan): Fault
 }
 
 /** Whether all that it does is take processes down. The evidence of such a fault has its `effects` on each. */
-function takesDown({ did }: FaultSpan): boolean {
+export function takesDown({ did }: FaultSpan): boolean {
   return "effects" in fields(did);
 }

@@ -422,7 +422,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "no recovery": [
     "Liveness violation",
     "{f} kept failing on {replica} for {limitNs} with no fault active: {error}",
-    "{nodes} did not serve within {limitNs} of healing",
+    "{nodes} did not serve within {limitNs} of healing[: {lastError}]",
     "not all healed nodes served within {limitNs}",
   ],
   "unexpected result": [

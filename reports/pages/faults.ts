@@ -1,10 +1,10 @@
 /** The panel "Faults": what was injected, the evidence that it took effect, and how long service was interrupted. */
 
-import { isPrecise, Outages } from "../../checkers/progress/outages.ts";
-import type { Wait } from "../../checkers/progress/service.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd } from "../../core/result.ts";
+import { type Duration, isPrecise } from "../../core/timeline/outages.ts";
+import { timelineOf } from "../../core/timeline/timeline.ts";
 import { describeSpan, faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
 import { at, lasting } from "../html/format.ts";
@@ -64,20 +64,30 @@ function evidence(spans: readonly FaultSpan[], summary: FaultSummary, healed: bo
 
 function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | undefined {
   if (spans.length === 0) return undefined;
-  const costs = new Outages(history);
-  const waited = ({ least, most }: Wait): string => {
-    if (isPrecise({ least, most })) return lasting(most);
-    if (Number.isFinite(most)) return `${lasting(least)} to ${lasting(most)}`;
-    return least > 0 ? `over ${lasting(least)}` : "no request";
-  };
+  const timeline = timelineOf(history);
+  const injected = spans.filter(({ refused }) => refused === undefined);
+  const costsOf = (span: FaultSpan): Html[] =>
+    (span.refused === undefined
+      ? [timeline.outageOf(span), timeline.recoveryOf(span, injected)]
+      : [undefined, undefined]
+    ).map((duration) => html`<td class="num">${duration && describeDuration(duration)}</td>`);
   const rows = spans
     .slice(0, MOST_ROWS)
     .map(
       (span) =>
-        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${waited(costs.of(span))}</td><td class="num">${span.isOpen ? "" : waited(costs.recovery(span))}</td></tr>`,
+        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td>${costsOf(span)}</tr>`,
     );
   const numbers = ["Effects", "Outage", "Recovery"].map((name) => ({ numbers: name }));
-  return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: the longest time, beginning during the fault, until a new request succeeded and no kind of operation was still unserved. Recovery: from the end of the fault until that was so on every node. Either is a range if no client was asking when it ended, or if the errors may have been answers.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;
+  return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: the longest time during the fault in which no node served some kind of operation. Recovery: the time from the end of the fault until every node served every kind, unless another fault was in force. Bounds follow in brackets where too few requests were sent to know the length well.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;
+}
+
+function describeDuration(duration: Duration): string {
+  const { length, least, most, isOpen } = duration;
+  if (length === 0) return isPrecise(duration) ? "none" : "none seen";
+  if (isOpen) return `at least ${lasting(length)}`;
+  return isPrecise(duration)
+    ? lasting(length)
+    : `${lasting(length)} (${least > 0 ? lasting(least) : 0} to ${lasting(most)})`;
 }
 
 function exitTable(ends: readonly NodeEnd[]): Html | undefined {

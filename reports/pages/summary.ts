@@ -11,6 +11,8 @@ import { scopeBox } from "../scope/section.ts";
 import { omissionsBeside } from "../scope/words.ts";
 import { type Origin, repeatBox, type Tone, verdictLine } from "./origin.ts";
 import { settingsLine } from "./settings.ts";
+import { longestOutageIn } from "../../core/timeline/summary.ts";
+import { describeOutage } from "../longest-outage.ts";
 
 const UNFINISHED: Omissions = {
   notCompared: [
@@ -48,6 +50,7 @@ export function summaryScreen(run: FinishedRun, origin: Origin, colourOf: (fault
           ? "only a partition to test recovery"
           : "none";
     facts.push(["Faults that took effect", injected.length > 0 ? injected : none], ["Load", loadOf(run)]);
+    if (history.succeeded > 0) facts.push(["Longest outage", describeOutage(longestOutageIn(history))]);
     if (origin.commit !== undefined) facts.push(["Commit", shortened(origin.commit, 120)]);
   }
   const body = html`${scopeBox(result === undefined ? UNFINISHED : result.validity === "invalid" ? {} : omissionsBeside(result))}

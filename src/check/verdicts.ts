@@ -8,7 +8,7 @@ import type { History } from "../../core/history/history.ts";
 import { checkAll, worst } from "../../core/result/compose.ts";
 import { withLostHost } from "../../core/runner/lost-host.ts";
 import { scopeOfOperations, scopeOfResult, scopeOfVerdicts } from "../../core/runner/run-scope.ts";
-import { withoutStarved } from "../../core/runner/starvation.ts";
+import { withoutExited, withoutStarved } from "../../core/runner/starvation.ts";
 import { mergeScopes, type Scope } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
@@ -73,6 +73,7 @@ async function checkWithin(
   };
   const { model, history } = given;
   let verdicts = withoutStarved(await check(given, budget), history, given.run?.trace ?? []);
+  if (given.run !== undefined) verdicts = withoutExited(verdicts, given.run);
   if (model !== undefined) {
     let verdict = verdicts[0] as Verdict;
     if (model.origin.nil === "ambiguous" && model.nilReads > 0 && verdict.validity !== "valid") {

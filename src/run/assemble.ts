@@ -4,7 +4,7 @@ import { newReplica, settledKeys } from "../../checkers/end-state/checkers.ts";
 import { availability } from "../../checkers/progress/availability.ts";
 import { conditions } from "../../checkers/progress/conditions.ts";
 import { errors } from "../../checkers/progress/errors.ts";
-import { liveness } from "../../checkers/progress/liveness.ts";
+import { liveness, livenessWith } from "../../checkers/progress/liveness.ts";
 import { minority } from "../../checkers/progress/minority.ts";
 import { stats, statsExcusing } from "../../checkers/progress/stats.ts";
 import { clientAssertions } from "../../checkers/properties/client-assertions.ts";
@@ -28,6 +28,7 @@ import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
+import { destructiveAmong } from "../../core/timeline/planned.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Workload, WorkloadFactory } from "../../core/workload.ts";
 import { withinService } from "../../nemesis/dependency/within.ts";
@@ -316,15 +317,20 @@ export function checkersFor(
   if (plan.services !== undefined || probes !== undefined) asked.push(minority(checkers));
   if ((plan.scriptSteps ?? plan.faultSchedule) !== undefined) asked.push(conditions);
   if (probes !== undefined) asked.push(newReplica, settledKeys);
+  const recovers = livenessWith({
+    within: () => Math.max(0, ...(probes?.() ?? []).map(({ within = 0 }) => within)),
+    backsOff: plan.services !== undefined,
+    destructive: destructiveAmong(registry.faults),
+  });
   if (script === undefined)
-    return [...(isGenerated ? [statsExcusing(isGenerated), liveness] : everyRun), ...asked, ...added];
+    return [isGenerated ? statsExcusing(isGenerated) : stats, recovers, ...asked, ...added];
   const expected = expectations(plan, functions?.());
   if (expected !== undefined) asked.push(expected);
   const healed =
     plan.exploredCase !== undefined ||
     concludes(script) ||
     script.some(({ thread, f }) => thread === undefined && f === "heal-all");
-  return [...(healed ? [liveness] : []), ...asked, ...added];
+  return [...(healed ? [recovers] : []), ...asked, ...added];
 }
 
 function allowingForRestores({ services, faults }: Plan, checkers: readonly Checker[]): readonly Checker[] {

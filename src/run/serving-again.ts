@@ -1,25 +1,30 @@
 /** When the load of a plan that measures outages may end. */
-import { Outages } from "../../checkers/progress/outages.ts";
-import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import type { Outage } from "../../core/timeline/outages.ts";
+import { timelineOf } from "../../core/timeline/timeline.ts";
+import { isAnyServed } from "../../core/timeline/tracks.ts";
 
 /** An outage that seems to have ended more recently may only lack its next failing request. */
 const MIN_SERVING_TIME: Nanos = SECOND;
+const MAX_SILENCE: Nanos = 10 * SECOND;
 
 /** Whether what the plan awaits is over, in the history so far. */
 export function isServingAgain({ availability }: Plan, history: History): boolean {
-  const outages = new Outages(history);
+  const timeline = timelineOf(history);
+  const { faults, outages, possibleOutages } = timeline;
   const settled = history.end - MIN_SERVING_TIME;
-  const faults = faultSpans(history).filter(({ refused }) => refused === undefined);
   const [last, healed] = [faults.at(-1), faults.findLast((each) => each.healed !== null)];
-  // An outage need not begin with a fault.
-  const asked = history.client.findLast(({ invokeTime }) => invokeTime <= settled)?.invokeTime;
+  const recovery = availability.awaits === "recovery" && healed ? timeline.recoveryOf(healed) : undefined;
+  // A kind that failed long ago, and was not sent again, is not waited for.
+  const isOver = ({ outer, until }: Outage): boolean => Math.min(outer.until, until + MAX_SILENCE) <= settled;
   return (
-    (asked === undefined || Number.isFinite(outages.from(asked).most)) &&
-    (last === undefined || last.from + outages.of(last).most <= settled) &&
-    (availability.awaits !== "recovery" || !healed || healed.until + outages.recovery(healed).most <= settled)
+    outages.every((outage) => isOver(outage) || (!outage.isOpen && outage.length < MIN_SERVING_TIME)) &&
+    possibleOutages.every((outage) => !outage.isOpen || outage.from > settled || isOver(outage)) &&
+    (last === undefined ||
+      (last.doneBy <= settled && isAnyServed(timeline.tracks, last.doneBy, history.end))) &&
+    (!healed || !recovery || healed.until + recovery.most <= settled)
   );
 }

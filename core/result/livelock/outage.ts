@@ -1,10 +1,12 @@
 /** The period in which a store failed to serve or to catch up, and what the history says about its circumstances. */
-import { familyOf, type Verdict } from "../../checker.ts";
+import { type Anomaly, familyOf, type Verdict } from "../../checker.ts";
 import { faultSpans, fields, strings } from "../../history/fault-spans.ts";
 import type { History } from "../../history/history.ts";
 import { AWAIT_MAJORITY } from "../../history/minority.ts";
 import type { Nanos, NodeId } from "../../history/op.ts";
 import { SECOND } from "../../runtime/runtime.ts";
+import { victimsOf } from "../../timeline/majority.ts";
+import type { Period } from "../../timeline/periods.ts";
 
 export interface Outage {
   readonly from: Nanos;
@@ -34,9 +36,7 @@ export function outagesIn(
   return verdicts.flatMap(({ validity, anomalies }) => {
     const anomaly = anomalies.find(({ guarantee }) => FAMILIES.includes(familyOf(guarantee)));
     if (validity !== "invalid" || anomaly === undefined) return [];
-    const times = anomaly.witness.flatMap((index) => history.events[index]?.time ?? []);
-    const until = times.length > 1 ? Math.max(...times) : (anomaly.time ?? end);
-    const from = times.length > 1 ? Math.min(...times) : Math.max(0, until - USUAL);
+    const { from, until } = periodOf(anomaly, history, end);
     if (until - from < SHORTEST) return [];
     const { client } = history;
     const served = client.flatMap(({ type, completeTime }) =>
@@ -53,6 +53,16 @@ export function outagesIn(
   });
 }
 
+/** The period that a checker took from the timeline of service, or else the period in which the runner waited. */
+function periodOf({ facts = {}, witness, time }: Anomaly, history: History, end: Nanos): Period {
+  const { fromNs, elapsedNs } = facts;
+  if (typeof fromNs === "number" && typeof elapsedNs === "number")
+    return { from: fromNs, until: fromNs + elapsedNs };
+  const times = witness.flatMap((index) => history.events[index]?.time ?? []);
+  if (times.length > 1) return { from: Math.min(...times), until: Math.max(...times) };
+  return { from: Math.max(0, (time ?? end) - USUAL), until: time ?? end };
+}
+
 function awayAt(time: Nanos, history: History, nodes: readonly NodeId[]): readonly NodeId[] {
   const last = history.nemesis.findLast((event) => event.time <= time);
   if (last?.f === "heal-all") return [];
@@ -61,10 +71,8 @@ function awayAt(time: Nanos, history: History, nodes: readonly NodeId[]): readon
     const done = history.nemesis.find(({ index, type }) => index >= last.index && type !== "invoke");
     return nodes.filter((node) => !strings(fields(done?.value ?? null).core).includes(node));
   }
-  const spans = faultSpans(history).filter(({ from, until }) => from <= time && time <= until);
-  const cutFrom = (node: NodeId): number =>
-    nodes.filter((peer) => spans.some(({ cut }) => cut.some(([a, b]) => a === node && b === peer))).length;
-  return nodes.filter(
-    (node) => spans.some((span) => span.nodes.includes(node)) || 2 * cutFrom(node) >= nodes.length,
+  return victimsOf(
+    faultSpans(history).filter(({ from, until }) => from <= time && time <= until),
+    nodes,
   );
 }

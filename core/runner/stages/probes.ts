@@ -3,6 +3,7 @@
  * last, since the history lacks its writes.
  */
 import { PROBE } from "../../history/probed.ts";
+import { lateRefusalsIn } from "../late-refusals.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import type { RunStage } from "../stage.ts";
 
@@ -13,7 +14,9 @@ export function probes({ test, recording }: OngoingRun): RunStage {
     async play() {
       // A store's script has had each operation served by then.
       const isProbed = workload.probes?.().length && !(store && plan.scriptSteps);
-      if (ending || isProbed) await recording.nemesisDoes({ f: PROBE, value: null });
+      const isRefusing = (): boolean =>
+        !workload.probes && lateRefusalsIn(recording.history(), test.faults).length > 0;
+      if (ending || isProbed || isRefusing()) await recording.nemesisDoes({ f: PROBE, value: null });
       return "continue";
     },
     omissions: () => ending?.omissions?.(),

@@ -15,9 +15,16 @@ import { eventStep, type Narrator, operationStep } from "./narrative.ts";
 const STORM = 2;
 const ERROR_LENGTH = 70;
 
-export const outage: Narrator = ({ scene, anomaly }, { invokeTime: from }) => {
-  const { elapsedNs, limitNs, unserved = "request" } = anomaly.facts ?? {};
-  if (typeof elapsedNs !== "number") return undefined;
+export const outage: Narrator = ({ scene, anomaly }, { invokeTime }) => {
+  const {
+    fromNs: from = invokeTime,
+    elapsedNs,
+    limitNs,
+    unavoidableNs,
+    unserved = "request",
+  } = anomaly.facts ?? {};
+  if (typeof elapsedNs !== "number" || typeof from !== "number") return undefined;
+  const part = typeof unavoidableNs === "number" ? ` (${lasting(unavoidableNs)} without a majority)` : "";
   const until = from + elapsedNs;
   const deaf = deafLeader(scene, from, until);
   const hasElection = scene.leaderships.some(
@@ -29,7 +36,7 @@ export const outage: Narrator = ({ scene, anomaly }, { invokeTime: from }) => {
       ? " until a leader was elected"
       : "";
   return {
-    clause: `no ${unserved} was served for ${lasting(elapsedNs)}${during}; the limit is ${lasting(Number(limitNs))}`,
+    clause: `no ${unserved} was served for ${lasting(elapsedNs)}${during}${part}; the limit is ${lasting(Number(limitNs))}`,
     steps: [
       ...(deaf ? [deaf] : []),
       eventStep(
@@ -65,6 +72,33 @@ function deafLeader({ leaderships, spans, nodes }: Scene, from: Nanos, until: Na
   return { text, time: span.from, rank: 0, marks: [elected(leader)] };
 }
 
+/** The system was left alone during the load, and did not come back. */
+export const standstill: Narrator = ({ scene, anomaly }, last) => {
+  const { fromNs: from, elapsedNs, replica, error } = anomaly.facts ?? {};
+  if (typeof from !== "number" || typeof elapsedNs !== "number") return undefined;
+  const { f, type, invokeTime } = last;
+  const until = from + elapsedNs;
+  const lack = replica === undefined ? `no ${f} was served` : `${replica} served no ${f}`;
+  const why = clipped(String(error), ERROR_LENGTH);
+  return {
+    clause: `${lack} for ${lasting(elapsedNs)} with no fault active: ${why}`,
+    steps: [
+      eventStep(
+        { node: typeof replica === "string" ? replica : CLIENTS },
+        { time: from, until, kind: "violation", label: `no ${f} served` },
+        `From ${at(from)} to ${at(until)}, ${lack}`,
+      ),
+      operationStep(
+        last,
+        { call: f, result: type === "fail" ? "failed" : "unknown" },
+        `At ${at(invokeTime)}, process ${last.process}'s ${f} is still not served`,
+      ),
+    ],
+    period: [from, until],
+    faults: scene.spans.filter((span) => tookEffect(span) && span.from <= from).slice(-1),
+  };
+};
+
 /** The node that is away need not be the leader, so this is no failed failover. */
 export const fragileMajority: Narrator = ({ run, scene }, failed) => {
   const turn = turnsIn(run.history).findLast(({ begin }) => begin.index < failed.invokeIndex);
@@ -91,9 +125,11 @@ export const fragileMajority: Narrator = ({ run, scene }, failed) => {
 };
 
 export const slowRecovery: Narrator = ({ run, scene, anomaly }, last) => {
-  const { elapsedNs, limitNs } = anomaly.facts ?? {};
+  const { fromNs, elapsedNs, limitNs } = anomaly.facts ?? {};
   if (typeof elapsedNs !== "number") return undefined;
-  const [healed, until] = [last.invokeTime - elapsedNs, last.invokeTime];
+  const healed = typeof fromNs === "number" ? fromNs : last.invokeTime - elapsedNs;
+  const until = healed + elapsedNs;
+  const hasHung = last.type === "ok";
   const [before, after] = [loadOf(run, 0, scene.spans[0]?.from ?? 0), loadOf(run, healed, until)];
   const isUp = scene.outages.every((each) => each.until <= healed || each.from > until);
   const isStorm =
@@ -104,7 +140,7 @@ export const slowRecovery: Narrator = ({ run, scene, anomaly }, last) => {
   const storm = `Retries raise the load from ${Math.round(before.rate)} to ${Math.round(after.rate)} messages a second: ${Math.round(after.each)} per operation.`;
   return {
     title: isStorm ? "Retry storm" : undefined,
-    clause: `requests still failed ${lasting(elapsedNs)} after the fault had ended; the limit is ${lasting(Number(limitNs))}`,
+    clause: `requests still ${hasHung ? "hung" : "failed"} ${lasting(elapsedNs)} after the fault had ended; the limit is ${lasting(Number(limitNs))}`,
     steps: [
       eventStep(
         { node: CLIENTS },
@@ -114,13 +150,13 @@ export const slowRecovery: Narrator = ({ run, scene, anomaly }, last) => {
           kind: "violation",
           label: isStorm ? `${Math.round(after.rate / before.rate)}× the load` : "not recovered",
         },
-        `${isUp ? "All nodes are up, but " : ""}${after.failed} of the next ${after.operations} operations fail or time out`,
+        `${isUp ? "All nodes are up, but " : ""}${hasHung ? "requests hang" : `${after.failed} of the next ${after.operations} operations fail or time out`}`,
       ),
       ...(isStorm ? [{ text: storm, time: healed, rank: 0 }] : []),
       operationStep(
         last,
-        { call: last.f, result: "not served" },
-        `After ${lasting(elapsedNs)}, process ${last.process}'s ${last.f} is still not served`,
+        { call: last.f, result: hasHung ? "served late" : "not served" },
+        `After ${lasting(elapsedNs)}, process ${last.process}'s ${last.f} is ${hasHung ? "served at last" : "still not served"}`,
       ),
     ],
     period: [healed, until],

@@ -1,6 +1,6 @@
 /** Which anomalies have a narrative. All others are shown by the operations of their witness. */
 import type { Incident, Recording } from "../incident.ts";
-import { fragileMajority, outage, slowRecovery } from "./availability.ts";
+import { fragileMajority, outage, slowRecovery, standstill } from "./availability.ts";
 import { blindRetry, pausedHolder } from "./counter.ts";
 import { lockNeverReleased, lockOutlived } from "./lock.ts";
 import type { Narrative, Narrator } from "./narrative.ts";
@@ -20,6 +20,7 @@ const NARRATORS = new Map<string, readonly Narrator[]>([
   ["isolation", [interleaving]],
   ["linearizable: stale read", [cachedRead]],
   ["liveness: no progress", [lockNeverReleased]],
+  ["liveness: no recovery", [standstill]],
   ["minority: no failover", [fragileMajority]],
   ["mutual-exclusion: lost update under lock", [lockOutlived]],
   ["mutual-exclusion: write behind the fence", [lockOutlived]],

@@ -1,8 +1,6 @@
 /** What the trials of a suite measure, and the sums of those measurements for a cell. */
 
 import { z } from "zod";
-import { isPrecise } from "../../../checkers/progress/outages.ts";
-import type { Wait } from "../../../checkers/progress/service.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { byName } from "../../../core/result/schemas.ts";
 import type { Run } from "../../../core/runner/run.ts";
@@ -10,6 +8,7 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { median } from "../../../core/statistics.ts";
 import { leadersOf } from "../../../reports/explain/leadership.ts";
 import { counted, lasting } from "../../../reports/html/format.ts";
+import { describeUnavoidable } from "../../../reports/longest-outage.ts";
 import { byLatency, quantile, type Request } from "../tune/load/requests.ts";
 import { Measured } from "../tune/metrics.ts";
 import { WATCHED, type Watched } from "./suite.ts";
@@ -31,9 +30,11 @@ export const CellFigures = z
     operations: z.number(),
     /** How many faults were injected. */
     faults: z.number(),
-    /** The longest time from a fault until every kind of operation was served again, in seconds. */
+    /** The longest time for which no node served some kind of operation, in seconds. */
     longestOutage: z.number().exactOptional(),
-    /** True if the end of some outage was not seen, so that the longest and the mean outage may have been longer. */
+    /** For how many of those seconds the faults left no majority. */
+    unavoidableOutage: z.number().exactOptional(),
+    /** True if the load ended before the longest outage did. */
     isOutageLowerBound: z.boolean().exactOptional(),
     /** How many failovers the valid trials have measured. */
     failovers: z.number().exactOptional(),
@@ -45,18 +46,18 @@ export type CellFigures = z.infer<typeof CellFigures>;
 
 export function figuresOfRun(run: Run): Attempt["figures"] {
   const measured = new Measured(run);
-  const { unserved } = measured.samples(["unserved"]);
-  const outages = measured.faults.map((fault) => ({ from: fault.from, ...measured.outages.of(fault) }));
-  // If no client was asking when an outage ended, only its lower bound is a fact.
-  const lengths = outages.map((outage) => (isPrecise(outage) ? outage.most : outage.least));
-  const failovers = failoversAmong(outages, run);
+  const { timeline } = measured;
+  const { unserved, outage } = measured.samples(["unserved", "outage"]);
+  const longest = timeline.longestOutage;
+  const failovers = longest ? timeline.failovers(electionsIn(run)).map(({ length }) => length) : [];
   return {
     ...(unserved && { unserved: unserved.value }),
     ...latenciesOf(measured.requests),
-    ...(lengths.length > 0 && {
-      outage: sumOf(lengths) / lengths.length / SECOND,
-      "longest-outage": Math.max(...lengths) / SECOND,
-      "rough-outages": outages.filter((outage) => !isPrecise(outage)).length,
+    ...(outage && { outage: outage.value }),
+    ...((longest ?? outage) && {
+      "longest-outage": (longest?.length ?? 0) / SECOND,
+      "unavoidable-outage": longest ? timeline.unavoidable(longest) / SECOND : 0,
+      "rough-outages": Number(longest?.isOpen === true),
     }),
     ...(failovers.length > 0 && { failover: median(failovers) / SECOND, failovers: failovers.length }),
   };
@@ -81,23 +82,10 @@ export function latenciesOf(requests: readonly Request[]): Attempt["figures"] {
   return { latency: at(0.5), "latency-p99": at(0.99) };
 }
 
-/**
- * The lengths of the outages that began while the cluster served, and in which a leader was elected. They vary far less
- * than all outages together, since many faults spare the leader and others overlap.
- */
-function failoversAmong(outages: readonly (Wait & { readonly from: Nanos })[], run: Run): readonly Nanos[] {
-  if (outages.length === 0) return [];
-  const elections = leadersOf(run, run.history.end, ({ kind, detail }) =>
+function electionsIn(run: Run): readonly Nanos[] {
+  return leadersOf(run, run.history.end, ({ kind, detail }) =>
     kind === "become-leader" ? { leads: true, term: Number(detail.term) } : undefined,
   ).map(({ from }) => from);
-  return outages
-    .filter(
-      (outage) =>
-        isPrecise(outage) &&
-        elections.some((time) => outage.from <= time && time <= outage.from + outage.most) &&
-        !outages.some(({ from, least }) => from < outage.from && outage.from < from + least),
-    )
-    .map(({ most }) => most);
 }
 
 /** Sums up the trials of one cell. Broken trials made no run, and so do not count. */
@@ -106,7 +94,9 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
   const valid = made.filter(({ status }) => status === "valid");
   const valuesOf = (metric: string, among: readonly Trial[]): number[] =>
     among.flatMap(({ figures }) => figures?.[metric] ?? []);
-  const outages = valuesOf("longest-outage", made);
+  const longestOutage = valuesOf("longest-outage", made).reduce((most, each) => Math.max(most, each), -1);
+  const worst = made.find(({ figures }) => figures?.["longest-outage"] === longestOutage)?.figures;
+  const { "unavoidable-outage": unavoidableOutage = 0, "rough-outages": open = 0 } = worst ?? {};
   const failovers = sumOf(valuesOf("failovers", valid));
   const medians = WATCHED.map((figure) => [figure, median(valuesOf(figure, valid))] as const);
   return {
@@ -116,8 +106,9 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
     faults: sumOf(
       made.map(({ injections, faults }) => injections ?? sumOf(faults.map(({ starts }) => starts))),
     ),
-    ...(outages.length > 0 && { longestOutage: outages.reduce((most, each) => Math.max(most, each)) }),
-    ...(sumOf(valuesOf("rough-outages", made)) > 0 && { isOutageLowerBound: true }),
+    ...(worst && { longestOutage }),
+    ...(unavoidableOutage > 0 && { unavoidableOutage }),
+    ...(open > 0 && { isOutageLowerBound: true }),
     ...(failovers > 0 && { failovers }),
     medians: Object.fromEntries(medians.filter(([, value]) => !Number.isNaN(value))),
   };
@@ -134,15 +125,16 @@ export function figuresInWords({
   operations,
   faults,
   longestOutage,
+  unavoidableOutage = 0,
   isOutageLowerBound,
 }: Omit<CellFigures, "medians">): string {
   const counts = Object.entries({ run: runs, operation: operations, fault: faults }).map(([noun, count]) =>
     counted(count, noun).replace(/\B(?=(\d{3})+ )/g, ","),
   );
-  const [bound, why] = isOutageLowerBound ? ["at least ", " (the end of an outage was not seen)"] : ["", ""];
-  const outage =
-    longestOutage === undefined ? [] : `longest outage ${bound}${lasting(longestOutage * SECOND)}${why}`;
-  return counts.concat(outage).join(", ");
+  if (longestOutage === undefined) return counts.join(", ");
+  const length = longestOutage * SECOND;
+  const outage = `${isOutageLowerBound ? "at least " : ""}${lasting(length)}${describeUnavoidable(length, unavoidableOutage * SECOND)}`;
+  return [...counts, length === 0 ? "no outage seen" : `longest outage ${outage}`].join(", ");
 }
 
 export function sumOf(values: readonly number[]): number {

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { Service } from "../../../checkers/progress/service.ts";
 import type { Verdict } from "../../../core/checker.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
@@ -32,13 +31,15 @@ function measured(name: string, { history = "", elected = [], evidence, networkF
 }
 
 const killed = `
+  9900ms 0 invoke read
+  9900ms 0 ok     read 1
   10s nemesis invoke start-kill {"target":"leaders"}
   10s nemesis ok     start-kill {"nodes":["n1"]}
-  11s 0 invoke read
+  10s 0 invoke read
   13s 0 ok     read 1
   20s nemesis invoke heal-kill
   20s nemesis ok     heal-kill {}
-  24s 0 invoke read
+  20s 0 invoke read
   25s 0 ok     read 1
 `;
 
@@ -67,8 +68,8 @@ describe("a fault", () => {
     10s nemesis invoke start-kill {}
     11s 0 invoke read
     11s 0 ok     read 1
+    12s 0 invoke read
     13s nemesis ok     start-kill ${JSON.stringify({ nodes, effects: {} })}
-    14s 0 invoke read
     16s 0 ok     read 1`;
   const death = (second: number, node: string): ClusterEvent => ({
     time: second * SECOND,
@@ -83,7 +84,7 @@ describe("a fault", () => {
 
   it("is not over because the cluster served between the deaths of its victims", () => {
     const trace = [death(10.5, "n1"), death(11, "n2")];
-    expect(measured("outage", { history: slowKill(["n1", "n2"]), trace })?.value).toBeCloseTo(5);
+    expect(measured("outage", { history: slowKill(["n1", "n2"]), trace })?.value).toBeCloseTo(4);
   });
 
   it("costs an election timeout if it kills the leader of the store", async () => {
@@ -175,11 +176,15 @@ describe("a fault under several kinds of operation", () => {
     const load = { workload: "register", nodes: 3, rate: 20, concurrency: 30, timeout: 0.5, duration: 25 };
     const faults = { faults: ["kill"], target: "leaders", faultInterval: 8, seed: 1 };
     const run = await real({ ...load, ...faults, raftkv: { electionTicks: 50 } });
-    const { outages, faults: all } = new Measured(run);
+    const { timeline, faults: all } = new Measured(run);
     expect(all.length).toBeGreaterThan(0);
-    const led = new Service({ client: run.history.client.filter(({ f }) => f !== "stale-read") });
-    for (const fault of all)
-      expect(outages.of(fault).most / SECOND).toBeCloseTo((led.after(fault.from) - fault.from) / SECOND, 0);
+    const led = run.history.client.filter(({ f, type }) => f !== "stale-read" && type === "ok");
+    for (const fault of all) {
+      const back = Math.min(
+        ...led.flatMap((each) => (each.invokeTime < fault.from ? [] : each.completeTime)),
+      );
+      expect(timeline.outageOf(fault).most / SECOND).toBeCloseTo((back - fault.from) / SECOND, 0);
+    }
   });
 });
 

@@ -1,7 +1,6 @@
 /** The metrics of a run. Each gives one number, or none if the run has no data for it. */
 
 import { z } from "zod";
-import { isPrecise, Outages } from "../../../checkers/progress/outages.ts";
 import type { FaultSpan } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos } from "../../../core/history/op.ts";
@@ -9,6 +8,8 @@ import type { Run } from "../../../core/runner/run.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Interval } from "../../../core/statistics.ts";
 import { faultsInForce } from "../../../core/timeline/in-force.ts";
+import { type Duration, isPrecise } from "../../../core/timeline/outages.ts";
+import { type Timeline, timelineOf } from "../../../core/timeline/timeline.ts";
 import { SUSPECT, TRUST } from "../../../systems/patterns/failure-detector.ts";
 import { byLatency, initialLatency, quantile, type Request, requestsOf, shareOf } from "./load/requests.ts";
 
@@ -60,7 +61,6 @@ export class Measured {
   readonly operations: readonly Operation[];
   /** The clients' timeout. Without it, a latency is that of the successful requests alone. */
   readonly timeout: Nanos | undefined;
-  #outages: Outages | undefined;
   #requests: readonly Request[] | undefined;
 
   /** `networkFaults` are part of the network conditions, so they excuse nothing. */
@@ -77,9 +77,8 @@ export class Measured {
     );
   }
 
-  get outages(): Outages {
-    this.#outages ??= new Outages(this.run.history);
-    return this.#outages;
+  get timeline(): Timeline {
+    return timelineOf(this.run.history);
   }
 
   /** The requests that were due under load. A load that was cut short has no later ones. */
@@ -125,13 +124,6 @@ export class Measured {
     );
   }
 
-  /** A mean over what the faults did; undefined without any. What lasted longer than the load counts as long as that. */
-  meanOver(delay: (fault: FaultSpan) => Nanos, faults = this.faults): Sample | undefined {
-    const delays = faults.map((fault) => Math.min(delay(fault), this.until - fault.from) / SECOND);
-    if (delays.length === 0) return undefined;
-    return { value: delays.reduce((sum, each) => sum + each, 0) / delays.length };
-  }
-
   /** The metrics of these names; those without data are missing. */
   samples(wanted: readonly string[]): { readonly [metric: string]: Sample } {
     const samples: { [metric: string]: Sample } = {};
@@ -150,6 +142,13 @@ export class Measured {
     const verdict = this.run.result.verdicts.find((each) => each.checker === checker);
     return verdict?.evidence as { readonly [field: string]: Json } | undefined;
   }
+}
+
+/** In seconds; undefined without any. */
+function meanOf(durations: readonly Duration[]): Sample | undefined {
+  if (durations.length === 0) return undefined;
+  const value = durations.reduce((sum, { length }) => sum + length, 0) / durations.length / SECOND;
+  return durations.every(isPrecise) ? { value } : { value, isRough: true };
 }
 
 function perHour(count: number, watched: Nanos): Sample | undefined {
@@ -244,15 +243,7 @@ export const metrics: readonly Metric[] = [
     summary: "time from a fault until every kind of operation is served again",
     better: "less",
     needsFaults: true,
-    measure(measured) {
-      const { outages, until } = measured;
-      const mean = measured.meanOver((fault) => outages.of(fault).most);
-      const isRough = measured.faults.some((fault) => {
-        const outage = outages.of(fault);
-        return !isPrecise(outage) || fault.from + outage.most > until;
-      });
-      return mean && { ...mean, ...(isRough && { isRough }) };
-    },
+    measure: ({ timeline, faults }) => meanOf(faults.map((fault) => timeline.outageOf(fault))),
   },
   {
     name: "recovery",
@@ -260,12 +251,8 @@ export const metrics: readonly Metric[] = [
     summary: "time from the end of a fault until every node serves every kind of operation",
     better: "less",
     needsFaults: true,
-    // After the load, only the final reads would show it.
-    measure: (measured) =>
-      measured.meanOver(
-        (fault) => measured.outages.recovery(fault).most,
-        measured.faults.filter(({ until }) => measured.during(until)),
-      ),
+    measure: ({ timeline, faults }) =>
+      meanOf(faults.flatMap((fault) => timeline.recoveryOf(fault, faults) ?? [])),
   },
   {
     name: "unserved",

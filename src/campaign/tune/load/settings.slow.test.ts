@@ -27,7 +27,7 @@ async function failover(plan) {
   const commit = run.trace.find(({ kind, time }) => kind === "first-commit-of-term" && time > fault.from);
   return {
     measured,
-    bounds: measured.outages.of(fault),
+    bounds: measured.timeline.outageOf(fault),
     truth: ((commit?.time ?? Infinity) - fault.from) / SECOND,
   };
 }

@@ -1,0 +1,81 @@
+/** Draws the outages of a model server, and compares them with the timeline of its history. */
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { seededRandom } from "../runtime/random.ts";
+import { historyOf, LATENCY, type Request, type Response, steady, TIMEOUT } from "./testing/model-server.ts";
+import { timelineOf } from "./timeline.ts";
+
+const WAYS = ["refuses", "hangs", "drops", "serves only reads", "lets only writes hang"] as const;
+const seconds = (min: number, max: number) =>
+  fc.integer({ min: 100 * min, max: 100 * max }).map((n) => n / 100 + 0.0003);
+
+/** Each outage has a slot of 30 s, so the server is well for most of the time. */
+const outages = fc
+  .array(fc.record({ way: fc.constantFrom(...WAYS), start: seconds(10, 15), length: seconds(2, 9) }), {
+    minLength: 1,
+    maxLength: 3,
+  })
+  .map((all) =>
+    all.map(({ way, start, length }, i) => ({
+      way,
+      length,
+      from: 30 * i + start,
+      until: 30 * i + start + length,
+    })),
+  );
+type Truth = typeof outages extends fc.Arbitrary<(infer One)[]> ? One : never;
+const clusters = fc.constantFrom(["n1"], ["n1", "n2", "n3"]);
+
+function respond(all: readonly Truth[], { at, f }: Request): Response {
+  const outage = all.find(({ from, until }) => from <= at && at < until);
+  if (outage === undefined || (outage.way.includes("only") && f === "read")) return {};
+  if (outage.way === "drops") return TIMEOUT;
+  if (!outage.way.includes("hang")) return { error: "status 503" };
+  return outage.until - at > 5 ? TIMEOUT : { took: outage.until - at + LATENCY };
+}
+
+/** The bounds of what the timeline has found of each true outage. It must find nothing else. */
+function boundsOf(all: readonly Truth[], requests: readonly Request[]) {
+  const timeline = timelineOf(historyOf(requests, (request) => respond(all, request)));
+  const found = [...timeline.outages, ...timeline.possibleOutages];
+  const matched = all.map((truth) => ({
+    truth,
+    own: found
+      .filter(({ from }) => truth.from <= from / 1e9 && from / 1e9 <= truth.until)
+      .map(({ least, length, most }) => ({ least: least / 1e9, length: length / 1e9, most: most / 1e9 })),
+  }));
+  expect(matched.flatMap(({ own }) => own)).toHaveLength(found.length);
+  for (const { truth, own } of matched)
+    for (const { least, length, most } of own) {
+      expect(least).toBeLessThanOrEqual(Math.min(truth.length, length));
+      expect(most).toBeGreaterThanOrEqual(Math.max(truth.length, length));
+    }
+  return matched;
+}
+
+it("bounds the true length under any load", () => {
+  fc.assert(
+    fc.property(outages, clusters, fc.constantFrom(0.1, 0.3, 0.6), fc.nat(), (all, nodes, gap, seed) => {
+      const random = seededRandom(seed);
+      const requests: Request[] = [];
+      for (let at = 0; at < 30 * all.length + 10; at += 2 * gap * random.next())
+        requests.push({ at, f: random.pick(["read", "write"]), node: random.pick(nodes) });
+      boundsOf(all, requests);
+    }),
+    { seed: 1, numRuns: 500 },
+  );
+});
+
+it("finds each outage once under a steady load, with bounds that are at most two gaps between requests apart", () => {
+  fc.assert(
+    fc.property(outages, clusters, fc.constantFrom(0.05, 0.11, 0.25), (all, nodes, gap) => {
+      for (const { truth, own } of boundsOf(all, steady(30 * all.length + 10, gap, nodes))) {
+        // Only every second request is a write. A request is served at some moment between its two events.
+        const allowed = 2 * (truth.way.includes("only") ? 2 * gap : gap) + 5 * LATENCY;
+        expect(own).toHaveLength(1);
+        for (const { least, most } of own) expect(most - least).toBeLessThanOrEqual(allowed);
+      }
+    }),
+    { seed: 1, numRuns: 300 },
+  );
+});

@@ -1,0 +1,264 @@
+/**
+ * Finds the outages of a system: the times in which no node served some kind of operation.
+ *
+ * The signs are first cut into episodes, in each of which none of the failing kinds was served. So the requests of all
+ * those kinds narrow the bounds, and nobody waits for the next request of a rare kind. An outage is a row of episodes
+ * throughout which one kind kept failing, as writes do while reads come back.
+ */
+
+import type { FaultSpan } from "../history/fault-spans.ts";
+import type { Nanos, NodeId } from "../history/op.ts";
+import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import { victimsOf } from "./majority.ts";
+import { type Moments, type Period, partitionPoint, periodAt } from "./periods.ts";
+import { type Sign, signsOf } from "./signs.ts";
+import { isPlain } from "./symptoms.ts";
+import { isAnyServed, JITTER, latestOf, type Miss, type Track } from "./tracks.ts";
+
+/** A length of time. A span without requests says nothing, so the true length is only known to lie within two bounds. */
+export interface Duration {
+  /** How long the clients were seen to go without service. This is the figure that is printed. */
+  readonly length: Nanos;
+  /** The lower bound, which verdicts use. */
+  readonly least: Nanos;
+  /** The upper bound; infinite if no request succeeded afterwards. */
+  readonly most: Nanos;
+  /** Whether it was not over when the load ended. */
+  readonly isOpen: boolean;
+}
+
+export interface Outage extends Duration, Period {
+  /** It began no earlier and ended no later than this. */
+  readonly outer: Period;
+  /** It had begun and had not ended at these times, if `least` is above 0. */
+  readonly inner: Period;
+  /** The kind of operation that was not served, if other kinds were. */
+  readonly f: string | undefined;
+  /** False if too few nodes were asked, so that the other nodes may have served. */
+  readonly isOfAllNodes: boolean;
+  readonly misses: readonly [Miss, ...Miss[]];
+}
+
+export interface Setting {
+  readonly tracks: readonly Track[];
+  readonly load: readonly Period[];
+  readonly faults: readonly FaultSpan[];
+  /** The times by which the faults had taken effect. */
+  readonly faultStarts: Moments;
+  /** The nodes that the load asked. */
+  readonly nodes: ReadonlySet<NodeId>;
+}
+
+/** An outage reaches back to its fault, and on to the next success, if that is no further away than this. */
+const REACH: Nanos = 500 * MILLISECOND;
+/** A single failure between two successes that are closer than this is only an error. */
+const BLINK: Nanos = 100 * MILLISECOND;
+/** A longer time without requests of a kind may hide a recovery. */
+const SILENCE: Nanos = SECOND;
+/** A load has paused if it sends no request of a kind for so many of its usual intervals. */
+const PAUSE = 10;
+
+/** So many earlier requests of each node are searched for one that still hangs. */
+const PENDING = 10;
+
+interface Episode {
+  readonly signs: [Sign, ...Sign[]];
+  /** For each kind that failed, its first sign. */
+  readonly firsts: Map<Track, Sign>;
+  /** The first later success of one of these kinds. */
+  until: Nanos;
+  /** When its last client stopped waiting. */
+  ended: Nanos;
+}
+
+/** Whether an outage's figure is close enough to both bounds to stand for its true length. */
+export function isPrecise({ length, least, most, isOpen }: Duration): boolean {
+  return !isOpen && Math.max(most - length, length - least) <= Math.max(SECOND, length / 4);
+}
+
+/** By beginning. Outages of different kinds may overlap. */
+export function outagesIn(setting: Setting): Outage[] {
+  const episodes = episodesOf(signsOf(setting.tracks, setting.faultStarts), setting);
+  /** For each episode, the last episode of the longest row that begins with it. */
+  const ends = episodes.map((_, i) => i);
+  const rows = new Map<Track, { readonly first: number; readonly last: Episode }>();
+  for (const [i, episode] of episodes.entries())
+    for (const track of episode.firsts.keys()) {
+      const row = rows.get(track);
+      const first =
+        row !== undefined && keepsFailing(track, row.last, episode, setting)
+          ? row.first
+          : beginningOf(track, i, episodes, setting);
+      rows.set(track, { first, last: episode });
+      ends[first] = i;
+    }
+  const outages: Outage[] = [];
+  let covered = -1;
+  for (const [first, last] of ends.entries()) {
+    if (last <= covered) continue;
+    const outage = outageOf(episodes.slice(first, last + 1), setting);
+    if (outage !== undefined) outages.push(outage);
+    if (outage?.isOfAllNodes) covered = last;
+  }
+  return outages.sort((a, b) => a.from - b.from);
+}
+
+function episodesOf(signs: readonly Sign[], setting: Setting): Episode[] {
+  const episodes: Episode[] = [];
+  for (const sign of signs) {
+    const { miss, gap, track } = sign;
+    const last = episodes.at(-1);
+    if (
+      last &&
+      miss.seen < last.until &&
+      gap.from <= last.signs[0].miss.seen &&
+      !isApart(last, sign, setting)
+    ) {
+      last.signs.push(sign);
+      if (!last.firsts.has(track)) last.firsts.set(track, sign);
+      last.until = Math.min(last.until, gap.until);
+      last.ended = Math.max(last.ended, miss.ended);
+    } else
+      episodes.push({ signs: [sign], firsts: new Map([[track, sign]]), until: gap.until, ended: miss.ended });
+  }
+  return episodes;
+}
+
+/** Whether the system may well have served between the episode and the sign, while nobody asked. */
+function isApart({ signs, ended }: Episode, { miss, track }: Sign, { load, faultStarts }: Setting): boolean {
+  if (periodAt(load, signs[0].miss.sent) !== periodAt(load, miss.sent)) return true;
+  const silence = miss.sent - ended;
+  return silence > SILENCE && (silence > PAUSE * track.interval || faultStarts.between(ended, miss.sent) > 0);
+}
+
+/** A kind fails first in episode `i`. Other kinds may have begun to fail just before, while it was not sent. */
+function beginningOf(track: Track, i: number, episodes: readonly Episode[], setting: Setting): number {
+  const sign = episodes[i]?.firsts.get(track) as Sign;
+  const since = Math.max(sign.gap.from, sign.miss.seen - SILENCE);
+  let first = i;
+  for (let j = i - 1; j >= 0; j--) {
+    const earlier = episodes[j] as Episode;
+    if (earlier.signs[0].miss.seen < since || isApart(earlier, sign, setting)) break;
+    if ([...earlier.firsts.values()].some(({ gap }) => gap.until > sign.miss.seen)) first = j;
+  }
+  return first;
+}
+
+function keepsFailing(track: Track, earlier: Episode, later: Episode, setting: Setting): boolean {
+  const last = earlier.signs.findLast((sign) => sign.track === track) as Sign;
+  const next = later.firsts.get(track) as Sign;
+  if (last.gap.until !== next.gap.until || isApart(earlier, next, setting)) return false;
+  if (next.miss.sent - last.miss.proven <= SILENCE) return true;
+  // A rare kind fails in two outages of the other kinds, and is not sent between them.
+  return ![...earlier.firsts].some(
+    ([other, { gap }]) => later.firsts.has(other) && gap.until < next.miss.sent,
+  );
+}
+
+function outageOf(episodes: readonly Episode[], setting: Setting): Outage | undefined {
+  const all = episodes.flatMap(({ signs }) => signs);
+  const start = all.findIndex(({ showsBeginning }) => showsBeginning);
+  const first = all[start];
+  const lasting = all.filter(
+    ({ showsLasting, miss }) => showsLasting && miss.ended >= (first?.miss.sent ?? 0),
+  );
+  const last = lasting.at(-1);
+  if (first === undefined || last === undefined) return undefined;
+  const signs = all.slice(start);
+  const load = periodAt(setting.load, first.miss.sent) as Period;
+  const waiting = lasting.map(({ miss }) => miss);
+
+  // Only the kinds that were not served in between bound it. A stale read may succeed on one node and fail on another.
+  const shown = lasting.reduce(
+    (time, { miss, gap }) => Math.max(time, Math.min(miss.proven, gap.until)),
+    last.miss.seen,
+  );
+  const spanning = lasting.filter(
+    ({ gap }) => gap.from <= first.miss.seen && gap.until > last.miss.seen && gap.until + BLINK >= shown,
+  );
+  const ending = [...new Map(spanning.map((sign) => [sign.track, sign])).values()];
+  const before = ending.length > 0 ? ending : [first];
+  const servedLast = Math.max(load.from, ...before.map(({ gap }) => gap.from));
+  const back = Math.min(...(ending.length > 0 ? ending : [last]).map(({ gap }) => gap.until));
+  const outer = {
+    from: Math.max(load.from, ...before.map(({ gap, track }) => gap.from - JITTER * track.latency)),
+    until: back,
+  };
+  // A victim of a fault says nothing alone. The other nodes may serve while all their clients wait for lost requests.
+  const ofMajority = provenByMajority(
+    all,
+    { from: outer.from, until: Math.min(back, latestOf(waiting, "ended") + REACH) },
+    setting,
+  );
+  const victims = victimsAt(first.miss.seen, last.miss.seen, setting);
+  const ofOthers = latestOf(
+    waiting.filter(({ node }) => !victims.has(node)),
+    "proven",
+  );
+  const proven = Math.min(
+    latestOf(waiting, "proven"),
+    Math.max(ofMajority ?? 0, ofOthers),
+    back - JITTER * last.track.latency,
+    load.until,
+  );
+  const inner = { from: first.miss.seen, until: proven };
+
+  const asked = Math.max(servedLast, first.miss.sent);
+  const fault = setting.faultStarts.gapAt(asked).from;
+  const from = fault >= servedLast && asked - fault <= REACH ? fault : asked;
+  const waited = latestOf(waiting, "ended");
+  const until = Math.max(inner.until, from, Math.min(back - waited <= REACH ? back : waited, load.until));
+
+  // Requests that were under way when it began or ended do not count as service.
+  const margin = Math.min(REACH, (until - from) / 4);
+  const isPartial = isAnyServed(setting.tracks, from + margin, until - margin);
+  // One lost request among others that are served is no outage.
+  if (signs.length === 1 && (isPartial || outer.until - outer.from < BLINK)) return undefined;
+  const isOfAllNodes = ofMajority !== undefined;
+  const isProven = isOfAllNodes && (!isPartial || isPlain(last.miss.symptom));
+  return {
+    from,
+    until,
+    outer,
+    inner,
+    length: until - from,
+    least: isProven ? Math.max(0, inner.until - inner.from) : 0,
+    most: outer.until - outer.from,
+    isOpen: back >= load.until,
+    f: isPartial ? commonestKind(signs) : undefined,
+    isOfAllNodes,
+    misses: signs.map(({ miss }) => miss) as [Miss, ...Miss[]],
+  };
+}
+
+/**
+ * Until when most nodes are proven not to have served the kinds of these signs. That includes the nodes that had been
+ * failing before. It is undefined if most nodes did not fail.
+ */
+function provenByMajority(
+  signs: readonly Sign[],
+  { from, until }: Period,
+  { nodes }: Setting,
+): Nanos | undefined {
+  const latest = new Map<NodeId, Nanos>();
+  const note = ({ node, proven }: Miss): unknown => latest.set(node, Math.max(latest.get(node) ?? 0, proven));
+  for (const { miss } of signs) note(miss);
+  for (const { misses, servedBy } of new Set(signs.map(({ track }) => track))) {
+    const rank = (time: Nanos): number =>
+      partitionPoint(misses.length, (i) => (misses[i] as Miss).seen <= time);
+    for (const miss of misses.slice(Math.max(0, rank(from) - PENDING * nodes.size), rank(until)))
+      if (miss.ended >= from && servedBy.get(miss.node)?.between(miss.seen, from) === 0) note(miss);
+  }
+  return [...latest.values()].sort((a, b) => b - a)[nodes.size >> 1];
+}
+
+function victimsAt(from: Nanos, until: Nanos, { faults, nodes }: Setting): Set<NodeId> {
+  const active = faults.filter((fault) => fault.from <= until && fault.until >= from);
+  return new Set(victimsOf(active, [...nodes]));
+}
+
+function commonestKind(signs: readonly Sign[]): string | undefined {
+  const counts = new Map<string, number>();
+  for (const { track } of signs) counts.set(track.f, (counts.get(track.f) ?? 0) + 1);
+  return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0];
+}

@@ -1,0 +1,23 @@
+/** The longest outage of a run, as its result stores it. */
+import type { History } from "../history/history.ts";
+import { timelineOf } from "./timeline.ts";
+import { commonestErrorOf } from "./tracks.ts";
+import type { OutageSummary } from "../result/outage.ts";
+
+/** Null if the clients saw no outage. */
+export function longestOutageIn(history: History): OutageSummary | null {
+  const timeline = timelineOf(history);
+  const outage = timeline.longestOutage;
+  if (outage === undefined) return null;
+  const { from, length, least, most, isOpen, f, misses } = outage;
+  const error = commonestErrorOf(misses);
+  return {
+    from,
+    length,
+    least,
+    ...(!isOpen && { most }),
+    unavoidable: timeline.unavoidable(outage),
+    ...(f !== undefined && { f }),
+    ...(error !== undefined && { error }),
+  };
+}

@@ -1,0 +1,76 @@
+import { expect, it } from "vitest";
+import { longestOutageIn } from "./summary.ts";
+import { historyOf, killed, type Request, type Response, steady, TIMEOUT } from "./testing/model-server.ts";
+import { timelineOf } from "./timeline.ts";
+
+const NODES = ["n1", "n2", "n3"];
+const LOAD = steady(20, 0.1, NODES);
+const DEAD: Response = { error: "ECONNREFUSED" };
+const NO_LEADER: Response = { error: "UNAVAILABLE: no leader" };
+const seconds = (nanos = Number.NaN) => Math.round(nanos / 1e9);
+const lengths = (all) => all.map(({ length }) => seconds(length));
+
+/** n1 is dead from 5 s to 12 s. */
+function withoutN1(respond: (request: Request) => Response, load = LOAD) {
+  const all = (request: Request) =>
+    request.node === "n1" && request.at > 5 && request.at < 12 ? DEAD : respond(request);
+  return timelineOf(historyOf(load, all, killed(["n1"], 5, 12)));
+}
+
+it.each<[string, (request: Request) => Response]>([
+  ["a follower is dead", () => ({})],
+  ["followers refuse", ({ node }) => (node === "n2" ? {} : { error: "status 503" })],
+  ["an item is sold out", ({ at, f }) => (at > 3 && f === "write" ? { error: "status 409" } : {})],
+  ["a kind is always slow", ({ f }) => (f === "write" ? { took: 2 } : {})],
+])("has no outage if %s", (_, respond) => {
+  expect(withoutN1(respond).outages).toEqual([]);
+});
+
+it.each(["status 503", "status 409", "go away"])(
+  "measures a failover of a store whose followers say %s",
+  (error) => {
+    const timeline = withoutN1(({ at, node }) =>
+      (at < 5 ? node === "n1" : at > 8 && node === "n2") ? {} : { error },
+    );
+    expect(lengths(timeline.failovers([8e9]))).toEqual([3]);
+    // The old leader comes back as a follower.
+    expect(timeline.recoveryOf(timeline.faults[0])).toMatchObject({ length: 0, isOpen: false });
+  },
+);
+
+it("proves no outage by a dead node, while the clients of the other nodes wait for lost requests", () => {
+  const load = LOAD.filter(({ at, node }) => node === "n1" || at < 6 || at > 13);
+  const { longestOutage } = withoutN1(({ at }) => (at > 5 && at < 6 ? { ...TIMEOUT, took: 7 } : {}), load);
+  expect([longestOutage?.least, longestOutage?.length].map(seconds)).toEqual([1, 7]);
+});
+
+it("keeps the time without a majority apart from the recovery, and counts no failover", () => {
+  const history = historyOf(
+    LOAD,
+    ({ at }) => (at > 5 && at < 11 ? NO_LEADER : {}),
+    killed(["n1", "n2"], 5, 9),
+  );
+  const timeline = timelineOf(history);
+  const { length, unavoidable, error } = longestOutageIn(history) ?? {};
+  expect([length, unavoidable, timeline.recoveryOf(timeline.faults[0])?.least].map(seconds)).toEqual([
+    6, 4, 2,
+  ]);
+  expect([error, timeline.failovers([11e9])]).toEqual([NO_LEADER.error, []]);
+});
+
+it("calls nothing unavoidable in a system that comes back without a majority", () => {
+  const timeline = withoutN1(({ at }) => (at > 5 && at < 8 ? NO_LEADER : {}), steady(20, 0.1, ["n1", "n2"]));
+  expect(lengths(timeline.failovers([8e9]))).toEqual([3]);
+});
+
+it("does not join two outages by a rare kind, nor across a pause of the load", () => {
+  const respond = ({ at }: Request) => (at % 10 > 4 && at % 10 < 6 ? NO_LEADER : {});
+  const rare = [1, 5, 15, 19].map((at) => ({ at, f: "scan", node: "n1" }));
+  for (const load of [[...LOAD, ...rare], LOAD.filter(({ at }) => at < 6 || at > 14)])
+    expect(lengths(timelineOf(historyOf(load, respond)).outages)).toEqual([2, 2]);
+});
+
+it("gives no upper bound to an outage that outlasts the load", () => {
+  const outage = longestOutageIn(historyOf(LOAD, ({ at }) => (at > 17 ? NO_LEADER : {}), [[20, "heal-all"]]));
+  expect([seconds(outage?.length), outage?.most]).toEqual([3, undefined]);
+});

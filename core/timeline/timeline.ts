@@ -1,0 +1,153 @@
+/**
+ * The timeline of service: when each kind of operation was served, beside the faults. It is a pure function of a history.
+ * Every outage, failover and recovery that is checked, printed or drawn comes from here.
+ */
+import { type FaultSpan, faultSpans } from "../history/fault-spans.ts";
+import type { History } from "../history/history.ts";
+import type { Nanos, NodeId } from "../history/op.ts";
+import { SECOND } from "../runtime/runtime.ts";
+import { withoutHabits } from "./habits.ts";
+import { periodsWithoutMajority } from "./majority.ts";
+import { type Duration, isPrecise, type Outage, outagesIn } from "./outages.ts";
+import { calmPeriods, loadPeriods, Moments, type Period, periodAt } from "./periods.ts";
+import { type Recovery, recoveryIn } from "./recovery.ts";
+import { isPlain } from "./symptoms.ts";
+import { type Track, tracksOf } from "./tracks.ts";
+
+const timelines = new WeakMap<History, Timeline>();
+
+export function timelineOf(history: History): Timeline {
+  const timeline = timelines.get(history) ?? new Timeline(history);
+  timelines.set(history, timeline);
+  return timeline;
+}
+
+export class Timeline {
+  /** When the load ran. The runner's own tests after the load have no outages. */
+  readonly load: readonly Period[];
+  /** When no fault was in force. */
+  readonly calm: readonly Period[];
+  /** The faults that were injected, with the times that the history proves. `in-force.ts` narrows those by a trace. */
+  readonly faults: readonly FaultSpan[];
+  readonly tracks: readonly Track[];
+  /** The times in which no node served some kind of operation, by beginning. */
+  readonly outages: readonly Outage[];
+  /** The times that may have been outages, but in which most nodes were not asked. */
+  readonly possibleOutages: readonly Outage[];
+  readonly #history: History;
+  #withoutMajority: readonly Period[] | undefined;
+
+  constructor(history: History) {
+    this.#history = history;
+    this.load = history.columns.untimed ? [] : loadPeriods(history);
+    this.calm = calmPeriods(history);
+    this.faults = faultSpans(history).filter(({ refused }) => refused === undefined);
+    this.tracks = withoutHabits(tracksOf(history, this.load, this.calm), this.calm);
+    const all = outagesIn({
+      tracks: this.tracks,
+      load: this.load,
+      faults: this.faults,
+      faultStarts: new Moments(this.faults.map(({ doneBy }) => doneBy)),
+      nodes: nodesAsked(history, this.load[0]?.until ?? 0),
+    });
+    this.outages = all.filter(({ isOfAllNodes }) => isOfAllNodes);
+    this.possibleOutages = all.filter(({ isOfAllNodes }) => !isOfAllNodes);
+  }
+
+  get longestOutage(): Outage | undefined {
+    return longest(this.outages);
+  }
+
+  /** The parts of an outage in which the faults left no majority. A system that came back without one did not need one. */
+  unavoidableParts({ from, until, outer }: Outage): Period[] {
+    this.#withoutMajority ??= periodsWithoutMajority(this.#history, this.faults);
+    // A heal takes effect before it completes.
+    const isHealing = (end: Nanos): boolean =>
+      (this.#history.nemesis.findLast(({ type, time }) => type === "invoke" && time <= end)?.time ?? end) <=
+      outer.until;
+    return this.#withoutMajority
+      .filter(
+        (part) =>
+          part.from < until && part.until > from && (part.until <= outer.until || isHealing(part.until)),
+      )
+      .map((part) => ({ from: Math.max(from, part.from), until: Math.min(until, part.until) }));
+  }
+
+  /** How much of an outage's length the faults made unavoidable. The rest is the time that the system took. */
+  unavoidable(outage: Outage): Nanos {
+    return this.unavoidableParts(outage).reduce((sum, { from, until }) => sum + until - from, 0);
+  }
+
+  /** The longest outage that went on while the fault was in force. Without any, its length is 0. */
+  outageOf({ from, until, doneBy }: FaultSpan): Duration {
+    const next = this.faults.find((other) => other.from > doneBy)?.from ?? Infinity;
+    // What begins under a later fault is put down to that fault. A brief fault shows only after its end.
+    const isOwn = (outage: Outage): boolean =>
+      outage.until > from && outage.from < Math.min(next, Math.max(until, doneBy + SECOND));
+    const own = longest(this.outages.filter(isOwn));
+    if (own !== undefined) return own;
+    const back = Math.min(...this.tracks.map(({ served }) => served.gapAt(doneBy).until));
+    const most = Math.max(back - from, longest(this.possibleOutages.filter(isOwn))?.length ?? 0);
+    return { length: 0, least: 0, most, isOpen: back >= (periodAt(this.load, from)?.until ?? 0) };
+  }
+
+  /**
+   * The outages in which a new leader was elected at one of these times, although a majority was there all along. Those
+   * whose lengths are not known well are left out.
+   */
+  failovers(elections: readonly Nanos[]): Outage[] {
+    const ended = elections.flatMap(
+      (time) => longest(this.outages.filter(({ outer }) => outer.from <= time && time <= outer.until)) ?? [],
+    );
+    const firstFault = this.faults[0]?.from ?? Infinity;
+    return [...new Set(ended)].filter(
+      (outage) => outage.until > firstFault && isPrecise(outage) && this.unavoidable(outage) === 0,
+    );
+  }
+
+  /**
+   * The recovery from a fault. It is undefined if the fault outlasted the load, or if another of the faults `among` was
+   * still in force at its end.
+   */
+  recoveryOf(fault: FaultSpan, among: readonly FaultSpan[] = this.faults): Recovery | undefined {
+    const from = fault.until;
+    const until = among.reduce(
+      (first, other) =>
+        other.index !== fault.index && other.until > from ? Math.min(first, other.from) : first,
+      periodAt(this.load, from)?.until ?? from,
+    );
+    if (fault.isOpen || until <= from) return undefined;
+    const firstFault = among[0]?.from ?? 0;
+    const isDisturbed = this.faults.some(
+      (other) => other.index !== fault.index && other.from < until && other.until > from,
+    );
+    const reliable = this.tracks.filter(({ misses, served }) => {
+      const began = served.gapAt(-1).until;
+      const failure = misses.find(
+        ({ symptom, sent }) => isPlain(symptom) && symptom !== "held" && sent > began,
+      );
+      return !isDisturbed && (failure?.ended ?? Infinity) >= firstFault;
+    });
+    return recoveryIn({ from, until }, this.tracks, this.outages, new Set(reliable));
+  }
+}
+
+/** The first of the longest. */
+export function longest<Item extends Duration>(all: readonly Item[]): Item | undefined {
+  return all.reduce<Item | undefined>(
+    (most, each) => (most && most.length >= each.length ? most : each),
+    undefined,
+  );
+}
+
+function nodesAsked(
+  { columns: { nodes, invokeNode, invokeTime }, rows }: History,
+  until: Nanos,
+): Set<NodeId> {
+  const asked = new Set<NodeId>();
+  for (const row of rows) {
+    if ((invokeTime[row] as Nanos) >= until || asked.size >= Math.max(1, nodes.length)) break;
+    asked.add(nodes[invokeNode[row] as number] ?? "");
+  }
+  return asked;
+}
