@@ -12,7 +12,9 @@ import { median } from "../core/statistics.ts";
 import { figuresOfRun } from "../src/campaign/suite/figures.ts";
 import { isMeasured, readingsOf } from "../src/campaign/suite/readings.ts";
 import { type Cell, cellsOf, isSimulated, NIGHTS, parseSuite } from "../src/campaign/suite/suite.ts";
-import { type MeasuredNight, type Slowdown, trendOf } from "../src/campaign/suite/trend.ts";
+import type { Baseline } from "../src/campaign/suite/trend/baseline.ts";
+import { METHODS } from "../src/campaign/suite/trend/methods.ts";
+import { baselinesAfter, type MeasuredNight, type Slowdown, trendOf } from "../src/campaign/suite/trend.ts";
 import type { Attempt, Trial } from "../src/campaign/suite/trial.ts";
 import { builtins } from "../src/registry.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
@@ -60,9 +62,18 @@ function reports(
       }),
     );
     const commit = { hash: `${night}`, isDirty: false };
-    return { started: `${night}`, commit, cells: readingsOf(suite, trials, () => "") };
+    return {
+      started: `${night}`.padStart(2, "0"),
+      commit,
+      methods: METHODS,
+      cells: readingsOf(suite, trials, ({ id }) => id),
+    };
   });
-  return nights.map((_, night) => trendOf(nights.slice(0, night + 1)).slowdowns);
+  let baselines: readonly Baseline[] = [];
+  return nights.map((_, night) => {
+    baselines = baselinesAfter(nights.slice(0, night + 1), baselines);
+    return trendOf(nights.slice(0, night + 1), {}, baselines).slowdowns;
+  });
 }
 
 function measure(name: string, suite: readonly Cell[], pool: Pool): void {

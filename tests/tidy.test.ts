@@ -265,6 +265,10 @@ const excused: { readonly [path: string]: readonly string[] } = {
   "protocols/wire/errors/redis.ts": ["crypto"],
   // Hashes runs, to tell whether two are alike.
   "src/campaign/tune/effect.ts": ["crypto"],
+  // It only parses times.
+  "src/campaign/suite/measured-night.ts": ["Date"],
+  // It limits the runs of real clusters.
+  "src/campaign/suite/memory/real-rechecks.ts": ["performance"],
   // Parses the date of a response.
   "workloads/http/credentials.ts": ["Date"],
   // Takes the moment of the run as an argument for its name.

@@ -1,5 +1,6 @@
 /** From the record of a finding to its entry in the file of accepted ones. */
 import { UsageError } from "../../core/usage-error.ts";
+import { quote } from "../run/repeat-line.ts";
 import { type Acceptance, readAccepted, writeAccepted } from "./accepted.ts";
 import { type FindingRecord, FindingRecords } from "./records.ts";
 
@@ -21,6 +22,10 @@ export function accept(names: readonly string[], reason: string, store: string):
   const date = new Date().toISOString();
   writeAccepted(entries.map((entry) => ({ ...entry, reason: reason.trim(), date })));
   return entries;
+}
+
+export function acceptCommand(id: string, store: string): string {
+  return `npx faultline accept ${id} --reason ${PLACEHOLDER}${store === "store" ? "" : ` --store ${quote(store)}`}`;
 }
 
 export function asId(name: string): string {

@@ -1,4 +1,4 @@
-/** A finding from containers cannot be replayed, so the passes of its cell add up over the nights. */
+/** A finding from containers cannot be replayed, so the night after a fix runs its plan until it has passed often enough. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -7,7 +7,7 @@ import { folderWith } from "../cli/testing/history-commands.ts";
 
 const CELL = { place: "docker", workload: "register", nodes: 1, duration: 1, rate: 100, faults: [] };
 
-it("is unconfirmed after a few passes, and gone after as many as its rate needs", async () => {
+it("is gone in the night after its fix, with as many passes as its rate needs", async () => {
   const folder = folderWith();
   // The bug may show as several findings, in an order that differs between nights.
   async function night(seeds: number, { bug, id }: { bug?: string; id?: string }) {
@@ -20,14 +20,7 @@ it("is unconfirmed after a few passes, and gone after as many as its rate needs"
   const { id, ...found } = await night(4, { bug: "txn-sees-own-puts" });
   expect(found).toMatchObject({ status: 1, state: "new" });
 
-  const early = await night(2, { id });
-  expect(early).toMatchObject({ id, state: "unconfirmed", evidence: { counted: 2 } });
-
-  const { needed } = early.evidence;
-  expect(await night(needed - 2, { id })).toMatchObject({
-    id,
-    status: 0,
-    state: "gone",
-    evidence: { counted: needed },
-  });
+  const fixed = await night(2, { id });
+  expect(fixed).toMatchObject({ id, status: 0, state: "gone" });
+  expect(fixed.evidence.counted).toBeGreaterThanOrEqual(Math.max(10, fixed.evidence.needed));
 });

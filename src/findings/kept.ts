@@ -48,12 +48,15 @@ export async function keptOf(
   const rate = example && scope.rateOf?.(trialsOf(cases));
   const stored = example && (await storedOf(bug, example, scope, mayRun, simulator));
   const asWritten = example && scope.keepsTimings?.(trialsOf([example])[0] ?? 0) && { keepsTimings: true };
-  if (!isDeterministic(scope))
+  if (!isDeterministic(scope)) {
+    const passes = presence && failing ? presence.counted - (record?.reproducers?.[0]?.passes ?? 0) : 0;
+    const timings = example ? asWritten : record?.reproducers?.[0]?.keepsTimings && { keepsTimings: true };
     return {
-      stored,
+      stored: stored ?? failing?.stored,
       plans: [bare(plan)],
-      reproducers: kept([{ plan, ...added(record, rate ?? ONCE), ...asWritten }]),
+      reproducers: kept([{ plan, ...added(record, rate ?? { failed: 1, runs: 1 + passes }), ...timings }]),
     };
+  }
   const isOther = ({ violation }: Sighting): boolean => kindOf(violation) !== kindOf(source.violation);
   const measured = async (...candidates: (Reproducer | undefined)[]): Promise<Kept["reproducers"]> => {
     // Its first run has failed, so the rate still holds.

@@ -135,8 +135,13 @@ it("a suite fails for a finding that no trial shows, until its stored plan passe
   const { home, call } = project();
   const night = async (name: string, ...bugs: string[]) => {
     writeFileSync(join(home, "bugs.json"), JSON.stringify(bugs));
-    writeFileSync(join(home, "s.json"), JSON.stringify({ name, matrices: [{ name, base: { faults: [] } }] }));
-    const { status, stdout } = await call(..."suite s.json --system ./bank.mjs --jobs 1 --json".split(" "));
+    writeFileSync(
+      join(home, `${name}.json`),
+      JSON.stringify({ name, matrices: [{ name, base: { faults: [] } }] }),
+    );
+    const { status, stdout } = await call(
+      ...`suite ${name}.json --system ./bank.mjs --jobs 1 --json`.split(" "),
+    );
     const { tracked, gone } = JSON.parse(stdout);
     return [status, tracked.map(labelOf), gone.length];
   };

@@ -8,6 +8,7 @@ import { z } from "zod";
 import { Cause } from "../../core/result/cause.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Bisection } from "../store/bisection.ts";
+import { Commit } from "../store/commit.ts";
 import { makeDirectory } from "../store/run-directory.ts";
 import { parseStored, problemOf, readJson, regularText, writeStored } from "../store/stored-json.ts";
 import { FoundBy } from "./found-by.ts";
@@ -48,6 +49,23 @@ const FindingRecord = z.object({
       set: z.array(z.string()),
       isApproximate: z.boolean().optional(),
     })
+    .optional(),
+  /** What each series of nights has last said of it, the latest first. It outlasts the folders of those nights. */
+  suites: z
+    .array(
+      z.object({
+        /** The suite's name, its file and its overrides. */
+        name: z.string(),
+        file: z.string().optional(),
+        overrides: z.array(z.string()).readonly(),
+        /** The start time of the night. */
+        night: z.string(),
+        isGone: z.boolean(),
+        cells: z.array(z.string()).readonly(),
+        known: z.boolean().optional(),
+        appeared: z.object({ after: Commit.exactOptional(), at: Commit }).optional(),
+      }),
+    )
     .optional(),
   bisection: Bisection.optional(),
   /** What experiments on the shrunk plan have shown, and the trace hash of its run at that time. */

@@ -9,7 +9,7 @@ import { bestEffort } from "../run/best-effort.ts";
 import { allowFlags, projectFlags, quote } from "../run/repeat-line.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { usualShrinkBudget } from "../run/shrunk-run.ts";
-import { recordOf } from "./accept.ts";
+import { acceptCommand, recordOf } from "./accept.ts";
 import { ACCEPTED, type Acceptance, readAccepted } from "./accepted.ts";
 import { conditionsOf } from "./conditions.ts";
 import { figureOf } from "./figure.ts";
@@ -19,7 +19,7 @@ import { group } from "./grouping.ts";
 import { type Kept, keptOf } from "./kept.ts";
 import { idOf, isEqual, isOfKind, isSubset, narrowed, type Pattern, withQuote } from "./pattern.ts";
 import { evidenceOf, presenceAfter } from "./presence.ts";
-import { type Rechecked, reproducersIn } from "./recheck.ts";
+import { type Rechecked, reproducersIn, showing, type Terms } from "./recheck.ts";
 import { type FindingRecord, FindingRecords } from "./records.ts";
 import { hasLapsed, markOf } from "./regression.ts";
 import type { Rate } from "./reproducer.ts";
@@ -48,6 +48,8 @@ export interface Scope {
   readonly shrinks?: boolean;
   /** How an earlier finding is tested again, or why it cannot be. Without either, it is reported only if a trial shows it. */
   retest?(record: FindingRecord): Bug["retest"];
+  /** Runs the plan of a finding on a real backend. Without it, only the `passes` of the campaign's trials count. */
+  recheckReal?(record: FindingRecord, terms: Terms, passes: number): Promise<Rechecked>;
   /** Whether the campaign has tried all that could show the finding. A fix often removes the call that its plan names. */
   covers?(record: FindingRecord): boolean;
   /** How often trials like those with these numbers failed in that way. */
@@ -77,7 +79,7 @@ export interface Review {
 
 /** CPU-seconds that each run gets at least, if several share the usual budget for shrinking. */
 const LEAST_SHRINKING = 10;
-/** An unconfirmed finding is forgotten after this many campaigns. */
+/** An unconfirmed finding is forgotten after this many campaigns, unless a suite tracks it. */
 const MOST_MISSES = 30;
 /** The `by` of a record that a suite has seen. A hunt that sees the finding too does not replace it. */
 const SUITE = "suite";
@@ -157,7 +159,7 @@ export async function reviewFindings(
     for (const trial of trialsOf(bug.cases)) shownBy.set(trial, [...(shownBy.get(trial) ?? []), tracked]);
     if (scope.isWhole && record.campaigns > 0 && !(ids.includes(id) && scope.isBorrowed?.(record)))
       bestEffort(`the record of ${id}`, () =>
-        record.misses > MOST_MISSES ? records.remove(id) : records.write(record),
+        record.misses > MOST_MISSES && record.by !== SUITE ? records.remove(id) : records.write(record),
       );
   }
   const rank = ({ state, accepted }: TrackedFinding): number =>
@@ -212,17 +214,19 @@ async function recall(
     const source = own === undefined ? ACCEPTED : records.fileOf(id);
     // A campaign that is resumed concludes twice, with the same trials.
     const isFresh = seen === undefined && record.checked !== scope.started;
-    const presence: Rechecked | undefined =
-      typeof how === "string" || (wasGone && acceptance === undefined)
-        ? undefined
-        : isDeterministic(scope)
-          ? await simulator.recheck(record, {
-              given: how.given,
-              source,
-              ...((wasGone || isCovered) && GLANCE),
-            })
-          : presenceAfter(reproducersIn(record), (isFresh && "passes" in how && how.passes) || 0);
-    const doubt = typeof retest === "object" ? retest.doubt : undefined;
+    const { doubt: unsure, passes = 0 } = typeof retest === "object" ? retest : {};
+    const rerun = async ({ given }: Pick<Terms, "given">): Promise<Rechecked> => {
+      const terms = { given, source, ...((wasGone || isCovered) && GLANCE) };
+      if (isDeterministic(scope)) return simulator.recheck(record, terms);
+      const counted = isFresh ? passes : 0;
+      return scope.recheckReal && seen === undefined && unsure === undefined && !wasGone
+        ? scope.recheckReal(record, terms, counted)
+        : presenceAfter(reproducersIn(record), counted);
+    };
+    const presence =
+      typeof how === "string" || (wasGone && acceptance === undefined) ? undefined : await rerun(how);
+    const tracked = [...stored.filter(({ gone }) => gone === undefined), ...scope.accepted];
+    const doubt = unsure ?? otherFailureIn(presence, tracked, cases);
     const failing = presence?.sighting;
     const isGone = !failing && (wasGone || isCovered || (presence?.state === "gone" && doubt === undefined));
     const why = typeof how === "string" ? how : (doubt ?? presence?.why);
@@ -231,8 +235,9 @@ async function recall(
     const isForeign = isGone && typeof retest === "object" && !mayClose(record, retest.given, scope);
     const { headline = "" } = acceptance ?? read;
     const meant = patterns.map((each) => narrowed(each, headline, failing, cases));
-    // A plan that passes even while a trial shows the bug has never shown that the bug was gone.
-    const lapsed = isLapsed && (acceptance === undefined || !isGone) ? entry : undefined;
+    // The releases that stored no mark called a finding gone after one pass, which a trial that shows the bug refutes.
+    const isBack = !isGone || (seen !== undefined && own?.lapsed !== undefined);
+    const lapsed = isLapsed && (acceptance === undefined || isBack) ? entry : undefined;
     remembered.push({
       patterns: meant,
       cases: [],
@@ -246,6 +251,21 @@ async function recall(
     });
   }
   return remembered;
+}
+
+/** Enough passes prove no fix if a run between them has had a violation that nothing else reports. */
+function otherFailureIn(
+  presence: Rechecked | undefined,
+  tracked: readonly Pick<FindingRecord, "patterns">[],
+  cases: readonly Sighting[],
+): string | undefined {
+  if (presence?.state !== "gone") return undefined;
+  const other = presence.otherSightings?.find(
+    (each) =>
+      tracked.every(({ patterns }) => showing(patterns, [each]) === undefined) &&
+      cases.every(({ violation }) => kindOf(violation) !== kindOf(each.violation)),
+  );
+  return other && `its run now fails in another way: ${other.violation.summary}`;
 }
 
 /** A campaign with other settings may have found gone what this one last saw failing. */
@@ -320,6 +340,7 @@ function nextRecord(
     // The limits belong to the plans, so both come from one search.
     foundBy: plans === undefined ? (record?.foundBy ?? foundBy) : (foundBy ?? record?.foundBy),
     suite: (cases[0] && suiteOf?.(trialsOf(cases)[0] ?? 0)) ?? record?.suite,
+    suites: record?.suites,
     bisection: open?.bisection,
     experiments: plans === undefined ? record?.experiments : experiments,
     given: cases[0] ? hashOf(cases[0].given) : (record?.given ?? 0),
@@ -390,7 +411,7 @@ function trackedOf(
       repro: ["npx faultline repro", `${id}${where}`, ...flags].join(" "),
     }),
     fails,
-    ...(fails && { accept: `npx faultline accept ${id} --reason TEXT${where}` }),
+    ...(fails && { accept: acceptCommand(id, store) }),
   };
 }
 

@@ -2,8 +2,8 @@
 import { existsSync, realpathSync } from "node:fs";
 import { join, sep } from "node:path";
 import type { PlanInput } from "../../core/plan.ts";
+import { homeOf } from "../campaign/suite/memory/retest.ts";
 import { suiteOf } from "../campaign/suite/named.ts";
-import { homeOf } from "../campaign/suite/review.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
 import { asId, recordOf, requireRecord } from "../findings/accept.ts";
 import { ACCEPTED, readAccepted } from "../findings/accepted.ts";

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
+import { systemTest } from "../../core/testing/thorough.ts";
 import { starterFiles } from "./starter.ts";
 import { WORKFLOW, workflow } from "./workflow.ts";
 
@@ -113,7 +114,7 @@ gh() { if [ "$2" = list ]; then echo 9 8 7; else [ "$3" = "$ARTIFACT" ] && resul
 `;
 const NIGHTS = ["store/suites/a b/finished/summary.json", "store/suites/a b/killed/trials.jsonl"];
 
-it.skipIf(process.platform === "win32").each([
+systemTest.each([
   [{ CACHED: "suites-8-1", ARTIFACT: "8" }, ["store/findings/cache.json", ...NIGHTS]],
   [{ CACHED: "suites-7-1", ARTIFACT: "8" }, ["store/findings/artifact-8.json", ...NIGHTS]],
   [{ ARTIFACT: "7" }, ["store/findings/artifact-7.json", ...NIGHTS]],

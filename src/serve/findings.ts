@@ -58,7 +58,7 @@ export function findingsOverNights(
   return html`<header class="nights ${toneOf(state)}">
 <p class="origin"><span class="badge">${state.toUpperCase()}</span> ${title} ${flagsOf(last.summary)} <a href="${last.page}">last night, ${minute(started)} UTC</a> ${commit && html`<span>commit <code>${commitName(commit)}</code></span>`}</p>
 <h1>${capital(`${SUITES.describe(last.summary).headline}`)}</h1>
-${trend?.slowdowns.length ? trendFacts(trend).map((fact) => html`<p>${inline(fact, () => undefined)}</p>`) : undefined}
+${trend?.slowdowns.length ? trendFacts(trend, started).map((fact) => html`<p>${inline(fact, () => undefined)}</p>`) : undefined}
 ${
   rows.length === 0
     ? html`<p>None of its finished nights found anything.</p>`

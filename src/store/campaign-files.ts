@@ -10,7 +10,7 @@
  *   summary.md     for the page of a job
  */
 
-import { existsSync, lstatSync } from "node:fs";
+import { existsSync, lstatSync, renameSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { z } from "zod";
 import { slashed } from "../../cluster/files.ts";
@@ -100,6 +100,10 @@ export class CampaignFiles {
     const path = join(this.path, file);
     writeWhole(path, text);
     return path;
+  }
+
+  rename(from: string, to: string): void {
+    renameSync(join(this.path, from), join(this.path, to));
   }
 
   writeJson<T>({ file, schema, indent }: JsonFile<T>, value: NoInfer<T>): void {

@@ -13,7 +13,7 @@ import { requireRunnable, withDefaults } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { runAndStore } from "../../run/stored-run.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
-import { type Campaign, conduct, type Engine } from "../engine.ts";
+import { type Campaign, conduct, type Engine, type Spent } from "../engine.ts";
 import { reopenRun } from "../executor/abandoned-run.ts";
 import { OutOfTime, type TrialKind } from "../executor/executor.ts";
 import { unlessOverdue } from "../executor/kept-failure.ts";
@@ -39,6 +39,7 @@ import type { Sighted } from "../sighted.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { type ExploredCell, exploreCell, HuntScripts } from "./exploring.ts";
+import { secondsForRechecks } from "./memory/real-rechecks.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import { SuiteProgress } from "./progress.ts";
@@ -121,7 +122,7 @@ function conductSuite(
         cpuSeconds: 0,
       };
     },
-    append: (trial) => directory.append(Trial, trial),
+    append: (trial) => directory.record(trial),
     finish: () => part && finishDirectory(part, campaign.plans, session),
   });
 }
@@ -291,11 +292,19 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     for (const { hunter, corpus } of this.#hunts.values()) corpus.remember(hunter);
   }
 
-  async conclude(): Promise<SuiteOutcome> {
+  async conclude({ seconds }: Spent): Promise<SuiteOutcome> {
     const partial = (isInterrupted(this.#session) ? this.#explored : [])
       .map(({ soFar }) => soFar())
       .filter((trial) => trial.status === "invalid" && !this.#trials.has(keyOf(trial)));
-    return concludeSuite(this.#directory, this.#cells, [...this.#trials.values(), ...partial], this.#session);
+    // The real clusters of a queue run on its workers.
+    const realSeconds = this.#session.queue ? 0 : secondsForRechecks(this.budget, seconds);
+    return concludeSuite(
+      this.#directory,
+      this.#cells,
+      [...this.#trials.values(), ...partial],
+      this.#session,
+      realSeconds,
+    );
   }
 }
 

@@ -8,11 +8,13 @@ import { toneOf } from "../output/summary.ts";
 import { FIGURES, measureOf } from "./figures.ts";
 import { NIGHTS, WATCHED, type Watched } from "./suite.ts";
 import type { CellState, CellSummary } from "./summary.ts";
+import { type Methods, methodOf } from "./trend/methods.ts";
 import type { NightName, Slowdown } from "./trend.ts";
 
 /** A night, and what the cell did in it. */
 export interface CellNight extends NightName {
   readonly cell: CellSummary | undefined;
+  readonly methods?: Methods | undefined;
 }
 
 /** In the units of the drawing: the width of a night, the line's range, the squares' top, and the labels' baseline. */
@@ -39,7 +41,9 @@ export function cellChart(nights: readonly CellNight[], slowdown: Slowdown | und
   const isMeasured = tonight?.tested?.kind === "plan";
   const figure =
     slowdown?.figure ?? WATCHED.find((each) => isMeasured && tonight.figures?.medians[each] !== undefined);
-  const values = nights.map(({ cell }) => {
+  const values = nights.map(({ cell, methods }) => {
+    if (figure !== undefined && methodOf(figure, methods) !== methodOf(figure, nights.at(-1)?.methods))
+      return undefined;
     if (cell?.tested?.digest !== tonight?.tested?.digest) return undefined;
     return figure === undefined ? cell?.figures?.runs : cell?.figures?.medians[figure];
   });

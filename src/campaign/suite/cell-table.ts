@@ -34,7 +34,8 @@ export function cellSection(
   findings: readonly TrackedFinding[],
 ): Section {
   const nights = [suite, ...earlier.slice(0, NIGHTS - 1)]
-    .map(({ started, commit, cells }) => ({
+    .map(({ started, commit, methods, cells }) => ({
+      methods,
       started,
       commit,
       cells: new Map(cells.map((cell) => [cell.id, cell])),
@@ -104,7 +105,7 @@ function resultOf(
         ? undefined
         : [
             span(slowdowns.some(({ exceeds }) => exceeds) ? "invalid" : "unknown", "slower"),
-            ` ${slowdowns.map((each) => `${FIGURES[each.figure].name} ${percentOf(each)}`).join(", ")}`,
+            ` ${slowdowns.map((each) => `${FIGURES[each.figure].name} ${percentOf(each)}${each.isCumulative ? " in all" : ""}`).join(", ")}`,
           ],
     ),
   ];

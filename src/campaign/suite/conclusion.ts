@@ -2,21 +2,23 @@
 
 import { mergeScopes, type Omission } from "../../../core/scope.ts";
 import { readAccepted } from "../../findings/accepted.ts";
+import { FindingRecords } from "../../findings/records.ts";
 import { systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
-import type { Kept } from "../../store/campaign-files.ts";
 import { ignoredSources } from "../../store/commit.ts";
 import { resumeLine } from "../lifecycle.ts";
 import { writeSummary } from "../output/files.ts";
 import type { SuiteDirectory } from "./directory.ts";
 import { trendOfNight, withFigures, withTrend } from "./measured-night.ts";
+import { reviewKilledNights } from "./memory/killed-nights.ts";
+import { restoreRecords } from "./memory/lost-records.ts";
+import { pastOf } from "./memory/past.ts";
 import { writeNight } from "./night.ts";
 import { INTERRUPTED_NIGHTS, SUITES, summaryOfSuite } from "./output.ts";
-import { type Past, reviewSuite } from "./review.ts";
-import { seriesIn } from "./series.ts";
+import { reviewSuite } from "./review.ts";
 import { type Cell, plansOf } from "./suite.ts";
 import { canonical, type SuiteSummary, summarize } from "./summary.ts";
 import type { Trial } from "./trial.ts";
@@ -38,29 +40,38 @@ const UNVERIFIED: Omission = {
   remedy: "Run the suite again without `--resume`.",
 };
 
+/** `realSeconds` is the time for testing earlier findings on real clusters. */
 export async function concludeSuite(
   directory: SuiteDirectory,
   cells: readonly Cell[],
   trials: readonly Trial[],
   session: Session,
+  realSeconds = 0,
 ): Promise<SuiteOutcome> {
-  const { path, suite, started, commit, stale, overrides } = directory;
+  const { path, suite, started, commit, stale, overrides, methods } = directory;
   const isWhole = !CampaignDirectory.isAt(path);
   // The directories beside a shard are not its earlier nights.
   const earlier = isWhole ? directory.earlier() : [];
-  const unreadable = isWhole ? unreadableFor(directory, session.store) : [];
-  const { series, ...past } = pastOf(directory, earlier);
-  const scope = { accepted: readAccepted(), isWhole, ...past };
+  const accepted = readAccepted();
+  const unreadable = isWhole
+    ? [
+        ...unreadableFor(directory, session.store),
+        ...(await reviewKilledNights(directory, accepted, session)),
+      ]
+    : [];
+  const past = isWhole ? pastOf(directory) : undefined;
+  if (past)
+    unreadable.push(...restoreRecords(directory, past.nights, accepted, new FindingRecords(session.store)));
   const ordered = canonical(cells, trials);
-  const reviewed = await reviewSuite(directory, cells, ordered, scope, session);
+  const reviewed = await reviewSuite(directory, cells, ordered, { accepted, past, realSeconds }, session);
   const bare = withUnreadable(
     summarize(suite, cells, trials, started, reviewed, isInterrupted(session)),
     unreadable,
   );
   const measured = withFigures(bare, suite, cells, ordered, session.project);
   const trend =
-    isWhole && !bare.isInterrupted && stale === undefined
-      ? trendOfNight(directory, measured, cells, ordered, series)
+    past && !bare.isInterrupted && stale === undefined
+      ? trendOfNight(directory, measured, cells, ordered, past.nights)
       : undefined;
   const own = trend ? withTrend(measured, trend) : measured;
   const notCompared = isWhole && directory.fingerprint === undefined ? [UNVERIFIED] : [];
@@ -71,6 +82,7 @@ export async function concludeSuite(
     ...(unbuilt.length > 0 && { unbuilt }),
     ...(stale !== undefined && { stale, state: own.state === "valid" ? "unknown" : own.state }),
     ...(overrides && { overrides }),
+    ...(methods && { methods }),
     scope: mergeScopes([{ notCompared }, own.scope]),
   };
   // Without a summary, the night is unfinished: later ones do not compare themselves with it.
@@ -101,21 +113,4 @@ function unbuiltSources(
     ({ plan, impossible }) => impossible !== undefined || systemOf(plan, project).build !== undefined,
   );
   return commit && fingerprint && !isBuilt ? ignoredSources(project, fingerprint) : [];
-}
-
-/** `series` are the earlier nights with tonight's overrides. */
-function pastOf(
-  directory: SuiteDirectory,
-  earlier: readonly Kept<SuiteSummary>[],
-): Past & { readonly series: readonly Kept<SuiteSummary>[] } {
-  const tonight = { directory, outcome: { overrides: directory.overrides ?? [] } };
-  const all = seriesIn([tonight, ...earlier]);
-  const summariesOf = (series: (typeof all)[number] = []): readonly SuiteSummary[] =>
-    earlier.flatMap((night) => (series.includes(night) && night.outcome) || []);
-  const own = all.find((series) => series.includes(tonight));
-  return {
-    series: earlier.filter((night) => own?.includes(night)),
-    nights: summariesOf(own),
-    mainNights: own === all[0] ? [] : summariesOf(all[0]),
-  };
 }

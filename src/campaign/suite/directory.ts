@@ -10,20 +10,22 @@ import { Fingerprint, fingerprintOf } from "../../store/fingerprint.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readText } from "../../store/settings-file.ts";
 import { ownStaleness } from "../../store/stale-build.ts";
-import { SUITES } from "./output.ts";
+import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { parseSuite, type Suite } from "./suite.ts";
 import type { SuiteSummary } from "./summary.ts";
+import { METHODS, Methods } from "./trend/methods.ts";
 import { latest, Trial } from "./trial.ts";
 
 const SUITE = "suite.json";
 const Begun = z.object({
   started: z.string(),
-  suite: z.unknown(),
+  suite: z.record(z.string(), z.unknown()),
   fingerprint: Fingerprint.optional(),
   commit: Commit.optional(),
   stale: z.string().optional(),
   overrides: z.array(z.string()).readonly().optional(),
   origin: z.string().optional(),
+  methods: Methods.optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
 export const BEGUN = { file: SUITE, schema: Begun };
@@ -42,6 +44,8 @@ export class SuiteDirectory extends CampaignFiles {
   readonly overrides: readonly string[] | undefined;
   /** The suite's file, relative to the working directory, if it has one. */
   readonly origin: string | undefined;
+  /** How its trials measure their figures. Missing in the directories of earlier releases. */
+  readonly methods: Methods | undefined;
 
   private constructor(path: string, begun: Begun) {
     const { started, suite, fingerprint, commit, stale, overrides, origin } = begun;
@@ -53,6 +57,7 @@ export class SuiteDirectory extends CampaignFiles {
     this.stale = stale;
     this.overrides = overrides;
     this.origin = origin;
+    this.methods = begun.methods;
   }
 
   /** A `shard` lends its own directory. Throws UsageError. */
@@ -64,7 +69,7 @@ export class SuiteDirectory extends CampaignFiles {
     RunDirectory.requireWritable(store);
     const fingerprint = fingerprintOf(project);
     const commit = commitOf(project, fingerprint);
-    return SuiteDirectory.#write(store, { ...begun, fingerprint, commit }, shard);
+    return SuiteDirectory.#write(store, { ...begun, fingerprint, commit, methods: METHODS }, shard);
   }
 
   /** The directory into which these shards are merged. Throws UsageError if they, or the merge, differ in their commit. */
@@ -88,6 +93,7 @@ export class SuiteDirectory extends CampaignFiles {
       stale: shards.find(({ stale }) => stale)?.stale,
       overrides: shards[0]?.overrides,
       origin: shards[0]?.origin,
+      methods: shards[0]?.methods,
     });
   }
 
@@ -117,7 +123,7 @@ export class SuiteDirectory extends CampaignFiles {
   /** Records what is checked out now, before further trials run. Throws UsageError if that is another commit. */
   resumed({ store, project }: Session): SuiteDirectory {
     const { started, suite, fingerprint, stale, overrides, origin } = this;
-    const begun = { started, suite, fingerprint, stale, overrides, origin };
+    const begun = { started, suite, fingerprint, stale, overrides, origin, methods: this.methods };
     if (this.commit === undefined) return ownStaleness() ? SuiteDirectory.#write(store, begun, this) : this;
     const now = commitOf(project, fingerprintOf(project));
     requireOneCommit(
@@ -125,6 +131,13 @@ export class SuiteDirectory extends CampaignFiles {
       `check out ${shortHash(this.commit.hash)}, or run suite without --resume`,
     );
     return SuiteDirectory.#write(store, { ...begun, commit: commonCommit([this.commit, now]) }, this);
+  }
+
+  /** A failure that a resumed night finds outdates the night's summary, even if no new summary is ever written. */
+  record(trial: Trial): void {
+    if (trial.status === "invalid" && this.has(SUITES.file))
+      this.rename(SUITES.file, INTERRUPTED_NIGHTS.file);
+    this.append(Trial, trial);
   }
 
   finished(): readonly Trial[] {

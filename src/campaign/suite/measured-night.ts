@@ -4,15 +4,17 @@ import { join } from "node:path";
 import { groupBy } from "../../../core/history/group.ts";
 import { mergeScopes } from "../../../core/scope.ts";
 import type { Registry } from "../../registry.ts";
-import type { Kept } from "../../store/campaign-files.ts";
 import { REPORT } from "../../store/night-reports.ts";
 import type { SuiteDirectory } from "./directory.ts";
 import { figuresOfCell } from "./figures.ts";
+import type { Night } from "./memory/past.ts";
 import { READINGS, readingsOf } from "./readings.ts";
 import { type Cell, cellsOf, NIGHTS, type Suite } from "./suite.ts";
 import type { CellSummary, SuiteSummary } from "./summary.ts";
 import { testedBy } from "./tested.ts";
-import { type MeasuredNight, type Trend, trendOf } from "./trend.ts";
+import { BASELINES, type Baseline } from "./trend/baseline.ts";
+import { isComparable } from "./trend/methods.ts";
+import { baselinesAfter, type MeasuredNight, type Trend, trendOf } from "./trend.ts";
 import { uncheckedLimits } from "./trend-words.ts";
 import type { Trial } from "./trial.ts";
 
@@ -44,24 +46,60 @@ export function withFigures(
   return { ...summary, cells: summary.cells.map(described) };
 }
 
-/** Stores tonight's readings, and compares them with those of `earlier`: the nights of its series, newest first. */
+/** Stores tonight's readings and baselines, and compares them with those of `earlier`: the nights of its series, newest first. */
 export function trendOfNight(
   directory: SuiteDirectory,
   summary: SuiteSummary,
   cells: readonly Cell[],
   trials: readonly Trial[],
-  earlier: readonly Kept<SuiteSummary>[],
+  earlier: readonly Night[],
 ): Trend {
-  const { started, commit, suite } = directory;
+  const { started, commit, suite, methods } = directory;
+  const { compareSince, maxSlowdown } = suite;
   const digests = new Map(summary.cells.map(({ id, tested }) => [id, tested?.digest]));
   const readings = readingsOf(cells, trials, ({ id }) => digests.get(id) ?? "");
   directory.writeJson(READINGS, readings);
-  const past = earlier.slice(0, NIGHTS - 1).flatMap(({ directory: its, outcome }): MeasuredNight[] => {
-    if (outcome?.trend === undefined || outcome.started < (suite.compareSince ?? "")) return [];
-    const measured = its.outcome(READINGS);
-    return measured ? [{ started: outcome.started, commit: outcome.commit, cells: measured }] : [];
-  });
-  return trendOf([...past.reverse(), { started, commit, cells: readings }], suite.maxSlowdown);
+  const counts = (time: string): boolean =>
+    compareSince === undefined || Date.parse(time) >= Date.parse(compareSince);
+  const past = earlier.filter(({ outcome }) => outcome.trend !== undefined && counts(outcome.started));
+  const handed = handedOn(past, compareSince);
+  const nights: MeasuredNight[] = past
+    .filter(({ outcome }, age) => age < NIGHTS || outcome.started > handed.started)
+    .map(({ directory: its, outcome }) => ({ ...outcome, cells: its.outcome(READINGS) ?? [] }))
+    .reverse();
+  nights.push({ started, commit, methods, cells: readings });
+  let { baselines } = handed;
+  for (const [i, night] of nights.entries())
+    if (night.started > handed.started)
+      baselines = baselinesAfter(nights.slice(0, i + 1).slice(-NIGHTS), baselines);
+  // A baseline is dropped only when its cell has been changed or removed, and no recent night has measured it.
+  const recent = nights.slice(-NIGHTS);
+  const used = new Set([
+    ...digests.values(),
+    ...recent.flatMap((night) => night.cells.map(({ settings }) => settings)),
+  ]);
+  const skipped = new Set(cells.flatMap(({ id, impossible }) => (impossible ? id : [])));
+  baselines = baselines.filter(({ id, settings }) => used.has(settings) || skipped.has(id));
+  // A night that cannot be read may have the true baselines, which count again once it is restored.
+  if (!summary.unreadable?.some(({ kind }) => kind === "night"))
+    directory.writeJson(BASELINES, { compareSince, baselines });
+  return trendOf(recent, maxSlowdown, baselines);
+}
+
+/** The newest baselines that were stored with this `compareSince`, and the start of their night. */
+function handedOn(
+  past: readonly Night[],
+  compareSince: string | undefined,
+): { readonly started: string; readonly baselines: readonly Baseline[] } {
+  for (const { directory, outcome } of past) {
+    const stored = directory.outcome(BASELINES);
+    if (stored !== undefined && stored.compareSince === compareSince)
+      return {
+        started: outcome.started,
+        baselines: stored.baselines.filter(({ figure }) => isComparable(outcome, figure)),
+      };
+  }
+  return { started: "", baselines: [] };
 }
 
 /** A slowdown beyond the suite's limit makes its cell, and so the night, invalid. */

@@ -4,7 +4,7 @@ import { groupBy } from "../../../core/history/group.ts";
 import { counted, lasting, listed } from "../../../reports/html/format.ts";
 import type { Html } from "../../../reports/html/html.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
-import { tallyOf } from "../../findings/words.ts";
+import { tallyOf, whyUndecided } from "../../findings/words.ts";
 import type { Kept } from "../../store/campaign-files.ts";
 import { type Commit, shortHash } from "../../store/commit.ts";
 import { historySection, type Listing } from "../output/files.ts";
@@ -44,7 +44,7 @@ export const SUITES: Listing<SuiteSummary> = {
   }),
 };
 
-/** What a night had when it was interrupted. Only pages read it. */
+/** What a night had when it was interrupted. Its findings count, but its figures do not. */
 export const INTERRUPTED_NIGHTS: Listing<SuiteSummary> = { ...SUITES, file: "interrupted.json" };
 
 /** `resume` is the command that resumes it, and `earlier` are its earlier runs, newest first. */
@@ -83,7 +83,7 @@ export function summaryOfSuite(
       ...(suite.commit ? [commitFact(suite.commit)] : []),
       ...(suite.unbuilt ? [unbuiltFact(suite.unbuilt)] : []),
       ...(stale === undefined ? [] : [staleFact(stale)]),
-      ...(isSpeedShown ? trendFacts(trend) : []),
+      ...(isSpeedShown ? trendFacts(trend, started) : []),
       ...(overrides.length > 0
         ? [
             [
@@ -172,6 +172,8 @@ function headlineOf(suite: SuiteSummary): string {
   const untried = cells.filter(({ state }) => state === "not run").length;
   if (done > 0 && untried > 0) parts.push(`${counted(untried, "test")} never run`);
   if (suite.stale !== undefined) parts.push("a stale build");
+  const undecided = whyUndecided(findingsIn(suite));
+  if (undecided !== undefined && parts.length === 0) parts.push(undecided);
   if (done > 0 && (suite.isInterrupted || (suite.state === "unknown" && parts.length === 0)))
     parts.push(INTERRUPTED);
   const all = [findingsInWords(findingsIn(suite)), listed(parts)].filter((part) => part !== "");

@@ -8,10 +8,9 @@ import { digestOf } from "../../../cluster/digest.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { version } from "../../../core/version.ts";
 import type { Shelf } from "../../store/campaign-files.ts";
-import type { Reading } from "./change-points.ts";
 import { type Cell, isSimulated, WATCHED } from "./suite.ts";
+import type { Reading } from "./trend/change-points.ts";
 import type { Trial } from "./trial.ts";
 
 const CellReadings = z.object({
@@ -32,15 +31,17 @@ export const READINGS: Shelf<readonly CellReadings[]> = {
 
 /** How many runs of a cell a night keeps the figures of. */
 const MOST_RUNS = 50;
+/** Stored digests begin with this text, so it stays the same in later releases. */
+const DIGEST_FORMAT = "0.7.0";
 
 /**
  * `written` is the cell's plan as the suite has it. The system's defaults are left out, since a commit that changes one
- * changes the system. Faultline's version counts, since another release may measure differently.
+ * changes the system.
  */
 export function digestOfSettings(written: PlanInput, system: string, place: string): string {
   const ordered = (_: string, value: unknown): unknown =>
     isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
-  return digestOf(JSON.stringify([version, system, place, written], ordered), 12);
+  return digestOf(JSON.stringify([DIGEST_FORMAT, system, place, written], ordered), 12);
 }
 
 /** A hunt draws other plans each night, and scenarios and explored cases are too short to measure. */

@@ -1,46 +1,46 @@
 /** Gives the failing trials of a suite to the review of findings, which also tests those of its earlier nights again. */
 
 import { join } from "node:path";
-import { split } from "shlex";
 import { groupBy } from "../../../core/history/group.ts";
-import { type PlanInput, parse } from "../../../core/plan.ts";
+import { parse } from "../../../core/plan.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
 import type { Html } from "../../../reports/html/html.ts";
+import { acceptCommand } from "../../findings/accept.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
-import { isSubset } from "../../findings/pattern.ts";
-import type { FindingRecord } from "../../findings/records.ts";
-import { hasSettingsOf, reviewFindings, type Scope } from "../../findings/review.ts";
-import { settingsOf } from "../../findings/settings.ts";
+import { FindingRecords } from "../../findings/records.ts";
+import { hashOf, hasSettingsOf, reviewFindings, type Scope } from "../../findings/review.ts";
 import { Sightings } from "../../findings/sightings.ts";
 import { isNamed, signatureOf } from "../../findings/violation.ts";
 import { systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
-import type { Session } from "../../run/session.ts";
+import { isInterrupted, type Session } from "../../run/session.ts";
 import { hasOwnTimings } from "../../scenarios/scenario.ts";
 import type { Commit } from "../../store/commit.ts";
 import type { SuiteDirectory } from "./directory.ts";
+import { assignmentsIn, Memory } from "./memory/open-findings.ts";
+import type { Past } from "./memory/past.ts";
+import { RealRechecks } from "./memory/real-rechecks.ts";
+import { homeOf, untested, type Written, whyHomeless } from "./memory/retest.ts";
 import { type Cell, cellsOf, isSimulated } from "./suite.ts";
-import { failedIn, findingsIn, isTolerated, type Reviewed, type SuiteSummary } from "./summary.ts";
+import { failedIn, isTolerated, type Reviewed } from "./summary.ts";
 import { failuresIn, keyOf, type Trial } from "./trial.ts";
 
-/** A cell with its plan as the user wrote it. */
-type Written = Cell & { readonly given: PlanInput };
-
-/** The earlier runs of a suite, newest first. */
-export interface Past {
-  /** Those with tonight's overrides. */
-  readonly nights: readonly SuiteSummary[];
-  /** Those of the suite's main series, if tonight is an experiment beside it. */
-  readonly mainNights: readonly SuiteSummary[];
+interface Terms extends Pick<Scope, "accepted"> {
+  /** A shard has none. */
+  readonly past: Past | undefined;
+  /** The time for testing earlier findings on real clusters. Without it, only the passes of trials count. */
+  readonly realSeconds?: number | undefined;
 }
 
 export async function reviewSuite(
-  { suite, started, path, commit, stale, origin, overrides = [] }: SuiteDirectory,
+  directory: SuiteDirectory,
   cells: readonly Cell[],
   trials: readonly Trial[],
-  { nights, mainNights, ...scope }: Pick<Scope, "accepted" | "isWhole"> & Past,
+  { accepted, past, realSeconds = 0 }: Terms,
   session: Session,
 ): Promise<Reviewed & { readonly pictures: ReadonlyMap<string, Html> }> {
+  const { suite, started, path, commit, stale, origin, overrides = [] } = directory;
+  const scope = { accepted, isWhole: past !== undefined };
   const written = new Map(cellsOf(suite, () => {}).map(({ id, plan }) => [id, plan]));
   const possible = cells.flatMap((cell) =>
     cell.impossible ? [] : { ...cell, given: written.get(cell.id) ?? {} },
@@ -49,9 +49,22 @@ export async function reviewSuite(
     system: systemOf(plan, session.project).name,
     place: plan.place ?? "simulated",
   });
-  const [lastSeen, lastInMain] = [lastIn(nights), lastIn(mainNights)];
-  const open: Lookup = (finding) => unlessGone(lastSeen(finding));
-  const isBorrowed = (record: FindingRecord): boolean => lastInMain(record) !== undefined;
+  const memory = new Memory(directory, past, new FindingRecords(session.store));
+  const real = new RealRechecks(session, realSeconds);
+  /** A finding that no trial has shown. Unless it is tolerated, the night cannot pass while it may be there. */
+  const placed = ({ isUndecided: _, ...finding }: TrackedFinding, home?: Cell): TrackedFinding => {
+    const last = memory.open(finding);
+    const known = home ? isListed(finding, home) : last?.known === true;
+    if (finding.state !== "unconfirmed") return inCells(finding, home ? [home] : [], known);
+    const isUndecided = !known && finding.accepted === undefined;
+    return {
+      ...finding,
+      // A cell that was only borrowed must not count as its own on the next night.
+      cells: last?.cells ?? (home ? [home.id] : []),
+      ...(known && { known }),
+      ...(isUndecided && { isUndecided, accept: acceptCommand(finding.id, session.store) }),
+    };
+  };
   const decided = new Set(
     trials.flatMap(({ cell, status }) => (status === "valid" || status === "invalid" ? cell : [])),
   );
@@ -66,24 +79,34 @@ export async function reviewSuite(
       const homes = new Map<string, Cell>();
       const retest: Scope["retest"] = (record) => {
         const isAccepted = scope.isWhole && scope.accepted.some(({ id }) => id === record.id);
-        const last = open(record);
+        const last = memory.open(record);
+        if (last === undefined && (!isAccepted || memory.isBorrowed(record))) return undefined;
+        const strict = part.filter((cell) => !record.patterns.some((each) => isListed(each, cell)));
         const home =
-          last || (isAccepted && !isBorrowed(record)) ? homeOf(record, last?.cells, part) : undefined;
-        const isLeftOut = cells.some(({ id, impossible }) => impossible && last?.cells?.includes(id));
-        const homeless = isLeftOut
-          ? "the test that found it cannot run here"
-          : "no test of the suite has its settings any more";
-        if (home === undefined) return last && homeless;
+          homeOf(
+            record,
+            last?.cells,
+            strict.filter(({ id }) => last?.cells.includes(id)),
+          ) ?? homeOf(record, last?.cells, part);
+        const homeless = whyHomeless(last?.cells, cells);
+        if (home === undefined) {
+          // A simulated plan that needs no settings outlives its test.
+          const given = testedBy(part[0] as Cell);
+          const canRun = part.every(isSimulated) && stale === undefined && hasSettingsOf(record, given);
+          return last && (canRun ? { given, counts: true } : homeless);
+        }
         homes.set(record.id, home);
         const isOwn = last?.cells?.includes(home.id) || hasSettingsOf(record, home.given);
         const doubt = !isOwn
           ? homeless
           : !decided.has(home.id)
             ? "the test that found it has no verdict"
-            : unlessGone(lastInMain(record)) && !hasSettingsOf(record, home.given)
+            : memory.isOpenInMain(record) && !hasSettingsOf(record, home.given)
               ? "flags have changed the settings with which it was found"
               : undefined;
-        const passes = passesIn(home, trials).length;
+        // Another test may have the same options, and yet lack the faults that the bug needs.
+        const isSameTest = last?.cells.includes(home.id) || record.given === hashOf(home.given);
+        const passes = isSameTest ? passesIn(home, trials).length : 0;
         const unsure = stale === undefined ? last && doubt : "the build was stale";
         return { given: home.given, counts: true, doubt: unsure, passes };
       };
@@ -108,9 +131,7 @@ export async function reviewSuite(
           trials: own.filter(({ runs }) => runs === undefined).length,
         };
       };
-      const set = overrides
-        .map((flag) => split(flag))
-        .flatMap(([flag, value = ""]) => (flag === "--set" ? value : []));
+      const set = assignmentsIn(overrides);
       const suiteOf: Scope["suiteOf"] = (i) =>
         origin === undefined ? undefined : { file: origin, cell: failing[i]?.cell ?? "", set };
       const keepsTimings: Scope["keepsTimings"] = (i) => {
@@ -128,8 +149,9 @@ export async function reviewSuite(
           lengthOf,
           suiteOf,
           keepsTimings,
-          isBorrowed,
-          seenBefore: (finding) => open(finding)?.seen,
+          isBorrowed: (record) => memory.isBorrowed(record),
+          recheckReal: (record, terms, passes) => real.recheck(record, terms, passes),
+          seenBefore: (finding) => memory.open(finding)?.seen,
         },
         session,
       );
@@ -143,20 +165,27 @@ export async function reviewSuite(
         const failed = !part.every(isSimulated) && { failed: failedIn(own) };
         tracked.push(inCells({ ...finding, ...failed }, own.map(cellOf), known));
       }
-      for (const finding of review.earlier) {
-        const home = homes.get(finding.id);
-        const known = home?.known.some((name) => isNamed(finding, name)) === true;
-        // A cell that was only borrowed must not count as its own on the next night.
-        const before = finding.state === "unconfirmed" ? open(finding)?.cells : undefined;
-        const own = known ? { ...finding, isUndecided: false } : finding;
-        tracked.push(before ? { ...own, cells: before } : inCells(own, home ? [home] : [], known));
-      }
+      for (const finding of review.earlier) tracked.push(placed(finding, homes.get(finding.id)));
     });
+  // Whatever has kept the review from testing an open finding, that finding is not passed over.
+  for (const record of isInterrupted(session) ? [] : memory.openRecords) {
+    if (tracked.some(({ id }) => id === record.id)) continue;
+    const isRun = possible
+      .map(testedBy)
+      .some(({ system, place }) => system === record.system && place === record.backend);
+    const why = isRun
+      ? "an error has kept it from being tested"
+      : whyHomeless(memory.open(record)?.cells, cells);
+    tracked.push(placed(untested(record, why, accepted)));
+  }
   const dated = tracked.map((finding) => {
-    const isFirst = finding.seen.first === started;
-    const appeared = isFirst ? commit && appearance(finding, commit, nights) : open(finding)?.appeared;
+    const last = memory.open(finding);
+    // A hunt or an experiment may have seen the bug before any night of this series.
+    const isFirst = finding.seen.first === started || (last === undefined && finding.fails);
+    const appeared = isFirst ? commit && appearance(finding, commit, past) : last?.appeared;
     return appeared ? { ...finding, appeared } : finding;
   });
+  if (scope.isWhole) memory.remember(dated);
   return { tracked: dated, shown, pictures };
 }
 
@@ -166,29 +195,22 @@ function passesIn({ id, plan, hunt, explore }: Cell, trials: readonly Trial[]): 
   return trials.filter((trial) => trial.cell === id && trial.status === "valid" && isWhole(trial));
 }
 
-type Lookup = (finding: Pick<TrackedFinding, "id" | "patterns">) => TrackedFinding | undefined;
-
-/** What these nights last said of a finding. */
-function lastIn(nights: readonly SuiteSummary[]): Lookup {
-  // The first releases gave findings no ids, and knew them only from one night to the next.
-  const past = nights.flatMap((night, i) => findingsIn(night).filter(({ id }) => id !== "" || i === 0));
-  return ({ id, patterns }) =>
-    past.find((each) => (each.id ? each.id === id : patterns.some((its) => isNamed(its, each.signature))));
+function isListed(finding: Parameters<typeof isNamed>[0], { known }: Cell): boolean {
+  return known.some((name) => isNamed(finding, name));
 }
 
-function unlessGone(finding: TrackedFinding | undefined): TrackedFinding | undefined {
-  return finding?.state === "gone" ? undefined : finding;
-}
-
-/** Of a finding that begins tonight. A night that ran none of its cells says nothing about it. */
+/** Of a finding that is new to the series. A night that was interrupted, or ran none of its cells, says nothing about it. */
 function appearance(
-  { cells }: TrackedFinding,
+  { cells, seen }: TrackedFinding,
   at: Commit,
-  nights: readonly SuiteSummary[],
+  past: Past | undefined,
 ): TrackedFinding["appeared"] {
-  const after = nights.find((night) =>
-    night.cells.some(({ id, valid, invalid }) => cells?.includes(id) && valid + invalid > 0),
-  )?.commit;
+  const after = past?.nights.find(
+    ({ outcome }) =>
+      !outcome.isInterrupted &&
+      outcome.started < seen.first &&
+      outcome.cells.some(({ id, valid, invalid }) => cells?.includes(id) && valid + invalid > 0),
+  )?.outcome.commit;
   return { ...(after && { after }), at };
 }
 
@@ -196,29 +218,6 @@ function inCells(finding: TrackedFinding, where: readonly Cell[], known: boolean
   const { accept: _, ...tolerated } = finding;
   const cells = [...new Set(where.map(({ id }) => id))];
   return known && finding.fails ? { ...tolerated, cells, known, fails: false } : { ...finding, cells };
-}
-
-/**
- * The cell whose settings a stored plan is run with: one that has shown the finding, or has its settings, or has those
- * and more.
- */
-export function homeOf(
-  record: FindingRecord,
-  before: readonly string[] | undefined,
-  cells: readonly Written[],
-): Written | undefined {
-  const {
-    plans: [stored],
-    patterns,
-  } = record;
-  const fitting = cells
-    .filter(({ plan: { workload } }) => !workload || !stored || workload === stored.workload)
-    .sort((a, b) => settingsOf(a.given).length - settingsOf(b.given).length);
-  return (
-    fitting.find(({ id }) => before?.includes(id)) ??
-    fitting.find(({ given }) => hasSettingsOf(record, given)) ??
-    fitting.find(({ given }) => patterns.some(({ settings }) => isSubset(settings, settingsOf(given))))
-  );
 }
 
 function sightingsIn(

@@ -69,6 +69,8 @@ export const Matrix = z.strictObject({
 });
 export type Matrix = z.infer<typeof Matrix>;
 
+const SINCE = "expected a date such as 2030-01-31, or a time such as 2030-01-31T02:00:00Z";
+
 export const Suite = z.strictObject({
   name: FolderName.describe(
     "the suite's name, which also names its folder; it may have spaces and letters of any language",
@@ -81,11 +83,11 @@ export const Suite = z.strictObject({
     .describe(
       "for `failover`, `outage`, `latency` or `latency-p99`, the percentage by which it may become worse before the night fails",
     ),
-  compareSince: z.iso
-    .date("expected a date such as 2030-01-31")
+  compareSince: z
+    .union([z.iso.date(SINCE), z.iso.datetime({ offset: true, error: SINCE })], SINCE)
     .optional()
     .describe(
-      "a date in UTC; nights before that date are not compared with later ones, so set it to accept a slowdown",
+      "a date in UTC, or a time; the figures of earlier nights are ignored, so set it to accept a slowdown as the new baseline",
     ),
 });
 export type Suite = z.infer<typeof Suite>;

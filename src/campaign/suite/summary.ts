@@ -15,6 +15,7 @@ import { IsolationRow, isolationTable } from "./isolation-table.ts";
 import { scopeOfSuite } from "./scope.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { Tested } from "./tested.ts";
+import { Methods } from "./trend/methods.ts";
 import { Trend } from "./trend.ts";
 import { failuresIn, keyOf, kindsOf, latest, type Trial, TrialFields } from "./trial.ts";
 
@@ -127,6 +128,8 @@ export const SuiteSummary = z
      * interrupted, is only one shard, or has `stale` set.
      */
     trend: Trend.exactOptional(),
+    /** The version of the method by which each figure was measured. Missing before release 0.8. */
+    methods: Methods.exactOptional(),
     /** The flags that changed the suite's plans, such as `--set nodes=5`. Missing in the summaries of earlier releases. */
     overrides: z.array(z.string()).readonly().exactOptional(),
     /** The time spent in milliseconds, without interruptions. */
@@ -178,7 +181,7 @@ export function summarize(
     name: suite.name,
     started,
     elapsed: trials.reduce((most, { elapsed }) => Math.max(most, elapsed), 0),
-    state: stateOf(summaries, isInterrupted),
+    state: stateOf(summaries, tracked, isInterrupted),
     ...(isInterrupted && { isInterrupted }),
     scope: scopeOfSuite(summaries, byCell, isInterrupted),
     planned: summaries.reduce(
@@ -296,10 +299,16 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
   };
 }
 
-function stateOf(cells: readonly CellSummary[], isInterrupted: boolean): SuiteSummary["state"] {
+/** A finding counts even if the suite no longer has its cell. */
+function stateOf(
+  cells: readonly CellSummary[],
+  tracked: readonly TrackedFinding[],
+  isInterrupted: boolean,
+): SuiteSummary["state"] {
   const has = (...states: readonly CellState[]) => cells.some(({ state }) => states.includes(state));
   if (has("broken")) return "broken";
-  if (has("invalid")) return "invalid";
+  if (has("invalid") || tracked.some(({ fails, trials }) => fails && !trials)) return "invalid";
+  if (tracked.some(({ isUndecided }) => isUndecided)) return "unknown";
   return isInterrupted || has(...INCONCLUSIVE) || !has("valid", "known") ? "unknown" : "valid";
 }
 

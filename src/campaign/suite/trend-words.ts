@@ -8,24 +8,28 @@ import { minute } from "../output/page.ts";
 import { numeric, type Section, span, type Text } from "../output/summary.ts";
 import { FIGURES, measureOf } from "./figures.ts";
 import { WATCHED } from "./suite.ts";
-import type { CellFigure, Increase, NightName, Obstacle, Slowdown, Trend, Uncompared } from "./trend.ts";
+import {
+  type CellFigure,
+  type Increase,
+  isSameCode,
+  type NightName,
+  type Obstacle,
+  type Slowdown,
+  type Trend,
+  type Uncompared,
+} from "./trend.ts";
 
 const OBSTACLES: { readonly [why in Obstacle]: string } = {
   "no earlier night": "there is no earlier result with the same test settings",
   "same commit": "the earlier runs of the suite tested the same commit",
   "same seeds": "this run only repeated the random seeds of earlier runs",
+  "other method": "the earlier nights ran a release of Faultline that measured in another way",
   "too few runs": "the nights have too few runs to tell a slowdown from chance",
 };
 
 /** For the headline: "failover time became worse", or why a limit cannot be said to be kept. Otherwise nothing. */
-export function slowdownTally({
-  slowdowns = [],
-  unconfirmed = [],
-  unchecked = [],
-}: Partial<Trend> = {}): string {
-  const overLimit = unconfirmed.filter(({ isOverLimit }) => isOverLimit);
+export function slowdownTally({ slowdowns = [], unchecked = [] }: Partial<Trend> = {}): string {
   if (slowdowns.length > 0) return `${namesOf(slowdowns)} became worse`;
-  if (overLimit.length > 0) return `${namesOf(overLimit)} may have become worse`;
   if (unchecked.length === 0) return "";
   const names = namesOf(unchecked.map((figure) => ({ figure })));
   return `the ${unchecked.length === 1 ? "limit" : "limits"} on ${names} could not be checked`;
@@ -37,41 +41,34 @@ function namesOf(all: readonly Pick<CellFigure, "figure">[]): string {
 }
 
 /** A line for each pair of commits between which something became worse, or else lines that say what was compared. */
-export function trendFacts({
-  nights,
-  since,
-  compared,
-  uncompared,
-  slowdowns,
-  unconfirmed = [],
-}: Trend): Text[] {
-  const doubts: Text[] =
-    unconfirmed.length === 0
-      ? []
-      : [
-          [
-            span("unknown", "possibly slower"),
-            ` than earlier nights: ${increasesInWords(unconfirmed)}. With so few runs that may be chance, so it does not fail the night`,
-          ],
-        ];
+export function trendFacts(
+  { nights, since, compared, uncompared, slowdowns }: Trend,
+  started: string,
+): Text[] {
   if (slowdowns.length > 0) {
-    const causes = groupBy(slowdowns, ({ between }) => JSON.stringify(between));
-    return [...[...causes.values()].map(causeInWords), ...doubts];
+    const causes = groupBy(slowdowns, ({ between, isCumulative }) => JSON.stringify([between, isCumulative]));
+    const fails = slowdowns.some(({ exceeds }) => exceeds !== undefined);
+    const remedy: Text = [
+      "to accept this night's figures as the new baseline, add this line to the suite's file: ",
+      span("code", `compareSince: ${started}`),
+    ];
+    return [...[...causes.values()].map(causeInWords), ...(fails ? [remedy] : [])];
   }
-  if (since === undefined || compared.length === 0)
+  if (compared.length === 0)
     return uncompared.length === 0
       ? ["not checked for slowdowns: that needs a passing run of a test with fixed settings"]
-      : [...doubts, `not checked for slowdowns yet: ${obstaclesInWords(uncompared)}`];
+      : [`not checked for slowdowns yet: ${obstaclesInWords(uncompared)}`];
   const comparison: Text = [
-    `no ${doubts.length > 0 ? "certain " : ""}slowdown found: compared ${figuresInCells(compared)} with `,
-    `${counted(nights, "earlier night")}, back to `,
-    nightInWords(since),
+    `no slowdown found: compared ${figuresInCells(compared)} with `,
+    since === undefined
+      ? "the baseline"
+      : [`${counted(nights, "earlier night")}, back to `, nightInWords(since)],
   ];
   const rest =
     uncompared.length === 0
       ? []
       : [`${figuresInCells(uncompared)} not compared yet: ${obstaclesInWords(uncompared)}`];
-  return [...doubts, comparison, ...rest];
+  return [comparison, ...rest];
 }
 
 /** "failover time in 1 test, and median latency and p99 latency in 2 tests" */
@@ -91,7 +88,7 @@ function obstaclesInWords(all: readonly Uncompared[]): string {
   const [least, most] = [Math.min(...waits), Math.max(...waits)];
   const nights = `${least < most ? `${least} to ` : ""}${counted(most, "more nightly run")}`;
   const rest = waits.length < all.length ? "; some figures need more seeds" : "";
-  return `${why}. A comparison needs about ${nights}${most > 1 ? ", each" : ""} with a new commit and another --seed${rest}`;
+  return `${why}. A comparison needs about ${nights}${most > 1 ? ", each" : ""} with another --seed${rest}`;
 }
 
 /** "failover time +31% in leaders; p99 latency +20% to +45% in 3 tests" */
@@ -106,10 +103,11 @@ function increasesInWords(all: readonly Increase[]): string {
 }
 
 function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
-  const [{ between, atWidest }] = all;
+  const [{ between, atWidest, isCumulative }] = all;
   const fails = all.some(({ exceeds }) => exceeds !== undefined);
   return [
     span(fails ? "invalid" : "unknown", "slower"),
+    isCumulative ? " than the baseline, through all changes" : undefined,
     atWidest ? " most likely " : " ",
     rangeInWords(between),
     atWidest && [" (at the widest, ", rangeInWords(atWidest), ")"],
@@ -119,6 +117,11 @@ function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
 }
 
 function rangeInWords([before, after]: Slowdown["between"]): Text {
+  if (before.commit && isSameCode(before.commit, after.commit))
+    return [
+      `between the nights of ${minute(before.started)} and ${minute(after.started)}, both at commit `,
+      span("code", commitName(before.commit)),
+    ];
   return ["between ", nightInWords(before), " and ", nightInWords(after)];
 }
 
@@ -144,9 +147,10 @@ export function slowdownSection(slowdowns: readonly Slowdown[] = []): Section {
   const rows = slowdowns.map((slowdown): Text[] => {
     const { cell, figure, before, after, between, exceeds, isReal, mayBeOver } = slowdown;
     const remarks = [
+      slowdown.isCumulative ? "the total since the baseline" : [],
       exceeds === undefined ? [] : `exceeds the limit of ${exceeds}%, and fails the night`,
       isReal ? "measured in real time, so the machine may be the cause" : [],
-      mayBeOver ? "exceeds its limit, but tonight's runs were as fast as before" : [],
+      mayBeOver ? "exceeds its limit, but tonight's runs were within the limit" : [],
     ];
     return [
       cell,
@@ -160,17 +164,14 @@ export function slowdownSection(slowdowns: readonly Slowdown[] = []): Section {
   const hasRemarks = rows.some((row) => row.at(-1) !== "");
   const isShown = (_: unknown, i: number, all: readonly unknown[]): boolean =>
     hasRemarks || i < all.length - 1;
-  const fails = slowdowns.some(({ exceeds }) => exceeds !== undefined);
-  const note = fails
-    ? "To accept a slowdown, set the suite's compareSince to the date of the first slower night."
-    : "A slowdown fails the night only if it exceeds the suite's maxSlowdown.";
+  const note = "A slowdown fails the night only if it exceeds the suite's maxSlowdown.";
   return {
     title: "Slowdowns",
     from: "markdown",
     isProminent: true,
     columns: ["Test", "Figure", ...numeric("Before", "Since", "Change"), "When", "Remark"].filter(isShown),
     rows: rows.map((row) => row.filter(isShown)),
-    notes: rows.length === 0 ? [] : [`The figures are medians of the runs of several nights. ${note}`],
+    notes: rows.length === 0 ? [] : [`The figures are medians of the runs of one or more nights. ${note}`],
   };
 }
 

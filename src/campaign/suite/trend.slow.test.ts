@@ -2,9 +2,10 @@ import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { plain } from "../output/terminal.ts";
 import { latenciesOf } from "./figures.ts";
-import { pValueOf, ranking } from "./rank-sum.ts";
 import { digestOfSettings } from "./readings.ts";
-import { type MeasuredNight, trendOf } from "./trend.ts";
+import { METHODS } from "./trend/methods.ts";
+import { pValueOf, ranking } from "./trend/rank-sum.ts";
+import { baselinesAfter, type MeasuredNight, trendOf } from "./trend.ts";
 import { slowdownTally, trendFacts } from "./trend-words.ts";
 
 /** Cells like the starter's: their seeds, and the deviation of the logarithm of a run's failover time. */
@@ -19,9 +20,24 @@ function history(seed: number, factor = (_night: number) => 1, more = (_night: n
       const runs = (typical: number, deviation: number) =>
         Array.from({ length: seeds }, (_, i) => [10 * night + i, typical * Math.exp(deviation * normal())]);
       const figures = { failover: runs(1.3 * factor(night), noise), "latency-p99": runs(900, 0.8) };
-      return { id, settings: "usual", isReal: false, figures, ...more(night) };
+      return { id, settings: id, isReal: false, figures, ...more(night) };
     });
-    return { started: `${night}`, commit: { hash: `c${night}`, isDirty: false }, cells };
+    return {
+      started: `${100 + night}`,
+      methods: METHODS,
+      commit: { hash: `c${night}`, isDirty: false },
+      cells,
+    };
+  });
+}
+
+/** The trend of each night, with the baselines that the nights hand on. */
+function trendsOf(nights: readonly MeasuredNight[], limits = {}) {
+  let baselines = [];
+  return nights.map((_, i) => {
+    const recent = nights.slice(0, i + 1).slice(-30);
+    baselines = baselinesAfter(recent, baselines);
+    return trendOf(recent, limits, baselines);
   });
 }
 
@@ -47,7 +63,7 @@ describe("thirty nights", () => {
 
   it("without a slowdown raise at most one alarm in ten histories", () => {
     const alarms = Array.from({ length: 10 }, (_, seed) => history(seed)).filter((nights) =>
-      nights.some((_, night) => named(nights.slice(0, night + 1)).length > 0),
+      trendsOf(nights).some(({ slowdowns }) => slowdowns.length > 0),
     );
     expect(alarms.length).toBeLessThanOrEqual(1);
   });
@@ -83,9 +99,23 @@ describe("thirty nights", () => {
     expect(trend.uncompared[0].why).toBe("same seeds");
   });
 
-  it("blame no commit for a change between two nights of one commit", () => {
+  it("find a slowdown between two nights of one commit", () => {
     const nights = history(1, from(18)).map((night) => ({ ...night, commit: { hash: "c", isDirty: false } }));
-    expect(trendOf(nights)).toMatchObject({ slowdowns: [], uncompared: { 0: { why: "same commit" } } });
+    expect(trendOf(nights, { failover: 15 }).slowdowns[0]).toMatchObject({
+      between: [{ started: "117" }, { started: "118" }],
+      exceeds: 15,
+    });
+  });
+
+  it("of release 0.7 count for the latency, but not for the failover time", () => {
+    const nights = history(1, (night) => (night < 29 ? 1 : 9)).map((night, i) =>
+      i < 29 ? { ...night, methods: undefined } : night,
+    );
+    expect(trendsOf(nights).at(-1)).toMatchObject({
+      slowdowns: [],
+      compared: { 0: { figure: "latency-p99" } },
+      uncompared: { 0: { figure: "failover", why: "other method" } },
+    });
   });
 
   it("of real clusters take one slow night for a busy machine, however many runs it has", () => {
@@ -103,22 +133,35 @@ describe("a few nights", () => {
     all.map(([name, typical], night) => {
       const latency = Array.from({ length: seeds }, (_, i) => [100 * night + i, typical + i / 10]);
       return {
-        started: `${night}`,
+        started: `${100 + night}`,
         commit: { hash: name[0], isDirty: name.endsWith("-dirty") },
         cells: [{ id: "calm", settings: "", isReal: false, figures: { latency, outage: [] } }],
       };
     });
 
-  it("name a large increase that is not significant, and say truly when it will be", () => {
+  it("announce no increase that chance explains, and say truly when they can tell", () => {
     const nights = nightsOf(2, ["a", 10], ["b", 10], ["c", 10], ...[..."defghijk"].map((name) => [name, 80]));
     const trendAfter = (count: number) => trendOf(nights.slice(0, count), { latency: 20 });
-    expect(slowdownTally(trendAfter(3))).toBe("the limit on median latency could not be checked");
-    expect(slowdownTally(trendAfter(4))).toBe("median latency may have become worse");
+    expect(slowdownTally(trendAfter(4))).toBe("the limit on median latency could not be checked");
     const [{ moreNights }] = trendAfter(4).uncompared;
     expect(trendFacts(trendAfter(4)).map(plain).join()).toMatch(
-      new RegExp(`possibly slower.*latency \\+700% in calm.*about ${moreNights} more nightly runs`),
+      new RegExp(`^not checked for slowdowns yet.*about ${moreNights} more nightly runs`),
     );
     expect([3, 4].map((count) => trendAfter(count + moreNights).slowdowns.length)).toEqual([0, 1]);
+  });
+
+  const failing = (...latencies: number[]) =>
+    trendsOf(nightsOf(10, ...latencies.map((each) => ["a", each])), { latency: 20 }).flatMap(
+      ({ slowdowns }, night) => (slowdowns.some(({ exceeds }) => exceeds) ? night : []),
+    );
+
+  it("add up a creep that stays within the limit over any thirty nights", () => {
+    expect(failing(...Array.from({ length: 44 }, (_, night) => 1_000 + 5 * night))).toEqual([41, 42, 43]);
+  });
+
+  it("take a speedup for the new baseline, but not a partial fix", () => {
+    expect(failing(100, 50, 58, 67)).toEqual([3]);
+    expect(failing(50, 100, 100, 100, 100, 80, 80, 58)).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
   it("claim only the comparisons that they made", () => {

@@ -2,20 +2,22 @@
 
 import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
+import { hashLabel } from "../../../core/runtime/random.ts";
 import { median } from "../../../core/statistics.ts";
 import { Commit } from "../../store/commit.ts";
 import { LEVEL } from "../tune/paired.ts";
+import type { CellReadings } from "./readings.ts";
+import { NIGHTS, type Suite, WATCHED, type Watched } from "./suite.ts";
+import { advanced, type Baseline, canShowDrift, driftOf, type Sample } from "./trend/baseline.ts";
 import {
-  apparentRise,
   canShowRise,
   type History,
   nightsUntilTelling,
   type Reading,
   type Rise,
   risesIn,
-} from "./change-points.ts";
-import type { CellReadings } from "./readings.ts";
-import { NIGHTS, type Suite, WATCHED, type Watched } from "./suite.ts";
+} from "./trend/change-points.ts";
+import { isComparable, type Methods } from "./trend/methods.ts";
 
 /** A night, by when it started and what it tested. */
 export const NightName = z.object({ started: z.string(), commit: Commit.optional() }).readonly();
@@ -23,6 +25,7 @@ export type NightName = z.infer<typeof NightName>;
 
 export interface MeasuredNight extends NightName {
   readonly cells: readonly CellReadings[];
+  readonly methods?: Methods | undefined;
 }
 
 /** One figure of one cell. */
@@ -51,9 +54,11 @@ export const Slowdown = z
     between: z.tuple([NightName, NightName]).readonly(),
     /** The range that the runs leave open, if it is wider. */
     atWidest: z.tuple([NightName, NightName]).readonly().exactOptional(),
+    /** True if `before` is the baseline, so that all changes between the two nights add up to the slowdown. */
+    isCumulative: z.boolean().exactOptional(),
     /** True if the cell runs in real time, so that the machine may be the cause. */
     isReal: z.boolean().exactOptional(),
-    /** True if it exceeds its limit but fails nothing, because tonight's own runs were as fast as those before it. */
+    /** True if it exceeds its limit but fails nothing, because tonight's own runs were within that limit. */
     mayBeOver: z.boolean().exactOptional(),
     /** The suite's `maxSlowdown` for this figure, if the slowdown exceeds it and so fails the night. */
     exceeds: z.number().exactOptional(),
@@ -61,8 +66,14 @@ export const Slowdown = z
   .readonly();
 export type Slowdown = z.infer<typeof Slowdown>;
 
-/** Why the figures of a cell could not be compared with earlier nights. */
-export const Obstacle = z.enum(["no earlier night", "same commit", "same seeds", "too few runs"]);
+/** Why the figures of a cell could not be compared with earlier nights. Only release 0.7 gave "same commit". */
+export const Obstacle = z.enum([
+  "no earlier night",
+  "same commit",
+  "same seeds",
+  "too few runs",
+  "other method",
+]);
 export type Obstacle = z.infer<typeof Obstacle>;
 
 export const Uncompared = z
@@ -85,7 +96,7 @@ const TrendFields = z.object({
   /** The figures that have a `maxSlowdown`, but were compared in no cell. */
   unchecked: z.array(z.enum(WATCHED)).readonly(),
   slowdowns: z.array(Slowdown).readonly(),
-  /** The large increases that are not significant, and whether each exceeds its `maxSlowdown`. They fail nothing. */
+  /** Only in the results of release 0.7: large increases that were not significant. */
   unconfirmed: z
     .array(z.object({ ...Increase.unwrap().shape, isOverLimit: z.boolean() }).readonly())
     .readonly()
@@ -95,12 +106,10 @@ const TrendFields = z.object({
 export interface Trend extends Readonly<z.infer<typeof TrendFields>> {}
 export const Trend: z.ZodType<Trend> = TrendFields;
 
-/** The probability that a night reports a slowdown although there is none. It is a tenth of a study's, since nights are many. */
+/** The probability of a false step, and that of a false drift, in one night. It is a tenth of a study's, since nights are many. */
 const NIGHTLY_LEVEL = LEVEL / 10;
 /** The least slowdown that is reported, in percent. In the simulator it is a study's usual margin. */
 const MARGINS = { simulated: 10, real: 25 };
-/** An increase by this many percent, or by more than its limit, is named even if it is not significant. */
-const LARGE = 50;
 /** A commit is ruled out if its log-likelihood is lower than the best by this much (Siegmund, 1988, for 95 %). */
 const RULED_OUT = 3.67;
 
@@ -108,45 +117,44 @@ interface Series extends History {
   readonly cell: CellReadings;
   readonly figure: Watched;
   readonly limit: number | undefined;
+  /** The nights that have measured the figure, and its baseline. */
+  readonly recent: readonly Sample[];
+  readonly baseline: readonly Sample[];
 }
 
 type Found = Rise & { readonly series: Series };
 
-/** `all` are the nights to compare, oldest first. The last one is tonight. */
-export function trendOf(all: readonly MeasuredNight[], maxSlowdown: Suite["maxSlowdown"] = {}): Trend {
-  const cells = all.at(-1)?.cells ?? [];
-  const nights = all
-    .map((night) => ({ night, byKey: new Map(night.cells.map((cell) => [keyOf(cell), cell])) }))
-    .filter(({ byKey }) => cells.some((cell) => byKey.has(keyOf(cell))));
-  const names = nights.map(
-    ({ night: { started, commit } }): NightName => ({ started, ...(commit && { commit }) }),
-  );
-  const changes = [...names.keys()].filter(
-    (i) => i > 0 && !isSameCode(names[i - 1]?.commit, names[i]?.commit),
-  );
-  const series = cells.flatMap((cell) =>
-    WATCHED.filter((figure) => cell.figures[figure]?.length).map((figure): Series => {
-      const limit = maxSlowdown[figure];
-      const margin = 1 + Math.min(limit ?? Infinity, cell.isReal ? MARGINS.real : MARGINS.simulated) / 100;
-      const readings = nights.map(({ byKey }, i) => {
-        const own = byKey.get(keyOf(cell))?.figures[figure] ?? [];
-        // The runs of a real cluster share the state of that night's machine, so together they are one reading.
-        return cell.isReal && own.length > 0 ? [[i, medianOf(own)] as const] : own;
-      });
-      return { cell, figure, limit, margin, changes, nights: readings };
+/** The baselines after the last of these nights, given those `before` it. */
+export function baselinesAfter(
+  nights: readonly MeasuredNight[],
+  before: readonly Baseline[],
+): readonly Baseline[] {
+  const own = seriesOf(nights, {}, before).map(
+    ({ cell: { id, settings }, figure, baseline, recent, margin }, _, { length }) => ({
+      ...{ id, settings, figure },
+      samples: advanced(baseline, recent, margin, NIGHTLY_LEVEL / length),
     }),
   );
+  const measured = new Set(own.map(({ settings, figure }) => `${settings} ${figure}`));
+  return [...own, ...before.filter(({ settings, figure }) => !measured.has(`${settings} ${figure}`))];
+}
+
+/** `all` are the nights to compare, oldest first. The last one is tonight. */
+export function trendOf(
+  all: readonly MeasuredNight[],
+  maxSlowdown: Suite["maxSlowdown"] = {},
+  baselines: readonly Baseline[] = [],
+): Trend {
+  const nights = all.filter(({ cells }) => all.at(-1)?.cells.some((cell) => counterpartOf(cell, cells)));
+  const names = nights.map(nameOf);
+  const series = seriesOf(nights, maxSlowdown, baselines);
   const level = NIGHTLY_LEVEL / series.length;
-  const telling = series.filter((each) => canShowRise(each, level));
+  const telling = series.filter(
+    (each) => canShowRise(each, level) || canShowDrift(each.baseline, each.recent, level),
+  );
   const found = telling.flatMap((each) => risesIn(each, level).map((rise) => ({ ...rise, series: each })));
-  const unconfirmed = series
-    .filter((each) => found.every((rise) => rise.series !== each))
-    .flatMap((each) => {
-      const { cell, figure, limit = Infinity } = each;
-      const rise = apparentRise(each, 1 + Math.min(limit, LARGE) / 100);
-      if (rise === undefined) return [];
-      return { cell: cell.id, figure, ...rise, isOverLimit: rise.after > rise.before * (1 + limit / 100) };
-    });
+  const steps = byCause(found).flatMap((group) => group.map((each) => slowdownOf(each, group, names)));
+  const totals = telling.flatMap((each) => totalOf(each, steps, level) ?? []);
   return {
     nights: Math.max(0, names.length - 1),
     ...(names.length > 1 && { since: names[0] }),
@@ -156,35 +164,111 @@ export function trendOf(all: readonly MeasuredNight[], maxSlowdown: Suite["maxSl
       .map((each) => ({
         cell: each.cell.id,
         figure: each.figure,
-        why: obstacleTo(each),
+        why: obstacleTo(each, nights),
         moreNights: nightsUntilTelling(each, level, NIGHTS),
       })),
     unchecked: WATCHED.filter(
       (figure) => maxSlowdown[figure] !== undefined && telling.every((each) => each.figure !== figure),
     ),
-    slowdowns: byCause(found)
-      .flatMap((group) => group.map((each) => slowdownOf(each, group, names)))
-      .sort((a, b) => WATCHED.indexOf(a.figure) - WATCHED.indexOf(b.figure)),
-    ...(unconfirmed.length > 0 && { unconfirmed }),
+    slowdowns: [
+      ...totals.filter(({ exceeds }) => exceeds),
+      ...steps,
+      ...totals.filter(({ exceeds }) => !exceeds),
+    ].sort((a, b) => WATCHED.indexOf(a.figure) - WATCHED.indexOf(b.figure)),
   };
 }
 
-function keyOf({ id, settings }: CellReadings): string {
-  return `${settings} ${id}`;
+/** A series for each figure of each cell that the last night has measured. */
+function seriesOf(
+  nights: readonly MeasuredNight[],
+  limits: Suite["maxSlowdown"],
+  baselines: readonly Baseline[],
+): readonly Series[] {
+  const byFigure = groupBy(baselines, ({ figure }) => figure);
+  return (nights.at(-1)?.cells ?? []).flatMap((cell) =>
+    WATCHED.flatMap((figure) => {
+      const samples = nights.map((night) => sampleOf(night, cell, figure));
+      if (samples.at(-1)?.readings.length === 0) return [];
+      const limit = limits?.[figure];
+      return {
+        ...{ cell, figure, limit },
+        margin: 1 + Math.min(limit ?? Infinity, cell.isReal ? MARGINS.real : MARGINS.simulated) / 100,
+        nights: samples.map(({ readings }) => readings),
+        recent: samples.filter(({ readings }) => readings.length > 0),
+        baseline: counterpartOf(cell, byFigure.get(figure) ?? [])?.samples ?? [],
+      };
+    }),
+  );
+}
+
+function sampleOf(night: MeasuredNight, cell: CellReadings, figure: Watched): Sample {
+  const own = (isComparable(night, figure) && counterpartOf(cell, night.cells)?.figures[figure]) || [];
+  // The runs of a real cluster share the state of that night's machine, so together they are one reading.
+  const isOne = cell.isReal && own.length > 0;
+  return { ...nameOf(night), readings: isOne ? [[hashLabel(0, night.started) >>> 0, medianOf(own)]] : own };
+}
+
+/** A cell that was renamed is known by its settings. */
+function counterpartOf<Other extends Pick<CellReadings, "id" | "settings">>(
+  cell: CellReadings,
+  others: readonly Other[],
+): Other | undefined {
+  const alike = others.filter(({ settings }) => settings === cell.settings);
+  return alike.find(({ id }) => id === cell.id) ?? alike[0];
+}
+
+function nameOf({ started, commit }: NightName): NightName {
+  return { started, ...(commit && { commit }) };
+}
+
+/** The slowdown since the baseline, unless one of the `steps` says as much. */
+function totalOf(series: Series, steps: readonly Slowdown[], level: number): Slowdown | undefined {
+  const { cell, figure, limit, margin, baseline, recent } = series;
+  const own = steps.filter((each) => each.cell === cell.id && each.figure === figure);
+  const beyond = (factor: number): Slowdown | undefined => {
+    const drift = driftOf(baseline, recent, factor, level);
+    if (drift === undefined || isBackWithin(factor, drift, series)) return undefined;
+    const { before, after, early, late } = drift;
+    const between = [nameOf(early.at(-1) as Sample), nameOf(late[0] as Sample)] as const;
+    return {
+      cell: cell.id,
+      figure,
+      before,
+      after,
+      between,
+      isCumulative: true,
+      ...(cell.isReal && { isReal: true }),
+    };
+  };
+  if (own.some(({ exceeds }) => exceeds !== undefined)) return undefined;
+  const excess = limit !== undefined && beyond(1 + limit / 100);
+  if (excess) return { ...excess, exceeds: limit };
+  return own.length === 0 ? beyond(margin) : undefined;
+}
+
+/** Whether tonight's own runs say that an increase by more than `factor` has been fixed, or reduced to less than that. */
+function isBackWithin(
+  factor: number,
+  { before, after }: Pick<Rise, "before" | "after">,
+  { nights, margin }: Series,
+): boolean {
+  const tonight = nights.at(-1) ?? [];
+  const isReduced = tonight.length > 1 && tonight.every(([, value]) => value < after);
+  return medianOf(tonight) <= before * (isReduced ? factor : margin);
 }
 
 function medianOf(readings: readonly Reading[]): number {
   return median(readings.map(([, value]) => value));
 }
 
-function isSameCode(a: Commit | undefined, b: Commit | undefined): boolean {
+export function isSameCode(a: Commit | undefined, b: Commit | undefined): boolean {
   return a !== undefined && a.hash === b?.hash && !a.isDirty && !b.isDirty;
 }
 
-function obstacleTo({ nights, changes }: Series): Obstacle {
+function obstacleTo({ nights, figure }: Series, all: readonly MeasuredNight[]): Obstacle {
   const earlier = nights.slice(0, -1).flat();
-  if (earlier.length === 0) return "no earlier night";
-  if (changes.length === 0) return "same commit";
+  if (earlier.length === 0)
+    return all.every((night) => isComparable(night, figure)) ? "no earlier night" : "other method";
   const seeds = new Set(earlier.map(([seed]) => seed));
   return nights.at(-1)?.every(([seed]) => seeds.has(seed)) ? "same seeds" : "too few runs";
 }
@@ -247,16 +331,22 @@ function slowdownOf(
   group: readonly Found[],
   names: readonly NightName[],
 ): Slowdown {
-  const { cell, figure, limit, margin, changes, nights } = series;
-  const support = jointSupport(group);
+  const { cell, figure, limit } = series;
+  const joint = jointSupport(group);
+  // A store may change without a commit, but a commit that fits the runs is the likelier cause.
+  const ofCommits = joint.map((each, i) =>
+    isSameCode(names[i - 1]?.commit, names[i]?.commit) ? -Infinity : each,
+  );
+  const best = Math.max(...ofCommits);
+  const support = best > -RULED_OUT ? ofCommits.map((each) => each - best) : joint;
   const rangeWithin = (loss: number): Slowdown["between"] => {
-    const likely = changes.filter((_, i) => (support[i] as number) >= -loss);
+    const likely = [...support.keys()].filter((i) => (support[i] as number) >= -loss);
     return committedRange((likely[0] as number) - 1, likely.at(-1) as number, group[0] as Found, names);
   };
   // Around a night on which the cell did not run, two commits are equally likely.
   const [between, atWidest] = [rangeWithin(1e-9), rangeWithin(RULED_OUT)];
   const isExcessive = limit !== undefined && after > before * (1 + limit / 100);
-  const mayBeOver = isExcessive && medianOf(nights.at(-1) ?? []) <= before * margin;
+  const mayBeOver = isExcessive && isBackWithin(1 + limit / 100, { before, after }, series);
   return {
     cell: cell.id,
     figure,

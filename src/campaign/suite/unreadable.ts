@@ -18,9 +18,16 @@ import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { READINGS } from "./readings.ts";
 import { NIGHTS } from "./suite.ts";
 import type { SuiteSummary, Unreadable } from "./summary.ts";
+import { BASELINES } from "./trend/baseline.ts";
 import { keyOf, Trial } from "./trial.ts";
 
-export const NIGHT_FILES: readonly JsonFile<unknown>[] = [SUITES, INTERRUPTED_NIGHTS, BEGUN, READINGS];
+export const NIGHT_FILES: readonly JsonFile<unknown>[] = [
+  SUITES,
+  INTERRUPTED_NIGHTS,
+  BEGUN,
+  READINGS,
+  BASELINES,
+];
 
 /** The other nights of tonight's suite, and the findings of the store, that cannot be read. */
 export function unreadableFor(tonight: CampaignFiles, store: string): readonly Unreadable[] {

@@ -1,7 +1,7 @@
 /** Finds the nights at which one figure of one cell has changed, by binary segmentation. */
 
-import { groupBy } from "../../../core/history/group.ts";
-import { median } from "../../../core/statistics.ts";
+import { groupBy } from "../../../../core/history/group.ts";
+import { median } from "../../../../core/statistics.ts";
 import { pValueOf, ranking, scoreOf } from "./rank-sum.ts";
 
 /** What the run with this seed measured. */
@@ -10,8 +10,6 @@ export type Reading = readonly [seed: number, value: number];
 export interface History {
   /** The readings of each night, oldest first. A night that lacks the figure has none. */
   readonly nights: readonly (readonly Reading[])[];
-  /** The positions of the nights whose code may differ from that of the night before. */
-  readonly changes: readonly number[];
   /** The least factor by which a figure must change to count. */
   readonly margin: number;
 }
@@ -21,7 +19,7 @@ export interface Rise {
   /** The medians of the runs before and since. */
   readonly before: number;
   readonly after: number;
-  /** For each of the history's `changes`, the log-likelihood that the rise came with it. The greatest is 0. */
+  /** For each night, the log-likelihood that the rise came with it. The greatest is 0. */
   readonly support: readonly number[];
 }
 
@@ -53,38 +51,22 @@ export function canShowRise(history: History, level: number): boolean {
 }
 
 /**
- * After how many more nights `canShowRise` holds, if each has a new commit and as many runs as the last one, with new
+ * After how many more nights `canShowRise` holds, if each has as many runs as the last one, with new
  * seeds. Undefined if `most` nights, which is as many as are compared, are not enough.
  */
 export function nightsUntilTelling(history: History, level: number, most: number): number | undefined {
   const last = history.nights.at(-1) ?? [];
-  let { nights, changes } = history;
+  let { nights } = history;
   for (let more = 1; more < most; more++) {
     const dropped = nights.length < most ? 0 : 1;
-    changes = [...changes, nights.length].map((at) => at - dropped);
     // No real seed is negative.
     nights = [
       ...nights.slice(dropped),
       last.map(([, value], i) => [-more * last.length - i, value] as const),
     ];
-    if (canShowRise({ ...history, nights, changes }, level)) return more;
+    if (canShowRise({ ...history, nights }, level)) return more;
   }
   return undefined;
-}
-
-/**
- * A rise by more than `factor` that the last night has too, whether or not it is significant. The figure must have left
- * the range of 95 % of the earlier runs, so that a figure which always varies much is not named every night.
- */
-export function apparentRise(history: History, factor: number): Omit<Rise, "support"> | undefined {
-  const last = median(valuesIn(history.nights.slice(-1)));
-  const [best] = splitsOf(history, 0, history.nights.length)
-    .filter(({ before, after }) => {
-      const highest = before.toSorted((a, b) => a - b)[Math.floor(0.95 * before.length)] as number;
-      return Math.min(last, median(after)) > Math.max(highest, factor * median(before));
-    })
-    .sort((a, b) => scoreOf(ranking(b.before, b.after)) - scoreOf(ranking(a.before, a.after)));
-  return best && { before: median(best.before), after: median(best.after) };
 }
 
 /** The significant changes in either direction between two nights, in order. Bonferroni's correction counts all splits. */
@@ -111,15 +93,15 @@ interface Split {
   readonly after: readonly number[];
 }
 
-function splitsOf({ nights, changes }: History, from: number, to: number): readonly Split[] {
-  return changes
+function splitsOf({ nights }: History, from: number, to: number): readonly Split[] {
+  return [...nights.keys()]
     .filter((at) => from < at && at < to)
     .map((at) => ({ at, before: valuesIn(nights.slice(from, at)), after: valuesIn(nights.slice(at, to)) }))
     .filter(({ before, after }) => before.length > 0 && after.length > 0);
 }
 
 /** One value for each seed. A simulated run that is repeated on another night is no new evidence. */
-function valuesIn(nights: History["nights"]): readonly number[] {
+export function valuesIn(nights: History["nights"]): readonly number[] {
   const readings = nights.flat();
   const values =
     new Set(readings.map(([seed]) => seed)).size === readings.length
@@ -131,7 +113,7 @@ function valuesIn(nights: History["nights"]): readonly number[] {
 }
 
 /** The likelihoods are those of two log-normal distributions, which are fitted to the nights on either side of `at`. */
-function supportFor({ nights, changes }: History, from: number, at: number, to: number): readonly number[] {
+function supportFor({ nights }: History, from: number, at: number, to: number): readonly number[] {
   const sides = [nights.slice(from, at), nights.slice(at, to)].map((side) => valuesIn(side).map(Math.log));
   const [low, high] = sides.map(median) as [number, number];
   const deviations = sides.flatMap((side, i) =>
@@ -146,7 +128,7 @@ function supportFor({ nights, changes }: History, from: number, at: number, to: 
       return sum + ((high - low) * (bounded - (low + high) / 2)) / (noise * noise);
     }, 0),
   );
-  const support = changes.map((change) =>
+  const support = nights.map((_, change) =>
     from < change && change < to
       ? evidence.slice(change, to).reduce((sum, each) => sum + each, 0)
       : -Infinity,

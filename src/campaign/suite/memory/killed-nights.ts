@@ -1,0 +1,86 @@
+/** A night that was killed has left only its trials. The next night turns the failures among them into findings. */
+
+import { unlessThrown } from "../../../../core/attempt.ts";
+import type { Acceptance } from "../../../findings/accepted.ts";
+import { isEqual } from "../../../findings/pattern.ts";
+import { FindingRecords } from "../../../findings/records.ts";
+import { reasonOf } from "../../../run/best-effort.ts";
+import { quote } from "../../../run/repeat-line.ts";
+import { withDefaults } from "../../../run/resolve.ts";
+import type { Session } from "../../../run/session.ts";
+import { SuiteDirectory } from "../directory.ts";
+import { sumOf } from "../figures.ts";
+import { withFigures } from "../measured-night.ts";
+import { INTERRUPTED_NIGHTS, SUITES } from "../output.ts";
+import { reviewSuite } from "../review.ts";
+import { cellsOf, plansOf } from "../suite.ts";
+import { canonical, summarize, type Unreadable } from "../summary.ts";
+import { restoreRecords } from "./lost-records.ts";
+import { nightsBeside, pastOf } from "./past.ts";
+
+/** Concludes the killed nights of tonight's series as if a signal had ended them. Returns those for which that fails. */
+export async function reviewKilledNights(
+  tonight: SuiteDirectory,
+  accepted: readonly Acceptance[],
+  session: Session,
+): Promise<readonly Unreadable[]> {
+  // Tonight's code may differ from that of the trials, so the review must make no runs.
+  const withoutRuns: Session = {
+    ...session,
+    gate: session.gate.allowing(plansOf(tonight.suite).flatMap((plan) => Object.entries(plan))),
+    signal: AbortSignal.abort(),
+    shrinkBudget: 0,
+    notify() {},
+  };
+  const killed = nightsBeside(tonight)
+    .filter((night) => !night.has(SUITES.file))
+    // What cannot be read here keeps the night from passing, in unreadable.ts.
+    .flatMap(
+      ({ path }) => unlessThrown(() => [SuiteDirectory.open(path)].filter(hasUnreviewedFailures)) ?? [],
+    )
+    .filter(
+      ({ started, overrides = [] }) =>
+        started < tonight.started && isEqual(overrides, tonight.overrides ?? []),
+    );
+  const unreviewed: Unreadable[] = [];
+  for (const night of killed.reverse())
+    await conclude(night, accepted, withoutRuns).catch((error: unknown) =>
+      unreviewed.push({
+        kind: "night",
+        path: night.path,
+        problem: `the failures of the unfinished night ${night.path} cannot be reviewed: ${reasonOf(error)}`,
+        remedy: `Remove that cause, or delete the night and its failures with: rm -r ${quote(night.path)}`,
+      }),
+    );
+  return unreviewed;
+}
+
+function hasUnreviewedFailures(night: SuiteDirectory): boolean {
+  const reviewed = night.outcome(INTERRUPTED_NIGHTS)?.cells.map(({ invalid }) => invalid) ?? [];
+  return night.finished().filter(({ status }) => status === "invalid").length > sumOf(reviewed);
+}
+
+async function conclude(
+  night: SuiteDirectory,
+  accepted: readonly Acceptance[],
+  session: Session,
+): Promise<void> {
+  const { path, suite, started, commit, overrides, methods } = night;
+  const { gate, project } = session;
+  gate.require(plansOf(suite), path);
+  const cells = cellsOf(
+    suite,
+    () => {},
+    (plan) => withDefaults(plan, project),
+  );
+  const trials = canonical(cells, night.finished());
+  const past = pastOf(night);
+  restoreRecords(night, past.nights, accepted, new FindingRecords(session.store));
+  const reviewed = await reviewSuite(night, cells, trials, { accepted, past }, session);
+  night.writeJson(INTERRUPTED_NIGHTS, {
+    ...withFigures(summarize(suite, cells, trials, started, reviewed, true), suite, cells, trials, project),
+    ...(commit && { commit }),
+    ...(overrides && { overrides }),
+    ...(methods && { methods }),
+  });
+}
