@@ -11,7 +11,8 @@ export function describeOutage(outage: OutageSummary | null): string {
   const bound = most === undefined ? "at least " : isRough ? "roughly " : "";
   const start = `${(from / 1e9).toFixed(1)} s`;
   const when = most === undefined ? `from ${start} to the end of the load` : `beginning at ${start}`;
-  return `${bound}${lasting(length)}, ${when}${describeUnavoidable(length, unavoidable)}`;
+  const range = isRough ? ` (${least > 0 ? lasting(least) : "0 s"} to ${lasting(most)})` : "";
+  return `${bound}${lasting(length)}${range}, ${when}${describeUnavoidable(length, unavoidable)}`;
 }
 
 /** Words that follow the length of an outage; empty if the faults always left a majority. */

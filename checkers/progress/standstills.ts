@@ -79,7 +79,7 @@ export function checkStandstills(
     } = standstill;
     const covers = (other: Standstill): boolean =>
       (other.node ?? node) === node && other.from < until && from < other.until;
-    if (reported.some(covers)) continue;
+    if (reported.some(covers) || isEverydayRefusal(standstill)) continue;
     const lack = node === undefined ? `no ${f} was served` : `${node} served no ${f}`;
     const outcome = `from ${seconds(from)} on, ${lack} for ${seconds(until - from)}, with no fault active: ${error}`;
     const excuse = excuseFor(standstill, history, allowances);
@@ -116,7 +116,7 @@ export function checkStandstills(
       );
     }
   }
-  return { doubt, excused };
+  return { doubt, excused: excused.filter(({ f }, i) => excused.findIndex((other) => other.f === f) === i) };
 }
 
 /** Those of the whole system come first, and the longest first. A kind that never succeeds is left to `stats`. */
@@ -190,8 +190,7 @@ function excuseFor(
     return "the load may have been more than the system can serve";
   if (node === undefined && !wasAskedEverywhere(standstill, history)) return "not every node was asked";
   const isRefused = !isMostly(misses, ({ symptom }) => isPlain(symptom));
-  const isSuspect = cameWithFault(standstill, timeline) && !wasRefusedBefore(standstill);
-  return isRefused && !isSuspect ? "look like deliberate refusals" : undefined;
+  return isRefused && !cameWithFault(standstill, timeline) ? "look like deliberate refusals" : undefined;
 }
 
 /** A state may rightly change for good, as when an item is sold out. So an unknown error needs a fault to convict. */
@@ -209,10 +208,13 @@ function cameWithFault({ gap }: Standstill, { faults }: Timeline): boolean {
   return faults.some(({ from, until }) => until >= gap.from && from <= gap.misses[0].ended);
 }
 
-function wasRefusedBefore({ track, gap, error }: Standstill): boolean {
-  return track.misses.some(
-    (miss) => miss.ended < gap.from && patternOf(miss.error).startsWith(patternOf(error)),
-  );
+/** Whether the system also refuses in this way when it is well: earlier, or on several later occasions. */
+function isEverydayRefusal({ track, gap, misses }: Standstill): boolean {
+  if (isMostly(misses, ({ symptom }) => isPlain(symptom))) return false;
+  const pattern = patternOf(commonestErrorOf(misses.filter(({ symptom }) => !isPlain(symptom))) ?? "");
+  const alike = track.misses.filter(({ error }) => patternOf(error).startsWith(pattern));
+  const occasions = gapsOf({ served: track.succeeded, misses: alike });
+  return occasions.length > 2 || (occasions[0] as Gap).from < gap.from;
 }
 
 function mayBeRole(error: string): boolean {

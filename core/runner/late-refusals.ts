@@ -64,7 +64,7 @@ export async function retryLateRefusals(scene: EndingScene): Promise<Probed> {
     }
     open = open.filter((request) => unserved.some(({ f }) => f === request.f));
     if (open.length === 0 || isLate || scene.isOver()) return { bound, pairs, unserved };
-    await wait(runtime, Math.min(PAUSE.first * 2 ** attempts, PAUSE.longest));
+    await wait(runtime, Math.min(PAUSE.first * attempts * attempts, PAUSE.longest));
   }
 }
 

@@ -206,7 +206,9 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
   const asked = Math.max(servedLast, first.miss.sent);
   const fault = setting.faultStarts.gapAt(asked).from;
   const from = fault >= servedLast && asked - fault <= REACH ? fault : asked;
-  const waited = latestOf(waiting, "ended");
+  // At the end of the load, clients wait for their lost requests, and send no others that could succeed.
+  const isOpen = back >= load.until;
+  const waited = latestOf(waiting, isOpen ? "sent" : "ended");
   const until = Math.max(inner.until, from, Math.min(back - waited <= REACH ? back : waited, load.until));
 
   // Requests that were under way when it began or ended do not count as service.
@@ -224,7 +226,7 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
     length: until - from,
     least: isProven ? Math.max(0, inner.until - inner.from) : 0,
     most: outer.until - outer.from,
-    isOpen: back >= load.until,
+    isOpen,
     f: isPartial ? commonestKind(signs) : undefined,
     isOfAllNodes,
     misses: signs.map(({ miss }) => miss) as [Miss, ...Miss[]],

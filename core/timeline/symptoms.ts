@@ -13,6 +13,7 @@ import { classify, isResponse, namesDefect } from "../result/error-kinds.ts";
  */
 export type Symptom = "held" | "silent" | "unavailable" | "unclear" | "refused";
 
+const OF_CLIENT = /^(?:cancelled by the client|the client was closed|not sent: .* has made nothing)/;
 const NO_SPACE = /space exceeded|no space|NOSPACE|ENOSPC|disk (?:is )?full|\bOOM\b/i;
 const NO_CONNECTION = /\bconnection (?:refused|lost|reset)\b/i;
 const UNAVAILABLE =
@@ -22,7 +23,7 @@ const REFUSED =
 
 /** Undefined if the error is the client's own, and so says nothing about the system. */
 export function symptomOf(type: "fail" | "info", error: string): Symptom | undefined {
-  if (namesDefect(error) || namesAssertion(error)) return undefined;
+  if (namesDefect(error) || namesAssertion(error) || OF_CLIENT.test(error)) return undefined;
   const { kind, status } = classify({ type, error }, true);
   if (status !== undefined) return kind === "refusal" ? "refused" : "unavailable";
   if (!isResponse({ type, error }) || NO_CONNECTION.test(error)) return "silent";

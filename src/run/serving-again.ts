@@ -5,7 +5,7 @@ import type { Plan } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Outage } from "../../core/timeline/outages.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
-import { isAnyServed } from "../../core/timeline/tracks.ts";
+import { isAnyServed, latestOf } from "../../core/timeline/tracks.ts";
 
 /** An outage that seems to have ended more recently may only lack its next failing request. */
 const MIN_SERVING_TIME: Nanos = SECOND;
@@ -19,7 +19,7 @@ export function isServingAgain({ availability }: Plan, history: History): boolea
   const [last, healed] = [faults.at(-1), faults.findLast((each) => each.healed !== null)];
   const recovery = availability.awaits === "recovery" && healed ? timeline.recoveryOf(healed) : undefined;
   // A kind that failed long ago, and was not sent again, is not waited for.
-  const isOver = ({ outer, until }: Outage): boolean => Math.min(outer.until, until + MAX_SILENCE) <= settled;
+  const isOver = ({ outer, misses }: Outage): boolean => Math.min(outer.until, latestOf(misses, "ended") + MAX_SILENCE) <= settled;
   return (
     outages.every((outage) => isOver(outage) || (!outage.isOpen && outage.length < MIN_SERVING_TIME)) &&
     possibleOutages.every((outage) => !outage.isOpen || outage.from > settled || isOver(outage)) &&
