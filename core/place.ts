@@ -67,9 +67,10 @@ export interface Stage<Api> {
   readonly began?: Nanos;
   /**
    * Lets time pass until `work` has settled, and rejects if `work` does. It resolves to a reason if it gave up, because
-   * the system stayed busy without end or made no progress for `limit` nanoseconds.
+   * the system stayed busy without end or made no progress for `limit` nanoseconds. Once `hurry` is aborted, the backend does
+   * not wait long for anything after the work, such as a replica that is catching up.
    */
-  drive(work: Promise<void>, limit: Nanos): Promise<string | undefined>;
+  drive(work: Promise<void>, limit: Nanos, hurry?: AbortSignal): Promise<string | undefined>;
   /** Removes the secrets that the backend knows from an event, before it is checked and stored. */
   redact?(event: Op): Op;
   /**
@@ -88,7 +89,10 @@ export interface Stage<Api> {
   observed(): Observed;
   /** Stops everything. If `failed`, the backend keeps what the nodes leave behind. */
   close(failed: boolean): Promise<void>;
-  /** Sentences that go with the verdict. Call it after `close`. */
+  /**
+   * Sentences for the reader of this one run, such as its endpoints. Call it after `close`. Campaigns do not show them, so
+   * whatever the backend has skipped or altered belongs into the `omissions` that it has observed.
+   */
   remarks?(): readonly string[];
 }
 

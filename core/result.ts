@@ -7,6 +7,7 @@ import { StandInFields } from "./plan/services.ts";
 import type { Plan, PlanInput } from "./plan.ts";
 import { Cause } from "./result/cause.ts";
 import { Livelock } from "./result/livelock/livelock.ts";
+import { OutageSummary } from "./result/outage.ts";
 import {
   AnyJson,
   CallSiteSchema,
@@ -17,7 +18,6 @@ import {
 } from "./result/schemas.ts";
 import { AssertionSummary } from "./runtime/assertions.ts";
 import { CUT_CAUSES } from "./runtime/cutoff.ts";
-import { OutageSummary } from "./result/outage.ts";
 
 const FaultSummaryFields = z.object({
   fault: z.string(),
@@ -243,7 +243,10 @@ export const RunResultFields = z.object({
     .exactOptional(),
   /** What the user calls each node, such as the name of its Compose service. */
   nodeNames: z.record(z.string(), z.string()).readonly().optional(),
-  /** What the backend says of the run, such as the endpoints that it was attached to. */
+  /**
+   * Sentences about the run, such as the endpoints that it was attached to. A sentence about something that the run has
+   * skipped or altered is the `remark` of an omission in `scope`.
+   */
   remarks: z.array(z.string()).readonly().exactOptional(),
   /** In a workload of `defineWorkload`: the operations that never succeeded, each with an error, or "" if it never ran. */
   unsuccessful: z.record(z.string(), z.string()).readonly().exactOptional(),

@@ -21,6 +21,13 @@ export interface Omission {
    * the omission if any of its other runs has checked the same thing.
    */
   readonly kind?: Checked["kind"];
+  /** True if a pass depends on this. Neither the run nor a campaign that includes the run passes, whatever other runs did. */
+  readonly isRequired?: boolean;
+  /**
+   * Set if the run has skipped or altered something of its plan or its system. This is the omission as a sentence, which
+   * the result also lists in its `remarks`.
+   */
+  readonly remark?: string;
 }
 
 /** The `what` of a store without `admin.state`. A brief scope never leaves it out. */
@@ -52,6 +59,28 @@ export interface Scope {
 /** What a workload or a backend adds to the scope of a run. */
 export type Omissions = Partial<Pick<Scope, "notCompared" | "notTried">>;
 
+/** The omission of `what`, which a run has skipped or altered for the reason that the sentence gives. */
+export function altered(what: string, sentence: string): Omission {
+  const why = sentence.replace(/\.$/, "").replace(/^(?:A|The|Nodes) /, (word) => word.toLowerCase());
+  return { what, why, remark: sentence };
+}
+
+/** The sentences that the omissions add to a result's `remarks`. */
+export function remarksIn({ notCompared = [], notTried = [] }: Omissions = {}): string[] {
+  return [...new Set([...notCompared, ...notTried].flatMap(({ remark }) => remark ?? []))];
+}
+
+/** The omissions that keep a run, and any campaign around that run, from passing. */
+export function requiredIn({ notCompared = [], notTried = [] }: Omissions = {}): Omission[] {
+  return [...notCompared, ...notTried].filter(({ isRequired }) => isRequired);
+}
+
+/** A required omission as the reason for a verdict, with its remedy and without a full stop. */
+export function reasonAgainstPass({ what, why, remark, detail, remedy }: Omission): string {
+  const reason = remark ?? detail ?? `${what} was left out, since ${why}`;
+  return remedy === undefined ? reason : `${reason}. ${remedy.replace(/\.$/, "")}`;
+}
+
 /** Joins the parts of one scope, or the scopes of several runs. Counts add up, and each omission is listed once. */
 export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Scope {
   const checked = new Map<string, Checked>();
@@ -75,6 +104,8 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
   return { checked: [...checked.values()], notCompared, notTried: remaining("notTried") };
 }
 
-function tellsMore({ detail = "" }: Omission, { detail: known = "" }: Omission): boolean {
+function tellsMore({ detail = "", isRequired = false }: Omission, other: Omission): boolean {
+  const { detail: known = "", isRequired: wasRequired = false } = other;
+  if (isRequired !== wasRequired) return isRequired;
   return detail !== known && mostTelling([known, detail]) !== known;
 }

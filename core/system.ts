@@ -103,7 +103,7 @@ export interface SystemBase<Options = unknown> {
   /** Throws UsageError if the plan asks for what the system cannot do, on any backend. */
   check?(plan: Plan, options: Options): void;
   /**
-   * Returns notes that are shown with a run's verdict. Use them to warn that these options make the system safer than
+   * Returns notes for the scope of every verdict, also of suites and studies. Use them to warn that these options make the system safer than
    * its usual configuration, so that a pass may not hold in production. For example, the built-in Redis notes when its
    * persistence keeps writes that a default Redis loses in a crash.
    */

@@ -1,4 +1,6 @@
 /** Chooses the victims of a fault. A target is drawn as a name, and resolved to nodes only when the fault starts. */
+
+import { leadersToHit } from "../core/cluster/aimed-leaders.ts";
 import type { Cluster } from "../core/cluster.ts";
 import type { FaultOptions } from "../core/fault.ts";
 import type { NodeId } from "../core/history/op.ts";
@@ -108,7 +110,7 @@ export async function resolveTarget(
     case "majority":
       return some(Math.floor(n / 2) + 1);
     case "leaders": {
-      const leaders = (await cluster.leaders()).filter((node) => nodes.includes(node));
+      const leaders = await leadersToHit(cluster, nodes);
       return leaders.length > 0 ? leaders : some(1);
     }
     case "followers": {

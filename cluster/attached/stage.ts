@@ -132,7 +132,16 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     observed: () => ({
       ...{ nodeEnds: [], messages: [], reached: {}, events: 0, traceHash: "" },
       verdicts: cluster.search.verdicts(),
-      omissions: { notTried: cluster.search.notTried(plan) },
+      omissions: {
+        notTried: [
+          ...cluster.search.notTried(plan),
+          ...[...commands.failures].map((why) => ({
+            what: "some faults as they were planned",
+            why,
+            remark: `Warning: ${why}.`,
+          })),
+        ],
+      },
       trace: runtime.events,
     }),
     remarks() {

@@ -106,9 +106,9 @@ export class RealCluster<Api> implements Cluster<Api> {
   }
 
   /** Undefined if the system does not show the state of its nodes, or it could not be compared. */
-  async compareStates(): Promise<Verdict | undefined> {
+  async compareStates(hurry?: AbortSignal): Promise<Verdict | undefined> {
     const { admin } = this.#nodes.system;
-    return admin?.state && compareStates(this.#nodes, this.#probes, admin.state.bind(admin));
+    return admin?.state && compareStates(this.#nodes, this.#probes, admin.state.bind(admin), hurry);
   }
 
   logOf(node: NodeId): readonly string[] {

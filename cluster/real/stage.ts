@@ -10,6 +10,7 @@ import type { Observed, Stage } from "../../core/place.ts";
 import { type Plan, PlanFields, reseedsOf } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { altered, type Omission, remarksIn } from "../../core/scope.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isDiskFull, tolerateFullDisk } from "../full-disk.ts";
@@ -79,11 +80,11 @@ class RealStage<Api> implements Stage<Api> {
     this.#remains = remains;
   }
 
-  async drive(work: Promise<void>, limit: Nanos): Promise<string | undefined> {
+  async drive(work: Promise<void>, limit: Nanos, hurry?: AbortSignal): Promise<string | undefined> {
     try {
       const stuck = await this.#within(work, limit);
       // A run that ended before its final reads may have left nodes broken.
-      if (this.#nodes.hasReached("final")) this.#states = await this.cluster.compareStates();
+      if (this.#nodes.hasReached("final")) this.#states = await this.cluster.compareStates(hurry);
       return stuck;
     } finally {
       await Promise.all(this.#nodes.names.map((node) => this.#nodes.collectAssertions(node)));
@@ -124,7 +125,7 @@ class RealStage<Api> implements Stage<Api> {
     const states = this.#states === undefined ? [] : [this.#states];
     return {
       verdicts: [...(hindrance ? [] : verdictsOf(this.#nodes)), ...states, ...search.verdicts()],
-      omissions: { notTried: search.notTried(this.#nodes.plan) },
+      omissions: { notTried: [...search.notTried(this.#nodes.plan), ...this.#alterations()] },
       nodeEnds: this.#nodes.ends.map((end) => (hindrance ? { ...end, kind: "exit" } : end)),
       hindrance,
       trace: this.runtime.events,
@@ -137,8 +138,16 @@ class RealStage<Api> implements Stage<Api> {
   }
 
   remarks(): readonly string[] {
+    return remarksIn({ notTried: this.#alterations() });
+  }
+
+  /** Machines and clocks may be in other processes, from which they send sentences. */
+  #alterations(): Omission[] {
     const { machines, clocks } = this.#nodes;
-    return [...(machines.remarks?.() ?? []), ...(clocks.remarks?.() ?? [])];
+    return [
+      ...(machines.remarks?.() ?? []).map((text) => altered("the project's files as they are", text)),
+      ...(clocks.remarks?.() ?? []).map((text) => altered("a part of the clock faults", text)),
+    ];
   }
 
   async close(failed: boolean): Promise<void> {

@@ -5,6 +5,7 @@ import { NewLogLines, onlyWatching } from "../../core/cluster/activity.ts";
 import { ClockLog } from "../../core/cluster/waits.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { isLoadMeasured } from "../../core/plan/measured.ts";
 import { type Regions, regionsOf } from "../../core/plan/regions.ts";
 import type { Plan } from "../../core/plan.ts";
 import { Tally } from "../../core/result/livelock/tally.ts";
@@ -121,11 +122,16 @@ export class Machines implements Simulation {
       ({ simulation }) => simulation?.events ?? [],
     );
     this.frequent = new Set(kinds.filter((kind) => kind.frequent).map(({ name }) => name));
+    const isMeasured = isLoadMeasured(plan);
     world.onTrace((event) => {
       this.reach(event.kind);
       if (event.kind === "phase-load") {
         this.#calmAtLoad = this.calm.since;
         for (const node of durablyBooted(services)) this.disk(node).writeBack();
+      }
+      if (isMeasured && event.kind.startsWith("phase-")) {
+        if (event.kind === "phase-load" || event.kind === "phase-round") this.brake.release();
+        else this.brake.engage();
       }
       if (DISTURBANCES.has(event.kind)) this.calm.disturb();
       if (!this.frequent.has(event.kind)) appendTo(this.trace, event);

@@ -130,7 +130,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       omissions: mergeScopes([
         { notTried: search.notTried(machines.plan), notCompared: machines.raft?.notCompared() ?? [] },
         machines.hooks.omissions?.(),
-        { notTried: [...sparedCaches(machines), ...movedDate(machines)] },
+        { notTried: [...machines.brake.omissions(), ...sparedCaches(machines), ...movedDate(machines)] },
       ]),
       assertions: world.assertions,
       events: world.events,
@@ -146,8 +146,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
   }
 
   remarks(): readonly string[] {
-    const { hooks, brake } = this.#machines;
-    return [...(hooks.remarks?.() ?? []), ...brake.remarks()];
+    return this.#machines.hooks.remarks?.() ?? [];
   }
 }
 

@@ -54,6 +54,7 @@ const OmissionSchema = schemaOf<Omission>()({
   detail: z.string().exactOptional(),
   remedy: z.string().exactOptional(),
   remark: z.string().exactOptional(),
+  isRequired: z.boolean().exactOptional(),
   isFixed: z.boolean().exactOptional(),
   kind: CheckedKind.exactOptional(),
 });

@@ -15,7 +15,9 @@ import { livelocksIn } from "../result/livelock/find.ts";
 import { unsuccessfulIn } from "../result/unsuccessful.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
-import { mergeScopes } from "../scope.ts";
+import { mergeScopes, requiredIn } from "../scope.ts";
+import { omittedSteps } from "../script/step-scope.ts";
+import { longestOutageIn } from "../timeline/summary.ts";
 import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
@@ -30,7 +32,6 @@ import {
 } from "./run-scope.ts";
 import type { RunStage } from "./stage.ts";
 import { withoutExited, withoutStarved } from "./starvation.ts";
-import { longestOutageIn } from "../timeline/summary.ts";
 
 const ONLY_READS: Verdict = {
   checker: "writes",
@@ -80,9 +81,13 @@ export function checkedRun(
     standIn === undefined ? [] : [{ service: name, ...standIn }],
   );
   const { missedSteps } = run;
+  // A failure may end a run before its last steps.
+  const hasFailed = overallVerdict(verdicts, [], nodeEnds).validity === "invalid";
+  const ofSteps = omittedSteps(plan, hasFailed || run.cut ? [] : missedSteps);
   const overall = overallVerdict(verdicts, faults, nodeEnds, plan.script !== undefined, {
     stated: statedSteps(plan),
     missed: missedSteps,
+    required: requiredIn({ notTried: ofSteps }),
   });
   const rounds = [...run.earlierRounds, overall.validity];
   const unsuccessful =
@@ -97,6 +102,7 @@ export function checkedRun(
   const result: RunResult = {
     ...overall,
     scope: scopeOfRun({ verdicts, faults, standIns }, [
+      { notTried: ofSteps },
       declared?.omissions,
       store?.omissions(history),
       scopeOfOperations(history),

@@ -18,6 +18,7 @@ import type { Arrivals } from "./arrivals.ts";
 import { beginsInvalid, EarlyCheck } from "./early-check.ts";
 import type { EndingScene } from "./ending.ts";
 import type { Sink, Test } from "./interfaces.ts";
+import { retryLateRefusals } from "./late-refusals.ts";
 import { MemoryGuard } from "./memory.ts";
 import { MinorityCalls } from "./minority-calls.ts";
 import { probeAll } from "./probes.ts";
@@ -27,7 +28,6 @@ import type { Caller } from "./serving.ts";
 import { InferredLeaders } from "./store/leaders.ts";
 import { Store } from "./store/store.ts";
 import type { RunTasks } from "./tasks.ts";
-import { retryLateRefusals } from "./late-refusals.ts";
 
 /** How long setup, recovery and final reads may take together, beyond the limits of the stages. */
 const GRACE: Nanos = 900 * SECOND;
@@ -72,6 +72,7 @@ export class OngoingRun {
   cut: Cut | undefined;
   /** Plays the script, or this round's schedule of faults. */
   player: Player | undefined;
+  #missedEarlier: readonly MissedStep[] = [];
   course: Course | undefined;
   arrivals: readonly Arrivals[] = [];
 
@@ -125,9 +126,10 @@ export class OngoingRun {
     return GRACE + GRACE_ROUND_TRIPS * (this.cluster.can.regions?.longestRoundTrip ?? 0);
   }
 
-  /** The steps of the script, or of the last round's schedule, that did not happen. */
+  /** The steps of the script, or the entries of the schedule, that did not happen in some round. */
   get missedSteps(): MissedStep[] {
-    return this.player?.missedSteps(this.starts.recovery !== undefined) ?? [];
+    const latest = this.player?.missedSteps(this.starts.recovery !== undefined) ?? [];
+    return [...new Map([...latest, ...this.#missedEarlier].map((each) => [each.step, each])).values()];
   }
 
   /** Passes each later event to the listener, once the event is in the history. */
@@ -171,6 +173,7 @@ export class OngoingRun {
     const verdicts = this.check(this.recording.history(), this.test.checkers);
     const validity = worst(verdicts.map((verdict) => verdict.validity));
     if (validity === "invalid") return validity;
+    this.#missedEarlier = this.missedSteps;
     for (const phase of ["round", "recovery", "final"]) delete this.starts[phase];
     this.#looksWrong = undefined;
     this.recording.moveClientsTo(0);

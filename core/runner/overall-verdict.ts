@@ -15,12 +15,15 @@ import {
   type NodeEnd,
   type RunResult,
 } from "../result.ts";
+import { type Omission, reasonAgainstPass } from "../scope.ts";
 import type { Step } from "../script/steps.ts";
 
 /** The steps of a script by roles or of a schedule, and what became of them. */
 interface Steps {
   readonly stated: readonly { readonly path: string; readonly step: Step }[];
   readonly missed: readonly MissedStep[];
+  /** The entries of the schedule that had to happen and did not, including those that the plan itself rules out. */
+  readonly required?: readonly Omission[];
 }
 
 /** In a `scripted` run, the script decides which faults are started. */
@@ -42,8 +45,10 @@ export function overallVerdict(
   // A script that has ended early lacks steps for a reason that its verdict gives.
   const ofSteps = validity === "valid" ? missedSteps(steps) : [];
   // A step knows better than its fault what it has waited for.
-  const isExplained = ({ idle, starts }: FaultSummary): boolean =>
-    ofSteps.length > 0 && idle !== undefined && starts === 0;
+  const isExplained = (fault: FaultSummary): boolean =>
+    ofSteps.length > 0 &&
+    fault.starts === 0 &&
+    (fault.idle !== undefined || (stepsOf(fault).length > 0 && fault.failed === undefined));
   const ofFaults = shortfalls(
     asked.filter((each) => !isExplained(each)),
     scripted,
@@ -57,7 +62,9 @@ export function overallVerdict(
 }
 
 /** Describes the first step that had to happen and did not, with its remedy. */
-function missedSteps({ stated, missed }: Steps): readonly string[] {
+function missedSteps({ stated, missed, required = [] }: Steps): readonly string[] {
+  const [ruledOut] = required.filter(({ remedy }) => remedy !== undefined);
+  if (ruledOut !== undefined) return [reasonAgainstPass(ruledOut)];
   const [first, ...others] = missed.filter(({ step }) => !stated[step]?.step.optional);
   if (first === undefined) return [];
   const more =

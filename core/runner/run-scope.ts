@@ -90,7 +90,12 @@ export function scopeOfFaults(
       const fault = { kind: "fault", what: summary.fault } as const;
       const isUncounted = hitsOf(summary) === 0 && (summary.effective ?? 0) > 0;
       if (hitsOf(summary) > 0 || (isUncounted && hasFailed))
-        return { checked: [{ ...fault, count: Math.max(1, injectionsOf(summary)), unit: "injections" }] };
+        return {
+          checked: [{ ...fault, count: Math.max(1, injectionsOf(summary)), unit: "injections" }],
+          notTried: summary.error
+            ? [{ what: `some injections of ${summary.fault}`, why: "they failed", detail: summary.error }]
+            : [],
+        };
       const why =
         isUncounted && !summary.error ? "never healed, so its effects were not counted" : "never took effect";
       const detail = summary.error ?? summary.obstacle;

@@ -14,7 +14,7 @@ import type { Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import { catchingAssertions, SetupAssertion, strayVerdict } from "../result/assertions/stray.ts";
 import { withCut } from "../result/cut-short.ts";
-import { missedNodes } from "../script/missed-nodes.ts";
+import { remarksIn } from "../scope.ts";
 import { UsageError } from "../usage-error.ts";
 import { BootAgain } from "./boot-again.ts";
 import { checkedRun, concludedCase, failedAtBoot } from "./checking.ts";
@@ -109,12 +109,18 @@ async function bootAndRun<Api>(
     const stages = sequence(ongoing, test.stages);
     tasks.begin("setting up the workload");
     const { result: stuck, verdicts: stray } = await catchingAssertions(() =>
-      booted.drive(playUntilCut(ongoing, stages), stages.limit + ongoing.grace).catch((error: unknown) => {
-        if (ongoing.cut === undefined) throw error;
-        // The history is checked as a prefix, whatever has ended the run after the cut.
-        ongoing.starts.cut ??= ongoing.recording.now();
-        return undefined;
-      }),
+      booted
+        .drive(
+          playUntilCut(ongoing, stages),
+          stages.limit + ongoing.grace,
+          sink.cutoff?.signal ?? sink.signal,
+        )
+        .catch((error: unknown) => {
+          if (ongoing.cut === undefined) throw error;
+          // The history is checked as a prefix, whatever has ended the run after the cut.
+          ongoing.starts.cut ??= ongoing.recording.now();
+          return undefined;
+        }),
     );
     tasks.begin("checking the history");
     sink.cutoff?.onMilestone("checking");
@@ -125,11 +131,10 @@ async function bootAndRun<Api>(
     tasks.begin("stopping the cluster");
     await booted.close(failed);
   }
-  const missed =
-    (test.plan.scriptSteps ?? test.plan.faultSchedule) && missedNodes(finished.history, booted.cluster.nodes);
-  const remarks = [test.remarks, missed, booted.remarks?.(), finished.result.remarks].flatMap(
-    (each) => each ?? [],
-  );
+  const { scope, remarks: own = [] } = finished.result;
+  const remarks = [
+    ...new Set([...(test.remarks ?? []), ...(booted.remarks?.() ?? []), ...own, ...remarksIn(scope)]),
+  ];
   const { nodeNames } = test;
   const named = nodeNames && { nodeNames, scope: withNamedNodes(scopeOfResult(finished.result), nodeNames) };
   return {

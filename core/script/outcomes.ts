@@ -12,6 +12,7 @@ import type { MissedStep } from "../result.ts";
 import { STALL } from "../runtime/stalls.ts";
 import type { Span } from "./damage.ts";
 import type { Scene } from "./scene.ts";
+import { whyUnplayable } from "./schedule.ts";
 import type { Step } from "./steps.ts";
 
 interface Injection {
@@ -19,6 +20,8 @@ interface Injection {
   /** The nodes that the step has named one by one. */
   readonly named: readonly NodeId[];
   readonly isToCutOffNode: boolean;
+  /** Whether it was meant for the leader, and has hit a random node instead. */
+  readonly lacksLeader: boolean;
 }
 
 export class Outcomes {
@@ -71,16 +74,21 @@ export class Outcomes {
 
   #whyNotInjected(position: number, fault: string, isHealed: boolean): string | undefined {
     const injection = this.#injections.get(position);
-    // The entries that a schedule leaves out are reported before the run.
-    if (injection === undefined)
-      return this.#scene.plan.scriptSteps && `the script ended before its ${fault}`;
-    const { span, named, isToCutOffNode } = injection;
+    if (injection === undefined) {
+      const { plan } = this.#scene;
+      if (plan.scriptSteps !== undefined) return `the script ended before its ${fault}`;
+      return whyUnplayable(plan, position)?.why ?? `the load ended before its ${fault} could start`;
+    }
+    const { span, named, isToCutOffNode, lacksLeader } = injection;
     const { did, error, hasStarted, isOver } = span;
     if (isToCutOffNode) return undefined;
     if (!hasStarted) return `its ${fault} failed (${error})`;
+    if (lacksLeader)
+      return `its ${fault} found no leader and hit a random node (target: leader waits for an election)`;
     const spared =
       did.effects === undefined ? [] : named.filter((node) => !strings(did.nodes).includes(node));
-    if (spared.length > 0) return `its ${fault} found ${spared.join(", ")} down or paused already`;
+    if (spared.length > 0)
+      return `its ${fault} of ${spared.join(", ")} had no effect (down or paused already)`;
     // An operator's request that was under way may end during a later span. Its fault says whether any request succeeded.
     if (did.outcome === "pending") return undefined;
     if (span.hits() > 0 || !(isOver || isHealed)) return undefined;

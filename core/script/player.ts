@@ -1,5 +1,6 @@
 /** Plays a script on any backend: calls at their times, steps by roles, and a schedule of faults beside the load. */
 
+import { missedLeaders } from "../cluster/aimed-leaders.ts";
 import { type Fault, type FaultOptions, takesShape } from "../fault.ts";
 import { limit } from "../generator/combinators.ts";
 import { simulate } from "../generator/simulate.ts";
@@ -20,6 +21,7 @@ import { formOf } from "./functions.ts";
 import { Outcomes } from "./outcomes.ts";
 import { STEP_BEGINS } from "./position.ts";
 import type { OptionsOf, Scene } from "./scene.ts";
+import { isScheduledAtLeader } from "./schedule.ts";
 import { ROLES, type Step, valueOfFault, wordsOf } from "./steps.ts";
 import { type Pauses, pausesOf } from "./timing.ts";
 
@@ -83,7 +85,7 @@ export class Player {
     else this.#play(steps, finish);
   }
 
-  /** Plays the plan's `faultSchedule`. Entries of faults that it lacks are left out, so that a search can drop a fault. */
+  /** Plays the plan's `faultSchedule`. An entry whose fault the plan lacks is skipped, and so counts as missed. */
   playSchedule({ faultSchedule = [], faultDuration }: Plan): void {
     const entries = [...faultSchedule.entries()].sort(([, a], [, b]) => a.at - b.at);
     const steps = entries.map(([, entry]): Step => ({ ...entry, duration: entry.duration ?? faultDuration }));
@@ -230,7 +232,7 @@ export class Player {
   }
 
   async #inject(step: Step, round: number, due: Nanos | undefined): Promise<void> {
-    const { faults, now } = this.#scene;
+    const { faults, now, cluster, plan } = this.#scene;
     const fault = faults.find(({ name }) => name === step.fault);
     if (fault === undefined) return;
     const groups = this.#hasRoles(fault, step) ? await this.#cast.groupsOf(step.target as string) : undefined;
@@ -239,9 +241,19 @@ export class Player {
     const began = due ?? now();
     const value = this.#valueOf(fault, step, groups, round);
     const isToCutOffNode = on !== undefined && this.#damage.isCutOff(on);
+    const misses = missedLeaders(cluster);
     const span = await this.#damage.inject(fault.name, on ? { ...fields(value), on } : value, step.as);
-    const named = wordsOf(step.target ?? "").includes("all") ? [] : (groups?.flat() ?? []);
-    this.#outcomes.noteInjection(this.#positions?.[round] ?? round, { span, named, isToCutOffNode });
+    const words = wordsOf(step.target ?? "");
+    const named = words.includes("all")
+      ? []
+      : (groups?.flat() ?? words.filter((word) => cluster.nodes.includes(word)));
+    const lacksLeader = missedLeaders(cluster) > misses && isScheduledAtLeader(step, plan);
+    this.#outcomes.noteInjection(this.#positions?.[round] ?? round, {
+      span,
+      named,
+      isToCutOffNode,
+      lacksLeader,
+    });
     const { rest } = this.#damage;
     const cutOff = this.#scene.nodes.filter((node) => span.did.cut !== undefined && !rest.includes(node));
     const victims = groups?.[0] ?? [

@@ -112,6 +112,7 @@ export function scripted(
     faultSchedule: ___,
     scriptSteps: ____,
     arrivalProcess: _____,
+    measured: _measured,
     ...plan
   }: Plan,
   script: readonly ScriptedCall[],

@@ -21,7 +21,7 @@ import { hasTimes } from "../picture/diagram.ts";
 import { PICTURE_STYLE } from "../picture/style.ts";
 import { briefLines, SCOPE_ROWS } from "../scope/brief.ts";
 import { scopeLists } from "../scope/section.ts";
-import { omissionsBeside } from "../scope/words.ts";
+import { omissionsBeside, remarksBeside } from "../scope/words.ts";
 import { type Attempt, axisEnd, type ViewerData, viewerData } from "../viewer/data.ts";
 import { ordersOf } from "../viewer/orders.ts";
 import { VIEWER_STYLE } from "../viewer/style.ts";
@@ -120,7 +120,7 @@ function notesOn({ result }: FinishedRun): string[] {
   return [
     ...(result?.livelocks ?? []).map((each) => `Livelock: ${describeLivelock(each)}.`),
     ...lines.map(({ label, text }) => `${label}: ${text}`),
-    ...(result?.remarks ?? []),
+    ...(result ? remarksBeside(result) : []),
   ];
 }
 

@@ -59,7 +59,10 @@ export function briefLines(
   return brief.isCut || hasMore ? { ...fitted(entries, { rows, columns, reserved }), isCut: true } : brief;
 }
 
-/** What has a remedy comes first, but does not crowd out all the rest, such as a mask or a stand-in. */
+/**
+ * What prevents a pass comes first, and then what the run has skipped or altered. Next is what has a remedy, which does not
+ * crowd out all the rest, such as a mask or a stand-in.
+ */
 function entriesOf(scope: Partial<Scope>): Entry[] {
   const those = (holds: (omission: Omission) => unknown): Entry[] =>
     PARTS.flatMap(([part, label]) =>
@@ -67,9 +70,13 @@ function entriesOf(scope: Partial<Scope>): Entry[] {
         entryOf(label, group),
       ),
     );
-  const replicas = those(({ what }) => what === REPLICAS);
-  const open = those(({ what, remedy }) => remedy && what !== REPLICAS);
-  const others = those(({ what, remedy }) => !remedy && what !== REPLICAS);
+  const classOf = ({ what, remedy, remark, isRequired }: Omission): string => {
+    if (isRequired) return "required";
+    if (what === REPLICAS) return "replicas";
+    return remark ? "altered" : remedy ? "open" : "other";
+  };
+  const ofClass = (name: string): Entry[] => those((each) => classOf(each) === name);
+  const [open, others] = [ofClass("open"), ofClass("other")];
   const fixed = scope.notTried?.find(({ isFixed, remedy }) => isFixed && remedy);
   const bounds =
     fixed &&
@@ -85,7 +92,7 @@ function entriesOf(scope: Partial<Scope>): Entry[] {
     ),
   );
   return [
-    ...replicas,
+    ...["required", "replicas", "altered"].flatMap(ofClass),
     ...new Set([...open.slice(0, 1), ...others.slice(0, 1), ...open, ...others]),
     ...(bounds ? [{ ...bounds, whole: "" }] : []),
     ...(checked.length > 0 ? [{ label: CHECKED, texts: checked }] : []),

@@ -3,7 +3,14 @@
 import { groupBy } from "../../core/history/group.ts";
 import type { RunResult } from "../../core/result.ts";
 import { scopeOfResult } from "../../core/runner/run-scope.ts";
-import type { Checked, Omission, Omissions, Scope } from "../../core/scope.ts";
+import {
+  type Checked,
+  type Omission,
+  type Omissions,
+  remarksIn,
+  requiredIn,
+  type Scope,
+} from "../../core/scope.ts";
 import { listed } from "../html/format.ts";
 import { abridged } from "../html/remedy.ts";
 import { nameOfCases } from "./cases.ts";
@@ -70,6 +77,22 @@ export function omissionsBeside(result: RunResult): Omissions {
   return result.validity === "invalid"
     ? { notTried: notTried.filter(({ kind, what }) => kind === undefined && what !== LAST_STAGE) }
     : { notCompared, notTried };
+}
+
+/** The omissions without those that the text beside them has already given, as the reason for a verdict. */
+export function withoutStated({ notCompared = [], notTried = [] }: Omissions, text: string): Omissions {
+  const required = requiredIn({ notCompared, notTried }).map(({ detail }) => detail);
+  const isNew = ({ remark, detail }: Omission): boolean => {
+    const sentence = remark ?? (required.includes(detail) ? detail : undefined);
+    return sentence === undefined || !text.includes(sentence);
+  };
+  return { notCompared: notCompared.filter(isNew), notTried: notTried.filter(isNew) };
+}
+
+/** The remarks that are no omissions, and so are not shown with the scope. */
+export function remarksBeside(result: RunResult): string[] {
+  const shown = remarksIn(omissionsBeside(result));
+  return (result.remarks ?? []).filter((remark) => !shown.includes(remark));
 }
 
 /** What is missing and why, as in "kill and pause (the time ran out)." */

@@ -15,7 +15,7 @@ import { unlessThrown } from "../../core/attempt.ts";
 import type { Backend } from "../../core/backend.ts";
 import { merged } from "../../core/plan/layers.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
-import type { Omission } from "../../core/scope.ts";
+import { altered, type Omission } from "../../core/scope.ts";
 import { completePlan } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
@@ -84,31 +84,43 @@ function layoutFor(system: SystemDefinition, plan: Plan): Layout {
 }
 
 /** What the output says, also after a failed boot, if the nodes may lack a file, or have an old build or old data. */
-export function remarksOnCompose(system: SystemDefinition, plan: Plan): string[] {
-  if (plan.place === "docker" || !isComposed(system)) return [];
-  const remarks = (): string[] => {
-    const layout = layoutFor(system, plan);
-    const helpers = layout.helpers.map(({ hostname }) => hostname);
-    const images = layout.nodes.map((node) => imageOf(node, layout));
-    const [step] = system.build ? [] : images.flatMap(buildStepsOf);
-    const missing = images.flatMap(({ skipped }) => skipped).find(({ why }) => why === "missing");
-    const data = layout.nodes
-      .flatMap(({ volumes, copy }) => volumes.flatMap(({ path }) => copy[path] ?? []))
-      .find((folder) => namesIn(folder).some((name) => name[0] !== ".") && !hasCode(folder));
-    return [
-      ...(data
-        ? [
-            `a node begins with the files in ${relative(".", data)}: remove old data, or mount settings with :ro`,
-          ]
-        : []),
-      ...(helpers.length > 0 ? [`only --place docker runs ${helpers.join(", ")}`] : []),
-      ...(step
-        ? [`skipped ${step.line} of the Dockerfile: build again after a change, or give the system a build`]
-        : []),
-      ...(missing ? [`${missing.text} found nothing: build the project, or check .dockerignore`] : []),
-    ];
-  };
-  return unlessThrown(remarks, []).map((text) => `${system.name}: ${text}`);
+function alterationsOfCompose(system: SystemDefinition, layout: Layout): Omission[] {
+  const helpers = layout.helpers.map(({ hostname }) => hostname);
+  const images = layout.nodes.map((node) => imageOf(node, layout));
+  const [step] = system.build ? [] : images.flatMap(buildStepsOf);
+  const missing = images.flatMap(({ skipped }) => skipped).find(({ why }) => why === "missing");
+  const data = layout.nodes
+    .flatMap(({ volumes, copy }) => volumes.flatMap(({ path }) => copy[path] ?? []))
+    .find((folder) => namesIn(folder).some((name) => name[0] !== ".") && !hasCode(folder));
+  const one = (what: string, text: string): Omission[] => [
+    { ...altered(what, text), remark: `${system.name}: ${text}` },
+  ];
+  return [
+    ...(data
+      ? one(
+          "a start with empty disks",
+          `a node begins with the files in ${relative(".", data)}; remove old data, or mount settings with :ro`,
+        )
+      : []),
+    ...helpers.flatMap((name) =>
+      one(`the service ${name}`, `only --place docker runs ${helpers.join(", ")}`),
+    ),
+    ...(step
+      ? one(
+          "a fresh build",
+          `skipped ${step.line} of the Dockerfile; build again after a change, or give the system a build`,
+        )
+      : []),
+    ...(missing
+      ? one(missing.text, `${missing.text} found nothing; build the project, or check .dockerignore`)
+      : []),
+  ];
+}
+
+function withoutContainers(system: SystemDefinition, layout: Layout, { place }: Plan): Omission[] {
+  const alterations = alterationsOfCompose(system, layout);
+  const others = omissionsOf(layout, place === "simulated");
+  return [...alterations, ...others.filter(({ what }) => alterations.every((each) => each.what !== what))];
 }
 
 /** What a verdict does not cover of the compose file. What is wrong with the file is reported when the run is checked. */
@@ -126,7 +138,7 @@ export function notTriedOfCompose(system: SystemDefinition, plan: Plan): Omissio
             },
           ]
         : []),
-      ...(plan.place === "docker" ? [] : omissionsOf(layout, plan.place === "simulated")),
+      ...(plan.place === "docker" ? [] : withoutContainers(system, layout, plan)),
     ];
   };
   const isUsed = plan.place === "docker" ? system.compose !== undefined : isComposed(system);

@@ -1,9 +1,18 @@
 /** The parts from which every campaign makes its scope. */
+
+import { groupBy } from "../../core/history/group.ts";
 import { mergeAssertions, unmetAssertions } from "../../core/result/assertions/summary.ts";
 import type { Unsuccessful } from "../../core/result/unsuccessful.ts";
 import type { FaultCount, RunResult } from "../../core/result.ts";
 import { scopeOfFaults, scopeOfUnsuccessful, withInjections } from "../../core/runner/run-scope.ts";
-import { mergeScopes, type Omission, type Scope } from "../../core/scope.ts";
+import {
+  mergeScopes,
+  type Omission,
+  type Omissions,
+  reasonAgainstPass,
+  requiredIn,
+  type Scope,
+} from "../../core/scope.ts";
 import { counted } from "../../reports/html/format.ts";
 
 /** The reason of a campaign that found nothing before it was interrupted. */
@@ -44,6 +53,36 @@ export function within(name: string, scope: Scope, kinds: readonly Omission["kin
   const named = (each: Omission): Omission =>
     kinds.includes(each.kind) ? { ...each, what: `${each.kind} ${each.what} in ${name}` } : each;
   return { ...scope, notCompared: scope.notCompared.map(named), notTried: scope.notTried.map(named) };
+}
+
+/**
+ * Says in which of these named parts of a campaign an omission arose, if it `isNamed` and not all parts have it. Another
+ * part then cannot make up for the omission either.
+ */
+export function located(
+  parts: readonly (readonly [name: string, scope: Scope])[],
+  isNamed: (omission: Omission) => boolean,
+): Scope[] {
+  const keyOf = ({ what, why }: Omission): string => `${why}\n${what}`;
+  const alike = groupBy(
+    parts.flatMap(([, { notCompared, notTried }]) => [...notCompared, ...notTried]),
+    keyOf,
+  );
+  return parts.map(([name, scope]) => {
+    const named = (each: Omission): Omission =>
+      isNamed(each) && alike.get(keyOf(each))?.length !== parts.length
+        ? { ...each, what: `${each.what} in ${name}` }
+        : each;
+    return { ...scope, notCompared: scope.notCompared.map(named), notTried: scope.notTried.map(named) };
+  });
+}
+
+/** Why these runs do not pass together, if one of them has left out something that a pass requires. */
+export function whyIncomplete(
+  runs: readonly { readonly scope?: Omissions | undefined }[],
+): string | undefined {
+  const [first] = runs.flatMap(({ scope }) => requiredIn(scope));
+  return first && reasonAgainstPass(first);
 }
 
 /** The same reason and remedy for each name. */

@@ -60,7 +60,7 @@ function only(patterns: readonly Pattern[], run: FinishedRun): FinishedRun {
       isInvariant(own.failure) ||
       checker === own.failure.checker ||
       checker === DURABILITY ||
-      (checker === "final-state" && validity === "valid"),
+      (checker === "final-state" && validity !== "invalid"),
   );
   return { ...run, result: { ...rest, verdicts } };
 }

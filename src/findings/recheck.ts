@@ -7,6 +7,7 @@ import { isCutInVain } from "../../core/result/cut-short.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { withTiming } from "../../core/script/play.ts";
+import { withPlayableSchedule } from "../../core/script/schedule.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Cores } from "../campaign/recheck/cores.ts";
 import { isDeterministic } from "../registry.ts";
@@ -94,7 +95,10 @@ export function readPlan(
 ): Plan {
   // A stored script that states no timing has failed without pauses.
   const plan = withSettings(withTiming(parse(gate.schema(source), stored, source), "exact"), given);
-  return resolve(given.place === undefined ? plan : { ...plan, place: given.place }, project);
+  // The failure did not need the scheduled faults that its plan rules out.
+  return withPlayableSchedule(
+    resolve(given.place === undefined ? plan : { ...plan, place: given.place }, project),
+  );
 }
 
 async function decide(shrunk: Plan, reproducers: readonly Reproducer[], lab: FindingLab): Promise<Rechecked> {

@@ -6,6 +6,7 @@ import type { Project } from "../project/config.ts";
 import { isCode } from "../project/load.ts";
 import { builtins, isDeterministic, systemOf } from "../registry.ts";
 import { requireDependencies } from "../run/dependency-guards.ts";
+import { excusingAllBut } from "../run/fault-schedule.ts";
 import type { Gate } from "../run/gate/gate.ts";
 import { idleSettings, layerIn, layerOfSet } from "../run/idle-settings.ts";
 import { frameOf, withDefaults } from "../run/resolve.ts";
@@ -128,7 +129,7 @@ export function planInput(
     ...assignments.map(([path, value]) => layerOfSet({ [path]: value })),
   ];
   for (const warning of idleSettings([{ plan, layers: stated, isSearched }], project)) warn(warning);
-  return plan;
+  return flags.faults === undefined ? plan : excusingAllBut(plan.faults ?? [], plan);
 }
 
 function flagOf(path: string): string {

@@ -26,7 +26,7 @@ import { stagesOf } from "../../core/runner/stage-lists.ts";
 import { allowingFollowers } from "../../core/runner/store/readiness.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
-import type { Omissions } from "../../core/scope.ts";
+import { altered, type Omissions, remarksIn } from "../../core/scope.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { destructiveAmong } from "../../core/timeline/planned.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -53,11 +53,11 @@ import {
 import { requireCalls } from "./call-guards.ts";
 import { Declarations } from "./declarations/declarations.ts";
 import { withEndState } from "./end-state.ts";
-import { requireSchedule } from "./fault-schedule.ts";
+import { requireFaultDurations } from "./fault-schedule.ts";
 import { FaultTable } from "./fault-table.ts";
 import { requireEvents, requireFaults, requireValues, requireVersions } from "./guards.ts";
 import { idleStepFields } from "./idle-fields.ts";
-import { remarksOn } from "./remarks.ts";
+import { alterationsOf, ignoredField, remarksOn, withAlteration } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
 import { isServingAgain } from "./serving-again.ts";
@@ -101,7 +101,9 @@ export async function freshTest(resolved: Resolved): Promise<Test<unknown>> {
   const copy = isNeeded ? await registry.reload?.(isSimulated) : undefined;
   if (typeof copy === "object") return testOf(resolveNames(plan, copy), registry);
   const test = testOf(resolved);
-  return copy === undefined ? test : { ...test, remarks: [...(test.remarks ?? []), copy] };
+  return copy === undefined
+    ? test
+    : withAlteration(test, altered("a fresh state of the clients in each run", copy));
 }
 
 /**
@@ -122,7 +124,8 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   requireFaults(rows, plan, table);
   const faults = rows.map(({ form }) => form);
   requireEvents(plan, system, place);
-  const ignored = [...requireSchedule(plan), ...requireValues(plan, faults, services)];
+  requireFaultDurations(plan);
+  const ignored = requireValues(plan, faults, services);
   requireBug(plan, system);
   system.check?.(plan, optionsOf(system, plan));
   if (system.services !== undefined)
@@ -140,7 +143,12 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     plan.exploredCase === undefined &&
     workload.exploring !== undefined &&
     workload.checkers.length + registry.checkers.length === 0;
-  const remarks = [...remarksOn(system, plan), ...ignored];
+  const notTried = [
+    ...alterationsOf(system, plan),
+    ...ignored.map(ignoredField),
+    ...(scopeOfStore(system, plan).notTried ?? []),
+  ];
+  const remarks = [...remarksIn({ notTried }), ...remarksOn(system, plan)];
   const test = {
     plan,
     place,
@@ -154,13 +162,12 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     nodeNames: nodeNamesOf(system, plan),
     remarks,
     requireGeneratedCalls(): void {
-      if (workload.isGenerated)
-        remarks.push(...requireCalls(plan, workload).filter((each) => !remarks.includes(each)));
+      if (workload.isGenerated) notTried.push(...requireCalls(plan, workload).map(ignoredField));
     },
     servesByMajority: system.services === undefined && system.quorum === "majority",
     store,
     reportDeclarations: (found: readonly Verdict[]) => declarations.report(found),
-    omissions: { ...(isBlind && NO_PROPERTY), ...scopeOfStore(system, plan) },
+    omissions: { ...(isBlind && NO_PROPERTY), notTried },
   };
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
   const whole = withEndState(withRestart(test), services, project, testFor);

@@ -48,12 +48,12 @@ export function withEndState(
     const skipped = [newReplica, settledKeys].map(
       ({ name }): Omission => ({ kind: "checker", what: name, why }),
     );
-    return { ...test, omissions: { notCompared: [...notCompared, ...skipped] } };
+    return { ...test, omissions: { ...test.omissions, notCompared: [...notCompared, ...skipped] } };
   }
   let control: Control | string = "there was no run without faults";
   return {
     ...test,
-    omissions: { notCompared },
+    omissions: { ...test.omissions, notCompared },
     ending: comparing(workload, () => control),
     async prepare(signal) {
       const quiet = controlPlanOf(plan);

@@ -9,19 +9,16 @@ export function withScheduledFaults(input: PlanInput): PlanInput {
   return faults ? { ...input, faults } : input;
 }
 
-/** Throws UsageError if the times contradict each other. Returns a remark on each entry that is left out. */
-export function requireSchedule(plan: Plan): string[] {
-  const { faultSchedule = [], faultDuration, maxFaultDuration = Infinity } = plan;
+/** Throws UsageError if the times contradict each other. */
+export function requireFaultDurations({ faultDuration, maxFaultDuration = Infinity }: Plan): void {
   if ((faultDuration ?? 0) > maxFaultDuration)
     throw new UsageError(`maxFaultDuration is below the faultDuration of ${faultDuration} s; raise it`);
-  if (plan.script !== undefined)
-    return faultSchedule.length > 0 ? ["faultSchedule has no effect: the plan has a script."] : [];
-  const remarks: string[] = [];
-  for (const [i, { at, fault }] of faultSchedule.entries()) {
-    if (!plan.faults.includes(fault))
-      remarks.push(`faultSchedule.${i} is left out: ${fault} is not among the faults.`);
-    else if (at >= plan.duration)
-      remarks.push(`faultSchedule.${i} is left out: the load ends after ${plan.duration} s.`);
-  }
-  return remarks;
+}
+
+/** For faults that were chosen on purpose, as by `--faults`: a run may pass without the scheduled faults of other kinds. */
+export function excusingAllBut(faults: readonly string[], plan: PlanInput): PlanInput {
+  const faultSchedule = plan.faultSchedule?.map((entry) =>
+    faults.includes(entry.fault) ? entry : { ...entry, optional: true },
+  );
+  return faultSchedule ? { ...plan, faultSchedule } : plan;
 }

@@ -4,7 +4,7 @@ import { completePlan } from "../../core/system.ts";
 import { defineSystem } from "../../systems/define.ts";
 import { postgres } from "../../systems/postgres/service.ts";
 import { redis } from "../../systems/redis/service.ts";
-import { remarksOn } from "./remarks.ts";
+import { alterationsOf, remarksOn } from "./remarks.ts";
 
 it("names the services that are kinder than their user may think", () => {
   const schema = "alter table t enable row level security";
@@ -18,8 +18,8 @@ it("names the services that are kinder than their user may think", () => {
     plain: postgres(),
   };
   const system = defineSystem({ name: "shop", services });
-  const remarks = remarksOn(system, completePlan(withServices({}, system), system));
-  expect(remarks.map((text) => text.split(":")[0])).toEqual(["durable", "snapshots", "unbound"]);
+  const omissions = alterationsOf(system, completePlan(withServices({}, system), system));
+  expect(omissions.map(({ what }) => what.split(" ")[0])).toEqual(["durable", "snapshots", "unbound"]);
 });
 
 it.each([

@@ -1,4 +1,7 @@
-/** What a system says about its options, such as a default that is kinder than the server's stock setting. */
+/**
+ * What is known before a run about how its system runs. Whatever is skipped or altered is an omission, which every verdict
+ * carries. A remark only informs, as about a port.
+ */
 
 import { type Launch, launchOf } from "../../cluster/services/launch.ts";
 import { isPortFree } from "../../cluster/services/ports.ts";
@@ -7,24 +10,63 @@ import { stepsOf } from "../../cluster/services/start/job.ts";
 import { jobOf } from "../../cluster/services/start/project.ts";
 import { hasNode, hasOnlyNodePrograms } from "../../cluster/simulator/programs/launch.ts";
 import type { Plan } from "../../core/plan.ts";
+import type { Test } from "../../core/runner/run.ts";
+import { altered, type Omission, remarksIn } from "../../core/scope.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
-import { remarksOnCompose } from "../backends/laid-out.ts";
 
 export function remarksOn(system: SystemDefinition, plan: Plan): string[] {
-  // Somebody else has set an attached server up.
+  return startedServices(system, plan).flatMap((service) => {
+    const launch = launchOfService(system, plan, service);
+    const ofBackend = launch ? onBackend(system, plan, launch) : [];
+    return [...onPort(service), ...ofBackend.map((text) => `${service.name}: ${text}`)];
+  });
+}
+
+/** The options that are kinder than a server's stock settings, and the commands that do not run as they are written. */
+export function alterationsOf(system: SystemDefinition, plan: Plan): Omission[] {
   if (plan.place === "attached") return [];
-  const services = system.services === undefined ? [] : servicesOf(system, plan);
-  const ofOptions = [{ name: system.name, definition: system, plan }, ...services].flatMap(
-    ({ name, definition, plan: own }) =>
-      definition.remarks?.(optionsOf(definition, own)).map((text) => `${name}: ${text}`) ?? [],
-  );
+  const services = startedServices(system, plan);
+  const named = (what: string, name: string, texts: readonly string[] = []): Omission[] =>
+    texts.map((text) => ({ ...altered(what, text), remark: `${name}: ${text}` }));
   return [
-    ...ofOptions,
-    ...remarksOnCompose(system, plan),
-    ...services.flatMap(onPort),
-    ...services.flatMap((service) => onCommands(system, plan, service)),
+    ...[{ name: system.name, definition: system, plan }, ...services].flatMap(
+      ({ name, definition, plan: own }) =>
+        named(`${name} as it usually runs`, name, definition.remarks?.(optionsOf(definition, own))),
+    ),
+    ...services.flatMap((service) =>
+      named(
+        `the usual start of ${service.name}`,
+        service.name,
+        launchOfService(system, plan, service)?.remarks,
+      ),
+    ),
   ];
+}
+
+/** The sentence says why a field of a script or a schedule has no effect. */
+export function ignoredField(sentence: string): Omission {
+  return altered("a field of a step", sentence);
+}
+
+export function withAlteration(test: Test<unknown>, omission: Omission): Test<unknown> {
+  const { omissions, remarks = [] } = test;
+  return {
+    ...test,
+    remarks: [...remarks, ...remarksIn({ notTried: [omission] })],
+    omissions: {
+      ...omissions,
+      // A test adds to its omissions until its workload is prepared.
+      get notTried() {
+        return [...(omissions?.notTried ?? []), omission];
+      },
+    },
+  };
+}
+
+/** Somebody else has started the servers of an attached cluster. */
+function startedServices(system: SystemDefinition, plan: Plan): readonly Service<SystemDefinition>[] {
+  return system.services === undefined || plan.place === "attached" ? [] : servicesOf(system, plan);
 }
 
 function onPort({
@@ -39,20 +81,19 @@ function onPort({
     : [];
 }
 
-function onCommands(
+function launchOfService(
   system: SystemDefinition,
   plan: Plan,
-  { name, nodes, definition }: Service<SystemDefinition>,
-): string[] {
-  if (definition.lockstep !== undefined || "simulatedAs" in definition) return [];
+  { nodes, definition }: Service<SystemDefinition>,
+): Launch | undefined {
+  if (definition.lockstep !== undefined || "simulatedAs" in definition) return undefined;
   const peer = { name: nodes[0] as string, address: "127.0.0.1" };
   const spec = { ...peer, directory: "/node", cluster: [peer], founding: true };
   try {
-    const launch = launchOf(system, plan, plan.place === "docker" ? "docker" : "processes", spec);
-    return [...onBackend(system, plan, launch), ...(launch.remarks ?? [])].map((text) => `${name}: ${text}`);
+    return launchOf(system, plan, plan.place === "docker" ? "docker" : "processes", spec);
   } catch {
     // The backend reports what is wrong with the program.
-    return [];
+    return undefined;
   }
 }
 

@@ -7,14 +7,16 @@ import type { Stage } from "../../core/place.ts";
 import type { Test } from "../../core/runner/run.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
+import { altered } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isDeterministic } from "../registry.ts";
+import { withAlteration } from "./remarks.ts";
 
 export const RESTARTED = "the run begins after setup and a clean restart of all nodes";
 
 /** Throws UsageError. */
 export function withRestart(test: Test<unknown>): Test<unknown> {
-  const { plan, place, workload, remarks = [] } = test;
+  const { plan, place, workload } = test;
   if (!plan.beginsAtSnapshot || !isDeterministic(plan)) return test;
   const { setupParts } = workload;
   if (setupParts === undefined || plan.services === undefined)
@@ -28,7 +30,10 @@ export function withRestart(test: Test<unknown>): Test<unknown> {
     await setupParts.resume(api, state);
   };
   const boot: typeof place.boot = async (...given) => (stage = await place.boot(...given));
-  return { ...test, place: { ...place, boot }, remarks: [...remarks, RESTARTED] };
+  return withAlteration(
+    { ...test, place: { ...place, boot } },
+    altered("the first life of the nodes", RESTARTED),
+  );
 }
 
 /** Each service stops after those that depend on it, and starts before them. */

@@ -6,7 +6,12 @@ import { stateIn } from "./node-state.ts";
 function compared(...states: unknown[]) {
   const names = states.map((_, i) => `n${i + 1}`);
   let looks = 0;
-  const nodes = { names, get: () => ({}), now: () => 5e9, sleep: async () => void looks++ };
+  let time = 0;
+  const sleep = async (delay: number) => {
+    looks++;
+    time += delay;
+  };
+  const nodes = { names, system: {}, failover: 2e9, get: () => ({}), now: () => time, sleep };
   const send = async (node: string) => {
     const state = states[names.indexOf(node)];
     return typeof state === "function" ? state(looks) : state;
@@ -26,7 +31,7 @@ it.each([
   expect(await compared(state(1), state(1), state(1))).toMatchObject({ validity: "valid", checked: 3 });
   expect(await compared(state(1), state(2), state(1))).toMatchObject({
     validity: "invalid",
-    anomalies: [{ time: 5e9, facts: { node: "n2", peers: ["n1", "n3"], index: 7 } }],
+    anomalies: [{ time: 8e8, facts: { node: "n2", peers: ["n1", "n3"], index: 7 } }],
   });
 });
 
@@ -83,13 +88,14 @@ it.each([
 });
 
 it("waits for a node without a position to catch up", async () => {
-  expect((await compared("new", (look) => (look < 100 ? "old" : "new")))?.validity).toBe("valid");
+  expect((await compared("new", (look) => (look < 60 ? "old" : "new")))?.validity).toBe("valid");
 });
 
 it("gives the positions if a node stays behind, and still compares the others", async () => {
   const behind = { position: 3, digest: 9 };
   expect(await compared({ position: 7, digest: 1 }, behind, { position: 7, digest: 1 })).toMatchObject({
-    checked: 0,
+    validity: "unknown",
+    notCompared: [{ isRequired: true }],
     evidence: { positions: { n1: 7, n2: 3, n3: 7 } },
   });
   const verdict = await compared({ position: 7, digest: 1 }, behind, { position: 7, digest: 2 });
@@ -102,3 +108,52 @@ it.each([undefined, null, "", { position: 1 }, { position: 1, parts: {} }])(
     expect(stateIn(result)).toBeUndefined();
   },
 );
+
+const at = (position: number, more = {}) => ({ position, digest: position, ...more });
+const down = () => Promise.reject(new Error("down"));
+
+it.each([
+  ["catches up at once after 45 s", "valid", at(900), (look) => at(look < 60 ? 3 : 900)],
+  ["catches up slowly for five minutes", "valid", at(900), (look) => at(Math.min(900, 3 * look))],
+  [
+    "is away for a while as it catches up",
+    "valid",
+    at(9),
+    (look) => (look < 5 ? at(3) : look < 15 ? down() : at(9)),
+  ],
+  [
+    "catches up late, with wrong data",
+    "invalid",
+    at(9),
+    (look) => (look < 40 ? at(3) : at(9, { digest: 0 })),
+  ],
+  ["trails nodes that keep writing", undefined, (look) => at(look + 5), (look) => at(look)],
+  ["stops while the others keep writing", "unknown", (look) => at(look + 5), (look) => at(Math.min(look, 8))],
+  ["begins again and again", "unknown", at(9), (look) => at(look % 5)],
+  ["differs while all keep writing", "unknown", (look) => at(look), (look) => at(look, { digest: -1 })],
+])("gives a replica that %s the verdict %s", async (_, validity, others, own) => {
+  expect((await compared(others, others, own))?.validity).toBe(validity);
+});
+
+it("does not pass a replica that stays behind while a third fails", async () => {
+  expect((await compared(at(7), down, at(3)))?.validity).toBe("unknown");
+});
+
+it.each([
+  ["locks", "unknown", { a: 1 }, {}],
+  ["requests", "unknown", { c1: 4 }, { c1: 3 }],
+  ["nextLeaseId", "unknown", 4, 3],
+  ["holder", "unknown", "n1", null],
+  ["requests", "valid", 4, 3],
+  ["is_leader", "valid", false, true],
+  ["matchIndex", "valid", {}, { n1: 7 }],
+  ["rolle", "valid", "follower", "leader"],
+])("gives replicas whose further field %s differs the verdict %s", async (name, validity, usual, odd) => {
+  const states = [usual, usual, odd].map((value) => at(7, { [name]: value }));
+  expect((await compared(...states))?.validity).toBe(validity);
+});
+
+it("passes a field of any name that changes while the position does not", async () => {
+  const states = [1, 2].map((offset) => (look) => at(7, { ticks: look + offset }));
+  expect((await compared(...states))?.validity).toBe("valid");
+});

@@ -3,9 +3,9 @@ import { types } from "node:util";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { canonical } from "../../../core/history/canonical.ts";
 import { isObject, type JsonObject } from "../../../core/history/json.ts";
-import type { Json } from "../../../core/history/op.ts";
+import type { Json, NodeId } from "../../../core/history/op.ts";
 
-export interface ReadState {
+interface ReadState {
   /** Undefined if the result has none. */
   readonly position: number | undefined;
   readonly parts: JsonObject;
@@ -17,6 +17,8 @@ export interface ReadState {
   /** The remaining fields of the result. */
   readonly others: JsonObject;
 }
+
+export type Replica = ReadState & { readonly node: NodeId };
 
 /** Names in lower case, without punctuation. The first one that a result has is its position. */
 const POSITIONS = "position appliedindex lastapplied lastappliedindex applied index revision".split(" ");

@@ -2,6 +2,7 @@
 import { isIP } from "node:net";
 import type { Nanos } from "../../../core/history/op.ts";
 import { hostNames } from "../../../core/plan/services.ts";
+import { altered } from "../../../core/scope.ts";
 import type { Remarks } from "../world/remarks.ts";
 import { CLIENTS, type SimulatedNetwork } from "./network.ts";
 
@@ -89,9 +90,11 @@ export class Addresses {
     const plain = name.toLowerCase().replace(/\.$/, "");
     const address = plain === "localhost" ? LOOPBACK : this.#ofNames.get(plain);
     if (address === undefined && from !== undefined && /\.[a-z]+$/.test(plain))
-      this.#remarks.add(
-        "outside host",
-        `${from} looked up ${plain}, but the simulator has no outside hosts; a Node program can name a stand-in in its \`hosts\`.`,
+      this.#remarks.omit(
+        altered(
+          "calls to outside hosts",
+          `${from} looked up ${plain}, but the simulator has no outside hosts; a Node program can name a stand-in in its \`hosts\`.`,
+        ),
       );
     const host = address && this.hostAt(address);
     return (from && host && this.#network.moves.lookUp(from, host)) || address;

@@ -5,7 +5,7 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { Brake } from "./brake.ts";
 
 /** n1 sends a request as soon as it has the last reply, for a minute. Returns how many it sent, and the last delay. */
-function converse(requestOf, { faultAt = 0, latency = MILLISECOND } = {}) {
+function converse(requestOf, { faultAt = 0, latency = MILLISECOND, releasedAt = Infinity } = {}) {
   let now = 0;
   const brake = new Brake(new Tally(), () => now >= faultAt);
   const [out, back] = [
@@ -18,10 +18,11 @@ function converse(requestOf, { faultAt = 0, latency = MILLISECOND } = {}) {
   };
   let sent = 0;
   for (; now < 60 * SECOND; sent++) {
+    if (sent === releasedAt) brake.release();
     send(out, requestOf(sent, now));
     send(back, "ok");
   }
-  return { sent, drag: out.drag, remarks: brake.remarks() };
+  return { sent, drag: out.drag, remarks: brake.omissions().map(({ what }) => what) };
 }
 
 const UNSLOWED = 30_000;
@@ -53,4 +54,9 @@ it("costs a transfer that is made twice only a few seconds", () => {
 it("leaves heartbeats alone, and whatever the nodes did before the first fault", () => {
   expect(converse(() => "ping", { latency: 5 * MILLISECOND }).remarks).toEqual([]);
   expect(converse(() => "ping", { faultAt: SECOND }).sent).toBe(UNSLOWED);
+});
+
+it("slows no loop once it is released", () => {
+  expect(converse(() => "ping", { releasedAt: 0 })).toEqual({ sent: UNSLOWED, drag: 0, remarks: [] });
+  expect(converse(() => "ping", { releasedAt: 100 }).sent).toBeGreaterThan(0.9 * UNSLOWED);
 });

@@ -5,12 +5,16 @@
  * The delay is the latency of a link between two cities, and it ends with the first message that says something new. A
  * node that catches up receives new entries, so it is never slowed. A transfer that is made once more is slowed for a
  * few seconds at most, since older messages are forgotten.
+ *
+ * Healthy traffic can look like a loop, as quorum reads of an unchanged value do. So the brake is released while a load
+ * is being measured, and the scope of any other run names the delay.
  */
 
 import type { Nanos } from "../../../core/history/op.ts";
 import type { Series, Tally } from "../../../core/result/livelock/tally.ts";
 import { crc32 } from "../../../core/runtime/crc32.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import type { Omission } from "../../../core/scope.ts";
 import type { Link } from "./link.ts";
 
 const DELAY: Nanos = 25 * MILLISECOND;
@@ -45,6 +49,7 @@ export class Brake {
   readonly #byDirection = new Map<Direction, Conversation>();
   readonly #hasHadFault: () => boolean;
   #healthyRepeats = 0;
+  #isReleased = false;
 
   /** Until the cluster has had a fault, whatever its nodes do counts as healthy. */
   constructor(tally: Tally, hasHadFault: () => boolean) {
@@ -73,13 +78,23 @@ export class Brake {
     if (drag !== link.drag) for (const direction of talk.directions.keys()) direction.drag = drag;
   }
 
-  /** What goes with the verdict. */
-  remarks(): string[] {
-    if (this.#slowed.size === 0) return [];
-    const pairs = [...this.#slowed].join(", and between ");
-    return [
-      `While the messages between ${pairs} only repeated, the simulator delayed each by ${DELAY / MILLISECOND} ms to save CPU time.`,
-    ];
+  /** Ends all delays, and begins no new delay until `engage` is called. */
+  release(): void {
+    this.#isReleased = true;
+    for (const [direction, talk] of this.#byDirection) direction.drag = talk.slowUntil = 0;
+  }
+
+  engage(): void {
+    this.#isReleased = false;
+  }
+
+  omissions(): Omission[] {
+    const why = `the simulator delayed each by ${DELAY / MILLISECOND} ms to save CPU time`;
+    return [...this.#slowed].map((pair) => ({
+      what: `full speed between ${pair}`,
+      why: `while messages only repeated, ${why}`,
+      remark: `While the messages between ${pair} only repeated, ${why}.`,
+    }));
   }
 
   #repeated(now: Nanos, link: Direction, talk: Conversation): void {
@@ -89,7 +104,10 @@ export class Brake {
     }
     talk.repeats++;
     if (!this.#hasHadFault()) this.#healthyRepeats = Math.max(this.#healthyRepeats, talk.repeats);
-    else if (talk.repeats === Math.max(SPIN.messages, SPIN.timesHealthy * this.#healthyRepeats)) {
+    else if (
+      !this.#isReleased &&
+      talk.repeats === Math.max(SPIN.messages, SPIN.timesHealthy * this.#healthyRepeats)
+    ) {
       talk.slowUntil = now + LASTS;
       this.#slowed.add(pairOf(link));
     }

@@ -224,7 +224,11 @@ export class EventLoop {
 
   /** The run goes on without `what`, and its result says so. */
   ignore(what: string, consequence: string): void {
-    this.surroundings.remarks.add(what, `The simulator ignored ${what}: ${consequence}.`);
+    this.surroundings.remarks.omit({
+      what,
+      why: `ignored by the simulator: ${consequence}`,
+      remark: `The simulator ignored ${what}: ${consequence}.`,
+    });
   }
 
   /** Names in the verdict an option or flag of Linux that has no effect. */

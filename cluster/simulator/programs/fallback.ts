@@ -3,6 +3,7 @@
 import type { Nanos } from "../../../core/history/op.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { BootAgain } from "../../../core/runner/boot-again.ts";
+import { altered } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { lacksSupervisor } from "../linux/supervisor/sandbox.ts";
 import type { GuestNodes } from "../node/nodes.ts";
@@ -26,9 +27,11 @@ export async function runOrFallBack(
   const { plan } = machines;
   const { needs } = surroundings.scheduler;
   for (const [name, what] of refusals.get(plan) ?? [])
-    surroundings.remarks.add(
-      `supervised ${name}`,
-      `${name} ran as a Linux program, without call sites or coverage, since it uses ${what}; --set linuxPrograms=${supervisedIn(plan)} saves trying it as a guest.`,
+    surroundings.remarks.omit(
+      altered(
+        `${name} as a guest`,
+        `${name} ran as a Linux program, without call sites or coverage, since it uses ${what}; --set linuxPrograms=${supervisedIn(plan)} saves trying it as a guest.`,
+      ),
     );
   // Clients and servers in lock-step are refused things too.
   const refused = (): string[] => [...needs.keys()].filter((host) => nodes.logs.latest(host) !== undefined);

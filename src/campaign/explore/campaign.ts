@@ -18,7 +18,7 @@ import type { CampaignKind, Origin } from "../lifecycle.ts";
 import { publish } from "../output/files.ts";
 import { withPictures } from "../output/summary.ts";
 import type { Tally } from "../progress.ts";
-import { INTERRUPTED, unmet } from "../scope.ts";
+import { INTERRUPTED, unmet, whyIncomplete } from "../scope.ts";
 import { type Sighted, sightedIn } from "../sighted.ts";
 import { CaseEntry } from "./explorer.ts";
 import { summaryOfExploration } from "./output.ts";
@@ -158,13 +158,14 @@ class Exploration implements Campaign<CaseEntry, ExploreOutcome> {
     const fails = [...findings, ...earlier].some((finding) => finding.fails);
     const wasInterrupted = isInterrupted(this.#session);
     const limit = this.#cases >= this.#trials ? "trials" : "budget";
-    const reason = fails ? undefined : wasInterrupted ? INTERRUPTED : this.#explorer.doubt(limit);
     const hasStopped = this.#counts.invalid > 0 && this.endsAtFinding;
     const end = wasInterrupted ? "interruption" : hasStopped ? "finding" : limit;
     const runs = this.#explorer.finished.flatMap(({ result }) =>
       result.validity === "broken" ? [] : result,
     );
     const scope = mergeScopes([this.#explorer.scope(end), { notTried: unmet(runs) }]);
+    const doubt = wasInterrupted ? INTERRUPTED : (whyIncomplete([{ scope }]) ?? this.#explorer.doubt(limit));
+    const reason = fails ? undefined : doubt;
     const { system, started } = this.#scope;
     const outcome: ExploreOutcome = {
       system,

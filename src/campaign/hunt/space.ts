@@ -30,6 +30,7 @@ import {
   workloadsFor,
 } from "../../registry.ts";
 import { testOf } from "../../run/assemble.ts";
+import { excusingAllBut } from "../../run/fault-schedule.ts";
 import { frameOf, resolveAll } from "../../run/resolve.ts";
 import { drawPlan, plainChooser } from "./draw.ts";
 
@@ -114,7 +115,8 @@ export function spaceOf(input: PlanInput, registry: Registry): Space {
   const { place } = plan;
   const swarm = lookUp("backend", place, registry.backends).swarm?.(declared);
   const system = swarm === undefined ? declared : { ...declared, swarm };
-  const { workload: _, workloadOptions: __, faults: ___, seed: ____, ...rest } = whole;
+  // A system's defaults may have a schedule, of which a hunt plays only the faults that it draws.
+  const { workload: _, workloadOptions: __, faults: ___, seed: ____, ...rest } = excusingAllBut([], whole);
   const { duration, faultInterval } = input;
   const deterministic = isDeterministic({ place });
   const nodes = input.nodes ?? (system.swarm?.nodes === undefined ? whole.nodes : undefined);

@@ -8,7 +8,7 @@ import { DEFINITION } from "../../../core/runner/interfaces.ts";
 import { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import { Finding } from "../../findings/finding.ts";
 import { ExploreCoverage } from "../explore/summary.ts";
-import { INTERRUPTED } from "../scope.ts";
+import { INTERRUPTED, whyIncomplete } from "../scope.ts";
 import { loadOf } from "./draw.ts";
 import type { Hunter } from "./hunter.ts";
 import { BrokenTrials, CheckerTally } from "./ledger.ts";
@@ -158,6 +158,8 @@ function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCovera
     .flatMap(({ scope }) => scope.notCompared)
     .find(({ kind, what }) => kind === "checker" && what === DEFINITION);
   if (defect !== undefined) return defect.detail;
+  const incomplete = whyIncomplete([...ledger.workloads.values(), { scope: ledger.exploredScope }]);
+  if (incomplete !== undefined) return incomplete;
   const decided = ledger.trials.valid + ledger.trials.invalid;
   if (decided === 0) return `no trial reached a verdict: ${undecided[0]?.reason}`;
   if (isMostlyUnknown(ledger.trials.unknown, ledger.total))

@@ -34,6 +34,7 @@ import {
   requireSameProject,
   resumeLine,
 } from "../lifecycle.ts";
+import { withMeasuredLoad } from "../measured-load.ts";
 import type { Progress, Tally } from "../progress.ts";
 import type { Sighted } from "../sighted.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
@@ -43,6 +44,7 @@ import { secondsForRechecks } from "./memory/real-rechecks.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import { SuiteProgress } from "./progress.ts";
+import { isMeasured } from "./readings.ts";
 import { type Decided, realScenarioTrial, type ScenarioTask, scenarioTrial } from "./scenario-trial.ts";
 import { type Hands, schedule } from "./scheduler.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
@@ -97,7 +99,11 @@ async function runnableCells(suite: Suite, session: Session): Promise<readonly C
   if (session.jobs !== undefined && !cells.some(isSimulated))
     session.notify({ kind: "warning", message: "--jobs has no effect: real clusters run one at a time" });
   await requireQueue(session);
-  return cells;
+  return cells.map((cell) =>
+    isMeasured(cell) && cell.impossible === undefined
+      ? { ...cell, plan: withMeasuredLoad(cell.plan, project) }
+      : cell,
+  );
 }
 
 function conductSuite(

@@ -119,8 +119,16 @@ function basisOfFailover(failovers: number | undefined, runs: number): string {
 }
 
 /** The reason why a cell is unknown, vacuous or not run. */
-export function whyInconclusive({ state, toothless, valid, invalid, unknown }: CellSummary): string {
+export function whyInconclusive({
+  state,
+  toothless,
+  incomplete,
+  valid,
+  invalid,
+  unknown,
+}: CellSummary): string {
   if (state === "not run") return "the suite ended before its first trial";
+  if (incomplete !== undefined) return incomplete;
   if (state === "vacuous")
     return `${toothless.join(", ")} never took effect; raise the test's duration, rate or seeds`;
   if (unknown === 0) return "a bug that this test found earlier may still be there";

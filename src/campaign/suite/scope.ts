@@ -1,7 +1,7 @@
 /** The scope of a suite: that of its trials, cell by cell, and the cells and trials that did not run. */
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
 import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
-import { amount, cutShort, omitted, scopeOfTrial, undecided, unmet, within } from "../scope.ts";
+import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet, within } from "../scope.ts";
 import type { CellSummary } from "./summary.ts";
 import type { Trial } from "./trial.ts";
 
@@ -17,9 +17,12 @@ export function scopeOfSuite(
   const trials = [...byCell.values()].flat();
   const open = trials.find(({ status }) => status === "unknown");
   const reason = open && `in test ${open.cell}: ${open.summary.split("\n", 1)[0]}`;
-  const ofTrials = [...byCell].map(([id, own]) => {
+  const ofTrials = [...byCell].map(([id, own]): [string, Scope] => {
     const scope = scopeOfCell(own);
-    return cells.length > 1 ? within(`test ${id}`, scope, ["checker", "operation", "fault"]) : scope;
+    return [
+      `test ${id}`,
+      cells.length > 1 ? within(`test ${id}`, scope, ["checker", "operation", "fault"]) : scope,
+    ];
   });
   return mergeScopes([
     {
@@ -32,7 +35,7 @@ export function scopeOfSuite(
         ),
       ],
     },
-    ...ofTrials,
+    ...located(ofTrials, ({ remark, isRequired = false }) => isRequired || remark !== undefined),
     { notCompared: undecided("trial", unknown, broken, reason), notTried: unmet(trials) },
   ]);
 }

@@ -10,6 +10,7 @@ import { isNamed, signatureOf } from "../../findings/violation.ts";
 import { variationIn } from "../../scenarios/words.ts";
 import { Commit } from "../../store/commit.ts";
 import { isMostlyUnknown } from "../hunt/summary.ts";
+import { whyIncomplete } from "../scope.ts";
 import { CellFigures } from "./figures.ts";
 import { IsolationRow, isolationTable } from "./isolation-table.ts";
 import { scopeOfSuite } from "./scope.ts";
@@ -48,6 +49,8 @@ const CellSummaryFields = z.object({
   seconds: z.number(),
   /** The requested faults that never took effect. */
   toothless: z.array(z.string()).readonly(),
+  /** Set if a trial has left out something that a pass requires, such as a scheduled fault. This says what, and why. */
+  incomplete: z.string().exactOptional(),
   /** For a scenario: how its first failing run differs from its file. */
   variation: z.string().exactOptional(),
   /** Why this machine cannot run it. */
@@ -264,6 +267,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
   const isAsked = (fault: string): boolean =>
     !cell.explore && (!cell.hunt || cell.plan.faults?.includes(fault) === true);
   const ineffective = ineffectiveFaults(trials, cell.plan).filter(isAsked);
+  const incomplete = whyIncomplete(trials);
   const numbers = {
     valid: count("valid"),
     invalid: count("invalid"),
@@ -279,7 +283,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
     if (trials.length === 0) return "not run";
     if (trials.some((trial) => trial.status === "invalid" && !isKnown(trial))) return "invalid";
     if (cell.hunt ? isMostlyUnknown(numbers.unknown, trials.length) : numbers.unknown > 0) return "unknown";
-    if (ineffective.length > 0) return "vacuous";
+    if (ineffective.length > 0 || incomplete !== undefined) return "vacuous";
     if (tracked.some((each) => each.isUndecided && each.cells?.includes(cell.id))) return "unknown";
     return numbers.invalid > 0 ? "known" : "valid";
   };
@@ -294,6 +298,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
     operations: trials.reduce((sum, { operations }) => sum + operations, 0),
     seconds: trials.reduce((sum, { seconds }) => sum + seconds, 0),
     toothless: ineffective,
+    ...(incomplete !== undefined && { incomplete }),
     ...(variation && { variation }),
     ...(cell.impossible !== undefined && { impossible: cell.impossible }),
   };

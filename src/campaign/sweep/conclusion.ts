@@ -24,7 +24,7 @@ import { isShrinkable, type ShrunkRun } from "../../run/shrunk-run.ts";
 import { type RunSummary, runAndStore, type StoredRun } from "../../run/stored-run.ts";
 import { type PairCoverage, type PairRun, pairCoverage } from "../../search/pairs.ts";
 import { unlessOverdue } from "../executor/kept-failure.ts";
-import { amount, cutShort, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
+import { amount, cutShort, omitted, scopeOfTrial, undecided, unmet, whyIncomplete } from "../scope.ts";
 import { unreachedSites } from "./coverage.ts";
 import type { SeedResult } from "./trial.ts";
 
@@ -209,14 +209,16 @@ function coverageOf(
   const assertions = mergeAssertions(results.map((result) => result.assertions));
   const missed = unmetAssertions(assertions).map(describeUnmet);
   const sometimes = assertions.filter(({ kind }) => kind === "sometimes");
-  const reason = [
-    ineffective.length > 0 &&
-      `${ineffective.join(", ")} never took effect in any run; raise --trials or --duration`,
-    missed.length > 0 && `${missed.join("; ")} in any run; raise --trials, or add faults that lead there`,
-    requireSites &&
-      (unreached.length > 0 || !hasPoints) &&
-      "not every coverage point was reached; raise --trials",
-  ].find((line) => line !== false);
+  const reason =
+    whyIncomplete(results) ??
+    [
+      ineffective.length > 0 &&
+        `${ineffective.join(", ")} never took effect in any run; raise --trials or --duration`,
+      missed.length > 0 && `${missed.join("; ")} in any run; raise --trials, or add faults that lead there`,
+      requireSites &&
+        (unreached.length > 0 || !hasPoints) &&
+        "not every coverage point was reached; raise --trials",
+    ].find((line) => line !== false);
   const coverage = {
     vacuousRuns: results.filter(({ validity, vacuous }) => validity === "valid" && vacuous).length,
     neverInjected: ineffectiveFaults(results, {}).filter((fault) => !ineffective.includes(fault)),

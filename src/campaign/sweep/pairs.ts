@@ -3,6 +3,7 @@
 import type { PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
+import { excusingAllBut } from "../../run/fault-schedule.ts";
 import { requireRunnable, resolve, resolveAll } from "../../run/resolve.ts";
 import { type PairRun, pairRuns } from "../../search/pairs.ts";
 
@@ -45,7 +46,8 @@ export function planPairs(
   if (chosen.length < 2)
     throw new UsageError("--pairs needs at least two faults; name more, or leave --faults out");
   const apt = input.workload === undefined ? WORKLOADS.filter((workload) => runnable({ workload })) : [];
-  return pairRuns(input, {
+  // Each run has only the two faults of its pair.
+  return pairRuns(excusingAllBut([], input), {
     faults: chosen,
     workloads: apt.length > 0 ? apt : [resolve(input, project).workload],
     runsPerPair: count,

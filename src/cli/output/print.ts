@@ -19,7 +19,7 @@ import type { Story } from "../../../reports/explain/story.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { named } from "../../../reports/names.ts";
 import { SCOPE_ROWS } from "../../../reports/scope/brief.ts";
-import { omissionsBeside } from "../../../reports/scope/words.ts";
+import { omissionsBeside, remarksBeside, withoutStated } from "../../../reports/scope/words.ts";
 import { accountBlocks, type Block, ranked } from "../../campaign/output/half-screen.ts";
 import { marked } from "../../campaign/output/terminal.ts";
 import { notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
@@ -153,15 +153,10 @@ export function printResult(
   ];
   const extent = [
     `faults: ${faults.map((each) => `${each.fault} x${injectionsOf(each)}`).join(", ") || "none"}`,
-    ...result.faults.flatMap(({ fault, error: why }) =>
-      why === undefined || headline.includes(why)
-        ? []
-        : printable(`fault ${fault} failed at least once: ${why}`),
-    ),
     `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,
   ];
   const always = (lines: readonly string[]): Block<string> => ({ lines: indented(lines) });
-  const remarks = (result.remarks ?? [])
+  const remarks = remarksBeside(result)
     .slice(0, isBrief ? 1 : undefined)
     .map((note) => pc.dim(printable(note)));
   const livelocks = (result.livelocks ?? []).map((each) =>
@@ -196,7 +191,8 @@ export function printResult(
 /** The rest of a run's output says what was checked. A run with an `indent` shares its screen with other runs. */
 export function omissionLines(result: RunResult, rest = "the report", indent?: number): string[] {
   const isTight = result.validity === "invalid" || indent !== undefined;
-  return scopeLines(omissionsBeside(result), rest, indent, isTight ? SCOPE_ROWS.tight : SCOPE_ROWS.usual);
+  const omissions = withoutStated(omissionsBeside(result), result.summary);
+  return scopeLines(omissions, rest, indent, isTight ? SCOPE_ROWS.tight : SCOPE_ROWS.usual);
 }
 
 export function repeatLabel(plan: Pick<PlanInput, "place">): string {

@@ -29,6 +29,7 @@ const INCIDENTAL = [
     "faultDuration",
     "swarm",
     "failFast",
+    "measured",
     "failOn",
     "budget",
   ] as const),

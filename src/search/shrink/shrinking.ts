@@ -17,6 +17,7 @@ import {
 } from "../../../core/result/failure.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { scripted } from "../../../core/script/recorded.ts";
+import { withPlayableSchedule } from "../../../core/script/schedule.ts";
 import type { ShrinkHints } from "../../../core/workload.ts";
 import { KnownRuns } from "./known-runs.ts";
 import { keepsLimits, outlastsLimit } from "./original-limits.ts";
@@ -210,7 +211,9 @@ export class Shrinking {
   /** The run of a plan, if it fails as the first one did. */
   async fail(plan: Plan, failures = this.failures): Promise<Found | undefined> {
     const known =
-      this.isOver || !keepsLimits(plan, this.#original) ? undefined : await this.runs.failing(plan);
+      this.isOver || !keepsLimits(plan, this.#original)
+        ? undefined
+        : await this.runs.failing(withPlayableSchedule(plan));
     if (known === undefined) return undefined;
     const { result } = known.run;
     const failure = sameFailure(failures, result);

@@ -1,6 +1,7 @@
 /** What the small scripts of a store have covered, and whether that makes a verdict. */
 import { groupBy } from "../../../../core/history/group.ts";
-import { type Checked, mergeScopes, type Omission, type Scope } from "../../../../core/scope.ts";
+import { type Checked, mergeScopes, type Omission, requiredIn, type Scope } from "../../../../core/scope.ts";
+import { isOfScriptStep } from "../../../../core/script/step-scope.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
 import { nameOfCases, type SCRIPT_WORDS } from "../../../../reports/scope/cases.ts";
 import type { SystemDefinition } from "../../../../systems/define.ts";
@@ -62,6 +63,11 @@ export function scopeOfRuns(finished: readonly FinishedScript[]): Scope {
       notCompared: undecided("case", unknown.length, open.length - unknown.length, open[0]?.result.summary),
     },
     { notTried: omitted(amount(vain.length, "case"), "a fault that was meant to happen had no effect") },
+    {
+      notCompared: finished.flatMap(({ result }) =>
+        result.validity === "unknown" ? requiredIn(result.scope) : [],
+      ),
+    },
     ...checked.map(({ result }) => scopeOfRun(result)),
   ]);
 }
@@ -69,7 +75,12 @@ export function scopeOfRuns(finished: readonly FinishedScript[]): Scope {
 export function scopeOfRun(result: FinishedScript["result"]): Partial<Scope> {
   const { notTried = [], ...rest } = scopeOfTrial(result);
   // The scripts have an ending of their own in place of that stage.
-  return { ...rest, notTried: notTried.filter(({ why }) => !why.startsWith("availability.minority")) };
+  return {
+    ...rest,
+    notTried: notTried.filter(
+      (each) => !each.why.startsWith("availability.minority") && !isOfScriptStep(each),
+    ),
+  };
 }
 
 const unless = (holds: boolean, omission: Omission): Omission[] => (holds ? [] : [omission]);

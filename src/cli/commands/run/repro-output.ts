@@ -4,6 +4,7 @@ import pc from "picocolors";
 import { suggestion } from "../../../../core/plan.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import { assignmentOf, describeLoss, lostWritesOf } from "../../../../reports/explain/lost-writes.ts";
+import { remarksBeside } from "../../../../reports/scope/words.ts";
 import type { Answer } from "../../../findings/gone.ts";
 import { huntJson, huntSentences, passesSentence } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
@@ -233,7 +234,7 @@ function remarksOn({ anomalies }: Scenario, { result }: StoredRun): string[] {
       ? `anomaly: no checker ${name} ran; ${advice}`
       : [];
   });
-  return [...(result.remarks ?? []), ...typos].map((remark) => printable(remark));
+  return [...remarksBeside(result), ...typos].map((remark) => printable(remark));
 }
 
 function adviceOf({ symptom, remedy }: Scenario): string[] {
