@@ -46,3 +46,10 @@ it("names the fields of a plan that its script overrides", () => {
   expect(fields([{ load: true }, { fault: "kill" }, { fault: "pause" }])).toEqual(["duration"]);
   expect(fields(undefined)).toEqual([]);
 });
+
+it("says that an empty group removes nothing", () => {
+  const plan = { network: { loss: 0.1 } };
+  const layers = [layerIn("a", plan), layerIn("b", { network: {} })];
+  expect(idleSettings([{ plan, layers }], builtins)).toEqual([expect.stringContaining("network.loss")]);
+  expect(idleSettings([{ plan, layers: layers.toReversed() }], builtins)).toEqual([]);
+});

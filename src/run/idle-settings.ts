@@ -57,13 +57,14 @@ export function idleSettings(plans: readonly LayeredPlan[], registry: Registry):
         ([path, value]) => [path, { value, label: name(path) }] as const,
       ),
     );
+    const paths = stated.map(([path]) => path);
     for (const [path, { value, label }] of new Map(stated)) {
       const key = JSON.stringify([label, value]);
       if (path === "system") continue;
       if (warnings.has(key) && warnings.get(key) === undefined) continue;
       try {
         subject ??= subjectOf(plan, isSearched === true, registry);
-        const complaint = complaintOf(path, subject);
+        const complaint = complaintOf(path, subject) ?? complaintOfEmpty(path, value, paths, plan);
         warnings.set(key, complaint && (warnings.get(key) ?? label + complaint));
       } catch (error) {
         // Such a plan is refused or skipped later, with a message of its own.
@@ -96,6 +97,19 @@ function complaintOf(path: string, subject: Subject): string | undefined {
   const started = path === "faults" && plan.script !== undefined && playedFaults(plan);
   const unused = plan.faults.filter((fault) => started && !started.includes(fault));
   return unused.length > 0 ? `: the script never starts ${unused.join(", ")}` : undefined;
+}
+
+/** Whoever writes `{}` above the settings of a group expects to remove them. `paths` begin with the lowest layer. */
+function complaintOfEmpty(
+  path: string,
+  value: unknown,
+  paths: readonly string[],
+  plan: PlanInput,
+): string | undefined {
+  if (JSON.stringify(value) !== "{}") return undefined;
+  const lower = paths.slice(0, paths.lastIndexOf(path));
+  const kept = lower.find((each) => each.startsWith(`${path}.`) && settingAt(plan, each) !== undefined);
+  return kept && ` has no effect: groups are merged, so an empty group does not remove ${kept}`;
 }
 
 function whyIdle(path: string, subject: Subject): string | undefined {

@@ -191,7 +191,7 @@ describe("--set", () => {
 
   it.each([
     ["tune study.yaml --set size=3", 254, /--set tally\.size: study mine compares/],
-    ["suite varied.yaml --set tally={}", 254, /--set tally: matrix one varies/],
+    ["suite varied.yaml --set tally=1", 254, /tally: 1 is not a map/],
     ["suite suite.yaml --trials 1 --set raftkv.preVote=false", 0, /raftkv\.preVote has no effect/],
   ])("is not ignored in %s", async (line, status, message) => {
     expect(await cli(`${line} --place simulated --jobs 1`)).toMatchObject({
