@@ -1,6 +1,7 @@
 /** The longest outage of a run in words, which the terminal and the report share. */
-import { isPrecise } from "../core/timeline/outages.ts";
+
 import type { OutageSummary } from "../core/result/outage.ts";
+import { isPrecise } from "../core/timeline/outages.ts";
 import { lasting } from "./html/format.ts";
 
 /** "3.3 s, beginning at 5.4 s (1.5 s of it without a majority)" */

@@ -1,8 +1,8 @@
 /** The longest outage of a run, as its result stores it. */
 import type { History } from "../history/history.ts";
+import type { OutageSummary } from "../result/outage.ts";
 import { timelineOf } from "./timeline.ts";
 import { commonestErrorOf } from "./tracks.ts";
-import type { OutageSummary } from "../result/outage.ts";
 
 /** Null if the clients saw no outage. */
 export function longestOutageIn(history: History): OutageSummary | null {

@@ -4,15 +4,15 @@ import { coreIsolationOf } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { hitsOf, injectionsOf, type RunResult } from "../../core/result.ts";
 import type { Omissions } from "../../core/scope.ts";
+import { longestOutageIn } from "../../core/timeline/summary.ts";
 import { counted, lasting, listed } from "../html/format.ts";
 import { type Content, type Html, html, shortened } from "../html/html.ts";
 import { figures } from "../html/section.ts";
+import { describeOutage } from "../longest-outage.ts";
 import { scopeBox } from "../scope/section.ts";
 import { omissionsBeside } from "../scope/words.ts";
 import { type Origin, repeatBox, type Tone, verdictLine } from "./origin.ts";
 import { settingsLine } from "./settings.ts";
-import { longestOutageIn } from "../../core/timeline/summary.ts";
-import { describeOutage } from "../longest-outage.ts";
 
 const UNFINISHED: Omissions = {
   notCompared: [

@@ -106,6 +106,7 @@ describe("a run", () => {
   it("says valid or vacuous by its exit code, with the seed that repeats it", () => {
     const { code, out } = shared(clean);
     expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^VALID/) });
+    expect(out).toMatch(/^ {2}longest outage: /m);
     expect(out).toMatch(/^ {2}seed 1: \d+ operations in [\d.]+ virtual seconds/m);
     expect(existsSync(join(home, /report: (\S+)/.exec(out)?.[1] ?? "none"))).toBe(true);
     // Over before the first fault: it proves less than it claims.

@@ -19,7 +19,8 @@ export function isServingAgain({ availability }: Plan, history: History): boolea
   const [last, healed] = [faults.at(-1), faults.findLast((each) => each.healed !== null)];
   const recovery = availability.awaits === "recovery" && healed ? timeline.recoveryOf(healed) : undefined;
   // A kind that failed long ago, and was not sent again, is not waited for.
-  const isOver = ({ outer, misses }: Outage): boolean => Math.min(outer.until, latestOf(misses, "ended") + MAX_SILENCE) <= settled;
+  const isOver = ({ outer, misses }: Outage): boolean =>
+    Math.min(outer.until, latestOf(misses, "ended") + MAX_SILENCE) <= settled;
   return (
     outages.every((outage) => isOver(outage) || (!outage.isOpen && outage.length < MIN_SERVING_TIME)) &&
     possibleOutages.every((outage) => !outage.isOpen || outage.from > settled || isOver(outage)) &&

@@ -32,12 +32,24 @@ async function resultOf(workload: string, error: string, untilSecond: number) {
   return (await runInMemory(plan, projectOf({ systems: [system], workloads: [unprobed] }, "test"))).result;
 }
 
-it.each(["set", "unprobed"])("finds a store that stays full under the workload %s, and names the error", async (workload) => {
-  const { validity, summary } = await resultOf(workload, "no space left", Infinity);
-  expect([validity, summary]).toEqual(["invalid", expect.stringContaining("no space left")]);
-});
+it.each(["set", "unprobed"])(
+  "finds a store that stays full under the workload %s, and names the error",
+  async (workload) => {
+    const { validity, summary } = await resultOf(workload, "no space left", Infinity);
+    expect([validity, summary]).toEqual(["invalid", expect.stringContaining("no space left")]);
+  },
+);
 
-it.each(["set", "unprobed"])("passes a store that makes room in time, or is sold out, under the workload %s", async (workload) => {
-  expect(await resultOf(workload, "no space left", 20)).toMatchObject({ validity: "valid", longestOutage: { error: "no space left" } });
-  expect(await resultOf(workload, "sold out", Infinity)).toMatchObject({ validity: "valid", longestOutage: null });
-});
+it.each(["set", "unprobed"])(
+  "passes a store that makes room in time, or is sold out, under the workload %s",
+  async (workload) => {
+    expect(await resultOf(workload, "no space left", 20)).toMatchObject({
+      validity: "valid",
+      longestOutage: { error: "no space left" },
+    });
+    expect(await resultOf(workload, "sold out", Infinity)).toMatchObject({
+      validity: "valid",
+      longestOutage: null,
+    });
+  },
+);

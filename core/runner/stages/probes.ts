@@ -3,9 +3,9 @@
  * last, since the history lacks its writes.
  */
 import { PROBE } from "../../history/probed.ts";
-import { lateRefusalsIn } from "../late-refusals.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import type { RunStage } from "../stage.ts";
+import { lateRefusalsIn } from "./late-refusals.ts";
 
 export function probes({ test, recording }: OngoingRun): RunStage {
   const { plan, workload, ending, store } = test;

@@ -88,9 +88,8 @@ function resultOf(
   if (impossible !== undefined) return `Cannot run here: ${impossible}`;
   const medians = WATCHED.flatMap((figure) => {
     const value = figures?.medians[figure];
-    const bound = figure === "outage" && figures?.isOutageLowerBound ? "at least " : "";
     const basis = figure === "failover" ? basisOfFailover(figures?.failovers, valid) : "";
-    return value === undefined ? [] : `${FIGURES[figure].name} ${bound}${measureOf(figure, value)}${basis}`;
+    return value === undefined ? [] : `${FIGURES[figure].name} ${measureOf(figure, value)}${basis}`;
   });
   const failed = invalid > 0 ? `${invalid} of ${valid + invalid + unknown} trials failed` : undefined;
   const isInconclusive = state === "unknown" || state === "vacuous" || state === "not run";

@@ -17,6 +17,7 @@ import { culpritTurnStep } from "../../../reports/explain/last-stage.ts";
 import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import type { Story } from "../../../reports/explain/story.ts";
 import { counted } from "../../../reports/html/format.ts";
+import { describeOutage } from "../../../reports/longest-outage.ts";
 import { named } from "../../../reports/names.ts";
 import { SCOPE_ROWS } from "../../../reports/scope/brief.ts";
 import { omissionsBeside, remarksBeside, withoutStated } from "../../../reports/scope/words.ts";
@@ -153,6 +154,9 @@ export function printResult(
   ];
   const extent = [
     `faults: ${faults.map((each) => `${each.fault} x${injectionsOf(each)}`).join(", ") || "none"}`,
+    ...(result.validity === "valid" && result.longestOutage !== undefined
+      ? [`longest outage: ${describeOutage(result.longestOutage)}`]
+      : []),
     `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,
   ];
   const always = (lines: readonly string[]): Block<string> => ({ lines: indented(lines) });

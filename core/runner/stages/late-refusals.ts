@@ -2,17 +2,17 @@
  * The probes of a workload that declares none. A system may pass its readiness probe and the final reads, and still refuse
  * every write, as a store does that is full. So the requests that it refused at the end of the load are sent again.
  */
-import type { Fault } from "../fault.ts";
-import { faultSpans } from "../history/fault-spans.ts";
-import { groupBy } from "../history/group.ts";
-import type { History, Operation } from "../history/history.ts";
-import type { Probed, Unserved } from "../history/probed.ts";
-import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
-import { wait } from "../runtime/wait.ts";
-import { destructiveAmong, plannedCauseOf } from "../timeline/planned.ts";
-import { isPlain, lacksSpace, symptomOf } from "../timeline/symptoms.ts";
-import { patternOf } from "../timeline/tracks.ts";
-import type { EndingScene } from "./ending.ts";
+import type { Fault } from "../../fault.ts";
+import { faultSpans } from "../../history/fault-spans.ts";
+import { groupBy } from "../../history/group.ts";
+import type { History, Operation } from "../../history/history.ts";
+import type { Probed, Unserved } from "../../history/probed.ts";
+import { MILLISECOND, SECOND } from "../../runtime/runtime.ts";
+import { wait } from "../../runtime/wait.ts";
+import { destructiveAmong, plannedCauseOf } from "../../timeline/planned.ts";
+import { isPlain, lacksSpace, symptomOf } from "../../timeline/symptoms.ts";
+import { patternOf } from "../../timeline/tracks.ts";
+import type { EndingScene } from "../ending.ts";
 
 /** A single request may fail because of what it asks. */
 const IN_A_ROW = 3;
