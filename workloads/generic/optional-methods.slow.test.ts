@@ -174,6 +174,12 @@ describe("a renewal", () => {
     expect(results).toContain("false");
   });
 
+  it("must not keep the lock for good, even if its holder releases it before the end", async () => {
+    const steps = scripted({ f: "acquire" }, { f: "renew" }, { wait: 35 }, { f: "try" }, { f: "release" });
+    expect(names(await play("lock", steps))).toEqual([]);
+    expect(names(await play("lock", { ...steps, mistake: "never-expires" }))).toEqual(["gone late"]);
+  });
+
   it.each([
     ["ignores-renewals", "two holders at once"],
     ["renews-for-anybody", "lost lock renewed"],

@@ -18,6 +18,7 @@ type Mistake =
   | "slow-scan"
   /** The fifth scan lacks the odd elements. */
   | "short-scan"
+  | "never-expires"
   | "ignores-renewals"
   | "renews-for-anybody";
 
@@ -44,7 +45,7 @@ function servicesOf(runtime: NodeRuntime, mistake: Mistake | undefined): { [kind
   let [sum, scans] = [0, 0];
   let lock = { owner: -1, until: 0 };
   const lease = (owner: number): true => {
-    lock = { owner, until: now() + LEASE_MS };
+    lock = { owner, until: mistake === "never-expires" ? Infinity : now() + LEASE_MS };
     return true;
   };
   const balanceOf = (account: string): number => balances.get(account) ?? 100;
