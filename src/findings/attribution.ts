@@ -1,5 +1,5 @@
 /**
- * Decides which violations count against a fix, and remembers the others so that they can be reported.
+ * Decides which violations show that a bug is still there, and remembers the others with the findings that explain them.
  *
  * A violation counts if it breaks the bug's guarantee, unless another finding explains it. That finding must be accepted,
  * or its own script must not pass. Otherwise two findings with one partial fix could each be blamed for the other.
@@ -19,8 +19,13 @@ import { settingsOf } from "./settings.ts";
 import type { Sighting } from "./sightings.ts";
 import { kindOf } from "./violation.ts";
 
-/** A violation that does not count against the fix. */
-interface Other {
+/** The bug that is asked about. */
+type Subject = Pick<Question, "id" | "signatures"> & {
+  readonly plan: Pick<PlanInput, "system" | "workload">;
+};
+
+/** A violation that is not the bug. */
+export interface Other {
   readonly sighting: Sighting;
   /** The finding that explains it. Without one, the violation is new. */
   readonly finding?: string | undefined;
@@ -37,14 +42,14 @@ interface Known {
 const RECHECK_CPU_SECONDS = 15;
 
 export class Attribution {
-  readonly #question: Question;
+  readonly #question: Subject;
   readonly #given: PlanInput;
   readonly #session: Session;
   readonly #others = new Map<string, Other>();
   #known: readonly Known[] | undefined;
 
   /** `given` has the settings of the runs. */
-  constructor(question: Question, given: PlanInput, session: Session) {
+  constructor(question: Subject, given: PlanInput, session: Session) {
     this.#question = question;
     this.#given = given;
     this.#session = session;
@@ -61,10 +66,19 @@ export class Attribution {
       const isSame = this.#isSame(sighting);
       const finding = await this.#findingOf(sighting, isSame);
       if (isSame && finding === undefined) return { ...sighting, given: this.#given };
-      const key = finding ?? kindOf(sighting.violation);
-      if (!this.#others.has(key)) this.#others.set(key, { sighting, finding });
+      this.#remember({ sighting, finding });
     }
     return undefined;
+  }
+
+  /** Takes the sighting for another bug, without running anything. */
+  setAside(sighting: Sighting): void {
+    this.#remember({ sighting, finding: this.#explaining(sighting)[0]?.record.id });
+  }
+
+  #remember(other: Other): void {
+    const key = other.finding ?? kindOf(other.sighting.violation);
+    if (!this.#others.has(key)) this.#others.set(key, other);
   }
 
   /** Whether a sighting is known not to count, without running anything. */
@@ -77,7 +91,7 @@ export class Attribution {
     const { signatures, plan } = this.#question;
     const isBroken = (own: string): boolean =>
       own === violation.failure.anomaly ||
-      isSameGuarantee(own, violation.signature, plan.workload, this.#session.project);
+      isSameGuarantee(own, violation.signature, plan.workload ?? "", this.#session.project);
     return signatures.length === 0 || signatures.some(isBroken);
   }
 
@@ -95,8 +109,10 @@ export class Attribution {
   #explaining(sighting: Sighting): Known[] {
     this.#known ??= this.#read();
     const seen = { ...sighting, settings: settingsOf(this.#given, sighting.plans[0]) };
-    return this.#known.filter(({ record: { patterns, headline } }) =>
-      patterns.some((pattern) => explains(withQuote(pattern, headline), seen)),
+    return this.#known.filter(
+      ({ record: { patterns, headline, backend } }) =>
+        ["simulated", sighting.plans[0].place].includes(backend) &&
+        patterns.some((pattern) => explains(withQuote(pattern, headline), seen)),
     );
   }
 
@@ -117,8 +133,6 @@ export class Attribution {
     const open = stored
       .filter((record) => record.gone === undefined && record.plans.length > 0 && !mayBeOwn(record))
       .map((record) => ({ record, isAccepted: false }));
-    return [...accepted, ...open].filter(
-      ({ record }) => record.id !== id && record.system === plan.system && record.backend === "simulated",
-    );
+    return [...accepted, ...open].filter(({ record }) => record.id !== id && record.system === plan.system);
   }
 }

@@ -21,8 +21,15 @@ export function passesSentence({ counted: passes, rate, explored }: Answer): str
 
 /** What the hunt has done, or why none ran, and the other violations. */
 export function huntSentences(answer: Answer): string[] {
-  const { state, hunt, whyNoHunt, foundIn, isKept, counted: passes } = answer;
+  const { state, hunt, whyNoHunt, foundIn, isKept, newFailure, counted: passes } = answer;
   const others = otherSentences(answer);
+  if (newFailure !== undefined)
+    return [
+      `The steps that showed the bug passed ${counted(passes, "run")}, but a new failure was found: ${newFailure.signature}.`,
+      "No open or accepted finding explains it. If your change did not cause it, run a hunt to record it as a finding.",
+      ...(isKept ? ["The next repro begins with the run that failed."] : []),
+      ...others,
+    ];
   if (foundIn === "an earlier hunt")
     return ["The steps that an earlier repro found in its hunt still break the same guarantee.", ...others];
   if (foundIn !== undefined && hunt !== undefined)
@@ -69,22 +76,20 @@ function sizeOf({ cases, trials }: HuntEvidence): string {
   return parts.filter(Boolean).join(" and ") || "no run";
 }
 
-function otherSentences({ otherViolations = [] }: Answer): string[] {
+function otherSentences({ otherViolations = [], newFailure }: Answer): string[] {
   const known = otherViolations.flatMap(({ finding }) => finding ?? []);
-  const fresh = otherViolations.filter(({ finding }) => finding === undefined);
+  const fresh = otherViolations.filter((each) => each.finding === undefined && each !== newFailure);
   const rest = fresh.length - MOST_NAMED.violations;
   return [
     ...(known.length > 0 ? [`Other findings showed too, and do not count here: ${listed(known)}.`] : []),
     ...fresh
       .slice(0, MOST_NAMED.violations)
-      .map(
-        ({ signature, report }) => `Another guarantee broke: ${signature}${report ? `; see ${report}` : ""}`,
-      ),
+      .map(({ signature, report }) => `Another new failure: ${signature}${report ? `; see ${report}` : ""}`),
     ...(rest > 0 ? [`--json lists ${counted(rest, "more violation")}.`] : []),
   ];
 }
 
 /** The fields that `--json` has of the hunt. */
-export function huntJson({ hunt, whyNoHunt, foundIn, otherViolations }: Answer): object {
-  return { hunt, whyNoHunt, foundIn, otherViolations };
+export function huntJson({ hunt, whyNoHunt, foundIn, otherViolations, newFailure }: Answer): object {
+  return { hunt, whyNoHunt, foundIn, otherViolations, newFailure };
 }

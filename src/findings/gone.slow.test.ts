@@ -10,13 +10,13 @@ import { hunt } from "../campaign/from-code.ts";
 import { rechecking } from "../campaign/recheck/rechecking.ts";
 import { projectOf } from "../project/config.ts";
 import { Gate } from "../run/gate/gate.ts";
-import { isGone } from "./gone.ts";
+import { exitCodeOf, isGone } from "./gone.ts";
 import { huntSentences } from "./gone-words.ts";
 import { questionOf } from "./question.ts";
 import { recheck } from "./recheck.ts";
 import { type FindingRecord, FindingRecords } from "./records.ts";
 
-type Code = "unwritten" | "unsynced" | "right" | "asserting";
+type Code = "unwritten" | "unsynced" | "right" | "asserting" | "always asserting";
 
 const systemWith = (code: Code, swarm: object) =>
   defineSystem({
@@ -31,7 +31,7 @@ const systemWith = (code: Code, swarm: object) =>
       const synced = () => new Promise<void>((resolve) => file.sync(() => resolve()));
       const ready = new Promise((resolve) => runtime.disk.syncDirectory("", () => resolve(synced())));
       runtime.always(
-        code !== "asserting" || elements.length < 7,
+        !code.endsWith("asserting") || elements.length < (code === "asserting" ? 7 : 1),
         "the node does not restart with several elements",
       );
       serve(runtime, {
@@ -79,12 +79,18 @@ async function found(swarm: object = BOTH) {
     reproducers: [{ plan, failed: 9, runs: 9 }],
   };
   records.write(record);
-  const ask = (code: Code, trials = TRIALS) => {
+  const ask = (code: Code, trials = TRIALS, whyNoHunt?: string) => {
     const project = projectOf(configOf(code), "config", { attachments: [], isConfirmed: false });
     const session = { project, gate: new Gate(project), store, rechecking, shrinkBudget: 0, notify() {} };
     const terms = { given: { system: "journal" }, source: record.id, isHunted: true };
     const script = (most: number | undefined) => recheck(record, { ...terms, trials: most }, session);
-    return isGone(questionOf(record, terms, false, session), script, { trials }, session);
+    return isGone(
+      whyNoHunt ?? questionOf(record, terms, false, session),
+      script,
+      { trials },
+      session,
+      record.id,
+    );
   };
   return { record, records, find, ask };
 }
@@ -164,13 +170,28 @@ describe("after the full fix", () => {
       why: expect.stringMatching(/before it injected/),
     });
   });
+});
 
-  it("a violation of another guarantee is reported", async () => {
-    const answer = await (await found()).ask("asserting");
-    expect(huntSentences(answer).at(-1)).toContain(answer.otherViolations?.[0]?.report);
-    expect(answer).toMatchObject({
-      state: "gone",
-      otherViolations: [{ signature: expect.stringMatching(/^assertions/), report: expect.any(String) }],
-    });
+describe("after a fix that breaks another guarantee", () => {
+  const newFailure = { signature: expect.stringMatching(/^assertions/), report: expect.any(String) };
+
+  it("the new failure counts, also the next time, until a finding explains it", async () => {
+    const { find, ask } = await found();
+    const answer = await ask("asserting");
+    expect(answer).toMatchObject({ state: "unknown", newFailure, otherViolations: [newFailure] });
+    expect(huntSentences(answer)[0]).toContain(answer.newFailure?.signature);
+    expect(exitCodeOf(answer)).toBe(1);
+    // These trials leave no room for a hunt.
+    expect(exitCodeOf(await ask("asserting", 6))).toBe(1);
+    expect(exitCodeOf(await ask("right"))).toBe(0);
+    const { findings } = await find("always asserting", ["kill"]);
+    const explained = await ask("asserting");
+    expect(explained.otherViolations).toMatchObject([{ finding: findings[0]?.id }]);
+    expect(exitCodeOf(explained)).toBe(0);
+  });
+
+  it("a new failure of the bug's own script counts without a hunt", async () => {
+    const { ask } = await found();
+    expect(await ask("always asserting", TRIALS, "--no-hunt was given")).toMatchObject({ newFailure });
   });
 });

@@ -5,16 +5,20 @@
  * far too. So a hunt follows, under the same workload and with all faults that the system is meant to survive. The bug is
  * there if the hunt breaks the same guarantee in any way, and gone if it does not. Nights and `bisect` stop after the
  * script, and so only say that it passes.
+ *
+ * A fix may also replace the bug with another, such as lost writes with a node that cannot start. So any violation that
+ * these runs meet fails the command, unless an open or accepted finding explains it.
  */
 import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Searched } from "../campaign/recheck/search.ts";
+import { isDeterministic } from "../registry.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory, type StoredRun } from "../run/stored-run.ts";
-import { Attribution } from "./attribution.ts";
+import { Attribution, type Other } from "./attribution.ts";
 import { FLOOR, shareOfHunt, usualRunsFor } from "./hunt-length.ts";
 import { LaterScripts } from "./later-scripts.ts";
 import { isEqual } from "./pattern.ts";
@@ -49,8 +53,10 @@ export interface Answer extends Rechecked {
   /** The smallest run of what this hunt has found, and whether its script is kept for the next time. */
   readonly shrunk?: StoredRun | undefined;
   readonly isKept?: boolean;
-  /** The violations that were met on the way, and that do not count against the fix. */
+  /** The violations that were met on the way, and that are not this bug. */
   readonly otherViolations?: readonly OtherViolation[];
+  /** Unless the bug is there: the first of those that no finding explains. `failing` is then its plan. */
+  readonly newFailure?: OtherViolation | undefined;
 }
 
 interface OtherViolation {
@@ -70,17 +76,56 @@ const SHRINKING = 45;
 /** A hunt in which a smaller share of the runs was valid has shown too little. */
 const LEAST_VALID = 1 / 4;
 
-/** `question` may be the reason why no hunt is to run. */
+/** `question` may be the reason why no hunt is to run. If the bug is a finding, `id` then names it. */
 export async function isGone(
   question: Question | string,
   script: Script,
   allowance: Allowance,
   session: Session,
+  id?: string,
 ): Promise<Answer> {
-  if (typeof question === "string") return { ...(await script(allowance.trials)), whyNoHunt: question };
-  const inquiry = new Inquiry(question, allowance, session);
-  const answer = await inquiry.answer(script);
-  return { ...answer, otherViolations: await inquiry.otherViolations() };
+  if (typeof question !== "string") {
+    const inquiry = new Inquiry(question, allowance, session);
+    return inquiry.conclude(await inquiry.answer(script));
+  }
+  const own = { ...(await script(allowance.trials)), whyNoHunt: question };
+  const [first] = own.otherSightings ?? [];
+  if (first === undefined) return own;
+  const attribution = new Attribution({ id, signatures: [], plan: first.plans[0] }, first.given, session);
+  for (const sighting of own.otherSightings ?? []) attribution.setAside(sighting);
+  return withOthers(own, attribution.others, session);
+}
+
+export function exitCodeOf({ state, newFailure }: Answer): 0 | 1 | 2 {
+  return newFailure === undefined ? ({ gone: 0, there: 1, unknown: 2 } as const)[state] : 1;
+}
+
+/** A new failure may hide the bug, which is therefore not called gone. */
+async function withOthers(answer: Answer, others: readonly Other[], session: Session): Promise<Answer> {
+  const otherViolations: OtherViolation[] = [];
+  for (const { sighting, finding } of others) {
+    const { violation, stored, plans } = sighting;
+    const isShown = finding === undefined && isDeterministic(plans[0]);
+    const run = isShown ? (stored ?? (await new Simulator(session, 0).store(plans[0]))) : undefined;
+    otherViolations.push({
+      signature: violation.signature,
+      summary: violation.summary,
+      finding,
+      report: run?.report,
+    });
+  }
+  const position = others.findIndex(isNew);
+  if (answer.state === "there" || position < 0) return { ...answer, otherViolations };
+  return {
+    ...unknown(answer, "a new failure was found"),
+    otherViolations,
+    newFailure: otherViolations[position],
+    failing: others[position]?.sighting.plans[0],
+  };
+}
+
+function isNew({ finding }: Other): boolean {
+  return finding === undefined;
 }
 
 class Inquiry {
@@ -92,6 +137,8 @@ class Inquiry {
   readonly #later: LaterScripts;
   /** The runs before the hunt. */
   #runs = 0;
+  /** Whether a new failure has shown before the hunt, in a plan that the next `repro` runs anyway. */
+  #hasFailedBefore = false;
 
   constructor(question: Question, allowance: Allowance, session: Session) {
     this.#question = question;
@@ -115,6 +162,7 @@ class Inquiry {
     const renamed = await this.#attribution.firstCounting(own.otherSightings ?? []);
     if (renamed !== undefined) return there(own, renamed);
     if (isInterrupted(this.#session)) return unknown(own, "its runs were interrupted");
+    this.#hasFailedBefore = this.#attribution.others.some(isNew);
     const limit = this.#limitAfter(0);
     if (limit !== undefined) return unknown(own, `${limit} left no room for a hunt; raise it`);
     return this.#afterHunt(own).catch((error: unknown) => {
@@ -125,14 +173,13 @@ class Inquiry {
     });
   }
 
-  async otherViolations(): Promise<OtherViolation[]> {
-    const all: OtherViolation[] = [];
-    for (const { sighting, finding } of this.#attribution.others) {
-      const { violation, stored, plans } = sighting;
-      const run = finding ? undefined : (stored ?? (await new Simulator(this.#session, 0).store(plans[0])));
-      all.push({ signature: violation.signature, summary: violation.summary, finding, report: run?.report });
-    }
-    return all;
+  /** Keeps the plan of a new failure, since the next hunt may miss it. No finding is recorded that could excuse it. */
+  async conclude(own: Answer): Promise<Answer> {
+    const answer = await withOthers(own, this.#attribution.others, this.#session);
+    const { newFailure, failing, hunt } = answer;
+    return newFailure && failing && hunt && !this.#hasFailedBefore
+      ? { ...answer, isKept: this.#later.keep(failing, this.#hunted) }
+      : answer;
   }
 
   /** The flag whose limit is reached after so many further runs. */
@@ -159,7 +206,7 @@ class Inquiry {
     // A fix may remove the very call that a script aims at. The listed cases then stand in for the script.
     const { exploredCase, scriptSteps } = this.#question.plan;
     const isListed = (exploredCase ?? scriptSteps) !== undefined && hunt.doubt === undefined;
-    if (own.isMoot && isListed && this.#attribution.others.every(({ finding }) => finding !== undefined))
+    if (own.isMoot && isListed && !this.#attribution.others.some(isNew))
       return { ...own, state: "gone", why: undefined, explored: hunt.cases, hunt };
     return { ...own, hunt };
   }

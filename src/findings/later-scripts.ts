@@ -1,6 +1,7 @@
 /**
- * The scripts by which the hunts of `repro` have broken a bug's guarantee after a partial fix. They are kept in
- * `STORE/findings/later/KEY.json`, apart from the finding's record, since `bisect` asks about the original script.
+ * The scripts by which the hunts of `repro` have broken a bug's guarantee after a partial fix, or have met a new failure.
+ * They are kept in `STORE/findings/later/KEY.json`, apart from the finding's record, since `bisect` asks about the
+ * original script.
  */
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";

@@ -5,7 +5,7 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import type { Block } from "../../../campaign/output/half-screen.ts";
-import { type Answer, isGone } from "../../../findings/gone.ts";
+import { type Answer, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import { huntJson } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { type Question, questionOf } from "../../../findings/question.ts";
@@ -31,7 +31,6 @@ import { context, openProject, project } from "../../project.ts";
 import { confirmFaults } from "./attach.ts";
 import {
   allowanceOf,
-  EXIT_CODES,
   evidenceBlocks,
   type GoneFlags,
   labelOf,
@@ -71,7 +70,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   // A real run cannot be made again, so it is stored at once.
   const keep = async (plan: PlanInput): Promise<Run> => {
     let finished: Run | undefined;
-    stored = await runAndStoreIf(
+    const failed = await runAndStoreIf(
       plan,
       project(),
       store,
@@ -81,6 +80,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
       },
       { cutoff },
     );
+    stored = failed ?? stored;
     return finished as Run;
   };
   const status = new Status();
@@ -100,10 +100,15 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     const why = `the bug was found on the backend ${record.backend}, so passing runs on ${place} do not prove a fix; run it again without --place`;
     return isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
   };
-  const presence = await isGone(question, script, allowance, session).finally(() => status.clear());
-  const { failing, shrunk, foundIn } = presence;
+  const presence = await isGone(question, script, allowance, session, record.id).finally(() =>
+    status.clear(),
+  );
+  const { failing, shrunk } = presence;
   const shown =
-    failing && (shrunk ?? (foundIn ? undefined : stored) ?? (await runAndStore(failing, project(), store)));
+    failing &&
+    (shrunk ??
+      (isDeterministic(failing) ? undefined : stored) ??
+      (await runAndStore(failing, project(), store)));
   printFitted(blocksOf(located, presence, shown, command));
   if (shown) await printReport(shown);
   const { id, headline } = record;
@@ -117,7 +122,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     suite: located.suite,
     report: shown?.report,
   });
-  return EXIT_CODES[presence.state];
+  return exitCodeOf(presence);
 }
 
 /** What the hunt has to answer, or why none follows the finding's script. Throws UsageError. */
@@ -164,7 +169,7 @@ function blocksOf(
   ];
   const line = (words: string): string => ["npx faultline", words, ...flags].join(" ");
   const settings = patterns[0]?.settings ?? [];
-  const { state, rate, foundIn } = presence;
+  const { state, rate, foundIn, newFailure } = presence;
   const next = {
     there: [
       `report: ${shown?.report}`,
@@ -173,7 +178,7 @@ function blocksOf(
         : `repeat: ${shown?.repeat}`,
     ],
     gone: [`keep it as a test: ${line(`repro ${id} --save scenarios/${id}.yaml`)}`],
-    unknown: [],
+    unknown: newFailure ? [`report: ${shown?.report}`, `repeat: ${shown?.repeat}`] : [],
   };
   const origin =
     suite !== undefined
@@ -181,10 +186,15 @@ function blocksOf(
       : settings.length > 0
         ? [`the bug was seen with ${settings.join(", ")}; if your fix changes a setting, give it with --set`]
         : [];
-  const title = shown && (shown.plan.scriptSteps || foundIn) ? headlineOf(shown) : headline;
+  const title = shown && (shown.plan.scriptSteps || foundIn || newFailure) ? headlineOf(shown) : headline;
   const [evidence, ...steps] = evidenceBlocks(presence, shown);
   return [
-    { lines: [painted([labelOf(presence), `  ${id} ${title}`]), ...(evidence?.lines ?? [])] },
+    {
+      lines: [
+        painted([labelOf(presence), newFailure ? `  ${title}` : `  ${id} ${title}`]),
+        ...(evidence?.lines ?? []),
+      ],
+    },
     { lines: origin.map((text) => painted(["  ", text])), rank: 1 },
     ...steps,
     { lines: next[state].map((text) => painted(["  ", text])) },

@@ -36,7 +36,6 @@ export type GoneFlags = TrialFlags & {
   readonly hunt?: boolean;
 };
 
-export const EXIT_CODES = { gone: 0, there: 1, unknown: 2 } as const;
 export const OWN_TIMINGS = "the scenario has the faults and timings that its author chose";
 
 /** What the runs of `repro` need to use all cores. The progress of a hunt goes to `status`. Throws UsageError. */
@@ -105,19 +104,20 @@ export function questionOfPlan(
 }
 
 /** A bug is GONE only after a hunt. Without one, its script PASSES. */
-export function labelOf({ state, hunt }: Answer): ReturnType<typeof span> {
+export function labelOf({ state, hunt, newFailure }: Answer): ReturnType<typeof span> {
+  if (newFailure !== undefined) return span("invalid", "NEW FAILURE");
   if (state === "gone") return span("valid", hunt === undefined ? "PASSES" : "GONE");
   return state === "there" ? span("invalid", "THERE") : span("unknown", "CANNOT TELL");
 }
 
 /** The lines that say what ran, and the script of the run that is `shown`. */
 export function evidenceBlocks(answer: Answer, shown: StoredRun | undefined): Block<string>[] {
-  const { state, foundIn, runs, rate, why = "", needed } = answer;
+  const { state, foundIn, runs, rate, why = "", needed, newFailure } = answer;
   const ofScript = {
     there:
       foundIn === undefined ? [`the bug is still there: it showed in run ${runs}; ${rateInWords(rate)}`] : [],
     gone: [passesSentence(answer)],
-    unknown: [why, ...(needed > 0 ? [passesInWords(answer)] : [])],
+    unknown: newFailure ? [] : [why, ...(needed > 0 ? [passesInWords(answer)] : [])],
   };
   const lines = [...ofScript[state], ...huntSentences(answer)].map((text) => painted(["  ", text]));
   return [{ lines }, ...(shown ? stepBlocks(shown, foundIn !== undefined) : [])];

@@ -9,7 +9,7 @@ import { exitCode } from "../../../../core/result.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { Cores } from "../../../campaign/recheck/cores.ts";
-import { isGone } from "../../../findings/gone.ts";
+import { exitCodeOf, isGone } from "../../../findings/gone.ts";
 import { huntJson } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import type { Rechecked } from "../../../findings/recheck.ts";
@@ -37,7 +37,6 @@ import { confirmFaults } from "./attach.ts";
 import { debuggingFlagOf, printReplay } from "./replay.ts";
 import {
   allowanceOf,
-  EXIT_CODES,
   evidenceBlocks,
   labelOf,
   questionOfPlan,
@@ -158,7 +157,7 @@ async function testFix(given: PlanInput, { summary, signatures }: Failed, comman
     ...evidenceBlocks(answer, shown),
     { lines: shown ? [painted(`  report: ${shown.report}`)] : [] },
   ]);
-  process.exitCode = EXIT_CODES[answer.state];
+  process.exitCode = exitCodeOf(answer);
   const { state: presence, why } = answer;
   return { presence, ...evidenceOf(answer), ...huntJson(answer), why, failingReport: shown?.report };
 }

@@ -10,7 +10,7 @@ import { mergeScopes } from "../../../../core/scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { Cores } from "../../../campaign/recheck/cores.ts";
-import { type Allowance, isGone } from "../../../findings/gone.ts";
+import { type Allowance, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import type { Presence } from "../../../findings/presence.ts";
 import type { Question } from "../../../findings/question.ts";
 import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
@@ -58,14 +58,7 @@ import { printItems } from "../project/list.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { addDebuggingOptions } from "./replay.ts";
 import { isFindingId, reproduceFinding } from "./repro-finding.ts";
-import {
-  allowanceOf,
-  EXIT_CODES,
-  OWN_TIMINGS,
-  questionOfPlan,
-  reproSession,
-  whyNoHunt,
-} from "./repro-gone.ts";
+import { allowanceOf, OWN_TIMINGS, questionOfPlan, reproSession, whyNoHunt } from "./repro-gone.ts";
 import {
   type Attempt,
   attemptLine,
@@ -106,7 +99,7 @@ Examples:
   npx faultline repro scenarios       run every scenario file in the folder scenarios
 
 A bug is GONE if the steps that showed it now pass, and a hunt of about two CPU-minutes finds no
-other way to break the same guarantee.
+other way to break the same guarantee, and no new failure.
 Exit codes: 0 all went as expected, or the bug is gone; 1 an unexpected violation, or the bug is
 still there; 2 Faultline cannot tell, or a scenario's bug did not show. Repeating a stored run
 exits as that run would.`;
@@ -321,8 +314,8 @@ async function runAndKeep(
   if (!question || question === OWN_TIMINGS) return shownOf(await script(trials));
   const passes = async (most: number | undefined) => (await script(most)).presence as Presence;
   const answer = await isGone(question, passes, allowance, session).finally(() => status.clear());
-  const code = EXIT_CODES[answer.state];
-  if (own !== undefined && answer.foundIn === undefined)
+  const code = exitCodeOf(answer);
+  if (own !== undefined && (answer.foundIn ?? answer.newFailure) === undefined)
     return { ...(await shownOf(own)), code, presence: answer, answer };
   const failed = answer.shrunk ?? (await executeAgain(answer.failing as PlanInput, store));
   return { code, form, attempts, run: failed, plan: failed.plan, presence: answer, answer };
