@@ -127,7 +127,7 @@ function relatedLines({ related }: Scenario): string[] {
 /** The outcome of a form in one line. */
 function wordsOf(scenario: Scenario, shown: Shown): string {
   const { form, answer } = shown;
-  if (answer?.foundIn !== undefined) return huntSentences(answer)[0] as string;
+  if (answer?.foundIn || answer?.newFailure) return huntSentences(answer)[0] as string;
   return answer?.explored === undefined ? outcomeInWords(scenario, form, shown) : passesSentence(answer);
 }
 
@@ -135,6 +135,7 @@ function wordsOf(scenario: Scenario, shown: Shown): string {
 function huntLines({ answer, run }: Shown): string[] {
   if (answer === undefined) return [];
   const sentences = huntSentences(answer).map(printable);
+  if (answer.newFailure !== undefined) return sentences.slice(1);
   if (answer.foundIn === undefined) return sentences;
   return [...sentences.slice(1), ...(explanationOf(run)?.flatMap(({ lines }) => lines) ?? scriptOf(run))];
 }
