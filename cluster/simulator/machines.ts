@@ -129,10 +129,9 @@ export class Machines implements Simulation {
         this.#calmAtLoad = this.calm.since;
         for (const node of durablyBooted(services)) this.disk(node).writeBack();
       }
-      if (isMeasured && event.kind.startsWith("phase-")) {
-        if (event.kind === "phase-load" || event.kind === "phase-round") this.brake.release();
-        else this.brake.engage();
-      }
+      if (isMeasured && event.kind === "phase-load") this.brake.release();
+      // The figures of several rounds include the recoveries between those rounds.
+      if (event.kind === "phase-recovery" && plan.roundsPerBoot === undefined) this.brake.engage();
       if (DISTURBANCES.has(event.kind)) this.calm.disturb();
       if (!this.frequent.has(event.kind)) appendTo(this.trace, event);
     });

@@ -2,7 +2,7 @@
 import type { FileOperation } from "../cluster/call-site.ts";
 import type { ClusterEvent } from "../cluster.ts";
 import type { History } from "../history/history.ts";
-import type { NodeId } from "../history/op.ts";
+import type { Nanos, NodeId } from "../history/op.ts";
 import type { Plan } from "../plan.ts";
 import type { MessageRecord, RunResult } from "../result.ts";
 
@@ -28,4 +28,14 @@ export interface LogLine {
   /** The time on the node's own clock, in milliseconds since 1970. */
   readonly wall: number;
   readonly text: string;
+}
+
+/**
+ * When the load of the last round ended; undefined if the run had no recovery. The result's `phases` have only the last
+ * recovery, which may come after the final reads and the minority test.
+ */
+export function endOfLoad({ trace, result }: Pick<FinishedRun, "trace" | "result">): Nanos | undefined {
+  if (result?.phases.round === undefined) return result?.phases.recovery;
+  const recoveries = trace.filter(({ kind }) => kind === "phase-recovery");
+  return recoveries[(result.rounds?.run ?? 1) - 1]?.time ?? result.phases.recovery;
 }

@@ -1,6 +1,6 @@
 /** How a run's clients fared, as figures with bounds that hold although operations close in time fare alike. */
 
-import type { FinishedRun } from "../../core/result/finished-run.ts";
+import { endOfLoad, type FinishedRun } from "../../core/result/finished-run.ts";
 import { type Random, seededRandom } from "../../core/runtime/random.ts";
 import { type Interval, resampled } from "../../core/statistics.ts";
 import type { Difference, Standing } from "./comparison.ts";
@@ -71,8 +71,9 @@ function compared(
 }
 
 /** Of the time in which clients worked and faults were injected; what comes after is the same in all runs. */
-function loadOf({ history, result }: FinishedRun): Load {
-  const end = result?.phases.recovery ?? (history.events.at(-1)?.time ?? 0) + 1;
+function loadOf(run: FinishedRun): Load {
+  const { history } = run;
+  const end = endOfLoad(run) ?? (history.events.at(-1)?.time ?? 0) + 1;
   const succeeded = all.map(() => 0);
   const asked = all.map(() => 0);
   const latencies: { ms: number; stretch: number }[] = [];

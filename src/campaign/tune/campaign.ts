@@ -16,6 +16,7 @@ import { type Campaign, conduct, type Engine } from "../engine.ts";
 import type { RunNames } from "../executor/moved-run.ts";
 import type { CampaignKind } from "../lifecycle.ts";
 import { type Listed, ListedTrials, listedEntry } from "../listed.ts";
+import { withMeasuredLoad } from "../measured-load.ts";
 import { publish } from "../output/files.ts";
 import { builtinStudies } from "./builtin.ts";
 import { type Conclusion, conclude } from "./conclusion.ts";
@@ -195,7 +196,7 @@ function candidatesIn(
   require: (plan: PlanInput) => void,
 ): readonly Candidate[] {
   return candidatesOf(study, require, (plan) =>
-    withStudyLoad(withDefaults(plan, project), study.metrics, project),
+    withMeasuredLoad(withStudyLoad(withDefaults(plan, project), study.metrics, project), project),
   );
 }
 

@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { FaultSpan } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos } from "../../../core/history/op.ts";
+import { endOfLoad } from "../../../core/result/finished-run.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Interval } from "../../../core/statistics.ts";
@@ -66,10 +67,10 @@ export class Measured {
   /** `networkFaults` are part of the network conditions, so they excuse nothing. */
   constructor(run: MeasuredRun, networkFaults: readonly string[] = [], timeout?: Nanos) {
     this.timeout = timeout;
-    const { load = 0, recovery, end = 0 } = run.result.phases;
+    const { load = 0, end = 0 } = run.result.phases;
     this.run = run;
     this.from = load;
-    this.until = recovery ?? end;
+    this.until = endOfLoad(run) ?? end;
     this.operations = run.history.client.filter(({ invokeTime }) => this.during(invokeTime));
     this.faults = faultsInForce(run).filter(
       ({ fault, from, refused }) =>
