@@ -17,7 +17,7 @@ import { unzipSync } from "fflate";
 import type { Hono } from "hono";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parsePlan } from "../../systems/plan.ts";
-import { suite } from "../campaign/from-code.ts";
+import { hunt, suite } from "../campaign/from-code.ts";
 import { tiny } from "../campaign/hunt/testing/tiny.ts";
 import { FindingRecords } from "../findings/records.ts";
 import { CampaignFiles } from "../store/campaign-files.ts";
@@ -101,11 +101,11 @@ describe("the list of runs", () => {
   });
 
   it("leads to the page of a tuning, in a sandbox", async () => {
-    const tuning = { study: { name: "timeouts", question: "<Which>?" }, answer: "undecided" };
+    const tuning = { study: { name: "timeouts", question: "<Which>?" }, answer: "undecided", rated: [] };
     concluded("tunings/timeouts", "tuning.json", tuning);
     mkdirSync(join(store, "tunings/timeouts/0"));
     const list = await textOf("/tunings/");
-    expect(list).toMatch(/&lt;Which.*undecided.*damaged/s);
+    expect(list).toMatch(/&lt;Which.*undecided.*interrupted/s);
     const response = await ask(/href="(\/runs\/tunings\/[^"]+)"/.exec(list)?.[1] ?? "");
     expect(await response.text()).toBe("the page");
     expect(response.headers.get("Content-Security-Policy")).toContain("sandbox");
@@ -113,15 +113,13 @@ describe("the list of runs", () => {
   });
 
   it("leads to the page of a hunt, in a sandbox", async () => {
-    const findings = [{ id: "F-123456", state: "new", trials: 2 }];
-    const rest = { place: "simulated", trials: { invalid: 2 }, earlier: [], coverage: { features: 1 } };
-    const summary = { started: "2030-01-31", validity: "invalid", findings, ...rest };
-    concluded("hunts/bank", "summary.json", summary);
+    const plan = { system: tiny.name, workload: "counter", faults: [], seed: 1, tiny: { miscounts: true } };
+    await hunt(plan, { store, config: { systems: [tiny] }, trials: 3, shrinkBudget: 0 });
     const [, link = ""] = /href="(\/runs\/hunts[^"]*)".*1 new finding/s.exec(await textOf("/hunts/")) ?? [];
     const response = await ask(link);
-    expect(await response.text()).toBe("the page");
+    expect(await response.text()).toContain("1 new finding");
     expect(response.headers.get("Content-Security-Policy")).toContain("sandbox");
-    expect((await ask("/runs/hunts/bank/..%2F..%2F../index.html")).status).toBe(404);
+    expect((await ask("/runs/hunts/tiny/..%2F..%2F../index.html")).status).toBe(404);
   });
 
   it.each([
@@ -400,10 +398,19 @@ it("lists the open findings of an exploration and of an interrupted night, with 
   records.write({ ...record, id: "F-000001", by: "explore", headline: "<i>explored" });
   records.write({ ...record, id: "F-000002", gone: record.last });
   writeFileSync(records.fileOf("F-000003"), "{");
-  concluded("explorations/tiny", "summary.json", { findings: [{ id: "F-000001" }] });
+  concluded("explorations/tiny", "summary.json", {
+    system: tiny.name,
+    validity: "invalid",
+    findings: [],
+    earlier: [{ ...outcome.tracked[0], id: "F-000001" }],
+    coverage: { operations: 1, calls: 0, cases: 1, events: {}, remaining: 0, leftOut: [] },
+    broken: 0,
+    seconds: 1,
+    cpuSeconds: 1,
+  });
 
   const front = await textOf("/");
-  for (const text of ["2 open findings", record.id, "&lt;i&gt;explored", "F-000003</code> is damaged"])
+  for (const text of ["2 open findings", record.id, "&lt;i&gt;explored", "F-000003.json: is not JSON"])
     expect(front).toContain(text);
   expect(front).not.toContain("F-000002");
   const follow = (text) => textOf(new RegExp(`href="([^"]+)">${text}<`).exec(front)[1]);

@@ -39,13 +39,15 @@ describe("a run directory", () => {
     const run = RunDirectory.create(store, parsePlan({}), noon);
     run.openJournal().close();
     expect(() => run.read()).toThrow(/holds no operations/);
-    const lists = { verdicts: [], faults: [], nodeEnds: [] };
+    const lists = { verdicts: [], faults: [], nodeEnds: [], notes: [] };
     const result = {
       validity: "invalid",
       summary: "",
       ...lists,
       reached: {},
-      counts: { operations: 0 },
+      counts: { operations: 0, events: 0, virtualSeconds: 0 },
+      vacuous: false,
+      traceHash: "",
       phases: {},
     };
     writeFileSync(run.file("result"), JSON.stringify(result));

@@ -23,7 +23,7 @@ function stores(...shards: [shard: string, change?: object][]): string {
     const directory = CampaignDirectory.create(join(folder, String(i), "store"), {
       ...campaign,
       shard: parseShard(shard),
-      ...change,
+      ...("unfinished" in change ? {} : change),
     });
     if (!("unfinished" in change)) directory.finish();
   }
