@@ -69,6 +69,14 @@ function arrange(project: ProjectReflection): void {
   });
 }
 
+/** A type that is derived from a schema has `Readonly<…>` around each object, which would hide the comments of its fields. */
+function withoutReadonly(type: SomeType): SomeType {
+  if (type.type === "reference" && type.name === "Readonly") return type.typeArguments?.[0] ?? type;
+  if (type.type === "typeOperator") type.target = withoutReadonly(type.target);
+  if (type.type === "array") type.elementType = withoutReadonly(type.elementType);
+  return type;
+}
+
 /** TypeDoc shows types as the compiler resolves them, which would turn `Nanos` into `number`. */
 function keepWrittenTypes({ converter }: Application): void {
   const retype = (
@@ -81,6 +89,7 @@ function keepWrittenTypes({ converter }: Application): void {
   converter.on(Converter.EVENT_CREATE_DECLARATION, (context, model) => {
     const node = context.getSymbolFromReflection(model)?.declarations?.[0];
     if (node !== undefined && TypeScript.isPropertySignature(node)) retype(context, model, node.type);
+    else if (model.kindOf(ReflectionKind.Property) && model.type) model.type = withoutReadonly(model.type);
   });
   converter.on(Converter.EVENT_CREATE_SIGNATURE, (context, signature, node) => {
     if (node === undefined || TypeScript.isJSDocSignature(node)) return;
@@ -127,7 +136,8 @@ if (project !== undefined) {
     (project.children?.[index] as DeclarationReflection).name = name;
   // A schema that shares its name with an exported type is not exported itself.
   for (const model of project.getReflectionsByKind(ReflectionKind.TypeAlias))
-    if (model.isDeclaration() && String(model.type).startsWith("ZodObject")) project.removeReflection(model);
+    if (model.isDeclaration() && /^Zod(Object|Type)/.test(String(model.type)))
+      project.removeReflection(model);
   app.validate(project);
   arrange(project);
   await app.generateOutputs(project);

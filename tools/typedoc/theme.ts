@@ -197,10 +197,17 @@ function exportsIn(project: ProjectReflection): DeclarationReflection[] {
 /** For each place, the export that describes a member: the first that declares it, or else the first that inherits it. */
 function ownersOfMembers(project: ProjectReflection): Map<string, DeclarationReflection> {
   const owners = new Map<string, DeclarationReflection>();
-  for (const isInherited of [false, true])
+  // A type that is derived from a schema inherits all its members, but declares those that are in its own file.
+  const isInherited = (member: DeclarationReflection, model: DeclarationReflection): boolean =>
+    member.flags.isInherited &&
+    !(
+      String(model.extendedTypes).startsWith("Readonly<") &&
+      member.sources?.[0]?.fileName === model.sources?.[0]?.fileName
+    );
+  for (const inherited of [false, true])
     for (const model of exportsIn(project))
       for (const member of model.children ?? [])
-        if (member.flags.isInherited === isInherited && !owners.has(placeOf(member)))
+        if (isInherited(member, model) === inherited && !owners.has(placeOf(member)))
           owners.set(placeOf(member), model);
   return owners;
 }

@@ -22,34 +22,33 @@ const StudyHead = z.object({
 });
 const StoredStudy = z.custom<Study>((study) => StudyHead.safeParse(study).success, "is not a study");
 
+const ConclusionFields = z.object({
+  study: StoredStudy,
+  /** What `--set` and `--place` changed in every configuration, by path. */
+  overrides: unchecked<Study["base"]>().exactOptional(),
+  /** The answer to the study's question, and what is undecided. */
+  answer: z.string(),
+  /** Set if the study recommends nothing, because these varied settings had no effect on any run. */
+  vacuous: z
+    .object({ settings: z.array(z.string()).readonly() })
+    .readonly()
+    .exactOptional(),
+  /** Set if real nodes may give another answer than the simulator. The command runs the study on real nodes. */
+  beyondSimulator: z
+    .object({ reason: z.string(), command: z.string().exactOptional() })
+    .readonly()
+    .exactOptional(),
+  /** Sentences on how the load went, such as how many requests failed. */
+  remarks: z.array(z.string()).readonly().exactOptional(),
+  rated: z.array(Rated).readonly(),
+  scope: ScopeOrEmpty,
+  /** The paths of index.html and summary.md in the store. */
+  page: z.string().exactOptional(),
+  markdown: z.string().exactOptional(),
+});
 /** The result of {@link tune}. */
-export const Conclusion = z
-  .object({
-    study: StoredStudy,
-    /** What `--set` and `--place` changed in every configuration, by path. */
-    overrides: unchecked<Study["base"]>().exactOptional(),
-    /** The answer to the study's question, and what is undecided. */
-    answer: z.string(),
-    /** Set if the study recommends nothing, because these varied settings had no effect on any run. */
-    vacuous: z
-      .object({ settings: z.array(z.string()).readonly() })
-      .readonly()
-      .exactOptional(),
-    /** Set if real nodes may give another answer than the simulator. The command runs the study on real nodes. */
-    beyondSimulator: z
-      .object({ reason: z.string(), command: z.string().exactOptional() })
-      .readonly()
-      .exactOptional(),
-    /** Sentences on how the load went, such as how many requests failed. */
-    remarks: z.array(z.string()).readonly().exactOptional(),
-    rated: z.array(Rated).readonly(),
-    scope: ScopeOrEmpty,
-    /** The paths of index.html and summary.md in the store. */
-    page: z.string().exactOptional(),
-    markdown: z.string().exactOptional(),
-  })
-  .readonly();
-export type Conclusion = z.infer<typeof Conclusion>;
+export interface Conclusion extends Readonly<z.infer<typeof ConclusionFields>> {}
+export const Conclusion: z.ZodType<Conclusion> = ConclusionFields;
 
 const ONLY_COMPUTING =
   "Computing takes no time in the simulator, so it also sees no effect of a setting that only changes how much a node computes.";
