@@ -9,6 +9,7 @@ import {
   statSync,
   truncateSync,
 } from "node:fs";
+import { unlessThrown } from "../../core/attempt.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
 const PIECE_BYTES = 1 << 20;
@@ -47,12 +48,13 @@ export class LineLog {
       throw new UsageError(
         `${this.#file}: is no regular file, so it is not written to; put a copy in its place`,
       );
-    let length = 0;
-    for (const line of this.#wholeLines()) length += line.length;
+    let [length, isEnded] = [0, true];
+    for (const line of this.#wholeLines()) [length, isEnded] = [length + line.length, line.includes("\n")];
     truncateSync(this.#file, length);
+    if (!isEnded) appendFileSync(this.#file, "\n");
   }
 
-  /** Yields each complete line with its line break. */
+  /** Yields each line with its line break, except for a last line that is torn. */
   *#wholeLines(): Generator<Buffer> {
     if (!existsSync(this.#file)) return;
     // Opening a pipe would wait for ever.
@@ -68,8 +70,17 @@ export class LineLog {
           rest = rest.subarray(end);
         }
       }
+      if (rest.length > 0 && !isTorn(rest.toString())) yield rest;
     } finally {
       closeSync(descriptor);
     }
   }
+}
+
+/**
+ * Whether a last line without a line break is what a crash leaves: the start of an object, or zeros. An editor may
+ * instead have dropped the break after a whole line, and any other text is damage that the reader has to report.
+ */
+function isTorn(line: string): boolean {
+  return /^[{\0][^\r]*$/.test(line) && unlessThrown(() => JSON.parse(line)) === undefined;
 }

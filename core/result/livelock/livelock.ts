@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { SECOND } from "../../runtime/runtime.ts";
+import { numberOr } from "../schemas.ts";
 
 const LivelockFields = z.object({
   node: z.string(),
@@ -16,7 +17,7 @@ const LivelockFields = z.object({
   /** In nanoseconds. */
   until: z.number(),
   /** How often a second the busiest node did the same while the cluster was healthy. */
-  usualRate: z.number(),
+  usualRate: numberOr(0),
   /** True if the simulator delayed the node's messages, since they only repeated. */
   isSlowed: z.literal(true).exactOptional(),
 });

@@ -67,6 +67,8 @@ export interface Section {
   readonly isGrouped?: boolean;
   readonly figure?: Html | undefined;
   readonly isFolded?: boolean;
+  /** Whether a terminal shows all its notes, however many there are. */
+  readonly isWhole?: boolean;
   /** Whether Markdown shows it without a click, although a terminal does not have it. */
   readonly isProminent?: boolean;
 }

@@ -80,7 +80,7 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
   ];
   const isWhole = isVerbose || summary.findings === undefined;
   // Two rows are left for the path of the page, and for the command that packs it.
-  const rows = HALF_SCREEN.rows - 2 + rowsOf(sections.filter(isTable).flatMap(sectionLines));
+  const rows = HALF_SCREEN.rows - 2 + rowsOf(sections.filter(isNeverShortened).flatMap(sectionLines));
   return fitted(
     blocks,
     ["  ", span("muted", `This summary is shortened. ${pointerTo(rest)}`)],
@@ -157,13 +157,13 @@ function labelled(script: readonly string[], { id, repro, shrunk }: Shown): stri
   return script.map((line) => (line === "script:" ? `${line}  # ${label}` : line));
 }
 
-function isTable({ rows = [] }: Section): boolean {
-  return rows.length > 0;
+function isNeverShortened({ rows = [], isWhole = false }: Section): boolean {
+  return isWhole || rows.length > 0;
 }
 
 /** A list always has its title and its first entry. */
 function sectionBlocks(section: Section): Block[] {
-  if (isTable(section)) return [{ lines: sectionLines(section) }];
+  if (isNeverShortened(section)) return [{ lines: sectionLines(section) }];
   const { notes = [] } = section;
   return [
     { lines: sectionLines({ ...section, notes: notes.slice(0, 1) }) },
