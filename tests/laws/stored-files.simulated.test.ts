@@ -230,6 +230,15 @@ describe("a store whose bug is fixed", () => {
     await expectNamed(store, path, isWrong);
   });
 
+  it("passes no night while the suite of a killed night is not a suite", async () => {
+    const [store, path] = [copy(), `${places.killed}/suite.json`];
+    fs.writeFileSync(
+      join(store, path),
+      JSON.stringify({ ...Object(contentOf(join(store, path))), suite: {} }),
+    );
+    await expectNamed(store, path);
+  });
+
   it("passes no night while the findings cannot be listed", async () => {
     const store = copy();
     fs.rmSync(join(store, "findings"), { recursive: true });

@@ -127,7 +127,12 @@ function unreadableSection(unreadable: readonly Unreadable[]): Section {
     span("unknown", "unreadable"),
     ` ${problem}. ${remedy}`,
   ]);
-  return { title: "No night can pass while these stored files cannot be read", from: "terminal", notes };
+  return {
+    title: "No night can pass while these stored files cannot be read",
+    from: "terminal",
+    notes,
+    isWhole: true,
+  };
 }
 
 function unreadableTest({ path, problem, remedy }: Unreadable): TestCase {

@@ -13,7 +13,7 @@ import { linksIn, readPart } from "../../store/run-files.ts";
 import { begun } from "../../store/run-list.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { PAGE } from "../output/files.ts";
-import { BEGUN } from "./directory.ts";
+import { BEGUN, SuiteDirectory } from "./directory.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { READINGS } from "./readings.ts";
 import { NIGHTS } from "./suite.ts";
@@ -76,7 +76,12 @@ export function problemOfNight(night: CampaignFiles, readsAll = false): string |
   ];
   const missing = needed.find(({ file }) => !night.has(file));
   if (missing !== undefined) return `${join(night.path, missing.file)}: is missing`;
-  return summary === undefined || readsAll ? problemOfTrials(night, summary?.done) : undefined;
+  if (summary !== undefined) return readsAll ? problemOfTrials(night, summary.done) : undefined;
+  // The failures of an unfinished night can be reviewed only with its suite.
+  return (
+    problemOf(night.path, () => night.has(TRIALS) && SuiteDirectory.open(night.path)) ??
+    problemOfTrials(night)
+  );
 }
 
 /** For a night with a page. Releases 0.4 and 0.5 marked an interrupted night only by the command on its page. */
