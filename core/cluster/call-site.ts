@@ -28,4 +28,7 @@ export interface FileOperation {
   readonly isAfterMessage?: true;
   /** Missing unless it is certain. */
   readonly site?: CallSite;
+  /** These two fields say which request the process was serving, as they do in a `MessageRecord`. */
+  readonly serves?: number | null;
+  readonly isAsked?: true;
 }

@@ -126,6 +126,8 @@ export const FileOperationSchema = schemaOf<FileOperation>()({
   from: z.string().exactOptional(),
   isAfterMessage: z.literal(true).exactOptional(),
   site: CallSiteSchema.exactOptional(),
+  serves: z.number().nullable().exactOptional(),
+  isAsked: z.literal(true).exactOptional(),
 });
 
 export const ClusterEventSchema = schemaOf<ClusterEvent>()({
