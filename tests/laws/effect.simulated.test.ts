@@ -60,6 +60,7 @@ const SAMPLES: { readonly [path: string]: readonly unknown[] } = {
   services: [{ api: { replicas: 2 } }],
   duration: [0.04],
   timeout: [0.001],
+  maxFaultDuration: [0.01],
   bug: ["vote-twice"],
   failOn: [["timeout"]],
   "simulatedClock.start": ["2030-01-01T00:00:00Z"],

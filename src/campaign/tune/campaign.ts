@@ -20,6 +20,7 @@ import { withMeasuredLoad } from "../measured-load.ts";
 import { publish } from "../output/files.ts";
 import { builtinStudies } from "./builtin.ts";
 import { type Conclusion, conclude } from "./conclusion.ts";
+import { idleInStudy } from "./idle.ts";
 import { withStudyLoad } from "./load/settings.ts";
 import { kindOf, metricOf } from "./metrics.ts";
 import { summaryOfTuning, TUNINGS } from "./output.ts";
@@ -134,6 +135,8 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
     RunDirectory.requireWritable(session.store);
     const tuning = new Tuning(settings, candidates, session, shard);
     warnOfFewSeeds(settings.study, session);
+    for (const message of idleInStudy(settings.study, candidates, session.project, settings.overrides))
+      session.notify({ kind: "warning", message });
     if (tuning.jobs === 1 && session.jobs !== undefined)
       session.notify({ kind: "warning", message: "--jobs has no effect: real clusters run one at a time" });
     return tuning;
