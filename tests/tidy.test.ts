@@ -195,6 +195,7 @@ const real = [
   "cluster/code-hash.ts",
   "cluster/digest.ts",
   "cluster/files.ts",
+  "cluster/full-disk.ts",
   "cluster/installation.ts",
   "cluster/within.ts",
 ];
