@@ -58,7 +58,9 @@ interface Ended {
 
 export function errors({ reads, failOn, timeout, isRace, isCluster }: ErrorRules): Checker {
   const faultless = (history: History) =>
-    isRace ? history.client.filter(({ f }) => f !== FINAL) : beforeFaults(history);
+    isRace
+      ? history.client.filter(({ f, completeIndex }) => f !== FINAL && completeIndex < Infinity)
+      : beforeFaults(history);
   return {
     name: NAME,
     appliesTo: (history) => faultless(history).some(({ type }) => type !== "ok"),

@@ -82,6 +82,12 @@ function checkStore(history: History, all: readonly MinorityStage[]): Verdict {
     return isRepeated ? { ...verdict, notCompared: [REJOINING] } : verdict;
   }
   const { stage, during } = failed;
+  // A node may still have been rejoining, which only the second attempt would have shown.
+  if (history.columns.unfinished && !isRepeated)
+    return {
+      ...undecided(`the run ended before it could confirm a failure while ${outage(stage)}`),
+      validity: "unknown",
+    };
   const { begin, end, bound, entry, undeclared } = stage;
   const last = during.at(-1);
   const failures = during.filter(({ f, completeIndex }) => f === last?.f && completeIndex < end.index);

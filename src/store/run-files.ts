@@ -39,6 +39,7 @@ export function foldersIn(path: string): readonly string[] {
 
 /** Names of the links in a folder. */
 export function linksIn(path: string): readonly string[] {
+  if (!existsSync(path)) return [];
   return readdirSync(path, { withFileTypes: true }).flatMap((entry) =>
     entry.isSymbolicLink() ? entry.name : [],
   );

@@ -8,15 +8,20 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { reportLostWriteTo } from "../../cluster/full-disk.ts";
+import { History } from "../../core/history/history.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import { checkedJournal } from "../../core/runner/checking.ts";
 import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { type CampaignOptions, hunt, suite, sweep, tune } from "../../src/campaign/from-code.ts";
 import { Interrupted } from "../../src/campaign/progress.ts";
 import { UnfinishedStudy } from "../../src/campaign/tune/unfinished.ts";
 import { FindingRecords } from "../../src/findings/records.ts";
+import { builtins } from "../../src/registry.ts";
+import { checkersOfPlan } from "../../src/run/assemble.ts";
 import { reportOmissionsTo } from "../../src/run/best-effort.ts";
+import { resolve } from "../../src/run/resolve.ts";
 import { prepare } from "../../src/run/run-plan.ts";
-import { runAndStore } from "../../src/run/stored-run.ts";
+import { runAndStore, runInMemory } from "../../src/run/stored-run.ts";
 import { cases } from "./testing/cases.ts";
 import { type Bug, DURATION, fillDisk, Witness } from "./testing/cut-store.ts";
 
@@ -210,4 +215,24 @@ it.each(ROWS)("a $command on $place that meets a $end reports what it has record
   });
   const numRuns = cases({ quick: 2, long: 10 }) * (command === "suite" ? 3 : 1);
   await fc.assert(law, { numRuns, seed: ROWS.indexOf(row), unbiased: true, endOnFailure: true });
+});
+
+it("a correct store is not convicted, at whichever event its run is cut short", async () => {
+  const workloads = fc.constantFrom("register", "set", "counter", "lock", "watch", "bank");
+  const law = fc.asyncProperty(workloads, fc.nat(1_000), async (workload, seed) => {
+    const faults = { faults: ["kill", "partition"], faultInterval: 1, availability: { recovery: 20 } };
+    const plan = resolve({ workload, seed, nodes: 3, duration: 3, rate: 8, ...faults }, builtins);
+    const { history, result } = await runInMemory(plan, builtins);
+    fc.pre(result.validity !== "invalid");
+    const checkers = Object.values(checkersOfPlan(plan)).flat();
+    for (const { index } of history.events) {
+      const { validity, summary } = checkedJournal(
+        new History(history.events.slice(0, index)),
+        checkers,
+        plan,
+      );
+      expect(validity, summary).toBe("unknown");
+    }
+  });
+  await fc.assert(law, { numRuns: cases({ quick: 3, long: 15 }), endOnFailure: true });
 });

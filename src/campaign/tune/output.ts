@@ -15,6 +15,7 @@ import { networkSection, operationsSection } from "./page/tables.ts";
 import { isOpen, type Rated, violationIn } from "./rating.ts";
 import { fewestSeeds } from "./ratio.ts";
 import type { Study } from "./study.ts";
+import { isLateViolation } from "./unfinished.ts";
 
 export const TUNINGS: Listing<Conclusion> = {
   folder: "tunings",
@@ -41,7 +42,8 @@ export function summaryOfTuning(
   const remarks = vacuous ? [] : (conclusion.remarks ?? []);
   const isAnswered = study.goal === undefined || rated.some(({ standing }) => standing === "best");
   const isWhole = !scope.notTried.some(({ why }) => why === "interrupted");
-  const exitCode = isAnswered && isWhole && vacuous === undefined ? 0 : 2;
+  const hasFailed = rated.some((each) => each.readings.some(isLateViolation));
+  const exitCode = hasFailed ? 1 : isAnswered && isWhole && vacuous === undefined ? 0 : 2;
   const verdict = exitCode === 0 && !rated.some(isOpen) ? "valid" : "unknown";
   const [headline, ...answers] = answersOf(conclusion);
   const seeds = Math.min(...rated.map(({ readings }) => readings.length));

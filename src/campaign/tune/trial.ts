@@ -20,6 +20,7 @@ import { type Curve, curvesOf, loadFiguresOf } from "./load/profile.ts";
 import { isThroughput, Measured, metricOf, withKinds } from "./metrics.ts";
 import type { Reading } from "./reading.ts";
 import { isRepeatable } from "./study.ts";
+import { withoutFigures } from "./unfinished.ts";
 
 const CapacityTask = z.object({
   limits: z.record(z.string(), z.number()),
@@ -154,7 +155,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     tester: (busy?.seconds() ?? 0) > plan.duration / 2,
   };
   return {
-    reading,
+    reading: run.result.cutShort ? withoutFigures(reading) : reading,
     load: { rate: plan.rate, duration: plan.duration, concurrency: plan.concurrency },
     throughput: throughput?.value ?? 0,
     p99: p99?.value,

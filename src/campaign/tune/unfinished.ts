@@ -18,6 +18,11 @@ export function violationSentence(setting: string, { seed, headline, summary, st
   return `${setting} broke a guarantee with seed ${seed}: ${headline ?? summary}${stored ? `; report: ${stored.report}` : ""}`;
 }
 
+/** Whether the run broke a guarantee in the part of a study that was cut short. */
+export function isLateViolation({ validity, samples }: Reading): boolean {
+  return validity === "invalid" && Object.keys(samples).length === 0;
+}
+
 /** A run whose verdict counts, but whose figures cannot be compared with those of other configurations. */
 export function withoutFigures({ load: _, curves: __, fingerprint: ___, ...reading }: Reading): Reading {
   return { ...reading, samples: {} };

@@ -38,8 +38,7 @@ export class Witness {
     });
     const begin = (kind: Bug["kind"]): boolean => {
       onMoment("request");
-      // The first read of a run is the readiness probe, which is in no history.
-      return run.requests++ > (bug?.fromRequest ?? 0) && run.isBuggy && bug?.kind === kind;
+      return run.requests++ >= (bug?.fromRequest ?? 0) && run.isBuggy && bug?.kind === kind;
     };
     const set = (node: Parameters<typeof request>[0]) => ({
       add: async (element: number): Promise<void> => {
@@ -64,7 +63,9 @@ export class Witness {
         return { checker: "witness", validity: "valid", reason: "", checked: 1, anomalies: [] };
       },
     };
-    this.config = { systems: [{ ...toy, clients: { set } }], checkers: [witness] };
+    // The usual readiness probe makes reads that are in no history.
+    const ready = async (): Promise<void> => {};
+    this.config = { systems: [{ ...toy, ready, clients: { set } }], checkers: [witness] };
   }
 }
 
