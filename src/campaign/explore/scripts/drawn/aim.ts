@@ -1,13 +1,16 @@
 /** Changes a script so that a fault meets a situation which it has reached. With the same seed, the run is the same until then. */
 import type { Random } from "../../../../../core/runtime/random.ts";
-import type { Step } from "../../../../../core/script/steps.ts";
+import { isCondition, type Step } from "../../../../../core/script/steps.ts";
 import { EVENT, type Situation } from "./situations.ts";
 import { type Knowledge, Sketch } from "./sketch.ts";
 
 /** An event can be awaited only in place of a step that does not cause it, and not if a fault does. */
 export function canAim(steps: readonly Step[], { name, target, step }: Situation): boolean {
   const { wait, until } = steps[step] ?? {};
-  return step > 0 && (name !== EVENT || ((wait ?? until) !== undefined && !/^(process|power)-/.test(target)));
+  // A step that waits for service sends requests, which may cause any event but those of an election.
+  const isPassive =
+    wait !== undefined || (until !== undefined && (!isCondition(until) || /^(become|vote)-/.test(target)));
+  return step > 0 && (name !== EVENT || (isPassive && !/^(process|power)-/.test(target)));
 }
 
 export function aimedAt(

@@ -15,6 +15,9 @@ interface Move {
 
 const UNTIL_HEALED_MS = 3_600_000;
 
+/** A second removal may wait for the first until it times out, and would be passed on if its node came back earlier. */
+const SECONDS_OF_QUEUED_REQUEST = 8;
+
 const withAny =
   (weight: number, ...names: readonly string[]): Move["weight"] =>
   ({ faults }) =>
@@ -152,6 +155,9 @@ export const MOVES = {
       );
       const isUnderWay = moment === "early" && sketch.away?.hasLed;
       if (sketch.chance(0.4)) slowLinks(sketch, sketch.seconds(2, 6));
+      // A leader that is paused would miss the restart, and then go on leading.
+      if (moment === "back" && sketch.steps.some(({ fault, duration }) => fault === "pause" && duration))
+        sketch.add({ heal: "pause" });
       if (!isUnderWay) sketch.restart("rest");
       if (sketch.store.calls.length > 0 && (events.length === 0 || sketch.chance(0.25))) {
         const call = sketch.pick(sketch.store.usualSync, sketch.pick(...sketch.store.calls));
@@ -176,15 +182,15 @@ export const MOVES = {
       } else if (away === undefined) remove(sketch, sketch.pick("follower", "follower", "leader"));
       else if (moment === "late") remove(sketch, away.first);
       else if (moment === "early" && stranded !== undefined) {
-        for (const target of sketch.pick(
-          ["follower"],
-          ["follower"],
-          ["follower", "follower"],
-          ["follower", "follower"],
-          [stranded],
-        ))
+        // If the removal reached the other nodes, a cluster of three would have no majority at the next fault.
+        const isSmall = sketch.store.nodes <= 3;
+        if (isSmall && away.isTransferring) return;
+        const [one, two] = [["follower"], ["follower", "follower"]];
+        const targets = sketch.pick(one, one, two, two, [stranded]);
+        for (const target of targets)
           sketch.add({ fault: "membership", target, on: stranded, value: "remove" });
         sketch.write(1, KEYS.stranded, stranded);
+        if (isSmall && targets === two) sketch.add({ wait: SECONDS_OF_QUEUED_REQUEST });
         sketch.change = "stranded";
       }
     },
@@ -195,6 +201,8 @@ export const MOVES = {
     make(sketch) {
       // A removal that the former leader commits leaves no majority of three without the winner.
       if (sketch.change === "stranded" && sketch.store.nodes <= 3) return;
+      // The second election would be over before the heal is.
+      if (sketch.away?.isTransferring) return loseWinner(sketch);
       for (let left = sketch.pick(1, 1, 2, 3); left > 0 && sketch.away?.hasLed; left--) {
         if (sketch.stranded && sketch.chance(0.6)) sketch.restart(sketch.stranded);
         loseWinner(sketch);

@@ -4,7 +4,7 @@
  */
 import type { Random } from "../../../../../core/runtime/random.ts";
 import { SETTLING_SECONDS } from "../../../../../core/script/damage.ts";
-import type { Step } from "../../../../../core/script/steps.ts";
+import { isCondition, type Step } from "../../../../../core/script/steps.ts";
 import { withAnyNodes, withoutRoles } from "../../../../search/scripts/roles.ts";
 import { MOVES, type MoveKind, makeMoves } from "./moves.ts";
 import { type Side, servedWritesIn, strandedWrites } from "./sizes.ts";
@@ -63,12 +63,23 @@ export function drawScript(
 /** Calls the operation in place of about half of the writes, and now and then after a restart, a request or a heal. */
 function withOperation(steps: readonly Step[], f: string, random: Random): Step[] {
   let key: string | undefined = KEYS.rounds[0];
-  return steps.flatMap((step): Step[] => {
+  return steps.flatMap((step, position): Step[] => {
     if (step.f === "write") key = step.key;
     if (step.f === "write" && step.times === undefined) return [random.chance(0.6) ? { ...step, f } : step];
     const isTurningPoint = step.duration === 0 || step.heal !== undefined;
-    return isTurningPoint && random.chance(0.15) ? [step, { f, key }] : [step];
+    return isTurningPoint && random.chance(0.15) && mayCallAfter(steps, position)
+      ? [step, { f, key }]
+      : [step];
   });
+}
+
+/** A call waits until it is served. So it needs a majority, and would outlast an election that a later step waits for. */
+function mayCallAfter(steps: readonly Step[], position: number): boolean {
+  const [earlier, later] = [steps.slice(0, position + 1), steps.slice(position + 1)];
+  const rivals = earlier.findLast(({ fault, target }) => fault === "pause" && target === "rest")?.as;
+  if (rivals !== undefined && later.some(({ heal }) => heal === rivals)) return false;
+  const awaited = later.find(({ until, f, on }) => until ?? (on ? undefined : f))?.until;
+  return awaited === undefined || isCondition(awaited);
 }
 
 function castFor(

@@ -127,8 +127,10 @@ export function situationsOf(
   let step = -1;
   for (const act of acts) {
     const { node, time, name, target, writes } = act;
-    // At the instant at which a step begins, a crash has to be armed before it, and an event may be its effect.
-    for (; time + Number(name === EVENT) > (times[step + 1] ?? Infinity); step++) counts.clear();
+    // At the instant at which a step begins, a crash has to be armed before it, and an event may be its effect, unless it only waits.
+    const mayFollow = (): boolean =>
+      name === EVENT && (steps[step + 1]?.wait ?? steps[step + 1]?.until) === undefined;
+    for (; time + Number(mayFollow()) > (times[step + 1] ?? Infinity); step++) counts.clear();
     if (step < 0 || step === times.length - 1) continue;
     const kind = kindOf({ name, target });
     const [ofAll, ofNode] = [count(kind), count(`${node} ${kind}`)];

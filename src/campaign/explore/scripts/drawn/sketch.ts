@@ -41,6 +41,8 @@ interface Away {
   readonly first: string;
   readonly hasLed: boolean;
   readonly isRunning: boolean;
+  /** Whether it was cut off during a transfer. It can then still send, and its heal waits for the end of that transfer. */
+  readonly isTransferring?: boolean;
 }
 
 /** Keys that no random load reaches. A lost write shows only as long as no later one has its key. */
@@ -161,6 +163,7 @@ export class Sketch {
       first,
       hasLed,
       isRunning: step.fault === "partition" || step.fault === "transfer-cut",
+      isTransferring: step.fault === "transfer-cut",
     };
   }
 
