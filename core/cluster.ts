@@ -214,6 +214,12 @@ export interface Links {
   resetClients(node: NodeId): Promise<Json>;
 }
 export interface LinkHandle {
+  /**
+   * The counts of `heal` so far, if the backend can read them at once.
+   *
+   * @hidden
+   */
+  effects?(): { readonly [effect: string]: number };
   /** Heals the fault, and returns how many messages it dropped, delayed, duplicated and so on. */
   heal(): Promise<{ readonly [effect: string]: number }>;
 }
@@ -269,6 +275,12 @@ export interface Disks {
   inject?(node: NodeId, fault: DiskFault): Promise<Json>;
   /** @deprecated Call `disksOf(cluster).inject`. A backend still implements this method. */
   spoil(node: NodeId, fault: DiskFault): Promise<Json>;
+  /**
+   * The counts of `heal` so far, if the backend can read them at once.
+   *
+   * @hidden
+   */
+  effects?(node: NodeId): { readonly [effect: string]: number };
   /** Undoes what can be undone; returns counts of what was hit. */
   heal(node: NodeId): Promise<{ readonly [effect: string]: number }>;
 }

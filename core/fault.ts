@@ -49,7 +49,13 @@ export interface FaultOptions {
   /** The most time that such a fault stays active, if the plan sets one. */
   readonly mostSpan?: Nanos;
   /** When the load begins and ends, in the time of the history. The fault has to start in between. */
-  readonly load?: { readonly from: Nanos; readonly until: Nanos; readonly round?: number };
+  readonly load?: {
+    readonly from: Nanos;
+    readonly until: Nanos;
+    readonly round?: number;
+    /** True if the load goes on for a while unless the fault has taken effect. */
+    readonly hasOvertime?: boolean;
+  };
   /** The fault's own random stream, so its draws do not depend on what else happens in the run. */
   readonly random: Random;
   /**
@@ -148,6 +154,12 @@ export interface Injector {
    * ineffective.
    */
   idle(): number;
+  /**
+   * Whether the active injection is known to have had no effect so far.
+   *
+   * @hidden
+   */
+  isIneffective?(): boolean;
   /**
    * Why the fault had no effect, if that showed only after its starts had completed.
    *

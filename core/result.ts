@@ -37,6 +37,8 @@ const FaultSummaryFields = z.object({
   failed: z.number().exactOptional(),
   /** Why a start failed, or a heal if the fault never took effect: the first line of the first such error. */
   error: z.string().exactOptional(),
+  /** How many injections overlapped no request. Their effects are not among `hits`. Missing if there was none, or if the run failed. */
+  unseen: z.number().exactOptional(),
   /**
    * Why a fault without effects would have none in a longer run either, with the remedy.
    *

@@ -3,7 +3,10 @@
  * whatever else happens.
  *
  * Gaps are exponential, so one may outlast the load. Until the fault has taken effect once, such a gap is wrapped
- * around into the time that is left: a requested fault is always injected.
+ * around into the time that is left: a requested fault is always injected. Beyond the planned end of the load, gaps are
+ * short, since the runner is waiting for the fault.
+ *
+ * A span's length counts from the moment at which the fault has taken effect, so a slow injection does not shorten it.
  */
 import type { FaultOptions } from "../core/fault.ts";
 import type { Context, OpGenerator, Step } from "../core/generator/generator.ts";
@@ -11,9 +14,13 @@ import { fields } from "../core/history/fault-spans.ts";
 import { type Call, type Json, type Nanos, NEMESIS, type Op } from "../core/history/op.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
+import { timeToTakeEffect } from "../core/timeline/in-force.ts";
 
 /** A load must be longer than this to get a fault. In a shorter one, clients would hardly notice it. */
 const NO_ROOM: Nanos = SECOND;
+
+/** The longest gap after the planned end of the load. */
+const OVERTIME_GAP: Nanos = SECOND;
 
 export interface Spans {
   readonly name: string;
@@ -38,6 +45,8 @@ export function spanSchedule(spans: Spans, options: FaultOptions): OpGenerator {
 /** The next step and its time. It is drawn once, since `next` may be called at any time. */
 interface Turn {
   readonly round: number;
+  /** When the previous step was invoked. */
+  readonly since: Nanos;
   readonly due: Nanos;
   readonly call: Call;
 }
@@ -50,7 +59,12 @@ function startOf(spans: Spans, options: FaultOptions, round: number, since: Nano
   const random = options.random.fork(round);
   const gap = random.fork("gap").exponential(Math.max(0, options.interval - meanLength(spans, options)));
   const value = { ...spans.draw(random.fork("draw"), options), round };
-  return { round, due: Math.round(since + (MILLISECOND + gap)), call: { f: `start-${spans.name}`, value } };
+  return {
+    round,
+    since,
+    due: Math.round(since + (MILLISECOND + gap)),
+    call: { f: `start-${spans.name}`, value },
+  };
 }
 
 function healOf(spans: Spans, options: FaultOptions, { round, call }: Turn, since: Nanos): Turn {
@@ -59,7 +73,13 @@ function healOf(spans: Spans, options: FaultOptions, { round, call }: Turn, sinc
   const length =
     Math.max(least, options.leastSpan ?? 0) + random.fork("length").exponential(meanLength(spans, options));
   const due = Math.min(Math.round(since + MILLISECOND + length), since + (options.mostSpan ?? Infinity));
-  return { round, due, call: { f: `heal-${spans.name}`, value: null } };
+  return { round, since, due, call: { f: `heal-${spans.name}`, value: null } };
+}
+
+/** Moves a start that is due after the planned end of the load close to that end. */
+function hurried({ since, due, call }: Turn, { load }: FaultOptions): Nanos {
+  if (!load?.hasOvertime || call.value === null || due <= load.until) return due;
+  return Math.min(due, Math.max(since, load.until) + MILLISECOND + (due % OVERTIME_GAP));
 }
 
 class SpanSchedule implements OpGenerator {
@@ -74,7 +94,7 @@ class SpanSchedule implements OpGenerator {
     this.#options = options;
     this.#turn = turn;
     this.#tookEffect = tookEffect;
-    this.due = turn.due;
+    this.due = hurried(turn, options);
   }
 
   next({ time, free }: Context): Step {
@@ -92,14 +112,18 @@ class SpanSchedule implements OpGenerator {
   update({ time }: Context, { process, type, f, value }: Op): OpGenerator {
     if (process !== NEMESIS || type === "invoke") return this;
     const { bites: hits = 0, nodes, waitedMs } = fields(value);
-    // The time that a start has waited for its event does not count towards the span.
-    if (f === `start-${this.#spans.name}` && typeof waitedMs === "number")
-      return this.#with({ ...this.#turn, due: this.due + waitedMs * MILLISECOND });
-    if (this.#tookEffect) return this;
-    if (f === `heal-${this.#spans.name}` && type === "ok")
+    const { name } = this.#spans;
+    if (f === `heal-${name}` && type === "ok" && !this.#tookEffect)
       return hits === 0 ? this.withinLoad(time) : this.#with(this.#turn, true);
+    if (f !== `start-${name}`) return this;
     const missed = type !== "ok" || (Array.isArray(nodes) && nodes.length === 0);
-    return f === `start-${this.#spans.name}` && missed ? this.withinLoad(time) : this;
+    if (missed && waitedMs === undefined) return this.#tookEffect ? this : this.withinLoad(time);
+    const { since, due } = this.#turn;
+    const waited = Number(waitedMs ?? 0) * MILLISECOND;
+    const delay = Math.max(waited, timeToTakeEffect(name, value, time - since));
+    // The longest span is a guarantee, and the fault may have been in force for most of its injection.
+    const latest = since + waited + (this.#options.mostSpan ?? Infinity);
+    return delay === 0 ? this : this.#with({ ...this.#turn, due: Math.min(due + delay, latest) });
   }
 
   /** The same schedule, but due early enough for the least span, or for clients to notice, if `now` allows. */
@@ -108,9 +132,9 @@ class SpanSchedule implements OpGenerator {
     if (load === undefined || load.until - load.from <= NO_ROOM) return this;
     const whole = leastSpan < load.until - now ? leastSpan : 0;
     const latest = Math.round(load.until - Math.max(whole, Math.min(span, (load.until - load.from) / 4)));
-    if (this.due <= latest || now >= latest) return this;
+    if (this.#turn.due <= latest || now >= latest) return this;
     // The delay is never 0: a refused start takes no time, and would be retried forever.
-    return this.#with({ ...this.#turn, due: now + Math.max(1, (this.due - latest) % (latest - now)) });
+    return this.#with({ ...this.#turn, due: now + Math.max(1, (this.#turn.due - latest) % (latest - now)) });
   }
 
   #with(turn: Turn, tookEffect = this.#tookEffect): SpanSchedule {

@@ -27,6 +27,12 @@ export interface Damage {
   readonly evidence: { readonly [field: string]: Json };
   /** Returns the visible effects so far, if they are known before the heal, which a script may omit. */
   hits?(): number;
+  /**
+   * For a fault without `hits`: whether it is known to have had no effect so far.
+   *
+   * @hidden
+   */
+  isIneffective?(): boolean;
   /** Heals the fault. If it rejects, it is called again later, until it succeeds. */
   heal(): Promise<Healed>;
 }
@@ -169,6 +175,11 @@ class SpanInjector implements Injector {
     return this.#hits + (damage.bites?.() ?? damage.hits?.() ?? 0);
   }
 
+  isIneffective(): boolean {
+    const damage: Pick<Damage & DamageWithBites, "hits" | "bites" | "isIneffective"> = this.#damage ?? {};
+    return damage.isIneffective?.() ?? (damage.bites?.() ?? damage.hits?.()) === 0;
+  }
+
   idle(): number {
     return this.#idle;
   }
@@ -232,6 +243,11 @@ export function total(counters: { readonly [effect: string]: number }): number {
   return sum;
 }
 
+/** Whether the counters are known, and have counted nothing. */
+export function isNone(counters: { readonly [effect: string]: number } | undefined): boolean {
+  return counters !== undefined && total(counters) === 0;
+}
+
 /** Injects `fault` into the links between `pairs`. Its effects are those that the links have counted. */
 export async function damageLinks(
   cluster: Cluster<unknown>,
@@ -244,5 +260,5 @@ export async function damageLinks(
     const effects = await handle.heal();
     return { evidence: effects, hits: total(effects) };
   };
-  return { evidence, heal };
+  return { evidence, heal, isIneffective: () => isNone(handle.effects?.()) };
 }

@@ -159,6 +159,11 @@ export class Drive {
     return this.faults.heal();
   }
 
+  /** What was hit since the last heal. */
+  get effects(): { readonly [effect: string]: number } {
+    return this.faults.effects;
+  }
+
   /** Makes everything durable, whatever the faults. */
   writeBack(): void {
     for (const inode of this.names.inodes()) inode.endSync(inode.beginSync());

@@ -61,6 +61,11 @@ export class DiskFaults {
     return effects;
   }
 
+  /** What was hit since the last heal. */
+  get effects(): { readonly [effect: string]: number } {
+    return Object.fromEntries(this.#effects);
+  }
+
   /** How much longer a request takes. */
   slowness(): Nanos {
     let latency = 0;

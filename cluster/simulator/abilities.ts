@@ -137,6 +137,7 @@ class Injector {
             const spared = hooks.givenFiles?.(node) ?? [];
             return host.disk.apply(fault.kind === "damage" ? { ...fault, spared } : fault);
           }),
+        effects: (node) => machines.host(node).disk.effects,
         heal: async (node) => {
           machines.service(node).hooks.onDiskFault?.(node, undefined);
           machines.calm.disturb();
@@ -199,6 +200,7 @@ class Injector {
     this.#injections.add(injection);
     this.#machines.calm.disturb();
     return {
+      effects: () => injection.effects(),
       heal: async () => {
         this.#machines.calm.disturb();
         this.#injections.delete(injection);

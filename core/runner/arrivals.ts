@@ -47,8 +47,7 @@ export class ArrivalQueues {
   readonly #burstSize: number;
   /** The number of requests in the planned duration. */
   readonly #count: number;
-  /** The number of the first request that is never due. */
-  readonly #limit: number;
+  readonly #isOver: (time: Nanos) => boolean;
   /** For each queue, the number of its oldest request. */
   readonly #heads: number[];
   readonly #isRefusing: boolean[];
@@ -57,14 +56,14 @@ export class ArrivalQueues {
   readonly #unsent: Nanos[] = [];
   #heldBack = 0;
 
-  /** With `hasOvertime`, requests go on being due after the plan's duration, but `arrivals` leaves those out. */
-  constructor(plan: Plan, nodes: number, from: Nanos, hasOvertime: boolean) {
+  /** Until the load `isOver`, requests go on being due after the plan's duration, but `arrivals` leaves those out. */
+  constructor(plan: Plan, nodes: number, from: Nanos, isOver: (time: Nanos) => boolean) {
     this.#from = from;
     this.#duration = Math.round(plan.duration * SECOND);
     this.#timeout = Math.round(plan.timeout * SECOND);
     this.#burstSize = plan.burstSize ?? 1;
     this.#count = Math.max(1, Math.round(plan.rate * plan.duration));
-    this.#limit = hasOvertime ? Number.POSITIVE_INFINITY : this.#count;
+    this.#isOver = isOver;
     this.#heads = Array.from({ length: Math.min(nodes, plan.concurrency) }, (_, queue) => queue);
     this.#isRefusing = this.#heads.map(() => false);
   }
@@ -88,7 +87,7 @@ export class ArrivalQueues {
     const heads: number[] = [];
     for (let request of this.#heads) {
       while (this.dueTime(request) + this.#timeout <= now) request += this.#heads.length;
-      if (request < this.#limit) heads.push(request);
+      if (request < this.#count || !this.#isOver(now)) heads.push(request);
     }
     return heads.sort((a, b) => a - b);
   }
@@ -96,7 +95,9 @@ export class ArrivalQueues {
   /** The gaps are a little shorter than the rate says, so that the requests drift against the system's timers. */
   dueTime(request: number): Nanos {
     const first = request - (request % this.#burstSize);
-    return this.#from + Math.round(((first + 1) * this.#duration) / (this.#count + 1));
+    const due = Math.round(((first + 1) * this.#duration) / (this.#count + 1));
+    // The last planned burst must not take requests of the overtime along.
+    return this.#from + (request < this.#count ? due : Math.max(due, this.#duration));
   }
 
   /** The free threads that may send the request. */

@@ -18,18 +18,13 @@ import { AssertionLog } from "../runtime/assertions.ts";
 import { mergeScopes, requiredIn } from "../scope.ts";
 import { omittedSteps } from "../script/step-scope.ts";
 import { longestOutageIn } from "../timeline/summary.ts";
+import { countedFaults, unseenIn } from "./faults/counted.ts";
 import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
 import type { OngoingRun } from "./ongoing-run.ts";
 import { overallVerdict } from "./overall-verdict.ts";
-import {
-  scopeOfOperations,
-  scopeOfRun,
-  scopeOfUnsuccessful,
-  scopeOfVerdicts,
-  withEffective,
-} from "./run-scope.ts";
+import { scopeOfOperations, scopeOfRun, scopeOfUnsuccessful, scopeOfVerdicts } from "./run-scope.ts";
 import type { RunStage } from "./stage.ts";
 import { withoutExited, withoutStarved } from "./starvation.ts";
 
@@ -74,15 +69,17 @@ export function checkedRun(
     withHindrance([...(declared?.verdicts ?? []), ...found], observed.hindrance),
     observed.trace,
   );
-  const faults = withEffective(recording.faults(), history);
   const nodeEnds = withoutSignalled(observed.nodeEnds, run.cut, plan).map(withSignature);
+  const hasFailed = overallVerdict(verdicts, [], nodeEnds).validity === "invalid";
+  // Any injection may have had a part in a failure.
+  const unseen = hasFailed ? new Set<number>() : unseenIn(test, history, observed.trace);
+  const faults = countedFaults(recording.faults(), history, unseen);
+  const missedSteps = run.missedSteps(unseen);
   const livelocks = livelocksIn(verdicts, history, observed, booted.cluster, recording.now());
   const standIns = (booted.cluster.services ?? []).flatMap(({ name, standIn }) =>
     standIn === undefined ? [] : [{ service: name, ...standIn }],
   );
-  const { missedSteps } = run;
   // A failure may end a run before its last steps.
-  const hasFailed = overallVerdict(verdicts, [], nodeEnds).validity === "invalid";
   const ofSteps = omittedSteps(plan, hasFailed || run.cut ? [] : missedSteps);
   const overall = overallVerdict(verdicts, faults, nodeEnds, plan.script !== undefined, {
     stated: statedSteps(plan),

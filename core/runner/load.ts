@@ -3,7 +3,7 @@ import type { Fault, FaultOptions } from "../fault.ts";
 import { any } from "../generator/combinators.ts";
 import type { Context, OpGenerator, Step } from "../generator/generator.ts";
 import { clients, nemesis } from "../generator/threads.ts";
-import { stagger, timeLimit } from "../generator/timing.ts";
+import { stagger } from "../generator/timing.ts";
 import { Wrapper } from "../generator/wrappers.ts";
 import type { Nanos, Signature } from "../history/op.ts";
 import type { Stage } from "../place.ts";
@@ -14,7 +14,7 @@ import type { Player } from "../script/player.ts";
 import type { OptionsOf } from "../script/scene.ts";
 import type { Workload } from "../workload.ts";
 import { ArrivalQueues, type Arrivals, isOpenLoop } from "./arrivals.ts";
-import { MAX_OVERTIME, onlyHealingFrom, untilServing } from "./overtime.ts";
+import { Overtime, overtimeForFaults, overtimeForOutages, type Progress } from "./stages/overtime.ts";
 
 /** In a plan with `roundsPerBoot` the faults take turns, so many in each. */
 export const FAULTS_PER_ROUND = 2;
@@ -73,8 +73,8 @@ export class Load {
   }
 
   /** Rounds count from 0, and none depends on how many follow it. */
-  of(round: number, from: Nanos, isServing: () => boolean): OpGenerator {
-    const whole = this.#whole(round, from, isServing);
+  of(round: number, from: Nanos, progress: Progress): OpGenerator {
+    const whole = this.#whole(round, from, progress);
     return this.#isStalled ? new Unless(whole, this.#isStalled, null) : whole;
   }
 
@@ -100,14 +100,14 @@ export class Load {
       span: Math.round((plan.faultInterval / 2) * SECOND),
       ...(plan.faultDuration !== undefined && { leastSpan: Math.round(plan.faultDuration * SECOND) }),
       ...(plan.maxFaultDuration !== undefined && { mostSpan: Math.round(plan.maxFaultDuration * SECOND) }),
-      load: { from, until: from + duration, round },
+      load: { from, until: from + duration, round, hasOvertime: overtimeForFaults(plan) > 0 },
       random: runtime.random.fork(round === 0 ? fault.name : `${fault.name} ${round}`),
       hasSystemCalls: cluster.can.systemCalls !== undefined,
       ...(plan.target === undefined ? {} : { target: plan.target }),
     });
   }
 
-  #whole(round: number, from: Nanos, isServing: () => boolean): OpGenerator {
+  #whole(round: number, from: Nanos, progress: Progress): OpGenerator {
     const plan = this.#plan;
     const duration = Math.round(plan.duration * SECOND);
     const random = this.#faults.filter(
@@ -115,31 +115,33 @@ export class Load {
     );
     const faults = plan.roundsPerBoot === undefined ? random : inTurn(random, round);
     const optionsOf = this.#optionsOf(faults, round, from);
-    const schedules = faults.map((fault) => fault.schedule(optionsOf(fault)));
+    const overtime = new Overtime(plan, from + duration, faults, progress);
+    const schedules = faults.map((fault) => overtime.restrict(fault.schedule(optionsOf(fault)), fault));
     const operations =
       (plan.roundsPerBoot ?? this.#isStalled) === undefined
         ? this.#operations
         : this.#remembering(this.#operations);
-    const end = from + duration;
-    const awaits = (plan.availability.awaits ?? plan.availability.outage) !== undefined;
     const { entry, nodes } = this.#stage.cluster;
     const queues = isOpenLoop(plan)
-      ? new ArrivalQueues(plan, (entry ?? nodes).length, from, awaits)
+      ? new ArrivalQueues(
+          plan,
+          (entry ?? nodes).length,
+          from,
+          (time) => !overtime.isPossible || overtime.isOver(time),
+        )
       : undefined;
     if (queues) this.#queues[round] = queues;
     const requests = clients(queues?.pace(operations) ?? paced(operations, plan));
     const load = [requests];
-    const timely = (each: OpGenerator): OpGenerator => (awaits ? onlyHealingFrom(end, each) : each);
-    if (schedules.length > 0) load.push(nemesis(any(...schedules.map(timely))));
+    if (schedules.length > 0) load.push(nemesis(any(...schedules)));
     if (plan.faultSchedule !== undefined) {
       const player = this.#playerOf(optionsOf);
       player.playSchedule(plan);
-      load.push(timely(player.feed));
+      load.push(overtime.restrict(player.feed));
     }
     // The requests that wait in a queue at the end are still sent.
-    if (!awaits && queues) return any(requests, timeLimit(duration, any(...load.slice(1))));
-    if (!awaits) return timeLimit(duration, any(...load));
-    return untilServing(end, isServing, timeLimit(duration + MAX_OVERTIME, any(...load)));
+    if (queues && overtimeForOutages(plan) === 0) return any(requests, overtime.limit(any(...load.slice(1))));
+    return overtime.limit(any(...load));
   }
 
   /** Most results of `next` are discarded, but only the generator that the schedule has kept is updated. */

@@ -17,6 +17,7 @@ import type { OptionsOf, Scene } from "../script/scene.ts";
 import type { Arrivals } from "./arrivals.ts";
 import { beginsInvalid, EarlyCheck } from "./early-check.ts";
 import type { EndingScene } from "./ending.ts";
+import { unseenIn } from "./faults/counted.ts";
 import type { Sink, Test } from "./interfaces.ts";
 import { MemoryGuard } from "./memory.ts";
 import { MinorityCalls } from "./minority-calls.ts";
@@ -127,8 +128,8 @@ export class OngoingRun {
   }
 
   /** The steps of the script, or the entries of the schedule, that did not happen in some round. */
-  get missedSteps(): MissedStep[] {
-    const latest = this.player?.missedSteps(this.starts.recovery !== undefined) ?? [];
+  missedSteps(unseen: ReadonlySet<number>): MissedStep[] {
+    const latest = this.player?.missedSteps(this.starts.recovery !== undefined, unseen) ?? [];
     return [...new Map([...latest, ...this.#missedEarlier].map((each) => [each.step, each])).values()];
   }
 
@@ -170,10 +171,11 @@ export class OngoingRun {
    * the stored history gives the same verdict.
    */
   nextRound(): Validity {
-    const verdicts = this.check(this.recording.history(), this.test.checkers);
+    const history = this.recording.history();
+    const verdicts = this.check(history, this.test.checkers);
     const validity = worst(verdicts.map((verdict) => verdict.validity));
     if (validity === "invalid") return validity;
-    this.#missedEarlier = this.missedSteps;
+    this.#missedEarlier = this.missedSteps(unseenIn(this.test, history, []));
     for (const phase of ["round", "recovery", "final"]) delete this.starts[phase];
     this.#looksWrong = undefined;
     this.recording.moveClientsTo(0);

@@ -96,7 +96,11 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
     ),
     ...vain.flatMap(({ fault, obstacle }) => (obstacle ? `${fault} never took effect (${obstacle})` : [])),
     ...say(
-      vain.filter(({ starts, obstacle }) => starts > 0 && !obstacle),
+      vain.filter(({ unseen, obstacle }) => unseen && !obstacle),
+      "overlapped no request (raise --rate, or make the fault begin earlier or last longer)",
+    ),
+    ...say(
+      vain.filter(({ starts, unseen, obstacle }) => starts > 0 && !unseen && !obstacle),
       `never took effect${scripted ? "" : " (raise --duration, or lower --fault-interval)"}`,
     ),
   ];

@@ -8,8 +8,8 @@ import { BrokenFaultError, type Fault, type Injector } from "../fault.ts";
 import type { Fields } from "../history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
+import { reviveOnce } from "./faults/revival.ts";
 import { rosterOf } from "./members.ts";
-import { reviveOnce } from "./revival.ts";
 
 const USUAL_BOUND: Nanos = 60 * SECOND;
 /** Round trips between regions that a recovery may take on top of its bound: reconnecting, elections, catching up. */

@@ -2,8 +2,6 @@
 
 import type { Verdict } from "../checker.ts";
 import { TYPES } from "../history/columns.ts";
-import { countEffective, faultSpans, fields, strings } from "../history/fault-spans.ts";
-import { groupBy } from "../history/group.ts";
 import type { History } from "../history/history.ts";
 import { withNodeNames } from "../plan/services.ts";
 import { mostTelling, type Unsuccessful } from "../result/unsuccessful.ts";
@@ -34,18 +32,6 @@ export function withInjections(scope: Scope, faults: readonly FaultCount[]): Sco
     return own ? { ...each, count: Math.min(each.count, own.starts), unit: "injections" } : each;
   });
   return { ...scope, checked };
-}
-
-/** Adds to each summary how many of its starts took effect. */
-export function withEffective(faults: readonly FaultSummary[], history: History): FaultSummary[] {
-  const spans = groupBy(faultSpans(history), ({ fault }) => fault);
-  return faults.map((summary) => {
-    const own = spans.get(summary.fault) ?? [];
-    const effective = countEffective(own, hitsOf(summary));
-    const [obstacle] =
-      hitsOf(summary) > 0 ? [] : strings(own.map(({ healed }) => fields(healed).obstacle ?? null));
-    return { ...summary, effective: Math.min(effective, summary.starts), ...(obstacle && { obstacle }) };
-  });
 }
 
 /** `more` has what the history, the workload and the backend add. */
@@ -96,8 +82,8 @@ export function scopeOfFaults(
             ? [{ what: `some injections of ${summary.fault}`, why: "they failed", detail: summary.error }]
             : [],
         };
-      const why =
-        isUncounted && !summary.error ? "never healed, so its effects were not counted" : "never took effect";
+      const vain = summary.unseen ? "overlapped no request" : "never took effect";
+      const why = isUncounted && !summary.error ? "never healed, so its effects were not counted" : vain;
       const detail = summary.error ?? summary.obstacle;
       return { notTried: [{ ...fault, why, ...(detail && { detail }) }] };
     }),

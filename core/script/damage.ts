@@ -25,6 +25,8 @@ export interface Span {
   readonly number: number;
   /** The evidence of its start. */
   did: Fields;
+  /** The index of the invocation of its start, once that start has completed. */
+  index?: number | undefined;
   hasStarted: boolean;
   isOver: boolean;
   /** The first line of the error of its start, or of its last heal. */
@@ -77,6 +79,7 @@ export class Damage {
       f: `start-${fault}`,
       value: numbered,
     });
+    span.index = this.#feed.invocations.get(completion);
     span.hasStarted = completion.type === "ok";
     span.error = errorOf(completion);
     if (span.hasStarted) span.did = fields(completion.value);

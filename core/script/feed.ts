@@ -18,6 +18,9 @@ const IDLING: Nanos = 3_600 * SECOND;
 export class Feed implements OpGenerator {
   /** The index of the last event at which a fault took effect or was healed. */
   lastFault = -1;
+  /** For each completion of the nemesis, the index of its invocation. */
+  readonly invocations = new WeakMap<Op, number>();
+  #invoked = -1;
   readonly #wake: () => void;
   readonly #queue: Entry[] = [];
   readonly #running = new Map<Process, (completion: Op) => void>();
@@ -61,7 +64,9 @@ export class Feed implements OpGenerator {
 
   /** To be called with each event of the history. */
   record(event: Op): void {
+    if (event.process === NEMESIS && event.type === "invoke") this.#invoked = event.index;
     if (event.type === "invoke") return;
+    if (event.process === NEMESIS) this.invocations.set(event, this.#invoked);
     if (event.process === NEMESIS && fields(event.value).awaits === undefined) this.lastFault = event.index;
     this.#running.get(event.process)?.(event);
     this.#running.delete(event.process);

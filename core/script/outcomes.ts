@@ -57,14 +57,14 @@ export class Outcomes {
 
   /**
    * The steps that did not happen. Many faults count their effects only when they are healed, so `isHealed` says whether
-   * the run has healed those that the script left.
+   * the run has healed those that the script left. `unseen` has the indexes of the injections that no request overlapped.
    */
-  missed(steps: readonly Step[], isHealed: boolean): MissedStep[] {
+  missed(steps: readonly Step[], isHealed: boolean, unseen: ReadonlySet<number>): MissedStep[] {
     return steps.flatMap(({ fault }, step) => {
       const calls = this.#calls.get(step);
       const why =
         fault !== undefined
-          ? this.#whyNotInjected(step, fault, isHealed)
+          ? this.#whyNotInjected(step, fault, isHealed, unseen)
           : calls?.heard === 0
             ? calls.why
             : this.#failedHeals.get(step);
@@ -72,7 +72,12 @@ export class Outcomes {
     });
   }
 
-  #whyNotInjected(position: number, fault: string, isHealed: boolean): string | undefined {
+  #whyNotInjected(
+    position: number,
+    fault: string,
+    isHealed: boolean,
+    unseen: ReadonlySet<number>,
+  ): string | undefined {
     const injection = this.#injections.get(position);
     if (injection === undefined) {
       const { plan } = this.#scene;
@@ -89,6 +94,7 @@ export class Outcomes {
       did.effects === undefined ? [] : named.filter((node) => !strings(did.nodes).includes(node));
     if (spared.length > 0)
       return `its ${fault} of ${spared.join(", ")} had no effect (down or paused already)`;
+    if (unseen.has(span.index ?? -1)) return `its ${fault} overlapped no request`;
     // An operator's request that was under way may end during a later span. Its fault says whether any request succeeded.
     if (did.outcome === "pending") return undefined;
     if (span.hits() > 0 || !(isOver || isHealed)) return undefined;

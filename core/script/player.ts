@@ -12,6 +12,7 @@ import { UNMET, type Unmet } from "../history/unmet.ts";
 import { CONCLUDE, type Plan, type ScriptedCall, statedSteps } from "../plan.ts";
 import type { MissedStep } from "../result.ts";
 import { SECOND, type Timer } from "../runtime/runtime.ts";
+import { timeToTakeEffect } from "../timeline/in-force.ts";
 import { Calls } from "./calls.ts";
 import { Cast, NeverHeld } from "./cast.ts";
 import { Clients } from "./clients.ts";
@@ -53,6 +54,8 @@ export class Player {
   readonly #timers = new Set<Timer>();
   /** When the spans that have a duration end. */
   readonly #due = new Map<Span, Nanos>();
+  /** When the spans of steps with `at` would end if they had taken effect at once. */
+  readonly #plannedEnds = new Map<Span, Nanos>();
   #isStopped = false;
 
   constructor(scene: Scene, optionsOf: OptionsOf) {
@@ -98,10 +101,11 @@ export class Player {
   }
 
   /** The steps that did not happen. `isHealed` says whether the run has healed the faults that the script left. */
-  missedSteps(isHealed: boolean): MissedStep[] {
+  missedSteps(isHealed: boolean, unseen: ReadonlySet<number>): MissedStep[] {
     return this.#outcomes.missed(
       statedSteps(this.#scene.plan).map(({ step }) => step),
       isHealed,
+      unseen,
     );
   }
 
@@ -137,12 +141,20 @@ export class Player {
     const start = now();
     for (const [position, step] of steps.entries()) {
       const due = step.at === undefined ? undefined : start + Math.round(step.at * SECOND);
-      await this.#sleepUntil(due ?? now() + (before[position] ?? 0));
+      await this.#sleepUntil(
+        due === undefined ? now() + (before[position] ?? 0) : this.#afterEarlierSpans(due),
+      );
       // Further faults would only make the failure look as if it needed them.
       if (step.fault !== undefined && plan.scriptSteps !== undefined && isViolated()) return;
       if (plan.scriptSteps !== undefined) this.#scene.runtime.trace(STEP_BEGINS, { position });
       if (!(await this.#tryStep(steps, position, due))) return;
     }
+  }
+
+  /** A step that is planned after the end of a fault waits for that end, even if the fault took effect late. */
+  #afterEarlierSpans(due: Nanos): Nanos {
+    const earlier = this.#damage.spans.filter((span) => (this.#plannedEnds.get(span) ?? Infinity) <= due);
+    return Math.max(due, ...earlier.flatMap((span) => this.#due.get(span) ?? []));
   }
 
   /** Resolves to whether the script goes on. If the store began to owe service only during a wait, it gets its whole bound once more. */
@@ -238,7 +250,7 @@ export class Player {
     const groups = this.#hasRoles(fault, step) ? await this.#cast.groupsOf(step.target as string) : undefined;
     const [on] =
       step.on === undefined || step.on === "any" ? [] : (await this.#cast.groupsOf(step.on)).flat();
-    const began = due ?? now();
+    const began = now();
     const value = this.#valueOf(fault, step, groups, round);
     const isToCutOffNode = on !== undefined && this.#damage.isCutOff(on);
     const misses = missedLeaders(cluster);
@@ -263,7 +275,11 @@ export class Player {
     this.#cast.name(step.as, victims);
     if (span.did.awaits === undefined) this.#cast.noteHit(victims);
     if (step.duration === undefined) return;
-    const end = began + Math.round(step.duration * SECOND);
+    const length = Math.round(step.duration * SECOND);
+    // The fault may have been in force for most of its injection, and must not outlast `maxFaultDuration`.
+    const slack = Math.max(0, Math.round((plan.maxFaultDuration ?? Infinity) * SECOND) - length);
+    const end = began + Math.min(slack, timeToTakeEffect(fault.name, span.did, now() - began)) + length;
+    if (due !== undefined) this.#plannedEnds.set(span, due + length);
     this.#due.set(span, end);
     void this.#sleepUntil(end);
   }

@@ -18,8 +18,9 @@ import {
   LINKS_HEALED,
 } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
-import type { Nanos } from "../history/op.ts";
+import type { Json, Nanos } from "../history/op.ts";
 import { AT_CALL } from "../plan/case.ts";
+import { MILLISECOND } from "../runtime/runtime.ts";
 import { STALL } from "../runtime/stalls.ts";
 import { type ClockChange, clockChanges, isReset } from "./clocks.ts";
 import { isCausedBy, narrowed } from "./fault-outages.ts";
@@ -28,6 +29,11 @@ import { type Outage, outagesOf, type Traced } from "./node-outages.ts";
 
 /** These take effect with their signal: a node may turn clients away long before it has shut down. */
 const GRACEFUL: ReadonlySet<string> = new Set(["stop", "upgrade"]);
+
+/** While a run goes on: how much of the time that a start `took` is no part of the fault's length, in whole milliseconds. */
+export function timeToTakeEffect(fault: string, did: Json, took: Nanos): Nanos {
+  return fields(did).instant === true || GRACEFUL.has(fault) ? 0 : took - (took % MILLISECOND);
+}
 
 /** The faults of a run, each `from` the moment at which it took effect `until` that at which it ended. */
 export function faultsInForce(

@@ -67,6 +67,7 @@ export function aimedFault({ actions, oneAtATime, aim, ...described }: AimedFaul
       });
       return {
         evidence: { ...value, ...evidence },
+        isIneffective: () => hits === 0 && running.size === 0,
         async heal() {
           disarm();
           await Promise.all(running);

@@ -96,6 +96,10 @@ class ServiceInjector implements Injector {
     for (const injector of this.#injectors.values()) await injector.settle?.();
   }
 
+  isIneffective(): boolean {
+    return [...this.#injectors.values()].some((injector) => injector.isIneffective?.());
+  }
+
   bites(): number {
     return [...this.#injectors.values()].reduce((sum, injector) => sum + injector.bites(), 0);
   }

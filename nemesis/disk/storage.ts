@@ -7,7 +7,7 @@ import type { Json } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { requireSettled, withAbsence } from "../consensus/absence.ts";
-import { spanFault, total } from "../spans.ts";
+import { isNone, spanFault, total } from "../spans.ts";
 import { drawTarget, resolveTarget, type Target } from "../targets.ts";
 import { damaging, losing, refuses } from "./damage.ts";
 
@@ -39,6 +39,7 @@ function diskFault(
       for (const node of nodes) await disks.inject(node, fault(value));
       return {
         evidence: { ...value, nodes },
+        isIneffective: () => nodes.every((node) => isNone(cluster.can.disks?.effects?.(node))),
         async heal() {
           const effects: { [node: string]: { readonly [effect: string]: number } } = {};
           let hits = 0;

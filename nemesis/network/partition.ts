@@ -347,6 +347,7 @@ function flap(
   let flipping = flip().then(again, again);
   return {
     evidence: { shape, periodMs, cut: written(pairs) },
+    isIneffective: () => hits === 0 && damage?.isIneffective?.() !== false,
     async heal() {
       over = true;
       timer?.cancel();

@@ -1,13 +1,15 @@
 /** Makes the final reads of a run, and again while a wrong state may yet become right. */
 import { clients } from "../../generator/threads.ts";
 import { History } from "../../history/history.ts";
-import type { Nanos, Op } from "../../history/op.ts";
+import type { Nanos, Op, Signature } from "../../history/op.ts";
+import { CONCLUDE, concludes, type Plan } from "../../plan.ts";
 import { wait } from "../../runtime/wait.ts";
+import type { Omissions } from "../../scope.ts";
+import type { Workload } from "../../workload.ts";
 import { whyFinalIsLast } from "../load.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import { longestWaiting, redeliveryTime } from "../patience.ts";
 import type { RunStage } from "../stage.ts";
-import { scopeOfFinalReads } from "../unread.ts";
 
 /** Later stages follow only if the cluster is fit for more operations. */
 export function finalReads(run: OngoingRun, read = readUntilSettled): RunStage {
@@ -101,4 +103,24 @@ async function readOnce(run: OngoingRun): Promise<void> {
     if (reads === undefined) return;
     await driver.phase(clients(reads));
   }
+}
+
+/** What a run leaves out if it does not end by reading. A case has reads of its own. */
+function scopeOfFinalReads({ script, exploredCase }: Plan, workload: Workload<Signature, never>): Omissions {
+  const what = "the final state";
+  const operations = workload.operations?.();
+  if (exploredCase !== undefined || operations?.every(({ isRead }) => isRead)) return {};
+  if ((workload.quiet ?? workload.final ?? workload.readBack) === undefined) {
+    const remedy = operations
+      ? "Give the workload a `final` check, or a `model` with a read."
+      : "Define `final` in the workload.";
+    return {
+      notCompared: [
+        { what, why: "the workload does not read it back, so a lost write may go unnoticed", remedy },
+      ],
+    };
+  }
+  if (script === undefined || concludes(script)) return {};
+  const remedy = `End the script with a call of \`${CONCLUDE}\`.`;
+  return { notCompared: [{ what, why: "the script ends without the final reads", remedy }] };
 }

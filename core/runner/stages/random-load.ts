@@ -1,21 +1,26 @@
 /** Clients perform the workload's operations for the plan's duration, while the nemesis injects faults. */
 import { SECOND } from "../../runtime/runtime.ts";
+import { uncountedFaults } from "../faults/counted.ts";
 import { Load } from "../load.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import type { RunStage } from "../stage.ts";
+import { overtimeForFaults, overtimeForOutages, type Progress } from "./overtime.ts";
 
 /** A load that `isStalled` ends at once, and can be played again. */
 export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage {
   const { test, recording } = run;
   const { plan, workload, faults } = test;
-  const isServing = (): boolean => test.isServingAgain?.(plan, recording.history()) ?? true;
+  const progress: Progress = {
+    uncounted: (awaited, needsHeal) => uncountedFaults(test, recording, awaited, needsHeal),
+    isServing: () => test.isServingAgain?.(plan, recording.history()) ?? true,
+  };
   let load: Load | undefined;
   return {
-    limit: Math.round(plan.duration * SECOND),
+    limit: Math.round(plan.duration * SECOND) + overtimeForFaults(plan) + overtimeForOutages(plan),
     async play() {
       load ??= new Load(plan, workload.generator, faults, run.booted, run.playerFactory(), isStalled);
       run.isLoading = true;
-      await recording.driver.phase(load.of(run.earlierRounds.length, recording.now(), isServing));
+      await recording.driver.phase(load.of(run.earlierRounds.length, recording.now(), progress));
       run.isLoading = false;
       run.arrivals = load.arrivals;
       run.player?.stop();

@@ -70,6 +70,7 @@ export class HookCalls {
         heal: () => followed(injector.heal()),
         settle: () => followed(injector.settle?.()),
         bites: () => injector.bites(),
+        isIneffective: () => injector.isIneffective?.() === true,
         idle: () => injector.idle(),
       };
     };

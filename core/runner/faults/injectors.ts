@@ -1,9 +1,9 @@
 /** The injectors of a run's faults. Spans of one fault that overlap have an injector each. */
-import { type Fault, type Injector, NotInjectedError } from "../fault.ts";
-import { faultCall, spanNumberOf } from "../history/fault-call.ts";
-import { announcingCompaction } from "../history/fault-compactions.ts";
-import { type Call, type Json, NEMESIS, type Op } from "../history/op.ts";
-import type { FaultSummary } from "../result.ts";
+import { type Fault, type Injector, NotInjectedError } from "../../fault.ts";
+import { faultCall, spanNumberOf } from "../../history/fault-call.ts";
+import { announcingCompaction } from "../../history/fault-compactions.ts";
+import { type Call, type Json, NEMESIS, type Op } from "../../history/op.ts";
+import type { FaultSummary } from "../../result.ts";
 
 interface Opened {
   readonly fault: Fault;
@@ -36,6 +36,11 @@ export class Injectors {
   hitsOf(name: string, span?: number): number {
     const injectors = [...(this.#opened.get(name)?.injectors ?? [])];
     return sum(injectors.map(([number, each]) => (number === (span ?? number) ? each.bites() : 0)));
+  }
+
+  /** Whether the fault's active injection is known to have had no effect so far. */
+  isIneffective(name: string): boolean {
+    return this.#opened.get(name)?.injectors.get(0)?.isIneffective?.() === true;
   }
 
   /** A heal that names no span ends all. */

@@ -2,9 +2,9 @@
  * A node may give up over a disk error after its disk was healed: the error was on its way, or the node was frozen. No
  * heal is left to start it then, so recovery does.
  */
-import type { Processes } from "../cluster.ts";
-import type { NodeId } from "../history/op.ts";
-import { type Runtime, SECOND } from "../runtime/runtime.ts";
+import type { Processes } from "../../cluster.ts";
+import type { NodeId } from "../../history/op.ts";
+import { type Runtime, SECOND } from "../../runtime/runtime.ts";
 
 /**
  * Starts each of `nodes` that is found dead, but only once: one that cannot run on a sound disk has not recovered. The

@@ -1,7 +1,7 @@
 /** The calls of clients as events that faults can wait for: every system has these, whatever its nodes report. */
-import type { ClusterEvent } from "../cluster.ts";
-import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Calls } from "../fault.ts";
-import type { Nanos, Op, Process } from "../history/op.ts";
+import type { ClusterEvent } from "../../cluster.ts";
+import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Calls } from "../../fault.ts";
+import type { Nanos, Op, Process } from "../../history/op.ts";
 
 interface Subscription {
   readonly kinds: readonly string[];

@@ -1,0 +1,111 @@
+/**
+ * The end of a random load. The load goes on beyond the plan's duration, for a bounded time, in two cases:
+ *
+ * - A requested kind of fault has not counted yet, so that bad luck would make the run vacuous.
+ * - The plan measures outages, and the system does not serve. An outage that nobody sees end has no length.
+ */
+import type { Fault } from "../../fault.ts";
+import type { Context, OpGenerator, Step } from "../../generator/generator.ts";
+import { Wrapper } from "../../generator/wrappers.ts";
+import { faultCall } from "../../history/fault-call.ts";
+import type { Nanos, Signature } from "../../history/op.ts";
+import type { Plan } from "../../plan.ts";
+import { SECOND } from "../../runtime/runtime.ts";
+
+/** The longest wait for each of the two cases. */
+const MAX_OVERTIME: Nanos = 60 * SECOND;
+/** Even a short load waits so long for its faults, which may need an election or two. */
+const MIN_FOR_FAULTS: Nanos = 10 * SECOND;
+const LOOK_INTERVAL: Nanos = SECOND;
+
+/** How long a load may wait for its faults. A load of a second has no room for faults, and rounds give each fault more turns. */
+export function overtimeForFaults({ duration, roundsPerBoot }: Plan): Nanos {
+  if (duration <= 1 || roundsPerBoot !== undefined) return 0;
+  return Math.min(MAX_OVERTIME, Math.max(MIN_FOR_FAULTS, Math.round(duration * SECOND)));
+}
+
+export function overtimeForOutages({ availability: { awaits, outage } }: Plan): Nanos {
+  return (awaits ?? outage) === undefined ? 0 : MAX_OVERTIME;
+}
+
+/** What the run has achieved so far. */
+export interface Progress {
+  /** Those of the faults that have not counted, and still can. With `needsHeal`, an active injection does not count. */
+  uncounted(faults: readonly Fault[], needsHeal: boolean): readonly Fault[];
+  isServing(): boolean;
+}
+
+export class Overtime {
+  /** Whether there is anything that the load might wait for. */
+  readonly isPossible: boolean;
+  /** When it next decides whether the load is over. */
+  nextLook: Nanos;
+  readonly #plan: Plan;
+  readonly #end: Nanos;
+  readonly #progress: Progress;
+  #awaited: readonly Fault[];
+  /** The last look at which faults were still awaited. */
+  #lastAwaited: Nanos;
+  #isOver = false;
+
+  /** `end` is the planned end of the load, and `faults` are those that start at random times. */
+  constructor(plan: Plan, end: Nanos, faults: readonly Fault[], progress: Progress) {
+    this.#plan = plan;
+    this.#end = end;
+    this.#progress = progress;
+    this.#awaited = faults;
+    this.#lastAwaited = end;
+    this.nextLook = end;
+    this.isPossible = faults.length > 0 || overtimeForOutages(plan) > 0;
+  }
+
+  isOver(time: Nanos): boolean {
+    if (this.#isOver || time < this.nextLook) return this.#isOver;
+    const awaitsFaults = this.#awaited.length > 0 && time < this.#end + overtimeForFaults(this.#plan);
+    // A fault that the load has had to wait for gets its whole length.
+    this.#awaited = awaitsFaults ? this.#progress.uncounted(this.#awaited, this.nextLook > this.#end) : [];
+    if (this.#awaited.length > 0) this.#lastAwaited = time;
+    else
+      this.#isOver = time >= this.#lastAwaited + overtimeForOutages(this.#plan) || this.#progress.isServing();
+    this.nextLook = time + LOOK_INTERVAL;
+    return this.#isOver;
+  }
+
+  /** Ends the generator when the load is over. */
+  limit(load: OpGenerator): OpGenerator {
+    return new UntilOver(load, this, this.#end);
+  }
+
+  /** After the planned end, a schedule only heals, unless its `fault` is awaited or may cause the event of such a fault. */
+  restrict(schedule: OpGenerator, fault?: Fault): OpGenerator {
+    const isNeeded = (): boolean =>
+      fault !== undefined && this.#awaited.some((each) => each === fault || each.needs.includes("events"));
+    return new Restricted(schedule, (time) => time < this.#end || isNeeded(), null);
+  }
+}
+
+/** It remembers the time of the next look. */
+class UntilOver extends Wrapper<Signature, Overtime, Nanos> {
+  readonly due = this.inner.due === undefined ? undefined : Math.min(this.memory, this.inner.due);
+
+  next(context: Context): Step {
+    if (this.settings.isOver(context.time)) return { kind: "done" };
+    const { nextLook } = this.settings;
+    const step = this.inner.next(context);
+    if (step.kind === "done" || (step.kind === "op" && step.at <= context.time))
+      return this.pass(step, nextLook);
+    const until = Math.min(nextLook, (step.kind === "op" ? step.at : step.until) ?? nextLook);
+    return { kind: "wait", until, rest: this.with(step.kind === "op" ? this.inner : step.rest, nextLook) };
+  }
+}
+
+/** Ends a schedule at the first start that is not allowed at its time. */
+class Restricted extends Wrapper<Signature, (time: Nanos) => boolean> {
+  readonly due = this.inner.due;
+
+  next(context: Context): Step {
+    const step = this.inner.next(context);
+    const isLate = step.kind === "op" && !this.settings(step.at) && faultCall(step.call.f).verb !== "heal";
+    return isLate ? { kind: "done" } : this.pass(step);
+  }
+}
