@@ -106,7 +106,7 @@ export const TrackedFindingFields = z.object({
    * acceptance no longer applies, and `accepted` has the reason that was given for it.
    */
   regressed: z.object({ gone: z.string(), accepted: z.string().exactOptional() }).readonly().exactOptional(),
-  /** The command that accepts it, if it fails. */
+  /** The command that accepts it, if it fails or keeps a suite from passing. */
   accept: z.string().exactOptional(),
   /** True if the finding makes the campaign invalid. */
   fails: z.boolean(),

@@ -36,7 +36,7 @@ export function tallyOf(all: readonly Labelled[]): string {
 }
 
 /** Since when it is known and how often it was seen; "" for a new one. */
-function historyOf({ id, state, seen, accepted, why, evidence }: TrackedFinding): string {
+function historyOf({ id, state, seen, accepted, accept, why, evidence }: TrackedFinding): string {
   const { first, last, campaigns, trials } = seen;
   const lastSeen = campaigns === 0 ? [] : [`last seen ${day(last)}`];
   const parts = {
@@ -55,6 +55,9 @@ function historyOf({ id, state, seen, accepted, why, evidence }: TrackedFinding)
       `no trial showed it, and ${why}`,
       ...(evidence?.needed ? [passesInWords(evidence)] : []),
       ...lastSeen,
+      ...(accept === undefined
+        ? []
+        : [`the suite cannot pass until a night shows a fix, or you run ${accept}`]),
     ],
   };
   return parts[state].join("; ");

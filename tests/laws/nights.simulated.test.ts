@@ -181,61 +181,72 @@ const [STEP, LIMIT] = [1.16, 25];
 const TIMED_DAY = fc.record({
   steps: fc.constantFrom(0, 1, 1, 1, 2, -1, -2),
   hasCommit: fc.boolean(),
-  incident: weighted({ none: 3, prune: 3, rename: 1, accept: 2, damage: 1 }),
+  incident: weighted({ none: 6, rename: 1, accept: 2, damage: 1 }),
   course: weighted<Course>({ whole: 8, sharded: 1, starved: 1, interrupted: 1, killed: 1 }),
 });
 
-it("a slowdown beyond the limit keeps the night red until it is fixed or accepted", async () => {
-  const law = fc.asyncProperty(exactly(8, TIMED_DAY), (days) => {
-    let slowness = 0;
-    return NightlyProject.open(
-      () => ({ ms: 150 * STEP ** slowness }),
-      async (project) => {
-        let [name, baseline, commit] = ["load", Infinity, project.commit()];
-        let compareSince: string | undefined;
-        let last:
-          | { readonly directory: string; readonly advice?: string; readonly slowness: number }
-          | undefined;
-        const measured = new Map<string, { readonly commit: string; readonly slowness: number }>();
-        await eachDay(days, async ({ steps, hasCommit, incident, course }, number) => {
-          slowness = Math.max(-4, Math.min(6, slowness + steps));
-          if (hasCommit) commit = project.commit();
-          if (incident === "rename") name = `load-${number}`;
-          if (incident === "prune" && last) project.prune(last.directory);
-          if (incident === "accept" && last?.advice) [compareSince, baseline] = [last.advice, last.slowness];
-          const matrices = [{ name, seeds: 9, base: { duration: 3, rate: 6 } }];
-          project.write({ maxSlowdown: { latency: LIMIT }, compareSince, matrices });
-          const first = 1_000 * number;
-          if (incident === "damage" && last)
-            await project.expectDamageToBlock(
-              join(last.directory, hasCommit ? "baselines.json" : "readings.json"),
-              { first },
-            );
+it.each(["all nights", "the last night"])(
+  "a slowdown keeps the night red until it is fixed or accepted, in a store with %s",
+  async (kept) => {
+    const law = fc.asyncProperty(exactly(12, TIMED_DAY), (days) => {
+      let slowness = 0;
+      return NightlyProject.open(
+        () => ({ ms: 150 * STEP ** slowness }),
+        async (project) => {
+          let [name, baseline, commit] = ["load", Infinity, project.commit()];
+          let compareSince: string | undefined;
+          let last:
+            | { readonly directory: string; readonly advice?: string; readonly slowness: number }
+            | undefined;
+          const comparable: string[] = [];
+          const measured = new Map<string, { readonly commit: string; readonly slowness: number }>();
+          await eachDay(days, async ({ steps, hasCommit, incident, course }, number) => {
+            slowness = Math.max(-4, Math.min(6, slowness + steps));
+            if (hasCommit) commit = project.commit();
+            if (incident === "rename") name = `load-${number}`;
+            if (kept === "the last night" && last) project.prune(last.directory);
+            if (incident === "accept" && last?.advice)
+              [compareSince, baseline] = [last.advice, last.slowness];
+            const matrices = [{ name, seeds: 9, base: { duration: 3, rate: 6 } }];
+            project.write({ maxSlowdown: { latency: LIMIT }, compareSince, matrices });
+            const first = 1_000 * number;
+            if (incident === "damage" && last)
+              await project.expectDamageToBlock(
+                join(last.directory, hasCommit ? "baselines.json" : "readings.json"),
+                { first },
+              );
 
-          const outcome = await project.night(course, { first });
-          if (outcome === undefined) return;
-          const isMeasured = course === "whole" || course === "sharded";
-          if (isMeasured) baseline = Math.min(baseline, slowness);
-          const printed = expectVerdict(
-            outcome,
-            !isMeasured ? "unknown" : slowness - baseline > 1 ? "invalid" : "valid",
-          );
-          if (course !== "interrupted")
-            last = {
-              directory: outcome.directory,
-              advice: /compareSince:\s(\S+)/.exec(printed)?.[1],
-              slowness,
-            };
-          measured.set(outcome.started, { commit, slowness });
-          if (outcome.state === "invalid") expect(last.advice).toBe(outcome.started);
-          for (const { between } of outcome.trend?.slowdowns ?? []) {
-            const [fast, slow] = between.map(({ started }) => measured.get(started));
-            expect(between.map((night) => night.commit.hash)).toEqual([fast.commit, slow.commit]);
-            expect(slow.slowness).toBeGreaterThan(fast.slowness);
-          }
-        });
-      },
-    );
-  });
-  await fc.assert(law, { ...DRAWING, numRuns: cases({ quick: 2, long: 8 }) });
-});
+            const outcome = await project.night(course, { first });
+            if (outcome === undefined) return;
+            const isMeasured = course === "whole" || course === "sharded";
+            if (isMeasured) baseline = Math.min(baseline, slowness);
+            const printed = expectVerdict(
+              outcome,
+              !isMeasured ? "unknown" : slowness - baseline > 1 ? "invalid" : "valid",
+            );
+            if (isMeasured && kept === "all nights") {
+              expect(outcome.trend.nights).toBe(
+                comparable.filter((each) => each >= (compareSince ?? "")).length,
+              );
+              comparable.push(outcome.started);
+            }
+            if (course !== "interrupted")
+              last = {
+                directory: outcome.directory,
+                advice: /compareSince:\s(\S+)/.exec(printed)?.[1],
+                slowness,
+              };
+            measured.set(outcome.started, { commit, slowness });
+            if (outcome.state === "invalid") expect(last.advice).toBe(outcome.started);
+            for (const { between } of outcome.trend?.slowdowns ?? []) {
+              const [fast, slow] = between.map(({ started }) => measured.get(started));
+              expect(between.map((night) => night.commit.hash)).toEqual([fast.commit, slow.commit]);
+              expect(slow.slowness).toBeGreaterThan(fast.slowness);
+            }
+          });
+        },
+      );
+    });
+    await fc.assert(law, { ...DRAWING, numRuns: cases({ quick: 1, long: 4 }) });
+  },
+);
