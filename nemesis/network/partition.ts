@@ -3,6 +3,7 @@
  * namespace and Alquraan et al., OSDI 2018 (complete, partial and simplex partitions).
  */
 import { abilityOf } from "../../core/cluster/abilities.ts";
+import { leadersToHit } from "../../core/cluster/aimed-leaders.ts";
 import type { Cluster, Lag, Logs } from "../../core/cluster.ts";
 import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
@@ -178,7 +179,7 @@ async function cutPairs(shape: string, cluster: Cluster<unknown>, random: Random
   const [name, within = name] = shape.split(":");
   const { nodes } = cluster.services?.find((service) => service.name === name) ?? cluster;
   if (namesLeaders(shape)) {
-    const leaders = (await cluster.leaders()).filter((node) => nodes.includes(node));
+    const leaders = await leadersToHit(cluster, nodes);
     const victims = leaders.length > 0 ? leaders : [random.pick(nodes)];
     const rest = cluster.nodes.filter((node) => !victims.includes(node));
     return [...cutBetween(victims, rest), ...cutTowards(victims, victims)];
@@ -199,7 +200,7 @@ async function cutPairs(shape: string, cluster: Cluster<unknown>, random: Random
 
 /** The newest leader among `nodes`. Terms of two services do not compare, so each service is as likely. */
 async function anyLeader(cluster: Cluster<unknown>, random: Random, nodes = cluster.nodes): Promise<NodeId> {
-  const leaders = (await cluster.leaders()).filter((node) => nodes.includes(node));
+  const leaders = await leadersToHit(cluster, nodes);
   const newest = (cluster.services ?? [cluster]).flatMap(
     (service) => leaders.find((node) => service.nodes.includes(node)) ?? [],
   );

@@ -4,7 +4,7 @@ import { MARKS } from "../../../reports/account/text.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
 import { widthOf } from "../../../reports/html/width.ts";
 import { briefLines, SCOPE_ROWS } from "../../../reports/scope/brief.ts";
-import { fullLines } from "../../../reports/scope/words.ts";
+import { fullLines, withoutStated } from "../../../reports/scope/words.ts";
 import { labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
 import {
@@ -58,6 +58,11 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
   const failing = findings.find(({ fails }) => fails);
   const first = failing ?? findings.find(({ isUndecided }) => isUndecided) ?? findings[0];
   const sections = sectionsOf(summary, "terminal");
+  const stated = spansOf([headline, ...facts]).map(({ text }) => text);
+  const unstated: Partial<Scope> = isVerbose ? scope : { ...scope, ...withoutStated(scope, stated.join("")) };
+  const alterations = {
+    notTried: unstated.notTried?.filter(({ remark }) => remark !== undefined) ?? [],
+  };
   const blocks: Block[] = [
     { lines: summary.question === undefined ? [] : [summary.question] },
     {
@@ -72,8 +77,14 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
       lines: [line],
       rank: i === 0 || i === facts.length - 1 ? undefined : RANKS.facts,
     })),
-    // A campaign that fails has mostly ended at its first finding, so its omissions say little.
-    { lines: indented(failing && !isVerbose ? [] : scopeText(scope, isVerbose, rest)) },
+    // A campaign that fails has mostly ended at its first finding, so only what its runs have altered matters.
+    {
+      lines: indented(
+        failing && !isVerbose
+          ? scopeText(alterations, false, rest, 2, SCOPE_ROWS.tight)
+          : scopeText(unstated, isVerbose, rest),
+      ),
+    },
     ...findings.flatMap((finding, i) => findingBlocks(finding, i, finding === first, isVerbose)),
     { lines: indented(failing && isRemote ? [NEEDS_STORE] : []) },
     ...sections.flatMap(sectionBlocks),

@@ -3,7 +3,7 @@ import type { Interval } from "../../../core/statistics.ts";
 import { counted, listed } from "../../../reports/html/format.ts";
 import { isDeterministic } from "../../registry.ts";
 import { metricOf } from "./metrics.ts";
-import { isOpen, leading, type Rated, ranked, type Standing, violationIn } from "./rating.ts";
+import { isOpen, isUnchecked, leading, type Rated, ranked, type Standing, violationIn } from "./rating.ts";
 import type { Comparison } from "./ratio.ts";
 import type { Study } from "./study.ts";
 import { compared, figure, measure } from "./words.ts";
@@ -125,7 +125,14 @@ export function vacuousAnswer(paths: readonly string[], [first]: readonly Rated[
 export function warningOf(rated: readonly Rated[]): string[] {
   const count = (some: readonly Rated[]): number => new Set(some.map(({ setting }) => setting)).size;
   const invalid = count(rated.filter(violationIn));
-  return invalid === 0 ? [] : [`${invalid} of ${counted(count(rated), "configuration")} broke a guarantee.`];
+  const all = counted(count(rated), "configuration");
+  const incomplete = count(rated.filter((each) => each.incomplete !== undefined));
+  const unchecked = count(rated.filter((each) => each.incomplete === undefined && isUnchecked(each)));
+  return [
+    ...(invalid === 0 ? [] : [`${invalid} of ${all} broke a guarantee.`]),
+    ...(incomplete === 0 ? [] : [`${incomplete} of ${all} could not be tested as planned.`]),
+    ...(unchecked === 0 ? [] : [`${unchecked} of ${all} had no run that could be checked.`]),
+  ];
 }
 
 export function few(items: readonly string[], ending: string): readonly string[] {

@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { ScopeOrEmpty, unchecked } from "../../../core/result/schemas.ts";
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
-import { amount, cutShort, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
+import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { answerFor, few, vacuousAnswer, warningOf } from "./answer.ts";
 import { ineffectiveSettings } from "./effect.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
@@ -108,6 +108,10 @@ function answerIn(study: Study, rated: readonly Rated[], network: string): strin
 
 function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrupted: boolean): Scope {
   const all = measured.flatMap(({ readings }) => readings);
+  const parts = measured.map(({ setting, network, readings }): [string, Scope] => [
+    study.networks.length > 1 ? `${setting} (${network})` : setting,
+    mergeScopes(readings.map(scopeOfTrial)),
+  ]);
   const unmeasured = study.metrics.filter((metric) =>
     all.every(({ samples }) => samples[metric] === undefined),
   );
@@ -129,7 +133,7 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
         isInterrupted ? "interruption" : "budget",
       ),
     },
-    ...all.map(scopeOfTrial),
+    ...located(parts, ({ kind, remark, isRequired = false }) => isRequired || (kind ?? remark) !== undefined),
     { notTried: unmet(all) },
   ]);
 }

@@ -46,7 +46,7 @@ it("answers first, names what is worse, and takes no setting for markup", async 
   expect(page).not.toContain("<script>alert");
 });
 
-it("fails a test case for each configuration that broke a guarantee, and still exits with 0", () => {
+it("fails a test case for each configuration that broke a guarantee, and exits with 0 if all were checked", () => {
   const settings = { valid: {}, invalid: {}, unknown: {} };
   const study = parseStudy({ name: "s", question: "How long?", settings, metrics: ["outage"] }, "s");
   const measured = (["valid", "invalid", "unknown"] as const).map((validity) => ({
@@ -54,7 +54,9 @@ it("fails a test case for each configuration that broke a guarantee, and still e
     readings: readings(1).map((each) => ({ ...each, validity, headline: "Lost write" })),
   }));
   const summary = summaryOfTuning(conclude(study, measured));
-  expect(summary).toMatchObject({ exitCode: 0, headline: expect.stringMatching(/^1 of 3 .* broke/) });
+  const checked = measured.filter(({ setting }) => setting !== "unknown");
+  expect(summaryOfTuning(conclude(study, checked)).exitCode).toBe(0);
+  expect(summary).toMatchObject({ exitCode: 2, headline: expect.stringMatching(/^1 of 3 .* broke/) });
   expect(renderJUnit(summary)).toMatch(
     /tests="3" failures="1" errors="1".*"invalid \(lan\)"><failure message="invalid with seed 0: Lost write"/s,
   );

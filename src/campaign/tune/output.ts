@@ -12,7 +12,7 @@ import { flagsOf, overridesNote } from "./overrides.ts";
 import { differencesOf } from "./page/figure.ts";
 import { PLOTS_STYLE } from "./page/plots.ts";
 import { networkSection, operationsSection } from "./page/tables.ts";
-import { isOpen, type Rated, violationIn } from "./rating.ts";
+import { isOpen, isUnchecked, type Rated, violationIn } from "./rating.ts";
 import { fewestSeeds } from "./ratio.ts";
 import type { Study } from "./study.ts";
 import { isLateViolation } from "./unfinished.ts";
@@ -32,7 +32,10 @@ const MOST_VIOLATIONS = 1;
 const STYLE = `${CHART_STYLE}${PLOTS_STYLE}
 .differences{margin:.5rem 0 .7rem}.differences table{width:auto}.differences .scroll{max-height:14rem}`;
 
-/** It fails if it was interrupted or is vacuous, or if the study has a goal and no configuration is within its limits. */
+/**
+ * A study fails if it was interrupted or is vacuous, or if a configuration is incomplete. With a goal, some configuration
+ * must be within the limits. Without a goal, each configuration needs a run that was checked.
+ */
 export function summaryOfTuning(
   conclusion: Conclusion,
   chart?: Html,
@@ -40,7 +43,9 @@ export function summaryOfTuning(
 ): Summary {
   const { study, rated, answer, scope, vacuous } = conclusion;
   const remarks = vacuous ? [] : (conclusion.remarks ?? []);
-  const isAnswered = study.goal === undefined || rated.some(({ standing }) => standing === "best");
+  const isAnswered =
+    rated.every(({ incomplete }) => incomplete === undefined) &&
+    (study.goal === undefined ? !rated.some(isUnchecked) : rated.some(({ standing }) => standing === "best"));
   const isWhole = !scope.notTried.some(({ why }) => why === "interrupted");
   const hasFailed = rated.some((each) => each.readings.some(isLateViolation));
   const exitCode = hasFailed ? 1 : isAnswered && isWhole && vacuous === undefined ? 0 : 2;
@@ -208,6 +213,8 @@ function testOf(rated: Rated): TestCase {
   const text = stored && `report: ${stored.report}\n${repeatWord(rated)}: ${stored.repeat}`;
   if (violationIn(rated))
     return { name, element: "failure", results: [{ message: reason, ...(text && { text }) }] };
+  if (rated.incomplete !== undefined)
+    return { name, element: "error", results: [{ message: rated.incomplete }] };
   if (readings.some(({ validity }) => validity === "valid")) return { name };
   return {
     name,

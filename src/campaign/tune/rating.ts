@@ -3,9 +3,11 @@
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { UncheckedPlan } from "../../../core/result/schemas.ts";
+import { ineffectiveFaults } from "../../../core/result.ts";
 import type { Interval } from "../../../core/statistics.ts";
 import { StoredFinding } from "../../findings/sightings.ts";
 import { isDeterministic } from "../../registry.ts";
+import { whyIncomplete } from "../scope.ts";
 import { differingPaths, type Runs, seedsAlike } from "./effect.ts";
 import { Curves, LoadFigures, meanCurves, meanLoad } from "./load/profile.ts";
 import { isThroughput, metricOf, possible } from "./metrics.ts";
@@ -18,7 +20,7 @@ import { compared, Figures, figure, named } from "./words.ts";
 /**
  * `best` has the best mean of the goal among those within the limits. Compared with it, `as good` is equivalent within the
  * study's margin, `worse` is significantly worse, and `undecided` is not shown to be either. `bad` exceeds a limit or had
- * an invalid run, `doubtful` may exceed a limit or had no valid run. `measured` is for a study that is vacuous or has no goal.
+ * an invalid run, `doubtful` may exceed a limit, had no valid run or is incomplete. `measured` is for a study that is vacuous or has no goal.
  */
 export const Standing = z.enum(["best", "as good", "undecided", "worse", "doubtful", "bad", "measured"]);
 export type Standing = z.infer<typeof Standing>;
@@ -35,6 +37,8 @@ const RatedFields = z.object({
   comparison: Comparison.exactOptional(),
   /** If more seeds would not decide that comparison, this says why. */
   obstacle: z.string().exactOptional(),
+  /** Set if its runs have left out something that a pass requires, such as a fault. The study then does not pass. */
+  incomplete: z.string().exactOptional(),
   /** Its first run that broke a guarantee: the directory, the report, and the command that repeats it. */
   stored: StoredFinding.exactOptional(),
   /** No other setting in this network is better by the goal or a limit without being worse by another. */
@@ -62,6 +66,7 @@ export function rate(study: Study, measured: readonly Measurement[], isVacuous: 
     const { network, setting, plan, readings, figures, lowerBounds = [] } = each;
     const rating = standings?.[i] ?? flaw(study, each) ?? { standing: "measured" as const, reason: "" };
     const violation = violationIn(each);
+    const incomplete = violation ? undefined : whyUntested(each);
     const load = meanLoad(readings.flatMap((reading) => reading.load ?? []));
     // Which later runs were stored too depends on the number of jobs and shards.
     const isShown = (reading: Reading): boolean =>
@@ -73,8 +78,9 @@ export function rate(study: Study, measured: readonly Measurement[], isVacuous: 
       figures,
       ...(lowerBounds.length > 0 && { lowerBounds }),
       ...rating,
+      ...(incomplete !== undefined && { incomplete }),
       ...(violation?.stored && { stored: violation.stored }),
-      pareto: axes.length > 0 && front[i] === true && rating.standing !== "bad" && !isVacuous,
+      pareto: axes.length > 0 && front[i] === true && rating.standing !== "bad" && !isVacuous && !incomplete,
       ...(load && { load, curves: meanCurves(readings.flatMap((reading) => reading.curves ?? [])) }),
       readings: readings.map((reading) => {
         const { seed, samples, validity, summary, stored, capacity } = reading;
@@ -211,6 +217,13 @@ export function violationIn({ readings }: Pick<Rated, "readings">): Reading | un
   return readings.find(({ validity }) => validity === "invalid");
 }
 
+/** The rules by which a test of a suite is vacuous. A configuration that is spared a fault would win by that. */
+function whyUntested({ plan, readings }: Measurement): string | undefined {
+  const runs = readings.flatMap(({ faults, missedSteps }) => (faults ? { faults, missedSteps } : []));
+  const ineffective = ineffectiveFaults(runs, plan).join(", ");
+  return whyIncomplete(readings) ?? (ineffective ? `${ineffective} never took effect` : undefined);
+}
+
 /** Why a candidate is ruled out, whatever the others do. */
 function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
   const broken = violationIn(candidate);
@@ -219,6 +232,8 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
       standing: "bad",
       reason: `invalid with seed ${broken.seed}: ${broken.headline ?? broken.summary}`,
     };
+  const incomplete = whyUntested(candidate);
+  if (incomplete !== undefined) return { standing: "doubtful", reason: incomplete };
   if (goal !== undefined && candidate.figures[goal] === undefined)
     return { standing: "bad", reason: `no data for ${goal}` };
   let doubt: Rating | undefined = candidate.readings.some(({ validity }) => validity === "valid")
@@ -268,4 +283,9 @@ export function leading({ goal, metrics: asked }: Study, rated: readonly Rated[]
 /** From the best configuration to the worst by one metric; those without data come last. */
 export function ranked(metric: string, rated: readonly Rated[]): readonly Rated[] {
   return rated.toSorted((a, b) => cost(metric, a) - cost(metric, b) || 0);
+}
+
+/** Whether none of its runs has reached a verdict. */
+export function isUnchecked({ readings }: Pick<Rated, "readings">): boolean {
+  return readings.every(({ validity }) => validity === "unknown");
 }

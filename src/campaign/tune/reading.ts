@@ -9,7 +9,15 @@ import { Sample } from "./metrics.ts";
 /** One run of a candidate. The conclusion has only the scope, the load and the curves of all runs together. */
 export const Reading = z
   .object({
-    ...TrialResultFields.pick({ validity: true, summary: true, scope: true, assertions: true }).shape,
+    ...TrialResultFields.pick({
+      validity: true,
+      summary: true,
+      scope: true,
+      assertions: true,
+      missedSteps: true,
+    }).shape,
+    /** Missing in the runs of earlier releases. */
+    faults: TrialResultFields.shape.faults.exactOptional(),
     seed: z.number(),
     /** If it is the first invalid run of its candidate, the line that names its violation. */
     headline: z.string().exactOptional(),

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { unlessCutInVain } from "../../../core/result/cut-short.ts";
+import { faultCountOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { mergeScopes } from "../../../core/scope.ts";
@@ -142,6 +143,8 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     ...(stored && { stored: locationOf(stored) }),
     ...(scope && { scope }),
     ...(assertions && { assertions }),
+    faults: run.result.faults.map(faultCountOf),
+    ...(run.result.missedSteps && { missedSteps: run.result.missedSteps }),
     load: loadFiguresOf(measured, plan),
     curves: curvesOf(measured, plan),
     ...(!isReal && { fingerprint: fingerprintOf(run) }),

@@ -12,6 +12,7 @@ import type { Verdict } from "../../../core/checker.ts";
 import type { Fault, Injector } from "../../../core/fault.ts";
 import { isResponse } from "../../../core/result/error-kinds.ts";
 import { DEFINITION } from "../../../core/runner/interfaces.ts";
+import { altered, type Omission } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Hook, Role } from "../../../systems/hooks/catalogue.ts";
 import { HookError } from "../../../systems/hooks/settings.ts";
@@ -89,14 +90,14 @@ export class HookCalls {
     });
   }
 
-  /** A sentence for each failure that the verdict forgives. */
-  remarks(): string[] {
+  /** The failures that the verdict forgives. */
+  omissions(): Omission[] {
     return [...this.#byPath].flatMap(([path, { role, hasSucceeded, defect, error }]) => {
       if (role === "request" && !hasSucceeded && defect === undefined)
-        return `${path} never succeeded: ${error}`;
+        return altered(`the effect of ${path}`, `${path} never succeeded: ${error}`);
       const isForgiven = role === "probe" && hasSucceeded && !path.startsWith("protocol.");
       return isForgiven && defect !== undefined
-        ? `${path} threw ${defect}, but succeeded at other times.`
+        ? altered(`some calls of ${path}`, `${path} threw ${defect}, but succeeded at other times.`)
         : [];
     });
   }

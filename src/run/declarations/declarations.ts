@@ -3,7 +3,7 @@ import type { Verdict } from "../../../core/checker.ts";
 import type { Fault } from "../../../core/fault.ts";
 import { suggestion } from "../../../core/plan.ts";
 import type { DeclarationsReport } from "../../../core/runner/interfaces.ts";
-import type { Omission } from "../../../core/scope.ts";
+import { type Omission, remarksIn } from "../../../core/scope.ts";
 import { builtinServices } from "../../../systems/builtin-services.ts";
 import { unwrappedClient } from "../../../systems/connect.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
@@ -74,9 +74,9 @@ export class Declarations {
       );
     const omissions = {
       notCompared: hasNoState ? [this.#uncomparedState()] : uncomparedReplicas(system, workload, plan),
-      notTried: [...unused, ...this.#unsentRequests()],
+      notTried: [...calls.omissions(), ...unused, ...this.#unsentRequests()],
     };
-    return { verdicts, omissions, remarks: calls.remarks() };
+    return { verdicts, omissions, remarks: remarksIn(omissions) };
   }
 
   #watched(system: SystemDefinition): SystemDefinition {
