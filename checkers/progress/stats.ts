@@ -2,9 +2,7 @@
 import type { Checker, Verdict } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
 import { namesDefect } from "../../core/result/error-kinds.ts";
-
-/** A function tried at least this often without a single success makes the verdict `unknown`. */
-const OFTEN = 10;
+import { OFTEN } from "../../core/result/unsuccessful.ts";
 
 type Counts = { ok: number; fail: number; info: number };
 

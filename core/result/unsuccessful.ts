@@ -35,3 +35,6 @@ export function mostTelling(errors: readonly string[]): string {
     ""
   );
 }
+
+/** A function tried at least this often without a single success makes the verdict `unknown`. */
+export const OFTEN = 10;

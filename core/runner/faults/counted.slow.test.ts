@@ -115,3 +115,10 @@ it.each<PlanInput>([{}, { arrivalProcess: "steady" }])(
     expect(late.seconds).toBeLessThan(12);
   },
 );
+
+it("a load goes on if its fault has kept every write from succeeding", async () => {
+  const plan = { faults: ["kill"], target: "all", faultInterval: 0.001, faultDuration: 4, rate: 30 };
+  const { result, seconds } = await runWith(plan);
+  expect(result).toMatchObject({ validity: "valid", vacuous: false });
+  expect(seconds).toBeGreaterThan(4);
+});

@@ -1,7 +1,8 @@
 /**
- * The end of a random load. The load goes on beyond the plan's duration, for a bounded time, in two cases:
+ * The end of a random load. The load goes on beyond the plan's duration, for a bounded time, in three cases:
  *
  * - A requested kind of fault has not counted yet, so that bad luck would make the run vacuous.
+ * - Random faults may have kept an operation from ever succeeding, which would make the verdict unknown.
  * - The plan measures outages, and the system does not serve. An outage that nobody sees end has no length.
  */
 import type { Fault } from "../../fault.ts";
@@ -12,7 +13,7 @@ import type { Nanos, Signature } from "../../history/op.ts";
 import type { Plan } from "../../plan.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 
-/** The longest wait for each of the two cases. */
+/** The longest wait for the first two cases together, and for the third. */
 const MAX_OVERTIME: Nanos = 60 * SECOND;
 /** Even a short load waits so long for its faults, which may need an election or two. */
 const MIN_FOR_FAULTS: Nanos = 10 * SECOND;
@@ -32,6 +33,8 @@ export function overtimeForOutages({ availability: { awaits, outage } }: Plan): 
 export interface Progress {
   /** Those of the faults that have not counted, and still can. With `needsHeal`, an active injection does not count. */
   uncounted(faults: readonly Fault[], needsHeal: boolean): readonly Fault[];
+  /** Whether some operation has often been tried, and has never succeeded. */
+  lacksSuccess(): boolean;
   isServing(): boolean;
 }
 
@@ -43,8 +46,10 @@ export class Overtime {
   readonly #plan: Plan;
   readonly #end: Nanos;
   readonly #progress: Progress;
+  /** Until then, the load may make up for bad luck with its random faults. */
+  readonly #deadline: Nanos;
   #awaited: readonly Fault[];
-  /** The last look at which faults were still awaited. */
+  /** The last look at which a fault or a success was still awaited. */
   #lastAwaited: Nanos;
   #isOver = false;
 
@@ -53,6 +58,7 @@ export class Overtime {
     this.#plan = plan;
     this.#end = end;
     this.#progress = progress;
+    this.#deadline = end + (faults.length > 0 ? overtimeForFaults(plan) : 0);
     this.#awaited = faults;
     this.#lastAwaited = end;
     this.nextLook = end;
@@ -61,10 +67,11 @@ export class Overtime {
 
   isOver(time: Nanos): boolean {
     if (this.#isOver || time < this.nextLook) return this.#isOver;
-    const awaitsFaults = this.#awaited.length > 0 && time < this.#end + overtimeForFaults(this.#plan);
+    const hasTime = time < this.#deadline;
+    const awaitsFaults = hasTime && this.#awaited.length > 0;
     // A fault that the load has had to wait for gets its whole length.
     this.#awaited = awaitsFaults ? this.#progress.uncounted(this.#awaited, this.nextLook > this.#end) : [];
-    if (this.#awaited.length > 0) this.#lastAwaited = time;
+    if (this.#awaited.length > 0 || (hasTime && this.#progress.lacksSuccess())) this.#lastAwaited = time;
     else
       this.#isOver = time >= this.#lastAwaited + overtimeForOutages(this.#plan) || this.#progress.isServing();
     this.nextLook = time + LOOK_INTERVAL;

@@ -1,4 +1,6 @@
 /** Clients perform the workload's operations for the plan's duration, while the nemesis injects faults. */
+import { NEMESIS, type Op } from "../../history/op.ts";
+import { OFTEN } from "../../result/unsuccessful.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 import { uncountedFaults } from "../faults/counted.ts";
 import { Load } from "../load.ts";
@@ -12,6 +14,9 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
   const { plan, workload, faults } = test;
   const progress: Progress = {
     uncounted: (awaited, needsHeal) => uncountedFaults(test, recording, awaited, needsHeal),
+    // A store that has not taken a write yet begins its load again instead.
+    lacksSuccess: () =>
+      !run.store?.isPremature && failingFunctions(recording.events).some((f) => !workload.isGenerated?.(f)),
     isServing: () => test.isServingAgain?.(plan, recording.history()) ?? true,
   };
   let load: Load | undefined;
@@ -28,4 +33,16 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
       return run.hasFailed ? "stop" : "continue";
     },
   };
+}
+
+/** The functions that clients have often invoked, and that have never succeeded. */
+function failingFunctions(events: readonly Op[]): string[] {
+  const attempts = new Map<string, number>();
+  const succeeded = new Set<string>();
+  for (const { process, type, f } of events) {
+    if (process === NEMESIS || succeeded.has(f)) continue;
+    if (type === "ok") succeeded.add(f);
+    else if (type === "invoke") attempts.set(f, (attempts.get(f) ?? 0) + 1);
+  }
+  return [...attempts].flatMap(([f, count]) => (count >= OFTEN && !succeeded.has(f) ? f : []));
 }
