@@ -132,8 +132,8 @@ it("concludes a study from its whole seeds, if there are two", async () => {
   const { rated, scope, page = "" } = await interrupted("tune", 6, (options) => tune(study, options));
   expect(readFileSync(join(page, "../junit.xml"), "utf8")).toContain("<error");
   expect([rated[0]?.readings.length, scope.notTried[0]]).toEqual([
-    2,
-    { what: "7 seeds", why: "interrupted" },
+    3,
+    { what: "6 seeds", why: "interrupted" },
   ]);
   expect(await interrupted("tune", 2, (options) => tune(study, options))).toBeUndefined();
 });

@@ -71,8 +71,9 @@ export async function runProgram(root: Command): Promise<void> {
   const code = await exitCode(root);
   const signalled = await deferredSignal();
   if (signalled !== undefined && signalled !== code) stderr.write("interrupted\n");
-  // A violation outweighs a full disk, but a command whose results are not stored does not pass.
-  process.exitCode = signalled ?? (code === 0 && lostWrite() !== undefined ? USAGE : code);
+  // A violation outweighs a full disk. Any other verdict is followed by the error.
+  const loss = code === 0 || code === UNKNOWN ? lostWrite() : undefined;
+  process.exitCode = signalled ?? (loss === undefined ? code : failed(new UsageError(loss)));
 }
 
 async function exitCode(root: Command): Promise<number> {
