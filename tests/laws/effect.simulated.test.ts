@@ -51,10 +51,7 @@ const SAMPLES: { readonly [path: string]: readonly unknown[] } = {
   client: ["register"],
   workloadOptions: [{ consistency: "serializable" }],
   faults: [["pause", "kill"]],
-  essentialNodes: [
-    ["n1", "n2"],
-    ["n2", "n3"],
-  ],
+  essentialNodes: [["n1"], ["n2"], ["n3"]],
   faultSchedule: [[{ at: 0.01, fault: "partition" }]],
   target: ["n1"],
   services: [{ api: { replicas: 2 } }],
