@@ -299,6 +299,11 @@ export const PlanFields = z.strictObject({
   burstSize: int(1, 10_000)
     .optional()
     .describe("how many operations start together in one burst; the mean `rate` stays the same"),
+  maxOvertime: between(0, 1_000_000)
+    .optional()
+    .describe(
+      "how many seconds the load may go on after `duration` while a random fault has not counted; by default as long as `duration`, but from 10 to 60",
+    ),
   roundsPerBoot: int(1, 1_000)
     .optional()
     .describe(

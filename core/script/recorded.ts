@@ -108,6 +108,7 @@ export function joined(units: readonly Unit[]): ScriptedCall[] {
 export function scripted(
   {
     roundsPerBoot: _,
+    maxOvertime: _overtime,
     burstSize: __,
     faultSchedule: ___,
     scriptSteps: ____,

@@ -26,6 +26,7 @@ export function whyOverridden(field: string, plan: PlanInput): string | undefine
   const faults = steps.filter(({ fault }) => fault !== undefined);
   switch (field) {
     case "duration":
+    case "maxOvertime":
     case "roundsPerBoot":
       return "the plan has a script, which runs once, to its end";
     case "arrivalProcess":

@@ -167,6 +167,8 @@ const RULES: ReadonlyMap<string, Rule> = new Map(
   Object.entries<Rule>({
     faultInterval: (subject) =>
       unlessFaults(subject) || (onlySchedule(subject) && "faultSchedule says when all faults start"),
+    maxOvertime: (subject) =>
+      unlessFaults(subject) || (onlySchedule(subject) && "the load does not wait for faultSchedule"),
     faultDuration: (subject) =>
       unlessFaults(subject) ||
       (onlySchedule(subject)?.every(({ duration }) => duration !== undefined) &&

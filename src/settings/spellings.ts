@@ -139,6 +139,7 @@ export const TIMES = [
   "maxFaultDuration",
   "timeout",
   "outageWait",
+  "maxOvertime",
   "retry.after",
   "availability.outage",
   "availability.recovery",

@@ -82,6 +82,7 @@ const SAMPLES: { readonly [path: string]: readonly unknown[] } = {
 const CONDITIONAL: { readonly [path: string]: string } = {
   "availability.awaits": "the load ends during an outage",
   "availability.minority": "a step or the minority test has to wait",
+  maxOvertime: "a fault has not counted when the load ends",
   outageWait: "a step waits during an outage",
   "retry.after": "a read is slow",
   scriptTiming: "the seed is one of those that vary a script",

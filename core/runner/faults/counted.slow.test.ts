@@ -122,3 +122,8 @@ it("a load goes on if its fault has kept every write from succeeding", async () 
   expect(result).toMatchObject({ validity: "valid", vacuous: false });
   expect(seconds).toBeGreaterThan(4);
 });
+
+it.each([0, 2])("maxOvertime: %i limits the wait for a fault", async (maxOvertime) => {
+  const { result, seconds } = await runWith({ maxOvertime, faultInterval: 1 }, effectiveAfter(100));
+  expect([result.vacuous, Math.round(seconds)]).toEqual([true, 3 + maxOvertime]);
+});

@@ -20,7 +20,8 @@ const MIN_FOR_FAULTS: Nanos = 10 * SECOND;
 const LOOK_INTERVAL: Nanos = SECOND;
 
 /** How long a load may wait for its faults. A load of a second has no room for faults, and rounds give each fault more turns. */
-export function overtimeForFaults({ duration, roundsPerBoot }: Plan): Nanos {
+export function overtimeForFaults({ duration, roundsPerBoot, maxOvertime }: Plan): Nanos {
+  if (maxOvertime !== undefined) return Math.round(maxOvertime * SECOND);
   if (duration <= 1 || roundsPerBoot !== undefined) return 0;
   return Math.min(MAX_OVERTIME, Math.max(MIN_FOR_FAULTS, Math.round(duration * SECOND)));
 }

@@ -114,6 +114,8 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
     faultInterval: Math.min(Math.max(interval, duration / mostFaults), duration / Math.max(2, faults.length)),
     timeout:
       (deterministic ? drawTimeout(pick, network) : pick("timeout", [1, 2, 5])) + timeoutForRegions(fixed),
+    // A fault that misses in one trial gets its turn in another, and a longer trial would only delay that.
+    maxOvertime: 0,
     ...fixed,
     seed,
     nodes,
