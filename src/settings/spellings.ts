@@ -105,7 +105,7 @@ export function withOverrides(plan: PlanInput, overrides: Settings = {}): PlanIn
 }
 
 /** The size of the cluster of a plan that has not been checked yet. */
-export function nodesOf({ nodes, system, place, ssh }: Settings, complete: Complete): number {
+function nodesOf({ nodes, system, place, ssh }: Settings, complete: Complete): number {
   if (typeof nodes === "number") return nodes;
   const hosts = place === "ssh" ? ({ place, ssh } as PlanInput) : {};
   return (

@@ -26,7 +26,7 @@ export type Decided<Result extends Attempt> = Result & { readonly plan: PlanInpu
 const VARIATIONS = 1_000;
 const SEEDS = 1e9;
 
-export async function tryScenario<R extends Run, Result extends Attempt>(
+async function tryScenario<R extends Run, Result extends Attempt>(
   { plan, seed, ...repetition }: ScenarioTask,
   run: (plan: PlanInput) => Promise<R>,
   resultOf: (run: R, plan: PlanInput) => Result,

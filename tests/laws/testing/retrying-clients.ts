@@ -19,7 +19,7 @@ export interface Toy {
   read(applied: Applied): readonly (readonly [Call, Json])[];
 }
 
-export interface Attempt {
+interface Attempt {
   readonly invocation: Op;
   completion?: Op;
 }
