@@ -16,29 +16,37 @@ const mostly = <T>(usual: T, ...others: T[]): fc.Arbitrary<T> =>
   fc.oneof({ arbitrary: fc.constant(usual), weight: 3 }, fc.constantFrom(...others));
 const FAULTS = ["pause", "clock"];
 
-const entry = fc.record({
-  at: fc.constantFrom(0.1, 0.3, 0.6, 1.5),
-  fault: fc.constantFrom(...FAULTS),
-  duration: mostly(0.15, 0.02, 2),
-  target: mostly("n1", "leaders"),
-  optional: mostly(false, true),
-});
-const variant = fc.record({
-  duration: fc.constantFrom(1, 2),
-  faults: mostly<string[] | undefined>(undefined, FAULTS, []),
-  faultSchedule: fc.option(fc.array(entry, { minLength: 1, maxLength: 2 }), { nil: undefined, freq: 3 }),
-  script: mostly<unknown>(undefined, undefined, [{ f: "add" }, { f: "read", key: "ignored" }]),
-  availability: mostly<unknown>(undefined, undefined, { outage: 0.1 }),
-});
+const entry = (at: number) =>
+  fc.record({
+    at: fc.constant(at),
+    fault: fc.constantFrom(...FAULTS),
+    duration: mostly(0.25, 0.02, 2),
+    target: fc.constantFrom("n1", "leaders"),
+    optional: mostly(false, true),
+  });
+/** A plan has one of these, since several would hide each other. */
+const obstacle = fc.constantFrom<object>(
+  {},
+  { faults: FAULTS },
+  { faults: [] },
+  { duration: 0.5 },
+  { availability: { outage: 0.1 } },
+  { faultSchedule: undefined },
+  { faults: [], script: [{ f: "add" }, { f: "read", key: "ignored" }] },
+);
+const variant = fc
+  .tuple(fc.oneof(fc.tuple(entry(0.6)), fc.tuple(entry(0.1), entry(0.6))), obstacle)
+  .map(([faultSchedule, more]) => ({ faultSchedule, ...more }));
 const toyCase = fc.record({
   shared: fc.record({
-    faults: fc.option(fc.subarray(FAULTS), { nil: undefined, freq: 2 }),
+    faults: mostly<string[] | undefined>(undefined, ["pause"], ["clock"]),
     workload: fc.constantFrom("counter", "set"),
     arrivalProcess: fc.constantFrom("steady", "random"),
     faultInterval: fc.constant(0.3),
   }),
   variants: fc.array(variant, { minLength: 1, maxLength: 2 }),
   remarks: fc.subarray(["it syncs more often than it does in production"]),
+  leaderlessSeed: fc.constantFrom(0, 1, 2),
   // What the store does with each seed.
   behaviours: mostly<object[]>([], [{}, { isWrong: true }], [{ isWrong: true }], [{}, { ms: 40 }]),
 });
@@ -47,8 +55,13 @@ it("gives the verdicts, omissions and figures of its runs, whatever the plan ski
   const codes = new Set<number>();
   await fc.assert(
     fc.asyncProperty(toyCase, async (drawn) => {
-      const { shared, variants, remarks, behaviours } = JSON.parse(JSON.stringify(drawn));
-      const system = { ...toyStore(({ seed }) => behaviours[seed] ?? {}), remarks: () => remarks };
+      const { shared, variants, remarks, behaviours, leaderlessSeed } = JSON.parse(JSON.stringify(drawn));
+      let hasLeader = true;
+      const toy = toyStore(({ seed }) => {
+        hasLeader = seed !== leaderlessSeed;
+        return behaviours[seed] ?? {};
+      });
+      const system = { ...toy, leads: async () => hasLeader, remarks: () => remarks };
       for (const { plan, runs } of await expectAgreement(system, shared, variants))
         for (const run of runs) {
           codes.add(exitCode(run.result));
@@ -56,7 +69,7 @@ it("gives the verdicts, omissions and figures of its runs, whatever the plan ski
           for (const remark of remarks) expect(run.result.remarks).toContain(`toy: ${remark}`);
         }
     }),
-    { numRuns: cases({ quick: 20, long: 80 }) },
+    { numRuns: cases({ quick: 20, long: 80 }), endOnFailure: true },
   );
   expect(codes).toEqual(new Set([0, 1, 2]));
 });
@@ -97,7 +110,9 @@ it("gives what the simulator and the last stages of its runs have left out", asy
   const flaw = fc.constantFrom("stuck", "lockless", "late");
   await fc.assert(
     fc.asyncProperty(flaw, fc.constantFrom(0, 1), async (flaw, seed) => {
-      const [part] = await expectAgreement(copies(["nice", "chatty", flaw], [seed]), DISTURBED, [{}]);
+      // Only valid runs have figures that the brake could distort.
+      const habits = flaw === "late" ? ["nice", "chatty", flaw] : ["nice", flaw];
+      const [part] = await expectAgreement(copies(habits, [seed]), DISTURBED, [{}]);
       const { validity, scope } = part?.runs[seed]?.result ?? {};
       expect(validity).toBe(flaw === "late" ? "valid" : "unknown");
       const omitted = scope?.notTried.map(({ what }) => what);
