@@ -43,7 +43,8 @@ it("a failover has one outage however soon the load ends, and its tick leads to 
   const [, shown] = /Every injection.*?>([\d.]+) s<\/td><td[^>]*>[^<]*<\/td><\/tr>/s.exec(
     project.read("store/latest/report.html"),
   );
-  expect(Number(shown)).toBeCloseTo(short[1].value, 1);
+  const repeated = args.includes("--duration 8s") ? long : short;
+  expect(Number(shown)).toBeCloseTo(repeated[1].value, 1);
 });
 
 describe("a study of the Raft KV", () => {

@@ -15,7 +15,7 @@ export interface Response {
   readonly type?: "fail" | "info";
 }
 
-export type NemesisCall = readonly [at: number, f: string, evidence?: Json];
+type NemesisCall = readonly [at: number, f: string, evidence?: Json];
 
 export const LATENCY = 0.002;
 export const TIMEOUT: Response = { took: 5, error: "timed out", type: "info" };
