@@ -13,11 +13,8 @@ const SYSTEM = "**/*.{simulated,real}.test.ts";
 /** Tests that need only Node, but make whole runs or campaigns: `npm run test:slow`. */
 const SLOW = "**/*.slow.test.ts";
 /** Tests that patch Node, and so cannot share a process. */
-const PATCHING = [
-  "cluster/simulator/node/**/*.test.ts",
-  "src/project/reload.test.ts",
-  "src/project/workflow.test.ts",
-];
+const PATCHING = ["cluster/simulator/node/**/*.test.ts"];
+const SLOW_PATCHING = ["cluster/simulator/node/**/*.slow.test.ts", "src/project/reload.slow.test.ts"];
 /** Tests that replace modules, which works only for the modules that Vitest has transformed. */
 const MOCKING = [
   "cluster/privileges.test.ts",
@@ -32,7 +29,6 @@ const SLOW_MOCKING = [
   "src/init/recognise.slow.test.ts",
   "tests/docs/generated.slow.test.ts",
 ];
-const SLOW_PATCHING = ["cluster/simulator/node/**/*.slow.test.ts"];
 
 /** Only a test that hangs takes this long, however busy the machine is. */
 const HUNG_MS = 300_000;

@@ -329,7 +329,7 @@ export const PlanFields = z.strictObject({
   failFast: inert(z.boolean())
     .default(false)
     .describe("stop soon after the first violation, without recovery and final reads"),
-  measured: inert(z.boolean())
+  measuredLoad: inert(z.boolean())
     .optional()
     .describe(
       "whether the run's latencies and outages are used, so that the simulator must not slow down fast loops during the load; suites and studies set this field",

@@ -97,7 +97,7 @@ const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [
   [/^spoil$/, /^core\/(cluster\/abilities|cluster)\.ts$|^nemesis\/network\/partition\.test\.ts$/],
   [
     /^bites$/,
-    /\.test\.ts$|\/(fault|result|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|declarations\/calls|fault-effects|run-page)\.ts$/,
+    /\.test\.ts$|\/(fault|result|counted|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|declarations\/calls|fault-effects|run-page)\.ts$/,
   ],
 ];
 

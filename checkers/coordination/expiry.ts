@@ -61,6 +61,10 @@ class Greatest {
   }
 }
 
+/**
+ * Tells a checker of leases whether a lease was still alive more than `slack` after it should have expired. It allows for
+ * the faults and the elections in the history, during which a correct store may expire nothing.
+ */
 export class Expiry {
   readonly #slack: Nanos;
   /** By the time at which a hindrance began, the time at which the store had got over it. */

@@ -239,13 +239,17 @@ it.each([
   [
     "at other positions",
     (node: string) => ({ position: node.length + Number(node[1]), parts: { node } }),
-    "unchecked",
+    "unknown",
   ],
 ])("nodes whose final states are %s", async (_, state, validity) => {
   let asked = 0;
   const admin = { state: async ({ node }: { node: string }) => state(node, asked++) };
   const { cluster, real } = await clusterOn({}, undefined, ["n1", "n2"], tmpdir(), { admin });
-  real.sleep = async () => {};
+  let time = 0;
+  real.now = () => time;
+  real.sleep = async (nanos) => {
+    time += nanos;
+  };
   const verdict = await cluster.compareStates();
-  expect(verdict?.checked === 0 ? "unchecked" : verdict?.validity).toBe(validity);
+  expect(verdict?.validity).toBe(validity);
 });

@@ -24,6 +24,7 @@ function invented(size = 3, leaders = ["n2"]) {
   };
   const failing = new Set<string>();
   const feed = {
+    invocations: new Map(),
     perform: async (_: unknown, call: { f: string }) =>
       failing.has(call.f) ? { type: "info", error: "it broke" } : { ...call, type: "ok" },
   };

@@ -113,7 +113,7 @@ export function scripted(
     faultSchedule: ___,
     scriptSteps: ____,
     arrivalProcess: _____,
-    measured: _measured,
+    measuredLoad: _measured,
     ...plan
   }: Plan,
   script: readonly ScriptedCall[],

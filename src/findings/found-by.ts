@@ -20,7 +20,7 @@ export type FoundBy = z.infer<typeof FoundBy>;
 /** The fields that name what runs and where, or that belong to a single run. They limit no search. */
 const NO_LIMITS: readonly string[] = [
   ...["version", "system", "workload", "bug", "place", "ssh", "docker"],
-  ...["seed", "bootSeed", "future", "branches", "swarm", "failFast", "measured"],
+  ...["seed", "bootSeed", "future", "branches", "swarm", "failFast", "measuredLoad"],
   ...["script", "scriptSteps", "faultSchedule", "exploredCase"],
 ];
 /** The fields of a single plan that a hunt has to keep too. Its other fields may have been drawn, or shrunk. */

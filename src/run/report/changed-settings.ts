@@ -27,7 +27,7 @@ const NOT_LISTED: ReadonlySet<string> = new Set([
     "branches",
     "bootSeed",
   ],
-  ...["swarm", "maxOvertime", "failFast", "measured", "failOn", "setupSnapshot", "beginsAtSnapshot"],
+  ...["swarm", "maxOvertime", "failFast", "measuredLoad", "failOn", "setupSnapshot", "beginsAtSnapshot"],
 ]);
 /** The fields that only size the load and the faults are listed last, since they rarely explain a failure. */
 const SIZES: readonly string[] = [

@@ -29,7 +29,7 @@ const INCIDENTAL = [
     "faultDuration",
     "swarm",
     "failFast",
-    "measured",
+    "measuredLoad",
     "failOn",
     "budget",
   ] as const),

@@ -8,7 +8,6 @@
 import { Expiry } from "../../../checkers/coordination/expiry.ts";
 import { Findings, who } from "../../../checkers/findings.ts";
 import type { Checker } from "../../../core/checker.ts";
-import { groupBy } from "../../../core/history/group.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
@@ -109,10 +108,10 @@ function checkExpiry(history: History<SessionSignature>, timeoutMs: number, find
     writes: lists.filter(({ type }) => type === "ok"),
     errors: lists.filter(({ type }) => type !== "ok"),
   });
-  const uses = groupBy(
-    client.filter(({ output }) => output !== "expired"),
-    ({ input }) => input,
-  );
+  const uses = new Map<unknown, typeof client>();
+  for (const use of client)
+    if (use.input !== null && use.output !== "expired")
+      uses.set(use.input, [...(uses.get(use.input) ?? []), use]);
   for (const list of lists)
     for (const id of list.output ?? [])
       expiry.check(

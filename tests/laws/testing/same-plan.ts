@@ -46,7 +46,7 @@ export async function expectAgreement(
   for (const [i, variant] of variants.entries()) {
     const plan = { ...base, ...variant };
     const runs: Run[] = [];
-    for (const seed of SEEDS) runs.push(await runInMemory({ ...plan, seed, measured: true }, project));
+    for (const seed of SEEDS) runs.push(await runInMemory({ ...plan, seed, measuredLoad: true }, project));
     parts.push({ name: `part${i}`, plan, runs, isDisqualified: isDisqualified(plan, runs) });
   }
   const settings = Object.fromEntries(parts.map(({ name }, i) => [name, variants[i]]));
@@ -159,7 +159,7 @@ async function expectOfSweep(part: Part, options: CampaignOptions): Promise<void
   const choices = { first: 0, seeds: SEEDS.length, keepGoing: true };
   const summary = summaryOfSweep(
     await sweep(
-      { ...plan, system: String(plan.system), swarm: false, measured: true },
+      { ...plan, system: String(plan.system), swarm: false, measuredLoad: true },
       { ...options, ...choices },
     ),
   );
