@@ -34,7 +34,7 @@ export function tolerateFullDisk(error: unknown): undefined {
     if (code !== "ENOSPC" && code !== "EDQUOT") continue;
     const problem = code === "ENOSPC" ? "the disk is full" : "the disk quota is used up";
     noteLostWrite(
-      `${path}: ${problem}, so not all results are stored; free some space, or write to another disk (${code})`,
+      `${path}: not all results are stored, because ${problem}; free some space, or write to another disk (${code})`,
     );
     return undefined;
   }

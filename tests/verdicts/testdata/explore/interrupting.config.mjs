@@ -1,4 +1,4 @@
-// Presses Ctrl-C in the first case that is checked after a failure has been stored, and never lets that case end.
+// Presses Ctrl-C in the first case that is checked after a failure has been stored.
 import { existsSync, writeFileSync } from "node:fs";
 import lockout from "./lockout.mjs";
 
