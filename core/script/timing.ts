@@ -11,8 +11,9 @@ import { isCondition, type Step } from "./steps.ts";
 /**
  * A settled script begins after a pause, and a slow script also pauses between its steps. A hasty script does neither,
  * since some bugs need a young cluster. Seeds take turns, so the ten runs that `repro` makes at least have every pace.
+ * Few seeds are slow, since many bugs need a fault that follows a write at once.
  */
-const PACES = ["settled", "settled", "slow", "settled", "slow", "settled", "slow", "hasty"] as const;
+const PACES = ["settled", "settled", "settled", "settled", "settled", "slow", "slow", "hasty"] as const;
 
 type Seconds = readonly [least: number, most: number];
 const SETTLING: Seconds = [0.5, 2];

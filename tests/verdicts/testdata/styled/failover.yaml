@@ -2,6 +2,7 @@
 timeout: 10
 script:
   - { f: write, key: x, value: 1 }
+  - { wait: 0 } # the followers have not heard of the commit yet
   - { fault: partition, target: leader, as: old }
   - { f: write, key: y, value: 2, on: old }
   - { until: new-leader }
