@@ -43,7 +43,7 @@ describe("four consecutive nights", () => {
 
   it("have a study beside them that is compared with a new one", async () => {
     const { call } = project();
-    expect(await call("tune --jobs 1 --json new.json")).toMatchObject({ status: 0 });
+    expect(await call("tune tuning.yaml --jobs 1 --json new.json")).toMatchObject({ status: 0 });
     expect(await call("compare store/tunings/rates/2027-01-02-090523 new.json")).toMatchObject({ status: 0 });
   });
 });
