@@ -86,7 +86,9 @@ export type SshOptions = z.infer<typeof SshOptions>;
 const RetryOptions = z.strictObject({
   after: positive(3_600)
     .optional()
-    .describe("seconds until a read is retried, within `timeout`; writes are never retried"),
+    .describe(
+      "seconds until a read is retried, within `timeout`; only for clients of etcd's API, which never retry writes",
+    ),
   backoff: between(1, 100).default(1).describe("factor by which each wait grows"),
 });
 

@@ -100,6 +100,10 @@ export const TrackedFindingFields = z.object({
   patterns: z.array(StoredPattern).readonly(),
   /** The reason for which it is accepted. */
   accepted: z.string().exactOptional(),
+  /** Its headline at the time when it was accepted, if that differs from `headline`. */
+  acceptedAs: z.string().exactOptional(),
+  /** If it is gone, but under a higher limit than the one that it exceeded: that change, in words. */
+  raisedLimit: z.string().exactOptional(),
   /**
    * Set if the finding was gone and has come back. Its `state` is then "new", and "ongoing" in later campaigns. `gone`
    * is the start time of the campaign that marked the finding as gone. If the finding had been accepted, that

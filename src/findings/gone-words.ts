@@ -15,7 +15,7 @@ export function passesSentence({ counted: passes, rate, explored }: Answer): str
   const before =
     failed === 0
       ? `How often they failed was never measured, so 1 run in ${1 / ASSUMED_SHARE} is assumed.`
-      : `${commit ? `At commit ${commitName(commit)}` : "Before the fix"}, they failed in ${failed} of ${runs}.`;
+      : `${commit ? `At commit ${commitName(commit)}` : "When the bug was last seen"}, they failed in ${failed} of ${runs}.`;
   return `The steps that showed the bug passed ${counted(passes, "run")}. ${before}`;
 }
 

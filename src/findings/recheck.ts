@@ -16,6 +16,7 @@ import { CpuBudget } from "../run/cpu-budget.ts";
 import { resolve } from "../run/resolve.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
+import { whyUnchecked } from "./changed-checks.ts";
 import { explains, isSubset, type Pattern } from "./pattern.ts";
 import { type Lab, NO_PLAN, type Presence, presenceAfter, presenceOf, type Series } from "./presence.ts";
 import type { FindingRecord } from "./records.ts";
@@ -60,6 +61,8 @@ const VARIATIONS = 100_000;
 const SEEDS = 2 ** 31;
 
 export async function recheck(record: FindingRecord, terms: Terms, session: Session): Promise<Rechecked> {
+  const unchecked = whyUnchecked(record, terms.given, session.project);
+  if (unchecked !== undefined) return { ...NO_PLAN, why: unchecked };
   const lab = new FindingLab(record, terms, session);
   let presence = NO_PLAN;
   try {

@@ -11,6 +11,7 @@ import { isInterrupted, type Session } from "../run/session.ts";
 import { usualShrinkBudget } from "../run/shrunk-run.ts";
 import { acceptCommand, recordOf } from "./accept.ts";
 import { ACCEPTED, type Acceptance, readAccepted } from "./accepted.ts";
+import { raisedLimitOf, whyUnchecked } from "./changed-checks.ts";
 import { conditionsOf } from "./conditions.ts";
 import { figureOf } from "./figure.ts";
 import { type Bug, type Finding, findingOf, type Reduction, type TrackedFinding } from "./finding.ts";
@@ -113,7 +114,7 @@ export async function reviewFindings(
     const given = { ...scope.given, ...each.given };
     return { ...each, given, settings: settingsOf(given, each.plans[0]) };
   });
-  const remembered = await recall(records, ids, cases, scope, simulator);
+  const remembered = await recall(records, ids, cases, scope, simulator, session);
   const taken = new Set([...ids, ...scope.accepted.map(({ id }) => id)]);
   const findings: Review["findings"][number][] = [];
   const earlier: TrackedFinding[] = [];
@@ -188,6 +189,7 @@ async function recall(
   cases: readonly Sighting[],
   scope: Scope,
   simulator: Simulator,
+  { project }: Session,
 ): Promise<readonly Bug[]> {
   const stored = ids.flatMap((id) => bestEffort(`the record of ${id}`, () => records.read(id)) ?? []);
   const remembered: Bug[] = [];
@@ -210,11 +212,12 @@ async function recall(
     );
     const how = retest ?? (seen && runsAgain(scope) ? seen : "its plan was not run");
     const wasGone = record.gone !== undefined;
-    const isCovered = seen === undefined && scope.covers?.(record) === true;
+    const unchecked = typeof retest === "object" ? whyUnchecked(record, retest.given, project) : undefined;
+    const isCovered = seen === undefined && !unchecked && scope.covers?.(record) === true;
     const source = own === undefined ? ACCEPTED : records.fileOf(id);
     // A campaign that is resumed concludes twice, with the same trials.
     const isFresh = seen === undefined && record.checked !== scope.started;
-    const { doubt: unsure, passes = 0 } = typeof retest === "object" ? retest : {};
+    const { doubt: unsure = unchecked, passes = 0 } = typeof retest === "object" ? retest : {};
     const rerun = async ({ given }: Pick<Terms, "given">): Promise<Rechecked> => {
       const terms = { given, source, ...((wasGone || isCovered) && GLANCE) };
       if (isDeterministic(scope)) return simulator.recheck(record, terms);
@@ -385,6 +388,7 @@ function trackedOf(
   const isUndecided = counts && why !== undefined && presence !== undefined && isDeterministic(scope);
   const isAbsent = presence !== undefined && cases.length === 0 && failing === undefined;
   const where = store === "store" ? "" : ` --store ${quote(store)}`;
+  const raisedLimit = gone && raisedLimitOf(record, givenTo(bug, scope), project);
   const isNew = first === started && acceptance === undefined;
   const conditions = conditionsOf(record, cases, defaultSettings({ ...given, system, place }, project));
   // A record is data, so only what this campaign was given or has run is allowed.
@@ -401,6 +405,8 @@ function trackedOf(
     patterns,
     seen: { first, last, campaigns, trials },
     ...(acceptance && { accepted: acceptance.reason }),
+    ...(acceptance?.headline && acceptance.headline !== headline && { acceptedAs: acceptance.headline }),
+    ...(raisedLimit && { raisedLimit }),
     ...(wasGone !== undefined &&
       gone === undefined && { regressed: { gone: wasGone, ...(lapsed && { accepted: lapsed.reason }) } }),
     ...(why !== undefined && { why }),

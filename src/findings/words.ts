@@ -141,6 +141,11 @@ export function extentOf({
   return `${counted(trials, "trial")} in ${where}${reruns || ""}`;
 }
 
+/** What has changed about a finding that fails nothing. */
+export function changesOf({ acceptedAs, raisedLimit }: TrackedFinding): string[] {
+  return [acceptedAs ? `when accepted, it was "${acceptedAs}"` : [], raisedLimit ?? []].flat();
+}
+
 /** What is said of a finding besides its headline and its extent. */
 export function remarksOn(finding: TrackedFinding): string[] {
   const { accepted, also = [] } = finding;
@@ -149,6 +154,7 @@ export function remarksOn(finding: TrackedFinding): string[] {
     commitsOf(finding),
     historyOf(finding),
     accepted === undefined ? "" : `accepted: ${accepted}`,
+    ...changesOf(finding),
     conditionsInWords(finding),
     "plan" in finding && Object(finding.plan).beginsAtSnapshot ? RESTARTED : "",
     also.length === 0 ? "" : `also: ${also.map(({ signature }) => signature).join(", ")}`,

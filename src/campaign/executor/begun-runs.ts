@@ -1,6 +1,6 @@
 /**
  * The real runs that a campaign has begun, in its file `begun.jsonl`. A real run cannot be repeated. So if the campaign
- * is killed and resumed, the histories that it has left are checked, and one with a violation stands for its trial.
+ * is killed, `--resume` or the next night checks its histories, and one with a violation stands for its trial.
  */
 import { basename, dirname, join } from "node:path";
 import { z } from "zod";

@@ -5,7 +5,7 @@ import { abridged } from "../../../reports/html/remedy.ts";
 import { widthOf } from "../../../reports/html/width.ts";
 import { briefLines, SCOPE_ROWS } from "../../../reports/scope/brief.ts";
 import { fullLines, withoutStated } from "../../../reports/scope/words.ts";
-import { labelOf } from "../../findings/words.ts";
+import { changesOf, labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
 import {
   accountBlocks,
@@ -141,8 +141,11 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
   const commands = commandsOf(finding);
   const next = commands.find(([, line]) => line === finding.repro) ?? commands[0];
   const under = (lines: readonly Text[]): Text[] => indented(indented(lines));
+  // These stay beside the headline even if the summary is shortened.
+  const changes = changesOf(finding);
   const title = indented([
     [span(toneOfFinding(finding), `${id} ${labelOf(finding)}`), ": ", span("strong", brief(headline))],
+    ...indented(changes),
   ]);
   const offered = commands.filter((each) => isVerbose || (isFirst && each === next));
   const body: Block[] = [
@@ -150,7 +153,7 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
     { lines: under([brief(named)]), rank: explanation ? RANKS.headlines : RANKS.name },
     ...scriptBlocks(labelled(script ?? [], finding), "      "),
     ...(explanation ? accountBlocks(under(explanation.map(marked)), finding.lesserSteps) : []),
-    ...ranked(RANKS.remarks, under(remarks)),
+    ...ranked(RANKS.remarks, under(remarks.filter((each) => !changes.includes(each)))),
     ...ranked(RANKS.notes, under(finding.notes ?? [])),
     { lines: under([...(run ? [`report: ${run.report}`] : []), ...offered.map((each) => each.join(": "))]) },
   ];

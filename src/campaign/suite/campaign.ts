@@ -40,6 +40,7 @@ import type { Sighted } from "../sighted.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { type ExploredCell, exploreCell, HuntScripts } from "./exploring.ts";
+import { requireComparable } from "./measured-night.ts";
 import { secondsForRechecks } from "./memory/real-rechecks.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
@@ -72,6 +73,7 @@ export async function runSuite(
     return conductSuite(directory.resumed(session), part, cells, session, budget);
   }
   const suite = fresh();
+  requireComparable(suite, Date.now());
   const cells = await runnableCells(suite, session);
   const started = new Date().toISOString();
   const part = session.shard && createDirectory("suite", suite, session, started);

@@ -10,7 +10,7 @@ import { NIGHTS, WATCHED } from "./suite.ts";
 import type { CellState, CellSummary, SuiteSummary } from "./summary.ts";
 import { testedInWords } from "./tested.ts";
 import type { Slowdown } from "./trend.ts";
-import { percentOf } from "./trend-words.ts";
+import { changeOf } from "./trend-words.ts";
 
 /** On a narrow screen, each row becomes a block. */
 export const CELL_TABLE_STYLE = `${CELL_CHART_STYLE}
@@ -104,7 +104,7 @@ function resultOf(
         ? undefined
         : [
             span(slowdowns.some(({ exceeds }) => exceeds) ? "invalid" : "unknown", "slower"),
-            ` ${slowdowns.map((each) => `${FIGURES[each.figure].name} ${percentOf(each)}${each.isCumulative ? " in all" : ""}`).join(", ")}`,
+            ` ${slowdowns.map((each) => `${FIGURES[each.figure].name} ${changeOf(each)}${each.isCumulative ? " in all" : ""}`).join(", ")}`,
           ],
     ),
   ];

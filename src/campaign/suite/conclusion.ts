@@ -21,6 +21,7 @@ import { INTERRUPTED_NIGHTS, SUITES, summaryOfSuite } from "./output.ts";
 import { reviewSuite } from "./review.ts";
 import { type Cell, plansOf } from "./suite.ts";
 import { canonical, type SuiteSummary, summarize } from "./summary.ts";
+import { withEarlierDigests } from "./trend/same-settings.ts";
 import type { Trial } from "./trial.ts";
 import { unreadableFor, withUnreadable } from "./unreadable.ts";
 
@@ -68,7 +69,12 @@ export async function concludeSuite(
     summarize(suite, cells, trials, started, reviewed, isInterrupted(session)),
     unreadable,
   );
-  const measured = withFigures(bare, suite, cells, ordered, session.project);
+  const measured = withEarlierDigests(
+    withFigures(bare, suite, cells, ordered, session.project),
+    suite,
+    past?.nights ?? [],
+    session,
+  );
   const trend =
     past && !bare.isInterrupted && stale === undefined
       ? trendOfNight(directory, measured, cells, ordered, past.nights)

@@ -17,7 +17,7 @@ import type { Attempt, Trial } from "./trial.ts";
 /** How the figures that nights compare are called, and their units. */
 export const FIGURES: { readonly [figure in Watched]: { readonly name: string; readonly unit: Nanos } } = {
   failover: { name: "failover time", unit: SECOND },
-  outage: { name: "mean outage", unit: SECOND },
+  outage: { name: "mean outage during faults", unit: SECOND },
   latency: { name: "median latency", unit: MILLISECOND },
   "latency-p99": { name: "p99 latency", unit: MILLISECOND },
 };

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { groupBy } from "../../../core/history/group.ts";
 import { mergeScopes } from "../../../core/scope.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
 import { REPORT } from "../../store/night-reports.ts";
 import type { SuiteDirectory } from "./directory.ts";
@@ -46,6 +47,17 @@ export function withFigures(
   return { ...summary, cells: summary.cells.map(described) };
 }
 
+/** A date begins up to so many milliseconds earlier in the user's time zone than in UTC. */
+const EARLIEST_ZONE = 14 * 3_600_000;
+
+/** Only for a night that starts `now`, since stored nights may have any `compareSince`. Throws UsageError. */
+export function requireComparable({ name, compareSince }: Suite, now: number): void {
+  if (compareSince && Date.parse(compareSince) > now + (compareSince.includes("T") ? 0 : EARLIEST_ZONE))
+    throw new UsageError(
+      `${name}: compareSince: ${compareSince} is in the future, so no night would be checked for slowdowns until then; copy the line that the failing night printed, or remove the field`,
+    );
+}
+
 /** Stores tonight's readings and baselines, and compares them with those of `earlier`: the nights of its series, newest first. */
 export function trendOfNight(
   directory: SuiteDirectory,
@@ -83,7 +95,9 @@ export function trendOfNight(
   // A night that cannot be read may have the true baselines, which count again once it is restored.
   if (!summary.unreadable?.some(({ kind }) => kind === "night"))
     directory.writeJson(BASELINES, { compareSince, baselines });
-  return trendOf(recent, maxSlowdown, baselines);
+  const trend = trendOf(recent, maxSlowdown, baselines);
+  if (past.length > 0 || earlier.every(({ outcome }) => outcome.trend === undefined)) return trend;
+  return { ...trend, uncompared: trend.uncompared.map((each) => ({ ...each, why: "before compareSince" })) };
 }
 
 /** The newest baselines that were stored with this `compareSince`, and the start of their night. */

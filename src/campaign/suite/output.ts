@@ -190,6 +190,7 @@ function headlineOf(suite: SuiteSummary): string {
 function findingsInWords(findings: readonly TrackedFinding[]): string {
   const tally = tallyOf(findings);
   if (findings.length === 0 || findings.some(({ state }) => state !== "gone")) return tally;
+  if (findings.some(({ raisedLimit }) => raisedLimit)) return `${tally}, after a limit was raised`;
   return `${tally}: ${findings.length === 1 ? "an earlier bug no longer shows" : "earlier bugs no longer show"}`;
 }
 

@@ -217,10 +217,8 @@ class TrialRunner {
   async real({ cell, seed }: Due): Promise<void> {
     const key = keyOf({ cell: cell.id, seed });
     const before = this.#hands.failedBefore?.(key);
-    if (before !== undefined) {
-      const plan = cell.hunt || cell.scenario ? before.plan : undefined;
-      return this.#record(cell, seed, { ...withReruns(before, []), plan });
-    }
+    if (before !== undefined)
+      return this.#hands.record(abandonedTrial(cell, seed, before, this.#hands.elapsed()));
     await this.#guard(cell, seed, async (given) => {
       const decided =
         cell.scenario && (await this.#performScenario({ ...cell.scenario, plan: given, seed }, key));
@@ -280,34 +278,8 @@ class TrialRunner {
     return { ...outcome, plan: task.plan };
   }
 
-  #record(cell: Cell, seed: number, { attempt, kept, failed, reruns = [], plan }: Outcome): void {
-    const { validity, summary, failures, counts, faults, figures, phenomena, scope, assertions } = attempt;
-    const { runs, injections } = attempt;
-    const [first] = failures;
-    const seen = [attempt, ...reruns].flatMap(({ violations, traits, duration }) =>
-      traits ? { violations, traits, ...(duration && { duration }) } : [],
-    );
-    this.#hands.record({
-      cell: cell.id,
-      seed,
-      status: validity,
-      summary,
-      ...(scope && { scope }),
-      ...(assertions && { assertions }),
-      ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
-      ...(seen.length > 0 && { seen, ...(plan && { plan: { ...plan } }) }),
-      ...(runs !== undefined && { runs }),
-      operations: counts.operations,
-      ...(injections !== undefined && { injections }),
-      seconds: counts.virtualSeconds,
-      faults,
-      ...(attempt.missedSteps && { missedSteps: attempt.missedSteps }),
-      figures,
-      ...(phenomena && { phenomena }),
-      ...(kept && { run: kept.run, repeat: kept.repeat }),
-      ...(failed && { failed }),
-      elapsed: this.#hands.elapsed(),
-    });
+  #record(cell: Cell, seed: number, outcome: Outcome): void {
+    this.#hands.record(trialOf(cell, seed, outcome, this.#hands.elapsed()));
   }
 
   async #guard(cell: Cell, seed: number, run: (plan: PlanInput) => Promise<Outcome>): Promise<void> {
@@ -328,4 +300,45 @@ class TrialRunner {
       });
     }
   }
+}
+
+function trialOf(
+  cell: Cell,
+  seed: number,
+  { attempt, kept, failed, reruns = [], plan }: Outcome,
+  elapsed: number,
+): Trial {
+  const { validity, summary, failures, counts, faults, figures, phenomena, scope, assertions } = attempt;
+  const { runs, injections } = attempt;
+  const [first] = failures;
+  const seen = [attempt, ...reruns].flatMap(({ violations, traits, duration }) =>
+    traits ? { violations, traits, ...(duration && { duration }) } : [],
+  );
+  return {
+    cell: cell.id,
+    seed,
+    status: validity,
+    summary,
+    ...(scope && { scope }),
+    ...(assertions && { assertions }),
+    ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
+    ...(seen.length > 0 && { seen, ...(plan && { plan: { ...plan } }) }),
+    ...(runs !== undefined && { runs }),
+    operations: counts.operations,
+    ...(injections !== undefined && { injections }),
+    seconds: counts.virtualSeconds,
+    faults,
+    ...(attempt.missedSteps && { missedSteps: attempt.missedSteps }),
+    figures,
+    ...(phenomena && { phenomena }),
+    ...(kept && { run: kept.run, repeat: kept.repeat }),
+    ...(failed && { failed }),
+    elapsed,
+  };
+}
+
+/** The trial that a failing real run stands for, if the suite was killed before it recorded that trial. */
+export function abandonedTrial(cell: Cell, seed: number, run: Decided<Kept>, elapsed: number): Trial {
+  const plan = cell.hunt || cell.scenario ? run.plan : undefined;
+  return trialOf(cell, seed, { ...withReruns(run, []), plan }, elapsed);
 }

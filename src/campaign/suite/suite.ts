@@ -69,7 +69,7 @@ export const Matrix = z.strictObject({
 });
 export type Matrix = z.infer<typeof Matrix>;
 
-const SINCE = "expected a date such as 2030-01-31, or a time such as 2030-01-31T02:00:00Z";
+const SINCE = "expected a date such as 2025-01-31, or a time such as 2025-01-31T02:00:00Z";
 
 export const Suite = z.strictObject({
   name: FolderName.describe(
@@ -87,7 +87,7 @@ export const Suite = z.strictObject({
     .union([z.iso.date(SINCE), z.iso.datetime({ offset: true, error: SINCE })], SINCE)
     .optional()
     .describe(
-      "a date in UTC, or a time; the figures of earlier nights are ignored, so set it to accept a slowdown as the new baseline",
+      "a date in UTC, or a time, that is not in the future; the figures of earlier nights are ignored, so set it to accept a slowdown as the new baseline",
     ),
 });
 export type Suite = z.infer<typeof Suite>;

@@ -23,7 +23,7 @@ export const Tested = z
     target: z.string().optional(),
     /** The options that the suite sets, each as "path=value". */
     settings: z.array(z.string()).readonly(),
-    /** The digest of all that the suite sets. Figures are comparable only between nights that agree in it. */
+    /** The digest of the settings as the suite first had them. Figures are comparable only between nights that agree in it. */
     digest: z.string(),
     /** The faults that took effect, and the checkers that checked something. */
     faults: z.array(z.string()).readonly(),

@@ -21,6 +21,7 @@ import {
 
 const OBSTACLES: { readonly [why in Obstacle]: string } = {
   "no earlier night": "there is no earlier result with the same test settings",
+  "before compareSince": "the suite's compareSince excludes all earlier nights",
   "same commit": "the earlier runs of the suite tested the same commit",
   "same seeds": "this run only repeated the random seeds of earlier runs",
   "other method": "the earlier nights ran a release of Faultline that measured in another way",
@@ -87,7 +88,14 @@ function obstaclesInWords(all: readonly Uncompared[]): string {
   if (waits.length === 0) return `${why}. Give the tests more seeds, and each night another --seed`;
   const [least, most] = [Math.min(...waits), Math.max(...waits)];
   const nights = `${least < most ? `${least} to ` : ""}${counted(most, "more nightly run")}`;
-  const rest = waits.length < all.length ? "; some figures need more seeds" : "";
+  const slow = all.filter(({ moreNights = 0 }) => moreNights > 1);
+  const rest = [
+    waits.length < all.length ? "; some figures need more seeds" : "",
+    slow.some(({ isReal }) => !isReal) ? ". More seeds shorten the wait for a simulated test" : "",
+    slow.some(({ isReal }) => isReal)
+      ? ". On real nodes a night counts as one measurement, so run the suite more often"
+      : "",
+  ].join("");
   return `${why}. A comparison needs about ${nights}${most > 1 ? ", each" : ""} with another --seed${rest}`;
 }
 
@@ -95,9 +103,9 @@ function obstaclesInWords(all: readonly Uncompared[]): string {
 function increasesInWords(all: readonly Increase[]): string {
   const changes = [...groupBy(all, ({ figure }) => figure)].map(([figure, own]) => {
     const sorted = own.toSorted((a, b) => a.after / a.before - b.after / b.before);
-    const range = [...new Set([sorted[0], sorted.at(-1)].map((each) => percentOf(each as Increase)))];
+    const range = [...new Set([sorted[0], sorted.at(-1)].map((each) => changeOf(each as Increase)))];
     const where = own.length === 1 ? own[0].cell : counted(own.length, "test");
-    return `${FIGURES[figure].name} ${range.join(" to ")} in ${where}`;
+    return `${FIGURES[figure].name} ${range.join(sorted.some(isManifold) ? ", and at worst " : " to ")} in ${where}`;
   });
   return changes.join("; ");
 }
@@ -132,14 +140,26 @@ function nightInWords({ started, commit }: NightName): Text {
   return ["commit ", span("code", commitName(commit)), commit.isDirty ? ` in ${night}` : ""];
 }
 
-export function percentOf({ before, after }: Increase): string {
+/** "+31%", or "from 1.0 ms to 10 s" where a percentage would be too large to read. */
+export function changeOf(increase: Increase): string {
+  const { figure, before, after } = increase;
+  return isManifold(increase)
+    ? `from ${measureOf(figure, before)} to ${measureOf(figure, after)}`
+    : percentOf(increase);
+}
+
+function isManifold({ before, after }: Increase): boolean {
+  return after > 10 * before;
+}
+
+function percentOf({ before, after }: Increase): string {
   return `+${Math.round(100 * (after / before - 1))}%`;
 }
 
 /** For a build server. */
 export function slowdownInWords(slowdown: Slowdown): Text {
   const { figure, between, exceeds } = slowdown;
-  const change = `${FIGURES[figure].name} ${percentOf(slowdown)} `;
+  const change = `${FIGURES[figure].name} ${changeOf(slowdown)} `;
   return [change, rangeInWords(between), `, which exceeds the maxSlowdown of ${exceeds}%`];
 }
 
@@ -156,7 +176,7 @@ export function slowdownSection(slowdowns: readonly Slowdown[] = []): Section {
       cell,
       FIGURES[figure].name,
       ...[before, after].map((value) => measureOf(figure, value)),
-      percentOf(slowdown),
+      isManifold(slowdown) ? "over 10 times" : percentOf(slowdown),
       rangeInWords(between),
       capital(remarks.flat().join("; ")),
     ];

@@ -169,7 +169,7 @@ describe("a few nights", () => {
     expect(trendFacts(trend).map(plain)).toEqual([
       "no slowdown found: compared median latency in 1 test with 1 earlier night, back to commit a",
     ]);
-    expect(slowdownTally(trend)).toBe("the limit on mean outage could not be checked");
+    expect(slowdownTally(trend)).toBe("the limit on mean outage during faults could not be checked");
   });
 
   it("name commits that can be checked out, once there are some", () => {

@@ -73,6 +73,7 @@ export const Obstacle = z.enum([
   "same seeds",
   "too few runs",
   "other method",
+  "before compareSince",
 ]);
 export type Obstacle = z.infer<typeof Obstacle>;
 
@@ -82,6 +83,8 @@ export const Uncompared = z
     why: Obstacle,
     /** After about how many more nights it can be compared. Missing if nights with so few runs never suffice. */
     moreNights: z.number().optional(),
+    /** True if the cell runs in real time, so that a night is one measurement however many seeds it has. */
+    isReal: z.boolean().exactOptional(),
   })
   .readonly();
 export type Uncompared = z.infer<typeof Uncompared>;
@@ -166,6 +169,7 @@ export function trendOf(
         figure: each.figure,
         why: obstacleTo(each, nights),
         moreNights: nightsUntilTelling(each, level, NIGHTS),
+        ...(each.cell.isReal && { isReal: true }),
       })),
     unchecked: WATCHED.filter(
       (figure) => maxSlowdown[figure] !== undefined && telling.every((each) => each.figure !== figure),

@@ -16,11 +16,12 @@ import { altered, type Omission } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Hook, Role } from "../../../systems/hooks/catalogue.ts";
 import { HookError } from "../../../systems/hooks/settings.ts";
-import { describeFailure, isDefect, show, wrongResult } from "../../../workloads/client-errors.ts";
+import { ClientError, describeFailure, isDefect, show } from "../../../workloads/client-errors.ts";
 
 interface Calls {
   readonly role: Role;
   hasSucceeded: boolean;
+  /** What the function did wrong, such as "threw TypeError: …". */
   defect?: string;
   /** The first error, or the first that is no mere lack of a response. */
   error?: string;
@@ -82,7 +83,7 @@ export class HookCalls {
     return [...this.#byPath].flatMap(([path, { role, hasSucceeded, defect, error = "" }]) => {
       // A probe may stumble over a response while a node starts or elects, as when it reads a leader that is null.
       if (defect !== undefined && !(role === "probe" && hasSucceeded))
-        return unknown(DEFINITION, `${path} threw ${defect}; correct that function`);
+        return unknown(DEFINITION, `${path} ${defect}; correct that function`);
       const isNeeded = role === "check" || (role === "probe" && isResponse({ type: "info", error }));
       return isNeeded && !hasSucceeded
         ? unknown(path, `it failed every time it was called: ${error}; correct that function`)
@@ -97,7 +98,7 @@ export class HookCalls {
         return altered(`the effect of ${path}`, `${path} never succeeded: ${error}`);
       const isForgiven = role === "probe" && hasSucceeded && !path.startsWith("protocol.");
       return isForgiven && defect !== undefined
-        ? altered(`some calls of ${path}`, `${path} threw ${defect}, but succeeded at other times.`)
+        ? altered(`some calls of ${path}`, `${path} ${defect}, but succeeded at other times.`)
         : [];
     });
   }
@@ -119,7 +120,7 @@ export class HookCalls {
     // A setting may refuse a plan by a usage error. One with a defect ends up here if a heal has called it.
     const isMisuse = role !== "setting" && thrown instanceof UsageError;
     if (role === "observer" || isDefect(thrown) || isMisuse || given instanceof HookError)
-      calls.defect ??= error;
+      calls.defect ??= thrown instanceof UselessState ? thrown.message : `threw ${error}`;
     if (calls.error === undefined || !isResponse({ type: "info", error: calls.error })) calls.error = error;
   }
 }
@@ -128,9 +129,13 @@ function unknown(checker: string, reason: string): Verdict {
   return { checker, validity: "unknown", reason, checked: 0, anomalies: [] };
 }
 
+class UselessState extends ClientError {}
+
 /** Rejects unless the result of `admin.state` can be compared. */
 async function withState(result: unknown): Promise<unknown> {
   const state = await result;
   if (stateIn(state) !== undefined) return state;
-  throw wrongResult("it", show(state), "plain data without a promise in it, such as { position, digest }");
+  throw new UselessState(
+    `returned ${show(state)}, but must return data to compare, such as { position, digest }, with a digest that is neither undefined nor a promise`,
+  );
 }

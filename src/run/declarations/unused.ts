@@ -89,7 +89,9 @@ function idleHooks(
   const groups = ["members", "quota", "backup"].filter((name) => isObject(admin[name]));
   const hooks = [...ADMIN_HOOKS.filter((name) => admin[name] !== undefined), ...groups];
   const isModel = place === simulatedBackend.name && simulatedBackend.runs(definition as SystemDefinition);
-  const onBackend = `backend ${place} does not use that for these nodes`;
+  const onBackend = isModel
+    ? "the simulator does not use that for a model that `node` or `simulation` defines; test a `program`, or remove the field"
+    : `backend ${place} does not use that for a cluster that it has not started; choose another backend with --place`;
   const whyIdle = (hook: string): string | undefined => {
     if (place === "attached") return prefix === "" && WHEN_ATTACHED.includes(hook) ? undefined : onBackend;
     if (isModel) return hook === "compact" || hook === "defragment" ? undefined : onBackend;

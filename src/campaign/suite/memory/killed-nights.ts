@@ -1,4 +1,4 @@
-/** A night that was killed has left only its trials. The next night turns the failures among them into findings. */
+/** A night that was killed has left only its trials and histories. The next night turns the failures among them into findings. */
 
 import { unlessThrown } from "../../../../core/attempt.ts";
 import type { Acceptance } from "../../../findings/accepted.ts";
@@ -8,13 +8,18 @@ import { reasonOf } from "../../../run/best-effort.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import { withDefaults } from "../../../run/resolve.ts";
 import type { Session } from "../../../run/session.ts";
+import { reopenRun } from "../../executor/abandoned-run.ts";
+import { type BegunRun, BegunRuns } from "../../executor/begun-runs.ts";
 import { SuiteDirectory } from "../directory.ts";
 import { sumOf } from "../figures.ts";
 import { withFigures } from "../measured-night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "../output.ts";
 import { reviewSuite } from "../review.ts";
-import { cellsOf, plansOf } from "../suite.ts";
+import { abandonedTrial } from "../scheduler.ts";
+import { type Cell, cellsOf, plansOf } from "../suite.ts";
 import { canonical, summarize, type Unreadable } from "../summary.ts";
+import { keyOf, type Trial } from "../trial.ts";
+import { keptOf } from "../trial-kind.ts";
 import { restoreRecords } from "./lost-records.ts";
 import { nightsBeside, pastOf } from "./past.ts";
 
@@ -35,9 +40,7 @@ export async function reviewKilledNights(
   const killed = nightsBeside(tonight)
     .filter((night) => !night.has(SUITES.file))
     // What cannot be read here keeps the night from passing, in unreadable.ts.
-    .flatMap(
-      ({ path }) => unlessThrown(() => [SuiteDirectory.open(path)].filter(hasUnreviewedFailures)) ?? [],
-    )
+    .flatMap(({ path }) => unlessThrown(() => SuiteDirectory.open(path)) ?? [])
     .filter(
       ({ started, overrides = [] }) =>
         started < tonight.started && isEqual(overrides, tonight.overrides ?? []),
@@ -55,9 +58,21 @@ export async function reviewKilledNights(
   return unreviewed;
 }
 
-function hasUnreviewedFailures(night: SuiteDirectory): boolean {
-  const reviewed = night.outcome(INTERRUPTED_NIGHTS)?.cells.map(({ invalid }) => invalid) ?? [];
-  return night.finished().filter(({ status }) => status === "invalid").length > sumOf(reviewed);
+/** The failing real runs that the night did not live to record. Their histories are checked as `--resume` does. */
+async function abandonedRuns(
+  night: SuiteDirectory,
+  finished: readonly Trial[],
+  session: Session,
+): Promise<readonly BegunRun[]> {
+  const recorded = new Set(finished.filter(({ status }) => status !== "broken").map(keyOf));
+  return (await BegunRuns.open(night.path, session)).failed.filter(({ key }) => !recorded.has(key));
+}
+
+function trialsOf({ key, path }: BegunRun, cells: readonly Cell[], { project }: Session): readonly Trial[] {
+  const [seed, run] = [Number(key.split(" ").at(-1)), reopenRun(path, project)];
+  return cells
+    .filter(({ id }) => keyOf({ cell: id, seed }) === key)
+    .map((cell) => abandonedTrial(cell, seed, { ...keptOf(run), plan: run.plan }, 0));
 }
 
 async function conclude(
@@ -67,13 +82,22 @@ async function conclude(
 ): Promise<void> {
   const { path, suite, started, commit, overrides, methods } = night;
   const { gate, project } = session;
+  // Trials that cannot be read keep tonight from passing too, in unreadable.ts.
+  const finished = unlessThrown(() => night.finished());
+  if (finished === undefined) return;
+  const abandoned = await abandonedRuns(night, finished, session);
+  const failures = finished.filter(({ status }) => status === "invalid").length + abandoned.length;
+  if (failures <= sumOf(night.outcome(INTERRUPTED_NIGHTS)?.cells.map(({ invalid }) => invalid) ?? [])) return;
   gate.require(plansOf(suite), path);
   const cells = cellsOf(
     suite,
     () => {},
     (plan) => withDefaults(plan, project),
   );
-  const trials = canonical(cells, night.finished());
+  const trials = canonical(cells, [
+    ...finished,
+    ...abandoned.flatMap((run) => trialsOf(run, cells, session)),
+  ]);
   const past = pastOf(night);
   restoreRecords(night, past.nights, accepted, new FindingRecords(session.store));
   const reviewed = await reviewSuite(night, cells, trials, { accepted, past }, session);

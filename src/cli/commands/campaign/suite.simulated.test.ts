@@ -141,7 +141,7 @@ describe("a suite", () => {
       1,
       expect.stringContaining("median latency became worse"),
     ]);
-    writeFileSync(join(home, "mine.yaml"), `${text}compareSince: 2999-01-01\n`);
+    writeFileSync(join(home, "mine.yaml"), `${text}compareSince: ${new Date().toISOString()}\n`);
     expect(suite(["mine.yaml", "--jobs", "1", "--seed", "200"]).status).toBe(0);
   });
 

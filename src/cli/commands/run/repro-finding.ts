@@ -5,6 +5,7 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import type { Block } from "../../../campaign/output/half-screen.ts";
+import { raisedLimitOf } from "../../../findings/changed-checks.ts";
 import { type Answer, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import { huntJson } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
@@ -153,7 +154,7 @@ function withoutPasses({ reproducers }: FindingRecord): FindingRecord["reproduce
 }
 
 function blocksOf(
-  { record, suite }: Located,
+  { record, suite, given }: Located,
   presence: Answer,
   shown: StoredRun | undefined,
   command: Command,
@@ -186,12 +187,14 @@ function blocksOf(
       : settings.length > 0
         ? [`the bug was seen with ${settings.join(", ")}; if your fix changes a setting, give it with --set`]
         : [];
+  const raised = state === "gone" && raisedLimitOf(record, given, project());
   const title = shown && (shown.plan.scriptSteps || foundIn || newFailure) ? headlineOf(shown) : headline;
   const [evidence, ...steps] = evidenceBlocks(presence, shown);
   return [
     {
       lines: [
         painted([labelOf(presence), newFailure ? `  ${title}` : `  ${id} ${title}`]),
+        ...(raised ? [painted(["  ", raised])] : []),
         ...(evidence?.lines ?? []),
       ],
     },

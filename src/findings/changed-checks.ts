@@ -1,0 +1,47 @@
+/** Some settings change what is checked, and not the system. A run that passes because of such a change shows no fix. */
+
+import { settingAt } from "../../core/plan/layers.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import type { Registry } from "../registry.ts";
+import type { FindingRecord } from "./records.ts";
+
+/** The setting that each kind of violation depends on, and the value that turns its check off. */
+const CHECKS = [
+  { signature: "availability: long outage", path: "availability.outage", off: undefined },
+  { signature: "availability: slow recovery", path: "availability.recovery", off: undefined },
+  { signature: "minority:", path: "availability.minority", off: false },
+];
+
+/** Why no run with the settings of `given` could show the finding, if that is so. */
+export function whyUnchecked(record: FindingRecord, given: PlanInput, project: Registry): string | undefined {
+  const check = checkOf(record, given, project);
+  if (check === undefined || check.now !== check.off) return undefined;
+  // The steps of a script have a time limit even without the minority test.
+  if (check.off === false && record.plans[0]?.scriptSteps !== undefined) return undefined;
+  return `the check that found the bug is off, since ${check.path} is ${check.off ?? "not set"}; restore that setting to test a fix`;
+}
+
+/** Says so if the limit that the finding exceeded is higher with the settings of `given`. */
+export function raisedLimitOf(
+  record: FindingRecord,
+  given: PlanInput,
+  project: Registry,
+): string | undefined {
+  const { path, before, now } = checkOf(record, given, project) ?? {};
+  return Number(now) > Number(before)
+    ? `${path} was raised from ${before} s to ${now} s, so the system may be unchanged`
+    : undefined;
+}
+
+function checkOf(
+  { patterns: [pattern], plans, system }: FindingRecord,
+  given: PlanInput,
+  { systems }: Registry,
+) {
+  const check = CHECKS.find(({ signature }) => pattern?.signature.startsWith(signature));
+  if (check === undefined) return undefined;
+  const layers = [given, plans[0], systems.find(({ name }) => name === system)?.defaults];
+  const [now] = layers.flatMap((layer = {}) => settingAt(layer, check.path) ?? []);
+  const before = pattern?.settings.find((each) => each.startsWith(`${check.path}=`))?.split("=")[1];
+  return { ...check, before, now };
+}
