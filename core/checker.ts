@@ -151,6 +151,12 @@ export interface Checker<S extends Signature = Signature> {
    * @hidden
    */
   readonly needsWholeLoad?: boolean;
+  /**
+   * The checker for a run that was cut short, whose history may lack the record of a recovery. `bound` is in nanoseconds.
+   *
+   * @hidden
+   */
+  withRecovery?(recovery: { readonly bound: number; readonly nodes: readonly string[] }): Checker;
 }
 
 /** The end of an order of one object's operations. `last` is empty if finding one takes too long. */

@@ -197,6 +197,12 @@ export interface Probe {
    * @hidden
    */
   readonly overwrites?: boolean;
+  /**
+   * Whether it is a write that no state gives a reason to refuse. Lasting failures are then an outage, whatever their error.
+   *
+   * @hidden
+   */
+  readonly isUnconditional?: boolean;
   /** Draws the argument, which is otherwise null. `serial` is above the number of operations so far. */
   draw?(serial: number, random: Random): { readonly value: Json; readonly key?: string };
 }

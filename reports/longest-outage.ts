@@ -6,7 +6,7 @@ import { lasting } from "./html/format.ts";
 
 /** "3.3 s, beginning at 5.4 s (1.5 s of it without a majority)" */
 export function describeOutage(outage: OutageSummary | null): string {
-  if (outage === null) return "none seen";
+  if (outage === null) return "none seen during the load";
   const { from, length, least, most, unavoidable } = outage;
   const isRough = most !== undefined && !isPrecise({ length, least, most, isOpen: false });
   const bound = most === undefined ? "at least " : isRough ? "roughly " : "";

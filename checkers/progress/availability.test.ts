@@ -114,3 +114,20 @@ it.each([
   const put = (second) => between(2, 3, "UNAVAILABLE")(second) || between(3, 7, null)(second);
   expect(outageIn({ put }, bound).validity).toBe(validity);
 });
+
+it.each([
+  [1, "valid"],
+  [5, "unknown"],
+  [30, "invalid"],
+])("finds a store that is ready, but lacks a leader for %s s after a script, %s", (seconds, validity) => {
+  const healed = parseHistory(`
+    0s 0@n1 invoke read
+    0s 0@n1 ok     read 1
+    0s nemesis invoke start-pause {}
+    0s nemesis ok     start-pause {"nodes":["n1"]}
+    1s nemesis invoke heal-all
+    1s nemesis ok     heal-all {"nodes":["n1"],"recovered":0}
+    ${1 + seconds}s 0@n1 invoke read
+    ${1 + seconds}s 0@n1 fail   read ! no leader`);
+  expect(availability({ recovery: 2 * SECOND }).check(healed, new Budget(1)).validity).toBe(validity);
+});

@@ -11,8 +11,9 @@ import type { Recovery } from "../../core/timeline/recovery.ts";
 import { isPlain, symptomOf } from "../../core/timeline/symptoms.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import { commonestErrorOf, gapsOf, latestOf } from "../../core/timeline/tracks.ts";
+import { waitsIn } from "../../core/timeline/waits.ts";
 import { Findings, who } from "../findings.ts";
-import { excusing } from "./excused.ts";
+import { CLARIFY_ERROR, excusing } from "./excused.ts";
 
 /** What is too long; without a bound, anything is allowed. */
 export interface Bounds {
@@ -20,6 +21,8 @@ export interface Bounds {
   readonly outage: Nanos | undefined;
   /** From the end of a fault until everything is served. */
   readonly recovery: Nanos | undefined;
+  /** The timeout of a request. */
+  readonly timeout?: Nanos;
 }
 
 interface Recovered extends Recovery {
@@ -29,8 +32,11 @@ interface Recovered extends Recovery {
 
 const TOO_FEW = "and too few requests were sent to tell; raise --concurrency or --rate, or lower --timeout";
 
-/** Checks the operations of the load. Of several violations of one limit, it reports the longest. */
-export function availability({ outage = Infinity, recovery = Infinity }: Bounds): Checker {
+/** The runner repeats a lost readiness probe within two seconds after this time, or after a longer timeout. */
+const PROBE_TIMEOUT: Nanos = 5 * SECOND;
+
+/** Checks the load and the final recovery. Of several violations of one limit, it reports the longest. */
+export function availability({ outage = Infinity, recovery = Infinity, timeout = 0 }: Bounds): Checker {
   return {
     name: "availability",
     check(history) {
@@ -42,15 +48,25 @@ export function availability({ outage = Infinity, recovery = Infinity }: Bounds)
       });
       addLongOutage(history, outage, findings);
       addSlowRecovery(history, recoveries, recovery, findings);
+      const slack = Math.max(timeout, PROBE_TIMEOUT) + 2 * SECOND;
+      const isDecided =
+        timeline.outages.some(({ least }) => least > outage) ||
+        recoveries.some(({ least }) => least > recovery);
+      const ofWaits = isDecided ? undefined : checkWaits(history, { outage, recovery }, slack, findings);
+      const unserved = new Set(
+        timeline.outages.flatMap(({ misses }) => misses.map(({ row }) => history.columns.invokeIndex[row])),
+      );
       const asked = history.client.filter(({ invokeTime }) => periodAt(timeline.load, invokeTime));
       const refused = asked.filter(
-        ({ type, error }) => type !== "ok" && !isPlain(symptomOf(type, error) ?? "silent"),
+        ({ type, error, invokeIndex }) =>
+          type !== "ok" && !unserved.has(invokeIndex) && !isPlain(symptomOf(type, error) ?? "silent"),
       );
       const verdict = findings.verdict("availability", asked.length, "operations", {
         doubt:
-          unclearErrors(timeline, outage) ??
+          unclearErrors(timeline, outage, recovery) ??
           unprovenOutage(timeline, outage) ??
-          unprovenRecovery(recoveries, recovery),
+          unprovenRecovery(recoveries, recovery) ??
+          ofWaits,
         evidence: {
           served: asked.filter(({ type }) => type === "ok").length + refused.length,
           longestOutageMs: milliseconds(timeline.longestOutage),
@@ -68,10 +84,11 @@ function addLongOutage(history: History, limit: Nanos, findings: Findings): void
   // Once the limit is certainly broken, the verdict names the same outage as every other output.
   const outage = tooLong.length > 0 ? timeline.longestOutage : undefined;
   if (outage === undefined) return;
-  const { from, length, f, misses } = outage;
+  const { from, length, most, isOpen, f, misses } = outage;
+  const mayBeLonger = isOpen || most > 1.1 * length;
   const [error, unavoidable] = [commonestErrorOf(misses), timeline.unavoidable(outage)];
   const sentences = [
-    `From ${seconds(from)} on, no ${f ?? "request"} was served for ${seconds(length)}${error ? ` (${error})` : ""}; ${seconds(limit)} are allowed.`,
+    `From ${seconds(from)} on, no ${f ?? "request"} was served for ${mayBeLonger ? "at least " : ""}${seconds(length)}${error ? ` (${error})` : ""}; ${seconds(limit)} are allowed.`,
     unavoidable > 0 ? `The faults left no majority for ${seconds(unavoidable)} of that time.` : [],
     tooLong.length > 1 ? `In all, ${tooLong.length} outages were too long.` : [],
   ];
@@ -84,6 +101,7 @@ function addLongOutage(history: History, limit: Nanos, findings: Findings): void
       fromNs: from,
       elapsedNs: length,
       limitNs: limit,
+      ...(mayBeLonger && { mayBeLonger }),
       ...(f !== undefined && { unserved: f }),
       ...(unavoidable > 0 && { unavoidableNs: unavoidable }),
     },
@@ -108,6 +126,37 @@ function addSlowRecovery(
       `The recovery from ${fault} took ${slowest.isOpen ? "at least " : ""}${seconds(length)}; ${seconds(limit)} are allowed. The last request that was not served is ${last.f} by ${who(last)} (${last.error ?? "it hung"}).`,
     { fromNs: from, elapsedNs: length, limitNs: limit },
   );
+}
+
+/** Adds the first wait after a load that is too long even without the `slack`. Returns a doubt about any shorter wait. */
+function checkWaits(
+  history: History,
+  limits: { readonly outage: Nanos; readonly recovery: Nanos },
+  slack: Nanos,
+  findings: Findings,
+): string | undefined {
+  let doubt: string | undefined;
+  for (const wait of waitsIn(history))
+    for (const kind of ["outage", "recovery"] as const) {
+      const { from, event, [kind]: length } = wait;
+      const limit = limits[kind];
+      if (length <= limit || (kind === "recovery" && !timelineOf(history).unrecoveredAt(from))) continue;
+      const what = `Faultline waited for ${seconds(length)} after the load until ${kind === "outage" ? "any" : "every"} node served`;
+      if (length - slack > limit) {
+        findings.add(
+          kind === "outage" ? "long outage" : "slow recovery",
+          "availability",
+          [event.index],
+          () => `${what}; ${seconds(limit)} are allowed.`,
+          { fromNs: from, waitedNs: length, limitNs: limit },
+        );
+        return undefined;
+      }
+      // The runner itself may cause a failover when it cuts the core off.
+      if (kind === "recovery" || event.f !== "heal-core")
+        doubt ??= `${what}, so the ${kind} may have been too long; let the load or the script send requests for longer after the last fault`;
+    }
+  return doubt;
 }
 
 function unprovenOutage(
@@ -139,13 +188,21 @@ function unprovenRecovery(recoveries: readonly Recovered[], limit: Nanos): strin
 }
 
 /** The doubt about a kind that failed for too long with an error that is known neither as a refusal nor as an outage. */
-function unclearErrors({ tracks }: Timeline, limit: Nanos): string | undefined {
+function unclearErrors({ tracks, calm }: Timeline, outage: Nanos, recovery: Nanos): string | undefined {
   for (const { f, served, misses: all } of tracks)
-    for (const { misses } of gapsOf({ served, misses: all.filter(({ symptom }) => symptom === "unclear") })) {
+    for (const { from, misses } of gapsOf({
+      served,
+      misses: all.filter(({ symptom }) => symptom === "unclear"),
+    })) {
       const [{ sent, error }] = misses;
       const length = latestOf(misses, "sent") - sent;
-      if (length > limit && served.size > 0)
-        return `from ${seconds(sent)} on, every ${f} failed for ${seconds(length)} with an error that may be an answer or an outage (${error}); if it is an outage, begin its text with UNAVAILABLE, and if it is an answer, return it`;
+      const outlastsRecovery = calm.some(
+        (period) =>
+          period.from > Math.max(0, from) &&
+          Math.min(period.until, sent + length) - Math.max(period.from, sent) > recovery,
+      );
+      if ((length > outage || outlastsRecovery) && served.size > 0)
+        return `from ${seconds(sent)} on, every ${f} failed for ${seconds(length)} with an error that may be a refusal or an outage (${error}); ${CLARIFY_ERROR}`;
     }
   return undefined;
 }

@@ -1,6 +1,10 @@
 /** A history has only the text of an error. Where a checker lets an error pass because of that text, it says so. */
 import type { Verdict } from "../../core/checker.ts";
 
+/** What to do about an error that may mean an outage or a refusal. */
+export const CLARIFY_ERROR =
+  "if the error means an outage, begin its text with UNAVAILABLE; if it is a normal response, let the client return a value instead of throwing";
+
 export interface Excused {
   readonly f: string;
   readonly node?: string | undefined;

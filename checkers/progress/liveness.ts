@@ -46,7 +46,11 @@ export const liveness: Checker = livenessWith({});
 
 /** The same checker for a run whose plan may explain a lack of service. */
 export function livenessWith(allowances: Allowances): Checker {
-  return { name: "liveness", check: (history) => checkLiveness(history, allowances) };
+  return {
+    name: "liveness",
+    check: (history) => checkLiveness(history, allowances),
+    withRecovery: (recovery) => livenessWith({ ...allowances, ...recovery }),
+  };
 }
 
 function checkLiveness(history: History, allowances: Allowances): Verdict {
@@ -82,6 +86,7 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
       { limitNs: healed.bound, ...(healed.unserving.length > 0 && { nodes: healed.unserving }), lastError },
     );
   }
+  if (checked === 0) usualBound = allowances.bound ?? Infinity;
   const inLoad = checkStandstills(history, usualBound, allowances, findings);
   if (last === undefined) {
     const doubt = "The run was never healed as a whole.";

@@ -43,6 +43,12 @@ it.each([
   ["serves only reads", ofWrites(FULL), {}, { f: "write", error: FULL.error }],
   ["lets only writes hang", ofWrites(TIMEOUT), {}, { f: "write" }],
   ["stops without any fault", ofWrites(BUSY), { faults: [] }, { f: "write" }],
+  [
+    "refuses unconditional writes",
+    ofWrites({ error: "disk broken" }),
+    { faults: [], unconditional: () => ["write"] },
+    { f: "write" },
+  ],
   ["has one node that refuses", ofN2(BUSY), {}, { replica: "n2" }],
   ["has one node that hangs", ofN2(TIMEOUT), {}, { replica: "n2" }],
 ])("finds a system that %s between two faults", (_, stuck, setting, facts) => {
@@ -92,3 +98,16 @@ it("has no verdict if the machine was starved, or a node had exited by itself", 
   ];
   expect(verdicts.flat().map(({ validity }) => validity)).toEqual(["unknown", "unknown", "invalid"]);
 });
+
+it.each([
+  [100, ["n1"], "invalid"],
+  [50, ["n1"], "unknown"],
+  [100, NODES, "unknown"],
+])(
+  "finds a run that was cut short, in which n1 refused until %s s among %j, %s",
+  (until, nodes, validity) => {
+    const history = historyOf(steady(160, 1), ({ at }) => (at > 5 && at < until ? BUSY : {})).unfinished();
+    const checker = livenessWith({}).withRecovery({ bound: 60e9, nodes });
+    expect(checker.check(history, new Budget(1)).validity).toBe(validity);
+  },
+);

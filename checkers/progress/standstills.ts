@@ -28,7 +28,7 @@ import {
 } from "../../core/timeline/tracks.ts";
 import type { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
-import type { Excused } from "./excused.ts";
+import { CLARIFY_ERROR, type Excused } from "./excused.ts";
 
 /** What a run's plan allows its system. */
 export interface Allowances {
@@ -38,6 +38,11 @@ export interface Allowances {
   readonly backsOff?: boolean;
   /** The faults after which only an operator can bring a node back. */
   readonly destructive?: readonly string[];
+  /** The writes that no state gives a reason to refuse. */
+  readonly unconditional?: () => readonly string[];
+  /** The bound and the nodes, for a history that ends before a recovery has recorded them. */
+  readonly bound?: Nanos;
+  readonly nodes?: readonly NodeId[];
 }
 
 /** A time without any fault in which a kind of operation was requested again and again, and never succeeded. */
@@ -79,10 +84,11 @@ export function checkStandstills(
     } = standstill;
     const covers = (other: Standstill): boolean =>
       (other.node ?? node) === node && other.from < until && from < other.until;
-    if (reported.some(covers) || isEverydayRefusal(standstill)) continue;
+    const mayRefuse = !allowances.unconditional?.().includes(f);
+    if (reported.some(covers) || (mayRefuse && isEverydayRefusal(standstill))) continue;
     const lack = node === undefined ? `no ${f} was served` : `${node} served no ${f}`;
     const outcome = `from ${seconds(from)} on, ${lack} for ${seconds(until - from)}, with no fault active: ${error}`;
-    const excuse = excuseFor(standstill, history, allowances);
+    const excuse = excuseFor(standstill, history, allowances, mayRefuse);
     if (excuse !== undefined)
       excused.push({
         f,
@@ -90,8 +96,7 @@ export function checkStandstills(
         error,
         why: `they lasted for ${seconds(until - from)} without a fault, but ${excuse}`,
       });
-    else if (mayBeDeliberate(standstill, timeline))
-      doubt ??= `${outcome}; if that is an outage, begin the error's text with UNAVAILABLE, and if it is a response, return it`;
+    else if (mayRefuse && mayBeDeliberate(standstill, timeline)) doubt ??= `${outcome}; ${CLARIFY_ERROR}`;
     else {
       reported.push(standstill);
       const first = operationAt(history.columns, misses[0].row);
@@ -176,7 +181,8 @@ function rowsOf(gap: Gap, calm: readonly Period[], bound: Nanos): [Miss, ...Miss
 function excuseFor(
   standstill: Standstill,
   history: History,
-  { destructive = [] }: Allowances,
+  { destructive = [], nodes }: Allowances,
+  mayRefuse: boolean,
 ): string | undefined {
   const { misses, error, from, node } = standstill;
   const timeline = timelineOf(history);
@@ -188,8 +194,9 @@ function excuseFor(
   if (planned !== undefined) return `the fault ${planned} may have caused them`;
   if (isOverloaded(standstill, timeline.tracks))
     return "the load may have been more than the system can serve";
-  if (node === undefined && !wasAskedEverywhere(standstill, history)) return "not every node was asked";
-  const isRefused = !isMostly(misses, ({ symptom }) => isPlain(symptom));
+  if (node === undefined && !wasAskedEverywhere(standstill, history, nodes))
+    return "not every node was asked";
+  const isRefused = mayRefuse && !isMostly(misses, ({ symptom }) => isPlain(symptom));
   return isRefused && !cameWithFault(standstill, timeline) ? "look like deliberate refusals" : undefined;
 }
 
@@ -222,12 +229,16 @@ function mayBeRole(error: string): boolean {
 }
 
 /** Clients that stay with their nodes may all be talking to followers. A full store is full on every node. */
-function wasAskedEverywhere({ misses, error, track }: Standstill, history: History): boolean {
+function wasAskedEverywhere(
+  { misses, error, track }: Standstill,
+  history: History,
+  nodes?: readonly NodeId[],
+): boolean {
   const asked = new Set(misses.map(({ node }) => node));
   const healed = history.nemesis.findLast(({ f, type }) => f === "heal-all" && type === "ok");
-  const members = strings(fields(healed?.value ?? null).nodes);
-  const peers = members.filter((member) => serviceOf(member) === serviceOf(misses[0].node));
-  if (lacksSpace(error) || peers.every((peer) => asked.has(peer))) return true;
+  const members = healed ? strings(fields(healed.value).nodes) : nodes;
+  const peers = members?.filter((member) => serviceOf(member) === serviceOf(misses[0].node));
+  if (lacksSpace(error) || peers?.every((peer) => asked.has(peer))) return true;
   if (timelineOf(history).faults.some(({ fault }) => fault === MEMBERSHIP)) return false;
   return (track.isServedByAll && asked.size > 1) || isMostly(misses, ({ symptom }) => symptom === "silent");
 }

@@ -50,7 +50,9 @@ export function checkedRun(
   run.close();
   const known = new History(events);
   const history = cameToItsEnd(plan, run.starts) ? known : known.unfinished();
-  const checkers = [...workload.checkers, ...test.checkers].map((each) => (run.cut ? afterCut(each) : each));
+  const checkers = [...workload.checkers, ...test.checkers].map((each) =>
+    run.cut ? afterCut(each, run) : each,
+  );
   const checked = checkAll(checkers, history, new Budget(plan.budget));
   const found = [
     ...withoutExited(withoutStarved(checked, history, observed.trace), {
@@ -150,7 +152,8 @@ export function checkedRun(
 }
 
 /** A real run that was cut short may still have its final reads, but a share of its shortened load proves nothing. */
-function afterCut(checker: Checker): Checker {
+function afterCut(checker: Checker, { healer, cluster }: OngoingRun): Checker {
+  if (checker.withRecovery) return checker.withRecovery({ bound: healer.bound, nodes: cluster.nodes });
   if (!checker.needsWholeLoad) return checker;
   return { ...checker, check: (history, budget) => checker.check(history.unfinished(), budget) };
 }

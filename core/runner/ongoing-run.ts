@@ -14,6 +14,7 @@ import type { MissedStep } from "../result.ts";
 import { type Runtime, SECOND } from "../runtime/runtime.ts";
 import { boundOfSteps, Player } from "../script/player.ts";
 import type { OptionsOf, Scene } from "../script/scene.ts";
+import { isPlain, symptomOf } from "../timeline/symptoms.ts";
 import type { Arrivals } from "./arrivals.ts";
 import { beginsInvalid, EarlyCheck } from "./early-check.ts";
 import type { EndingScene } from "./ending.ts";
@@ -21,7 +22,7 @@ import { unseenIn } from "./faults/counted.ts";
 import type { Sink, Test } from "./interfaces.ts";
 import { MemoryGuard } from "./memory.ts";
 import { MinorityCalls } from "./minority-calls.ts";
-import { probeAll } from "./probes.ts";
+import { probeAll, unconditionalAmong } from "./probes.ts";
 import { Recording } from "./recording.ts";
 import { Healer } from "./recovery.ts";
 import type { Caller } from "./serving.ts";
@@ -111,7 +112,13 @@ export class OngoingRun {
       invoke: (node, call) => recording.clientDoes(node, call),
       invokeAside: (node, call) => recording.newClientDoes(node, call),
     };
-    this.healer = new Healer(cluster, runtime, test.faults, () => recording.injectors.all);
+    this.healer = new Healer(
+      cluster,
+      runtime,
+      test.faults,
+      () => recording.injectors.all,
+      test.plan.availability.outage !== undefined,
+    );
     this.minority = new MinorityCalls(test, cluster, recording, this.healer);
     this.memory = new MemoryGuard(sink.replayed, () => workload.isFull?.() === true);
     this.#early = plan.failFast ? new EarlyCheck(workload.checkers, plan.budget) : undefined;
@@ -264,8 +271,21 @@ export class OngoingRun {
     if (call.f === AWAIT_MAJORITY) return this.minority.awaitMajority(call.value as Minority);
     if (call.f === END_MINORITY) return this.minority.end();
     if (call.f === "heal-core") return this.healer.healCore(this.store?.servesAmong);
-    if (call.f === "heal-all") return this.healer.healAll();
+    if (call.f === "heal-all") return { ...(await this.healer.healAll()), ...this.#failedWrites() };
     return this.recording.injectors.invoke(call);
+  }
+
+  /** The timeline has only the history, so the heal records which of the refused functions are unconditional writes. */
+  #failedWrites(): { readonly unconditional?: string[] } {
+    const unconditional = unconditionalAmong(this.test.workload.probes?.()).filter((f) =>
+      this.recording.events.some(
+        (event) =>
+          event.f === f &&
+          (event.type === "fail" || event.type === "info") &&
+          !isPlain(symptomOf(event.type, event.error) ?? "silent"),
+      ),
+    );
+    return unconditional.length > 0 ? { unconditional } : {};
   }
 
   #probe(scene: EndingScene): Promise<Json> {

@@ -5,6 +5,8 @@
  * reads stay final for every checker, the history gets only the result.
  */
 
+import type { Fault } from "../fault.ts";
+import { faultSpans } from "../history/fault-spans.ts";
 import type { History, Operation } from "../history/history.ts";
 import type { Call, Nanos, NodeId, Outcome } from "../history/op.ts";
 import type { Probed, ProbeResponse, Unserved } from "../history/probed.ts";
@@ -12,6 +14,7 @@ import { namesAssertion } from "../result/assertions/thrown.ts";
 import { classify, faultStarts, isMalfunction, isResponse, mayBeRole } from "../result/error-kinds.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
+import { destructiveAmong, plannedCauseOf } from "../timeline/planned.ts";
 import { lacksSpace, symptomOf } from "../timeline/symptoms.ts";
 import type { Probe } from "../workload.ts";
 
@@ -20,6 +23,7 @@ export interface Probing {
   readonly nodes: readonly NodeId[];
   /** The run so far. */
   readonly history: History;
+  readonly faults?: readonly Fault[];
   readonly runtime: Runtime;
   readonly bound: Nanos;
   readonly timeout: Nanos;
@@ -32,7 +36,7 @@ export interface Probing {
 
 /** Successes in a row that are needed after faults: a pool may have kept a few broken connections for good. */
 const STREAK = { usual: 5, afterMalfunction: 20 };
-/** Without faults there is nothing to recover from, so a mere doubt gets only this many rounds. */
+/** Without faults there is nothing to recover from, so a doubt about what a node never served gets only this many rounds. */
 const ROUNDS_OF_DOUBT = 12;
 const PAUSE_PER_ROUND: Nanos = 25 * MILLISECOND;
 
@@ -77,16 +81,24 @@ export async function probeAll(probing: Probing): Promise<Probed> {
       return;
     }
   };
-  const deadline = runtime.clock.monotonic() + bound;
+  const began = runtime.clock.monotonic();
+  let unservedFor = 0;
   let open = pairs;
   for (let round = 1; ; round++) {
-    const isLate = runtime.clock.monotonic() >= deadline;
+    const waited = runtime.clock.monotonic() - began;
+    const isLate = waited >= bound;
     for (const pair of open) await untilFailure(pair);
     const found = pairs.map((pair) => unservedOf(pair, pairs, probing));
     // A node that rightly refuses may yet become the one that serves.
     open = pairs.filter(({ probe, needed }) => needed > 0 && found.some((each) => each?.f === probe.f));
     const unserved = found.filter((each) => each !== undefined);
-    const isDoubt = !hadFaults && round >= ROUNDS_OF_DOUBT && !unserved.some(({ certain }) => certain);
+    const isDoubt =
+      !hadFaults &&
+      round >= ROUNDS_OF_DOUBT &&
+      !unserved.some(({ certain }) => certain) &&
+      !open.some(hasServed);
+    const isServed = (f: string): boolean => pairs.some((each) => each.probe.f === f && each.succeeded > 0);
+    if (unserved.some(({ f, certain }) => certain && !isServed(f))) unservedFor = waited;
     const isViolated = unserved.some(({ error }) => namesAssertion(error));
     // That a store's followers refuse is known from the load, and not guessed from the text of their errors.
     const isExplained = ({ probe }: Pair): boolean =>
@@ -102,6 +114,7 @@ export async function probeAll(probing: Probing): Promise<Probed> {
         bound,
         pairs: pairs.length,
         unserved: unserved.map((each) => ({ ...each, certain: each.certain && isLate })),
+        ...(unservedFor > 0 && unserved.length === 0 && { unservedFor }),
         ...(refused.length > 0 && { refused }),
         ...(responses.length > 0 && { responses }),
       };
@@ -109,9 +122,17 @@ export async function probeAll(probing: Probing): Promise<Probed> {
   }
 }
 
+export function unconditionalAmong(probes: readonly Probe[] = []): string[] {
+  return probes.flatMap(({ f, isUnconditional }) => (isUnconditional ? f : []));
+}
+
+function hasServed({ earlier, node }: Pair): boolean {
+  return earlier.some(({ askedNode, type }) => askedNode === node && type === "ok");
+}
+
 /** Undefined if the node serves the operation, or refuses it as a correct system may. */
 function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserved | undefined {
-  const { history, timeout, store, nodes } = probing;
+  const { history, timeout, store, nodes, faults = [] } = probing;
   const { probe, node, earlier, attempts, succeeded, needed, failure } = pair;
   if (needed === 0 || failure === undefined) return undefined;
   const unserved = (certain: boolean): Unserved => ({
@@ -140,14 +161,21 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
   if (succeeded > 0) return undefined;
   const servesElsewhere = serving > 0 && serving >= together();
   if (servesElsewhere) return mayBeRole(error) ? undefined : unserved(false);
-  // No store is full on purpose, and a client that knows a write has failed may still say that the store is unavailable.
-  if (serving === 0 && hasWorked && lacksSpace(failure.error) && faultStarts(history).length === 0)
+  // A client that knows that a write has failed may still say that the store is unavailable.
+  if (serving === 0 && symptomOf("fail", failure.error) === "unavailable") return unserved(hasWorked);
+  const hadFaults = faultStarts(history).length > 0;
+  // No store is full on purpose.
+  if (serving === 0 && hasWorked && lacksSpace(failure.error) && !hadFaults) return unserved(true);
+  const mustServe =
+    probe.isUnconditional &&
+    hasWorked &&
+    (serving === 0 || together() === nodes.length) &&
+    plannedCauseOf(failure.error, faultSpans(history), destructiveAmong(faults)) === undefined;
+  // If the node served the load to its end, it may object only to the probe's argument.
+  if (mustServe && earlier.findLast(({ askedNode }) => askedNode === node)?.error !== undefined)
     return unserved(true);
-  if (
-    error.kind !== "refusal" ||
-    (serving === 0 && symptomOf("fail", failure.error) === "unavailable" && error.status === undefined)
-  )
-    return unserved(hasWorked && faultStarts(history).length > 0);
+  if (error.kind !== "refusal") return unserved(hasWorked && hadFaults);
+  if (mustServe) return unserved(false);
   // The state may rightly have changed for good, as when an item is sold out, but seldom just at a fault.
   const refusing = all.filter((other) => other.probe === probe && other.succeeded === 0);
   return refusing.every((other) => refusesSinceFault(other, history)) ? unserved(false) : undefined;

@@ -11,7 +11,7 @@ import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
 import { reviveOnce } from "./faults/revival.ts";
 import { rosterOf } from "./members.ts";
 
-const USUAL_BOUND: Nanos = 60 * SECOND;
+export const USUAL_BOUND: Nanos = 60 * SECOND;
 /** Round trips between regions that a recovery may take on top of its bound: reconnecting, elections, catching up. */
 const ROUND_TRIPS = { bound: 60, patience: 12 };
 /** How often a heal is tried. */
@@ -28,6 +28,7 @@ export class Healer {
   readonly #runtime: Runtime;
   readonly #injectors: () => readonly Injector[];
   readonly #faultyDisks: boolean;
+  readonly #limitsOutages: boolean;
   readonly #usualBound: Nanos;
   #bound: Nanos;
   readonly #patience: Nanos | undefined;
@@ -40,7 +41,9 @@ export class Healer {
     runtime: Runtime,
     faults: readonly Fault[],
     injectors: () => readonly Injector[],
+    limitsOutages = false,
   ) {
+    this.#limitsOutages = limitsOutages;
     this.#cluster = cluster;
     this.#runtime = runtime;
     this.#injectors = injectors;
@@ -82,7 +85,7 @@ export class Healer {
     return this.#bound - this.#usualBound;
   }
 
-  async healAll(): Promise<Json> {
+  async healAll(): Promise<Fields> {
     const { can } = this.#cluster;
     await can.recovery?.releaseCore();
     // In real time, a heal that needs a lost quorum would be retried for many minutes.
@@ -129,7 +132,13 @@ export class Healer {
     const [cluster, runtime, bound] = [this.#cluster, this.#runtime, this.#bound];
     const from = runtime.clock.monotonic();
     const unserving = new Set(nodes);
-    const ready = nodes.map((node) => cluster.ready([node]).then(() => unserving.delete(node)));
+    let firstRecovered = 0;
+    const ready = nodes.map((node) =>
+      cluster.ready([node]).then(() => {
+        if (unserving.size === nodes.length) firstRecovered = runtime.clock.monotonic() - from;
+        unserving.delete(node);
+      }),
+    );
     const { processes } = cluster.can;
     const stop =
       this.#faultyDisks && processes !== undefined ? reviveOnce(processes, nodes, runtime) : undefined;
@@ -142,7 +151,7 @@ export class Healer {
     const restarted = stop?.() ?? [];
     if (ending === "late") this.#late = true;
     const outcomes: { readonly [ending in Ending]: Fields } = {
-      done: { recovered: took },
+      done: { recovered: took, ...(this.#limitsOutages && { firstRecovered }) },
       late: { recovered: null, unserving: [...unserving] },
       // Without `recovered`: the bound was not waited for, so nothing is known of it.
       abandoned: { abandonedAfter: took, unserving: [...unserving] },

@@ -37,7 +37,8 @@ export function withoutStarved(
     const times = [...witness.map((index) => history.events[index]?.time), time].filter(
       (t) => t !== undefined,
     );
-    if (typeof facts?.fromNs === "number") times.push(facts.fromNs, facts.fromNs + Number(facts.elapsedNs));
+    if (typeof facts?.fromNs === "number")
+      times.push(facts.fromNs, facts.fromNs + Number(facts.elapsedNs ?? 0));
     const [from, until] = [Math.min(...times), Math.max(...times)];
     const wait = until > from ? { from, until } : { from: 0, until: history.end };
     return lostIn(samples, wait.from, wait.until) > TOLERATED * (wait.until - wait.from);

@@ -3,6 +3,7 @@
  * may be an everyday response, and a follower may refuse with any error.
  */
 import { groupBy } from "../history/group.ts";
+import { SECOND } from "../runtime/runtime.ts";
 import { type Period, periodAt } from "./periods.ts";
 import { isPlain } from "./symptoms.ts";
 import {
@@ -23,11 +24,17 @@ const BLOCKING_SHARE = 0.05;
 /** A node refuses because of its own state if it fails so often in a row, while other nodes succeed as often. */
 const ONE_SIDED = 8;
 
-export function withoutHabits(tracks: readonly Track[], calm: readonly Period[]): Track[] {
+/** The `unconditional` kinds are writes that no state gives a reason to refuse. */
+export function withoutHabits(
+  tracks: readonly Track[],
+  calm: readonly Period[],
+  unconditional: readonly string[],
+): Track[] {
   const isCalm = ({ sent, ended }: Miss): boolean => (periodAt(calm, sent)?.until ?? -1) >= ended;
   const ofNodes = new Set(tracks.flatMap(errorsOfNodes));
   return tracks.map((track) => {
     const everyday = everydayErrors(track, isCalm);
+    const stopped = new Set(unconditional.includes(track.f) ? lastingMisses(track) : []);
     const isWaiting = ({ symptom, sent, seen, ended }: Miss): boolean =>
       symptom !== "refused" &&
       ended - sent > patienceFor(track.latency) &&
@@ -39,11 +46,20 @@ export function withoutHabits(tracks: readonly Track[], calm: readonly Period[])
       if (isPlain(miss.symptom)) misses.push(miss);
       // A client has refused such a call by itself, as when it releases a lock that it does not hold.
       else if (miss.ended === miss.sent) continue;
-      else if (ofNodes.has(miss.error)) misses.push({ ...miss, symptom: "unavailable" });
+      else if (ofNodes.has(miss.error) || stopped.has(miss)) misses.push({ ...miss, symptom: "unavailable" });
       else misses.push(everyday.has(miss.error) ? { ...miss, symptom: "refused" } : miss);
     }
     return withRefusalsServed({ ...track, misses });
   });
+}
+
+/** The requests of the long gaps after a kind's first success. A gap of conflicts is over sooner. */
+function lastingMisses(track: Track): Miss[] {
+  return gapsOf(track).flatMap(({ from, misses }) =>
+    from > -Infinity && misses.length >= ONE_SIDED && latestOf(misses, "sent") - misses[0].ended > SECOND
+      ? misses
+      : [],
+  );
 }
 
 /** A prompt refusal is a response, if it comes from a node that also lets such requests succeed. */

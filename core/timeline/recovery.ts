@@ -12,7 +12,7 @@ export interface Recovery extends Duration {
 }
 
 /** A system that fails again within this time had not recovered. */
-const RELAPSE: Nanos = 5 * SECOND;
+export const RELAPSE: Nanos = 5 * SECOND;
 
 /**
  * `window` reaches from the end of the fault to the next fault, or to the end of the load. Failures between successes

@@ -2,7 +2,7 @@
  * The timeline of service: when each kind of operation was served, beside the faults. It is a pure function of a history.
  * Every outage, failover and recovery that is checked, printed or drawn comes from here.
  */
-import { type FaultSpan, faultSpans } from "../history/fault-spans.ts";
+import { type FaultSpan, faultSpans, fields, strings } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
@@ -10,7 +10,7 @@ import { withoutHabits } from "./habits.ts";
 import { periodsWithoutMajority } from "./majority.ts";
 import { type Duration, isPrecise, type Outage, outagesIn } from "./outages.ts";
 import { calmPeriods, loadPeriods, Moments, type Period, periodAt } from "./periods.ts";
-import { type Recovery, recoveryIn } from "./recovery.ts";
+import { RELAPSE, type Recovery, recoveryIn } from "./recovery.ts";
 import { isPlain } from "./symptoms.ts";
 import { type Track, tracksOf } from "./tracks.ts";
 
@@ -42,7 +42,10 @@ export class Timeline {
     this.load = history.columns.untimed ? [] : loadPeriods(history);
     this.calm = calmPeriods(history);
     this.faults = faultSpans(history).filter(({ refused }) => refused === undefined);
-    this.tracks = withoutHabits(tracksOf(history, this.load, this.calm), this.calm);
+    const unconditional = history.nemesis.flatMap(({ f, value }) =>
+      f === "heal-all" ? strings(fields(value).unconditional) : [],
+    );
+    this.tracks = withoutHabits(tracksOf(history, this.load, this.calm), this.calm, unconditional);
     const all = outagesIn({
       tracks: this.tracks,
       load: this.load,
@@ -129,6 +132,14 @@ export class Timeline {
       return !isDisturbed && (failure?.ended ?? Infinity) >= firstFault;
     });
     return recoveryIn({ from, until }, this.tracks, this.outages, new Set(reliable));
+  }
+
+  /** For a time after a load: the last fault, unless that load has seen the system recover from the fault for good. */
+  unrecoveredAt(time: Nanos): FaultSpan | undefined {
+    const fault = this.faults.filter(({ from }) => from <= time).sort((a, b) => b.until - a.until)[0];
+    if (fault === undefined) return undefined;
+    const back = fault.until + (this.recoveryOf(fault)?.most ?? Infinity);
+    return back + RELAPSE >= (periodAt(this.load, fault.until)?.until ?? 0) ? fault : undefined;
   }
 }
 

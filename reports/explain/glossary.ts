@@ -450,8 +450,16 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "missing compaction": ["Missing compaction", "revision {revision} was still readable after {elapsedNs}"],
   "premature compaction": ["Premature compaction", "revision {revision} was compacted within the retention"],
   "lock never freed": ["Lock never freed", "it was refused for {elapsedNs} with all faults healed"],
-  "long outage": ["Outage", "requests went unserved for {elapsedNs}, over the limit of {limitNs}"],
-  "slow recovery": ["Slow recovery", "a request failed {elapsedNs} after a fault; the limit is {limitNs}"],
+  "long outage": [
+    "Outage",
+    "requests went unserved for {elapsedNs}, over the limit of {limitNs}",
+    "no node served for {waitedNs} after the load; the limit is {limitNs}",
+  ],
+  "slow recovery": [
+    "Slow recovery",
+    "a request failed {elapsedNs} after a fault; the limit is {limitNs}",
+    "the final recovery took {waitedNs}; the limit is {limitNs}",
+  ],
 };
 
 /** Adya's and Elle's anomalies that are no cycles of transactions; all are equally severe. */

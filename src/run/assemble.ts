@@ -21,6 +21,8 @@ import { longestRoundTripMs } from "../../core/plan/regions.ts";
 import { nodeNames } from "../../core/plan/services.ts";
 import { concludes, type Plan } from "../../core/plan.ts";
 import { whyOneRound } from "../../core/runner/load.ts";
+import { unconditionalAmong } from "../../core/runner/probes.ts";
+import { USUAL_BOUND } from "../../core/runner/recovery.ts";
 import type { Test } from "../../core/runner/run.ts";
 import { stagesOf } from "../../core/runner/stage-lists.ts";
 import { allowingFollowers } from "../../core/runner/store/readiness.ts";
@@ -314,7 +316,9 @@ export function checkersFor(
   ]);
   const nanos = (bound: number | undefined) => (bound === undefined ? undefined : Math.round(bound * SECOND));
   const bounded = outage !== undefined || recovery !== undefined;
-  const asked = bounded ? [availability({ outage: nanos(outage), recovery: nanos(recovery) })] : [];
+  const asked = bounded
+    ? [availability({ outage: nanos(outage), recovery: nanos(recovery), timeout: plan.timeout * SECOND })]
+    : [];
   if (probes !== undefined && (script === undefined || failOn.length > 0)) {
     const reads = probes().flatMap(({ f, isRead }) => (isRead ? [f] : []));
     const isRace = plan.exploredCase !== undefined && isFaultlessRace(plan.exploredCase);
@@ -326,6 +330,9 @@ export function checkersFor(
   if (probes !== undefined) asked.push(newReplica, settledKeys);
   const recovers = livenessWith({
     within: () => Math.max(0, ...(probes?.() ?? []).map(({ within = 0 }) => within)),
+    unconditional: () => unconditionalAmong(probes?.()),
+    // A journal is checked without its cluster, on which any other bound depends.
+    ...(plan.place === "simulated" && plan.regions === undefined && { bound: USUAL_BOUND }),
     backsOff: plan.services !== undefined,
     destructive: destructiveAmong(registry.faults),
   });

@@ -69,7 +69,7 @@ export const genericAckQueue: WorkloadFactory<SystemConnection<AckQueueClient>> 
       },
       settlesWithin: within,
       probes: () => [
-        { f: "enqueue", isRead: false, draw: (value) => ({ value }) },
+        { f: "enqueue", isRead: false, isUnconditional: true, draw: (value) => ({ value }) },
         { f: "dequeue", isRead: false },
       ],
       checkers: [redeliveryChecker({ within, confirmsAcks })],

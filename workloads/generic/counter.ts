@@ -69,7 +69,7 @@ export function counterWorkload({
     }),
     final: finalReads(READ),
     probes: () => [
-      { f: "add", isRead: false, draw: () => ({ value: 1 }) },
+      { f: "add", isRead: false, isUnconditional: true, draw: () => ({ value: 1 }) },
       { f: "read", isRead: true },
     ],
     checkers: [counterChecker({ linearizable: true })],

@@ -65,7 +65,14 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
         settleMs,
         onThreads((thread) => thread >= 0 && thread < run.nodes.length, eachThread(whole)),
       ),
-      probes: () => [{ f: "send", isRead: false, draw: (serial) => ({ value: [["send", "k0", serial]] }) }],
+      probes: () => [
+        {
+          f: "send",
+          isRead: false,
+          isUnconditional: true,
+          draw: (serial) => ({ value: [["send", "k0", serial]] }),
+        },
+      ],
       checkers: [
         wholeLog(Math.round(settleMs * MILLISECOND)),
         kafkaWithoutEnds as unknown as Checker<ConsumerSignature>,

@@ -68,7 +68,7 @@ export function queueWorkload(
       return concurrencyLimit(1, browses ? finalRead<QueueSignature>(BROWSE) : draining(enqueued));
     }),
     probes: () => [
-      { f: "enqueue", isRead: false, draw: (value) => ({ value }) },
+      { f: "enqueue", isRead: false, isUnconditional: true, draw: (value) => ({ value }) },
       { f: "dequeue", isRead: false },
     ],
     checkers: fifo ? [totalQueue, fifoChecker] : [totalQueue],

@@ -41,7 +41,7 @@ export { SPARE_KEY } from "../../core/workload.ts";
 
 export const registerProbes: readonly (Probe & { readonly f: keyof RegisterSignature })[] = [
   { f: "read", isRead: true, draw: () => ({ key: FIRST_KEY, value: null }) },
-  { f: "write", isRead: false, draw: (value) => ({ key: FIRST_KEY, value }) },
+  { f: "write", isRead: false, isUnconditional: true, draw: (value) => ({ key: FIRST_KEY, value }) },
   { f: "cas", isRead: false, draw: (value) => ({ key: FIRST_KEY, value: [value - 1, value] }) },
 ];
 

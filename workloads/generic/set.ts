@@ -81,7 +81,7 @@ export function setWorkload(
     generator: additions<SetSignature>("add", reads),
     final: finalReads(READ),
     probes: () => [
-      { f: "add", isRead: false, draw: (value) => ({ value }) },
+      { f: "add", isRead: false, isUnconditional: true, draw: (value) => ({ value }) },
       { f: "read", isRead: true },
     ],
     checkers,

@@ -39,7 +39,7 @@ export function uniqueIdsWorkload(
     generator: lift(() => GENERATE),
     // A generator that has lost its state shows that in its next identifiers.
     readBack: inOnePass(() => finalReads(GENERATE)),
-    probes: () => [{ f: "generate", isRead: false }],
+    probes: () => [{ f: "generate", isRead: false, isUnconditional: true }],
     checkers: [uniqueIds],
     setup: (client) => client.setup?.(),
     handlers: (connection) => ({

@@ -94,6 +94,7 @@ function txnWorkload(kind: Kind): WorkloadFactory<SystemConnection<TxnClient>> {
           {
             f: "txn",
             isRead: false,
+            isUnconditional: true,
             draw: (serial) => ({
               value: [
                 [write, "k0", serial],

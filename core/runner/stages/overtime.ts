@@ -3,7 +3,7 @@
  *
  * - A requested kind of fault has not counted yet, so that bad luck would make the run vacuous.
  * - Random faults may have kept an operation from ever succeeding, which would make the verdict unknown.
- * - The plan measures outages, and the system does not serve. An outage that nobody sees end has no length.
+ * - The plan measures outages or recoveries, and the system does not serve. An outage that nobody sees end has no length.
  */
 import type { Fault } from "../../fault.ts";
 import type { Context, OpGenerator, Step } from "../../generator/generator.ts";
@@ -26,8 +26,8 @@ export function overtimeForFaults({ duration, roundsPerBoot, maxOvertime }: Plan
   return Math.min(MAX_OVERTIME, Math.max(MIN_FOR_FAULTS, Math.round(duration * SECOND)));
 }
 
-export function overtimeForOutages({ availability: { awaits, outage } }: Plan): Nanos {
-  return (awaits ?? outage) === undefined ? 0 : MAX_OVERTIME;
+export function overtimeForOutages({ availability: { awaits, outage, recovery } }: Plan): Nanos {
+  return (awaits ?? outage ?? recovery) === undefined ? 0 : MAX_OVERTIME;
 }
 
 /** What the run has achieved so far. */

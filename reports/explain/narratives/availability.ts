@@ -21,6 +21,7 @@ export const outage: Narrator = ({ scene, anomaly }, { invokeTime }) => {
     elapsedNs,
     limitNs,
     unavoidableNs,
+    mayBeLonger,
     unserved = "request",
   } = anomaly.facts ?? {};
   if (typeof elapsedNs !== "number" || typeof from !== "number") return undefined;
@@ -36,7 +37,7 @@ export const outage: Narrator = ({ scene, anomaly }, { invokeTime }) => {
       ? " until a leader was elected"
       : "";
   return {
-    clause: `no ${unserved} was served for ${lasting(elapsedNs)}${during}${part}; the limit is ${lasting(Number(limitNs))}`,
+    clause: `no ${unserved} was served for ${mayBeLonger ? "at least " : ""}${lasting(elapsedNs)}${during}${part}; the limit is ${lasting(Number(limitNs))}`,
     steps: [
       ...(deaf ? [deaf] : []),
       eventStep(

@@ -85,6 +85,7 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
         {
           f: "put",
           isRead: false,
+          isUnconditional: true,
           draw: (serial) => ({ value: { key: PROBE_KEY, value: String(PROBE_VALUES + serial) } }),
         },
       ],
