@@ -31,7 +31,7 @@ export type Probed = {
   readonly unserved: readonly Unserved[];
   /** The operations that a node kept refusing, as a correct system may, with the last error. */
   readonly refused?: readonly Pick<Unserved, "f" | "node" | "error">[];
-  /** For how long some operation failed on every node, before it was served. */
+  /** For how long some operation failed on every node, before it was first served after the heal. */
   readonly unservedFor?: Nanos;
   /** The successes of the probes that are checked. */
   readonly responses?: readonly ProbeResponse[];
