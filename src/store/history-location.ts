@@ -45,16 +45,16 @@ function historyIn(directory: string): string | undefined {
 }
 
 /** The directories below that are named after a time, as Jepsen's and ours are, oldest first. Links are not followed. */
-function testsIn(store: string, depth: number): { readonly name: string; readonly directory: string }[] {
+function testsIn(store: string, depth: number): { readonly time: string; readonly directory: string }[] {
   return readdirSync(store, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .flatMap(({ name }) => {
       const directory = join(store, name);
       if (/^\d{4}-?\d\d-?\d\d/.test(name))
-        return historyIn(directory) === undefined ? [] : [{ name, directory }];
+        return historyIn(directory) === undefined ? [] : [{ time: name.replace(/[-T:]/g, ""), directory }];
       return depth > 1 && isDirectory(directory) ? testsIn(directory, depth - 1) : [];
     })
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
+    .sort((a, b) => (a.time < b.time ? -1 : 1));
 }
 
 /** Whether `path` is a directory that can be listed. */
