@@ -192,7 +192,7 @@ async function recall(
   { project }: Session,
 ): Promise<readonly Bug[]> {
   const stored = ids.flatMap((id) => bestEffort(`the record of ${id}`, () => records.read(id)) ?? []);
-  const remembered: Bug[] = [];
+  const retested: Retested[] = [];
   for (const id of sorted([...stored, ...scope.accepted].map((each) => each.id))) {
     const entry = scope.accepted.find((each) => each.id === id);
     const own = stillOpen(
@@ -228,32 +228,70 @@ async function recall(
     };
     const presence =
       typeof how === "string" || (wasGone && acceptance === undefined) ? undefined : await rerun(how);
-    const tracked = [...stored.filter(({ gone }) => gone === undefined), ...scope.accepted];
-    const doubt = unsure ?? otherFailureIn(presence, tracked, cases);
-    const failing = presence?.sighting;
-    const isGone = !failing && (wasGone || isCovered || (presence?.state === "gone" && doubt === undefined));
-    const why = typeof how === "string" ? how : (doubt ?? presence?.why);
-    const isRough = isDeterministic(scope) && (acceptance?.plan ?? record.plans[0])?.script === undefined;
-    // Under other settings, a plan that passes says nothing about another campaign's finding.
-    const isForeign = isGone && typeof retest === "object" && !mayClose(record, retest.given, scope);
-    const { headline = "" } = acceptance ?? read;
-    const meant = patterns.map((each) => narrowed(each, headline, failing, cases));
-    // The releases that stored no mark called a finding gone after one pass, which a trial that shows the bug refutes.
-    const isBack = !isGone || (seen !== undefined && own?.lapsed !== undefined);
-    const lapsed = isLapsed && (acceptance === undefined || isBack) ? entry : undefined;
-    remembered.push({
-      patterns: meant,
-      cases: [],
-      record: { ...record, patterns: meant },
-      acceptance: lapsed ? undefined : acceptance,
-      lapsed,
-      isRough,
-      retest: isForeign ? undefined : retest,
-      presence: (wasGone || isCovered || doubt !== undefined) && !failing ? undefined : presence,
-      ...(isGone ? { passes: true } : failing ? { failing } : { why }),
+    retested.push({
+      ...{ record, acceptance, retest, presence },
+      lapsed: isLapsed ? entry : undefined,
+      doubt: unsure,
+      whyNotRun: typeof how === "string" ? how : undefined,
+      isSettled: wasGone || isCovered,
+      // The releases that stored no mark called a finding gone after one pass, which a trial that shows the bug refutes.
+      isSeenAgain: seen !== undefined && own?.lapsed !== undefined,
     });
   }
-  return remembered;
+  // A finding that has passed reports nothing, so it cannot excuse a violation in the runs of another finding.
+  const tracked = retested
+    .filter((each) => !hasPassed(each) || (each.acceptance && !each.lapsed))
+    .map(({ record }) => record);
+  return retested.map((each) => bugOf(each, tracked, cases, scope));
+}
+
+/** An earlier finding after the runs of its own plan. */
+interface Retested extends Pick<Bug, "acceptance" | "lapsed" | "retest"> {
+  readonly record: FindingRecord;
+  readonly presence: Rechecked | undefined;
+  /** Why its passes prove no fix, if so. */
+  readonly doubt: string | undefined;
+  readonly whyNotRun: string | undefined;
+  /** Whether it needs no passes, because it was gone before or the campaign has tried all that could show it. */
+  readonly isSettled: boolean;
+  /** Whether a trial has shown it after it was gone. */
+  readonly isSeenAgain: boolean;
+}
+
+function hasPassed({ presence, isSettled, doubt }: Retested): boolean {
+  return !presence?.sighting && (isSettled || (presence?.state === "gone" && doubt === undefined));
+}
+
+/** `tracked` are the findings that stay open or accepted. */
+function bugOf(
+  finding: Retested,
+  tracked: readonly FindingRecord[],
+  cases: readonly Sighting[],
+  scope: Scope,
+): Bug {
+  const { record, acceptance, retest, presence, isSettled } = finding;
+  const doubt = finding.doubt ?? otherFailureIn(presence, tracked, cases);
+  const failing = presence?.sighting;
+  const isGone = hasPassed({ ...finding, doubt });
+  const why = finding.whyNotRun ?? doubt ?? presence?.why;
+  const isRough = isDeterministic(scope) && (acceptance?.plan ?? record.plans[0])?.script === undefined;
+  // Under other settings, a plan that passes says nothing about another campaign's finding.
+  const isForeign = isGone && typeof retest === "object" && !mayClose(record, retest.given, scope);
+  const { headline = "" } = acceptance ?? record;
+  const meant = record.patterns.map((each) => narrowed(each, headline, failing, cases));
+  const isBack = !isGone || finding.isSeenAgain;
+  const lapsed = acceptance === undefined || isBack ? finding.lapsed : undefined;
+  return {
+    patterns: meant,
+    cases: [],
+    record: { ...record, patterns: meant },
+    acceptance: lapsed ? undefined : acceptance,
+    lapsed,
+    isRough,
+    retest: isForeign ? undefined : retest,
+    presence: (isSettled || doubt !== undefined) && !failing ? undefined : presence,
+    ...(isGone ? { passes: true } : failing ? { failing } : { why }),
+  };
 }
 
 /** Enough passes prove no fix if a run between them has had a violation that nothing else reports. */

@@ -9,6 +9,7 @@ import { ACCEPTED } from "../../src/findings/accepted.ts";
 import { cases } from "./testing/cases.ts";
 import { type Expected, KnownBug } from "./testing/known-bug.ts";
 import { type Course, expectVerdict, NightlyProject } from "./testing/nightly-project.ts";
+import type { ToyBehaviour } from "./testing/toy-store.ts";
 
 const weighted = <T extends string>(weights: Partial<Record<T, number>>): fc.Arbitrary<T> =>
   fc.constantFrom(...Object.entries<number>(weights).flatMap(([value, weight]) => Array(weight).fill(value)));
@@ -174,6 +175,53 @@ it("a known bug keeps the night red until it is fixed or accepted", async () => 
     });
   });
   await fc.assert(law, { ...DRAWING, numRuns: cases({ quick: 6, long: 24 }) });
+});
+
+it.each<Course>(["whole", "sharded", "interrupted", "resumed", "killed", "resumed and killed"])(
+  "a rare bug of a night that was %s also fails the next night",
+  (course) =>
+    NightlyProject.open(
+      ({ seed }) => ({ isWrong: seed === 1_000 }),
+      async (project) => {
+        project.write({ matrices: [{ name: "m", seeds: 2, reruns: 0 }] });
+        await project.night(course, { first: 1_000 });
+        expectVerdict(await project.night("whole", { first: 2_000 }), "invalid");
+      },
+    ),
+);
+
+it.each<[past: string[], verdict: "valid" | "unknown"]>([
+  [[], "unknown"],
+  [["found"], "unknown"],
+  [["found", "fixed"], "unknown"],
+  [["found", "accepted", "fixed"], "unknown"],
+  [["found", "accepted", "left in"], "valid"],
+])("a fix that swaps a bug for one with the past %j leaves the night %s", async (past, verdict) => {
+  let behaviourAt: (seed: number) => ToyBehaviour;
+  await NightlyProject.open(
+    ({ seed }) => behaviourAt(seed),
+    async (project) => {
+      project.write({ matrices: [{ name: "m", base: { workload: "set" }, seeds: 1, reruns: 0 }] });
+      const night = (first: number, code: typeof behaviourAt): Promise<SuiteOutcome> => {
+        behaviourAt = code;
+        return project.night("whole", { first });
+      };
+      if (past.includes("found")) {
+        const { tracked } = await night(1_000, () => ({ isForgetful: true }));
+        if (past.includes("accepted")) accept([tracked[0].id], "to be fixed later", "store");
+      }
+      if (past.includes("fixed")) expectVerdict(await night(2_000, () => ({})), "valid");
+      const isOpen = !past.includes("fixed");
+      const before = await night(3_000, (seed) => ({
+        isWrong: seed !== 1_000,
+        isForgetful: isOpen && seed === 1_000,
+      }));
+      expectVerdict(before, "invalid");
+      // The trials miss the other bug. It shows in one of the runs that test the fix.
+      const seeds = past.includes("left in") ? [1_000, 3_000] : [3_000];
+      expectVerdict(await night(4_000, (seed) => ({ isForgetful: seeds.includes(seed) })), verdict);
+    },
+  );
 });
 
 /** One step of this factor stays within the limit, and two steps exceed it. */

@@ -10,6 +10,8 @@ import { defineSystem, type SystemDefinition } from "../../../systems/define.ts"
 export interface ToyBehaviour {
   /** If true, every read returns a value that nobody has written. */
   readonly isWrong?: boolean;
+  /** If true, every write is acknowledged and dropped. */
+  readonly isForgetful?: boolean;
   /** How long each operation takes. */
   readonly ms?: number;
 }
@@ -26,11 +28,11 @@ export function toyStore(behaviourIn: (plan: Plan) => ToyBehaviour = () => ({}))
     name: "toy",
     defaults: { nodes: 1, workload: "counter", faults: [], duration: 1, rate: 20, concurrency: 2 },
     node(runtime, { plan }) {
-      const { isWrong = false, ms = 10 } = behaviourIn(plan);
+      const { isWrong = false, isForgetful = false, ms = 10 } = behaviourIn(plan);
       const numbers = isWrong ? [NEVER_WRITTEN] : [];
       const wait = (): Promise<void> => new Promise((done) => runtime.timer(ms * MILLISECOND, () => done()));
       serve(runtime, {
-        add: (number: number) => wait().then(() => void numbers.push(number)),
+        add: (number: number) => wait().then(() => void (isForgetful || numbers.push(number))),
         elements: () => wait().then(() => numbers),
         sum: () => wait().then(() => numbers.reduce((sum, each) => sum + each, 0)),
       });
