@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { planOf, seconds } from "./spellings.ts";
+import { planOf, seconds, TIMES, TIMES_IN_LISTS } from "./spellings.ts";
 
 it.each([
   ["90", 90],
@@ -17,6 +17,22 @@ it.each([
 it.each(["", "soon", "1m30", "-2s", "1,5s", "2sx", "s"])("%j is no time", (text) => {
   expect(() => seconds("-d", text)).toThrow(/^-d: .* is not a time/);
 });
+
+it.each(["1800ms", "1.8s", "1.8 sec", "1s800ms", "0.03m", "0.03min", "0.0005h"])(
+  "%s is the same time in every field, whatever the field's own unit",
+  (text) => {
+    const plansWith = (timeIn: (field: string) => unknown) => {
+      const layers = [
+        ...[...TIMES, "regions.roundTripMs"].map((path) => ({ [path]: timeIn(path) })),
+        ...TIMES_IN_LISTS.map(([list, field]) => ({ [list]: [{ [field]: timeIn(field) }] })),
+      ];
+      return layers.map((layer) => planOf([layer], "f"));
+    };
+    const inOwnUnit = (field: string): number => (field.endsWith("Ms") ? 1_800 : 1.8);
+    expect(plansWith(() => text)).toEqual(plansWith(inOwnUnit));
+    expect(plansWith((field) => String(inOwnUnit(field)))).toEqual(plansWith(inOwnUnit));
+  },
+);
 
 it.each<[object, object]>([
   [{ bug: "none" }, { bug: "" }],

@@ -249,3 +249,29 @@ it.each(Object.entries(ENTRANCES))("spelling does not matter in a system's defau
     { numRuns: cases({ quick: 150, long: 1_000 }) },
   );
 });
+
+it.each(Object.entries(ENTRANCES))("naming the default system changes nothing in %s", (_, enter) => {
+  const project = projectOf({}, "config");
+  const systems: [FlagContext, string, Level][] = [
+    [contextWith(USUAL), "toy", [fixed("bug", "forgetful"), fixed("toy.size", 2)]],
+    [
+      { project, gate: new Gate(project), warn() {} },
+      "raftkv",
+      [fixed("bug", "vote-twice"), fixed("raftkv.preVote", false)],
+    ],
+  ];
+  const positions = [0, 1, 2, 3];
+  for (const [context, system, settings] of systems) {
+    const plansOf = (setAt: number, namedAt: readonly number[]): unknown[] => {
+      const levels = positions.map((i) => [
+        fixed("rate", 1 + i),
+        ...(i === setAt ? settings : []),
+        ...(namedAt.includes(i) ? [fixed("system", system)] : []),
+      ]);
+      return enter(levels as unknown as Levels, context)[0].map((plan) => resolve(plan, context.project));
+    };
+    for (const setAt of positions)
+      for (const namedAt of [...positions.map((i) => [i]), positions])
+        expect(plansOf(setAt, namedAt), `${system} at ${namedAt}`).toEqual(plansOf(setAt, []));
+  }
+});

@@ -1,8 +1,10 @@
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { plain } from "../output/terminal.ts";
 import { latenciesOf } from "./figures.ts";
 import { digestOfSettings } from "./readings.ts";
+import { WATCHED } from "./suite.ts";
 import { METHODS } from "./trend/methods.ts";
 import { pValueOf, ranking } from "./trend/rank-sum.ts";
 import { baselinesAfter, type MeasuredNight, trendOf } from "./trend.ts";
@@ -193,4 +195,28 @@ it("has the exact p-values of the rank-sum test, and counts equal values against
   // Of the 35 orders of three values and four, 1, 2 and 4 have at most 0, 1 and 2 pairs the wrong way round.
   const orders = [5, 3.5, 3].map((least) => 35 * pValueOf(ranking([1, 2, 3, 4], [least, 6, 7])));
   expect(orders).toEqual([1, 2, 4].map((count) => expect.closeTo(count)));
+});
+
+it("each figure of each test keeps its baseline, whatever the nights in between have measured", () => {
+  const all = ["reads", "writes"].flatMap((cell) => WATCHED.map((figure) => ({ cell, figure })));
+  const between = fc.array(fc.subarray(all), { maxLength: 3 });
+  const property = fc.property(between, fc.constantFrom(...all), (partial, slow) => {
+    const nights = [all, ...partial, all].map((measured, night): MeasuredNight => {
+      const readingsOf = (series: typeof slow) => {
+        const typical = 100 * (1 + all.indexOf(series)) * (series === slow && night > partial.length ? 2 : 1);
+        return Array.from({ length: 12 }, (_, i) => [100 * night + i, typical + i]);
+      };
+      const cells = [...new Set(measured.map(({ cell }) => cell))].map((id) => {
+        const own = measured.filter(({ cell }) => cell === id);
+        const figures = Object.fromEntries(own.map((each) => [each.figure, readingsOf(each)]));
+        return { id, settings: id, isReal: false, figures };
+      });
+      return { started: `${100 + night}`, methods: METHODS, cells };
+    });
+    // The earlier nights are deleted, so only the baselines remember them.
+    const baselines = nights.reduce((before, night) => baselinesAfter([night], before), []);
+    const { slowdowns } = trendOf(nights.slice(-1), { [slow.figure]: 20 }, baselines);
+    expect(slowdowns).toMatchObject([{ ...slow, exceeds: 20 }]);
+  });
+  fc.assert(property, { numRuns: 30 });
 });
