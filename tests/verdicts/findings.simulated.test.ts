@@ -68,7 +68,7 @@ it("an explored finding is saved with its read, is there after a partial fix, an
   const { version, summary, anomaly, failed, varyTimings, foundBy, seed, ...plan } = parse(
     project.read("saved.yaml"),
   );
-  expect(Object.keys(plan)).toEqual(["system", "script"]);
+  expect(Object.keys(plan)).toEqual(["system", "scriptTiming", "script"]);
   expect(foundBy.cases).toBeGreaterThan(0);
   expect(plan.script).toMatchObject([
     { fault: "partition", target: "leader" },
