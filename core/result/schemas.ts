@@ -61,7 +61,7 @@ const OmissionSchema = schemaOf<Omission>()({
 
 const CheckedSchema = schemaOf<Checked>()({
   what: z.string(),
-  count: z.number(),
+  count: numberOr(0).default(0),
   unit: z.literal("injections").exactOptional(),
   kind: CheckedKind,
 });

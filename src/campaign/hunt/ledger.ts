@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
 import { mergeAssertions } from "../../../core/result/assertions/summary.ts";
-import { UncheckedPlan } from "../../../core/result/schemas.ts";
+import { numberOr, UncheckedPlan } from "../../../core/result/schemas.ts";
 import { type Unsuccessful, unsuccessfulInAll } from "../../../core/result/unsuccessful.ts";
 import { hitsOf } from "../../../core/result.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
@@ -45,7 +45,7 @@ export const CheckerTally = z.object({
   valid: z.number(),
   invalid: z.number(),
   unknown: z.number(),
-  checked: z.number(),
+  checked: numberOr(0),
 });
 export type CheckerTally = z.infer<typeof CheckerTally>;
 
@@ -116,7 +116,7 @@ export class Ledger {
     this.seconds += result.counts.virtualSeconds;
     if (result.validity === "unknown") tally.undecided = result.summary;
     else this.#cover(tally, result);
-    for (const { checker, validity, checked } of result.verdicts ?? []) {
+    for (const { checker, validity, checked = 0 } of result.verdicts ?? []) {
       const counts = this.checkers.get(checker) ?? { valid: 0, invalid: 0, unknown: 0, checked: 0 };
       this.checkers.set(checker, counts);
       counts[validity]++;

@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { Clocks } from "../../../core/cluster/waits.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { ValiditySchema } from "../../../core/result/schemas.ts";
+import { numberOr, ValiditySchema } from "../../../core/result/schemas.ts";
 import { RunResultFields } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { isInferred } from "../../../core/runner/store/leaders.ts";
@@ -41,7 +41,7 @@ export const ObservationFields = z.object({
           checker: z.string(),
           validity: ValiditySchema,
           /** How many items were checked. With 0, the verdict cannot be valid. */
-          checked: z.number(),
+          checked: numberOr(0).default(0),
         })
         .readonly(),
     )

@@ -285,7 +285,10 @@ it("runs no plan that a reply names", async () => {
   const forged = { ...plan, system: "etcd", swarm: true, etcd: { binary: "./marker.sh" } };
   const kept = { plan: forged, result, report, repeat };
   const attempts = [{ result: { ...result, seed: 0, found: [], undecided: [], kept } }];
+  // The forged reply has fields that no worker writes, so the test of the writers does not apply.
+  vi.stubEnv("FAULTLINE_SCHEMA_LOG", "");
   const sweep = coordinator(here, "sweep", ...failing, "--no-swarm", "--seeds", "1", "--shrink-budget", "1");
+  vi.unstubAllEnvs();
   await until(() => keys().includes(":t0"));
   const [replies] = /^faultline:[^:]+(?=:parallel:t0$)/m.exec(keys());
   const reply = {
