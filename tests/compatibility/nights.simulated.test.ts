@@ -25,8 +25,16 @@ describe("four consecutive nights", () => {
   it("all count, and the bug that the last one forgot fails each night until it is fixed", async () => {
     const { night } = project();
     const tracked = (state) => [{ id: FINDING, state }];
-    expect(await night(10, true)).toMatchObject({ status: 1, trend: { nights: 4 }, tracked: tracked("ongoing") });
-    expect(await night(10, false)).toMatchObject({ status: 0, trend: { nights: 5 }, tracked: tracked("gone") });
+    expect(await night(10, true)).toMatchObject({
+      status: 1,
+      trend: { nights: 4 },
+      tracked: tracked("ongoing"),
+    });
+    expect(await night(10, false)).toMatchObject({
+      status: 0,
+      trend: { nights: 5 },
+      tracked: tracked("gone"),
+    });
   });
 
   it("give the baseline of a slowdown", async () => {

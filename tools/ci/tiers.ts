@@ -4,7 +4,7 @@ import type { Change } from "./change.ts";
 import { type Check, DOWNLOADS, laneOf } from "./costs.ts";
 
 /** For the gate's own checks, with the installation. It may take 25 minutes in all, and the estimate needs a margin. */
-export const MAX_GATE_MINUTES = 19;
+export const MAX_GATE_MINUTES = 22;
 /** For the checks of the full tier that the gate adds because they see the change. */
 const MAX_ADDED_MINUTES = 2;
 export const MAX_FULL_CPU_MINUTES = 200;
