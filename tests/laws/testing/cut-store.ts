@@ -30,10 +30,15 @@ export class Witness {
   /** `onMoment` is called before each request and in each check. */
   constructor(bug: Bug | undefined, onMoment: (kind: "request" | "check") => void = () => {}) {
     const seeds: number[] = [];
-    let run = { isBuggy: false, requests: 0, hasLost: false };
+    let run = { isBuggy: false, requests: 0, hasLost: false, hasRead: false };
     const toy = toyStore(({ seed }) => {
       if (!seeds.includes(seed)) seeds.push(seed);
-      run = { isBuggy: seeds.indexOf(seed) >= (bug?.fromTrial ?? Infinity), requests: 0, hasLost: false };
+      run = {
+        isBuggy: seeds.indexOf(seed) >= (bug?.fromTrial ?? Infinity),
+        requests: 0,
+        hasLost: false,
+        hasRead: false,
+      };
       return {};
     });
     const begin = (kind: Bug["kind"]): boolean => {
@@ -42,12 +47,14 @@ export class Witness {
     };
     const set = (node: Parameters<typeof request>[0]) => ({
       add: async (element: number): Promise<void> => {
-        if (!begin("lost write")) return void (await request(node, "add", element));
+        // A write after the final reads only probes the store, so no history could show its loss.
+        if (!begin("lost write") || run.hasRead) return void (await request(node, "add", element));
         await request(node, "sum");
         [this.hasErred, run.hasLost] = [true, true];
       },
       read: async (): Promise<number[]> => {
         const isWrong = begin("wrong read");
+        run.hasRead = true;
         const elements: number[] = await request(node, "elements");
         if (isWrong) [this.hasErred, this.hasProof] = [true, true];
         return isWrong ? [...elements, NEVER_WRITTEN] : elements;
