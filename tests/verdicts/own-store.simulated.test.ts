@@ -27,8 +27,9 @@ testCases(open, {
   "no write of the load succeeds": {
     edits: MISTAKES["drops-writes"],
     args: VARIANT,
-    code: 2,
-    reason: /load: none of its \d+ writes succeeded/,
+    code: 1,
+    anomaly: "liveness: no recovery",
+    prints: ["try again"],
   },
   "no node ever serves": {
     edits: MISTAKES["never-forms"],
