@@ -49,10 +49,11 @@ it("a suite runs again what the harness broke", async () => {
 
 // The journal fills the small disk, and what is written after it the larger one.
 it.each([
-  ["run -d 20s -s 1", "16k"],
-  ["run -c plan.yaml", "64k"],
-  ["suite suite.yaml --jobs 1", "16k"],
-])("%s says in one line that a disk of %s is full", (line, size) => {
+  ["run -d 20s -s 1", "16k", 254],
+  ["run -c plan.yaml", "64k", 254],
+  // This suite finds a violation, which matters more than the disk.
+  ["suite suite.yaml --jobs 1", "16k", 1],
+])("%s says in one line that a disk of %s is full", (line, size, code) => {
   const script = `mkdir small && mount -t tmpfs -o size=${size} small small && exec "$@" --store small`;
   const words = [
     "-Urm",
@@ -64,8 +65,10 @@ it.each([
     program("src/cli/main"),
     ...line.split(" "),
   ];
-  const { status, stderr } = spawnSync("unshare", words, { cwd: home, encoding: "utf8" });
-  expect(stderr).toMatch(/faultline:.* the disk is full; free some space.*\n$/);
+  const { status, stdout, stderr } = spawnSync("unshare", words, { cwd: home, encoding: "utf8" });
+  expect(stderr).toMatch(
+    code === 1 ? /^warning:.* the disk is full/m : /faultline:.* the disk is full; free some space.*\n$/,
+  );
   expect(stderr).not.toMatch(/\n +at /);
-  expect(status).toBe(254);
+  expect([status, /^INVALID/m.test(stdout)]).toEqual([code, code === 1]);
 });

@@ -55,7 +55,11 @@ describe.each(STYLES.map((style, i) => [Object.values(style).join(" "), style, i
   "%s",
   (_, style, seed) => {
     it.each(VERDICTS)("%s in the script %s", async (mistake, script, anomaly) => {
-      const { result, history } = await play(mistake, script, style, seed);
+      let { result, history } = await play(mistake, script, style, seed);
+      // With one-way messages, a read beats the new leader's first commit in about half of the runs. So this race gets
+      // the ten seeds that `repro` would give it.
+      for (let more = 1; mistake === "early-reads" && exitCode(result) === 0 && more < 10; more++)
+        ({ result, history } = await play(mistake, script, style, seed + more));
       expect(exitCode(result), result.summary).toBe(mistake === "none" ? 0 : 1);
       expect(failures(result)).toMatch(anomaly);
       if (mistake !== "none") return;
