@@ -28,7 +28,7 @@ const STANDINGS = {
 
 const LEGEND = span(
   "muted",
-  'Brackets hold confidence intervals. "Worse" and "better" mark significant differences.',
+  'Brackets hold confidence intervals. "Worse" and "better" mark differences that are significant and large enough to matter. "Slower" marks a slowdown within the limit that the suite allows.',
 );
 const MORE_RUNS =
   "To decide, compare many seeds: settings with faultline tune, or commits with suite --against.";

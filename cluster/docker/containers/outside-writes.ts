@@ -42,14 +42,18 @@ async function changedIn(container: Docker.Container): Promise<string[]> {
   return changes.flatMap(({ Path, Kind }) => (Kind === DELETED || folders.has(Path) ? [] : Path));
 }
 
-/** The files that have data, with their sizes and times. A running node may remove a file at any moment. */
-async function listingOf(folder: string): Promise<string> {
-  let listing = "";
-  for (const name of (await fs.readdir(folder).catch(() => [])).sort()) {
-    const path = join(folder, name);
-    const stats = await fs.lstat(path).catch(() => undefined);
-    if (stats?.isDirectory()) listing += await listingOf(path);
-    else if (stats?.size) listing += `${path} ${stats.size} ${stats.mtimeMs}\n`;
+/** The files that have data, with their sizes and times. */
+async function listingOf(path: string): Promise<string> {
+  try {
+    const stats = await fs.lstat(path);
+    if (!stats.isDirectory()) return stats.size === 0 ? "" : `${path} ${stats.size} ${stats.mtimeMs}\n`;
+    let listing = "";
+    for (const name of (await fs.readdir(path)).sort()) listing += await listingOf(join(path, name));
+    return listing;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    // A running node may remove a file at any moment.
+    if (code === "ENOENT" || code === "ENOTDIR") return "";
+    throw error;
   }
-  return listing;
 }
