@@ -12,6 +12,7 @@ import {
   leading,
   type Rated,
   ranked,
+  SAME_RUN,
   type Standing,
   unprovenLimits,
   violationIn,
@@ -92,7 +93,7 @@ function answerByGoal(goal: string, study: Study, all: readonly Rated[], rated: 
   const rest =
     others.length === 0
       ? ""
-      : ` So ${others.length === 1 ? "is" : "are"} ${counted(others.length, "other")}.`;
+      : ` ${counted(others.length, "other configuration")} ${others.length === 1 ? "is" : "are"} worse too.`;
   const elsewhere = rated.find((each) => each.setting === best.setting && violationIn(each));
   const notes = [
     ...(elsewhere
@@ -135,12 +136,14 @@ function answerByGoal(goal: string, study: Study, all: readonly Rated[], rated: 
     const verdict = `the result is undecided: ${setting} may have a better ${noun} than ${best.setting}, but is doubtful (${reason}).`;
     return { verdict, notes };
   }
-  if (open.length > 0 && next !== undefined && open.every((each) => isClose(study, each))) {
+  const isTwin = ({ comparison, obstacle }: Rated): boolean =>
+    comparison?.ratio.value === 1 && obstacle?.startsWith(SAME_RUN) === true;
+  if (open.length > 0 && next !== undefined && open.every((each) => isClose(study, each) || isTwin(each))) {
     const names = few(
       [best, ...equals, ...open].map(({ setting }) => setting),
       "",
     ).join(" or ");
-    const verdict = `choose ${names}, which are too close to tell apart: the best ${noun} is ${measure(goal, best)}, against ${measure(goal, next)} for ${next.setting}.`;
+    const verdict = `choose ${names}, which ${open.every(isTwin) ? "behaved alike" : "are too close to tell apart"}: the best ${noun} is ${measure(goal, best)}, against ${measure(goal, next)} for ${next.setting}.`;
     return { verdict, notes };
   }
   if (open[0] !== undefined)

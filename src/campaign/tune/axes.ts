@@ -53,11 +53,11 @@ export function effectsOn(metric: string, study: Study, rated: readonly Rated[])
       return [
         `${subject} matters for the ${noun}, which is ${measure(metric, best)} with ${best.setting}, against ${measure(metric, own)} with ${own.setting}.`,
       ];
-    if (pairs.length === 0) return [];
+    if (pairs.length === 0 || all.every(({ figures }) => figures[metric]?.value === 0)) return [];
     return pairs.every(({ isSame }) => isSame)
       ? [`${subject} changes the ${noun} by less than ${study.margin}% in these runs.`]
       : [
-          `${subject} may or may not matter for the ${noun}: these runs show neither a difference nor equivalence.`,
+          `${subject} made no clear difference to the ${noun}. The runs do not rule out a difference of ${study.margin}%, and more runs (--trials) may show one.`,
         ];
   };
   const axes = axesOf(study);

@@ -47,6 +47,11 @@ it("calls only those configurations equivalent that ran differently", () => {
   expect(rated.map(({ standing }) => standing)).toEqual(["best", "undecided", "as good"]);
 });
 
+it("recommends two configurations that ran alike if a third is worse", () => {
+  const { answer } = concluded({ vary: { a: [1, 2, 3] }, goal: "outage" }, "xyy", [9, 1, 1]);
+  expect(answer).toContain("choose a=2 or a=3, which behaved alike");
+});
+
 it("calls no configurations equivalent that ran alike with most seeds", () => {
   const { study, rated } = concluded({ vary: { a: [1, 2] } }, "xy");
   const measured = rated.map((each, i) => ({

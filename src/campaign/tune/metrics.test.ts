@@ -70,6 +70,21 @@ describe("a fault", () => {
     expect(["outage", "recovery"].map((name) => measured(name, { history })?.value)).toEqual([3, 5]);
   });
 
+  it("costs the long outage that it causes together with a second fault", () => {
+    const history = `${killed.slice(0, killed.indexOf("20s"))}
+      14s 0 invoke read
+      14s 0 ok     read 1
+      14900ms 0 invoke read
+      14900ms 0 ok     read 1
+      15s nemesis invoke start-pause {}
+      15s nemesis ok     start-pause {"nodes":["n2"]}
+      15s 0 invoke read
+      30s nemesis invoke heal-all
+      30s nemesis ok     heal-all {}
+      30s 0 ok     read 1`;
+    expect(measured("outage", { history })?.value).toBe(15);
+  });
+
   const slowKill = (nodes: readonly string[]): string => `
     10s nemesis invoke start-kill {}
     11s 0 invoke read

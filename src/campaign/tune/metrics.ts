@@ -293,7 +293,12 @@ export const metrics: readonly Metric[] = [
         faults.flatMap((fault) => {
           const outage = timeline.outageOf(fault);
           // A harmless limit beside a kill would halve the mean.
-          return outage.length > 0 || incidents.length === 0 || incidents.includes(fault) ? outage : [];
+          if (outage.length === 0 && incidents.length > 0 && !incidents.includes(fault)) return [];
+          // If a second kill takes the majority away, a short failover after the first must not halve the mean either.
+          const joining = faults.filter(({ from }) => from > fault.from && from < fault.until);
+          return joining
+            .map((each) => timeline.outageOf(each))
+            .reduce((longest, each) => (each.length > longest.length ? each : longest), outage);
         }),
       ),
   },

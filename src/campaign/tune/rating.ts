@@ -253,6 +253,8 @@ const STANDINGS = {
 const ALWAYS_EXERCISED =
   /^(system|nodes|workload|workloadOptions|client|rate|concurrency|duration|faults|regions|cpuLimit|bandwidthLimit|valueSize|initialData|initialKeys)(\.|$)/;
 
+export const SAME_RUN = "both had the very same run";
+
 /** Why the statistics of a comparison do not mean what they say; undefined if they do. */
 function obstacleTo(
   { verdict }: Comparison,
@@ -266,7 +268,7 @@ function obstacleTo(
   if ((verdict === "equivalent" || isNear) && freeSizes([own, best]).length > 0) return FREE_BYTES;
   const [alike, seeds] = [seedsAlike(own, best), Math.min(own.readings.length, best.readings.length)];
   if (alike === seeds || (verdict === "equivalent" && 2 * alike > seeds))
-    return `both had the very same run with ${alike} of ${seeds} seeds, so the runs do not exercise the difference between them`;
+    return `${SAME_RUN} with ${alike} of ${seeds} seeds, so the runs do not exercise the difference between them`;
   const [isOwnBound, isBestBound] = [own, best].map(({ lowerBounds }) => lowerBounds?.includes(goal));
   if (isThroughput(goal) && (isOwnBound || (isBestBound && verdict === "equivalent")))
     return own.readings.some(({ capacity }) => capacity)
