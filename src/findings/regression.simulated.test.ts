@@ -159,5 +159,5 @@ it("neither resumes nor merges the trials of two commits, and records a change b
   await call(`suite --resume ${directory} --jobs 1`);
   git("checkout -q s.json");
   const merged = JSON.parse((await call("merge store --json")).stdout);
-  expect(merged.commit).toEqual({ hash: git("rev-parse HEAD"), isDirty: true });
+  expect(merged.commit).toMatchObject({ hash: git("rev-parse HEAD"), isDirty: true });
 });

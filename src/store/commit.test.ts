@@ -24,10 +24,10 @@ systemTest("knows the commit of a project, and whether its code has changed sinc
   git("commit -q -m one");
   const hash = git("rev-parse HEAD");
   writeFileSync(join(home, "night.json"), "");
-  expect(now()).toEqual({ hash, isDirty: false });
+  expect(now()).toEqual({ hash, isDirty: false, subject: "one" });
   for (const file of ["system.ts", "config.ts"]) {
     writeFileSync(join(home, file), "changed");
-    expect(now()).toEqual({ hash, isDirty: true });
+    expect(now()).toEqual({ hash, isDirty: true, subject: "one" });
     git("clean -qf");
   }
   writeFileSync(join(home, ".gitignore"), "built.js\nunused.js\n");

@@ -12,6 +12,8 @@ const CommitFields = z.object({
   hash: Hash,
   /** True if a tracked file had uncommitted changes, or if a source file of the project was not tracked. */
   isDirty: z.boolean(),
+  /** The first line of its message. Missing before release 0.8. */
+  subject: z.string().exactOptional(),
 });
 /** A Git commit that a suite has tested. */
 export interface Commit extends Readonly<z.infer<typeof CommitFields>> {}
@@ -23,12 +25,13 @@ export function commitOf(
   { files }: Pick<Fingerprint, "files">,
 ): Commit | undefined {
   const git = gitBeside(configFile);
-  const hash = git("rev-parse", "--verify", "HEAD");
+  const head = git("log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%H%n%s", "HEAD", "--");
+  const [hash, subject] = head?.split("\n") ?? [];
   if (hash === undefined) return undefined;
   const sources = Object.keys(files);
   const untracked = sources.length > 0 && git("ls-files", "--others", "--exclude-standard", "--", ...sources);
   const isDirty = Boolean(untracked) || git("status", "--porcelain", "--untracked-files=no") !== "";
-  return Commit.safeParse({ hash, isDirty }).data;
+  return Commit.safeParse({ hash, isDirty, ...(subject && { subject }) }).data;
 }
 
 /**
@@ -62,7 +65,7 @@ function gitBeside(file: string): (...words: string[]) => string | undefined {
 /** What the parts of one suite have tested together. Undefined unless all have the same commit. */
 export function commonCommit([first, ...rest]: readonly (Commit | undefined)[]): Commit | undefined {
   if (first === undefined || rest.some((each) => each?.hash !== first.hash)) return undefined;
-  return { hash: first.hash, isDirty: first.isDirty || rest.some((each) => each?.isDirty) };
+  return { ...first, isDirty: first.isDirty || rest.some((each) => each?.isDirty) };
 }
 
 /** "3fa9c1d", or "3fa9c1d-dirty", as `git describe` has it. */
