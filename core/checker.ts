@@ -84,6 +84,8 @@ export function precedence({ guarantee, witness }: Pick<Anomaly, "guarantee" | "
 /** What one checker concluded. */
 export interface Verdict {
   readonly checker: string;
+  /** What a summary calls the guarantee that was checked, such as "snapshot isolation". By default, the checker's name decides. */
+  readonly guarantee?: string;
   readonly validity: Validity;
   /** The reason, in one sentence. */
   readonly reason: string;

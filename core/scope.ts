@@ -17,6 +17,11 @@ export interface Omission {
    */
   readonly isFixed?: boolean;
   /**
+   * True if nearly every such test has this omission, and it concerns nothing that the user has asked for. A summary
+   * counts such omissions, and only `--verbose` and the details of a page list them.
+   */
+  readonly isRoutine?: boolean;
+  /**
    * Says what kind of thing `what` names, and is set only if the run did not check that thing at all. A campaign drops
    * the omission if any of its other runs has checked the same thing.
    */
@@ -44,6 +49,8 @@ export interface Checked {
    * releases, where `count` is the number of the fault's visible effects.
    */
   readonly unit?: "injections";
+  /** For a checker that can check several guarantees, such as levels of isolation: those that it has checked. */
+  readonly guarantees?: readonly string[];
   readonly kind: "checker" | "operation" | "fault" | "case";
 }
 
@@ -63,6 +70,11 @@ export type Omissions = Partial<Pick<Scope, "notCompared" | "notTried">>;
 export function altered(what: string, sentence: string): Omission {
   const why = sentence.replace(/\.$/, "").replace(/^(?:A|The|Nodes) /, (word) => word.toLowerCase());
   return { what, why, remark: sentence };
+}
+
+/** Marks the omissions as ones that a summary only counts. */
+export function routine(omissions: readonly Omission[]): Omission[] {
+  return omissions.map((each) => ({ ...each, isRoutine: true }));
 }
 
 /** The sentences that the omissions add to a result's `remarks`. */
@@ -86,7 +98,7 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
   const checked = new Map<string, Checked>();
   for (const each of scopes.flatMap((scope) => scope?.checked ?? [])) {
     const key = `${each.kind} ${each.what}`;
-    if (each.count > 0) checked.set(key, { ...each, count: each.count + (checked.get(key)?.count ?? 0) });
+    if (each.count > 0) checked.set(key, sumOf(checked.get(key), each));
   }
   const listed = new Set(checked.keys());
   const remaining = (part: keyof Omissions): Omission[] => {
@@ -102,6 +114,12 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
   // What ran in one run was tried, whatever the others say.
   const notCompared = remaining("notCompared");
   return { checked: [...checked.values()], notCompared, notTried: remaining("notTried") };
+}
+
+function sumOf(known: Checked | undefined, more: Checked): Checked {
+  const sum = { ...more, count: more.count + (known?.count ?? 0) };
+  if (known?.guarantees === undefined) return sum;
+  return { ...sum, guarantees: [...new Set([...known.guarantees, ...(more.guarantees ?? [])])] };
 }
 
 function tellsMore({ detail = "", isRequired = false }: Omission, other: Omission): boolean {

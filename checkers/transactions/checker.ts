@@ -64,15 +64,18 @@ function checker(
   if (!names.includes(model))
     throw new RangeError(`there is no consistency model ${promised}; there are ${names.join(", ")}`);
   const bounded = boundedModels.find((known) => known.name === model);
+  const guarantee = model.replaceAll("-", " ").replace(/serializable$/, "serializability");
   return {
     name,
     check(history, budget) {
       const analysis = analyse(history, budget);
       const against = (other: string): Verdict =>
         verdictFor(name, other, analysis, history.columns.untimed ?? false);
-      return bounded === undefined
-        ? against(model)
-        : betweenBounds(bounded, analysis, against, (visibility) => visible(history, visibility));
+      const verdict =
+        bounded === undefined
+          ? against(model)
+          : betweenBounds(bounded, analysis, against, (visibility) => visible(history, visibility));
+      return { ...verdict, guarantee };
     },
   };
 }

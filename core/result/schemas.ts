@@ -55,6 +55,7 @@ const OmissionSchema = schemaOf<Omission>()({
   remedy: z.string().exactOptional(),
   remark: z.string().exactOptional(),
   isRequired: z.boolean().exactOptional(),
+  isRoutine: z.boolean().exactOptional(),
   isFixed: z.boolean().exactOptional(),
   kind: CheckedKind.exactOptional(),
 });
@@ -62,6 +63,7 @@ const OmissionSchema = schemaOf<Omission>()({
 const CheckedSchema = schemaOf<Checked>()({
   what: z.string(),
   count: numberOr(0).default(0),
+  guarantees: z.array(z.string()).readonly().exactOptional(),
   unit: z.literal("injections").exactOptional(),
   kind: CheckedKind,
 });
@@ -100,6 +102,7 @@ const AnomalySchema = schemaOf<Anomaly>()({
 
 export const VerdictSchema = schemaOf<Verdict>()({
   checker: z.string(),
+  guarantee: z.string().exactOptional(),
   validity: ValiditySchema,
   reason: z.string(),
   checked: numberOr(0).default(0),

@@ -51,18 +51,23 @@ export function scopeOfRun(
 
 export function scopeOfVerdicts(verdicts: readonly Verdict[]): Scope {
   return mergeScopes(
-    verdicts.map(({ checker: what, validity, reason, checked, notCompared = [] }): Partial<Scope> => {
-      const count = validity === "invalid" ? Math.max(1, checked) : checked;
-      if (validity !== "unknown" && count > 0)
-        return { checked: [{ kind: "checker", what, count }], notCompared };
-      const detail = reason.split("\n", 1)[0] as string;
-      return {
-        notCompared: [
-          { kind: "checker", what, why: "the checker reached no verdict", detail },
-          ...notCompared,
-        ],
-      };
-    }),
+    verdicts.map(
+      ({ checker: what, guarantee, validity, reason, checked, notCompared = [] }): Partial<Scope> => {
+        const count = validity === "invalid" ? Math.max(1, checked) : checked;
+        if (validity !== "unknown" && count > 0)
+          return {
+            checked: [{ kind: "checker", what, count, ...(guarantee && { guarantees: [guarantee] }) }],
+            notCompared,
+          };
+        const detail = reason.split("\n", 1)[0] as string;
+        return {
+          notCompared: [
+            { kind: "checker", what, why: "the checker reached no verdict", detail },
+            ...notCompared,
+          ],
+        };
+      },
+    ),
   );
 }
 

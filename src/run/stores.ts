@@ -53,6 +53,7 @@ export function uncomparedReplicas(
       what: REPLICAS,
       why: "the system has no admin.state",
       remedy,
+      isRoutine: true,
     },
   ];
 }
