@@ -4,7 +4,7 @@ import { type BuildOptions, build, buildSync, type Metafile, type Plugin } from 
 import { hashesOfSource } from "./cluster/code-hash.ts";
 import { CHUNKED_PROGRAMS, STANDALONE_PROGRAMS } from "./cluster/installation.ts";
 import manifest from "./package.json" with { type: "json" };
-import { packScript, pageScript } from "./reports/html/script.ts";
+import { frameScript, packScript, pageScript } from "./reports/html/script.ts";
 import { INPUTS, inputsOf, recordInputs } from "./src/store/stale-build.ts";
 import { writeLicences } from "./tools/licences.ts";
 import { exportedDeclarations, writePackingRules } from "./tools/packing-rules.ts";
@@ -39,7 +39,7 @@ const INLINED = [
 
 /** Puts the script of reports in place of the module that builds it, in the bundles and among the single modules. */
 function builtScript(): Plugin {
-  const contents = Object.entries({ pageScript, packScript })
+  const contents = Object.entries({ frameScript, pageScript, packScript })
     .map(([name, script]) => `export const ${name} = () => ${JSON.stringify(script())};\n`)
     .join("");
   writeFileSync("dist/reports/html/script.js", contents);

@@ -59,9 +59,8 @@ export function listenToCopy(page: Page): void {
   const { document } = page;
   document.addEventListener("click", (event) => {
     const button = event.target.closest("[data-copy]");
-    const source = button?.dataset.copy;
-    if (button === null || source === undefined) return;
-    const text = elementOf(page, source);
+    const text = button?.parentElement?.querySelector("code");
+    if (!button || !text) return;
     // Shown in any case: a page from a disk may not be allowed to write to the clipboard.
     const range = document.createRange();
     range.selectNodeContents(text);

@@ -10,10 +10,13 @@ export interface Page {
   readonly history: Record<"pushState" | "replaceState", (state: null, title: "", address: string) => void>;
   readonly devicePixelRatio: number;
   readonly navigator: { readonly clipboard?: { writeText(text: string): Promise<void> } };
+  readonly ResizeObserver: new (
+    listener: (entries: { target: Element }[]) => void,
+  ) => { observe(element: Element): void };
   requestAnimationFrame(callback: () => void): number;
   getComputedStyle(element: Element): { getPropertyValue(name: string): string };
   matchMedia(query: string): { addEventListener(type: "change", listener: () => void): void };
-  addEventListener(type: "resize" | "hashchange", listener: () => void): void;
+  addEventListener(type: "resize" | "hashchange" | "DOMContentLoaded", listener: () => void): void;
 }
 
 interface Document {
@@ -50,6 +53,13 @@ export interface Element {
   append(...children: (Element | string)[]): void;
   prepend(child: Element | string): void;
   replaceChildren(...children: (Element | string)[]): void;
+  readonly parentElement: Element | null;
+  readonly scrollWidth: number;
+  readonly scrollHeight: number;
+  matches(selector: string): boolean;
+  checkVisibility(): boolean;
+  removeAttribute(name: string): void;
+  querySelector(selector: string): Element | null;
   closest(selector: string): Element | null;
   querySelectorAll(selector: string): Iterable<Element>;
   getAttribute(name: string): string | null;

@@ -1,28 +1,36 @@
 /** The frame of a page that is complete in one file: it loads nothing. */
 import { version } from "../../core/version.ts";
+import { type Bar, topBar } from "./frame.ts";
 import { Html, html } from "./html.ts";
+import { frameScript } from "./script.ts";
 
 export interface DocumentParts {
   readonly title: string;
   readonly style: string;
   readonly body: Html;
+  readonly bar?: Bar | undefined;
+  /** A script besides the one that all pages have. */
   readonly script?: Html;
+  /** The number of seconds after which the browser reloads the page. */
+  readonly refresh?: number | undefined;
 }
 
-export function htmlDocument({ title, style, body, script }: DocumentParts): string {
+export function htmlDocument({ title, style, body, bar, script, refresh }: DocumentParts): string {
   // The policy forbids every request and every script but the page's own, should a value ever slip through.
-  const scripts = script === undefined ? "" : "script-src 'nonce-report'; ";
   return html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; ${new Html(scripts)}img-src data:">
+<meta name="generator" content="Faultline ${version}">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'nonce-report'; img-src data:">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="referrer" content="no-referrer">
-<title>${title}</title>
+${refresh === undefined ? undefined : html`<meta http-equiv="refresh" content="${refresh}">`}<title>${title}</title>
 <style>${new Html(style)}</style>
+<script nonce="report">${new Html(frameScript())}</script>
 </head>
 <body>
+${topBar(bar)}
 <main>${body}
 <footer>Faultline ${version}</footer>
 </main>

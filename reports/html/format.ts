@@ -57,3 +57,8 @@ export function sentence(text: string): string {
 export function micros(time: Nanos): number {
   return Math.round(time / 1e3);
 }
+
+/** A point in time to the minute, UTC. */
+export function minute(time: string): string {
+  return time.slice(0, 16).replace("T", " ");
+}

@@ -2,6 +2,8 @@
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
 
+/** The script that every page has. */
+export const frameScript = scriptOf("frame");
 /** The script of a report. */
 export const pageScript = scriptOf("main");
 /** The script of a file of packed pages. */

@@ -1,4 +1,5 @@
 /** The report's style sheet. Everything coloured goes through variables: light, dark and print differ in them only. */
+import { FRAME_STYLE, LIST_STYLE } from "./frame-style.ts";
 
 export interface FaultColour {
   readonly fault: string;
@@ -31,38 +32,22 @@ export function styleSheet(faults: readonly FaultColour[]): string {
 :root{color-scheme:light dark;--mono:ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",monospace;${LIGHT}${light}}
 @media (prefers-color-scheme:dark){:root{${DARK}${dark}}}
 @media print{:root{color-scheme:light;${LIGHT}${light}}}
-${RULES}`;
+${FRAME_STYLE}${RULES}${LIST_STYLE}`;
 }
 
-const LIGHT = `--page:#f6f7f9;--panel:#fff;--ink:#1c2430;--muted:#566172;--line:#d5dae1;--link:#0b5cad;--focus:#0b5cad;
---valid:#1a7f4b;--valid-soft:#e4f4ea;--invalid:#b3261e;--invalid-soft:#fbe9e7;--unknown:#8a5a00;--unknown-soft:#fdf1d8;
+const LIGHT = `--page:#f6f7f9;--panel:#fff;--ink:#1c2430;--muted:#566172;--line:#d5dae1;--rule:#eceff3;--link:#0b5cad;--focus:#0b5cad;
+--valid:#177546;--valid-soft:#e4f4ea;--invalid:#b3261e;--invalid-soft:#fbe9e7;--unknown:#8a5a00;--unknown-soft:#fdf1d8;
 --ok:#3a78b8;--ok-soft:#e8f1fb;--fail:#a8437e;--info:#c9780c;--witness:#d3180c;
 --q0:#2f6f9f;--q1:#2a9d6f;--q2:#c9780c;--q3:#a8323a;
 --node0:#3a78b8;--node1:#c9780c;--node2:#2a8f63;--node3:#a8437e;--node4:#7a5fc0;--node5:#8a6d2f;--node6:#1d8a99;--node7:#b3402a;--node8:#566172;`;
 
-const DARK = `--page:#12161c;--panel:#1a2029;--ink:#e6eaf0;--muted:#a3aebd;--line:#364050;--link:#7db8f5;--focus:#7db8f5;
+const DARK = `--page:#12161c;--panel:#1a2029;--ink:#e6eaf0;--muted:#a3aebd;--line:#364050;--rule:#272f3b;--link:#7db8f5;--focus:#7db8f5;
 --valid:#63cf94;--valid-soft:#16301f;--invalid:#ff8a80;--invalid-soft:#3a1a1a;--unknown:#f2bd5c;--unknown-soft:#33270f;
 --ok:#6aa9e9;--ok-soft:#1b2d42;--fail:#e07fb8;--info:#f0a742;--witness:#ff5a4d;
 --q0:#6db3e4;--q1:#5fd0a2;--q2:#f0a742;--q3:#f08080;
 --node0:#6aa9e9;--node1:#f0a742;--node2:#5fd0a2;--node3:#e07fb8;--node4:#b39df0;--node5:#d6b878;--node6:#5cc9d8;--node7:#f08f78;--node8:#a3aebd;`;
 
 const RULES = `
-*{box-sizing:border-box}
-html{scroll-padding-top:3rem}
-body{margin:0;background:var(--page);color:var(--ink);font:15px/1.5 system-ui,-apple-system,"Segoe UI",Roboto,sans-serif}
-main,nav>div{max-width:1240px;margin:0 auto;padding:0 1rem}
-nav{position:sticky;top:0;z-index:3;background:var(--page);border-bottom:1px solid var(--line)}
-nav>div{display:flex;gap:1rem;overflow-x:auto;padding-block:.55rem;font-size:.9rem;white-space:nowrap}
-nav b{margin-right:.5rem}
-a{color:var(--link);text-decoration-thickness:1px;text-underline-offset:2px}
-h1{font-size:1.45rem;line-height:1.3;margin:.2rem 0 .4rem}
-h2{font-size:1.15rem;margin:0 0 .6rem}
-h3{font-size:1rem;margin:1.1rem 0 .2rem}
-p{margin:.3rem 0}
-section,header,.section{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:1rem 1.4rem;margin:1rem 0}
-.valid{--tone:var(--valid)}.invalid{--tone:var(--invalid)}.unknown{--tone:var(--unknown)}
-header{border-top:4px solid var(--tone,var(--muted))}
-h1{overflow-wrap:anywhere}
 h1:has(b){font-weight:500}h1 b{color:var(--tone);font-weight:700}
 .badge{display:inline-block;font-weight:700;letter-spacing:.04em;font-size:.8rem;padding:.1rem .5rem;border-radius:4px;color:var(--tone);border:1.5px solid var(--tone)}
 header>.badge,.origin .badge{background:var(--tone);color:var(--panel)}
@@ -90,7 +75,6 @@ ${[1, 2, 3, 4, 5].map((n) => `.evidence:has(li[data-step="${n}"]:hover) .step[da
 @media (width<=860px){.account,.account tbody{display:block}.account :is(td,th){min-width:0;padding:0;border:0}.account tr :empty{display:none}
 .account tr{display:flex;flex-wrap:wrap;align-items:baseline;gap:.1rem .6rem;position:relative;padding:.3rem .4rem .3rem 2.6rem;border-bottom:1px solid var(--line)}
 .account .num{position:absolute;right:calc(100% - 2.2rem)}.account .call{flex-basis:100%}.source{overflow-wrap:anywhere}.source dd{margin:0 0 .3rem .8rem}}
-.gaps{background:var(--unknown-soft);border-radius:6px;padding:.5rem .9rem;margin:.6rem 0;overflow-wrap:anywhere}.gaps b{color:var(--unknown)}.gaps p{margin:.1rem 0}
 dl.scope{display:grid;grid-template-columns:minmax(0,1fr) minmax(0,3fr);gap:.35rem 1rem;margin:.4rem 0 .8rem;overflow-wrap:anywhere}dl.scope dt{color:var(--muted)}dl.scope dd{margin:0}
 .commands{display:flex;flex-wrap:wrap;gap:0 .6rem}.commands .repeat{flex:1 1 auto}
 span.fault{white-space:nowrap;margin-right:.4rem}
@@ -99,14 +83,12 @@ span.fault{white-space:nowrap;margin-right:.4rem}
 .section p,.section li{overflow-wrap:anywhere}.section details{margin:.4rem 0}
 .cell{--tone:var(--line);display:inline-block;width:1.4rem;border-radius:4px;background:var(--tone);color:var(--panel);text-align:center;font:700 .8rem/1.4rem var(--mono)}.cell::before{content:attr(data-sign)}
 .cell.valid{--tone:var(--valid)}.cell.invalid{--tone:var(--invalid)}.cell.unknown{--tone:var(--unknown)}.cell:not(.valid,.invalid,.unknown){color:var(--muted)}
-.finding{border-left:3px solid var(--tone);padding-left:.9rem;margin:.4rem 0 1.1rem}.finding h3{margin:0;overflow-wrap:anywhere}.finding .badge{font-weight:500;letter-spacing:0;margin-left:.4rem}
 td.text{min-width:16rem}
 @media (max-width:1000px){.evidence{display:block}.steps{margin-top:.5rem}}
-@media (max-width:640px){main{padding:0 .4rem}section,header,.section{padding-inline:.7rem;margin-block:.4rem}header{padding-top:.7rem}h1{font-size:1.12rem}.origin{gap:0 .7rem;font-size:.8rem}}
-.muted{color:var(--muted)}
+.muted,.needs-store{color:var(--muted)}
 code,pre,.mono{font:13px/1.45 var(--mono)}
 code{overflow-wrap:anywhere}
-pre{white-space:pre-wrap;overflow-wrap:anywhere;margin:.4rem 0;max-height:32rem;overflow:auto}
+pre{white-space:pre-wrap;overflow-wrap:anywhere;margin:.4rem 0;overflow:auto}@media screen{pre{max-height:32rem}}
 .repeat{display:flex;gap:.6rem;align-items:center;margin:.6rem 0 .2rem;background:var(--page);border-radius:6px;padding:.3rem .4rem .3rem .7rem;font-size:.88rem}
 .repeat code{flex:1}
 button,select,input{font:inherit;font-size:.88rem;color:var(--ink);background:var(--panel);border:1px solid var(--line);border-radius:5px;padding:.2rem .55rem;min-height:1.9rem}
@@ -118,10 +100,10 @@ dl.facts{display:grid;grid-template-columns:repeat(auto-fit,minmax(8.5rem,1fr));
 dl.facts dt{color:var(--muted);font-size:.82rem}
 dl.facts dd{margin:0;font-weight:600}
 .first dl.facts{grid-template-columns:repeat(auto-fit,minmax(13rem,1fr));gap:.4rem 1.6rem}.first dl.facts dd{font-weight:500;overflow-wrap:anywhere}
-.scroll{overflow-x:auto}
-table{border-collapse:collapse;width:100%;font-size:.9rem}
-th,td{text-align:left;vertical-align:top;padding:.35rem .6rem .35rem 0;border-bottom:1px solid var(--line)}
-th{font-weight:600;color:var(--muted);font-size:.82rem}
+.scroll{overflow-x:auto;position:relative}
+table{border-collapse:collapse;width:100%}
+th,td{text-align:left;vertical-align:top;padding:.35rem .6rem .35rem 0;border-bottom:1px solid var(--rule)}
+th{font-weight:500;color:var(--muted);font-size:.82rem}
 td.num,th.num{text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}
 td.value{overflow-wrap:anywhere;min-width:10rem;max-width:24rem}
 .explained{font-size:.82rem;font-variant-numeric:tabular-nums}
@@ -145,5 +127,4 @@ button.strong{border-color:var(--invalid);color:var(--invalid);font-weight:600}
 .controls label{display:inline-flex;gap:.35rem;align-items:center;color:var(--muted)}
 .related a{font-weight:600;margin:0 1.4rem}
 footer{color:var(--muted);font-size:.85rem;margin:1rem 0 2rem}
-@media print{nav,button,.controls{display:none!important}body{background:#fff;font-size:11pt}section,header,.section{break-inside:auto;border-radius:0}figure,tr{break-inside:avoid}pre{max-height:none}}
 `;

@@ -35,7 +35,7 @@ const HREF = /\s(?:xlink:)?href="([^"]*)"/;
 const FRAME_HEAD = `<base href="about:srcdoc"><style>a:not([href]){color:inherit;text-decoration:none;cursor:default}</style>`;
 
 const STYLE = `
-html,body,main{height:100%}main{display:flex;flex-direction:column;max-width:none;padding:0}main>footer{display:none}
+html,body,main{height:100%}main{display:flex;flex-direction:column;max-width:none;padding:0}nav.top,main>footer{display:none}
 #bar{display:flex;flex-wrap:wrap;gap:.2rem 1.2rem;padding:.4rem 1rem;font-size:.88rem;background:var(--panel);border-bottom:1px solid var(--line);overflow-wrap:anywhere}
 #bar details[open]{flex-basis:100%;max-height:45vh;overflow:auto}#bar summary{color:var(--unknown)}#bar ul{margin:.2rem 0 .6rem}
 #back:not([hidden])+span{display:none}#save{margin-left:auto}
@@ -108,7 +108,7 @@ function addressIn(tag: string): string | undefined {
   const [href, run] = [HREF, /\sdata-run="([^"]*)"/].map((attribute) => attribute.exec(tag)?.[1]);
   if (run !== undefined)
     return `../../${textOf(run).split("/").map(encodeURIComponent).join("/")}/report.html`;
-  return href === undefined || href.startsWith("#") ? undefined : textOf(href);
+  return href === undefined || /^(#|data:)/.test(href) ? undefined : textOf(href);
 }
 
 export function titleOf(page: string): string {

@@ -1,17 +1,29 @@
 /** The scope of a verdict on a page. */
 import type { Omissions, Scope } from "../../core/scope.ts";
-import { capital } from "../html/format.ts";
+import { capital, counted, listed } from "../html/format.ts";
+import { type Fold, notice } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { abridged } from "../html/remedy.ts";
-import { section } from "../html/section.ts";
-import { briefLines } from "./brief.ts";
-import { type Group, groupsOf, kindsOf, nameOfChecked, PARTS, remedySentence } from "./words.ts";
+import { isDecisive } from "./decisive.ts";
+import {
+  clause,
+  type Extent,
+  type Group,
+  groupsOf,
+  kindsOf,
+  nameOfChecked,
+  PARTS,
+  remedySentence,
+  withRemedy,
+} from "./words.ts";
 
 const LONGEST = 1_000;
+const MOST_CAVEATS = 3;
+const BRIEF: Extent = { names: 5, details: 1, length: 160 };
 
 /** All of the scope. Nothing for the summary of an earlier release, which has none. */
-export function scopeSection(scope: Scope | undefined, { isOpen = false } = {}): Html | undefined {
-  return scope && section("scope", "Scope", scopeLists(scope), { isOpen });
+export function scopeFold(scope: Scope | undefined): Fold | undefined {
+  return scope && { id: "scope", title: "What was checked", content: scopeLists(scope) };
 }
 
 export function scopeLists(scope: Scope): Html {
@@ -27,12 +39,29 @@ export function scopeLists(scope: Scope): Html {
   return html`<h3>Checked</h3>${checked.length === 0 ? html`<p>Nothing.</p>` : html`<dl class="scope">${checked}</dl>`}${omitted}`;
 }
 
-/** The first omissions, for the top of a page that has the section too. */
-export function scopeBox({ notCompared = [], notTried = [] }: Omissions = {}): Html | undefined {
-  const { lines, isCut } = briefLines({ notCompared, notTried });
-  if (lines.length === 0) return undefined;
-  const rest = isCut ? html` See <a href="#scope">Scope</a> for the rest.` : undefined;
-  return html`<div class="gaps">${lines.map(({ label, text }, i) => html`<p><b>${label}:</b> ${withCode(text)}${i === lines.length - 1 ? rest : undefined}</p>`)}</div>`;
+/** The omissions that could change a decision, for the top of a page that also has the whole scope. */
+export function scopeBox(omissions: Omissions = {}): Html | undefined {
+  const isRequired = ({ group }: { group: Group }): number => Number(group.some((each) => each.isRequired));
+  const all = PARTS.flatMap(([part, label]) =>
+    groupsOf(omissions[part]?.filter(isDecisive)).map((group) => ({ label, group })),
+  ).sort((a, b) => isRequired(b) - isRequired(a));
+  const rest = all.slice(MOST_CAVEATS).flatMap(({ group }) => group.map(({ what }) => what));
+  return notice(
+    ...all
+      .slice(0, MOST_CAVEATS)
+      .map(({ label, group }) => html`<b>${label}:</b> ${withCode(withRemedy(clause(group, BRIEF), group))}`),
+    rest.length === 0
+      ? undefined
+      : html`<b>Also left out:</b> <a href="#scope">${abridged(listed(rest), BRIEF.length)}</a>`,
+  );
+}
+
+/** Counts the omissions, and links to their list. */
+export function scopeLink({ notCompared = [], notTried = [] }: Omissions = {}): Html | undefined {
+  const count = notCompared.length + notTried.length;
+  return count === 0
+    ? undefined
+    : html`<a href="#scope">${counted(count, "thing was", "things were")} not tested</a>`;
 }
 
 function row(group: Group): Html {

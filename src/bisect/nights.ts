@@ -1,11 +1,12 @@
 /** The nights that have seen a finding: between which commits it appeared, and their pages, which show its bisection. */
 import { join } from "node:path";
+import { withCommits } from "../../reports/summary/finding.ts";
 import { PAGE } from "../campaign/output/files.ts";
-import { withCommits } from "../campaign/output/page.ts";
 import { SUITES } from "../campaign/suite/output.ts";
 import type { SuiteSummary } from "../campaign/suite/summary.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
 import { type FindingRecord, FindingRecords } from "../findings/records.ts";
+import { commitsOf } from "../findings/words.ts";
 import type { Bisection } from "../store/bisection.ts";
 import { CampaignFiles, namesBelow } from "../store/campaign-files.ts";
 import { readPart, writeWhole } from "../store/run-files.ts";
@@ -44,7 +45,7 @@ export function keepBisection(id: string, bisection: Bisection, store: string): 
     const page = join(directory.path, PAGE);
     const text = readPart(page, 0, Infinity)?.toString();
     if (text === undefined) return [];
-    writeWhole(page, withCommits(text, finding, bisected));
+    writeWhole(page, withCommits(text, finding.id, commitsOf(finding), commitsOf(bisected)));
     return page;
   });
 }

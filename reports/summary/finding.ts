@@ -1,0 +1,92 @@
+/** A finding as a card of two lines, which opens to its picture and its commands. */
+import type { Validity } from "../../core/checker.ts";
+import { capital, counted, listed } from "../html/format.ts";
+import { attribute, command, folds } from "../html/frame.ts";
+import { type Html, html, shortened } from "../html/html.ts";
+import type { LinkTo } from "./text.ts";
+
+export interface FindingCard {
+  readonly id: string;
+  /** Its state in a word, such as "new" or "accepted". */
+  readonly label: string;
+  readonly tone: Validity;
+  /** Whether the verdict depends on the finding. The other findings share one folded line. */
+  readonly isProminent: boolean;
+  readonly headline: string;
+  /** How many runs showed it, and where. */
+  readonly extent: string;
+  /** With which commits it came; "" if that is not known. */
+  readonly commits: string;
+  /** The command that the closed card shows. */
+  readonly command?: string | undefined;
+  /** The reports in the store of the smallest failing run, and of that run before it was shrunk. */
+  readonly report?: string | undefined;
+  readonly original?: string | undefined;
+  readonly picture?: Html | undefined;
+  readonly remarks: readonly string[];
+  readonly commands: readonly (readonly [name: string, line: string])[];
+  /** What the commands need. */
+  readonly requirement?: string | undefined;
+  readonly script?: { readonly introduction: string; readonly text: string } | undefined;
+}
+
+interface Layout {
+  readonly isFirstOpen?: boolean;
+  /** How many cards are shown without a click. */
+  readonly most?: number;
+}
+
+export function findingCards(
+  all: readonly FindingCard[],
+  linkTo: LinkTo,
+  { isFirstOpen = false, most = Infinity }: Layout = {},
+): Html {
+  const shown = all.filter(({ isProminent }) => isProminent).slice(0, most);
+  const rest = all.filter((each) => !shown.includes(each));
+  const tally = [...new Set(rest.map(({ label }) => label))].map(
+    (label) => `${rest.filter((each) => each.label === label).length} ${label}`,
+  );
+  const more = shown.length > 0 ? "more " : "";
+  const fold = rest[0] && {
+    id: "other-findings",
+    title:
+      tally.length === 1 && more === ""
+        ? counted(rest.length, `${rest[0].label} finding`)
+        : `${counted(rest.length, `${more}finding`)}: ${listed(tally)}`,
+    content: rest.map((each) => findingCard(each, linkTo, false)),
+  };
+  return html`<div id="findings">${shown.map((each, i) => findingCard(each, linkTo, isFirstOpen && i === 0))}${folds([fold])}</div>`;
+}
+
+function findingCard(finding: FindingCard, linkTo: LinkTo, isOpen: boolean): Html {
+  const { id, label, tone, extent, commits, picture, remarks, commands, requirement, script } = finding;
+  const [report, original] = [finding.report, finding.original].map((path) => path && linkTo(path));
+  const title = capital(shortened(finding.headline, 240));
+  const details = [
+    picture,
+    remarks.map(paragraph),
+    original && html`<p><a href="${original}">The run before shrinking</a></p>`,
+    commands.map(([name, line]) => command(line, capital(name))),
+    requirement && html`<p class="needs-store">${capital(requirement)}.</p>`,
+    script &&
+      html`<details><summary>Script</summary><p class="muted">${script.introduction}:</p><pre>${script.text}</pre></details>`,
+  ];
+  return html`<article class="finding ${tone}"${attribute("id", id)}>
+<h2><span class="toned">${capital(label)}</span> ${report ? html`<a href="${report}">${title}</a>` : title}</h2>
+<div class="byline"><div><p>${extent && `${capital(extent)}.`}</p>${paragraph(commits)}</div>${finding.command && command(finding.command)}</div>
+<details${isOpen ? html` open` : undefined}><summary>Details</summary>${details}</details>
+</article>`;
+}
+
+/** Replaces what a finding's card on a stored page says of its commits. Only that page has the pictures, so it is not rendered again. */
+export function withCommits(page: string, id: string, before: string, after: string): string {
+  return page.replace(/<article class="finding \w+" id="(.*?)">.*?<\/article>/gs, (whole, own: string) =>
+    own === id
+      ? whole.replace(paragraph(before).text, "").replace("</p>", () => `</p>${paragraph(after).text}`)
+      : whole,
+  );
+}
+
+function paragraph(remark: string): Html {
+  return remark === "" ? html`` : html`<p>${capital(remark)}.</p>`;
+}
