@@ -34,12 +34,13 @@ export class Sources {
   }
 
   /** The same object for the same line. */
-  site(file: string, line: number): CallSite {
+  site(file: string, line: number, functionId?: number): CallSite {
     const key = `${file}:${line}`;
     const site = this.#sites.get(key) ?? {
       file: file.replace(`${guestPath(process.cwd())}/`, ""),
       line,
       text: cut(finished(this.lines(file)[line - 1]?.slice(0, 1_000) ?? ""), LONGEST_LINE),
+      ...(functionId !== undefined && { functionId }),
     };
     this.#sites.set(key, site);
     return site;

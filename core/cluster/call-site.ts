@@ -8,6 +8,12 @@ export interface CallSite {
   readonly line: number;
   /** The line itself, trimmed; "" if the file cannot be read. */
   readonly text: string;
+  /**
+   * In a guest, a number that the lines of one function share, and that those of the file's other functions lack.
+   *
+   * @hidden
+   */
+  readonly functionId?: number;
   /** The user's lines that called or await this one, innermost first. */
   readonly callers?: readonly CallSite[];
   /** @deprecated Only runs of earlier releases have it: a branch that ran just before a store's message. */

@@ -37,7 +37,8 @@ export function isOfLibrary(line: string): boolean {
   return LIBRARY.test(withoutTime(line));
 }
 
-function withoutTime(line: string): string {
+/** A line without its colours, and without the times with which it begins. */
+export function withoutTime(line: string): string {
   return stripVTControlCharacters(line).replace(TIMESTAMPS, "");
 }
 

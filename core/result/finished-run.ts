@@ -32,9 +32,17 @@ export interface FinishedRun {
 }
 
 export interface LogLine {
-  /** The time on the node's own clock, in milliseconds since 1970. */
+  /** When the line was logged, in milliseconds since 1970. */
   readonly wall: number;
   readonly text: string;
+}
+
+/**
+ * The file that says when the lines of a real node's log were read, since a program may log no time, or that of a skewed
+ * clock. Each of its lines has the number of non-empty lines so far, and the milliseconds since 1970.
+ */
+export function timesFileOf(log: string): string {
+  return `${log}.times`;
 }
 
 /**

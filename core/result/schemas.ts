@@ -116,6 +116,7 @@ export const CallSiteSchema: z.ZodType<CallSite> = z.lazy(() =>
     file: z.string(),
     line: z.number(),
     text: z.string(),
+    functionId: z.number().exactOptional(),
     callers: z.array(CallSiteSchema).readonly().exactOptional(),
     after: CallSiteSchema.exactOptional(),
   }),

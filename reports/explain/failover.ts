@@ -77,7 +77,7 @@ export function failoverOf(
 }
 
 /** The node whose reply completed an operation. Without messages, that which the history names. */
-function responderOf({ messages = [] }: Recording, operation: Operation): NodeId | undefined {
+export function responderOf({ messages = [] }: Recording, operation: Operation): NodeId | undefined {
   if (messages.length === 0) return operation.node;
   const replies = messages.filter(
     ({ to, sent, arrived }) =>

@@ -16,6 +16,7 @@ import { at, counted, listed, where } from "../html/format.ts";
 import { hasTimes } from "../picture/diagram.ts";
 import { lossBeforeCrash } from "./crash.ts";
 import { faultLabel, outageBy, victimsOf } from "./fault-effects.ts";
+import { DISK_LOSS } from "./faults/lost-disks.ts";
 import { culpritsOfKey, factsOf, type Incident, type Recording } from "./incident.ts";
 import { unsyncedCall } from "./power-loss.ts";
 import { RANK, type Row } from "./row.ts";
@@ -66,12 +67,12 @@ export function suspectsOf(incident: Incident<Recording>, standard = ""): Suspec
 
 /**
  * The faults that the steps must name, however long ago they ended: the last of each kind that experiments have shown
- * to be needed, and the last restore, since what it took back stays lost. One of the `chosen` stands for its kind.
+ * to be needed, and the last restore and lost disk, since their data stays lost. One of the `chosen` stands for its kind.
  */
 export function essentialFaults(incident: Incident<Recording>, chosen: readonly FaultSpan[]): FaultSpan[] {
   const isEssential = ({ fault }: FaultSpan): boolean =>
     isNeeded(incident, fault) ||
-    (fault === "restore" &&
+    ((fault === "restore" || fault === DISK_LOSS) &&
       !causeOf(incident)?.faults.some((each) => each.fault === fault && each.without.failed > 0));
   const all = [...faultsUpTo(incident), ...chosen].filter(isEssential);
   return [...new Map(all.map((span) => [span.fault, span])).values()];
@@ -118,6 +119,7 @@ function weigher(incident: Incident<Recording>, isLoss: boolean): (span: FaultSp
       victims.includes(node) && time >= span.from && time <= span.until;
     if (fatal !== undefined && isCausedBy(span, fatal.node, fatal.time)) return 3;
     if (isLoss && losses.some((loss) => isCausedBy(span, loss.node, loss.time))) return 3;
+    if (isLoss && span.fault === DISK_LOSS) return 3;
     const isPart =
       losses.some((loss) => isCausedBy(span, loss.node, loss.time)) ||
       // Runs of earlier releases trace a kill when it is requested, a little before the process ends.
@@ -224,9 +226,11 @@ export function isNeeded(incident: Incident<Recording>, fault: string): boolean 
   return causeOf(incident)?.faults.some((each) => each.fault === fault && each.isNeeded) === true;
 }
 
-/** What a power loss took, that a clock jumped back, or else the system call that the fault followed. */
+/** What a power loss or a lost disk took, that a clock jumped back, or else the system call that the fault followed. */
 export function effectOf(incident: Incident<Recording>, span: FaultSpan, { withCall = true } = {}): string {
   const { run, scene } = incident;
+  if (span.fault === DISK_LOSS)
+    return span.nodes.length > 1 ? ", which lose all their data" : ", which loses all its data";
   const own = scene.losses.filter(({ node, time }) => isCausedBy(span, node, time));
   const losses = own.filter(
     ({ time }) => span.nodes.length > 0 || (time >= incident.window.from && time <= incident.window.until),

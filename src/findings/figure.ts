@@ -1,14 +1,17 @@
 /** A finding's headline, picture and steps, from the stored run that shows it. */
 
+import { dirname } from "node:path";
 import { DURABILITY } from "../../core/result/failure.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { accountLines, lesserSteps } from "../../reports/account/text.ts";
+import { nameOf } from "../../reports/explain/name.ts";
 import type { Html } from "../../reports/html/html.ts";
 import { safeColour } from "../../reports/html/style.ts";
 import { evidenceOf } from "../../reports/pages/first-screen.ts";
 import type { Project } from "../project/config.ts";
 import { storedStory } from "../run/run-report.ts";
 import { without } from "../run/shrunk-run.ts";
+import { RunDirectory } from "../store/run-directory.ts";
 import type { TrackedFinding } from "./finding.ts";
 import { isOfKind, Pattern } from "./pattern.ts";
 import { notesOn, type ScriptNotes } from "./script-notes.ts";
@@ -43,6 +46,25 @@ export function storedHeadline(
   project: Project,
 ): string | undefined {
   return storedStory(path, project, {}, (run) => only([Pattern.parse({ signature, detail })], run))?.headline;
+}
+
+/** The names of the violations with these signatures. With the `report` of their run, they are those of its headlines. */
+export function namesOf(
+  signatures: readonly string[],
+  report: string | undefined,
+  project: Project,
+): string[] {
+  // A worker on another machine may have kept the run.
+  const path = report && RunDirectory.find(dirname(report))?.path;
+  const names = [...new Set(signatures)].map((signature) => {
+    const ofSignature = (run: FinishedRun): FinishedRun => {
+      const all = run.result ? violationsOf({ result: run.result, history: run.history }) : [];
+      const detail = all.find((each) => each.signature === signature)?.detail;
+      return only([Pattern.parse({ signature, detail })], run);
+    };
+    return nameOf({ signature, headline: path && storedStory(path, project, {}, ofSignature)?.headline });
+  });
+  return [...new Set(names)];
 }
 
 /** Leaves out the other bugs that the run shows. A broken invariant keeps the anomalies that clients saw. */

@@ -7,12 +7,16 @@ import { lastStepIn, stepAt } from "../../core/script/position.ts";
 import { NOT_REACHED } from "../../core/script/steps.ts";
 import { isOutage } from "../../reports/explain/consensus/repetitions.ts";
 import { topFramesOf } from "../../reports/explain/crash.ts";
+import { describeLostDisks } from "../../reports/explain/faults/lost-disks.ts";
 import { describeStalls } from "../../reports/explain/faults/stalls.ts";
 import { culpritsOfKey } from "../../reports/explain/incident.ts";
 import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
 import type { Story } from "../../reports/explain/story.ts";
+import { describeQuote, type Quote, quotesOf } from "../../reports/logs/quotes.ts";
 
 const LONGEST_RESULT = 40;
+/** Each quoted line of a log takes a row from the steps. */
+const MOST_QUOTES = 2;
 
 export interface ScriptNotes {
   /** The step that got a wrong result, as the number of steps after it, and its comment. */
@@ -40,7 +44,7 @@ export function withNotes(
   ];
 }
 
-export function notesOn(story: Story): ScriptNotes {
+export function notesOn(story: Story, quotes: readonly Quote[] = quotesOf(story)): ScriptNotes {
   const { plan, trace, result } = story.run;
   const { scriptSteps: steps = [] } = plan;
   const positionOf = ({ invokeTime }: Operation): number =>
@@ -59,6 +63,7 @@ export function notesOn(story: Story): ScriptNotes {
   const stalls = describeStalls(trace);
   const [loop] = result?.livelocks ?? [];
   const livelock = loop && isOutage(story) ? describeLivelock(loop) : undefined;
+  const weightiest = quotes.toSorted((a, b) => b.weight - a.weight).slice(0, MOST_QUOTES);
   return {
     ...(livelock && { livelock }),
     ...(stalls.length > 0 && { stalls }),
@@ -70,7 +75,9 @@ export function notesOn(story: Story): ScriptNotes {
       ...topFramesOf(story)
         .slice(0, 2)
         .map((frame) => `at ${frame}`),
+      ...[describeLostDisks(story) ?? []].flat(),
       ...story.pasts.slice(0, 1).flatMap(({ text, isTelling }) => (isTelling ? text.split("\n", 1) : [])),
+      ...quotes.filter((each) => weightiest.includes(each)).map(describeQuote),
     ],
   };
 }

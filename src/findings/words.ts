@@ -1,6 +1,7 @@
 /** The wording of findings, shared by the terminal, the page and the files for CI. */
 
 import { describeCrossCheck } from "../../reports/explain/cause.ts";
+import { nameOf } from "../../reports/explain/name.ts";
 import { counted, listed } from "../../reports/html/format.ts";
 import { RESTARTED } from "../run/restarted.ts";
 import type { Bisection } from "../store/bisection.ts";
@@ -152,7 +153,7 @@ export function backendsOf({ crossCheck, sameAs, simulated, onRealBackends = [] 
   const lines = onRealBackends.flatMap((real) => {
     const run = real.shrunk ?? real.stored;
     return [
-      `on real nodes, the same bug is ${labelOf(real)} (${real.signature})${run ? `; report: ${run.report}` : ""}`,
+      `on real nodes, the same bug is ${labelOf(real)}${run ? `; report: ${run.report}` : ""}`,
       ...(real.crossCheck ? [describeCrossCheck(real.crossCheck)] : []),
     ];
   });
@@ -165,6 +166,7 @@ export function backendsOf({ crossCheck, sameAs, simulated, onRealBackends = [] 
 /** What is said of a finding besides its headline and its extent. */
 export function remarksOn(finding: TrackedFinding): string[] {
   const { accepted, also = [] } = finding;
+  const symptoms = [...new Set(also.map(nameOf))].filter((name) => name !== nameOf(finding));
   return [
     ...backendsOf(finding),
     ...returnOf(finding),
@@ -174,7 +176,7 @@ export function remarksOn(finding: TrackedFinding): string[] {
     ...changesOf(finding),
     conditionsInWords(finding),
     "plan" in finding && Object(finding.plan).beginsAtSnapshot ? RESTARTED : "",
-    also.length === 0 ? "" : `also: ${also.map(({ signature }) => signature).join(", ")}`,
+    symptoms.length === 0 ? "" : `other symptoms: ${symptoms.join(", ")}`,
   ].filter((remark) => remark !== "");
 }
 

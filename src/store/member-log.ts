@@ -2,7 +2,7 @@
 
 import { appendFileSync, existsSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import type { LogLine } from "../../core/result/finished-run.ts";
+import { type LogLine, timesFileOf } from "../../core/result/finished-run.ts";
 import type { Secrets } from "../../core/secrets/secrets.ts";
 import { readLines } from "./history-file.ts";
 
@@ -13,12 +13,35 @@ const STAMP =
 /** As Redis has it, in local time. */
 const DAY_FIRST = /\b\d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(?:\.\d+)?/;
 
-/** Its lines, oldest first. One without a time, as of a stack trace, has that of the line before it, if there is one. */
+/** A line's own time is more exact than that at which it was read, unless it is later, or earlier by more than this. */
+const MOST_DELAY_MS = 500;
+
+/**
+ * Its lines, oldest first. If it is not known when a line without a time was read, the line has the time of the line
+ * before it, if there is one.
+ */
 export function* readMemberLog(path: string): Generator<LogLine, void> {
+  const readings = readingsOf(path);
   let wall: number | undefined;
-  for (const text of readLines(path)) {
-    wall = timeOf(text) ?? wall;
-    if (wall !== undefined) yield { wall, text };
+  try {
+    for (const text of readLines(path)) {
+      const [own, { value: read }] = [timeOf(text), readings.next()];
+      if (typeof read !== "number") wall = own ?? wall;
+      else wall = own !== undefined && own < read + 1 && own >= read - MOST_DELAY_MS ? own : read;
+      if (wall !== undefined) yield { wall, text };
+    }
+  } finally {
+    readings.return();
+  }
+}
+
+/** For each line of a real node's log, the time at which it was read. */
+function* readingsOf(log: string): Generator<number, void> {
+  const file = timesFileOf(log);
+  let given = 0;
+  for (const line of existsSync(file) ? readLines(file) : []) {
+    const [, count, wall] = /^(\d+) (\d{13})$/.exec(line) ?? [];
+    for (; given < Number(count); given++) yield Number(wall);
   }
 }
 

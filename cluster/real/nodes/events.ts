@@ -71,6 +71,8 @@ export class NodeEvents extends LoggedEvents {
 
   override close(): void {
     for (const watcher of this.#watchers) watcher.close();
+    // The last lines get their time, but are no events of the run any more.
+    for (const log of this.#logs.values()) log.newLines();
     super.close();
   }
 

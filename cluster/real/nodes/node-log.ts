@@ -4,6 +4,8 @@ import fs from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { reasonOfExit, stackOfExit } from "../../../core/cluster/logged-errors.ts";
 import type { Stack } from "../../../core/cluster/logged-stacks.ts";
+import { timesFileOf } from "../../../core/result/finished-run.ts";
+import { unlessDiskFull } from "../../full-disk.ts";
 import { FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
 
@@ -27,6 +29,8 @@ export class NodeLog {
   readonly #lives: Life[] = [];
   /** Bytes that were searched for events. */
   #followed = 0;
+  /** The lines in those bytes, without the empty ones. */
+  #count = 0;
 
   constructor(file: string, patterns: LogPatterns = {}) {
     this.file = file;
@@ -52,7 +56,7 @@ export class NodeLog {
     return life?.excused === true;
   }
 
-  /** The lines that were completed since the last call. */
+  /** The lines that were completed since the last call. It records when they were read. */
   newLines(): string[] {
     const size = fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
     if (size <= this.#followed) return [];
@@ -62,7 +66,11 @@ export class NodeLog {
     fs.closeSync(file);
     const whole = bytes.subarray(0, read).lastIndexOf(NEWLINE) + 1;
     this.#followed += whole;
-    return bytes.toString("utf8", 0, whole).split("\n").slice(0, -1);
+    const lines = bytes.toString("utf8", 0, whole).split("\n").slice(0, -1);
+    this.#count += lines.filter((line) => line !== "").length;
+    if (lines.length > 0)
+      unlessDiskFull(() => fs.appendFileSync(timesFileOf(this.file), `${this.#count} ${Date.now()}\n`));
+    return lines;
   }
 
   /** Checks the logs of the incarnations that have no excuse. */

@@ -10,6 +10,7 @@ import type { Outage } from "../../../core/timeline/node-outages.ts";
 import { fileEventOf, SNAPSHOT_FILE, TRUNCATED_FILE } from "../../../protocols/raft/file-events.ts";
 import { at, listed } from "../../html/format.ts";
 import { faultLabel } from "../fault-effects.ts";
+import { diskLossesIn } from "../faults/lost-disks.ts";
 import { factsOf, type Incident, type Recording } from "../incident.ts";
 import { turnsIn } from "../last-stage.ts";
 import { shortPath } from "../power-loss.ts";
@@ -35,6 +36,8 @@ const MOST_NODES = 2;
 const MOST_OTHER_MILESTONES = 4;
 /** Calls on files within this time belong to one snapshot. */
 const ONE_SNAPSHOT: Nanos = 100e6;
+/** How long a node takes to set up an empty disk. */
+const SETUP: Nanos = 100e6;
 /** A database of pages resizes its file in order to grow, and deletes entries without resizing it. */
 const DATABASE_ENDINGS: readonly string[] = [
   ".bolt",
@@ -85,7 +88,9 @@ export function pastsOf(incident: Incident<Recording>, culprit: NodeId | undefin
   return [...new Set(named === undefined ? [...elected, ...concerned] : [named, ...elected])]
     .filter((node) => scene.nodes.includes(node))
     .flatMap((node) => {
-      const ofLog = logMilestones(incident, node);
+      // A lost disk takes the earlier snapshots with it, and the files that the node then creates are only its setup.
+      const lost = diskLossesIn(incident).findLast((span) => span.nodes.includes(node));
+      const ofLog = logMilestones(incident, node).filter(({ time }) => !lost || time > lost.doneBy + SETUP);
       const outages = outageMilestones(incident, node);
       const elections = electionsIn(incident).filter((each) => each.node === node);
       const rest = merged([...outages, ...faultMilestones(incident, node), ...elections]);
@@ -164,9 +169,13 @@ function logMilestones({ run, until }: Incident<Recording>, node: NodeId): Miles
     });
 }
 
-function outageMilestones({ scene, until }: Incident<Recording>, node: NodeId): Milestone[] {
+/** A lost disk has a sentence of its own, so it does not appear here as a mere restart. */
+function outageMilestones(incident: Incident<Recording>, node: NodeId): Milestone[] {
+  const { scene, until } = incident;
+  const lost = diskLossesIn(incident);
   return scene.outages
     .filter((outage) => outage.node === node && outage.from < until)
+    .filter(({ from }) => !lost.some((span) => isCausedBy(span, node, from)))
     .flatMap(({ kind, cause, from: time, until: back }): Milestone[] => {
       if (kind === "paused") return [{ words: ENDS[cause], time, until: back <= until ? back : Infinity }];
       const loss = scene.losses.find((each) => each.node === node && each.time >= time && each.time <= back);

@@ -20,20 +20,18 @@ export function toneOfFinding(finding: Parameters<typeof labelOf>[0]): Validity 
       : "unknown";
 }
 
-/** The lines under its headline. The first has its signature. */
+/** The lines under its headline. The first says where it was seen, and may be empty. */
 export function factsOf(finding: Shown): [string, ...string[]] {
-  const { signature, notes = [], stored, shrunk, livelock, script } = finding;
+  const { notes = [], stored, shrunk, livelock, script } = finding;
   // A script has the livelock as a comment.
   const loop = livelock && !script ? [`livelock: ${livelock}`] : [];
   const unrepeated = shrunk?.nondeterminism ?? stored?.nondeterminism ?? [];
-  const extent = extentOf(finding);
-  return [
-    `${signature}${extent && `: ${extent}`}`,
-    ...loop,
-    ...[unrepeated].flat(),
-    ...remarksOn(finding),
-    ...notes,
-  ];
+  return [extentOf(finding), ...loop, ...[unrepeated].flat(), ...remarksOn(finding), ...notes];
+}
+
+/** The keys by which a suite's `known` matches the finding. They are no names, so only the details have them. */
+export function signatureLine({ signature, also = [] }: Shown): string {
+  return `signature: ${[signature, ...also.map((each) => each.signature)].map((each) => `"${each}"`).join(", ")}`;
 }
 
 export function commandsOf({

@@ -1,7 +1,8 @@
 /** A summary in JUnit's XML, for build servers. */
+import { nameOf } from "../../../reports/explain/name.ts";
 import { type Content, type Html, html } from "../../../reports/html/html.ts";
 import { labelOf } from "../../findings/words.ts";
-import { commandsOf, factsOf, NEEDS_STORE } from "./finding.ts";
+import { commandsOf, factsOf, NEEDS_STORE, signatureLine } from "./finding.ts";
 import { exitCodeOf, type Shown, type Summary, type TestCase } from "./summary.ts";
 
 export function renderJUnit(summary: Summary): string {
@@ -38,15 +39,26 @@ export function verdictTest(
 }
 
 function findingTest(finding: Shown): TestCase {
-  const { id, signature, fails, state } = finding;
+  const { id, fails, state } = finding;
   const element = fails ? "failure" : state === "gone" ? undefined : "skipped";
-  return { name: `${id} ${signature}`, element, findings: [finding] };
+  return {
+    name: `${id} ${nameOf(finding)}`,
+    element,
+    findings: [finding],
+    output: element ? [] : [signatureLine(finding)],
+  };
 }
 
 function resultOf(finding: Shown): NonNullable<TestCase["results"]>[number] {
   const { id, signature, fails, headline } = finding;
   const commands = commandsOf(finding).map(([, line]) => line);
-  const lines = [id, ...factsOf(finding), ...commands, ...(fails ? [NEEDS_STORE] : [])];
+  const lines = [
+    id,
+    ...factsOf(finding).filter(Boolean),
+    signatureLine(finding),
+    ...commands,
+    ...(fails ? [NEEDS_STORE] : []),
+  ];
   return { type: signature, message: `${labelOf(finding)}: ${headline}`, text: lines.join("\n") };
 }
 

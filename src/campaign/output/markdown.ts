@@ -47,7 +47,7 @@ function findingRow(finding: Shown): string[] {
   return [
     labelOf(finding),
     inline(span("code", finding.id)),
-    `${inline(span("strong", finding.headline))}<br>${inline(factsOf(finding).join("; "))}`,
+    `${inline(span("strong", finding.headline))}<br>${inline(factsOf(finding).filter(Boolean).join("; "))}`,
     commandsOf(finding)
       .map(([, line]) => inline(span("code", line)))
       .join("<br>"),

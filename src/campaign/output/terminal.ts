@@ -6,7 +6,7 @@ import { widthOf } from "../../../reports/html/width.ts";
 import { briefLines, SCOPE_ROWS } from "../../../reports/scope/brief.ts";
 import { fullLines, withoutStated } from "../../../reports/scope/words.ts";
 import { backendsOf, changesOf, labelOf } from "../../findings/words.ts";
-import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
+import { commandsOf, factsOf, NEEDS_STORE, signatureLine, toneOfFinding } from "./finding.ts";
 import {
   accountBlocks,
   type Block,
@@ -154,7 +154,10 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
   const offered = commands.filter((each) => isVerbose || (isFirst && each === next));
   const body: Block[] = [
     // It gives way to the steps of an account, but only to the end of a script.
-    { lines: under([brief(named)]), rank: explanation ? RANKS.headlines : RANKS.name },
+    {
+      lines: under([brief(named), isVerbose ? signatureLine(finding) : ""].filter(Boolean)),
+      rank: explanation ? RANKS.headlines : RANKS.name,
+    },
     ...scriptBlocks(labelled(script ?? [], finding), "      "),
     ...(explanation ? accountBlocks(under(explanation.map(marked)), finding.lesserSteps) : []),
     ...ranked(RANKS.remarks, under(remarks.filter((each) => !changes.includes(each)))),

@@ -6,17 +6,21 @@ import pc from "picocolors";
 import { failedWithoutFault } from "../../../checkers/progress/errors.ts";
 import { commonestError } from "../../../checkers/progress/stats.ts";
 import { lostWrite } from "../../../cluster/full-disk.ts";
-import type { Verdict } from "../../../core/checker.ts";
+import { familyOf, type Verdict } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { failuresOf } from "../../../core/result/failure.ts";
 import { describeLivelock } from "../../../core/result/livelock/livelock.ts";
 import { injectionsOf, type RunResult } from "../../../core/result.ts";
 import { scopeOfResult } from "../../../core/runner/run-scope.ts";
 import { accountLines, lesserSteps } from "../../../reports/account/text.ts";
 import { afterLoss, lossBefore } from "../../../reports/explain/crash.ts";
+import { describeLostDisks } from "../../../reports/explain/faults/lost-disks.ts";
 import { culpritTurnStep } from "../../../reports/explain/last-stage.ts";
+import { describeLoss, lostWritesOf } from "../../../reports/explain/lost-writes.ts";
 import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import type { Story } from "../../../reports/explain/story.ts";
 import { counted } from "../../../reports/html/format.ts";
+import { describeQuote, quotesOf } from "../../../reports/logs/quotes.ts";
 import { describeOutage } from "../../../reports/longest-outage.ts";
 import { named } from "../../../reports/names.ts";
 import { SCOPE_ROWS } from "../../../reports/scope/brief.ts";
@@ -24,6 +28,7 @@ import { omissionsBeside, remarksBeside, withoutStated } from "../../../reports/
 import { accountBlocks, type Block, ranked } from "../../campaign/output/half-screen.ts";
 import { marked } from "../../campaign/output/terminal.ts";
 import { notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
+import { signatureOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
 import { storedStory } from "../../run/run-report.ts";
 import { scriptLines } from "../../run/shrunk-run.ts";
@@ -50,7 +55,9 @@ interface Explained {
   readonly loss: string;
   readonly turn: string | undefined;
   readonly senders: readonly string[];
-  /** Which node is stuck, and what the nodes did earlier. */
+  /** The writes and the disks that were lost. */
+  readonly damage: readonly string[];
+  /** Which node is stuck, what the nodes did earlier, and what they logged. */
   readonly background: readonly string[];
   readonly notes: ScriptNotes;
 }
@@ -63,16 +70,26 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
     const story = storedStory(dirname(run.report), project(), run);
     const crash = run.result.nodeEnds.find(({ kind }) => kind === "crash");
     const loss = afterLoss(story && crash && lossBefore(crash, story.scene));
+    const quotes = story ? quotesOf(story) : [];
+    const lost = story && lostWritesOf(story.run);
     explained.set(
       run,
       story && {
         headline: story.headline,
         account: accountOf(story),
         loss,
-        notes: notesOn(story),
+        notes: notesOn(story, quotes),
+        damage: [
+          lost && lost.count > 1 ? `${describeLoss(lost)}.` : [],
+          describeLostDisks(story) ?? [],
+        ].flat(),
         turn: culpritTurnStep(story)?.text,
         senders: sendersOf(story).map(describeSender),
-        background: [story.stuck ?? [], story.pasts.map(({ text }) => text)].flat(),
+        background: [
+          story.stuck ?? [],
+          story.pasts.map(({ text }) => text),
+          quotes.map(describeQuote),
+        ].flat(),
       },
     );
   }
@@ -172,6 +189,7 @@ export function printResult(
     always(vacuous ? [VACUOUS] : []),
     ...(isExplainedLater ? [] : (explanation ?? [])),
     always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
+    always((explain(run)?.damage ?? []).map((line) => printable(line))),
     always(livelocks.slice(0, 1)),
     ...ranked(2, indented(livelocks.slice(1))),
     ...ranked(0, indented(isBrief && !isPreface ? [] : frames.slice(0, SHOWN))),
@@ -203,21 +221,18 @@ export function repeatLabel(plan: Pick<PlanInput, "place">): string {
   return isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
 }
 
-/** The checkers that found something, with the names of their anomalies. */
+/** The guarantees that were violated. The checkers' own names for the failure would read like further bugs. */
 function failedLine(verdicts: readonly Verdict[]): readonly string[] {
-  const failed = verdicts
+  const violated = verdicts
     .filter(({ validity }) => validity === "invalid")
-    .map(({ checker, anomalies }) => {
-      const names = [...new Set(anomalies.map(({ name }) => name))];
-      const more = names.length > SHOWN ? ", …" : "";
-      return names.length === 0 ? checker : `${checker} (${names.slice(0, SHOWN).join(", ")}${more})`;
-    });
-  return failed.length === 0 ? [] : [`failed: ${printable(failed.join(", "))}`];
+    .flatMap(({ checker, anomalies: [first] }) => (first ? familyOf(first.guarantee) : checker));
+  return violated.length === 0 ? [] : [`violated: ${printable([...new Set(violated)].join(", "))}`];
 }
 
 function verdictLines({ result }: RunSummary, headline: string): readonly string[] {
   return [
     ...(result.summary === headline ? [] : [printable(result.summary)]),
+    ...[...new Set(failuresOf(result).map(signatureOf))].map((each) => `signature: ${printable(each)}`),
     ...result.verdicts.map(
       ({ checker, validity, reason }) =>
         `${VERDICT_COLOURS[validity](validity.padEnd(8))} ${checker}: ${printable(reason)}`,

@@ -1,6 +1,9 @@
 /** The lines for the violations that a campaign sees while its trials run. */
+
 import pc from "picocolors";
+import { namesOf } from "../../findings/figure.ts";
 import type { CampaignEvent } from "../../run/session.ts";
+import { project } from "../project.ts";
 import { printable } from "./terminal.ts";
 
 /** The word for each state, and what it means. */
@@ -15,7 +18,7 @@ export class SightingLines {
 
   line({ signatures, state, report, seconds }: Extract<CampaignEvent, { kind: "sighted" }>): string {
     if (state === "unconfirmed") for (const each of signatures) this.#suspected.add(each);
-    const names = printable(signatures.join("; "));
+    const names = printable(namesOf(signatures, report, project()).join("; "));
     const confirms = signatures.some((each) => this.#suspected.has(each))
       ? " (confirms the suspicion above)"
       : "";

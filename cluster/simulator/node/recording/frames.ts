@@ -93,15 +93,16 @@ export class StackReader {
     }
     const [line, column] = [frame.getLineNumber() ?? 0, (frame.getColumnNumber() ?? 1) - 1];
     const key = `${file}:${line}:${column}`;
-    if (!this.#origins.has(key)) this.#origins.set(key, this.#written(file, line, column));
+    if (!this.#origins.has(key))
+      this.#origins.set(key, this.#written(file, line, column, frame.getEnclosingLineNumber() ?? undefined));
     return this.#origins.get(key);
   }
 
-  #written(file: string, line: number, column: number): Origin {
+  #written(file: string, line: number, column: number, functionId: number | undefined): Origin {
     // Only the map of a bundle tells its packages from the user's code.
     const at = writtenAt(unedited({ file, line, column }));
     if (at === undefined) return undefined;
-    return this.#libraryOf(at.file) ?? this.#sources.site(at.file, at.line);
+    return this.#libraryOf(at.file) ?? this.#sources.site(at.file, at.line, functionId);
   }
 
   #libraryOf(file: string): string | undefined {

@@ -12,6 +12,7 @@ import { factsOfHunt, rerunLines, summaryOfHunt } from "../../../campaign/hunt/o
 import { runCampaign } from "../../../campaign/lifecycle.ts";
 import { huntingPlan } from "../../../campaign/zoo/hunt.ts";
 import { isAimed, type Planted, plantedIn, systemWith } from "../../../campaign/zoo/targets.ts";
+import { namesOf } from "../../../findings/figure.ts";
 import { timeBudget } from "../../../flags/limits.ts";
 import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
@@ -219,7 +220,7 @@ export function showHunt(event: HuntEvent): void {
   } else if (event.kind === "found") {
     const { seconds, signatures, report = "" } = event;
     stdout.write(
-      `found after ${Math.round(seconds)} s: ${pc.red(printable([...new Set(signatures)].join("; ")))}  ${report}\n`,
+      `found after ${Math.round(seconds)} s: ${pc.red(printable(namesOf(signatures, report, project()).join("; ")))}  ${report}\n`,
     );
   } else {
     const { trials, explored } = event.summary;

@@ -255,7 +255,7 @@ function printRun(
   { isExplainedLater, isReviewed }: Later = {},
 ): void {
   const { plan, result, failure, report, repeat } = shrunk;
-  const name = isReviewed ? "" : `: ${pc.red(printable(`${failure.anomaly} (${failure.checker})`))}`;
+  const name = isVerbose() ? `: ${printable(`${failure.anomaly} (${failure.checker})`)}` : "";
   const reached = plan.script === undefined ? "no further than" : "to";
   stdout.write(`${pc.bold("Shrunk")} ${reached} ${extent(plan)} in ${effort}${name}\n`);
   if (isReviewed && !isVerbose()) return;

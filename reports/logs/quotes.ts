@@ -1,0 +1,163 @@
+/**
+ * Chooses the few lines of the nodes' logs that a first screen quotes. They are those from the period of the violation
+ * that are rare, name its key, or come from the node that responded wrongly. None is called the cause.
+ */
+import { errorIn, isOfLibrary, loggedText } from "../../core/cluster/logged-errors.ts";
+import { isFrame } from "../../core/cluster/logged-stacks.ts";
+import { template } from "../../core/cluster/template.ts";
+import { mentions } from "../../core/cluster/traffic/decoded.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { isOutage } from "../explain/consensus/repetitions.ts";
+import { responderOf } from "../explain/failover.ts";
+import { factsOf } from "../explain/incident.ts";
+import type { Story } from "../explain/story.ts";
+import { concernedIn } from "../explain/suspects.ts";
+import { clipped } from "../explain/values.ts";
+import { at } from "../html/format.ts";
+import { withFields } from "./text.ts";
+
+export interface Quote {
+  readonly node: NodeId;
+  readonly time: Nanos;
+  /** Its number in the node's log. */
+  readonly line: number;
+  readonly text: string;
+  /** The more evidence ties the line to the violation, the greater its weight. */
+  readonly weight: number;
+}
+
+const MOST_QUOTES = 3;
+const LONGEST_QUOTE = 160;
+/** A kind of line that a node logs more often than this within the period is routine. */
+const ROUTINE = 4;
+/** Of the lines before the period, only the first ones and those of the last minute show what is usual. */
+const USUAL = { firstLines: 2_000, time: 60 * SECOND };
+const MOST_KINDS = 10_000;
+/** A real node's line may get the time at which Faultline has read it, which is up to this much later. */
+const READING_DELAY: Nanos = 120 * MILLISECOND;
+const WEIGHTS = { subject: 3, wrongNode: 2, wrongMoment: 2, unusual: 2, concerned: 1, warning: 1 };
+/** A line is left out if the best line outweighs it by more than this. */
+const MOST_BEHIND = 4;
+/** The simulator marks a program's start and end with dashes, and an indented line continues another. */
+const NO_ENTRY = /^(?:-- |\s|$)/;
+
+/** The lines of one node that differ only in their numbers. */
+interface Kind {
+  readonly shape: string;
+  count: number;
+  best: Quote;
+}
+
+/** The quotes, by time. A service's account quotes errors by itself, so it gets only rare lines about the subject. */
+export function quotesOf(story: Story): Quote[] {
+  if (story.steps.some(({ line }) => line !== undefined)) return [];
+  const { kinds, usual } = kindsIn(story);
+  const mayRepeat = isOutage(story);
+  const { error, line } = factsOf(story);
+  const ranked = kinds
+    .filter(({ count, best }) => count <= ROUTINE || mayRepeat || best.weight >= DIRECT)
+    .filter(
+      ({ count, best }) => story.form !== "table" || (count <= ROUTINE && namesSubject(story, best.text)),
+    )
+    // The headline has the last words of a crash.
+    .filter(({ best }) => !String(error ?? line ?? "").includes(best.text))
+    .map(({ shape, count, best }) => {
+      const rarity = (usual.has(shape) ? 0 : WEIGHTS.unusual) - (mayRepeat ? 0 : Math.log2(count));
+      return { ...best, shape, weight: best.weight + rarity };
+    })
+    .sort((a, b) => b.weight - a.weight || b.time - a.time);
+  const chosen: typeof ranked = [];
+  for (const quote of ranked) {
+    const isBehind = quote.weight < Math.max(1, (chosen[0]?.weight ?? 0) - MOST_BEHIND);
+    if (isBehind || chosen.length === MOST_QUOTES) break;
+    if (chosen.every(({ shape }) => shape !== quote.shape)) chosen.push(quote);
+  }
+  return chosen
+    .sort((a, b) => a.time - b.time || a.line - b.line)
+    .map(({ shape: _, ...quote }) => ({ ...quote, text: clipped(quote.text, LONGEST_QUOTE) }));
+}
+
+/** The weight of a line that the wrong node logged about the subject. Even a routine line may then be quoted. */
+const DIRECT = WEIGHTS.subject + WEIGHTS.wrongNode + WEIGHTS.concerned;
+
+/** "n1 logged at 2.500 s: dropped 3 entries" */
+export function describeQuote({ node, time, text }: Quote): string {
+  return `${node} logged at ${at(time)}: ${text}`;
+}
+
+/** The kinds of line within the period, and the shapes of the lines before it. Each log is read once, as a stream. */
+function kindsIn(story: Story): { readonly kinds: Kind[]; readonly usual: ReadonlySet<string> } {
+  const { run, window, faults } = story;
+  const began = run.trace.find(({ kind }) => kind === "began")?.detail.wall;
+  const [kinds, usual] = [new Map<string, Kind>(), new Set<string>()];
+  if (typeof began !== "number") return { kinds: [], usual };
+  const delay = run.plan.place === "simulated" ? 0 : READING_DELAY;
+  const booted = Math.min(run.history.client[0]?.invokeTime ?? story.from, story.from);
+  const from = Math.min(story.from, Math.max(booted, window.from), ...faults.map(({ fault }) => fault.from));
+  const weigh = weigher(story, delay);
+  for (const { node, lines } of run.logs ?? []) {
+    let line = -1;
+    for (const { wall, text: whole } of lines) {
+      line++;
+      // Logs round their times down to a millisecond.
+      const time = (wall - began) * MILLISECOND;
+      if (time > story.until + delay) break;
+      if (line >= USUAL.firstLines && time < from - USUAL.time) continue;
+      const message = loggedText(whole);
+      const text = withFields(whole).replace(/\p{Cc}+/gu, " ");
+      if (NO_ENTRY.test(text) || isFrame(text) || isOfLibrary(whole)) continue;
+      const shape = template(message.includes(": ") ? message : text);
+      if (time + MILLISECOND <= from) {
+        if (usual.size < MOST_KINDS) usual.add(shape);
+        continue;
+      }
+      const isWarning = /\bwarn/i.test(message) || errorIn(whole) !== undefined;
+      const best = {
+        node,
+        time,
+        line,
+        text,
+        weight: weigh(node, time, text) + (isWarning ? WEIGHTS.warning : 0),
+      };
+      const kind = kinds.get(`${node} ${shape}`);
+      if (kind !== undefined) {
+        kind.count++;
+        if (best.weight >= kind.best.weight) kind.best = best;
+      } else if (kinds.size < MOST_KINDS) kinds.set(`${node} ${shape}`, { shape, count: 1, best });
+    }
+  }
+  return { kinds: [...kinds.values()], usual };
+}
+
+/** Returns the weight that a line has by its node, its time and its subject. */
+function weigher(story: Story, delay: Nanos): (node: NodeId, time: Nanos, text: string) => number {
+  const { run, window, until } = story;
+  const { culprit = story.witness.at(-1), against } = window;
+  // A client may have followed a redirect.
+  const nodeOf = (operation: Operation): NodeId | undefined => responderOf(run, operation) ?? operation.node;
+  const wrongNode = factsOf(story).node ?? (culprit && nodeOf(culprit));
+  const moments = [culprit ?? [], against ?? []]
+    .flat()
+    .map((each) => ({ node: nodeOf(each), from: each.invokeTime, until: each.completeTime }));
+  if (culprit === undefined) moments.push({ node: wrongNode, from: until, until });
+  const concerned = [...concernedIn(story), ...moments.map(({ node }) => node)];
+  return (node, time, text) => {
+    const isThen = moments.some(
+      (each) => each.node === node && time + MILLISECOND > each.from && time <= each.until + delay,
+    );
+    return (
+      (namesSubject(story, text) ? WEIGHTS.subject : 0) +
+      (node === wrongNode ? WEIGHTS.wrongNode : 0) +
+      (isThen ? WEIGHTS.wrongMoment : 0) +
+      (concerned.includes(node) ? WEIGHTS.concerned : 0)
+    );
+  };
+}
+
+/** A number in a log is more likely a term or an index than a client's value. */
+function namesSubject({ window: { subject, culprit } }: Story, text: string): boolean {
+  const words = [...(subject?.words ?? []), culprit?.key ?? ""];
+  return words.some((word) => Number.isNaN(Number(word)) && mentions(text, word));
+}
