@@ -25,6 +25,12 @@ export function counted(count: number, singular: string, plural = `${singular}s`
   return `${count} ${count === 1 ? singular : plural}`;
 }
 
+/** A count that is read at a glance: "2,140", "3.1 million". */
+export function amount(count: number): string {
+  if (count >= 1e6) return `${short(count / 1e6)} million`;
+  return String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ",");
+}
+
 /** "a, b and c" */
 export function listed(items: readonly string[]): string {
   if (items.length <= 1) return items[0] ?? "";

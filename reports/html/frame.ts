@@ -1,5 +1,6 @@
 /** The parts of which every page is made: the top bar, the heading, tiles, cards and folded details. */
 import type { Validity } from "../../core/checker.ts";
+import { amount } from "./format.ts";
 import { type Content, Html, html, textOf } from "./html.ts";
 
 export interface Link {
@@ -67,6 +68,18 @@ export interface Tile {
   /** The words that follow the value, such as "tests passed". */
   readonly label: Content;
   readonly tone?: Validity | undefined;
+}
+
+/** A tile such as "2,140 runs". There is none for a count of 0. */
+export function countTile(count: number, noun: string, rest = "", tone?: Validity): Tile | undefined {
+  return count === 0
+    ? undefined
+    : { value: amount(count), label: `${noun}${count === 1 ? "" : "s"}${rest}`, tone };
+}
+
+/** A tile such as "17 of 18 tests passed". There is none if the whole is 0. */
+export function shareTile(part: number, whole: number, label: string, tone?: Validity): Tile | undefined {
+  return whole === 0 ? undefined : { value: `${amount(part)} of ${amount(whole)}`, label, tone };
 }
 
 export function tiles(all: readonly (Tile | undefined)[]): Html {

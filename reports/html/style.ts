@@ -79,6 +79,8 @@ dl.scope{display:grid;grid-template-columns:minmax(0,1fr) minmax(0,3fr);gap:.35r
 .commands{display:flex;flex-wrap:wrap;gap:0 .6rem}.commands .repeat{flex:1 1 auto}
 span.fault{white-space:nowrap;margin-right:.4rem}
 .chart{overflow-x:auto}.chart svg{display:block;width:100%;min-width:800px;height:auto}
+.vega svg{display:block;max-width:100%;height:auto;overflow:visible}.vega svg+svg{display:none}
+@media (max-width:520px){.vega svg{display:none}.vega svg:last-child{display:block}}
 .anomalies{overflow-wrap:anywhere}.anomalies>li{margin:.5rem 0}
 .section p,.section li{overflow-wrap:anywhere}.section details{margin:.4rem 0}
 .cell{--tone:var(--line);display:inline-block;width:1.4rem;border-radius:4px;background:var(--tone);color:var(--panel);text-align:center;font:700 .8rem/1.4rem var(--mono)}.cell::before{content:attr(data-sign)}

@@ -1,10 +1,9 @@
 /** The panel "Cause": what running the failure again, with changes, has shown. */
 import type { Cause, Suspects } from "../../core/result/cause.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { drawn } from "../charts/charts.ts";
 import { describeFaults, describeRise, describeRuns } from "../explain/cause.ts";
 import type { Scene } from "../explain/scene.ts";
-import { Html, html, shortened } from "../html/html.ts";
+import { type Html, html, shortened } from "../html/html.ts";
 import { type Panel, panel } from "../html/section.ts";
 import { likelihoodChart } from "./futures.ts";
 
@@ -40,8 +39,7 @@ function suspectLines(suspects: Suspects): Html {
 }
 
 async function likelihood(futures: NonNullable<Cause["futures"]>, { spans }: Scene): Promise<Html> {
-  const [svg = ""] = await drawn([likelihoodChart(futures, spans)]);
   const runs = futures.moments.reduce((sum, moment) => sum + moment.futures, 0);
   return html`<h3>When it became inevitable</h3><p>${describeRise(futures.moments)}</p>
-<figure><div class="chart">${new Html(svg)}</div><figcaption class="muted">A future is this run up to a moment, then with another seed and without the script's later faults. ${runs} futures in all; the band is the 95 % interval.</figcaption></figure>`;
+<figure>${await likelihoodChart(futures, spans)}<figcaption class="muted">A future is this run up to a moment, then with another seed and without the script's later faults. ${runs} futures in all; the band is the 95 % interval.</figcaption></figure>`;
 }

@@ -61,5 +61,5 @@ it("draws the likelihood, and escapes what it quotes", async () => {
   expect(page).toContain("stale &lt;read&gt;");
   expect(page).toContain("What happened from 1.000 s to 2.000 s");
   expect(page).toMatch(/<svg[^>]*>[\s\S]*percent of futures that fail/);
-  expect(page).not.toMatch(/<script|src=/);
+  expect(page).not.toMatch(/<read>|src=/);
 });

@@ -4,10 +4,12 @@ import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { NEMESIS } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { bounds, type Futures, rate, rise } from "../../core/result/futures.ts";
-import { type Chart, chartLook, drawn, type Spec } from "../charts/charts.ts";
+import { chart, type Spec } from "../charts/vega.ts";
+import { card, folds, heading } from "../html/frame.ts";
+import { list } from "../html/list.ts";
 import { describeRise } from "../explain/cause.ts";
 import { htmlDocument } from "../html/document.ts";
-import { Html, html, shown } from "../html/html.ts";
+import { type Html, html, shown } from "../html/html.ts";
 import { styleSheet } from "../html/style.ts";
 
 /** Something that happened in a run. */
@@ -21,48 +23,60 @@ export interface Happening {
 /** How many rows of an interval are shown. They are its last, which are nearest to what they led to. */
 const MOST_HAPPENINGS = 60;
 const MOST_MARKS = 12;
+const QUESTION = "When did the failure become inevitable?";
+const LIKELIHOOD = "Futures that fail in the same way";
 
 export async function renderFutures(futures: Futures, run: FinishedRun, repeat: string): Promise<string> {
   const { failure, moments } = futures;
-  const [svg = ""] = await drawn([likelihoodChart(futures)]);
   const { from, to } = rise(moments);
   const happenings = happened(run, from.at, to.at);
-  const body = html`
-<header class="invalid">
-<h1>When was it lost?</h1>
-<p>${describeRise(moments)}</p>
-<p class="muted">The failure: ${failure.anomaly} (${failure.checker}), proved at ${time(futures.proved)}. For each moment, the run was reseeded there, ${Math.max(...moments.map((moment) => moment.futures))} times at most. The run: <code>${repeat}</code></p>
-</header>
-<section>
-<h2>Likelihood</h2>
-<p class="muted">The share of futures that fail in the same way; the band holds it in 95 of 100 such measurements (Wilson).</p>
-<div class="scroll">${new Html(svg)}</div>
-</section>
-<section>
-<h2>What happened from ${time(from.at)} to ${time(to.at)}</h2>
-${happenings.length > MOST_HAPPENINGS ? html`<p class="muted">The last ${MOST_HAPPENINGS} of ${happenings.length}.</p>` : undefined}
-<div class="scroll"><table>
-<thead><tr><th class="num">Time</th><th>Who</th><th>What</th></tr></thead>
-<tbody>
-${happenings.slice(-MOST_HAPPENINGS).map(
-  ({ at, who, what }) => html`<tr><td class="num">${time(at)}</td><td>${who}</td><td>${what}</td></tr>
-`,
-)}
-</tbody></table></div>
-</section>
-<section>
-<h2>Moments</h2>
-<div class="scroll"><table>
-<thead><tr><th class="num">From</th><th class="num">Futures</th><th class="num">Failed</th><th class="num">Likelihood</th></tr></thead>
-<tbody>
-${moments.map(
-  (moment) =>
-    html`<tr><td class="num">${time(moment.at)}</td><td class="num">${moment.futures}</td><td class="num">${moment.failed}</td><td class="num">${percent(rate(moment))} <span class="muted">[${bounds(moment).map(percent).join("..")}]</span></td></tr>
-`,
-)}
-</tbody></table></div>
-</section>`;
-  return htmlDocument({ title: "When was it lost?", style: styleSheet([]), body });
+  const events = list({
+    name: "events",
+    columns: [{ title: "Time", isNumeric: true }, "Who", "What"],
+    rows: happenings.slice(-MOST_HAPPENINGS).map(({ at, who, what }) => ({ cells: [time(at), who, what] })),
+  });
+  const counts = list({
+    name: "moments",
+    columns: ["From", "Futures", "Failed", "Likelihood", "95% interval"].map((title) => ({
+      title,
+      isNumeric: true,
+    })),
+    rows: moments.map((moment) => ({
+      cells: [
+        time(moment.at),
+        moment.futures,
+        moment.failed,
+        percent(rate(moment)),
+        bounds(moment).map(percent).join(" to "),
+      ],
+    })),
+    hasFilter: false,
+  });
+  const method = html`<p>The run was repeated up to each moment, and then continued with other random seeds. Each such continuation is a future. The band is the 95% Wilson interval.</p>`;
+  const body = [
+    heading({
+      tone: "invalid",
+      question: QUESTION,
+      headline: describeRise(moments),
+      origin: [`${failure.anomaly} (${failure.checker})`, `proved at ${time(futures.proved)}`],
+      command: repeat,
+    }),
+    card(await likelihoodChart(futures), { title: LIKELIHOOD }),
+    card(events, {
+      title: `What happened from ${time(from.at)} to ${time(to.at)}`,
+      aside:
+        happenings.length > MOST_HAPPENINGS
+          ? `The last ${MOST_HAPPENINGS} of ${happenings.length} events`
+          : undefined,
+    }),
+    folds([{ id: "moments", title: "How this was measured", content: [method, counts] }]),
+  ];
+  return htmlDocument({
+    title: QUESTION,
+    style: styleSheet([]),
+    bar: { crumbs: [{ text: run.plan.system }, { text: `futures of seed ${run.plan.seed}` }] },
+    body: html`${body}`,
+  });
 }
 
 /** What nodes, faults and clients did after `from` and until `to`, in seconds. */
@@ -87,7 +101,7 @@ export function happened({ history, trace }: FinishedRun, from: number, to: numb
 export function likelihoodChart(
   { moments, proved }: Omit<Futures, "failure">,
   spans: readonly FaultSpan[] = [],
-): Chart {
+): Promise<Html> {
   const starts = spans
     .map(({ fault, from }) => ({ fault, second: from / 1e9 }))
     .filter(({ second }) => second <= proved)
@@ -108,41 +122,36 @@ export function likelihoodChart(
     scale: { domain: [0, 100] },
     title: "percent of futures that fail",
   });
-  return {
-    title: "Likelihood",
-    caption: "",
-    spec: {
-      ...chartLook,
-      height: 260,
-      data: { values },
-      layer: [
-        {
-          data: { values: starts },
-          encoding: { x },
-          layer: [
-            { mark: { type: "rule", color: "var(--muted)", strokeDash: [4, 3] } },
-            {
-              mark: { type: "text", color: "var(--muted)", angle: 270, baseline: "bottom", dy: -4 },
-              encoding: { text: { field: "fault" } },
-            },
-          ],
-        },
-        {
-          mark: { type: "area", color: "var(--fail)", opacity: 0.18 },
-          encoding: { x, y: y("low"), y2: { field: "high" } },
-        },
-        {
-          mark: {
-            type: "line",
-            color: "var(--fail)",
-            strokeWidth: 2,
-            point: { size: 24, color: "var(--fail)" },
+  const spec = {
+    data: { values },
+    layer: [
+      {
+        data: { values: starts },
+        encoding: { x },
+        layer: [
+          { mark: { type: "rule", color: "var(--muted)", strokeDash: [4, 3] } },
+          {
+            mark: { type: "text", color: "var(--muted)", angle: 270, baseline: "bottom", dy: -4 },
+            encoding: { text: { field: "fault" } },
           },
-          encoding: { x, y: y("percent") },
+        ],
+      },
+      {
+        mark: { type: "area", color: "var(--fail)", opacity: 0.18 },
+        encoding: { x, y: y("low"), y2: { field: "high" } },
+      },
+      {
+        mark: {
+          type: "line",
+          color: "var(--fail)",
+          strokeWidth: 2,
+          point: { size: 24, color: "var(--fail)" },
         },
-      ],
-    },
+        encoding: { x, y: y("percent") },
+      },
+    ],
   };
+  return chart(LIKELIHOOD, spec, { width: 1100, height: 280 });
 }
 
 function time(seconds: number): string {

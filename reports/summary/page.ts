@@ -3,11 +3,12 @@ import type { Validity } from "../../core/checker.ts";
 import type { Scope } from "../../core/scope.ts";
 import { htmlDocument } from "../html/document.ts";
 import { capital, lasting, minute } from "../html/format.ts";
-import { type Bar, card, folds, heading, type Tile, tiles } from "../html/frame.ts";
+import { type Bar, card, chips, folds, heading, type Tile, tiles } from "../html/frame.ts";
 import { type Html, html } from "../html/html.ts";
 import { abridged } from "../html/remedy.ts";
 import { styleSheet } from "../html/style.ts";
 import { PICTURE_STYLE } from "../picture/style.ts";
+import { guaranteesOf } from "../scope/guarantees.ts";
 import { scopeBox, scopeFold, scopeLink } from "../scope/section.ts";
 import { type FindingCard, findingCards } from "./finding.ts";
 import { foldOf, hasContent, type Section, sectionOf } from "./section.ts";
@@ -44,6 +45,7 @@ export interface SummaryPage {
   /** The top bar. By default, the title is the only breadcrumb. */
   readonly crumbs?: readonly Text[];
   readonly links?: readonly Text[];
+  /** The main figures. A page that has them keeps the facts behind a click. */
   readonly tiles?: readonly (Tile | undefined)[];
   /** What the reader will most likely run or paste next. */
   readonly command?: string | undefined;
@@ -79,20 +81,33 @@ export function summaryBody(summary: SummaryPage, parts: BodyParts): Html {
   const { verdict, lead, facts, figure, scope } = summary;
   const { linkTo, findings } = parts;
   const sections = (summary.sections ?? []).filter(hasContent);
-  const about = html`${lead}${facts.map((fact) => html`<p class="fact">${inline(fact, linkTo)}</p>`)}${figure}`;
+  const sentences = facts.map((fact) => html`<p class="fact">${inline(fact, linkTo)}</p>`);
+  const hasTiles = summary.tiles?.some(Boolean);
+  const about = html`${lead}${hasTiles ? undefined : sentences}${figure}`;
+  const guarantees = verdict === "valid" ? guaranteesOf(scope) : [];
+  const folded = [
+    ...sections.filter(({ isFolded }) => isFolded).map((each) => foldOf(each, linkTo)),
+    hasTiles && facts.length > 0 ? { id: "figures", title: "All figures", content: sentences } : undefined,
+    scopeFold(scope),
+  ];
+  const isFailure = verdict === "invalid";
+  // Of a failure, the reader wants to see the bug before the size of the search.
+  const opening = [
+    [tiles(summary.tiles ?? []), isFailure ? undefined : scopeBox(scope)],
+    findingCards(findings, linkTo, { isFirstOpen: true }),
+  ];
   return html`${headingOf(summary)}
-${tiles(summary.tiles ?? [])}
-${verdict === "invalid" ? undefined : scopeBox(scope)}
-${findingCards(findings, linkTo, { isFirstOpen: true })}
+${isFailure ? opening.reverse() : opening}
 ${about.text && card(about)}
+${guarantees.length === 0 ? undefined : card(chips(guarantees), { title: "Guarantees that were checked" })}
 ${sections.filter(({ isFolded }) => !isFolded).map((each) => sectionOf(each, linkTo))}
-${folds([...sections.filter(({ isFolded }) => isFolded).map((each) => foldOf(each, linkTo)), scopeFold(scope)])}`;
+${folds(folded)}`;
 }
 
 function headingOf(summary: SummaryPage): Html {
   const { started, seconds, timed, verdict, label = verdict, question, headline, command, scope } = summary;
   return heading({
-    tone: label === "" ? undefined : toneOf(verdict),
+    tone: toneOf(verdict),
     label,
     question,
     headline: capital(abridged(headline, 400)),

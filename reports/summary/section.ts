@@ -1,9 +1,13 @@
 /** A titled table with its notes. */
+import { capital } from "../html/format.ts";
 import { card, type Fold } from "../html/frame.ts";
 import { type Html, html } from "../html/html.ts";
-import { type ListCell, list } from "../html/list.ts";
+import { type ListRow, list } from "../html/list.ts";
 import type { Column } from "../html/section.ts";
-import { inline, type LinkTo, spansOf, type Text } from "./text.ts";
+import { inline, type LinkTo, type Span, spansOf, type Text } from "./text.ts";
+
+/** A row takes one line, so it opens to any detail of more characters. */
+const LONGEST_DETAIL = 24;
 
 /** One without notes, rows or a figure is left out. */
 export interface Section {
@@ -13,6 +17,8 @@ export interface Section {
   readonly notes?: readonly Text[];
   readonly columns?: readonly Column[];
   readonly rows?: readonly (readonly Text[])[];
+  /** The state of each row, by which the page has tabs. */
+  readonly states?: readonly string[];
   /** Whether a terminal has the first column as headings above the rows, which makes the table narrower. */
   readonly isGrouped?: boolean;
   readonly figure?: Html | undefined;
@@ -40,19 +46,16 @@ export function sectionOf(section: Section, linkTo: LinkTo): Html {
   return card(content, { id, title });
 }
 
-export function foldOf(
-  { title, notes = [], columns = [], rows = [], figure }: Section,
-  linkTo: LinkTo,
-): Fold {
-  const cellOf = (text: Text): ListCell => {
-    const content = inline(text, linkTo);
-    const value = spansOf(text).find((each) => each.value !== undefined)?.value;
-    return value === undefined ? content : { content, value };
-  };
+export function foldOf(section: Section, linkTo: LinkTo): Fold {
+  const { title, notes = [], columns = [], rows = [], states = [], figure } = section;
   const table = list({
-    name: "rows",
-    columns: columns.map((column) => ({ title: titleOf(column), isNumeric: typeof column !== "string" })),
-    rows: rows.map((row) => ({ cells: row.map(cellOf) })),
+    name: /^\w+s$/.test(title) ? title.toLowerCase() : "rows",
+    columns: columns.map((column) => ({
+      title: capital(titleOf(column)),
+      isNumeric: typeof column !== "string",
+    })),
+    rows: rows.map((row, i) => ({ ...rowOf(row, linkTo), states: states.slice(i, i + 1) })),
+    states: [...new Set(states)],
   });
   return {
     id: title.toLowerCase().replace(/\W+/g, "-"),
@@ -63,4 +66,21 @@ export function foldOf(
       figure,
     ],
   };
+}
+
+function rowOf(row: readonly Text[], linkTo: LinkTo): ListRow {
+  const isLong = ({ detail = "" }: Span): boolean => detail.length > LONGEST_DETAIL;
+  const cells = row.map(spansOf).map((spans) => {
+    const content = inline(
+      spans.map((each) => (isLong(each) ? { ...each, detail: undefined } : each)),
+      linkTo,
+    );
+    const value = spans.find((each) => each.value !== undefined)?.value;
+    return value === undefined ? content : { content, value };
+  });
+  const details = spansOf(row)
+    .filter(isLong)
+    .map(({ detail }) => detail);
+  if (details.length === 0) return { cells };
+  return { cells, details: details.map((detail) => html`<p>${detail}</p>`), keywords: details.join(" ") };
 }

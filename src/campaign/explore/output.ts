@@ -1,5 +1,7 @@
 /** The summary of an exploration. */
 import { counted } from "../../../reports/html/format.ts";
+import { countTile } from "../../../reports/html/frame.ts";
+import { faultsTile } from "../../../reports/summary/tiles.ts";
 import { tallyOf } from "../../findings/words.ts";
 import { exitCodeOf, type Summary, type TestCase } from "../output/summary.ts";
 import type { ExploreOutcome } from "./campaign.ts";
@@ -27,6 +29,13 @@ export function summaryOfExploration(outcome: ExploreOutcome): Summary {
     verdict: validity,
     headline,
     exitCode: exitCodeOf(broken > 0 && validity !== "invalid" ? "broken" : validity),
+    tiles: [
+      countTile(cases, "case", " explored"),
+      countTile(remaining, "case", " or more did not run", "unknown"),
+      countTile(coverage.operations, "operation"),
+      countTile(coverage.calls, "call", " to dependencies"),
+      faultsTile(scope),
+    ],
     facts: [
       `${coverageLine(coverage)} in ${Math.round(seconds)} s${remaining > 0 ? `; at least ${remaining} more did not run` : ""}`,
     ],

@@ -1,9 +1,11 @@
 /** The summary of a hunt. */
 import { relative } from "node:path";
 import { unmetAssertions } from "../../../core/result/assertions/summary.ts";
-import { chartLook, drawn } from "../../../reports/charts/charts.ts";
+import { countTile, shareTile } from "../../../reports/html/frame.ts";
+import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
+import { growthFigure } from "../../../reports/summary/growth.ts";
 import { capital, counted } from "../../../reports/html/format.ts";
-import { Html, html, shortened } from "../../../reports/html/html.ts";
+import { shortened } from "../../../reports/html/html.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
 import { tallyOf } from "../../findings/words.ts";
 import type { Project } from "../../project/config.ts";
@@ -87,6 +89,13 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
     verdict,
     headline,
     exitCode: exitCodeOf(verdict, broken),
+    tiles: [
+      runsTile(outcome.trials),
+      countTile(outcome.explored?.cases ?? 0, "case", " explored"),
+      countTile(outcome.operations, "operation"),
+      faultsTile(scope),
+      shareTile(coverage.pairs.covered, coverage.pairs.of, "workload-fault pairs covered"),
+    ],
     facts: [...factsOfHunt(outcome, isVerbose), span("muted", `seed ${seed}`)],
     findings,
     sections: [
@@ -131,9 +140,14 @@ export async function detailsOfHunt(outcome: HuntOutcome, store: string): Promis
     (hunt) => hunt === undefined || (hunt.place === place && hunt.started < started),
   );
   return [
-    { title: "Lines that no trial reached", from: "page", columns: ["Where", "Code"], rows },
-    { title: "Growth", from: "page", figure: await growthFigure(coverage, trialsIn(outcome)) },
-    historySection("Earlier hunts", HUNTS, past),
+    { title: "Lines that no run reached", from: "page", columns: ["Where", "Code"], rows, isFolded: true },
+    {
+      title: "Growth of coverage",
+      from: "page",
+      figure: await growthFigure(coverage, trialsIn(outcome)),
+      isFolded: outcome.validity === "invalid",
+    },
+    { ...historySection("Earlier hunts", HUNTS, past), isFolded: true },
   ];
 }
 
@@ -213,36 +227,11 @@ function checksOf({ checkers, assertions }: HuntSummary) {
         from: "markdown",
         columns,
         rows: all.map(({ row }) => row),
+        isFolded: true,
       }),
     ),
     tests: parts.map(([name, all]) => [name, all.map((each) => each.test)] as const),
   };
-}
-
-async function growthFigure(
-  { growth, features, lastGrowth }: HuntCoverage,
-  trials: number,
-): Promise<Html | undefined> {
-  if (growth.length < 2) return undefined;
-  const values = [{ trial: 0, features: 0 }, ...growth, { trial: trials, features }];
-  const spec = {
-    ...chartLook,
-    height: 150,
-    data: { values },
-    mark: { type: "line", interpolate: "step-after", color: "var(--ok)" },
-    encoding: {
-      x: {
-        field: "trial",
-        type: "quantitative",
-        scale: { nice: false },
-        axis: { tickMinStep: 1, tickCount: 10, format: "d" },
-      },
-      y: { field: "features", type: "quantitative", axis: { tickCount: 4 } },
-    },
-  };
-  const [svg = ""] = await drawn([{ title: "", caption: "", spec }]);
-  const advice = lastGrowth > 0.8 * trials ? ", so a longer hunt would cover more" : "";
-  return html`<p class="muted">Distinct behaviours (features) seen so far. The last of ${features} came in trial ${lastGrowth} of ${trials}${advice}.</p><div class="chart">${new Html(svg)}</div>`;
 }
 
 /** A worker or a shard may name any file, so only the project's own modules are read. */

@@ -54,7 +54,7 @@ it("gives a new kind of campaign its page, JUnit file and summary", async () => 
   expect(dirname(directory)).toBe(join(store, "dice", "die"));
   expect(readdirSync(directory)).toEqual(["index.html", "junit.xml", "summary.json", "summary.md"]);
   expect(JSON.parse(read("summary.json"))).toEqual(outcome);
-  expect(read("index.html")).toMatch(/INVALID.*<h1>The highest roll is 7<\/h1>.*2 rolls.*>3<.*>7</s);
+  expect(read("index.html")).toMatch(/<h1>The highest roll is 7<\/h1>.*Invalid.*2 rolls.*>3<.*>7</s);
   expect(read("junit.xml")).toContain('<failure message="the highest roll is 7"/>');
   expect(read("summary.md")).toMatch(
     /^## INVALID · Rolling a die: the highest roll is 7\n.*2 rolls.*\| 3 \|\n\| 7 \|/s,
@@ -91,7 +91,8 @@ it.each([
   for (const words of [
     id,
     headline,
-    "set: lost element: 2 trials in set",
+    "set: lost element",
+    "2 trials in set",
     "a restart",
     stored?.repeat,
     accept,
@@ -147,7 +148,7 @@ it("takes no text for markup", () => {
     ],
   };
   for (const output of [renderPage(hostile, String), renderJUnit(hostile), renderMarkdown(hostile)])
-    expect(output).not.toMatch(/(?<!\\)<script/);
+    expect(output).not.toMatch(/(?<!\\)<script(?! nonce)/);
   const rows = renderMarkdown(hostile).match(/^\|.*script.*/gm) ?? [];
   expect(rows.map((row) => row.match(/(?<!\\)\|/g)?.length)).toEqual([5, 5, 5]);
 });

@@ -1,13 +1,16 @@
 /** The summary of a sweep. */
 import { counted } from "../../../reports/html/format.ts";
+import { countTile, shareTile } from "../../../reports/html/frame.ts";
+import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
 import { tallyOf } from "../../findings/words.ts";
 import { isDeterministic } from "../../registry.ts";
-import type { Summary } from "../output/summary.ts";
+import { numeric, type Summary } from "../output/summary.ts";
 import { INTERRUPTED } from "../scope.ts";
 import type { SweepSummary } from "./conclusion.ts";
 
 export function summaryOfSweep(outcome: SweepSummary): Summary {
   const { validity, reason, seeds, run, tracked, scope } = outcome;
+  const { vacuousRuns, points } = outcome.coverage;
   const isVacuous = validity === "valid" && reason !== undefined;
   const pass = `no ${seeds.invalid > 0 ? "other " : ""}violation in any run${seeds.unknown > 0 ? " that could be checked" : ""}`;
   const hasRun = seeds.valid + seeds.invalid + seeds.unknown > 0;
@@ -22,7 +25,27 @@ export function summaryOfSweep(outcome: SweepSummary): Summary {
     verdict: isVacuous ? "unknown" : validity,
     ...(isVacuous && { label: "" }),
     headline,
+    tiles: [
+      runsTile(seeds),
+      countTile(outcome.operations, "operation"),
+      faultsTile(scope),
+      countTile(vacuousRuns, "run", " in which a fault never took effect", "unknown"),
+      shareTile(points - outcome.unreached.length, points, "coverage points reached"),
+    ],
     facts: factsOfSweep(outcome),
+    sections: [
+      {
+        title: "Failing seeds, by their first anomaly",
+        from: "page",
+        columns: ["Anomaly", "Checker", ...numeric("Runs", "First seed")],
+        rows: outcome.findings.map(({ failure, seeds: own }) => [
+          failure.anomaly,
+          failure.checker,
+          own.length,
+          own[0],
+        ]),
+      },
+    ],
     findings: tracked.map((each) => ({ ...each, isReal: !isDeterministic(outcome) })),
     scope,
   };

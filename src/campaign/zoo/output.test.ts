@@ -44,16 +44,16 @@ it("says of each bug what was found, and escapes what it quotes", () => {
   const page = render([row("found-bug", 3), row("missed-bug", 0)], [control(undefined)]);
   expect(page).toContain("1 of 2 bugs found by most starts");
   expect(page).toContain("what missed-bug does to &lt;entries&gt;");
-  expect(page).toMatch(/badge valid">3\/3</);
-  expect(page).toMatch(/badge invalid">0\/3</);
+  expect(page).toMatch(/toned valid">3\/3</);
+  expect(page).toMatch(/toned invalid">0\/3</);
   expect(page).toContain(">3/2/5<");
   expect(page).toContain('<header class="unknown">');
 });
 
-it("loads nothing and runs nothing", () => {
+it("loads nothing", () => {
   const page = render([row("found-bug", 3)], []);
   expect(page).toContain("default-src 'none'");
-  expect(page).not.toMatch(/<script|src=|href=/);
+  expect(page).not.toMatch(/src=|href=/);
 });
 
 it("puts a false alarm above all scores", () => {

@@ -1,5 +1,6 @@
 /** The summary of the zoo: which bugs were found, by whom, how fast, how small; and the controls. */
 import { counted } from "../../../reports/html/format.ts";
+import { countTile, shareTile } from "../../../reports/html/frame.ts";
 import type { Project } from "../../project/config.ts";
 import { quote, setFlags, systemFlags } from "../../run/repeat-line.ts";
 import { numeric, type Summary, span, type Text } from "../output/summary.ts";
@@ -20,7 +21,8 @@ const MOST_TRIALS = 100_000;
 export function summaryOfZoo(zoo: Zoo, project: Project): Summary {
   const { system, blind, bugs, limit, rows, controls, falseAlarms, score, scope } = zoo;
   const isEnough = 100 * score.mostly >= zoo.require * score.bugs;
-  const fails = !isEnough || falseAlarms.length > 0 || controls.some(({ alarm }) => alarm !== undefined);
+  const alarms = falseAlarms.length + controls.filter(({ alarm }) => alarm !== undefined).length;
+  const fails = !isEnough || alarms > 0;
   const isBlank = controls.length > 0 && controls.every(({ valid }) => valid === 0);
   const sizes = rows.flatMap(({ shrunk }) => (shrunk ? shrunk.faults + shrunk.operations : []));
   const about = (name: string): Planted | undefined => bugs.find((bug) => bug.name === name);
@@ -43,6 +45,19 @@ export function summaryOfZoo(zoo: Zoo, project: Project): Summary {
     label: "",
     headline: headlineOf(zoo),
     exitCode: fails ? 1 : isBlank ? 2 : 0,
+    tiles: [
+      isEnough
+        ? shareTile(score.mostly, score.bugs, "bugs found")
+        : shareTile(score.mostly, score.bugs, `bugs found, but ${zoo.require}% were required`, "invalid"),
+      shareTile(score.mostlySeen, score.bugs, "bugs visible to clients"),
+      countTile(alarms, "false alarm", "", "invalid"),
+      shareTile(
+        sum(controls, "valid"),
+        sum(controls, "seeds"),
+        "runs without a bug passed",
+        isBlank ? "unknown" : undefined,
+      ),
+    ],
     facts: [
       sizes.length > 0 &&
         `shrunk to a median of ${score.medianFaults} faults and ${score.medianOperations} operations, ${Math.max(...sizes)} together at worst`,
@@ -56,6 +71,7 @@ export function summaryOfZoo(zoo: Zoo, project: Project): Summary {
         from: "markdown",
         columns: COLUMNS,
         rows: rows.map((row) => bugRow(row, blind, about(row.bug))),
+        states: rows.map(({ found, starts }) => (2 * found > starts ? "Found" : "Missed")),
         notes: [span("muted", legend)],
       },
       {
@@ -79,9 +95,13 @@ function headlineOf({ blind, score, rows, limit }: Zoo): string {
   return `${mostly} of ${bugs} bugs ${found}, ${mostlySeen} of them by what clients saw alone; median ${medianCpuSeconds.toFixed(1)} CPU-seconds`;
 }
 
+function sum(controls: readonly Control[], field: "seeds" | "valid"): number {
+  return controls.reduce((total, control) => total + control[field], 0);
+}
+
 function controlSentence(controls: readonly Control[]): Text {
-  const seeds = controls.reduce((sum, control) => sum + control.seeds, 0);
-  const valid = controls.reduce((sum, control) => sum + control.valid, 0);
+  const seeds = sum(controls, "seeds");
+  const valid = sum(controls, "valid");
   const alarms = controls.filter(({ alarm }) => alarm !== undefined).length;
   return [
     `${seeds} runs of ${controls.length} plans without a bug, ${valid} of them valid: `,

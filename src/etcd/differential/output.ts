@@ -3,7 +3,7 @@
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { shortened } from "../../../reports/html/html.ts";
-import { type Section, type Span, type Summary, span } from "../../campaign/output/summary.ts";
+import { numeric, type Section, type Span, type Summary, span } from "../../campaign/output/summary.ts";
 import type { Version, VersionComparison } from "./comparison.ts";
 import { AREAS, type Area, type Difference } from "./difference.ts";
 import type { Figures, Measurement } from "./performance.ts";
@@ -16,11 +16,7 @@ const TITLES: { readonly [area in Area]: string } = {
 };
 const PERFORMANCE_COLUMNS = [
   "request",
-  "clients",
-  "old req/s",
-  "new req/s",
-  "old p50/p99 ms",
-  "new p50/p99 ms",
+  ...numeric("clients", "old req/s", "new req/s", "old p50/p99 ms", "new p50/p99 ms"),
   "",
 ];
 const PERFORMANCE_NOTE =

@@ -3,6 +3,7 @@ import { type Section, type Summary, span } from "../../campaign/output/summary.
 import { type CheckResult, label, type PreflightResult } from "./result.ts";
 
 export const TONES = { pass: "valid", warn: "unknown", "not-checked": "unknown", fail: "invalid" } as const;
+const URGENCY = ["fail", "warn", "not-checked", "pass"];
 
 export function summaryOfPreflight(result: PreflightResult): Summary {
   const { status, summary, cluster, checks, readOnly, prefix, leftBehind, began, seconds, scope } = result;
@@ -26,7 +27,7 @@ export function summaryOfPreflight(result: PreflightResult): Summary {
       checks.map((check) => [span(TONES[check.status], label(check.status)), ` ${check.name}  `]),
     ],
     sections: [
-      ...checks.toSorted((a, b) => Number(a.status === "pass") - Number(b.status === "pass")).map(sectionOf),
+      checksSection(checks),
       {
         title: "Members",
         from: "page",
@@ -38,10 +39,19 @@ export function summaryOfPreflight(result: PreflightResult): Summary {
   };
 }
 
-function sectionOf({ title, findings }: CheckResult): Section {
-  const notes = findings.map(({ status, figure, remedy }) => [
-    span(TONES[status], label(status)),
-    { text: ` ${figure}`, detail: remedy && `Remedy: ${remedy}` },
-  ]);
-  return { title, from: "page", notes };
+function checksSection(checks: readonly CheckResult[]): Section {
+  const all = checks
+    .flatMap(({ title, findings }) => findings.map((finding) => ({ ...finding, title })))
+    .sort((a, b) => URGENCY.indexOf(a.status) - URGENCY.indexOf(b.status));
+  return {
+    title: "Checks",
+    from: "page",
+    columns: ["Check", "Result", "What was found"],
+    rows: all.map(({ title, status, figure, remedy }) => [
+      title,
+      span(TONES[status], label(status)),
+      [figure, remedy && { ...span("muted", `Remedy: ${remedy}`), isBreak: true }],
+    ]),
+    states: all.map(({ status }) => label(status)),
+  };
 }
