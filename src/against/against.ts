@@ -61,7 +61,7 @@ export async function compareWithCommit(request: Request): Promise<Outcome & Pat
       seconds: (Date.now() - started.getTime()) / 1_000,
     };
     directory.writeJson(COMPARISONS, outcome);
-    return { ...outcome, ...writeSummary(directory, summaryOfOutcome(outcome), page) };
+    return { ...outcome, ...writeSummary(directory, await summaryOfOutcome(outcome), page) };
   } finally {
     await scratch.close();
   }

@@ -27,7 +27,7 @@ export type Outcome = z.infer<typeof Outcome>;
 
 export const COMPARISONS: Shelf<Outcome> = { folder: "comparisons", file: "summary.json", schema: Outcome };
 
-export function summaryOfOutcome(outcome: Outcome): Summary {
+export async function summaryOfOutcome(outcome: Outcome): Promise<Summary> {
   const { name, started, seconds, trials, tracked, undecided } = outcome;
   // Beside findings, a terminal is sure to keep only two facts, which name A and B.
   const { remarks = [] } = outcome;

@@ -7,7 +7,6 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
 import { operationsOfPlan } from "../../run/assemble.ts";
-import { lineOfFlags } from "../../run/repeat-line.ts";
 import { requireRunnable, resolve, withDefaults, withSystem } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Shard } from "../../settings/shard.ts";
@@ -19,7 +18,6 @@ import type { CampaignKind } from "../lifecycle.ts";
 import { type Listed, ListedTrials, listedEntry } from "../listed.ts";
 import { withMeasuredLoad } from "../measured-load.ts";
 import { publish } from "../output/files.ts";
-import type { Summary } from "../output/summary.ts";
 import type { Tally } from "../progress.ts";
 import { builtinStudies } from "./builtin.ts";
 import { type Conclusion, conclude } from "./conclusion.ts";
@@ -27,10 +25,9 @@ import { idleInStudy } from "./idle.ts";
 import { impossibleIn, Skipped, withoutSkipped } from "./impossible.ts";
 import { withStudyLoad } from "./load/settings.ts";
 import { kindOf, metricOf } from "./metrics.ts";
-import { summaryOfTuning, TUNINGS } from "./output.ts";
+import { TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";
-import { figureOfTuning } from "./page/figure.ts";
-import { runsSection } from "./page/runs.ts";
+import { pageOfTuning } from "./page/page.ts";
 import { firstRound, nextRound } from "./race.ts";
 import { decisive, type Measurement, violationIn } from "./rating.ts";
 import { fewestSeeds } from "./ratio.ts";
@@ -413,9 +410,4 @@ export class Tuning
     );
     return publish(TUNINGS, conclusion, this.#session, (each) => pageOfTuning(each, project));
   }
-}
-
-export async function pageOfTuning(conclusion: Conclusion, project: Session["project"]): Promise<Summary> {
-  const commandOf = (plan: PlanInput): string | undefined => lineOfFlags(plan, { path: "" }, project);
-  return summaryOfTuning(conclusion, await figureOfTuning(conclusion), [runsSection(conclusion, commandOf)]);
 }

@@ -55,7 +55,7 @@ export async function suiteAgainst(
   try {
     const outcome = await compareWithCommit({ ...request, signal });
     printJson(outcome);
-    printSummary(summaryOfOutcome(outcome), outcome);
+    printSummary(await summaryOfOutcome(outcome), outcome);
   } catch (error) {
     if (!signal.aborted) throw error;
     stderr.write("interrupted before anything was compared\n");
