@@ -72,7 +72,7 @@ async function explore(
     child.kill("SIGINT");
   }, 2_000).unref();
   for await (const line of createInterface(child.stderr)) {
-    const [, trials] = /^(\d+) (?:cases?|of \d+ trials)/.exec(line) ?? [];
+    const [, trials] = /^progress: (\d+) (?:cases?|of \d+ runs)/.exec(line) ?? [];
     if (trials === undefined) errors.push(line);
     else if (Number(trials) >= (MARKS[memory.length] ?? Infinity))
       memory.push(`${megabytesOf(child.pid as number)} MB after ${trials}`);

@@ -72,7 +72,7 @@ try {
     print(
       "right",
       status === 0,
-      `exit ${status} with seed ${seed}, ${/^\d+ trials: .*/m.exec(output)?.[0]}`,
+      `exit ${status} with seed ${seed}, ${/^(VALID|INVALID|UNKNOWN) .*/m.exec(output)?.[0]}`,
       output,
     );
   }

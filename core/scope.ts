@@ -35,9 +35,6 @@ export interface Omission {
   readonly remark?: string;
 }
 
-/** The `what` of a store without `admin.state`. A brief scope never leaves it out. */
-export const REPLICAS = "the replicas";
-
 /** Something that a verdict rests on. */
 export interface Checked {
   /** The name of a checker, an operation, a fault, or a kind of case. */

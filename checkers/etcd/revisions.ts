@@ -144,7 +144,9 @@ class RevisionCheck {
     this.#checkLineages();
     for (const reply of this.#answered) for (const sight of reply.sees) this.#checkSight(reply, sight);
     const verdict = this.#findings.verdict("revisions", this.#answered.length, "replies with a revision");
-    const notCompared = [{ what: "gaps among revisions", why: "others may write to the store" }];
+    const notCompared = [
+      { what: "gaps among revisions", why: "others may write to the store", isRoutine: true },
+    ];
     return isShared ? { ...verdict, notCompared } : verdict;
   }
 

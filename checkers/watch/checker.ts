@@ -29,7 +29,9 @@ export const sharedWatchChecker: Checker<WatchSignature> = {
   name: "watch",
   check: (history) => ({
     ...check(history, true),
-    notCompared: [{ what: "who requested a compaction", why: "others may compact the store" }],
+    notCompared: [
+      { what: "who requested a compaction", why: "others may compact the store", isRoutine: true },
+    ],
   }),
 };
 

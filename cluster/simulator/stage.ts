@@ -157,6 +157,7 @@ function sparedCaches({ trace }: Machines): Omission[] {
     .map((tool) => ({
       what: `torn writes in ${tool}'s cache of compiled code`,
       why: "the cache is not the program's data",
+      isRoutine: true,
     }));
 }
 

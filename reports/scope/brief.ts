@@ -1,5 +1,5 @@
 /** The scope of a verdict in at most three statements, which begin with what the user can change. */
-import { type Omission, REPLICAS, type Scope } from "../../core/scope.ts";
+import type { Omission, Scope } from "../../core/scope.ts";
 import {
   CHECKED,
   checkedClause,
@@ -72,7 +72,7 @@ function entriesOf(scope: Partial<Scope>): Entry[] {
     );
   const classOf = ({ what, remedy, remark, isRequired }: Omission): string => {
     if (isRequired) return "required";
-    if (what === REPLICAS) return "replicas";
+    if (what === "the replicas") return "replicas";
     return remark ? "altered" : remedy ? "open" : "other";
   };
   const ofClass = (name: string): Entry[] => those((each) => classOf(each) === name);

@@ -56,9 +56,9 @@ export function scopeBox(omissions: Omissions = {}): Html | undefined {
   );
 }
 
-/** Counts the omissions, and links to their list. */
+/** Counts the caveats as a terminal does, and links to their list. */
 export function scopeLink({ notCompared = [], notTried = [] }: Omissions = {}): Html | undefined {
-  const count = notCompared.length + notTried.length;
+  const count = groupsOf(notCompared).length + groupsOf(notTried).length;
   return count === 0
     ? undefined
     : html`<a href="#scope">${counted(count, "thing was", "things were")} not tested</a>`;

@@ -12,8 +12,9 @@ import {
   type Scope,
 } from "../../core/scope.ts";
 import { listed } from "../html/format.ts";
-import { abridged } from "../html/remedy.ts";
+import { abridged, wordsWithin } from "../html/remedy.ts";
 import { nameOfCases } from "./cases.ts";
+import { guaranteesOf } from "./guarantees.ts";
 
 export const CHECKED = "Checked";
 
@@ -54,7 +55,9 @@ export function kindsOf(checked: readonly Checked[] = []): [Checked["kind"], Che
 /** A line for each kind of thing that was checked, and for each reason. A line is cut at `longest` characters, besides its remedy. */
 export function fullLines(scope: Partial<Scope>, longest = Infinity): ScopeLine[] {
   const short = (text: string): string => cut(text, { length: longest });
+  const guarantees = listed(guaranteesOf(scope));
   return [
+    ...(guarantees ? [{ label: CHECKED, text: `${short(guarantees)}.` }] : []),
     ...kindsOf(scope.checked).map((each) => ({
       label: CHECKED,
       text: `${short(checkedClause(...each, FULL))}.`,
@@ -127,7 +130,7 @@ export function checkedClause(kind: Checked["kind"], all: readonly Checked[], ex
   return `${kind}${all.length === 1 ? "" : "s"} ${some(names, extent)}`;
 }
 
-function some(names: readonly string[], extent: Extent): string {
+export function some(names: readonly string[], extent: Extent): string {
   // "and 1 more" would save nothing.
   const shown = names.length > extent.names + 1 ? names.slice(0, extent.names) : names;
   const rest = shown.length < names.length ? [`${names.length - shown.length} more`] : [];
@@ -135,5 +138,5 @@ function some(names: readonly string[], extent: Extent): string {
 }
 
 function cut(text: string, { length }: Pick<Extent, "length">): string {
-  return text.length > length ? `${text.slice(0, length)}…` : text;
+  return text.length > length ? `${wordsWithin(text, length)}…` : text;
 }

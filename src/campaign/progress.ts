@@ -64,7 +64,7 @@ export class Interrupted extends Error {
 
   constructor(progress: Progress, resume: string | undefined, cause: unknown, outcome?: unknown) {
     const { done, planned, cases, invalid, seconds } = progress;
-    const trials = `${done}${planned === undefined ? "" : ` of ${planned}`} trials`;
+    const trials = `${done}${planned === undefined ? "" : ` of ${planned}`} runs`;
     const counts = `${cases === undefined ? trials : counted(cases, "case")}, ${invalid} invalid`;
     super(
       `interrupted after ${Math.round(seconds)} s and ${counts}${resume ? `; resume with ${resume}` : ""}`,

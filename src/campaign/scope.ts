@@ -20,7 +20,7 @@ export const INTERRUPTED = "interrupted before the end";
 
 /** The remedy for whatever a longer campaign would have tested. */
 export const MORE_TIME = "Allow more time with a larger `--budget`.";
-export const MORE_TRIALS = "Allow more trials with a larger `--trials`.";
+export const MORE_TRIALS = "Allow more runs with a larger `--trials`.";
 
 /** The reason and the remedy for whatever `explore` leaves to a hunt. */
 export const ONLY_SMALL_CASES = "explore runs only a fixed set of small cases";
@@ -35,7 +35,7 @@ interface Recorded {
 }
 
 const UNRECORDED: Omission = {
-  what: "whatever some trials ignored or could not decide",
+  what: "whatever some runs ignored or could not decide",
   why: "the Faultline release that ran them did not record it",
 };
 
@@ -90,7 +90,7 @@ export function omitted(names: readonly string[], why: string, remedy?: string):
   return names.map((what) => ({ what, why, ...(remedy !== undefined && { remedy }) }));
 }
 
-/** "3 trials"; nothing for none. */
+/** "3 runs"; nothing for none. */
 export function amount(count: number, noun: string): string[] {
   return count > 0 ? [counted(count, noun)] : [];
 }
@@ -108,7 +108,7 @@ export function undecided(noun: string, unknown: number, broken = 0, detail?: st
 
 const ENDS = {
   budget: ["the time ran out", MORE_TIME],
-  trials: ["the limit on trials was reached", MORE_TRIALS],
+  trials: ["the limit on runs was reached", MORE_TRIALS],
   finding: [
     "testing stopped at the first run that was not valid",
     "Add `--keep-going` to continue after a failure.",

@@ -106,8 +106,8 @@ describe("a run", () => {
   it("says valid or vacuous by its exit code, with the seed that repeats it", () => {
     const { code, out } = shared(clean);
     expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^VALID/) });
-    expect(out).toMatch(/^ {2}longest outage: /m);
-    expect(out).toMatch(/^ {2}seed 1: \d+ operations in [\d.]+ virtual seconds/m);
+    expect(out).toMatch(/^ {2}Seed +Operations +Succeeded +Virtual time +Longest outage$/m);
+    expect(out).toMatch(/^ {2}1 +\d+ +\d+ +[\d.]+ s /m);
     expect(existsSync(join(home, /report: (\S+)/.exec(out)?.[1] ?? "none"))).toBe(true);
     // Over before the first fault: it proves less than it claims.
     expect(faultline(["run", "-d", "1s", "-s", "1"])).toMatchObject({
@@ -325,7 +325,7 @@ describe("a failure", () => {
   it("is what a hunt for a planted bug ends with", () => {
     const { code, out } = faultline(["hunt", "txn-sees-own-puts", "--shrink-budget", "5", "--jobs", "1"]);
     expect(code).toBe(1);
-    expect(out).toMatch(/^seed \d+, found by bank/m);
+    expect(out).toMatch(/^seed \d+:\nINVALID[\s\S]*violated: .*bank/m);
     expect(out).toMatch(/^Shrunk to 3 nodes, /m);
     expect(JSON.parse(latest("result.json")).contrasts).toMatchObject({ seeds: 20, failing: 20 });
     expect(faultline(["hunt", "vote-twice", "--all"])).toMatchObject({
@@ -347,7 +347,7 @@ describe("a failure", () => {
     ).toMatchObject({
       code: 0,
       out: expect.stringMatching(
-        /^2 of 2 bugs found by most starts \(2 by all\), 2 of them by what clients saw/m,
+        /^2 of 2 bugs found\n {2}2 found by most starts \(2 by all\), 2 of them by what clients saw/m,
       ),
     });
     const { rows, controls } = JSON.parse(readFileSync(file, "utf8"));
@@ -422,7 +422,7 @@ it("sweeps clean seeds and says how many there were", () => {
     faultline(["sweep", "--seeds", "6", "-d", "8s", "--rate", "20", "-f", "kill", "--fault-interval", "1s"]),
   ).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/^6 seeds: 6 valid, 0 invalid, 0 unknown/),
+    out: expect.stringMatching(/^VALID {2}no violation in 6 runs\n/),
   });
   expect(existsSync(join(home, "store"))).toBe(false);
 });

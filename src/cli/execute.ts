@@ -13,7 +13,7 @@ import { placeIn } from "../run/resolve.ts";
 import { runAndStore, runInMemory, type StoredRun } from "../run/stored-run.ts";
 import { deferSignals, hasBeenInterrupted } from "./interrupt.ts";
 import { isLiveTerminal } from "./output/live/area.ts";
-import { printJson } from "./output/output.ts";
+import { isVerbose, printJson } from "./output/output.ts";
 import { listPhases } from "./output/phases.ts";
 import { printResult, runJson } from "./output/print.ts";
 import { runTime } from "./output/progress.ts";
@@ -34,7 +34,8 @@ export async function execute(
   holdReports();
   const status = new Status();
   // Of the many runs of a scenario, only the current phase is shown.
-  const isListed = print !== undefined && !isDeterministic({ place: placeIn(input, project()) });
+  const isListed =
+    print !== undefined && isVerbose() && !isDeterministic({ place: placeIn(input, project()) });
   const endList = isListed ? listPhases({ waitsForBoot: !isLiveTerminal() }) : () => {};
   const cutoff = deferSignals();
   let ticker: NodeJS.Timeout | undefined;

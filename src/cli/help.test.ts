@@ -84,7 +84,7 @@ describe("commands that share an idea", () => {
       "--page --open",
       `demo run repro shrink futures check report compare merge compat preflight test ${TRIALS}`,
     ],
-    ["-v --verbose", `run repro shrink merge test ${TRIALS}`],
+    ["-v --verbose", `run repro shrink merge check compare compat preflight test ${TRIALS}`],
     ["-w --workload -f --faults", "run replay hunt explore sweep test"],
     ["-n --nodes --bug", "run replay hunt explore sweep"],
     ["-d --duration --rate --concurrency", "run replay hunt sweep test"],

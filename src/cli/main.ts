@@ -5,9 +5,12 @@ import { runProgram } from "./entry.ts";
 import { exitNow } from "./exit.ts";
 /** The command line. */
 import { startProgress } from "./output/status.ts";
-import { programFor, titleOf } from "./program.ts";
+import { wrapLinesOf } from "./output/wrap.ts";
+import { printsData, programFor, titleOf } from "./program.ts";
 
 const words = process.argv.slice(2);
+wrapLinesOf(process.stderr);
+if (!printsData(words)) wrapLinesOf(process.stdout);
 startProgress(titleOf(words));
 // A comparison builds the working tree itself, so it never tests the old code.
 if (!words.some((word) => /^--against(=|$)/.test(word))) warnIfStale();

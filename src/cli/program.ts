@@ -82,6 +82,11 @@ export function titleOf(words: readonly string[]): string | undefined {
     : "faultline is starting";
 }
 
+/** Whether the command of these words prints a history, stored values or another program's output, whose lines must stay whole. */
+export function printsData(words: readonly string[]): boolean {
+  return ["export", "kv"].includes(words[0] ?? "") || words.some((word) => /^--at(=|$)/.test(word));
+}
+
 /** The tree for these words of a command line. If they name no command it has all, for the help and for suggestions. */
 export async function programFor([first = ""]: readonly string[]): Promise<Command> {
   takeQueuePassword();

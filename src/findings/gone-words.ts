@@ -72,7 +72,7 @@ function ofCleanHunt(hunt: HuntEvidence, isGone: boolean): string[] {
 }
 
 function sizeOf({ cases, trials }: HuntEvidence): string {
-  const parts = [cases > 0 && counted(cases, "case"), trials > 0 && counted(trials, "random trial")];
+  const parts = [cases > 0 && counted(cases, "case"), trials > 0 && counted(trials, "random run")];
   return parts.filter(Boolean).join(" and ") || "no run";
 }
 

@@ -45,7 +45,7 @@ function historyOf({ id, state, seen, accepted, accept, why, evidence }: Tracked
     new: [],
     ongoing: [
       `since ${day(first)}`,
-      `seen by ${counted(campaigns, "campaign")} in ${counted(trials, "trial")}`,
+      `seen by ${counted(campaigns, "campaign")} in ${counted(trials, "run")}`,
     ],
     gone: [
       evidence === undefined ? "no run shows it any more" : evidenceInWords(evidence),
@@ -54,7 +54,7 @@ function historyOf({ id, state, seen, accepted, accept, why, evidence }: Tracked
       ...(accepted === undefined ? [] : [`remove it from ${ACCEPTED}`]),
     ],
     unconfirmed: [
-      `no trial showed it, and ${why}`,
+      `no run of the search showed it, and ${why}`,
       ...(evidence?.needed ? [passesInWords(evidence)] : []),
       ...lastSeen,
       ...(accept === undefined
@@ -134,13 +134,15 @@ export function extentOf({
   failed,
 }: TrackedFinding): string {
   if (trials === undefined)
-    return state === "ongoing" ? "no trial showed it, but the steps that once showed it still fail" : "";
+    return state === "ongoing"
+      ? "no run of the search showed it, but the steps that once showed it still fail"
+      : "";
   const where =
     cells.length > 3 ? `${cells.slice(0, 2).join("; ")} and ${cells.length - 2} more` : cells.join("; ");
   const reruns =
     failed?.of &&
     `, ${failed.times < failed.of ? "flaky: " : ""}failed ${failed.times} of ${failed.of} times`;
-  return `${counted(trials, "trial")} in ${where}${reruns || ""}`;
+  return `${counted(trials, "run")} in ${where}${reruns || ""}`;
 }
 
 /** What has changed about a finding that fails nothing. */

@@ -75,7 +75,7 @@ describe("a project", () => {
     );
     expect(await cli("suite s.yaml --jobs 1 --shrink-budget 0")).toMatchObject({
       status: 1,
-      stdout: expect.stringMatching(/stale read: 1 trial/),
+      stdout: expect.stringMatching(/Stale read.*\b1 run in/s),
     });
     writeFileSync(
       join(home, "t.yaml"),
@@ -95,7 +95,7 @@ describe("a project", () => {
     expect((await cli("run -d 10s -s 1 -f suspend --verbose")).stdout).toMatch(
       /valid +mostly-up[\s\S]*faults: suspend x/,
     );
-    const { status, stdout } = await cli("run --system raftkv -w tally -d 5s -s 1 -f none");
+    const { status, stdout } = await cli("run --system raftkv -w tally -d 5s -s 1 -f none --verbose");
     expect({ status, checked: stdout.includes("mostly-up") }).toEqual({ status: 0, checked: false });
   });
 

@@ -4,7 +4,7 @@ import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { StoreTraits } from "../../core/runner/interfaces.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { type Omission, type Omissions, REPLICAS } from "../../core/scope.ts";
+import type { Omission, Omissions } from "../../core/scope.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { notTriedOfCompose } from "../backends/laid-out.ts";
@@ -50,7 +50,7 @@ export function uncomparedReplicas(
     'To check that they hold the same data, add `state: ({ http }) => http.get("/local")` to `admin`, with your own route.';
   return [
     {
-      what: REPLICAS,
+      what: "the replicas",
       why: "the system has no admin.state",
       remedy,
       isRoutine: true,

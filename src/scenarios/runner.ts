@@ -79,7 +79,7 @@ function counting<R extends Run>({
     limit() {
       if (runs === 0) return undefined;
       return runs >= most
-        ? "it needs more trials"
+        ? "it needs more runs"
         : secondsLeft() <= 0
           ? "it needs a larger --budget"
           : undefined;

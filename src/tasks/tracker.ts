@@ -47,8 +47,9 @@ export class TaskTracker {
     budgetListeners.add(this.#onSearch);
   }
 
-  get isBusy(): boolean {
-    return this.#running.length > 0;
+  /** The title of the task that the others are a part of. Undefined if the thread is idle. */
+  get outermost(): string | undefined {
+    return this.#running[0]?.task.title;
   }
 
   /** The plan of the run in real time that is under way, if there is one. */

@@ -35,7 +35,7 @@ describe("a project from init", () => {
   });
 
   it("simulated has its planted bug found", async () => {
-    const sweep = "sweep --set bug=true -d 10s --seeds 50 --jobs 1 --shrink-budget 0";
+    const sweep = "sweep --set bug=true -d 10s --seeds 50 --jobs 1 --shrink-budget 0 --verbose";
     expect(await call("simulated", sweep)).toMatchObject({
       status: 1,
       stdout: expect.stringContaining("linearizable: stale read"),

@@ -72,7 +72,7 @@ describe("what a hunt left", () => {
     writeFileSync(join(path, SHARD, "trials.jsonl"), over);
     rmSync(join(path, SHARD, "finished"));
     const resumed = await call(`hunt --resume ${SHARD} --jobs 1 --shrink-budget 0`);
-    expect(resumed).toMatchObject({ status: 1, stdout: expect.stringMatching(/^2 trials: /m) });
+    expect(resumed).toMatchObject({ status: 1, stdout: expect.stringMatching(/^2 runs: /m) });
     expect(text(`${SHARD}/trials.jsonl`).slice(0, over.length)).toBe(over);
   });
 

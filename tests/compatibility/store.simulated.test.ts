@@ -39,7 +39,10 @@ describe("a run directory", () => {
     ["0.6.0/projects/scripts", EXPECTED.unmet, 1, /unexpected result/i, "expects 7"],
   ] as const)("of %s, %s, is checked and reported", async (folder, run, status, printed, reported) => {
     const { call, text } = open(folder);
-    expect(await call(`check ${run}`)).toMatchObject({ status, stdout: expect.stringMatching(printed) });
+    expect(await call(`check ${run} --verbose`)).toMatchObject({
+      status,
+      stdout: expect.stringMatching(printed),
+    });
     await call(`report ${run}`);
     expect(text(`${run}/report.html`)).toContain(reported);
   });

@@ -96,7 +96,7 @@ it("a hunt says that a workload's only trial was cut short", async () => {
   const { scope } = await hunt({ ...REAL, seed: 1 }, cutIn(1, "healthy").options);
   expect(scope?.notTried[0]).toMatchObject({
     what: "workload set",
-    why: "the budget ended during the first trial",
+    why: "the budget ended during the first run",
   });
 });
 

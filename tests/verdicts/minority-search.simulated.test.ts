@@ -16,7 +16,11 @@ testCases(open, {
     anomaly: "minority: no failover",
     prints: ["No failover"],
   },
-  "a driver that moves on passes that run": { args: UNSCRIPTED, code: 0, prints: ["minority"] },
+  "a driver that moves on passes that run": {
+    args: `${UNSCRIPTED} --verbose`,
+    code: 0,
+    prints: [/valid +minority/],
+  },
   "one member is all that it was given": {
     args: `${DEMANDING} --set driver=pinned --set given=1`,
     code: 0,

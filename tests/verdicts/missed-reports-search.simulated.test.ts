@@ -16,9 +16,9 @@ it.each(["with-sentinel", "with-standby", "with-mysql"])("%s is simulated", (sys
 
 testCases(open, {
   "a line that runs in part counts as reached": {
-    args: `${HUNT} --system reached --trials 2`,
+    args: `${HUNT} --system reached --trials 2 --verbose`,
     code: 0,
-    omits: [/no trial reached.*reached\.cjs:5(,|$)/m],
+    omits: [/no run reached.*reached\.cjs:5(,|$)/m],
   },
   "a shrunk fault leaves nothing to chance": {
     args: "run --system crash --faults corrupt --duration 5s --rate 10 --seed 1",

@@ -9,7 +9,7 @@ const RUN = "run --seed 1 --shrink-budget 0";
 
 testCases(open, {
   bytecode: {
-    args: `${RUN} --system ./cached/system.mjs --faults power --target all --fault-interval 1s --duration 3s --rate 5`,
+    args: `${RUN} --system ./cached/system.mjs --faults power --target all --fault-interval 1s --duration 3s --rate 5 --verbose`,
     code: 0,
     prints: ["Python's cache of compiled code"],
   },

@@ -74,7 +74,7 @@ testCases(open, {
     edits: MISTAKES["local-reads"],
     args: `${LOCAL_READS} --set workloadOptions.consistency=sequential`,
     code: 0,
-    prints: ["sequential-reads", "stale reads", "consistency is sequential"],
+    prints: ["sequential consistency of each key", "stale reads", "consistency is sequential"],
   },
   "a store in memory is not restarted": {
     args: `${RUN} memory --fault-interval 2s --duration 8s --seed 1`,

@@ -38,9 +38,9 @@ function store(edits: readonly Edit[] = [], system = SYSTEM): Project {
 
 it("the store keeps every rule while its events trigger faults", async () => {
   const { result } = await store().check({
-    args: `${RUN} --plan aimed.yaml`,
+    args: `${RUN} --plan aimed.yaml --verbose`,
     code: 0,
-    prints: ["raft-invariants"],
+    prints: [/valid +raft-invariants/],
   });
   const effective = result.faults?.filter((each) => each.effective).map(({ fault }) => fault);
   expect(effective?.sort()).toEqual(["kill", "leader-hunt", "voter-restart"]);

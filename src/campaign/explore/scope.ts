@@ -3,7 +3,7 @@
 import { SERIAL } from "../../../checkers/serial/serial-runs.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import { isOutside } from "../../../core/plan/case.ts";
-import { type Checked, mergeScopes, type Omission, type Scope } from "../../../core/scope.ts";
+import { type Checked, mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
 import { learnFrom, masked } from "../../../core/secrets/masking.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { givenSecrets } from "../../store/masks.ts";
@@ -39,7 +39,9 @@ export function scopeOfExplorer(explorer: Explored, end: End = "budget"): Scope 
       ],
     },
     scopeOfCases(finished),
-    { notTried: omitted(spared, "the system does not list these faults", "Name them in `--faults`.") },
+    {
+      notTried: routine(omitted(spared, "the system does not list these faults", "Name them in `--faults`.")),
+    },
   ]);
   // Arguments and errors come from the profiles, which no run has masked.
   const secrets = givenSecrets(explorer.subjects[0]?.base ?? {});

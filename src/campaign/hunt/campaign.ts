@@ -95,11 +95,11 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
         const isNew = hunter.ledger.sightings.unseen(violations).length > 0;
         return stored !== undefined && isNew ? [{ path: stored.directory, repeat: stored.repeat }] : [];
       },
-      conclude({ cpuSeconds }) {
+      conclude(spent) {
         corpus?.remember(hunter);
         const budget =
           hunter.ledger.total >= (settings.trials ?? Infinity) ? undefined : budgetOf(settings, space);
-        return concludeHunt(hunter, scope, session, cpuSeconds, budget);
+        return concludeHunt(hunter, scope, session, spent, budget);
       },
     };
   },
@@ -276,13 +276,13 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     this.#corpus?.remember(this.hunter);
   }
 
-  async conclude({ cpuSeconds }: Spent): Promise<HuntOutcome | undefined> {
+  async conclude(spent: Spent): Promise<HuntOutcome | undefined> {
     const { broken, trials, total } = this.hunter.ledger;
     if (broken[0]?.refused && trials.broken === total) throw new UsageError(broken[0].summary);
     if (this.#planned === 0) return undefined;
     this.#exploring.conclude();
     const budget = total >= (this.#planned ?? Infinity) ? undefined : this.budget;
-    return concludeHunt(this.hunter, this.#scope, this.#session, cpuSeconds, budget);
+    return concludeHunt(this.hunter, this.#scope, this.#session, spent, budget);
   }
 }
 

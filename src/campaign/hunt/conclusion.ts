@@ -3,6 +3,7 @@
 import { reviewFindings, type Scope } from "../../findings/review.ts";
 import { whyUndecided } from "../../findings/words.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
+import type { Spent } from "../engine.ts";
 import { publish } from "../output/files.ts";
 import { withPictures } from "../output/summary.ts";
 import type { Hunter } from "./hunter.ts";
@@ -46,7 +47,7 @@ export async function concludeHunt(
   hunter: Hunter,
   scope: Scope,
   session: Session<HuntEvent>,
-  cpuSeconds: number,
+  { seconds, cpuSeconds }: Spent,
   budget: number | undefined,
 ): Promise<HuntOutcome> {
   const ending = (): Ending => (isInterrupted(session) ? "interrupted" : budget);
@@ -76,6 +77,11 @@ export async function concludeHunt(
   return publish(HUNTS, outcome, session, async () => {
     const { findings: shown, sections = [], ...brief } = summaryOfHunt(outcome);
     const details = await detailsOfHunt(outcome, session.store);
-    return { ...brief, findings: withPictures(shown, pictures), sections: [...sections, ...details] };
+    return {
+      ...brief,
+      seconds,
+      findings: withPictures(shown, pictures),
+      sections: [...sections, ...details],
+    };
   });
 }

@@ -1,12 +1,12 @@
 /** The summary of a hunt. */
 import { relative } from "node:path";
 import { unmetAssertions } from "../../../core/result/assertions/summary.ts";
-import { countTile, shareTile } from "../../../reports/html/frame.ts";
-import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
-import { growthFigure } from "../../../reports/summary/growth.ts";
 import { capital, counted } from "../../../reports/html/format.ts";
+import { countTile, shareTile } from "../../../reports/html/frame.ts";
 import { shortened } from "../../../reports/html/html.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
+import { growthFigure } from "../../../reports/summary/growth.ts";
+import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
 import { tallyOf } from "../../findings/words.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -27,6 +27,7 @@ import {
   type TestCase,
   type Text,
 } from "../output/summary.ts";
+import { figureLines } from "../output/terminal.ts";
 import { HuntOutcome } from "./outcome.ts";
 import type { Covered, HuntCoverage, HuntSummary } from "./summary.ts";
 import { rangeOf } from "./unreached.ts";
@@ -40,7 +41,7 @@ export const HUNTS: Listing<HuntOutcome> = {
     verdict: hunt.validity,
     headline: tallyOf([...hunt.findings, ...hunt.earlier]) || "no finding",
     findings: [...hunt.findings, ...hunt.earlier],
-    extent: `${counted(trialsIn(hunt), "trial")} (${hunt.place}), ${counted(hunt.coverage.features, "feature")}`,
+    extent: `${counted(trialsIn(hunt), "run")} (${hunt.place}), ${counted(hunt.coverage.features, "feature")}`,
   }),
 };
 
@@ -63,7 +64,7 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
   const shown = outcome.findings.map((finding) => {
     const { firstTrial, explanation, summary, headline, shrunk } = finding;
     const notes = [
-      ...(explanation ? [] : [`first shown by trial ${firstTrial}`]),
+      ...(explanation ? [] : [`first shown by run ${firstTrial}`]),
       ...(isVerbose && !shrunk && summary !== headline ? [summary] : []),
     ];
     return { ...finding, notes };
@@ -74,7 +75,7 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
   }));
   const headline = [verdictWords(outcome), tallyOf(findings)].filter(Boolean).join("; ");
   const errors = broken.map(({ trials, summary, plan }) => [
-    `${counted(trials, "trial")}: ${abridged(summary, 600)}`,
+    `${counted(trials, "run")}: ${abridged(summary, 600)}`,
     project && `; repeat: ${repeatLine(plan, { path: "" }, project)}`,
   ]);
   const { workloads, faults, functions, points } = coverage;
@@ -115,15 +116,31 @@ export function factsOfHunt(summary: HuntSummary, isVerbose: boolean, cpuSeconds
   if (explored && operations === 0 && trials.invalid > 0) return cases;
   const { features, lastGrowth } = coverage;
   const unit = isDeterministic(summary) ? "virtual seconds" : "seconds of runs";
-  const growth = `  ${counted(features, "feature")}, the last new one in trial ${lastGrowth} of ${trialsIn(summary)}`;
+  const growth = `  ${counted(features, "feature")}, the last new one in run ${lastGrowth} of ${trialsIn(summary)}`;
   return [
     ...cases,
-    `${counted(trialsIn(summary), "trial")}: ${trials.valid} valid, ${trials.invalid} invalid, ${trials.unknown} unknown${trials.broken > 0 ? `, ${trials.broken} broken` : ""}`,
+    `${counted(trialsIn(summary), "run")}: ${trials.valid} valid, ${trials.invalid} invalid, ${trials.unknown} unknown${trials.broken > 0 ? `, ${trials.broken} broken` : ""}`,
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}${cpuSeconds === undefined ? "" : `, ${cpuSeconds.toFixed(1)} CPU-seconds`}`,
     [span("strong", "covered:"), ` ${sharesOf(coverage).join(", ")}`],
     ...rerunLines(summary),
     ...(features > 0 && isVerbose ? [growth] : []),
   ];
+}
+
+/** The figures of a hunt in which no run has failed, for a terminal. */
+export function figuresOfHunt(summary: HuntSummary): Text[] {
+  const { trials, operations, seconds, coverage } = summary;
+  const share = ({ covered, missed }: Covered): string | undefined =>
+    covered.length + missed.length > 0 ? `${covered.length} of ${covered.length + missed.length}` : undefined;
+  return figureLines({
+    Runs: trialsIn(summary),
+    "Without a verdict": trials.unknown + trials.broken || undefined,
+    Operations: operations,
+    [isDeterministic(summary) ? "Virtual time" : "Time"]: `${Math.round(seconds)} s`,
+    Workloads: share(coverage.workloads),
+    Faults: share(coverage.faults),
+    "Coverage points": share(coverage.points),
+  });
 }
 
 /** The sections of its page that need more than its outcome. */
@@ -155,14 +172,22 @@ function trialsIn({ trials }: { readonly trials: { readonly [verdict: string]: n
   return Object.values(trials).reduce((sum, count) => sum + count, 0);
 }
 
-function verdictWords({ validity, reason = "", findings, trials, rounds = 0 }: HuntSummary): string {
+function verdictWords({
+  validity,
+  reason = "",
+  findings,
+  trials,
+  explored,
+  rounds = 0,
+}: HuntSummary): string {
   const other = findings.length > 0 ? "other " : "";
   const checked = trials.valid + trials.invalid;
+  const cases = explored?.cases ? ` and ${counted(explored.cases, "explored case")}` : "";
   return {
     invalid: "",
-    valid: `no ${other}violation in ${counted(checked, "checked trial")}${rounds > checked ? `, which ran the workload ${counted(rounds, "time")}` : ""}`,
+    valid: `no ${other}violation in ${counted(checked, "run")}${rounds > checked ? `, which ran the workload ${counted(rounds, "time")}` : ""}${cases}`,
     unknown: reason,
-    broken: `no ${other}violation was found, but ${counted(trials.broken, "trial")} could not be run`,
+    broken: `no ${other}violation was found, but ${counted(trials.broken, "run")} ended with an error`,
   }[validity];
 }
 
@@ -200,7 +225,7 @@ function checksOf({ checkers, assertions }: HuntSummary) {
     const gap = valid + invalid === 0 ? "never decided" : undefined;
     return {
       row: [named(checker, gap), valid, count(invalid), unknown, checked],
-      test: test(checker, gap, invalid, `checked in ${counted(valid + invalid, "trial")}`),
+      test: test(checker, gap, invalid, `checked in ${counted(valid + invalid, "run")}`),
     };
   });
   const asserted = assertions.map((each) => {
@@ -216,7 +241,7 @@ function checksOf({ checkers, assertions }: HuntSummary) {
     [
       "guarantees",
       guarantees,
-      ["Checker", ...numeric("Trials that kept it", "Violated it", "Undecided", "Items checked")],
+      ["Checker", ...numeric("Runs that kept it", "Violated it", "Undecided", "Items checked")],
     ],
     ["assertions", asserted, ["Assertion", "Kind", ...numeric("Times true", "Times false")]],
   ] as const;

@@ -1,13 +1,13 @@
 /** The scope of a hunt: that of its trials, and what it never drew or reached. */
-import { mergeScopes, type Omission, type Scope } from "../../../core/scope.ts";
+import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
 import { cutShort, MORE_TIME, MORE_TRIALS, omitted, undecided, unmet, within } from "../scope.ts";
 import type { Hunter } from "./hunter.ts";
-import { reasonInWords, UNDECLARED } from "./space.ts";
+import { hasOwnSystem, isAskedFor, reasonInWords, UNDECLARED } from "./space.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
 import type { Ending, HuntCoverage } from "./summary.ts";
 import { unreachedWords } from "./unreached.ts";
 
-const UNDRAWN = { why: "no checked trial injected these faults", remedy: MORE_TIME };
+const UNDRAWN = { why: "no checked run injected these faults", remedy: MORE_TIME };
 /** A hunt in shards draws no scripts, however long it runs. */
 const FOR_SCRIPTS = "Use a larger `--budget` without `--shard`, or run `npx faultline explore`.";
 
@@ -24,23 +24,24 @@ export function scopeOfHunt({ ledger, space }: Hunter, coverage: HuntCoverage, e
     coverage.undecided.every(({ workload }) => workload !== name),
   );
   const lastUndecided = [...ledger.workloads.values()].findLast(({ undecided }) => undecided)?.undecided;
+  const unreached = omitted(points.missed, "no run reached these coverage points in the system's code");
   const scope = mergeScopes([
     {
       notCompared: coverage.undecided.map(({ workload, reason }) => ({
         what: `workload ${workload}`,
-        why: "none of its trials reached a verdict",
+        why: "none of its runs reached a verdict",
         detail: reason,
       })),
       notTried: [
-        ...cutShort(ending === "interrupted" ? ["further trials"] : [], "interruption"),
+        ...cutShort(ending === "interrupted" ? ["further runs"] : [], "interruption"),
         ...omitted(
           unrun.filter((name) => ledger.cutWorkloads.has(name)).map((name) => `workload ${name}`),
-          "the budget ended during the first trial",
+          "the budget ended during the first run",
           MORE_TIME,
         ),
         ...omitted(
           unrun.filter((name) => !ledger.cutWorkloads.has(name)).map((name) => `workload ${name}`),
-          "the hunt ended before their first trial",
+          "the hunt ended before their first run",
           MORE_TIME,
         ),
         ...faults.missed.map(
@@ -55,26 +56,28 @@ export function scopeOfHunt({ ledger, space }: Hunter, coverage: HuntCoverage, e
     ...ofTrials.map(withoutAdviceToHunt),
     ledger.exploredScope,
     {
-      notCompared: undecided("trial", ledger.trials.unknown, ledger.trials.broken, lastUndecided),
+      notCompared: undecided("run", ledger.trials.unknown, ledger.trials.broken, lastUndecided),
       notTried: [
         ...unmet([ledger]),
         ...omitted(
           undeclared,
           "the system does not declare that it survives these faults",
           `List them in the system's \`swarm.faults\`, or add \`--faults ${wider}\`.`,
-        ),
-        // The cases of a service do not report their coverage.
-        ...omitted(
-          unreachedWords(unreachedLines),
-          `no ${space.system.services && ledger.explored ? "random " : ""}trial reached this code`,
-        ),
-        ...(ledger.explored?.events.drawn ? [] : withoutScripts(space, FOR_SCRIPTS)),
-        ...omitted(points.missed, "no trial reached these coverage points in the system's code"),
-        ...leftOut.flatMap(({ kind, name, reason }) =>
-          reason === UNDECLARED
-            ? []
-            : { what: kind === "fault" ? name : `workload ${name}`, why: reasonInWords(reason) },
-        ),
+        ).flatMap((each) => (isAskedFor(space, "fault", each.what) ? each : routine([each]))),
+        ...routine([
+          // The cases of a service do not report their coverage.
+          ...omitted(
+            unreachedWords(unreachedLines),
+            `no ${space.system.services && ledger.explored ? "random " : ""}run reached this code`,
+          ),
+          ...(ledger.explored?.events.drawn ? [] : withoutScripts(space, FOR_SCRIPTS)),
+        ]),
+        ...(hasOwnSystem(space) ? unreached : routine(unreached)),
+        ...leftOut.flatMap(({ kind, name, reason }) => {
+          if (reason === UNDECLARED) return [];
+          const left = omitted([kind === "fault" ? name : `workload ${name}`], reasonInWords(reason));
+          return isAskedFor(space, kind, name) ? left : routine(left);
+        }),
       ],
     },
   ]);

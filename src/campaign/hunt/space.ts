@@ -22,6 +22,7 @@ import { ownRequestsOf } from "../../../systems/requests.ts";
 import { OF_SERVICES, REGIONAL, survivedFaults, USUAL } from "../../../systems/swarm.ts";
 import { OWN_CLIENT } from "../../../workloads/clients.ts";
 import {
+  builtins,
   clientOf,
   isDeterministic,
   lookUp,
@@ -83,6 +84,17 @@ const REASONS: ReadonlyMap<string, string> = new Map([
   ["too few nodes", "these faults need a larger cluster"],
   ["for other workloads", "these faults affect none of the workloads that ran"],
 ]);
+
+export function hasOwnSystem({ system }: Space): boolean {
+  return builtins.systems.every(({ name }) => name !== system.name);
+}
+
+/** Whether the user has written this fault or workload, or has declared it for a system of their own. */
+export function isAskedFor(space: Space, kind: LeftOut["kind"], name: string): boolean {
+  const isIn = (registry: Registry): boolean => registry[`${kind}s`].some((each) => each.name === name);
+  if (isIn(space.registry) && !isIn(builtins)) return true;
+  return hasOwnSystem(space) && (kind === "workload" || space.system.swarm?.faults?.includes(name) === true);
+}
 
 /** Explains a stored reason of `leftOut` that is too short for a reader. */
 export function reasonInWords(reason: string): string {

@@ -150,12 +150,12 @@ function whyTooShort({ space, ledger }: Hunter, budget: number | undefined): str
   const needed = MARGIN * enough * Math.max(load, Math.max(budget, STARTING) / Math.max(1, rounds));
   const flag = `--budget ${needed <= 50 ? `${10 * Math.ceil(needed / 10)}s` : `${Math.ceil(needed / 60)}m`}`;
   return total === 0
-    ? `the time ran out before the first trial had finished; try ${flag} or more`
+    ? `the time ran out before the first run had finished; try ${flag} or more`
     : `the time ran out after ${rounds} of the ${enough} checked test runs that a verdict needs; use ${flag}`;
 }
 
 function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCoverage): string | undefined {
-  if (ledger.total === 0) return "no trial was finished; raise --budget";
+  if (ledger.total === 0) return "no run was finished; raise --budget";
   // The trials that do not call a defective function pass, and say nothing about what that function was to test.
   const defect = [...ledger.workloads.values()]
     .flatMap(({ scope }) => scope.notCompared)
@@ -164,9 +164,9 @@ function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCovera
   const incomplete = whyIncomplete([...ledger.workloads.values(), { scope: ledger.exploredScope }]);
   if (incomplete !== undefined) return incomplete;
   const decided = ledger.trials.valid + ledger.trials.invalid;
-  if (decided === 0) return `no trial reached a verdict: ${undecided[0]?.reason}`;
+  if (decided === 0) return `no run reached a verdict: ${undecided[0]?.reason}`;
   if (isMostlyUnknown(ledger.trials.unknown, ledger.total))
-    return `only ${decided} of ${ledger.total} trials reached a verdict; choose gentler faults with --faults, or raise --duration`;
+    return `only ${decided} of ${ledger.total} runs reached a verdict; choose gentler faults with --faults, or raise --duration`;
   if (faults.missed.length > 0 && (space.namedFaults || faults.covered.length === 0))
     return `${space.namedFaults ? `${faults.missed.join(", ")} never` : "no fault"} took effect; raise --budget`;
   return undefined;

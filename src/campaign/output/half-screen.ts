@@ -91,3 +91,8 @@ export function rowsOf(lines: readonly Text[]): number {
     spansOf(line).reduce((sum, { text }) => sum + stripVTControlCharacters(`${text}`).length, 0);
   return lines.reduce<number>((sum, line) => sum + (Math.ceil(widthOf(line) / HALF_SCREEN.columns) || 1), 0);
 }
+
+/** The sentence that ends a shortened output. `rest` is the flag or the page that shows everything. */
+export function pointerTo(rest: string): string {
+  return rest.startsWith("--") ? `Add ${rest} to see the rest.` : `See ${rest} for the rest.`;
+}

@@ -14,13 +14,18 @@ export function renderJUnit(summary: Summary): string {
   // Whatever cases a campaign lists, they do not all pass unless it does.
   const own = verdictTest("verdict", fails ? summary : { ...summary, findings: [] });
   if (summary.tests === undefined || (own.element && !fails)) groups.unshift(["campaign", [own]]);
+  const tests = groups.flatMap(([, cases]) => cases);
+  // The tests of a search share its runs. Servers add times up, so the first test gets the whole time.
+  const first = tests.some((each) => each.seconds !== undefined) ? undefined : tests[0];
+  const timeOf = (cases: readonly TestCase[]): string =>
+    cases.reduce((sum, each) => sum + ((each === first ? seconds : each.seconds) ?? 0), 0).toFixed(3);
   const elements = groups.map(([group, cases]) => {
     const count = (wanted: TestCase["element"]): number =>
       cases.filter(({ element }) => element === wanted).length;
     return cases.length === 0
       ? undefined
-      : html`<testsuite name="${group}"${attribute("timestamp", started)} tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}">
-${cases.map((each) => testCase(`${subject}.${group}`, each))}</testsuite>
+      : html`<testsuite name="${group}"${attribute("timestamp", started)} time="${timeOf(cases)}" tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}">
+${cases.map((each) => testCase(`${subject}.${group}`, timeOf([each]), each))}</testsuite>
 `;
   });
   const all = html`<testsuites name="${[title, ...overrides].join(" ")}"${attribute("time", seconds?.toFixed(3))}>\n${elements}</testsuites>\n`;
@@ -64,6 +69,7 @@ function resultOf(finding: Shown): NonNullable<TestCase["results"]>[number] {
 
 function testCase(
   group: string,
+  time: string,
   { name, element, results = [], findings = [], output = [] }: TestCase,
 ): Html {
   const inner = [...results, ...findings.map(resultOf)].map(({ type, message, text }) => {
@@ -72,7 +78,7 @@ function testCase(
     return html`<${element}${attribute("type", type)} message="${message}"${end}`;
   });
   if (output.length > 0) inner.push(html`<system-out>${output.join("\n")}</system-out>`);
-  return html`<testcase classname="${group}" name="${name}">${inner}</testcase>\n`;
+  return html`<testcase classname="${group}" time="${time}" name="${name}">${inner}</testcase>\n`;
 }
 
 function attribute(name: string, value: string | undefined): Content {

@@ -34,6 +34,8 @@ export interface Shown extends TrackedFinding {
 
 export interface TestCase {
   readonly name: string;
+  /** The time that its own runs took. */
+  readonly seconds?: number | undefined;
   /** None if it passed. Servers show a skipped test as a pass, so what is undecided is an error. */
   readonly element?: "failure" | "error" | "skipped" | undefined;
   /** One for each such element. */
@@ -56,7 +58,7 @@ export function sectionsOf({ sections = [] }: Summary, ...outputs: Section["from
 /** The trials that could not be run, each with the reason. */
 export function errorSection(errors: readonly Text[]): Section {
   const notes = errors.map((error) => [span("invalid", "broken"), " ", error]);
-  return { title: "Trials that say nothing about the system", from: "terminal", notes };
+  return { title: "Runs that say nothing about the system", from: "terminal", notes };
 }
 
 /** It is a usage error if such errors alone have broken trials. */

@@ -1,10 +1,10 @@
 /** A summary as the lines of a terminal. The command line escapes and colours them. */
 import type { Scope } from "../../../core/scope.ts";
 import { MARKS } from "../../../reports/account/text.ts";
-import { abridged } from "../../../reports/html/remedy.ts";
+import { amount } from "../../../reports/html/format.ts";
+import { abridged, wordsWithin } from "../../../reports/html/remedy.ts";
 import { widthOf } from "../../../reports/html/width.ts";
-import { briefLines, SCOPE_ROWS } from "../../../reports/scope/brief.ts";
-import { fullLines, withoutStated } from "../../../reports/scope/words.ts";
+import { withoutStated } from "../../../reports/scope/words.ts";
 import { backendsOf, changesOf, labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, signatureLine, toneOfFinding } from "./finding.ts";
 import {
@@ -12,10 +12,12 @@ import {
   type Block,
   fitted,
   HALF_SCREEN,
+  pointerTo,
   ranked,
   rowsOf,
   scriptBlocks,
 } from "./half-screen.ts";
+import { scopeText } from "./scope.ts";
 import {
   type Section,
   type Shown,
@@ -36,7 +38,7 @@ interface Reader {
   readonly rest: string;
 }
 
-/** The most characters of a sentence, and of a value in a table. The page and `--json` have all. */
+/** The most characters of a sentence, and of a value in a table. The page and `--verbose` have all. */
 const LONGEST = { sentence: 400, value: 60 };
 /** What gets room, in this order. The steps of the first finding have ranks from 0 to 1. */
 const RANKS = {
@@ -57,7 +59,7 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
   const { verdict, label = verdict, headline, facts, findings = [], scope = {} } = summary;
   const failing = findings.find(({ fails }) => fails);
   const first = failing ?? findings.find(({ isUndecided }) => isUndecided) ?? findings[0];
-  const sections = sectionsOf(summary, "terminal");
+  const sections = isVerbose ? sectionsOf(summary, "terminal", "markdown") : sectionsOf(summary, "terminal");
   const stated = spansOf([headline, ...facts]).map(({ text }) => text);
   const unstated: Partial<Scope> = isVerbose ? scope : { ...scope, ...withoutStated(scope, stated.join("")) };
   const alterations = {
@@ -81,18 +83,18 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
     {
       lines: indented(
         failing && !isVerbose
-          ? scopeText(alterations, false, rest, 2, SCOPE_ROWS.tight)
-          : scopeText(unstated, isVerbose, rest),
+          ? scopeText(alterations, { isVerbose, rest, isTight: true })
+          : scopeText(unstated, { isVerbose, rest }),
       ),
     },
     ...findings.flatMap((finding, i) => findingBlocks(finding, i, finding === first, isVerbose)),
     { lines: indented(failing && isRemote ? [NEEDS_STORE] : []) },
-    ...sections.flatMap(sectionBlocks),
+    ...sections.flatMap((each) => sectionBlocks(isVerbose ? each : withShortValues(each))),
   ];
   const isWhole = isVerbose || summary.findings === undefined;
   // Two rows are left for the path of the page, and for the command that packs it.
   const besides = [
-    ...sections.filter(isNeverShortened).flatMap(sectionLines),
+    ...sections.filter(isNeverShortened).map(withShortValues).flatMap(sectionLines),
     ...indented(indented(findings.slice(0, FEW_FINDINGS).flatMap(backendLines))),
   ];
   const rows = HALF_SCREEN.rows - 2 + rowsOf(besides);
@@ -101,30 +103,6 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
     ["  ", span("muted", `This summary is shortened. ${pointerTo(rest)}`)],
     isWhole ? Infinity : rows,
   );
-}
-
-/** The sentence that ends a shortened output. `rest` is the flag or the page that shows everything. */
-export function pointerTo(rest: string): string {
-  return rest.startsWith("--") ? `Add ${rest} to see the rest.` : `See ${rest} for the rest.`;
-}
-
-/** At most so many `rows`, unless it `isWhole`. `rest` names where everything is, and the caller adds the `indent`. */
-export function scopeText(
-  scope: Partial<Scope>,
-  isWhole: boolean,
-  rest: string,
-  indent = 2,
-  rows = SCOPE_ROWS.usual,
-): Text[] {
-  const pointer = ` ${pointerTo(rest)}`;
-  const { lines, isCut } = isWhole
-    ? { lines: fullLines(scope), isCut: false }
-    : briefLines(scope, { rows, columns: HALF_SCREEN.columns - indent, reserved: pointer.length });
-  const texts = lines.flatMap(({ label, text }): Text[] => {
-    const [first, ...more] = isWhole ? [text] : text.split("\n");
-    return [[span("strong", `${label}:`), ` ${first}`], ...more];
-  });
-  return isCut && texts.length > 0 ? texts.with(-1, [texts.at(-1), span("muted", pointer)]) : texts;
 }
 
 /** A line of an account, in the colour of its mark. */
@@ -138,6 +116,7 @@ export function marked(line: string): Text {
 /** What failed, its script, its report and one next command. The page has the other commands. */
 function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVerbose: boolean): Block[] {
   const { id, headline, fails, stored, shrunk: run = stored } = finding;
+  const brief = (sentence: string): string => (isVerbose ? sentence : abridged(sentence, LONGEST.sentence));
   // An explanation says itself what the finding needs. One that fails nothing is left to the page.
   const [explanation, script] = fails ? [finding.explanation, finding.script] : [];
   const { conditions: _, ...unconditional } = { ...finding, needs: "" };
@@ -201,15 +180,33 @@ function sectionLines(section: Section): Text[] {
   return ["", span("strong", section.title), ...tableLines(section), ...indented(section.notes ?? [])];
 }
 
-function tableLines({ columns = [], rows = [], isGrouped = false }: Section): Text[] {
-  const cut = (cell: Text, i: number): Text =>
-    i > 0 && i < columns.length - 1 && plain(cell).length > LONGEST.value
-      ? `${plain(cell).slice(0, LONGEST.value - 1)}…`
+function withShortValues(section: Section): Section {
+  const cut = (cell: Text, i: number, row: readonly Text[]): Text =>
+    i > 0 && i < row.length - 1 && plain(cell).length > LONGEST.value
+      ? `${wordsWithin(plain(cell), LONGEST.value - 1)}…`
       : cell;
+  return { ...section, rows: (section.rows ?? []).map((row) => row.map(cut)) };
+}
+
+/** A row of titles, and under each title its figure. A figure that is undefined is left out. */
+export function figureLines(figures: { readonly [title: string]: string | number | undefined }): Text[] {
+  const columns = Object.entries(figures).flatMap(([title, figure]) => {
+    if (figure === undefined) return [];
+    const value = typeof figure === "number" ? amount(figure) : figure;
+    return [[title.padEnd(value.length), value.padEnd(title.length)]];
+  });
+  const row = (i: number): string =>
+    columns
+      .map((column) => column[i])
+      .join("  ")
+      .trimEnd();
+  return [span("muted", row(0)), row(1)];
+}
+
+function tableLines({ columns = [], rows: body = [], isGrouped = false }: Section): Text[] {
   // A title of several words takes two lines.
   const titles = columns.map((column) => titleOf(column).split(/ (.*)/));
   const heads = [0, 1].map((line) => titles.map((title) => title[line])).filter((head) => head.some(Boolean));
-  const body = rows.map((row) => row.map(cut));
   const widths = columns.map((_, i) => Math.max(...[...heads, ...body].map((row) => widthOf(plain(row[i])))));
   const line = (row: readonly Text[]): Text =>
     columns.map((column, i) => {
@@ -228,10 +225,6 @@ export function plain(text: Text): string {
   return spansOf(text)
     .map((each) => each.text)
     .join("");
-}
-
-function brief(sentence: string): string {
-  return abridged(sentence, LONGEST.sentence);
 }
 
 function indented(lines: readonly Text[]): Text[] {

@@ -9,7 +9,7 @@ import type { Failure } from "../../../core/result/failure.ts";
 import { unsuccessfulInAll } from "../../../core/result/unsuccessful.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
 import { Cutoff } from "../../../core/runtime/cutoff.ts";
-import { mergeScopes, type Scope as VerdictScope } from "../../../core/scope.ts";
+import { mergeScopes, routine, type Scope as VerdictScope } from "../../../core/scope.ts";
 import { whyScriptIsVacuous } from "../../../core/script/step-scope.ts";
 import { sitesOf } from "../../../systems/raftkv/coverage-points.ts";
 import { raftkv } from "../../../systems/raftkv/system.ts";
@@ -157,13 +157,13 @@ function scopeOfSweep(
     ...results.map(scopeOfTrial),
     {
       notCompared: [
-        ...undecided("seed", results.filter(({ validity }) => validity === "unknown").length),
+        ...undecided("run", results.filter(({ validity }) => validity === "unknown").length),
         ...omitted(named(unknown), "pairs of faults without a valid run"),
       ],
       notTried: [
         ...unmet(results),
         ...omitted(named(apart), "pairs of faults that never both took effect in a valid run"),
-        ...omitted(unreached, "coverage points never reached"),
+        ...routine(omitted(unreached, "coverage points never reached")),
       ],
     },
   ]);

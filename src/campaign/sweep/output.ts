@@ -4,7 +4,8 @@ import { countTile, shareTile } from "../../../reports/html/frame.ts";
 import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
 import { tallyOf } from "../../findings/words.ts";
 import { isDeterministic } from "../../registry.ts";
-import { numeric, type Summary } from "../output/summary.ts";
+import { numeric, type Summary, type Text } from "../output/summary.ts";
+import { figureLines } from "../output/terminal.ts";
 import { INTERRUPTED } from "../scope.ts";
 import type { SweepSummary } from "./conclusion.ts";
 
@@ -12,11 +13,11 @@ export function summaryOfSweep(outcome: SweepSummary): Summary {
   const { validity, reason, seeds, run, tracked, scope } = outcome;
   const { vacuousRuns, points } = outcome.coverage;
   const isVacuous = validity === "valid" && reason !== undefined;
-  const pass = `no ${seeds.invalid > 0 ? "other " : ""}violation in any run${seeds.unknown > 0 ? " that could be checked" : ""}`;
+  const pass = `no ${seeds.invalid > 0 ? "other " : ""}violation in ${counted(seeds.valid + seeds.invalid, "run")}${seeds.unknown > 0 ? " that could be checked" : ""}`;
   const hasRun = seeds.valid + seeds.invalid + seeds.unknown > 0;
   const headline = {
     valid: isVacuous ? `vacuous: ${reason}` : pass,
-    invalid: tallyOf(tracked) || `${counted(seeds.invalid, "seed")} failed`,
+    invalid: tallyOf(tracked) || `${counted(seeds.invalid, "run")} failed`,
     unknown: run?.result.summary ?? (hasRun ? INTERRUPTED : "no seed was run; raise --budget"),
   }[validity];
   return {
@@ -51,22 +52,46 @@ export function summaryOfSweep(outcome: SweepSummary): Summary {
   };
 }
 
-/** What is known before a failure is run again. */
+/** Its figures, for a terminal. They are known before a failure is run again. */
+export function figuresOfSweep(summary: SweepSummary): Text[] {
+  const { seeds, operations, succeeded, seconds, unreached } = summary;
+  const { vacuousRuns, points, pairs } = summary.coverage;
+  return figureLines({
+    Runs: seeds.valid + seeds.invalid + seeds.unknown,
+    Failed: seeds.invalid || undefined,
+    "Without a verdict": seeds.unknown || undefined,
+    "With an ineffective fault": vacuousRuns || undefined,
+    Operations: operations,
+    Succeeded: succeeded,
+    [isDeterministic(summary) ? "Virtual time" : "Time"]: `${Math.round(seconds)} s`,
+    "Coverage points": points > 0 ? `${points - unreached.length} of ${points}` : undefined,
+    "Pairs of faults":
+      pairs && `${pairs.pairs - pairs.unknown.length - pairs.apart.length} of ${pairs.pairs}`,
+  });
+}
+
+/** All of its figures. */
 export function factsOfSweep(summary: SweepSummary): string[] {
-  const { seeds, operations, succeeded, seconds, cpuSeconds, findings, unreached } = summary;
+  const { seeds, operations, succeeded, seconds, cpuSeconds, unreached } = summary;
   const { vacuousRuns, points, sometimes, pairs } = summary.coverage;
   return [
-    `${counted(seeds.valid + seeds.invalid + seeds.unknown, "seed")}: ${seeds.valid} valid, ${seeds.invalid} invalid, ${seeds.unknown} unknown`,
+    `${counted(seeds.valid + seeds.invalid + seeds.unknown, "run")}: ${seeds.valid} valid, ${seeds.invalid} invalid, ${seeds.unknown} unknown`,
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${isDeterministic(summary) ? "virtual " : ""}seconds, ${succeeded} succeeded, ${cpuSeconds.toFixed(1)} CPU-seconds`,
     vacuousRuns > 0 && `${counted(vacuousRuns, "run")} in which a fault never took effect`,
     pairs !== undefined &&
       `${counted(pairs.pairs, "pair")} of faults, ${pairs.pairs - pairs.unknown.length - pairs.apart.length} with a valid run in which both took effect`,
     points > 0 && `${points - unreached.length} of ${points} coverage points reached`,
     sometimes.count > 0 && `${sometimes.met} of ${sometimes.count} sometimes assertions were true`,
-    findings.length > 0 && "failing seeds, by their first anomaly:",
+    ...failingSeeds(summary),
+  ].filter((line) => line !== false);
+}
+
+export function failingSeeds({ findings }: SweepSummary): string[] {
+  return [
+    ...(findings.length > 0 ? ["failing seeds, by their first anomaly:"] : []),
     ...findings.map(
       ({ failure: { checker, anomaly }, seeds: own }) =>
         `  ${checker}: ${anomaly}  (${own.length === 1 ? "seed" : `${own.length} seeds, first`} ${own[0]})`,
     ),
-  ].filter((line) => line !== false);
+  ];
 }

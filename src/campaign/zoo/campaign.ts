@@ -3,7 +3,7 @@
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
-import { mergeScopes, type Scope } from "../../../core/scope.ts";
+import { mergeScopes, routine, type Scope } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import { requireRunnable } from "../../run/resolve.ts";
@@ -238,7 +238,7 @@ class ZooRun
         notCompared: undecided("control run", unknown),
         notTried: [
           ...omitted(control === 0 ? ["runs without a bug"] : [], "--control is 0"),
-          ...omitted(others, "planted bugs that were not named"),
+          ...routine(omitted(others, "planted bugs that were not named")),
         ],
       },
     ]);

@@ -42,7 +42,7 @@ const render = (rows: readonly Row[], controls: readonly Control[]) => {
 
 it("says of each bug what was found, and escapes what it quotes", () => {
   const page = render([row("found-bug", 3), row("missed-bug", 0)], [control(undefined)]);
-  expect(page).toContain("1 of 2 bugs found by most starts");
+  expect(page).toContain("1 of 2 bugs found");
   expect(page).toContain("what missed-bug does to &lt;entries&gt;");
   expect(page).toMatch(/toned valid">3\/3</);
   expect(page).toMatch(/toned invalid">0\/3</);

@@ -43,7 +43,7 @@ export function summaryOfZoo(zoo: Zoo, project: Project): Summary {
     subject: system,
     verdict: fails ? "invalid" : score.mostly === score.bugs && !isBlank ? "valid" : "unknown",
     label: "",
-    headline: headlineOf(zoo),
+    headline: `${score.mostly} of ${score.bugs} bugs found${blind ? " blind" : ""}${alarms > 0 ? `, but ${counted(alarms, "false alarm")}` : ""}`,
     exitCode: fails ? 1 : isBlank ? 2 : 0,
     tiles: [
       isEnough
@@ -59,6 +59,7 @@ export function summaryOfZoo(zoo: Zoo, project: Project): Summary {
       ),
     ],
     facts: [
+      scoreSentence(zoo),
       sizes.length > 0 &&
         `shrunk to a median of ${score.medianFaults} faults and ${score.medianOperations} operations, ${Math.max(...sizes)} together at worst`,
       example !== undefined && repeat(example),
@@ -86,13 +87,13 @@ export function summaryOfZoo(zoo: Zoo, project: Project): Summary {
   };
 }
 
-function headlineOf({ blind, score, rows, limit }: Zoo): string {
+function scoreSentence({ blind, score, rows, limit }: Zoo): string {
   const { bugs, mostly, always, mostlySeen, medianCpuSeconds } = score;
   const by = blind && rows[0]?.starts === 1 ? "" : ` by most starts (${always} by all)`;
   const found = blind
     ? `(${Math.floor((100 * mostly) / bugs)} %) found blind${by} within ${limit} CPU-seconds`
     : `found${by}`;
-  return `${mostly} of ${bugs} bugs ${found}, ${mostlySeen} of them by what clients saw alone; median ${medianCpuSeconds.toFixed(1)} CPU-seconds`;
+  return `${mostly} ${found}, ${mostlySeen} of them by what clients saw alone; median ${medianCpuSeconds.toFixed(1)} CPU-seconds`;
 }
 
 function sum(controls: readonly Control[], field: "seeds" | "valid"): number {

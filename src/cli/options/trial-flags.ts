@@ -12,8 +12,8 @@ export interface TrialFlags {
 }
 
 const DECLARED = {
-  seed: ["-s, --seed <number>", "random seed of the first trial"],
-  trials: ["--trials <count>", "how many trials run"],
+  seed: ["-s, --seed <number>", "random seed of the first run"],
+  trials: ["--trials <count>", "how many runs are made"],
   budget: ["--budget <time>", "how long to search"],
   set: ["--set <path=value>", "change one setting of the test, such as raftkv.preVote=false"],
   place: [

@@ -9,11 +9,10 @@ import { beforeEachCommand } from "../command-state.ts";
 /** Set once `--json` has taken standard output for itself. */
 let writeJson: ((text: string) => void) | undefined;
 let jsonFile: string | undefined;
-/** Undefined if the command lacks the flag. */
-let verbose: boolean | undefined;
+let verbose = false;
 
 beforeEachCommand(() => {
-  [writeJson, jsonFile, verbose] = [undefined, undefined, undefined];
+  [writeJson, jsonFile, verbose] = [undefined, undefined, false];
 });
 
 /** The two forms of the flag, as the help shows them. */
@@ -88,10 +87,8 @@ export function addVerboseOption(command: Command): Command {
 }
 
 export function isVerbose(): boolean {
-  return verbose === true;
+  return verbose;
 }
 
 /** The flag that gives what the terminal has left out. */
-export function whereAllIs(): string {
-  return verbose === undefined ? "--json" : "--verbose";
-}
+export const VERBOSE = "--verbose";

@@ -1,29 +1,35 @@
-/** Progress for a log: plain lines, at intervals that grow, so that a night of many hours gives few of them. */
+/** Progress for a log: one line when the work has turned to something else, and otherwise one a minute. */
 
-/** The interval is a tenth of the time that the work has taken so far, within these limits. */
-const INTERVAL_MS = { least: 10_000, most: 300_000 };
+const INTERVAL_MS = 60_000;
+/** Work that ends sooner is not worth a line. */
+const SETTLED_MS = 10_000;
 /** After a longer pause, the next work counts as new. */
 const PAUSE_MS = 1_000;
 
 export class PlainProgress {
-  #work: { readonly since: number; printedAt: number; idleSince?: number | undefined } | undefined;
+  #work = { topic: "", since: 0 };
+  #printed = { topic: "", line: "", at: 0 };
+  #idleSince: number | undefined = -Infinity;
 
-  /** Notes whether there is work at the time `now`, and returns the milliseconds until its next lines are due. */
-  untilDue(now: number, isBusy: boolean): number {
-    if (!isBusy) {
-      if (this.#work !== undefined) this.#work.idleSince ??= now;
+  /** Notes the topic of the work at the time `now`, if there is work. Returns the milliseconds until a line is due. */
+  untilDue(now: number, topic: string | undefined): number {
+    if (topic === undefined) {
+      this.#idleSince ??= now;
       return Infinity;
     }
-    if (this.#work === undefined || now - (this.#work.idleSince ?? now) > PAUSE_MS)
-      this.#work = { since: now, printedAt: now };
-    this.#work.idleSince = undefined;
-    const { since, printedAt } = this.#work;
-    return printedAt + Math.min(INTERVAL_MS.most, Math.max(INTERVAL_MS.least, (now - since) / 10)) - now;
+    const isNew = now - (this.#idleSince ?? now) > PAUSE_MS;
+    this.#idleSince = undefined;
+    if (isNew) this.#printed = { topic: "", line: "", at: now };
+    if (isNew || topic !== this.#work.topic) this.#work = { topic, since: now };
+    const asNews = topic === this.#printed.topic ? Infinity : this.#work.since + SETTLED_MS;
+    return Math.min(asNews, this.#printed.at + INTERVAL_MS) - now;
   }
 
   /** The text to print at the time `now`. Its prefix lets a reader of the log filter it out. */
-  text(now: number, lines: readonly string[]): string {
-    if (this.#work !== undefined) this.#work.printedAt = now;
-    return lines.map((line) => `progress: ${line.trim()}\n`).join("");
+  text(now: number, line: string): string {
+    const minutes = Math.floor((now - this.#work.since) / 60_000);
+    const age = line === this.#printed.line && minutes > 0 ? ` (for ${minutes} min)` : "";
+    this.#printed = { topic: this.#work.topic, line, at: now };
+    return `progress: ${line}${age}\n`;
   }
 }

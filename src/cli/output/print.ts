@@ -23,10 +23,10 @@ import { counted } from "../../../reports/html/format.ts";
 import { describeQuote, quotesOf } from "../../../reports/logs/quotes.ts";
 import { describeOutage } from "../../../reports/longest-outage.ts";
 import { named } from "../../../reports/names.ts";
-import { SCOPE_ROWS } from "../../../reports/scope/brief.ts";
+import { namedGuarantees, summaryOf } from "../../../reports/scope/guarantees.ts";
 import { omissionsBeside, remarksBeside, withoutStated } from "../../../reports/scope/words.ts";
 import { accountBlocks, type Block, ranked } from "../../campaign/output/half-screen.ts";
-import { marked } from "../../campaign/output/terminal.ts";
+import { figureLines, marked } from "../../campaign/output/terminal.ts";
 import { notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -98,7 +98,7 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
 
 /** The finding in one line, as the report opens with it; the summary if nothing was found. */
 export function headlineOf(run: RunSummary): string {
-  return explain(run)?.headline ?? named(run.result.summary, run.result);
+  return explain(run)?.headline ?? named(summaryOf(run.result), run.result);
 }
 
 /** The account of a service's finding, ready to print. */
@@ -151,13 +151,6 @@ export function printResult(
     (crash ? `${named(crash.node, result)} crashed: ${reasonOf(crash)}${explain(run)?.loss ?? ""}` : "");
   const [common] = result.verdicts.flatMap((verdict) => commonestError(verdict) ?? []);
   const faults = result.faults.filter((each) => injectionsOf(each) > 0);
-  const { operations, succeeded, virtualSeconds } = result.counts;
-  const unit = isDeterministic(plan) ? "virtual seconds" : "seconds";
-  const early = result.outOfMemory
-    ? ", ended early for lack of memory"
-    : result.cutShort || result.phases.recovery === undefined
-      ? ", ended early"
-      : "";
   const explanation = explanationOf(run);
   const isPreface = isShrunkNext && explanation === undefined && !isVerbose();
   const isBrief = isPreface || (explanation !== undefined && !isVerbose());
@@ -168,13 +161,6 @@ export function printResult(
     ...(common
       ? [`most common error, ${counted(common.count, "time")}: ${printable(named(common.error))}`]
       : []),
-  ];
-  const extent = [
-    `faults: ${faults.map((each) => `${each.fault} x${injectionsOf(each)}`).join(", ") || "none"}`,
-    ...(result.validity === "valid" && result.longestOutage !== undefined
-      ? [`longest outage: ${describeOutage(result.longestOutage)}`]
-      : []),
-    `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,
   ];
   const always = (lines: readonly string[]): Block<string> => ({ lines: indented(lines) });
   const remarks = remarksBeside(result)
@@ -199,22 +185,43 @@ export function printResult(
     always(isPreface ? [] : lastStageLines(run)),
     always(isPreface ? [] : (explain(run)?.senders ?? []).map(printable)),
     always(isPreface ? [] : (explain(run)?.notes.stalls ?? []).map(printable)),
+    { lines: isBrief ? [] : indented(figuresOf(run)), rank: result.validity === "invalid" ? 2 : undefined },
+    always(
+      isBrief
+        ? []
+        : [`faults: ${faults.map((each) => `${each.fault} x${injectionsOf(each)}`).join(", ") || "none"}`],
+    ),
     always([...omissionLines(result), ...remarks.slice(0, 1)]),
     ...ranked(1, indented(remarks.slice(1))),
     always((result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line)))),
     always([
-      ...(isBrief ? [] : extent),
       `report: ${printable(report)}${lostWrite() === undefined ? "" : " (may be missing, since the disk is full)"}`,
     ]),
     always(isRepeated ? [`${repeatLabel(plan)}: ${pc.bold(printable(repeat))}`] : []),
   ]);
 }
 
-/** The rest of a run's output says what was checked. A run with an `indent` shares its screen with other runs. */
-export function omissionLines(result: RunResult, rest = "the report", indent?: number): string[] {
-  const isTight = result.validity === "invalid" || indent !== undefined;
-  const omissions = withoutStated(omissionsBeside(result), result.summary);
-  return scopeLines(omissions, rest, indent, isTight ? SCOPE_ROWS.tight : SCOPE_ROWS.usual);
+function figuresOf({ plan, result }: RunSummary): string[] {
+  const { counts, longestOutage, outOfMemory, cutShort, phases, validity } = result;
+  const early = cutShort || phases.recovery === undefined ? ", ended early" : "";
+  const time = `${counts.virtualSeconds.toFixed(1)} s${outOfMemory ? ", ended early for lack of memory" : early}`;
+  return figureLines({
+    Seed: `${plan.seed}`,
+    Operations: counts.operations,
+    Succeeded: counts.succeeded,
+    [isDeterministic(plan) ? "Virtual time" : "Time"]: time,
+    "Longest outage":
+      validity === "valid" && longestOutage !== undefined ? describeOutage(longestOutage) : undefined,
+  }).map(painted);
+}
+
+/** The rest of a run's output says what was checked. If it `isOneOfSeveral`, it shares its screen with other runs. */
+export function omissionLines(result: RunResult, rest = "the report", isOneOfSeveral = false): string[] {
+  const isTight = result.validity === "invalid" || isOneOfSeveral;
+  const omissions = isVerbose()
+    ? scopeOfResult(result)
+    : withoutStated(omissionsBeside(result), result.summary);
+  return scopeLines(omissions, rest, isTight);
 }
 
 export function repeatLabel(plan: Pick<PlanInput, "place">): string {
@@ -231,7 +238,7 @@ function failedLine(verdicts: readonly Verdict[]): readonly string[] {
 
 function verdictLines({ result }: RunSummary, headline: string): readonly string[] {
   return [
-    ...(result.summary === headline ? [] : [printable(result.summary)]),
+    ...(summaryOf(result) === headline ? [] : [printable(result.summary)]),
     ...[...new Set(failuresOf(result).map(signatureOf))].map((each) => `signature: ${printable(each)}`),
     ...result.verdicts.map(
       ({ checker, validity, reason }) =>
@@ -245,17 +252,30 @@ export function printHeadline(headline: string): void {
   stdout.write(`\n${verdictLabel("invalid")}  ${printable(headline)}\n`);
 }
 
-/** Verdicts with their first anomalies. */
-export function printVerdicts(verdicts: readonly Verdict[]): void {
-  for (const { checker, validity, reason, anomalies } of verdicts) {
-    stdout.write(`${verdictLabel(validity, 8)} ${checker}: ${printable(reason)}\n`);
-    for (const { name, explanation, witness } of anomalies.slice(0, SHOWN)) {
-      const more = witness.length > EVENTS ? `, … and ${witness.length - EVENTS} more` : "";
-      const events = witness.slice(0, EVENTS).join(", ");
-      stdout.write(`  ${pc.bold(printable(name))}: ${printable(explanation)}\n    events ${events}${more}\n`);
-    }
-    if (anomalies.length > SHOWN) stdout.write(`  … and ${anomalies.length - SHOWN} more\n`);
+/** The guarantees of a history that has passed, or else the checkers that it has not passed, with their first anomalies. */
+export function printVerdicts({
+  validity,
+  verdicts,
+  scope,
+}: Pick<RunResult, "validity" | "verdicts" | "scope">): void {
+  if (validity === "valid") {
+    const names = namedGuarantees(scope);
+    stdout.write(`${verdictLabel(validity)}  No violation found${names && ` (${printable(names)})`}.\n`);
+    // The first checker is that of the model, and says how much it has checked.
+    if (!isVerbose() && verdicts[0]) stdout.write(`  ${printable(verdicts[0].reason)}\n`);
   }
+  for (const verdict of verdicts) if (verdict.validity !== "valid" || isVerbose()) printVerdict(verdict);
+}
+
+function printVerdict({ checker, validity, reason, anomalies }: Verdict): void {
+  const [shown, events] = isVerbose() ? [Infinity, Infinity] : [SHOWN, EVENTS];
+  stdout.write(`${verdictLabel(validity, 8)} ${printable(`${checker}: ${reason}`)}\n`);
+  for (const { name, explanation, witness } of anomalies.slice(0, shown)) {
+    const more = witness.length > events ? `, … and ${witness.length - events} more` : "";
+    stdout.write(`  ${pc.bold(printable(name))}: ${printable(explanation)}\n`);
+    stdout.write(`    events ${witness.slice(0, events).join(", ")}${more}\n`);
+  }
+  if (anomalies.length > shown) stdout.write(`  … and ${anomalies.length - shown} more\n`);
 }
 
 /** The last words before an abort say what has failed. Before any other signal, they are just a line of the log. */

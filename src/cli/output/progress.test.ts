@@ -18,10 +18,10 @@ it.each([
 });
 
 it.each([
-  [{ done: 3, planned: 8, secondsLeft: 15 }, "3 of 8 trials  0 invalid  9 s"],
-  [{ done: 3, budget: 60 }, "3 trials  0 invalid  9 s (budget: 60 s)"],
+  [{ done: 3, planned: 8, secondsLeft: 15 }, "3 of 8 runs  0 invalid  9 s"],
+  [{ done: 3, budget: 60 }, "3 runs  0 invalid  9 s (budget: 60 s)"],
   [{ done: 0, planned: 1, cases: 37, budget: 7_200 }, "37 cases  0 invalid  9 s (budget: 7200 s)"],
-])("counts either trials or cases, and estimates nothing: %j", (progress, line) => {
+])("counts either runs or cases, and estimates nothing: %j", (progress, line) => {
   const rest = { planned: undefined, invalid: 0, broken: 0, seconds: 9, secondsLeft: undefined };
   expect(campaignLine({ ...rest, ...progress })).toBe(line);
 });
@@ -35,8 +35,8 @@ it("shows a real cluster in the row of its cell, and the time that is left", () 
   ];
   expect(lines.live({ seconds: 65, secondsLeft: 130 }, { total: 3, done: 1, running }, () => "load")).toEqual(
     [
-      "  ...   containers  trial 1 of 2, load",
-      "  ...   hunt        trial 7",
+      "  ...   containers  run 1 of 2, load",
+      "  ...   hunt        run 7",
       "  1 of 3 tests is done after 1 min 5 s, and about 2 minutes are left",
     ],
   );
@@ -54,17 +54,17 @@ it.each([1, 5, 30, 80])("fits the live area into %i columns, and keeps its last 
   expect(rows.at(-1)).toBe("e");
 });
 
-it("prints ever fewer plain lines without a terminal, and none for short work", () => {
-  const secondsOfLines = (isBusy) => {
-    const plain = new PlainProgress();
-    const seconds = Array.from({ length: 3_600 }, (_, second) => second);
-    return seconds.filter(
-      (at) => plain.untilDue(1_000 * at, isBusy(at)) <= 0 && plain.text(1_000 * at, ["a"]),
-    );
-  };
-  const hour = secondsOfLines(() => true);
-  expect(hour.slice(0, 2)).toEqual([10, 20]);
-  expect(hour.at(-1)).toBeGreaterThan(3_300);
-  expect(hour.length).toBeLessThan(50);
-  expect(secondsOfLines((at) => at % 10 < 5)).toEqual([]);
+it.each<[string, (second: number) => string | undefined, number[]]>([
+  ["the same work", () => "a", [10, 70, 130, 190]],
+  ["work that turns to something else", (at) => (at < 30 ? "a" : "b"), [10, 40, 100, 160]],
+  ["many short steps", (at) => `${Math.floor(at / 3)}`, [60, 120, 180]],
+  ["short work between pauses", (at) => (at % 10 < 5 ? "a" : undefined), []],
+])("gives a log a line for a change, and otherwise one a minute: %s", (_, topicAt, expected) => {
+  const plain = new PlainProgress();
+  const seconds = Array.from({ length: 200 }, (_, second) => second);
+  const lines = seconds.map(
+    (at) => plain.untilDue(1_000 * at, topicAt(at)) <= 0 && plain.text(1_000 * at, `${topicAt(at)}`),
+  );
+  expect(seconds.filter((at) => lines[at])).toEqual(expected);
+  expect(new Set(lines.filter(Boolean)).size).toBe(expected.length);
 });

@@ -13,11 +13,16 @@ export function runTime(plan: Plan, seconds: number): string {
 }
 
 export function campaignLine({ done, planned, cases, invalid, broken, seconds, budget }: Progress): string {
-  const trials = planned === undefined ? counted(done, "trial") : `${done} of ${counted(planned, "trial")}`;
+  const runs = planned === undefined ? counted(done, "run") : `${done} of ${counted(planned, "run")}`;
   return [
-    cases === undefined ? trials : counted(cases, "case"),
+    cases === undefined ? runs : counted(cases, "case"),
     `${invalid} invalid`,
     ...(broken > 0 ? [`${broken} broken`] : []),
     `${Math.round(seconds)} s${budget === undefined ? "" : ` (budget: ${budget} s)`}`,
   ].join("  ");
+}
+
+/** What a log reports without waiting for its next minute: the first run that fails, and the first that breaks. */
+export function topicOf({ invalid, broken }: Progress): string {
+  return `${Math.sign(invalid)} invalid, ${Math.sign(broken)} broken`;
 }

@@ -1,6 +1,6 @@
 /**
  * Says what a command is doing: the lines of each `Status`, and the tasks that the code below has announced. A terminal
- * shows them in its live area. Anywhere else they are plain lines on standard error, at growing intervals.
+ * shows them in its live area. Anywhere else they are one plain line on standard error, now and then.
  */
 
 import { stderr } from "node:process";
@@ -19,10 +19,11 @@ const LEAD_MS = 1_000;
 /** The most runs of other threads that are shown. */
 const MOST_THREADS = 4;
 
-/** Gives the lines of a status. If it calls `takeTask`, it shows the main thread's task itself. */
-type Text = (takeTask: () => string | undefined) => string | readonly string[];
+/** Gives the lines of a status. If it calls `takeTask`, it shows the main thread's task itself. A log has room for one line. */
+type Text = (takeTask: () => string | undefined, isLog: boolean) => string | readonly string[];
 
-const statuses = new Map<Status, Text>();
+const statuses = new Map<Status, { readonly text: Text; readonly topic: string }>();
+let statusCount = 0;
 let area: LiveArea | undefined;
 let tracker: TaskTracker | undefined;
 let ofThreads: ReadonlyMap<number, string> = new Map();
@@ -65,15 +66,21 @@ export function resumeProgress(): void {
 
 /** Some lines that a command keeps up to date. */
 export class Status {
-  /** Shows `text()` from now on. It is cheap to call often, and works while timers cannot fire. */
-  update(text: Text): void {
-    statuses.set(this, text);
+  /** Tells this work from the work before it. */
+  readonly id = statusCount++;
+
+  /**
+   * Shows `text()` from now on. It is cheap to call often, and works while timers cannot fire. A log gets a line for each
+   * new `topic`, which should change only with something that a reader wants to know soon.
+   */
+  update(text: Text, topic = ""): void {
+    statuses.set(this, { text, topic });
     refreshIfDue();
   }
 
   /** Shows `text` at once, since what comes next may block the thread. */
   announce(text: string): void {
-    statuses.set(this, () => text);
+    statuses.set(this, { text: () => text, topic: text });
     refresh();
   }
 
@@ -103,10 +110,26 @@ function refresh(): void {
 }
 
 function printIfDue(now: number): void {
-  const wait = plain.untilDue(now, statuses.size + ofThreads.size > 0 || tracker?.isBusy === true);
+  const wait = plain.untilDue(now, currentTopic());
   // The line of a run names the leader that an earlier call has asked for.
   if (wait < LEAD_MS) tracker?.line();
-  if (wait <= 0) stderr.write(plain.text(now, currentLines()));
+  if (wait <= 0)
+    stderr.write(
+      plain.text(
+        now,
+        currentLines()
+          .slice(0, 2)
+          .map((line) => line.trim())
+          .join("; "),
+      ),
+    );
+}
+
+/** Only the outermost work is news. The runs of a campaign, and their phases, come and go. */
+function currentTopic(): string | undefined {
+  const [first] = statuses;
+  if (first !== undefined) return `${first[0].id} ${first[1].topic}`;
+  return tracker?.outermost ?? (ofThreads.size > 0 ? "other threads" : undefined);
 }
 
 function currentLines(): string[] {
@@ -116,7 +139,7 @@ function currentLines(): string[] {
     task = undefined;
     return taken;
   };
-  const own = [...statuses.values()].flatMap((text) => text(takeTask));
+  const own = [...statuses.values()].flatMap(({ text }) => text(takeTask, area === undefined));
   const threads = [...ofThreads].sort(([a], [b]) => a - b).map(([, line]) => line);
   const more = threads.length - MOST_THREADS;
   const others = more > 1 ? [...threads.slice(0, MOST_THREADS), `and ${more} more runs`] : threads;

@@ -6,7 +6,6 @@ import { widthOf } from "../../../reports/html/width.ts";
 import type { CellsProgress, Progress } from "../../campaign/progress.ts";
 import type { CellEvent, CellsEvent } from "../../run/session.ts";
 import { shortHash } from "../../store/commit.ts";
-import { rowsOf } from "./live/rows.ts";
 import { printable } from "./terminal.ts";
 
 const LABELS: { readonly [state in CellEvent["state"]]: readonly [string, (text: string) => string] } = {
@@ -29,24 +28,19 @@ const MOST_RUNNING = 6;
 export class SuiteLines {
   #nameWidth = 0;
 
-  /** "suite cluster, commit 9dcfeee, 10 tests (…)". A user reads of a cell as a test. */
+  /** "suite cluster, commit 9dcfeee, 10 tests". A user reads of a cell as a test. */
   heading({ name, commit, ids }: CellsEvent): string {
     this.#nameWidth = ids
       .map(widthOf)
       .reduce((most, width) => Math.max(most, width > MOST_NAME_WIDTH ? 0 : width), 0);
     const tested = commit ? [`commit ${shortHash(commit.hash)}${commit.isDirty ? " with changes" : ""}`] : [];
-    const size = `${counted(ids.length, "test")} (a trial is one test with one seed)`;
-    return printable([`suite ${name}`, ...tested, size].join(", "));
+    return printable([`suite ${name}`, ...tested, counted(ids.length, "test")].join(", "));
   }
 
-  /** In a terminal of so many `columns`, a text that does not fit beside its cell's name goes below it. */
-  finished({ id, state, text }: CellEvent, columns = Infinity): string {
+  finished({ id, state, text }: CellEvent): string {
     const [label, colour] = LABELS[state];
     const [name, said] = [printable(id), printable(abridged(text.split("\n", 1)[0] as string, MOST_TEXT))];
-    const line = this.#row(label, name, said);
-    const below = (): string[] => rowsOf([" ".repeat(LABEL_WIDTH + 5) + said], columns, Infinity);
-    const rows = widthOf(line) < columns ? [line] : [this.#row(label, name, "").trimEnd(), ...below()];
-    return rows.join("\n").replace(label, colour(label));
+    return this.#row(label, name, said).replace(label, colour(label));
   }
 
   /** `takeTask` gives the line of the real cluster that this thread runs. */
@@ -54,7 +48,7 @@ export class SuiteLines {
     const running = cells.running.toSorted((a, b) => Number(b.isReal) - Number(a.isReal));
     const shown = running.length > MOST_RUNNING + 1 ? running.slice(0, MOST_RUNNING) : running;
     const rows = shown.map(({ id, isReal, trial, planned, cases }) => {
-      const position = `trial ${trial}${planned === undefined ? "" : ` of ${planned}`}`;
+      const position = `run ${trial}${planned === undefined ? "" : ` of ${planned}`}`;
       const detail =
         cases === undefined ? (isReal ? takeTask() : undefined) : `${counted(cases, "case")} so far`;
       return this.#row("...", id, [position, detail ?? []].flat().join(", "));
@@ -67,6 +61,12 @@ export class SuiteLines {
   #row(label: string, name: string, text: string): string {
     return `  ${label.padEnd(LABEL_WIDTH)} ${name.padEnd(this.#nameWidth + name.length - widthOf(name))}  ${text}`;
   }
+}
+
+/** The progress of a suite for a log. */
+export function suiteLine(progress: Progress, cells: CellsProgress): string {
+  const running = cells.running.slice(0, MOST_RUNNING).map(({ id }) => id);
+  return `${tallyOf(progress, cells)}${running.length > 0 ? `; running ${running.join(", ")}` : ""}`;
 }
 
 function tallyOf({ secondsLeft, seconds, budget }: Progress, { done, total }: CellsProgress): string {

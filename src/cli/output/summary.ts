@@ -6,7 +6,7 @@ import { pageAt } from "../../campaign/output/files.ts";
 import { exitCodeOf, type Summary, type Text } from "../../campaign/output/summary.ts";
 import { terminalLines } from "../../campaign/output/terminal.ts";
 import { quote } from "../../run/repeat-line.ts";
-import { isVerbose, whereAllIs } from "./output.ts";
+import { isVerbose, VERBOSE } from "./output.ts";
 import { printPage } from "./page.ts";
 import { painted, warn } from "./terminal.ts";
 
@@ -20,7 +20,7 @@ interface Written {
 
 /** Prints it, writes the page of `--page` and the summary of a GitHub job, and sets the exit code. */
 export function printSummary(summary: Summary, { page, markdown, whole = summary }: Written = {}): void {
-  const rest = page === undefined ? whereAllIs() : "the page";
+  const rest = page === undefined ? VERBOSE : "the page";
   printLines(terminalLines(summary, { isVerbose: isVerbose(), isRemote: Boolean(env.CI), rest }));
   if (page !== undefined) printLines([`page: ${page}`]);
   // The log of a failing CI job needs its rows for the finding, and has told its reader to download the store.

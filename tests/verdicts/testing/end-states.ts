@@ -11,9 +11,9 @@ export const END_STATES: { readonly [name: string]: Case } = {
     prints: [/✗.*copied on api-1 returns 0; a new replica returns 2/],
   },
   "stale-copy-fixed": {
-    args: `${RUN} stale-copy.yaml --set fixed=true`,
+    args: `${RUN} stale-copy.yaml --set fixed=true --verbose`,
     code: 0,
-    prints: [/^VALID.*new-replica/m],
+    prints: [/valid +new-replica/],
   },
   vanished: {
     args: `${RUN} vanished.yaml`,
@@ -22,8 +22,8 @@ export const END_STATES: { readonly [name: string]: Case } = {
     prints: [/✗.*store has no key members\/\* with a lease; a run without faults ends with 1/],
   },
   "vanished-fixed": {
-    args: `${RUN} vanished.yaml --set fixed=true`,
+    args: `${RUN} vanished.yaml --set fixed=true --verbose`,
     code: 0,
-    prints: [/^VALID.*settled-keys/m],
+    prints: [/valid +settled-keys/],
   },
 };

@@ -6,14 +6,14 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { hitsOf } from "../../../../core/result.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import { STALL } from "../../../../core/runtime/stalls.ts";
-import { mergeScopes, type Scope } from "../../../../core/scope.ts";
+import { mergeScopes, type Omission, routine, type Scope } from "../../../../core/scope.ts";
 import { whyBeyondLimits } from "../../../../core/script/limits.ts";
 import { contains, type Round } from "../../../search/scripts/rounds.ts";
 import type { Style } from "../../../search/scripts/writer.ts";
 import type { Engine } from "../../engine.ts";
 import { ExecutorError } from "../../executor/executor.ts";
 import { workOf } from "../../hunt/cost.ts";
-import { type Space, whyRefused } from "../../hunt/space.ts";
+import { isAskedFor, reasonInWords, type Space, whyRefused } from "../../hunt/space.ts";
 import type { End } from "../../scope.ts";
 import { breakdown } from "../../trial.ts";
 import type { CaseEntry } from "../explorer.ts";
@@ -186,6 +186,14 @@ export class ScriptExplorer implements CaseSource {
       scopeOfRuns(this.finished),
       this.scopeOfPasses,
     ]);
+  }
+
+  /** What no script could inject. */
+  sparedOmissions(): Omission[] {
+    return [...this.spared].flatMap(([what, reason]) => {
+      const omission = { what, why: reasonInWords(reason) };
+      return isAskedFor(this.#space, "fault", what) ? omission : routine([omission]);
+    });
   }
 
   scope(end: End): Scope {

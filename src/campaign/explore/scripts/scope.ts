@@ -1,11 +1,17 @@
 /** What the small scripts of a store have covered, and whether that makes a verdict. */
 import { groupBy } from "../../../../core/history/group.ts";
-import { type Checked, mergeScopes, type Omission, requiredIn, type Scope } from "../../../../core/scope.ts";
+import {
+  type Checked,
+  mergeScopes,
+  type Omission,
+  requiredIn,
+  routine,
+  type Scope,
+} from "../../../../core/scope.ts";
 import { isOfScriptStep } from "../../../../core/script/step-scope.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
 import { nameOfCases, type SCRIPT_WORDS } from "../../../../reports/scope/cases.ts";
 import type { SystemDefinition } from "../../../../systems/define.ts";
-import { reasonInWords } from "../../hunt/space.ts";
 import {
   amount,
   cutShort,
@@ -104,7 +110,7 @@ export function ruledOutBy(
 }
 
 export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
-  const { open, superseded, spared, style, undrawn } = explorer;
+  const { open, superseded, style, undrawn } = explorer;
   const left = [
     ...groupBy([...open.values()], ({ event = "crash point", rank }) =>
       rank === RANKS.drawn ? "drawn" : rank === RANKS.stall ? "stall point" : event,
@@ -131,8 +137,10 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
     }),
   ];
   const beyond = [
-    ...[...spared].map(([what, why]) => ({ what, why: reasonInWords(why) })),
-    ...omitted(["more random fault sequences", "long runs under random load"], ONLY_SMALL_CASES, RUN_A_HUNT),
+    ...explorer.sparedOmissions(),
+    ...routine(
+      omitted(["more random fault sequences", "long runs under random load"], ONLY_SMALL_CASES, RUN_A_HUNT),
+    ),
   ];
   return mergeScopes([{ notTried }, explorer.scopeOfCases(), { notTried: beyond }]);
 }

@@ -1,7 +1,7 @@
 /** Chooses the next script that holds a thread, under one workload. It lists a scenario's points, and then tries them in turn. */
 import type { PlanInput } from "../../../../core/plan.ts";
 import { hashLabel, seededRandom } from "../../../../core/runtime/random.ts";
-import type { Omission } from "../../../../core/scope.ts";
+import { type Omission, routine } from "../../../../core/scope.ts";
 import { type Stallable, type StallScenario, StallWriter } from "../../../search/scripts/stalls.ts";
 import { amount, MORE_TIME, ONLY_SMALL_CASES, omitted, RUN_A_HUNT } from "../../scope.ts";
 import { type Pending, RANKS } from "./cases.ts";
@@ -93,15 +93,17 @@ export class StallSearch {
       ...ofScenarios(unbegun, "more fault scenario"),
     ];
     return [
-      ...(isHunt
-        ? omitted(left, "the hunt ended before it got to them", MORE_TIME)
-        : omitted(left, ONLY_SMALL_CASES, RUN_A_HUNT)),
+      ...routine(
+        isHunt
+          ? omitted(left, "the hunt ended before it got to them", MORE_TIME)
+          : omitted(left, ONLY_SMALL_CASES, RUN_A_HUNT),
+      ),
       ...omitted(
         ofScenarios(
           sum((each) => each.#unlisted.size),
           "fault scenario",
         ),
-        "the trial run without a pause did not pass, or found no place to pause",
+        "the run without a pause did not pass, or found no place to pause",
       ),
     ];
   }

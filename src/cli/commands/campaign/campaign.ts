@@ -17,10 +17,10 @@ import { CampaignDirectory } from "../../../store/campaign-directory.ts";
 import { deferSignals, interruption } from "../../interrupt.ts";
 import { givenOptions, warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
-import { campaignLine } from "../../output/progress.ts";
+import { campaignLine, topicOf } from "../../output/progress.ts";
 import { SightingLines } from "../../output/sightings.ts";
 import { Status } from "../../output/status.ts";
-import { SuiteLines } from "../../output/suite-progress.ts";
+import { SuiteLines, suiteLine } from "../../output/suite-progress.ts";
 import { warn } from "../../output/terminal.ts";
 import { gate, project, sources } from "../../project.ts";
 import { queuePassword } from "../../queue-password.ts";
@@ -47,7 +47,7 @@ export function queueAddress(url: string): QueueAddress {
 
 export function addQueueOptions(command: Command): Command {
   return command
-    .option("--queue <url>", "run the trials on workers (faultline worker), through redis://host:port")
+    .option("--queue <url>", "send the runs to workers (faultline worker), through redis://host:port")
     .option(
       "--queue-timeout <time>",
       `fail after this long without the queue or a matching worker (default: ${QUEUE_TIMEOUT}s)`,
@@ -61,7 +61,7 @@ export function addShardOptions(
   return command
     .option(
       "--shard <part>",
-      "run one part of the trials, such as 2/8 for the second of eight; faultline merge joins the parts",
+      "make one part of the runs, such as 2/8 for the second of eight; faultline merge joins the parts",
     )
     .option("--resume <directory>", resume);
 }
@@ -146,13 +146,14 @@ function listener(
     const event = reported as CampaignEvent;
     if (event.kind === "stopped" || event.kind === "shrunk") status.clear();
     if (event.kind === "progress")
-      status.update((takeTask) =>
-        event.cells ? suite.live(event, event.cells, takeTask) : campaignLine(event),
-      );
+      status.update((takeTask, isLog) => {
+        if (event.cells === undefined) return campaignLine(event);
+        return isLog ? suiteLine(event, event.cells) : suite.live(event, event.cells, takeTask);
+      }, topicOf(event));
     else if (event.kind === "cells") stderr.write(`${suite.heading(event)}\n`);
-    else if (event.kind === "cell") stderr.write(`${suite.finished(event, stderr.columns || undefined)}\n`);
+    else if (event.kind === "cell") stderr.write(`${suite.finished(event)}\n`);
     else if (event.kind === "shrinking")
-      status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget));
+      status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget), "shrinking");
     else if (event.kind === "warning") warn(event.message);
     else if (event.kind === "sighted") stderr.write(sightings.line(event));
     // The review stores and shrinks runs, and its summary comes before their reports.

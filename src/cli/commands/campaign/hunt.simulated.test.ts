@@ -35,14 +35,14 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
 
   const [, more] =
     /Not tested: .*\bone-way\b.*does not declare.*(--faults [\w,-]+)/.exec(hunted.stdout) ?? [];
-  const wider = await call(`hunt ${more} --trials 1 --seed 1 --jobs 1 --no-corpus`);
-  expect(wider.stdout).toMatch(/^1 trial: /m);
+  const wider = await call(`hunt ${more} --trials 1 --seed 1 --jobs 1 --no-corpus --verbose`);
+  expect(wider.stdout).toMatch(/^1 run: /m);
   expect(wider.stdout).not.toContain("does not declare");
 
   writeFileSync(join(home, "store/corpus/quorum/simulated/0000000000000000.json"), "{");
   expect(await call("hunt --trials 4 --seed 2 --jobs 1")).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/plans? in the corpus.*covered: 1 of 1 workloads.*VALID/s),
+    stdout: expect.stringMatching(/plans? in the corpus.*VALID.*Workloads.* 1 of 1 /s),
     stderr: expect.stringMatching(/skipped 1 damaged file/),
   });
 });

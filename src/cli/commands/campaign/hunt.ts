@@ -8,7 +8,7 @@ import { counted } from "../../../../reports/html/format.ts";
 import { AIMED_SEEDS, aimedAt } from "../../../campaign/hunt/aimed.ts";
 import { type HuntSettings, hunts } from "../../../campaign/hunt/campaign.ts";
 import type { HuntEvent, HuntOutcome } from "../../../campaign/hunt/conclusion.ts";
-import { factsOfHunt, rerunLines, summaryOfHunt } from "../../../campaign/hunt/output.ts";
+import { factsOfHunt, figuresOfHunt, rerunLines, summaryOfHunt } from "../../../campaign/hunt/output.ts";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
 import { huntingPlan } from "../../../campaign/zoo/hunt.ts";
 import { isAimed, type Planted, plantedIn, systemWith } from "../../../campaign/zoo/targets.ts";
@@ -81,11 +81,8 @@ export function huntCommand(): Command {
       "a bug that was planted on purpose, to switch on and search for (see faultline list bugs); leave it out to search for real bugs",
     )
     .option("--keep-going", "do not stop at the first bug")
-    .option("--jobs <count>", "how many trials run at once (default: one per core; more on real clusters)")
-    .option(
-      "--no-corpus",
-      "do not start from the promising trials of earlier hunts, and do not save new ones",
-    );
+    .option("--jobs <count>", "how many runs are made at once (default: one per core; more on real clusters)")
+    .option("--no-corpus", "do not start from the promising runs of earlier hunts, and do not save new ones");
   addTrialOptions(command, {
     seed: "default: random, or 0 if aimed at a bug",
     trials: `default: no limit, or ${AIMED_SEEDS} if aimed at a bug`,
@@ -167,7 +164,7 @@ async function huntAimed(bugs: readonly Planted[], command: Command): Promise<vo
   if (flags.seed !== undefined && flags.first !== undefined)
     throw new UsageError("--seed and --first both give the first seed; leave one out");
   if (flags.trials !== undefined && flags.seeds !== undefined)
-    throw new UsageError("--trials and --seeds both give the number of trials; leave one out");
+    throw new UsageError("--trials and --seeds both give the number of runs; leave one out");
   const first = natural("--first", flags.first, 0) ?? rangeOf(command).first;
   const seeds = natural("--seeds", flags.seeds, 1) ?? rangeOf(command).seeds;
   const { budget } = timeBudget(flags);
@@ -204,9 +201,12 @@ async function huntAimed(bugs: readonly Planted[], command: Command): Promise<vo
 /** Prints the verdict and sets the exit code. */
 export function finishHunt(outcome: HuntOutcome | undefined): HuntOutcome | undefined {
   process.exitCode = 0;
-  if (outcome === undefined) stdout.write("this shard has no trials\n");
-  // The facts were printed before the findings were shrunk.
-  else printSummary({ ...summaryOfHunt(outcome, isVerbose(), project()), facts: [] }, outcome);
+  if (outcome === undefined) stdout.write("this shard has no runs\n");
+  else {
+    // Otherwise the facts were printed before the findings were shrunk.
+    const facts = outcome.trials.invalid === 0 && !isVerbose() ? figuresOfHunt(outcome) : [];
+    printSummary({ ...summaryOfHunt(outcome, isVerbose(), project()), facts }, outcome);
+  }
   return outcome;
 }
 
@@ -227,7 +227,8 @@ export function showHunt(event: HuntEvent): void {
     const facts = factsOfHunt(event.summary, isVerbose(), event.cpuSeconds);
     // Before a finding, only the numbers of cases and trials matter, and whether the finding occurred again.
     const brief = [...facts.slice(0, explored ? 2 : 1), ...rerunLines(event.summary)];
-    printLines(trials.invalid > 0 && !isVerbose() ? brief : facts);
+    if (isVerbose()) printLines(facts);
+    else if (trials.invalid > 0) printLines(brief);
     // Shrinking takes long, and may be interrupted.
     draftJson(event.summary);
   }

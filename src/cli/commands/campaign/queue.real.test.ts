@@ -138,7 +138,10 @@ it("loses no seed and counts none twice when Redis, a worker and the coordinator
   expect((await stopped.ended).status).toBe(0);
   const last = worker(third);
   const resumed = await coordinator(here, "sweep", "--resume", campaignIn(here)).ended;
-  expect(resumed).toMatchObject({ status: 0, stdout: expect.stringMatching(/^20 seeds: 20 valid/) });
+  expect(resumed).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^VALID {2}no violation in 20 runs\n/),
+  });
   expect(
     journalIn(here)
       .map(({ result }) => result.seed)
@@ -161,7 +164,7 @@ it("resumes a hunt with the very trials that were open, and survives a Redis tha
   await until(() => resumed.output().includes("hunting") && keys().includes("parallel:t0"));
   ask("flushall");
   writeFileSync(join(there, "go"), "");
-  expect((await resumed.ended).stdout).toContain("\n8 trials: ");
+  expect((await resumed.ended).stdout).toMatch(/^ +Runs .*\n +8 /m);
   const numbers = (field: string) =>
     journalIn(here)
       .filter((line) => line[field])
@@ -233,7 +236,7 @@ it("brings a real run to the coordinator's store, over TLS", async () => {
 
 it("says on both sides why a worker refuses, and gives up without one", async () => {
   const stranger = worker(machine({ "faultline.config.mjs": `${CONFIG}\n` }));
-  await until(() => stranger.output().includes("waiting for trials"));
+  await until(() => stranger.output().includes("waiting for runs"));
   const waiting = coordinator(gated(), "sweep", ...SHORT);
   const reason = "another project: faultline.config.mjs differs between the coordinator and the worker";
   await until(() => [stranger, waiting].every((each) => each.output().includes(reason)));

@@ -12,9 +12,7 @@ const pairs = (...words: string[]) =>
 
 it("passes a clean store, and says which pairs it has tested", async () => {
   const { status, stdout } = await pairs("--faults", "sync-error,power,partition", "--seeds", "3");
-  expect(stdout).toMatch(
-    /^9 seeds.*\n3 pairs of faults, 3 with a valid run in which both took effect\n.*VALID/s,
-  );
+  expect(stdout).toMatch(/^VALID.*\n +Runs .* Pairs of faults\n +9 .* 3 of 3$/m);
   expect(status).toBe(0);
 });
 

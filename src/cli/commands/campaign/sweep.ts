@@ -4,16 +4,22 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import { mergeScopes } from "../../../../core/scope.ts";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
+import type { Text } from "../../../campaign/output/summary.ts";
 import { SEEDS, type SweepSettings, sweepSettings, sweeps } from "../../../campaign/sweep/campaign.ts";
 import type { SweepEvent, SweepSummary } from "../../../campaign/sweep/conclusion.ts";
-import { factsOfSweep, summaryOfSweep } from "../../../campaign/sweep/output.ts";
+import {
+  factsOfSweep,
+  failingSeeds,
+  figuresOfSweep,
+  summaryOfSweep,
+} from "../../../campaign/sweep/output.ts";
 import { RUNS_PER_PAIR } from "../../../campaign/sweep/pairs.ts";
 import { budgetIn } from "../../../flags/limits.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { AliasOption, storeOption } from "../../options/options.ts";
 import { addPlanOptions } from "../../options/plan-options.ts";
 import { addOlderRange, addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
-import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printResult, runJson } from "../../output/print.ts";
 import { printLines, printSummary } from "../../output/summary.ts";
@@ -115,16 +121,25 @@ export function finishSweep(summary: SweepSummary | undefined): SweepJson {
     };
   }
   const { run, shrunk } = summary;
-  // The facts and the runs of a cluster were printed when they were made.
+  // The figures of a failure and the runs of a cluster were printed when they were made.
   const tracked = summary.tracked.map(({ stored: _, shrunk: small, ...rest }) =>
     rest.explanation && small ? { ...rest, shrunk: small } : rest,
   );
-  printSummary({ ...summaryOfSweep({ ...summary, tracked }), facts: [] }, { whole: summaryOfSweep(summary) });
+  const facts = summary.seeds.invalid === 0 && !isVerbose() ? figuresOfSweep(summary) : [];
+  printSummary({ ...summaryOfSweep({ ...summary, tracked }), facts }, { whole: summaryOfSweep(summary) });
   return { ...summary, run: run && runJson(run), shrunk: shrunk && runJson(shrunk) };
 }
 
 export function showSweep(event: SweepEvent): void {
-  if (event.kind === "swept") return void printLines(factsOfSweep(event.summary));
-  stdout.write(`\nseed ${event.run.plan.seed}, found by ${event.checkers.join(", ") || "no checker"}:\n`);
+  if (event.kind === "swept") return void printLines(linesBeforeReview(event.summary));
+  const checkers = isVerbose() ? `, found by ${event.checkers.join(", ") || "no checker"}` : "";
+  stdout.write(`\nseed ${event.run.plan.seed}${checkers}:\n`);
   printResult(event.run, { isExplainedLater: true });
+}
+
+/** A pass has its figures under its verdict instead. A single kind of failure is named by the run that follows. */
+function linesBeforeReview(summary: SweepSummary): Text[] {
+  if (isVerbose()) return factsOfSweep(summary);
+  if (summary.seeds.invalid === 0) return [];
+  return [...figuresOfSweep(summary), ...(summary.findings.length > 1 ? failingSeeds(summary) : [])];
 }

@@ -43,12 +43,12 @@ Examples:
 
 export function workerCommand(): Command {
   return new Command("worker")
-    .description("run the trials that hunt, sweep, suite and tune send with --queue")
+    .description("make the runs that hunt, sweep, suite and tune send with --queue")
     .requiredOption("--queue <url>", "the Redis or Valkey server: redis://host:port, or rediss:// for TLS")
-    .option("--jobs <count>", "parallel trials (default: one per core)")
+    .option("--jobs <count>", "parallel runs (default: one per core)")
     .addOption(systemOption())
     .addOption(allowOption())
-    .option("--lease <time>", "if this worker dies, its trials are retried after this long", "10s")
+    .option("--lease <time>", "if this worker dies, its runs are retried after this long", "10s")
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(work);
@@ -79,11 +79,11 @@ async function work(flags: WorkerFlags): Promise<void> {
     log,
   });
   const stop = signalled().then(() =>
-    log(`stopping; trials get ${GRACE_MS / 1_000} s to end, or until a second signal`),
+    log(`stopping; runs get ${GRACE_MS / 1_000} s to end, or until a second signal`),
   );
   const abandon = stop.then(() => signalled(GRACE_MS));
   log(
-    `worker ${worker.name}, Faultline ${wholeBuild()}, ${counted(jobs, "job")}: waiting for trials at ${connection.shown}`,
+    `worker ${worker.name}, Faultline ${wholeBuild()}, ${counted(jobs, "job")}: waiting for runs at ${connection.shown}`,
   );
   hideProgress();
   await worker.serve(stop, abandon);

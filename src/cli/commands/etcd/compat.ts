@@ -10,7 +10,7 @@ import { planInput } from "../../../flags/plan.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { collect, olderSpelling } from "../../options/options.ts";
 import { addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { Status } from "../../output/status.ts";
 import { printSummary } from "../../output/summary.ts";
@@ -38,7 +38,7 @@ export function compatCommand(): Command {
     seed: "default: 0",
     trials: `sequences of random requests; default: ${SEQUENCES}`,
   });
-  return addPageOptions(addJsonOption(command))
+  return addPageOptions(addJsonOption(addVerboseOption(command)))
     .description("send the same requests to two versions of etcd, and report what differs")
     .argument("<old>", "a binary or an image of etcd, or raftkv")
     .argument("<new>", "another")

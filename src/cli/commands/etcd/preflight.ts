@@ -9,7 +9,7 @@ import { summaryOfPreflight, TONES } from "../../../etcd/preflight/output.ts";
 import { type CheckResult, label, type PreflightResult } from "../../../etcd/preflight/result.ts";
 import { olderSpelling } from "../../options/options.ts";
 import { addPreflightOptions, askPassword } from "../../options/preflight-flags.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions, printPage } from "../../output/page.ts";
 import { omissionsText } from "../../output/scope.ts";
 import { printable, VERDICT_COLOURS, warn } from "../../output/terminal.ts";
@@ -27,7 +27,7 @@ const MARKS = { pass: "+", warn: "!", "not-checked": "?", fail: "x" } as const;
 
 export function preflightCommand(): Command {
   const command = new Command("preflight").description("examine a running etcd cluster before it goes live");
-  return addPageOptions(addJsonOption(addPreflightOptions(command)))
+  return addPageOptions(addJsonOption(addVerboseOption(addPreflightOptions(command))))
     .addOption(olderSpelling("--report <file>", "--page"))
     .addHelpText("after", EXAMPLES)
     .action(async (flags: PreflightFlags) => {
@@ -36,7 +36,7 @@ export function preflightCommand(): Command {
       stdout.write(
         `\n${VERDICT_COLOURS[TONES[result.status]](pc.bold(label(result.status)))}  ${result.summary}\n`,
       );
-      stdout.write(omissionsText(result.scope, "--json"));
+      stdout.write(omissionsText(result.scope));
       printJson(result);
       printPage((file) => pageAt(file, summaryOfPreflight(result)));
       process.exitCode = EXIT_CODES[result.status];

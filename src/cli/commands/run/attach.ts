@@ -63,7 +63,7 @@ export async function confirmFaults(
   }
   if (queue !== undefined)
     throw new UsageError(
-      "--queue: an attached cluster takes one trial at a time, from this machine; leave it out",
+      "--queue: an attached cluster takes one run at a time, from this machine; leave it out",
     );
   process.once("exit", awaitReapers);
   const lines = intentions(plans, registry);

@@ -9,6 +9,7 @@ import pc from "picocolors";
 import { exitCode } from "../../../../core/result.ts";
 import { scopeOfResult } from "../../../../core/runner/run-scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
+import { summaryOf } from "../../../../reports/scope/guarantees.ts";
 import type { ExecFlags } from "../../../flags/exec.ts";
 import type { InspectFlags } from "../../../flags/inspect.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
@@ -26,7 +27,7 @@ import { withDefaults } from "../../../run/resolve.ts";
 import { givenOptions } from "../../options/options.ts";
 import { addPlanOptions, OF_ONE_RUN } from "../../options/plan-options.ts";
 import { addTrialOptions } from "../../options/trial-flags.ts";
-import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson, VERBOSE } from "../../output/output.ts";
 import { accountOf, omissionLines } from "../../output/print.ts";
 import { printable } from "../../output/terminal.ts";
 import { indented, printFitted } from "../../output/verdict.ts";
@@ -145,10 +146,10 @@ export async function printReplay(
     const story = isExplained
       ? await bestEffort("the explanation", () => storyOfReplay(run, project()))
       : undefined;
-    const verdict = `${result.validity}: ${printable(story?.headline ?? result.summary)}`;
+    const verdict = `${result.validity}: ${printable(story?.headline ?? summaryOf(result))}`;
     const steps = story && !isInspected ? (accountOf(story) ?? []) : [];
     printFitted(
-      [{ lines: [verdict, ...indented(omissionLines(result, "--json"))] }, ...steps],
+      [{ lines: [verdict, ...indented(omissionLines(result, VERBOSE))] }, ...steps],
       ROWS_BEFORE_VERDICT,
     );
   }

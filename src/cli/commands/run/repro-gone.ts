@@ -44,10 +44,13 @@ export function reproSession(command: Command, status = new Status()): Session {
   const notify = (event: CampaignEvent): void => {
     if (event.kind === "stopped" || event.kind === "shrunk") status.clear();
     else if (event.kind === "shrinking")
-      status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget));
+      status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget), "shrinking");
     else if (event.kind === "progress" && event.planned !== undefined) {
       const runs = `${event.done} of at most ${counted(event.planned, "run")}`;
-      status.update((takeTask) => `${takeTask() ?? "hunting"}  ${runs}  ${Math.round(event.seconds)} s`);
+      status.update(
+        (takeTask) => `${takeTask() ?? "hunting"}  ${runs}  ${Math.round(event.seconds)} s`,
+        "hunting",
+      );
     }
   };
   return {

@@ -194,7 +194,7 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
     const lines = [
       ...(isMissed ? [code === 2 && !presence ? advice : printable(wordsOf(scenario, each))] : []),
       ...huntLines(each),
-      ...omissionLines(run.result, "the report", 8),
+      ...omissionLines(run.result, "the report", true),
       ...(scenario.isDemonstration ? [] : remarksOn(scenario, run)),
       `report: ${run.report}`,
       ...(isVerbose() || each === repeated ? [`repeat: ${run.repeat}`] : []),

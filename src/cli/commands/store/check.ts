@@ -20,7 +20,7 @@ import { runReport, storedStory } from "../../../run/run-report.ts";
 import { guardingHeap, settle } from "../../heap-guard.ts";
 import { requestOf, withCheckFlags } from "../../options/history-flags.ts";
 import { olderSpelling } from "../../options/options.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions, notePage, pageFile } from "../../output/page.ts";
 import { printHeadline, printVerdicts } from "../../output/print.ts";
 import { omissionsText } from "../../output/scope.ts";
@@ -47,7 +47,7 @@ export function checkCommand(): Command {
       "run directory, store, history in JSON, EDN or CSV, or Jepsen's log; - for standard input",
     )
     .addHelpText("after", EXAMPLES);
-  return addPageOptions(addJsonOption(withCheckFlags(command)), { checksFile: true })
+  return addPageOptions(addJsonOption(addVerboseOption(withCheckFlags(command))), { checksFile: true })
     .addOption(olderSpelling("--report <file>", "--page"))
     .action(guardingHeap(check));
 }
@@ -70,9 +70,9 @@ async function check(path: string, asked: Flags): Promise<void> {
   );
   const { validity, verdicts, scope, hints } = checked;
   printJson({ validity, about: [...given.about, ...hints], verdicts, scope });
-  if (flags.json !== true) printVerdicts(verdicts);
+  if (flags.json !== true) printVerdicts(checked);
   const unstated = { ...scope, ...withoutStated(scope, verdicts.map(({ reason }) => reason).join("\n")) };
-  if (flags.json !== true && validity !== "invalid") stdout.write(omissionsText(unstated, "--json"));
+  if (flags.json !== true && validity !== "invalid") stdout.write(omissionsText(unstated));
   const { vacuous = false, outOfMemory, cutShort } = given.run?.result ?? {};
   settle(exitCode({ validity, vacuous: vacuous || (outOfMemory ?? cutShort) !== undefined }));
   const headline =

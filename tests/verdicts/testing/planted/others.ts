@@ -83,6 +83,6 @@ export const MINORITY: Mistakes = {
     fixed: BY_VARIABLE,
     search: `${HUNT} --faults none --trials 12`,
     anomaly: "it is connected: wrong final state",
-    searchPrints: [/^6 trials.*1 invalid/m],
+    searchPrints: [/^6 runs.*1 invalid/m],
   },
 };
