@@ -195,7 +195,13 @@ export class KeyDraw {
 
   /** For one stream. At times two have the same id. */
   watches(): WatchCreateRequest[] {
-    const watches = Array.from({ length: this.#random.between(1, 3) }, () => this.#watch());
+    const watches = [
+      ...Array.from({ length: this.#random.between(1, 3) }, () => this.#watch()),
+      // Watches have a check of permissions of their own, so some begin at a permission and reach beyond it.
+      ...this.#permissions
+        .slice(-2)
+        .map(({ key }) => ({ ...this.#watch(), key, rangeEnd: this.#random.pick(["\0", `${key}\xff`]) })),
+    ];
     if (!this.invalid(0.15)) return watches;
     const { watchId = 0 } = this.#random.pick(watches);
     return [...watches, { ...this.#watch(), watchId }];

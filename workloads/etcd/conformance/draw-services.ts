@@ -87,7 +87,7 @@ function addUser(name: string): ApiRequest {
 export function drawAuth(draw: Draw): ApiRequest {
   const { random, state, keys } = draw;
   const founding = foundingRequest(state);
-  if (founding !== undefined && random.chance(0.3)) return founding;
+  if (founding !== undefined && random.chance(0.6)) return founding;
   const bare = ROLES.find((role) => state.roles.get(role)?.length === 0);
   if (bare !== undefined && random.chance(0.5))
     return { kind: "role-grant-permission", name: bare, permission: drawPermission(draw, bare) };
@@ -96,20 +96,20 @@ export function drawAuth(draw: Draw): ApiRequest {
   const password = random.pick(PASSWORDS);
   const hashed = random.chance(0.3) && { hashedPassword: STRAY_HASH };
   const share = random.below(100);
-  if (share < 30)
+  if (share < 26)
     return { kind: "role-grant-permission", name: role, permission: drawPermission(draw, role) };
-  if (share < 42) {
+  if (share < 36) {
     const { key, rangeEnd } = random.pick([drawPermission(draw, role), ...(state.roles.get(role) ?? [])]);
     return { kind: "role-revoke-permission", name: role, key, rangeEnd };
   }
-  if (share < 62)
+  if (share < 46)
     return random.pick<ApiRequest>([
       { kind: "user-get", name },
       { kind: "role-get", name: role },
       { kind: "role-get", name: role },
       { kind: random.pick(["auth-status", "user-list", "role-list"]) },
     ]);
-  if (share < 78)
+  if (share < 60)
     return random.pick<ApiRequest>([
       { kind: "login", name: GUEST, password },
       { kind: "login", name: GUEST, password },
@@ -117,7 +117,7 @@ export function drawAuth(draw: Draw): ApiRequest {
       { kind: "user-change-password", name: GUEST, password, ...hashed },
       { kind: random.chance(0.5) ? "user-delete" : "user-get", name: GUEST },
     ]);
-  if (share < 90) {
+  if (share < 72) {
     const held = state.users.get(name)?.roles ?? [];
     if (held.includes(ROOT)) return { kind: "user-revoke-role", name, role: ROOT };
     if (held.length > 0 && random.chance(0.4))
@@ -134,6 +134,21 @@ export function drawAuth(draw: Draw): ApiRequest {
     { kind: "auth-enable" },
     { kind: "auth-disable" },
   ]);
+}
+
+/** The reads that show what a removal has left behind. A later request would soon restore what was removed. */
+export function readsAfter(request: ApiRequest): readonly ApiRequest[] {
+  switch (request.kind) {
+    case "role-delete":
+      return USERS.map((name) => ({ kind: "user-get", name }));
+    case "user-delete":
+    case "user-revoke-role":
+      return [{ kind: "user-get", name: request.name }];
+    case "role-revoke-permission":
+      return [{ kind: "role-get", name: request.name }];
+    default:
+      return [];
+  }
 }
 
 function drawPermission({ random, options, state, keys }: Draw, role: string): Permission {

@@ -19,6 +19,7 @@ import {
   drawMaintenance,
   drawUnknownEnum,
   foundingRequest,
+  readsAfter,
   USERS,
 } from "./draw-services.ts";
 import * as error from "./model/errors.ts";
@@ -226,7 +227,7 @@ function learnReply(memory: Memory, { request }: ApiCall, reply: Reply): Memory 
   const surprised = reportsRevision(request) && reply.revision !== state.head.revision && agenda.length === 0;
   return {
     ...memory,
-    agenda: surprised ? [READ_ALL] : agenda,
+    agenda: surprised ? [READ_ALL] : [...agenda, ...readsAfter(request)],
     state,
     founded: memory.founded || state.authEnabled,
   };

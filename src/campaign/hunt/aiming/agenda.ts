@@ -12,6 +12,8 @@ export interface Visit extends Pick<Aim, "kind" | "turn"> {
 }
 
 const MAIN_WORKLOADS = ["register", "watch", "lease"];
+/** Trials without faults have a single node if they can, so it takes this workload to see that replicas diverge. */
+const FIRST_OF_TOUR = "replica";
 /** A store with no more workloads than this has time for all of them, and needs no tour. */
 const FEW_WORKLOADS = 4;
 /** A visit of the tour takes less than half as long as a main trial. */
@@ -54,7 +56,8 @@ export function* agendaOf(
 /** Stride scheduling by the square roots of the weights, so that the lightest workloads do not wait long for their first visit. */
 function* tourOf(workloads: readonly WorkloadChoice[]): Generator<Visit, never> {
   const stops = workloads.map((workload) => ({ workload, turn: 0 }));
-  const dueAt = ({ workload, turn }: Omit<Visit, "kind">): number => (turn + 1) / Math.sqrt(workload.weight);
+  const dueAt = ({ workload, turn }: Omit<Visit, "kind">): number =>
+    turn === 0 && workload.name === FIRST_OF_TOUR ? 0 : (turn + 1) / Math.sqrt(workload.weight);
   for (;;) {
     const next = stops.reduce((best, each) => (dueAt(each) <= dueAt(best) ? each : best));
     const kinds = KINDS_OF_TOUR[next.workload.weight >= HEAVY ? "heavy" : "light"];

@@ -23,11 +23,12 @@ const play = async (bug: string) => observe("register", await runInMemory({ ...f
 const [passed, failed] = [await play(""), await play("follower-reads-locally")];
 
 it("begins with scripts, watches, leases and registers, and soon visits every workload", () => {
-  expect(tasks.slice(0, 4).map(labelOf)).toEqual([
+  expect(tasks.slice(0, 5).map(labelOf)).toEqual([
     "register scripts",
     "watch dense",
     "lease dense",
     "register dense",
+    "replica brief",
   ]);
   expect(new Set(tasks.map(({ plan }) => plan.workload)).size).toBe(space.workloads.length);
   expect([passed.validity, failed.validity]).toEqual(["valid", "invalid"]);
