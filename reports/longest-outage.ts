@@ -8,12 +8,22 @@ import { lasting } from "./html/format.ts";
 export function describeOutage(outage: OutageSummary | null): string {
   if (outage === null) return "none seen during the load";
   const { from, length, least, most, unavoidable } = outage;
-  const isRough = most !== undefined && !isPrecise({ length, least, most, isOpen: false });
-  const bound = most === undefined ? "at least " : isRough ? "roughly " : "";
   const start = `${(from / 1e9).toFixed(1)} s`;
   const when = most === undefined ? `from ${start} to the end of the load` : `beginning at ${start}`;
-  const range = isRough ? ` (${least > 0 ? lasting(least) : "0 s"} to ${lasting(most)})` : "";
-  return `${bound}${lasting(length)}${range}, ${when}${describeUnavoidable(length, unavoidable)}`;
+  const range =
+    most !== undefined && isRough(outage)
+      ? ` (${least > 0 ? lasting(least) : "0 s"} to ${lasting(most)})`
+      : "";
+  return `${lengthOfOutage(outage)}${range}, ${when}${describeUnavoidable(length, unavoidable)}`;
+}
+
+/** "3.3 s", "roughly 3.3 s" or "at least 3.3 s" */
+export function lengthOfOutage(outage: OutageSummary): string {
+  return `${outage.most === undefined ? "at least " : isRough(outage) ? "roughly " : ""}${lasting(outage.length)}`;
+}
+
+function isRough({ length, least, most = Infinity }: OutageSummary): boolean {
+  return !isPrecise({ length, least, most, isOpen: false });
 }
 
 /** Words that follow the length of an outage; empty if the faults always left a majority. */

@@ -36,7 +36,7 @@ export interface Element {
   hidden: boolean;
   /** Only inputs and selects have this. */
   value: string;
-  readonly checked: boolean;
+  checked: boolean;
   id: string;
   scrollTop: number;
   readonly clientWidth: number;
@@ -70,7 +70,7 @@ export interface Element {
   getBoundingClientRect(): { readonly left: number; readonly top: number };
   setPointerCapture(id: number): void;
   addEventListener(
-    type: "pointerdown" | "pointermove" | "pointerup" | "pointerleave" | "dblclick",
+    type: "pointerdown" | "pointermove" | "pointerup" | "pointercancel" | "pointerleave" | "dblclick",
     listener: (event: PointerInput) => void,
   ): void;
   addEventListener(
@@ -128,12 +128,13 @@ export interface PointerInput extends Input {
   readonly clientX: number;
   readonly clientY: number;
   readonly pointerId: number;
+  readonly pointerType: string;
   readonly buttons: number;
+  readonly shiftKey: boolean;
 }
 interface WheelInput extends PointerInput {
   readonly deltaX: number;
   readonly deltaY: number;
   readonly ctrlKey: boolean;
   readonly metaKey: boolean;
-  readonly shiftKey: boolean;
 }

@@ -23,7 +23,9 @@ import { parsePlan } from "../../systems/plan.ts";
 import { explainer } from "../../systems/raftkv/explain/explainer.ts";
 import { served } from "../testdata/calls.ts";
 import { type ReportOptions, renderReport } from "./run.ts";
-import { launchBrowser, settled } from "./testing/browser.ts";
+import { renderRunning } from "./running.ts";
+import { flawsOf } from "./testing/accessibility.ts";
+import { labelsOn, launchBrowser, openReport, overlapsAmong, settled } from "./testing/browser.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-report-"));
 let browser: Browser;
@@ -227,7 +229,7 @@ it("opens with the cycle of transactions, and needs no script for it", async () 
   const source = { name: "history.edn", notes: [] };
   const report = await renderReport({ ...base, history, result }, { repeat: "npx faultline check", source });
   const page = await browser.newPage();
-  await page.setContent(report.replace(/<script nonce.*<\/script>/s, ""));
+  await page.setContent(report.replace(/<script nonce.*?<\/script>/gs, ""));
   expect(await page.locator("#picture .wide .card").count()).toBe(2);
   expect(await page.locator("#picture .wide .link-label > text").allTextContents()).toEqual([
     expect.stringMatching(/^rw [xy]$/),
@@ -410,7 +412,7 @@ describe("the report of a violation", () => {
     const { page } = opened;
     await page.setViewportSize({ width: 390, height: 800 });
     await page.getByRole("button", { name: "The violation" }).click();
-    for (const tab of await page.locator(".bar [role=tab]").all()) {
+    for (const tab of await page.locator("#viewer .head [role=tab]").all()) {
       await tab.click();
       expect(
         await page.evaluate("document.documentElement.scrollWidth"),
@@ -420,37 +422,130 @@ describe("the report of a violation", () => {
     await page.setViewportSize({ width: 1200, height: 900 });
   });
 
+  it("has no serious flaw of accessibility", async () => {
+    await opened.page.getByRole("tab", { name: "Events" }).click();
+    expect(await flawsOf(opened.page)).toEqual([]);
+  });
+
   it("was without trouble to the end", () => {
     expect(opened.trouble).toEqual([]);
   });
 });
 
-it("opens the report of a valid run with what was tested", async () => {
-  const { page, trouble } = await open(await finished({ workload: "set", seed: 3, duration: 15 }), "valid", {
-    build: "1.2.3 (abc)",
-    commit: "3fa9c1d",
+describe("the report of a pass", () => {
+  let passed: FinishedRun;
+  let page: Page;
+  beforeAll(async () => {
+    passed = await finished({
+      nodes: 3,
+      faults: ["kill"],
+      target: "leader",
+      faultInterval: 5,
+      seed: 3,
+      duration: 15,
+    });
+    const { trouble } = await open(passed, "valid", { build: "1.2.3 (abc)", commit: "3fa9c1d" });
+    expect(trouble).toEqual([]);
+    page = await openReport(browser, join(folder, "valid.html"));
   });
-  expect(await text(page.locator("#verdict .badge"))).toBe("VALID");
-  expect(await text(page.locator("#verdict h1"))).toMatch(/^No anomaly in \d+ operations/);
-  const tested = page.locator("#tested");
-  expect(await text(page.locator("#verdict"))).toMatch(/Commit\s*3fa9c1d/);
-  expect((await page.locator("#plots .area").first().boundingBox()).y).toBeLessThan(600);
-  for (const width of [400, 1200]) {
-    await page.setViewportSize({ width, height: 900 });
+  /** The start and the length of the window, in seconds. */
+  const shown = async (): Promise<{ from: number; span: number }> => {
     await settled(page);
-    expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(width);
-    for (const area of await page.locator("#plots .area").all()) {
-      const box = await area.boundingBox();
-      expect(box.height).toBeGreaterThanOrEqual(160);
-      expect(box.width).toBeGreaterThan(260);
-    }
-  }
-  for (const fact of [/1\.2\.3/, /Commit\s*3fa9c1d/, /liveness\s*valid/, /partition\s*×1/])
-    expect(await text(tested)).toMatch(fact);
-  expect(await page.locator("#checkers").isVisible()).toBe(true);
-  expect(await page.locator("#story").count()).toBe(0);
-  expect(await page.getByRole("button", { name: "The violation" }).count()).toBe(0);
-  expect(trouble).toEqual([]);
+    const [, from, until] = /from (\S+) s to (\S+) s/.exec(await text(page.locator("#matches"))).map(Number);
+    return { from, span: until - from };
+  };
+  const drawn = async (on = page): Promise<string> =>
+    (await labelsOn(on)).flatMap(({ text, bottom }) => (bottom < 800 ? text : [])).join("\n");
+
+  it("has the guarantees, the figures, the nodes, the requests and the latency on its first screen", async () => {
+    expect(await text(page.locator("h1"))).toMatch(/^No violation of linearizability/);
+    expect(await text(page.locator("#verdict"))).toContain("commit 3fa9c1d");
+    const figures = await page.locator(".tiles b").allTextContents();
+    expect(figures[0]).toBe(passed.history.client.length.toLocaleString("en"));
+    for (const part of [
+      "n3",
+      "leader, term",
+      "killed",
+      "Served",
+      `outage, ${figures[3]}`,
+      "Latency",
+      "10 ms",
+    ])
+      expect(await drawn()).toContain(part);
+    expect(await drawn()).not.toContain("process");
+    expect(overlapsAmong(await labelsOn(page))).toEqual([]);
+    for (const fact of [/1\.2\.3/, /liveness\s*valid/, /kill\s*×\d/])
+      expect(await text(page.locator("#tested"))).toMatch(fact);
+    expect(await flawsOf(page)).toEqual([]);
+  });
+
+  it("zooms and pans by keyboard", async () => {
+    const before = await shown();
+    await page.getByRole("button", { name: "Zoom in" }).press("Tab");
+    await page.keyboard.press("+");
+    const zoomed = await shown();
+    expect(zoomed.span).toBeCloseTo(before.span / 2, 0);
+    await page.keyboard.press("ArrowRight");
+    expect((await shown()).from).toBeGreaterThan(zoomed.from);
+    await page.keyboard.press("0");
+    expect(await shown()).toEqual({ from: 0, span: expect.closeTo(passed.history.end / 1e9) });
+  });
+
+  it("zooms to what a mouse drags across a plot, and by two fingers", async () => {
+    await page.locator("#lanes").press("+");
+    const before = await shown();
+    const box = await page.locator("#lanes").boundingBox();
+    const [xAt, y] = [(share) => box.x + 100 + (box.width - 100) * share, box.y + box.height - 3];
+    await page.mouse.move(xAt(0.25), y);
+    expect(await text(page.locator("#tooltip"))).toMatch(/\d+ ok, \d+ fail/);
+    await page.mouse.down();
+    await page.mouse.move(xAt(0.75), y);
+    await page.mouse.up();
+    expect(await shown()).toEqual({
+      from: expect.closeTo(before.from + before.span / 4, 1),
+      span: expect.closeTo(before.span / 2, 1),
+    });
+    const session = await page.context().newCDPSession(page);
+    const touch = (type, ...shares) =>
+      session.send("Input.dispatchTouchEvent", {
+        type,
+        touchPoints: shares.map((share, id) => ({ id, x: xAt(share), y })),
+      });
+    await touch("touchStart", 0.4, 0.6);
+    await touch("touchMove", 0.3, 0.7);
+    await touch("touchEnd");
+    expect((await shown()).span).toBeCloseTo(before.span / 4, 1);
+  });
+
+  it("plots one kind of operation, and adds quantiles and the clients to the same window", async () => {
+    const before = await shown();
+    await page.getByLabel("Plotted operations").selectOption({ label: "cas" });
+    await page.getByLabel("Quantiles").check();
+    await page.getByLabel("Operations and messages").check();
+    for (const part of ["cas requests", "p99", "process"]) expect(await drawn()).toContain(part);
+    expect(await shown()).toEqual(before);
+  });
+
+  it("follows a link to the settings by keyboard", async () => {
+    await page.getByRole("link", { name: "settings" }).press("Enter");
+    await page.locator("#plan").waitFor();
+    expect(await flawsOf(page)).toEqual([]);
+  });
+
+  it("has the same axis while the run goes on, with the nodes' memory", async () => {
+    const usage = [1, 2, 3].map((second) => ({
+      time: second * 1e9,
+      node: "n1",
+      memoryBytes: second * 2 ** 20,
+    }));
+    const state = { now: passed.history.end, writtenAt: "noon", faults: [{ fault: "kill" }], warnings: [] };
+    const file = join(folder, "running.html");
+    writeFileSync(file, renderRunning({ ...passed, usage, messages: [], result: undefined }, state));
+    const running = await openReport(browser, file);
+    for (const part of ["killed", "Served", "Latency", "Memory", "3 MB"])
+      expect(await drawn(running)).toContain(part);
+    expect(await flawsOf(running)).toEqual([]);
+  });
 });
 
 it("shows the order that was found, and the model's state along it", async () => {
@@ -795,7 +890,7 @@ it.each([
 it("shows a run whose tester died", async () => {
   const base = synthetic(50, (i) => `v${i}`);
   const { page, trouble } = await open({ ...base, result: undefined, torn: true }, "torn");
-  expect(await text(page.locator("#verdict .badge"))).toBe("UNFINISHED");
+  expect(await page.locator("#verdict .mark").getAttribute("aria-label")).toBe("unfinished");
   expect(await text(page.locator("#verdict h1"))).toContain("Faultline was killed");
   expect(trouble).toEqual([]);
 });

@@ -6,6 +6,7 @@ import type { CrossCheck } from "../../core/result/cross-check.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { describeCrossCheck } from "../explain/cause.ts";
 import { counted } from "../html/format.ts";
+import type { Bar } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 
 export interface Origin {
@@ -82,6 +83,12 @@ export function repeatBox({ repeat, replay }: Origin, isTerse = false): Html {
   const byFlags = replay === undefined || (repeat.length <= LONGEST_COMMAND && !isTerse);
   const [first, second] = new Set([...(byFlags ? [repeat] : []), ...(replay ? [replay.command] : [])]);
   return html`<div class="commands">${commandLine("repeat", first ?? "", "Repeat")}${second === undefined ? undefined : commandLine("replay", second, "or")}</div>`;
+}
+
+/** The top bar of a run that belongs to no other page. */
+export function barOf({ system, workload, seed }: Plan, source?: Source): Bar {
+  const names = source ? ["check", source.name] : [system, `${workload} workload`, `seed ${seed}`];
+  return { crumbs: names.map((name) => ({ text: shortened(name, 80) })) };
 }
 
 /** Says where the related runs took place. The page's script shows their links if the report is still in its store. */

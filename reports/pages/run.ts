@@ -7,22 +7,20 @@ import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { describeLivelock } from "../../core/result/livelock/livelock.ts";
 import { scopeOfResult } from "../../core/runner/run-scope.ts";
-import { PLOT_STYLE } from "../charts/style.ts";
 import type { Explainer } from "../explain/explainer.ts";
 import { faultName } from "../explain/fault-effects.ts";
 import { type Scene, sceneOf } from "../explain/scene.ts";
 import { storyOf } from "../explain/story.ts";
 import { htmlDocument } from "../html/document.ts";
+import type { Bar } from "../html/frame.ts";
 import { type Content, embedded, Html, html, shortened } from "../html/html.ts";
 import { pageScript } from "../html/script.ts";
 import { type Panel, panel } from "../html/section.ts";
 import { type FaultColour, safeColour, styleSheet } from "../html/style.ts";
-import { hasTimes } from "../picture/diagram.ts";
 import { PICTURE_STYLE } from "../picture/style.ts";
-import { briefLines, SCOPE_ROWS } from "../scope/brief.ts";
-import { scopeLists } from "../scope/section.ts";
+import { scopeBox, scopeLists } from "../scope/section.ts";
 import { omissionsBeside, remarksBeside } from "../scope/words.ts";
-import { type Attempt, axisEnd, type ViewerData, viewerData } from "../viewer/data.ts";
+import { type Attempt, type ViewerData, viewerData } from "../viewer/data.ts";
 import { ordersOf } from "../viewer/orders.ts";
 import { VIEWER_STYLE } from "../viewer/style.ts";
 import { viewer } from "../viewer/viewer.ts";
@@ -30,18 +28,20 @@ import { causePanel } from "./cause.ts";
 import { checkersPanel, verdictTable } from "./checkers.ts";
 import { coveragePanel } from "./coverage-panel.ts";
 import { faultsPanel } from "./faults.ts";
+import { operationsPanel } from "./figures.ts";
 import { firstScreen } from "./first-screen.ts";
 import { lifePanel } from "./life.ts";
 import { linearizationPanel } from "./linearization.ts";
 import { lostWritesSection } from "./lost-writes.ts";
-import { type Origin, relatedLinks } from "./origin.ts";
+import { barOf, type Origin, relatedLinks } from "./origin.ts";
 import { planPanel } from "./plan.ts";
-import { plotsSection } from "./plots.ts";
 import { storyPanel } from "./story.ts";
-import { summaryScreen, verdictScreen } from "./summary.ts";
+import { summaryScreen } from "./summary.ts";
 import { testedSummary } from "./tested.ts";
 
 export interface ReportOptions extends Origin {
+  /** The pages to which the run belongs. */
+  readonly bar?: Bar | undefined;
   /** The moment whose operations are wanted, if the run has more than the viewer holds. */
   readonly around?: Nanos;
   /** The `explain` of the run's system. Without it, the report says what holds for any system. */
@@ -74,30 +74,29 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
   ].filter((each) => each !== undefined);
   const hasViolation = details?.title !== undefined;
   const parts = [
-    details?.firstScreen ?? verdictScreen(run, options),
+    details?.firstScreen ?? summaryScreen(run, options),
     relatedLinks(options),
     details && attempt("the lost writes", () => lostWritesSection(run), omit),
+    // The first screen of a failure has no room for its omissions.
+    hasViolation && run.result ? scopeBox(omissionsBeside(run.result)) : undefined,
     notesOn(run).map((note) => html`<p class="muted">${shortened(note, 400)}</p>`),
     [...omissions].map((sentence) => html`<p role="alert">${shortened(sentence, 600)}</p>`),
-    // The reader of a failure wants its events first, and the reader of a pass wants to see how the system behaved.
-    hasViolation ? undefined : details?.plots,
     viewer({
       data: details?.data,
       style: options.explainer?.diagram,
       panels,
       hasViolation,
-      hasPlotsBelow: hasViolation && details.plots !== undefined,
       tested: details?.tested,
       replay: options.canExec ? replay?.command : undefined,
     }),
-    hasViolation ? details.plots : undefined,
     replay && embedded(RUN_RECORD, replay.record),
   ];
   for (const sentence of omissions) options.onOmission?.(sentence);
   const verdict = details?.title ?? run.result?.validity ?? "unfinished";
   return htmlDocument({
     title: `${verdict}: ${source?.name ?? `${run.plan.system}, ${run.plan.workload}, seed ${run.plan.seed}`}`,
-    style: styleSheet(details?.colours ?? []) + PICTURE_STYLE + PLOT_STYLE + VIEWER_STYLE,
+    style: styleSheet(details?.colours ?? []) + PICTURE_STYLE + VIEWER_STYLE,
+    bar: { ...barOf(run.plan, source), ...options.bar },
     body: html`${parts}`,
     script: new Html(pageScript()),
   });
@@ -112,14 +111,9 @@ function scopePanel({ result, history }: FinishedRun): Panel | undefined {
   return panel("scope", "Scope", scopeLists({ ...scope, checked }));
 }
 
-/** The first screen of a failure has no room for its omissions. */
 function notesOn({ result }: FinishedRun): string[] {
-  const { lines } = briefLines(result?.validity === "invalid" ? omissionsBeside(result) : {}, {
-    rows: SCOPE_ROWS.tight,
-  });
   return [
     ...(result?.livelocks ?? []).map((each) => `Livelock: ${describeLivelock(each)}.`),
-    ...lines.map(({ label, text }) => `${label}: ${text}`),
     ...(result ? remarksBeside(result) : []),
   ];
 }
@@ -131,7 +125,6 @@ interface Details {
   readonly firstScreen: Html | undefined;
   readonly tested: Content;
   readonly data: ViewerData | undefined;
-  readonly plots: Html | undefined;
   readonly panels: readonly (Panel | undefined)[];
 }
 
@@ -153,25 +146,18 @@ async function detailsOf(
   const colours = coloursOf(run, scene, isOwn ? run.plan.faults : []);
   const faults = colours.map(({ fault }) => fault);
   const colourOf = (fault: string): string => `var(--fault${faults.indexOf(fault)})`;
-  // Without times, latencies and rates would be made up.
-  const hasPlots =
-    run.usage !== undefined || (run.history.client.length > 0 && (isOwn || hasTimes(run.history)));
-  const plots = hasPlots
-    ? part("the plots", () => plotsSection(run, scene, axisEnd(run, story), colourOf))
-    : undefined;
   const orders = part("the linearization", () => ordersOf(run, story, options.checkers ?? [])) ?? [];
   const linearization = part("the linearization", () => linearizationPanel(orders, run.history));
   return {
     title: story?.title,
     colours,
     firstScreen: part("the first screen", () =>
-      story ? firstScreen(story, options, colourOf) : summaryScreen(run, options, colourOf),
+      story ? firstScreen(story, options, colourOf) : summaryScreen(run, options, scene),
     ),
     tested: part("what was tested", () => testedSummary(run, options, colourOf)),
     data: part("the lanes", () =>
       viewerData({ run, scene, story, faults, orders, style: explainer?.diagram, around }, part),
     ),
-    plots,
     panels: [
       story?.form === "table" ? undefined : await part("the cause", () => causePanel(run, scene)),
       story && part("the story", () => storyPanel(story, explainer?.anomalies, isOwn)),
@@ -180,6 +166,7 @@ async function detailsOf(
       checkersPanel(run, story && source?.notes, omit),
       story ? undefined : linearization,
       isOwn ? part("the table of faults", () => faultsPanel(run, scene, colourOf)) : undefined,
+      part("the table of operations", () => operationsPanel(run)),
       isOwn ? part("the coverage", () => coveragePanel(run, scene)) : undefined,
     ],
   };

@@ -1,16 +1,19 @@
-/** The report of a real run that is still going on. It has no viewer, so that it is cheap to write again and again. */
+/** The report of a real run that is still going on. It has the time axis, but no single operation, so it stays small. */
 import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import type { CheckedSoFar } from "../../core/runner/tasks.ts";
-import { PLOT_STYLE } from "../charts/style.ts";
 import { sceneOf } from "../explain/scene.ts";
 import { htmlDocument } from "../html/document.ts";
 import { counted, lasting } from "../html/format.ts";
-import { html, shortened } from "../html/html.ts";
-import { figures } from "../html/section.ts";
+import { heading, notice } from "../html/frame.ts";
+import { Html, html, shortened } from "../html/html.ts";
+import { pageScript } from "../html/script.ts";
 import { safeColour, styleSheet } from "../html/style.ts";
-import { verdictLine } from "./origin.ts";
-import { plotsSection } from "./plots.ts";
+import { viewerData } from "../viewer/data.ts";
+import { VIEWER_STYLE } from "../viewer/style.ts";
+import { viewer } from "../viewer/viewer.ts";
+import { runTiles } from "./figures.ts";
+import { barOf, extentOf } from "./origin.ts";
 
 /** How the title of this page begins, and of no other. */
 export const RUNNING_TITLE = "unfinished run:";
@@ -35,28 +38,44 @@ export function describeChecked({ operations, until, undecided }: CheckedSoFar):
 
 export function renderRunning(run: FinishedRun, state: RunningState): string {
   const { now, writtenAt, checked, violation, faults, warnings } = state;
-  const tone = violation === undefined ? "unknown" : "invalid";
-  const colourOf = (name: string): string => `var(--fault${faults.findIndex(({ fault }) => fault === name)})`;
-  const headline =
-    violation === undefined
-      ? html`<b>No verdict yet</b>: this run has not finished`
-      : html`<b>Violation</b>: ${shortened(violation, 1_000)}`;
+  const { plan, history } = run;
+  const scene = sceneOf(run);
+  const data = viewerData(
+    {
+      run,
+      scene,
+      now,
+      faults: faults.map(({ fault }) => fault),
+      story: undefined,
+      style: undefined,
+      around: undefined,
+    },
+    (_, make) => make(),
+  );
+  const top = heading({
+    tone: violation === undefined ? "unknown" : "invalid",
+    label: "unfinished",
+    headline:
+      violation === undefined
+        ? "No verdict yet: this run has not finished"
+        : `Violation: ${shortened(violation, 1_000)}`,
+    origin: [
+      `${extentOf(plan)} (${plan.place})`,
+      `running for ${lasting(now)}`,
+      checked === undefined ? "nothing is checked yet" : describeChecked(checked),
+      `written at ${writtenAt}`,
+    ],
+  });
+  const paused = html`Checking has paused at this first violation. The run goes on, and its whole history is checked when it ends. To end a run at its first violation, add <code>--fail-fast</code>.`;
   return htmlDocument({
-    title: `${RUNNING_TITLE} ${run.plan.system}, ${run.plan.workload}, seed ${run.plan.seed}`,
+    title: `${RUNNING_TITLE} ${plan.system}, ${plan.workload}, seed ${plan.seed}`,
     style:
-      styleSheet(faults.map(({ fault, colour }) => ({ fault, colour: safeColour(colour) }))) + PLOT_STYLE,
-    body: html`<header class="${tone} first" id="verdict">
-${verdictLine(tone, "unfinished", run, { repeat: "" })}
-<h1>${headline}</h1>
-${figures([
-  ["Running for", lasting(now)],
-  ["Progress", checked === undefined ? "nothing is checked yet" : describeChecked(checked)],
-  ["Written at", writtenAt],
-])}
-${violation === undefined ? "" : html`<p>Checking has paused at this first violation. The run goes on, and its whole history is checked when it ends. To end a run at its first violation, add <code>--fail-fast</code>.</p>`}
-<p class="muted">Reload this page for newer results. The whole report replaces it when the run ends. If Faultline was killed, run <code>npx faultline check</code> on this run's directory.</p>
-</header>
-${warnings.map((sentence) => html`<p role="alert">${shortened(sentence, 600)}</p>`)}
-${plotsSection(run, sceneOf(run), now, colourOf)}`,
+      styleSheet(faults.map(({ fault, colour }) => ({ fault, colour: safeColour(colour) }))) + VIEWER_STYLE,
+    bar: barOf(plan),
+    body: html`<div id="verdict">${top}${notice(violation && paused, ...warnings.map((sentence) => shortened(sentence, 600)))}
+${history.rows.length > 0 ? runTiles(run, scene, true) : undefined}</div>
+${viewer({ data, panels: [], hasViolation: false })}
+<p class="muted">Reload this page for newer results. The whole report replaces it when the run ends. If Faultline was killed, run <code>npx faultline check</code> on this run's directory.</p>`,
+    script: new Html(pageScript()),
   });
 }

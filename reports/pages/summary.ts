@@ -1,18 +1,22 @@
-/** What a report without a violation opens with: what was tested, and what was not. */
+/** What a report without a violation opens with: the guarantees that were kept, a few figures, and what was not tested. */
 
 import { coreIsolationOf } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { hitsOf, injectionsOf, type RunResult } from "../../core/result.ts";
+import type { RunResult } from "../../core/result.ts";
+import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import type { Omissions } from "../../core/scope.ts";
-import { longestOutageIn } from "../../core/timeline/summary.ts";
+import type { Scene } from "../explain/scene.ts";
 import { counted, lasting, listed } from "../html/format.ts";
-import { type Content, type Html, html, shortened } from "../html/html.ts";
-import { figures } from "../html/section.ts";
-import { describeOutage } from "../longest-outage.ts";
-import { scopeBox } from "../scope/section.ts";
+import { heading } from "../html/frame.ts";
+import { type Content, type Html, html, shortened, shown } from "../html/html.ts";
+import { guaranteesOf } from "../scope/guarantees.ts";
+import { scopeBox, scopeLink } from "../scope/section.ts";
 import { omissionsBeside } from "../scope/words.ts";
-import { type Origin, repeatBox, type Tone, verdictLine } from "./origin.ts";
-import { settingsLine } from "./settings.ts";
+import { runTiles } from "./figures.ts";
+import { extentOf, type Origin, type Tone } from "./origin.ts";
+
+/** So many guarantees and changed settings are named. The panels have all of them. */
+const [MOST_GUARANTEES, MOST_SETTINGS] = [3, 2];
 
 const UNFINISHED: Omissions = {
   notCompared: [
@@ -24,39 +28,39 @@ const UNFINISHED: Omissions = {
   ],
 };
 
-export function summaryScreen(run: FinishedRun, origin: Origin, colourOf: (fault: string) => string): Html {
-  const { result, history } = run;
-  const outcomes = (["ok", "fail", "info"] as const).map(
-    (type) => [type, history.client.reduce((count, op) => count + Number(op.type === type), 0)] as const,
-  );
-  const passed = result?.verdicts.filter(({ validity }) => validity === "valid") ?? [];
-  const faults = result?.faults.filter((fault) => hitsOf(fault) > 0) ?? [];
-  const facts: (readonly [string, Content])[] = [
-    [
-      "Operations",
-      outcomes.flatMap(([type, count]) => (count > 0 ? `${count} ${type}` : [])).join(", ") || "none",
-    ],
-    ["Passed", passed.map(({ checker }) => shortened(checker, 40)).join(", ") || "no checker"],
+/** Without a `scene` it has no figures, for a page whose details could not be made. */
+export function summaryScreen(run: FinishedRun, origin: Origin, scene?: Scene): Html {
+  const { result } = run;
+  const { source, repeat } = origin;
+  const [tone, label] = verdictOf(result);
+  const omissions = result === undefined ? UNFINISHED : omissionsBeside(result);
+  const others =
+    tone === "valid" && result ? guaranteesOf(scopeOfResult(result)).length - MOST_GUARANTEES : 0;
+  const facts = [
+    ...(source ? [shortened(source.name, 80)] : factsOf(run, origin)),
+    others > 0 ? html`<a href="#checkers">${counted(others, "more guarantee")} held</a>` : undefined,
+    result && scopeLink(omissions),
   ];
-  if (origin.source === undefined) {
-    const injected = faults.map(
-      ({ fault, ...counts }) =>
-        html`<span class="fault"><span class="swatch" style="background:${colourOf(fault)}"></span>${fault} ×${injectionsOf(counts)}</span> `,
-    );
-    const none =
-      result === undefined
-        ? "unknown"
-        : hasRecoveryPartition(run)
-          ? "only a partition to test recovery"
-          : "none";
-    facts.push(["Faults that took effect", injected.length > 0 ? injected : none], ["Load", loadOf(run)]);
-    if (history.succeeded > 0) facts.push(["Longest outage", describeOutage(longestOutageIn(history))]);
-    if (origin.commit !== undefined) facts.push(["Commit", shortened(origin.commit, 120)]);
-  }
-  const body = html`${scopeBox(result === undefined ? UNFINISHED : result.validity === "invalid" ? {} : omissionsBeside(result))}
-${figures(facts)}
-${origin.source?.notes.map((note) => html`<p class="muted">${shortened(note, 400)}</p>`)}`;
-  return verdictScreen(run, origin, body);
+  const command = source || tone === "invalid" ? repeat : undefined;
+  return html`<div id="verdict">${heading({ tone, label, headline: shortened(headline(run), 300), origin: facts, command })}
+${scopeBox(omissions)}${scene && runTiles(run, scene, source === undefined)}
+${source?.notes.map((note) => html`<p class="muted">${shortened(note, 400)}</p>`)}</div>`;
+}
+
+function factsOf(run: FinishedRun, { commit, settings = [] }: Origin): Content[] {
+  const { plan } = run;
+  const major = settings.filter(({ isMinor }) => !isMinor);
+  const named = major
+    .slice(0, MOST_SETTINGS)
+    .map(({ path, value }) => `${shown(path, 60)}=${shown(value, 30)}`);
+  const rest = major.length > named.length ? [counted(major.length - named.length, "more setting")] : [];
+  return [
+    shortened(`${plan.system} (${plan.place}), ${extentOf(plan)}`, 120),
+    loadOf(run),
+    plan.bug && `planted bug: ${shortened(plan.bug, 80)}`,
+    commit && `commit ${shortened(commit, 80)}`,
+    html`<a href="#plan">${listed([...named, ...rest]) || "settings"}</a>`,
+  ];
 }
 
 /** "10 clients, 5.0 s of virtual time". The boot, the recovery and the final reads do not count. */
@@ -68,17 +72,6 @@ function loadOf({ plan, result, history }: FinishedRun): string {
   const clock = plan.place === "simulated" ? " of virtual time" : "";
   const rounds = plan.script === undefined && (plan.roundsPerBoot ?? 1) > 1 ? " in each round" : "";
   return `${counted(plan.concurrency, "client")}, ${time}${clock}${rounds}`;
-}
-
-/** Without a `body` it is the verdict alone, for a page whose first screen could not be made. */
-export function verdictScreen(run: FinishedRun, origin: Origin, body?: Html): Html {
-  const [tone, word] = verdictOf(run.result);
-  return html`<header class="${tone} first" id="verdict">
-${verdictLine(tone, word, run, origin)}
-<h1>${headline(run, origin)}</h1>
-${settingsLine(origin)}${body}
-${repeatBox(origin)}
-</header>`;
 }
 
 /** Whether a majority was cut off from the other nodes, to see that it recovers alone. */
@@ -93,30 +86,19 @@ function verdictOf(result: RunResult | undefined): readonly [Tone, word: string]
     : [result.validity, result.validity];
 }
 
-function headline({ result, history, torn }: FinishedRun, { source }: Origin): Content {
-  const said = (title: string, rest: string): Html => html`<b>${title}</b>${shortened(rest, 300)}`;
+function headline({ result, history, torn }: FinishedRun): string {
   if (result === undefined)
-    return said("No verdict", torn ? ": Faultline was killed during this run" : ": this run did not finish");
-  if (result.validity === "invalid") return said("Invalid", `: ${result.summary}`);
-  const { succeeded, rows } = history;
-  const operations = `${counted(succeeded, "operation")}${succeeded < rows.length ? ` that succeeded (of ${rows.length})` : ""}`;
+    return `No verdict: ${torn ? "Faultline was killed during this run" : "this run did not finish"}`;
+  if (result.validity === "invalid") return `Invalid: ${result.summary}`;
   if (result.validity === "unknown") {
-    const open = result.verdicts
-      .filter(({ validity }) => validity === "unknown")
-      .map(({ checker }) => checker);
-    if (result.cutShort) return said("No verdict", `: the run was cut short after ${operations}`);
+    const open = result.verdicts.flatMap(({ validity, checker }) => (validity === "unknown" ? checker : []));
+    if (result.cutShort)
+      return `No verdict: the run was cut short after ${counted(history.rows.length, "operation")}`;
     if (result.outOfMemory && open.length === 1)
-      return said("No anomaly", ` in ${operations}, but ${result.outOfMemory.reason}`);
-    return said(
-      "No verdict",
-      open.length === 0 ? `: ${result.summary}` : `: ${listed(open)} could not be checked`,
-    );
+      return `No violation found, but ${result.outOfMemory.reason}`;
+    return `No verdict: ${open.length === 0 ? result.summary : `${listed(open)} could not be checked`}`;
   }
-  if (result.vacuous) return said("No anomaly", ` in ${operations}, but not every fault took effect`);
-  if (source !== undefined) return said("No anomaly", ` in ${operations}`);
-  const faults = result.faults.reduce((sum, fault) => sum + (hitsOf(fault) > 0 ? injectionsOf(fault) : 0), 0);
-  return said(
-    "No anomaly",
-    ` in ${operations} ${faults === 0 ? "without faults" : `under ${counted(faults, "fault")}`}`,
-  );
+  const kept = guaranteesOf(scopeOfResult(result)).slice(0, MOST_GUARANTEES);
+  const names = [kept.slice(0, -1).join(", "), kept.at(-1)].filter(Boolean).join(" or ");
+  return `No violation ${names ? `of ${names}` : "found"}${result.vacuous ? ", but not every fault took effect" : ""}`;
 }

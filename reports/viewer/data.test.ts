@@ -4,6 +4,7 @@ import { parseHistory } from "../../core/history/notation.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { addressOf, selectionAt } from "../browser/viewer/address.ts";
+import { layoutOf, nameOf } from "../browser/viewer/layout.ts";
 import {
   distanceOf,
   fieldsOf,
@@ -15,7 +16,7 @@ import {
   wordsOf,
 } from "../browser/viewer/model.ts";
 import { passing } from "../browser/viewer/search.ts";
-import { layoutOf, nameOf, viewOf } from "../browser/viewer/view.ts";
+import { viewOf } from "../browser/viewer/view.ts";
 import { viewerData } from "./data.ts";
 
 const history = parseHistory(`

@@ -9,6 +9,8 @@ import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { micros } from "../html/format.ts";
 import { visible } from "../html/html.ts";
+import { hasTimes } from "../picture/diagram.ts";
+import { type Gauge, gaugesOf } from "./gauges.ts";
 import { type NodeKeys, nodeKeys } from "./keys.ts";
 import { logRows } from "./logs.ts";
 import { type Stretch, stretchesOf } from "./moments.ts";
@@ -17,6 +19,7 @@ import type { Order } from "./orders.ts";
 import { relevanceOf } from "./relevance.ts";
 import { legible, type Row, sceneEvents, traceEvents } from "./rows.ts";
 import { select } from "./selection.ts";
+import { type Service, serviceIn } from "./service.ts";
 import { type Traffic, trafficOf } from "./traffic.ts";
 
 export interface ViewerData extends OperationsData, Pick<Traffic, "sites"> {
@@ -41,6 +44,10 @@ export interface ViewerData extends OperationsData, Pick<Traffic, "sites"> {
   /** How many of the run's messages are not among the rows. */
   readonly omittedMessages: number;
   readonly messageGaps: Traffic["gaps"];
+  readonly service: Service | undefined;
+  readonly gauges: readonly Gauge[];
+  /** Whether the viewer opens with the clients' operations and the messages. */
+  readonly isDetailed: boolean;
 }
 
 export interface ViewerInput {
@@ -53,6 +60,8 @@ export interface ViewerInput {
   readonly style: DiagramStyle | undefined;
   /** A moment that the reader has asked for. */
   readonly around: Nanos | undefined;
+  /** The present time of a run that is still going on. Its data has no single operation, and so no key and no value. */
+  readonly now?: Nanos;
 }
 
 /** Makes a part, or says that it could not. */
@@ -60,9 +69,11 @@ export type Attempt = <T>(what: string, make: () => T) => T | undefined;
 
 /** Each takes some twenty bytes of the file. */
 const MOST_OPERATIONS = 120_000;
+/** So few operations say more one by one than as plots. */
+const FEW_OPERATIONS = 30;
 
 export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
-  const { run, scene, story, faults, style, around } = input;
+  const { run, scene, story, faults, style, around, now } = input;
   const { stretches, traffic, traced } = part("the messages", () => {
     const relevance = relevanceOf(run, story?.witness ?? [], style);
     const stretches = stretchesOf(input, relevance);
@@ -82,13 +93,21 @@ export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
   const { rows, truncated } = legible(
     [sceneEvents(input), traced, traffic?.rows ?? [], logs].flat().sort((a, b) => a.time - b.time),
   );
-  const operations = operationsData(run, select(run, scene, story, MOST_OPERATIONS, around), story);
+  const most = now === undefined ? MOST_OPERATIONS : 0;
+  const operations = operationsData(run, select(run, scene, story, most, around), story);
   const inMicros = stretches.map(({ title, from, until }) => ({
     title: visible(title),
     from: Math.floor(from / 1e3),
     until: Math.ceil(until / 1e3),
   }));
-  const end = axisEnd(run, story);
+  const end = Math.max(axisEnd(run, story), now ?? 0);
+  // Without times, latencies and rates would be made up.
+  const service = hasTimes(run.history)
+    ? part("the plots", () => serviceIn(run.history, micros(end), operations.gaps.length > 0))
+    : undefined;
+  const gauges = part("the plots of the nodes", () => gaugesOf(run, scene, end)) ?? [];
+  const measured = gauges.flatMap(({ lines }) => lines.map(({ node }) => node));
+  const isPlotted = service !== undefined && run.history.client.length > FEW_OPERATIONS;
   const { load = 0, recovery = end } = run.result?.phases ?? {};
   return {
     ...operations,
@@ -97,7 +116,7 @@ export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
     rows,
     sites: traffic?.sites ?? [],
     nodeNames: Object.entries(run.result?.nodeNames ?? {}),
-    hosts: hostsOf(rows, scene.nodes.map(visible)),
+    hosts: hostsOf(rows, [...scene.nodes.map(visible), ...measured]),
     faults: faults.map((fault) => visible(faultName(fault, scene.spans))),
     phases: Object.entries(run.result?.phases ?? {}).map(([name, at]) => ({ name, at: micros(at) })),
     stretches: inMicros,
@@ -111,11 +130,14 @@ export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
     nodeKeys: part("the keys of the nodes", () => nodeKeys(run.trace)) ?? [],
     omittedMessages: traffic?.omitted ?? 0,
     messageGaps: traffic?.gaps ?? [],
+    service,
+    gauges,
+    isDetailed: now === undefined && (story !== undefined || around !== undefined || !isPlotted),
   };
 }
 
 /** A node may fail before any client has begun. */
-export function axisEnd({ history, trace }: FinishedRun, story: Story | undefined): Nanos {
+function axisEnd({ history, trace }: FinishedRun, story: Story | undefined): Nanos {
   return Math.max(1e6, history.end || (trace.at(-1)?.time ?? 0), story?.until ?? 0);
 }
 

@@ -40,7 +40,7 @@ export interface OperationsData {
   /** Rows of the operations that prove the violation. */
   readonly witness: readonly number[];
   /** When operations were invoked that are not here, and how many. */
-  readonly gaps: readonly { readonly from: number; readonly until: number; readonly count: number }[];
+  readonly gaps: Selection["gaps"];
 }
 
 /** So many characters of a text are always kept, and more of the operations that prove a violation. */
@@ -120,7 +120,12 @@ export function operationsData(
     operations: columns,
     truncated,
     witness: (story?.witness ?? []).flatMap((op) => rows.get(op) ?? []),
-    gaps: gaps.map(({ from, until, count }) => ({ from: micros(from), until: micros(until), count })),
+    gaps: gaps.map(({ from, until, ended, count }) => ({
+      from: micros(from),
+      until: micros(until),
+      ended: micros(ended),
+      count,
+    })),
     nodes: nodes.all.map(visible),
   };
 }

@@ -16,6 +16,7 @@ import { at, micros } from "../html/format.ts";
 import { shortened, shown, visible } from "../html/html.ts";
 import { kindOf } from "./address.ts";
 import type { ViewerInput } from "./data.ts";
+import { type Hit, hitsBy } from "./hits.ts";
 import { limitFor } from "./long-texts.ts";
 import { nearest, type Stretch } from "./moments.ts";
 
@@ -50,6 +51,8 @@ export interface Row {
   readonly process?: number | undefined;
   /** The number of a fault's colour, or of the kind of a message that its system names. */
   readonly colour?: number | undefined;
+  /** Of a fault that was in force: what it did to each node. */
+  readonly hits?: readonly Hit[] | undefined;
   /** The symbol of an event. */
   readonly mark?: string | undefined;
   readonly isLost?: true | undefined;
@@ -114,7 +117,17 @@ export function sceneEvents({ run: { history }, scene, story, faults }: ViewerIn
         const text = faultLabel(fault, scene.nodes) + (tookEffect(fault) ? "" : ", no effect");
         const more = describeSpan(fault, scene.nodes);
         const colour = faults.indexOf(fault.fault);
-        return { kind: "fault", ...span(fault.from, endOf(fault)), text, more, colour, event: fault.index };
+        // A partition was in force even if it dropped nothing.
+        const hits = tookEffect(fault) || fault.cut.length > 0 ? hitsBy(fault, scene) : undefined;
+        return {
+          kind: "fault",
+          ...span(fault.from, endOf(fault)),
+          text,
+          more,
+          colour,
+          hits,
+          event: fault.index,
+        };
       }),
     ...scene.leaderships.map((leadership): Row => {
       const { node, from } = leadership;

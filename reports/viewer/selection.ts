@@ -15,6 +15,8 @@ import type { Story } from "../explain/story.ts";
 interface Gap {
   readonly from: Nanos;
   readonly until: Nanos;
+  /** None of them completed later than this. */
+  readonly ended: Nanos;
   readonly count: number;
 }
 
@@ -73,8 +75,12 @@ export function select(
     const all = operations.slice(first, end);
     const own = kept.has(slice) ? all : all.filter((operation) => proofs.has(operation));
     for (const operation of own) chosen.push(operation);
-    if (own.length < all.length)
-      gaps.push({ from: begun(first), until: begun(end), count: all.length - own.length });
+    if (own.length === all.length) continue;
+    const ended = all.reduce(
+      (last, { completeTime }) => (completeTime > last && completeTime < Infinity ? completeTime : last),
+      begun(end),
+    );
+    gaps.push({ from: begun(first), until: begun(end), ended, count: all.length - own.length });
   }
   return { operations: chosen, gaps };
 }

@@ -18,7 +18,7 @@ function faultline(cwd: string, megabytes: number, ...words: readonly string[]) 
 it("a run of five minutes keeps its verdict and its report", () => {
   const folder = folderWith({ "plan.yaml": "duration: 300\nseed: 1\n" });
   expect(faultline(folder, 256, "run", "-c", "plan.yaml").status).toBe(0);
-  expect(readFileSync(join(folder, "store/latest/report.html"), "utf8")).toContain("No anomaly");
+  expect(readFileSync(join(folder, "store/latest/report.html"), "utf8")).toContain("No violation");
 });
 
 it("a run of ten minutes is checked and reported without what does not fit", () => {
@@ -27,7 +27,7 @@ it("a run of ten minutes is checked and reported without what does not fit", () 
   const { status, stderr } = faultline(folder, 192, "check", "store/latest", "--report", "page.html");
   expect(stderr).toContain("The report is without the messages");
   expect(status).toBe(0);
-  expect(readFileSync(join(folder, "page.html"), "utf8")).toMatch(/No anomaly[\s\S]*without the messages/);
+  expect(readFileSync(join(folder, "page.html"), "utf8")).toMatch(/No violation[\s\S]*without the messages/);
 });
 
 it("a run that outgrows the heap has a verdict on what ran, and repeats in a larger one", () => {

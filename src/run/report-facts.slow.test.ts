@@ -1,6 +1,7 @@
 /** What the reports of a few small runs say about their faults. */
 import { expect, it } from "vitest";
 import { run } from "../../core/runner/run.ts";
+import { extracted } from "../../reports/html/html.ts";
 import { renderReport } from "../../reports/pages/run.ts";
 import { scopeLists } from "../../reports/scope/section.ts";
 import { parsePlan } from "../../systems/plan.ts";
@@ -57,25 +58,21 @@ it("prefers the read with a wrong value to an earlier one that has only an old r
 it("gives the length of the load without the boot and the recovery", async () => {
   const { firstScreen, result } = await reported({ nodes: 3, duration: 5, seed: 1 });
   expect(result.counts.virtualSeconds).toBeGreaterThan(6);
-  expect(firstScreen).toContain("<dt>Load</dt><dd>10 clients, 5.0 s of virtual time<");
+  expect(firstScreen).toContain("10 clients, 5.0 s of virtual time");
 });
 
-it("plots every kind of operation, with a labelled row for each fault", async () => {
+it("plots every kind of operation, and puts each fault on the nodes that it hit", async () => {
   const faults = ["kill", "pause"];
   const { page, history } = await reported({ nodes: 3, duration: 8, faults, faultInterval: 1, seed: 1 });
-  const figures = page.match(/<figure class="plot">.*?<\/figure>/gs);
-  const all = (figure, pattern) => [...figure.matchAll(pattern)].map(([, found]) => found);
-  expect(figures.flatMap((each) => all(each, /<h3>(.*?)</g))).toEqual([
-    "Latency",
-    "Latency quantiles",
-    "Throughput",
-  ]);
-  for (const figure of figures)
-    expect(all(figure, /class="y" title="(.*?)"/g)).toEqual(expect.arrayContaining(faults));
-  const kinds = [...new Set(history.client.map(({ f }) => f))].sort();
-  for (const figure of figures.slice(0, 2)) expect(all(figure, /<h4>(\S+)/g).sort()).toEqual(kinds);
-  const counts = all(figures[0], /(\d+) (?:ok|fail|info)[,<]/g);
-  expect(counts.reduce((sum, count) => sum + Number(count), 0)).toBe(history.client.length);
+  const { service, rows } = extracted(page, "viewer-data", 1e8);
+  const [all, ...kinds] = service.kinds;
+  expect(all.count).toBe(history.client.length);
+  expect(kinds.map(({ f }) => f).sort()).toEqual([...new Set(history.client.map(({ f }) => f))].sort());
+  const hits = rows.flatMap(({ hits = [] }) => hits);
+  expect(new Set(hits.map(({ text }) => text))).toEqual(new Set(["killed", "paused"]));
+  expect(hits.map(({ node, from }) => `${node} ${from}`).sort()).toEqual(
+    rows.flatMap(({ kind, from, time }) => (kind === "outage" ? `${from} ${time}` : [])).sort(),
+  );
 });
 
 it("gives the size of a strobe on the first screen, and draws its jumps", async () => {
@@ -86,8 +83,8 @@ it("gives the size of a strobe on the first screen, and draws its jumps", async 
     script: [strobe, ...UNHEALED.script],
   });
   expect(firstScreen).toContain("clock (strobe by 4.0 s) on n2");
-  const [, line] = /<h3>Clocks<.*?<path stroke="var\(--node0\)" d="([^"]*)"/s.exec(page);
-  const jumps = line.match(/V/g);
+  const [{ points }] = extracted(page, "viewer-data", 1e8).gauges[0].lines;
+  const jumps = points.filter(([, offset], i) => i > 0 && offset !== points[i - 1][1]);
   expect(jumps.length).toBeGreaterThan(5);
   expect(jumps).toHaveLength(trace.filter(({ kind }) => kind === "clock-jumped").length);
 });

@@ -3,11 +3,11 @@ import fc from "fast-check";
 import { beforeAll, expect, it } from "vitest";
 import { draws } from "../../core/testing/thorough.ts";
 import { keysAt } from "../../reports/browser/viewer/keys.ts";
-import { clockOffsets } from "../../reports/charts/clock-offsets.ts";
 import { sceneOf } from "../../reports/explain/scene.ts";
 import { micros } from "../../reports/html/format.ts";
 import { testedSummary } from "../../reports/pages/tested.ts";
 import { viewerData } from "../../reports/viewer/data.ts";
+import { gaugesOf } from "../../reports/viewer/gauges.ts";
 import { explainer } from "../../systems/raftkv/explain/explainer.ts";
 import { periodsOf, runWithTruth, type Sample } from "./testing/simulator-truth.ts";
 
@@ -130,10 +130,10 @@ it.each([
 
 it("charts the offset that each clock had at every moment", () => {
   for (const { run, scene, samples, plan } of runs) {
-    const { lines } = clockOffsets(run, scene, run.history.end);
+    const { lines = [] } = gaugesOf(run, scene, run.history.end)[0] ?? {};
     const drawnAt = (node: string, second: number): number => {
       const { points = [] } = lines.find((each) => each.node === node) ?? {};
-      const line = points.map(([second, offset]) => ({ second, offset }));
+      const line = points.map(([time, offset]) => ({ second: time / 1e6, offset: offset / 1e9 }));
       const i = line.findLastIndex((point) => point.second <= second);
       const [a, b = a] = [line[i], line[i + 1]];
       return i < 0

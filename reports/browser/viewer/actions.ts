@@ -3,12 +3,12 @@ import { copy, openPanel } from "../controls.ts";
 import type { Element } from "../dom.ts";
 import { selectionAt } from "./address.ts";
 import { listenToLanes, listenToOverview } from "./gestures.ts";
+import type { Strip } from "./layout.ts";
 import { seconds, selectionOf, wordsOf } from "./model.ts";
-import { HOST, layoutOf } from "./view.ts";
 import type { Viewer } from "./viewer.ts";
 
 export function listenToActions(viewer: Viewer): void {
-  const { page, model, view, element, refresh } = viewer;
+  const { page, view, element, refresh } = viewer;
   listenToPointer(viewer);
   listenToKeys(viewer);
   page.document.addEventListener("click", (event) => {
@@ -20,12 +20,10 @@ export function listenToActions(viewer: Viewer): void {
     viewer.filter();
   });
   element("search").addEventListener("change", () => viewer.remember());
-  element("lanes-by").addEventListener("input", ({ target }) => {
-    view.layout = layoutOf(model, target.value === "node" ? "node" : "client");
-  });
-  element("folding").addEventListener("input", ({ target }) => {
-    view.isFolding = target.checked;
-    view.show(view.from, view.from + view.span);
+  element("drawn").addEventListener("input", ({ target }) => {
+    viewer.arrange();
+    if (!view.layout.isDetailed) viewer.select(undefined);
+    if (target.id === "folding" || target.id === "detailed") view.show(view.from, view.from + view.span);
   });
   // Tabs and settings change what is drawn.
   for (const type of ["input", "click"] as const) page.document.addEventListener(type, refresh);
@@ -76,21 +74,33 @@ function centreOf({ view }: Viewer): number | undefined {
 function listenToPointer(viewer: Viewer): void {
   const { page, model, view, element } = viewer;
   const [tooltip, canvas] = [element("tooltip"), element("lanes-canvas")];
+  const isAt =
+    (y: number) =>
+    ({ top, height }: Strip): boolean =>
+      y >= top && y < top + height;
   listenToOverview(element("overview"), view);
   listenToLanes(canvas, view, {
-    spots: () => viewer.spots,
-    hovered(id, { clientX, clientY }) {
-      tooltip.hidden = id < 0;
+    spots: () => viewer.targets.spots,
+    dragged(isOver) {
+      tooltip.hidden = true;
+      viewer.refresh();
+      if (isOver) viewer.remember();
+    },
+    hovered(id, { clientX, clientY }, x, y) {
+      const words = id < 0 ? undefined : wordsOf(model, id);
+      const plot = x < view.labels ? undefined : viewer.targets.readouts.find(isAt(y));
+      tooltip.textContent = words
+        ? `${seconds(model.from[id] as number)} ${words.where}: ${words.said}`
+        : (plot?.textAt(view.timeAt(x)) ?? "");
+      tooltip.hidden = tooltip.textContent === "";
       canvas.style.cursor = id < 0 ? "crosshair" : "pointer";
-      if (id < 0) return;
-      const { where, said } = wordsOf(model, id);
-      tooltip.textContent = `${seconds(model.from[id] as number)} ${where}: ${said}`;
       const right = page.document.documentElement.clientWidth;
       tooltip.style.left = `${Math.max(4, Math.min(clientX + 14, right - 430))}px`;
       tooltip.style.top = `${clientY + 16}px`;
     },
     clicked(id, x, y) {
-      const node = model.data.hosts[Math.floor((y - view.layout.hostsTop) / HOST)];
+      if (id < 0 && !view.layout.isDetailed) return viewer.select(undefined);
+      const node = model.data.hosts[view.layout.hosts.findIndex(isAt(y))];
       const time = Math.min(model.data.until, Math.round(view.timeAt(x)));
       viewer.select(id < 0 ? { id, time, node } : selectionOf(model, id));
       viewer.remember();

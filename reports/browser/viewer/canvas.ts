@@ -3,14 +3,13 @@ import { elementOf } from "../controls.ts";
 import type { Canvas, Page } from "../dom.ts";
 import { drawLanes } from "./drawing.ts";
 import type { Model } from "./model.ts";
-import { type Density, densityOf, drawOverview } from "./overview.ts";
-import type { Sheet, Spot } from "./sheet.ts";
+import { drawOverview } from "./overview.ts";
+import type { Sheet, Targets } from "./sheet.ts";
 import type { View } from "./view.ts";
 
 /** Returns a function that draws a frame, and says where its events are. */
-export function painter(page: Page, model: Model, view: View): () => readonly Spot[] {
+export function painter(page: Page, model: Model, view: View): () => Targets {
   const lanes = elementOf(page, "lanes");
-  let density: Density | undefined;
   return () => {
     const style = page.getComputedStyle(lanes);
     const known = new Map<string, string>();
@@ -20,17 +19,15 @@ export function painter(page: Page, model: Model, view: View): () => readonly Sp
     };
     view.width = lanes.clientWidth;
     view.labels = Number.parseInt(colour("labels"), 10);
-    const spots: Spot[] = [];
-    const slots = Math.floor((view.width - view.labels) / 2);
-    if (slots < 1) return spots;
+    const targets: Targets = { spots: [], readouts: [] };
+    if (view.width <= view.labels) return targets;
     const on = (id: string, height: number, draw: (sheet: Sheet) => void): void => {
       const p = penOf(page, elementOf(page, id) as Canvas, view.width, height);
-      if (p !== null) draw({ p, view, model, height, colour, spots, labels: [] });
+      if (p !== null) draw({ p, view, model, height, colour, ...targets, labels: [], names: [] });
     };
     on("lanes-canvas", Math.ceil(view.layout.bottom), drawLanes);
-    if (density?.all.length !== slots) density = densityOf(model, view.end, slots);
-    on("overview", 30, (sheet) => drawOverview(sheet, density as Density));
-    return spots;
+    on("overview", 16, drawOverview);
+    return targets;
   };
 }
 

@@ -1,16 +1,20 @@
 /**
- * Draws the lanes: time from left to right, with faults, clients and nodes from the top. Operations in view are found by
+ * Draws the lanes: time from left to right, with faults, clients, nodes and plots from the top. Operations in view are found by
  * bisection, so that the cost of a frame follows the window and not the run.
  */
 
 import { lowerBound } from "../../../checkers/bisect.ts";
 import { lasting } from "../../html/format.ts";
+import { roundStep } from "../../viewer/bins.ts";
 import type { ViewerData } from "../../viewer/data.ts";
 import { type Period, piecesOf } from "./folds.ts";
 import { drawTexts } from "./labels.ts";
+import { AXIS, FAULT, nameOf, type Strip } from "./layout.ts";
 import { OUTCOMES, operationAt, rowOf, wordsOf } from "./model.ts";
-import { drawFaults, drawNodes } from "./node-drawing.ts";
+import { drawFaults, drawNodes, drawStates } from "./node-drawing.ts";
 import { drawOrder } from "./orders.ts";
+import { drawGauge } from "./plot.ts";
+import { drawService } from "./service-drawing.ts";
 import {
   box,
   DIM,
@@ -25,7 +29,6 @@ import {
   stroke,
   write,
 } from "./sheet.ts";
-import { AXIS, FAULT, nameOf } from "./view.ts";
 
 /** Of the text beside an operation of the witness that is too short to hold it. */
 const MAX_LABEL_WIDTH = 260;
@@ -38,9 +41,23 @@ export function drawLanes(sheet: Sheet): void {
   p.clip();
   drawAxis(sheet);
   drawFaults(sheet);
-  const { clientsTop, hostsTop, bottom } = view.layout;
+  drawStates(sheet);
+  const { service, gauges } = model.data;
+  if (service) drawService(sheet, service);
+  for (const [i, gauge] of gauges.entries()) drawGauge(sheet, gauge, view.layout.gauges[i] as Strip);
+  if (view.layout.isDetailed) drawDetails(sheet);
+  drawTexts(sheet, view.labels, view.width);
+  if (view.brush) box(sheet, "focus", 0.18, view.brush[0], 0, view.brush[1] - view.brush[0], height);
+  p.restore();
+  drawNames(sheet);
+  drawTexts(sheet, 0, view.labels);
+}
+
+function drawDetails(sheet: Sheet): void {
+  const { view, model } = sheet;
+  const { clientsTop, hostsTop, plotsTop } = view.layout;
   drawGaps(sheet, model.data.gaps, "operations", clientsTop, hostsTop);
-  drawGaps(sheet, model.data.messageGaps, "messages", hostsTop, bottom);
+  drawGaps(sheet, model.data.messageGaps, "messages", hostsTop, plotsTop);
   for (const { omitted, time, from } of model.data.rows) {
     if (omitted === undefined) continue;
     const y = hostY(sheet, from);
@@ -51,22 +68,16 @@ export function drawLanes(sheet: Sheet): void {
   drawOutlines(sheet);
   if (view.order) drawOrder(sheet, view.order);
   drawNumbers(sheet);
-  drawTexts(sheet, view.labels, view.width);
-  p.restore();
-  drawNames(sheet);
-  drawTexts(sheet, 0, view.labels);
 }
 
 function drawTicks(sheet: Sheet, { from, until }: Period): void {
   const { view, height } = sheet;
-  // Steps of 1, 2 or 5 times a power of ten, at least 70 pixels apart.
-  const least = ((until - from) * 70) / (view.x(until) - view.x(from));
-  const power = Number(`1e${Math.max(0, Math.floor(Math.log10(least)))}`);
-  const unit = power * ([1, 2, 5].find((factor) => power * factor >= least) ?? 10);
+  // The ticks are at least 70 pixels apart.
+  const unit = roundStep(((until - from) * 70) / (view.x(until) - view.x(from)));
   const digits = Math.max(0, 6 - Math.floor(Math.log10(unit)));
   for (let time = Math.ceil(from / unit) * unit; time <= until; time += unit) {
     const x = Math.round(view.x(time));
-    box(sheet, "line", 0.55, x, AXIS - 4, 1, height);
+    box(sheet, "line", 0.4, x, AXIS - 4, 1, height);
     write(sheet, "muted", `${(time / 1e6).toFixed(digits)} s`, x, AXIS / 2, { anchor: 0.5 });
   }
 }
@@ -81,7 +92,7 @@ function drawFold(sheet: Sheet, { from, until }: Period): void {
       sheet,
       "muted",
       0.6,
-      ...Array.from({ length: height / 6 }, (_, i) => [x + (i % 2 ? 2 : -2), AXIS + 6 * i]).flat(),
+      Array.from({ length: height / 6 }, (_, i) => [x + (i % 2 ? 2 : -2), AXIS + 6 * i]).flat(),
     );
   write(sheet, "ink", `+${lasting((until - from) * 1e3)}`, (left + right) / 2, AXIS / 2, {
     anchor: 0.5,
@@ -95,14 +106,20 @@ function drawAxis(sheet: Sheet): void {
     (piece.isFolded ? drawFold : drawTicks)(sheet, piece);
   const { phases } = model.data;
   for (const { name, at } of phases.toReversed()) {
-    if (name === "end") continue;
+    if (name === "end" || at <= view.from) continue;
     const x = Math.round(view.x(at));
     box(sheet, "muted", 0.6, x, AXIS - 4, 1, height);
     write(sheet, "muted", name, x + 4, view.layout.bottom - 6, { priority: -1 });
   }
 }
 
-function drawGaps(sheet: Sheet, all: ViewerData["gaps"], what: string, top: number, bottom: number): void {
+function drawGaps(
+  sheet: Sheet,
+  all: ViewerData["messageGaps"],
+  what: string,
+  top: number,
+  bottom: number,
+): void {
   const { view } = sheet;
   const gaps: { from: number; until: number; count: number }[] = [];
   for (const gap of all) {
@@ -201,7 +218,7 @@ function drawOutlines(sheet: Sheet): void {
   else if (selection.node !== undefined)
     dot(sheet, "focus", view.x(selection.time), hostY(sheet, selection.node), 4);
   p.setLineDash([3, 3]);
-  stroke(sheet, "focus", 1, view.x(selection.time), AXIS - 4, view.x(selection.time), height);
+  stroke(sheet, "focus", 1, [view.x(selection.time), AXIS - 4, view.x(selection.time), height]);
   p.setLineDash([]);
 }
 
@@ -243,7 +260,7 @@ function drawNumbers(sheet: Sheet): void {
 /** Of thin lanes, those of the selection and the witness get their names first. */
 function drawNames(sheet: Sheet): void {
   const { p, view, model } = sheet;
-  const { faults, lanes, laneOf, laneHeight, clientsTop, hostsTop } = view.layout;
+  const { faults, lanes, laneOf, laneHeight, clientsTop, hostsTop, plotsTop, isDetailed } = view.layout;
   const room = view.labels - 8;
   const name = (text: string, y: number, more: Partial<Label> = {}): void =>
     write(sheet, "muted", text, view.labels - 6, y, { anchor: 1, room, ...more });
@@ -261,5 +278,7 @@ function drawNames(sheet: Sheet): void {
   }
   for (const host of model.data.hosts)
     name(host, hostY(sheet, host), { colour: "ink", font: `bold ${FONT}` });
-  for (const y of [clientsTop - 3, hostsTop]) box(sheet, "line", 1, 0, Math.round(y), view.width, 1);
+  for (const label of sheet.names) name(label.text, label.y, label);
+  for (const y of isDetailed ? [clientsTop - 3, hostsTop, plotsTop] : [])
+    box(sheet, "line", 1, 0, Math.round(y), view.width, 1);
 }

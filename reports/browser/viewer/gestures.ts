@@ -6,11 +6,15 @@ import type { View } from "./view.ts";
 
 /** Pixels that tell a drag from a click, and by which the pointer may miss an event. */
 const SLACK = 4;
+/** Two fingers count as at least so many pixels apart. */
+const FINGER = 30;
 
 export interface Hooks {
   spots(): readonly Spot[];
   /** `id` is -1 over no event. */
-  hovered(id: number, event: PointerInput): void;
+  hovered(id: number, event: PointerInput, x: number, y: number): void;
+  /** The brush has changed, or a drag `isOver`. */
+  dragged(isOver: boolean): void;
   clicked(id: number, x: number, y: number): void;
 }
 
@@ -30,31 +34,53 @@ function eventAt(spots: readonly Spot[], x: number, y: number): number {
   return best;
 }
 
+/** A mouse drags to zoom, and pans with Shift. One finger pans, and two fingers zoom. */
 export function listenToLanes(canvas: Element, view: View, hooks: Hooks): void {
-  let drag: { x: number; hasMoved: boolean } | undefined;
+  /** Where each pressed pointer was when it last moved the window. */
+  const pressed = new Map<number, number>();
+  let hasMoved = false;
   const pointOf = ({ clientX, clientY }: PointerInput): [x: number, y: number] => {
     const { left, top } = canvas.getBoundingClientRect();
     return [clientX - left, clientY - top];
   };
   const pan = (pixels: number): void => view.pan(pixels / (view.width - view.labels));
   canvas.addEventListener("pointerdown", (event) => {
-    drag = { x: event.clientX, hasMoved: false };
+    if (event.buttons !== 1) return;
+    pressed.set(event.pointerId, pointOf(event)[0]);
+    hasMoved = pressed.size > 1;
     canvas.setPointerCapture(event.pointerId);
   });
   canvas.addEventListener("pointermove", (event) => {
-    if (drag === undefined || event.buttons === 0)
-      return hooks.hovered(eventAt(hooks.spots(), ...pointOf(event)), event);
-    drag.hasMoved ||= Math.abs(event.clientX - drag.x) > SLACK;
-    if (!drag.hasMoved) return;
-    pan(drag.x - event.clientX);
-    drag.x = event.clientX;
+    const [[x, y], before] = [pointOf(event), pressed.get(event.pointerId)];
+    if (before === undefined) return hooks.hovered(eventAt(hooks.spots(), x, y), event, x, y);
+    hasMoved ||= Math.abs(x - before) > SLACK;
+    if (!hasMoved) return;
+    if (event.pointerType !== "touch" && !event.shiftKey) {
+      view.brush = [Math.max(view.labels, Math.min(before, x)), Math.min(view.width, Math.max(before, x))];
+      return hooks.dragged(false);
+    }
+    const [, other] = [...pressed].find(([id]) => id !== event.pointerId) ?? [];
+    if (other === undefined) pan(before - x);
+    else
+      view.zoom(
+        Math.max(FINGER, Math.abs(before - other)) / Math.max(FINGER, Math.abs(x - other)),
+        view.timeAt(other),
+      );
+    pressed.set(event.pointerId, x);
   });
+  const release = ({ pointerId }: PointerInput): void => {
+    view.brush = undefined;
+    if (pressed.delete(pointerId) && hasMoved) hooks.dragged(true);
+  };
   canvas.addEventListener("pointerup", (event) => {
-    const [x, y] = pointOf(event);
-    if (drag?.hasMoved === false && x >= view.labels) hooks.clicked(eventAt(hooks.spots(), x, y), x, y);
-    drag = undefined;
+    const [[x, y], [left, right] = [0, 0]] = [pointOf(event), view.brush];
+    if (right - left > SLACK) view.show(view.timeAt(left), view.timeAt(right));
+    else if (pressed.has(event.pointerId) && !hasMoved && x >= view.labels)
+      hooks.clicked(eventAt(hooks.spots(), x, y), x, y);
+    release(event);
   });
-  canvas.addEventListener("pointerleave", (event) => hooks.hovered(-1, event));
+  canvas.addEventListener("pointercancel", release);
+  canvas.addEventListener("pointerleave", (event) => hooks.hovered(-1, event, -1, -1));
   canvas.addEventListener("dblclick", (event) => view.zoom(0.25, view.timeAt(pointOf(event)[0])));
   canvas.addEventListener(
     "wheel",

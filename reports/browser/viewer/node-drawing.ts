@@ -1,8 +1,20 @@
 /** Draws the rows: faults, and on the nodes' lines their leaders, outages, log lines and the messages between them. */
 import type { Row } from "../../viewer/rows.ts";
+import { AXIS } from "./layout.ts";
 import { rowOf, rowsWhere, withoutJson } from "./model.ts";
-import { box, DIM, dot, extentOf, hostY, isInView, laneY, type Sheet, stroke, write } from "./sheet.ts";
-import { AXIS } from "./view.ts";
+import {
+  box,
+  DIM,
+  dot,
+  extentBetween,
+  extentOf,
+  hostY,
+  isInView,
+  laneY,
+  type Sheet,
+  stroke,
+  write,
+} from "./sheet.ts";
 
 /** With more messages in view, those that do not pass the filter are left out, and the others are fainter. */
 const CROWD = 300;
@@ -11,13 +23,43 @@ const MOST = 1_500;
 /** With more, they have no words, and do not cross the lanes of other clients. */
 const FEW = 60;
 
+/** With more faults in view, their bands would hide the plots. */
+const MOST_BANDS = 60;
+
 export function drawFaults(sheet: Sheet): void {
-  const { model, height } = sheet;
-  for (const id of rowsWhere(model, ({ kind }, each) => kind === "fault" && isInView(sheet, each))) {
-    const colour = `fault${rowOf(model, id)?.colour}`;
+  const { view, model, height } = sheet;
+  const seen = rowsWhere(model, ({ kind }, each) => kind === "fault" && isInView(sheet, each));
+  for (const id of seen) {
+    const { colour, hits } = rowOf(model, id) as Row;
     const [left, wide] = extentOf(sheet, id);
-    box(sheet, colour, 0.07, left, AXIS, wide, height);
-    bar(sheet, id, colour, wide < 30 ? 0.9 : 0.35, "ink");
+    if (hits && seen.length <= MOST_BANDS) box(sheet, `fault${colour}`, 0.06, left, AXIS, wide, height);
+    if (view.layout.isDetailed || hits?.length === 0)
+      bar(sheet, id, `fault${colour}`, wide < 30 ? 0.9 : 0.35, "ink");
+  }
+}
+
+/** Who led, and what hit each node. Among messages, a fault is only a stripe, and has its words in its own lane. */
+export function drawStates(sheet: Sheet): void {
+  const { view, model } = sheet;
+  const { hosts, isDetailed, barHeight } = view.layout;
+  const high = isDetailed ? 3 : barHeight - 1;
+  for (const { top, height, bars, levels } of hosts) {
+    if (!isDetailed) box(sheet, "muted", 0.07, view.labels, top + 2, view.width, height - 4);
+    const first = top + height / 2 + (isDetailed ? 9 : ((1 - levels) * barHeight) / 2);
+    for (const { id, text, from, until = Infinity, level } of bars) {
+      if (from > view.from + view.span || until < view.from) continue;
+      const { kind, colour } = rowOf(model, id) as Row;
+      const [[left, wide], y] = [extentBetween(view, from, until), first + level * (high + 1)];
+      const own = kind === "fault" ? `fault${colour}` : kind === "leader" ? "valid" : "muted";
+      const alpha = isDetailed || wide < 6 ? 0.8 : kind === "fault" ? 0.42 : 0.3;
+      if (view.selection?.id === id && !isDetailed)
+        box(sheet, "focus", 1, left - 2, y - high / 2 - 2, wide + 3, high + 4);
+      box(sheet, "panel", 1, left, y - high / 2, wide - 1, high);
+      box(sheet, own, alpha, left, y - high / 2, Math.max(2, wide - 1), high);
+      const start = Math.max(left, view.labels) + 4;
+      if (!isDetailed) write(sheet, "ink", text, start, y, { room: left + wide - start - 2 });
+      sheet.spots.push({ id, x1: left, y1: y, x2: left + wide, y2: y, reach: high / 2 });
+    }
   }
 }
 
@@ -100,14 +142,15 @@ function arrow(sheet: Sheet, id: number, alpha: number, isAmongFew: boolean): vo
   const width = isSelected ? 3 : isTied ? 1.8 : 1;
   p.globalAlpha = isTied ? 1 : view.passed[id] ? alpha : DIM;
   p.setLineDash(role === "response" ? [4, 2] : []);
-  stroke(sheet, colour, width, x1, y1, x2, y2);
+  stroke(sheet, colour, width, [x1, y1, x2, y2]);
   p.setLineDash([]);
   const angle = Math.atan2(y2 - y1, x2 - x1);
   const barb = (turn: number): number[] => [x2 - 6 * Math.cos(angle + turn), y2 - 6 * Math.sin(angle + turn)];
   if (isLost)
-    for (const arm of [-3.5, 3.5]) stroke(sheet, colour, width + 0.5, x2 - 3.5, y2 - arm, x2 + 3.5, y2 + arm);
+    for (const arm of [-3.5, 3.5])
+      stroke(sheet, colour, width + 0.5, [x2 - 3.5, y2 - arm, x2 + 3.5, y2 + arm]);
   else if (isHeld) dot(sheet, colour, x2, y2, 2.5);
-  else if (isTied || alpha > 0.3) stroke(sheet, colour, width, ...barb(0.45), x2, y2, ...barb(-0.45));
+  else if (isTied || alpha > 0.3) stroke(sheet, colour, width, [...barb(0.45), x2, y2, ...barb(-0.45)]);
   p.globalAlpha = 1;
   if (view.passed[id] || isTied) sheet.spots.push({ id, x1, y1, x2, y2, reach: 1 });
 }

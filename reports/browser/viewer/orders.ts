@@ -59,7 +59,12 @@ export function drawOrder(sheet: Sheet, order: Order): void {
     x: sheet.view.x(time),
     y: laneY(sheet, id),
   }));
-  stroke(sheet, "valid", 1.2, ...points.flatMap(({ state, x, y }) => (state === undefined ? [] : [x, y])));
+  stroke(
+    sheet,
+    "valid",
+    1.2,
+    points.flatMap(({ state, x, y }) => (state === undefined ? [] : [x, y])),
+  );
   for (const [i, { state, x, y }] of [...points.entries()].reverse()) {
     const ground = state === undefined ? "invalid" : "valid";
     dot(sheet, ground, x, y, 3.5);

@@ -1,7 +1,8 @@
 /** What one frame of the lanes is drawn from and on, and the strokes that all its parts use. */
 import type { Pen } from "../dom.ts";
+import { AXIS, FAULT, type Strip } from "./layout.ts";
 import { type Model, operationOf, rowOf } from "./model.ts";
-import { AXIS, FAULT, HOST, type View } from "./view.ts";
+import type { View } from "./view.ts";
 
 /** A line on which an event was drawn, by which the pointer finds it. */
 export interface Spot {
@@ -34,15 +35,23 @@ export interface Label {
   readonly hidesLines?: boolean;
 }
 
-export interface Sheet {
+/** What the pointer can find in a frame. */
+export interface Targets {
+  readonly spots: Spot[];
+  /** The plots, each with its figures at a moment. */
+  readonly readouts: (Strip & { textAt(time: number): string })[];
+}
+
+export interface Sheet extends Targets {
   readonly p: Pen;
   readonly view: View;
   readonly model: Model;
   readonly height: number;
   /** The value of a variable of the style sheet. */
   colour(name: string): string;
-  readonly spots: Spot[];
   readonly labels: Label[];
+  /** The labels in the column to the left of the plots. */
+  readonly names: Omit<Label, "x">[];
 }
 
 export const FONT = "11px system-ui, sans-serif";
@@ -55,15 +64,28 @@ export function isInView({ view, model }: Pick<Sheet, "view" | "model">, id: num
 
 /** The left edge and the width of an event, cut off just outside the window. */
 export function extentOf({ view, model }: Sheet, id: number, least = 2): [left: number, wide: number] {
-  const left = Math.max(view.labels - 4, view.x(model.from[id] as number));
-  const right = rowOf(model, id)?.isOpen ? Infinity : view.x(model.until[id] as number);
-  return [left, Math.max(least, Math.min(view.width + 4, right) - left)];
+  return extentBetween(
+    view,
+    model.from[id] as number,
+    rowOf(model, id)?.isOpen ? undefined : model.until[id],
+    least,
+  );
+}
+
+export function extentBetween(
+  view: View,
+  from: number,
+  until = Infinity,
+  least = 2,
+): [left: number, wide: number] {
+  const left = Math.max(view.labels - 4, view.x(from));
+  return [left, Math.max(least, Math.min(view.width + 4, view.x(until)) - left)];
 }
 
 /** The line of a node. Clients whose operation is not known are at the edge above the nodes. */
 export function hostY({ view: { layout }, model }: Sheet, host: string | undefined): number {
-  const place = model.data.hosts.indexOf(host ?? "");
-  return place < 0 ? layout.hostsTop : layout.hostsTop + (place + 0.5) * HOST;
+  const lane = layout.hosts[model.data.hosts.indexOf(host ?? "")];
+  return lane === undefined ? layout.hostsTop : lane.top + lane.height / 2;
 }
 
 /** The middle of the lane of an event, or of the end of a message at `host`. */
@@ -102,7 +124,7 @@ export function write(
   if (text !== "" && (more.room ?? Infinity) > 8) sheet.labels.push({ colour, text, x, y, ...more });
 }
 
-export function stroke(sheet: Sheet, colour: string, width: number, ...points: readonly number[]): void {
+export function stroke(sheet: Sheet, colour: string, width: number, points: readonly number[]): void {
   const { p } = sheet;
   p.strokeStyle = sheet.colour(colour);
   p.lineWidth = width;

@@ -9,8 +9,10 @@ import { addressOf, selectionAt } from "./address.ts";
 import { painter } from "./canvas.ts";
 import { detailsOf } from "./details.ts";
 import { folded } from "./folds.ts";
+import { layoutOf } from "./layout.ts";
 import { listIn } from "./list.ts";
 import {
+  isSpan,
   type Model,
   modelOf,
   operationAt,
@@ -22,18 +24,20 @@ import {
 } from "./model.ts";
 import { followOrder } from "./orders.ts";
 import { passing } from "./search.ts";
-import { isInView, type Spot } from "./sheet.ts";
+import { isInView, type Targets } from "./sheet.ts";
 import { type Step, type View, viewOf } from "./view.ts";
 
 export interface Viewer {
   readonly page: Page;
   readonly model: Model;
   readonly view: View;
-  /** Where the last frame has its events. */
-  spots: readonly Spot[];
+  /** Those of the last frame. */
+  targets: Targets;
   element(id: string): Element;
   /** Draws soon; many calls give one frame. */
   refresh(): void;
+  /** Applies the settings of what is drawn. If it `needsDetails`, it only turns the operations and messages on. */
+  arrange(needsDetails?: boolean): void;
   /** Applies the search and the filters. */
   filter(): void;
   /** The events that pass, by time. Without a search, only those in the window. */
@@ -55,6 +59,7 @@ export async function startViewer(page: Page): Promise<void> {
   viewer.view.steps = stepsOf(page, viewer.model);
   for (const each of page.document.querySelectorAll("[data-select]")) each.setAttribute("tabindex", "0");
   listenToActions(viewer);
+  viewer.arrange();
   viewer.filter();
   viewer.toViolation();
   if (follow(viewer)) viewer.element("viewer").scrollIntoView({ block: "start" });
@@ -66,8 +71,10 @@ export async function startViewer(page: Page): Promise<void> {
 function viewerOf(page: Page, model: Model): Viewer {
   const element = (id: string): Element => elementOf(page, id);
   const draw = (): void => {
+    const { order } = view;
     followOrder(page, model, view);
-    viewer.spots = paint();
+    if (view.order && view.order !== order) viewer.arrange(true);
+    viewer.targets = paint();
     const ids = viewer.listed();
     list.show(ids);
     const { truncated, until } = model.data;
@@ -85,9 +92,22 @@ function viewerOf(page: Page, model: Model): Viewer {
     page,
     model,
     view,
-    spots: [],
+    targets: { spots: [], readouts: [] },
     element,
     refresh,
+    arrange(needsDetails = false) {
+      const detailed = element("detailed");
+      if (needsDetails && detailed.checked) return;
+      detailed.checked ||= needsDetails;
+      view.layout = layoutOf(
+        model,
+        detailed.checked ? (element("lanes-by").value as "client" | "node") : undefined,
+      );
+      // Without the operations, a fold would make an outage look short.
+      view.isFolding = detailed.checked && element("folding").checked;
+      view.kind = Number(element("kind").value);
+      view.hasQuantiles = element("quantiles").checked;
+    },
     filter() {
       const [search, level, node] = ["search", "level", "node"].map((id) => element(id).value) as [
         string,
@@ -105,6 +125,8 @@ function viewerOf(page: Page, model: Model): Viewer {
       return ids;
     },
     select(selection, isFitted = false) {
+      const row = selection && rowOf(model, selection.id);
+      if (selection && !(row && isSpan(row))) viewer.arrange(true);
       view.selection = selection;
       view.tied = new Set(tiedTo(model, selection?.id ?? -1));
       if (selection !== undefined) reveal(model, view, selection, isFitted);
@@ -129,19 +151,28 @@ function viewerOf(page: Page, model: Model): Viewer {
       showOpening(model, view);
     },
     remember(isNew = false) {
-      const [tab] = element("viewer").querySelectorAll(".bar [aria-selected=true]");
+      const [tab] = element("viewer").querySelectorAll("[role=tab][aria-selected=true]");
       const address = new URLSearchParams({
         ...(view.selection && addressOf(model, view.selection)),
         ...(isSearching() && { search: element("search").value }),
+        ...(view.layout.isDetailed && { show: "operations" }),
         tab: tab?.getAttribute("aria-controls") ?? "",
         ...(view.order && { order: element("order").value }),
         from: String(Math.round(view.from) / 1e6),
         to: String(Math.round(view.from + view.span) / 1e6),
       });
-      page.history[isNew ? "pushState" : "replaceState"](null, "", `#${address}`);
+      writeAddress(page, address, isNew);
     },
   };
   return viewer;
+}
+
+function writeAddress({ history }: Page, address: URLSearchParams, isNew: boolean): void {
+  try {
+    history[isNew ? "pushState" : "replaceState"](null, "", `#${address}`);
+  } catch {
+    // A page in a packed file or in a sandbox may not change its address.
+  }
 }
 
 /** Once idle time is folded, what surrounds the steps would take more room than they do, so it is left out. */
@@ -164,6 +195,7 @@ function follow(viewer: Viewer): boolean {
   const { page, model, view } = viewer;
   if (!page.location.hash.includes("=")) return false;
   const address = new URLSearchParams(page.location.hash.slice(1));
+  if (address.has("show")) viewer.arrange(true);
   viewer.element("search").value = address.get("search") ?? "";
   viewer.filter();
   viewer.select(selectionAt(model, address), true);

@@ -60,7 +60,7 @@ const LABELS = `[
       bottom: top + y + ink.actualBoundingBoxDescent,
     }));
   }),
-  ...[...document.querySelectorAll("svg text, .plot :is(.x,.y,.hit,h4)")]
+  ...[...document.querySelectorAll("svg text")]
     .filter((each) => each.checkVisibility({ opacityProperty: true }))
     .map((each) => {
       const { left, right, top, bottom } = each.getBoundingClientRect();

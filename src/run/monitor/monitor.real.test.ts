@@ -2,12 +2,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { extracted } from "../../../reports/html/html.ts";
 import { background } from "../../cli/testing/background-command.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 
 const PATIENT = { timeout: 100_000, interval: 250 };
 const RUN = ["run", "--duration", "1h", "--rate", "10", "--shrink-budget", "0"];
-const PLOTS = /<h3>Memory<.*<h3>CPU</s;
 let folder: string;
 
 beforeEach(() => {
@@ -18,29 +18,30 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const page = (): string =>
   readFileSync(join(folder, "store/latest/report.html"), "utf8").split("<body>")[1] ?? "";
+const gauges = (): string[] => extracted(page(), "viewer-data", 1e8).gauges.map(({ title }) => title);
 
 it("shows a running test, prints its first violation, and keeps the plots in the final report", async () => {
   const command = background(RUN, folder);
-  await expect.poll(page, PATIENT).toMatch(/UNFINISHED.*checked \d+ operations/s);
-  expect(page()).toMatch(PLOTS);
-  expect(page()).not.toMatch(/valid/i);
+  await expect.poll(page, PATIENT).toMatch(/unfinished.*checked \d+ operations/s);
+  expect(gauges()).toEqual(["Memory", "CPU"]);
+  expect(page().split("</header>")[0]).not.toMatch(/valid/i);
   expect(command.output()).not.toContain("violation");
   const directory = RunDirectory.open(join(folder, "store/latest"));
   expect(directory.hasReport()).toBe(false);
   expect(directory.usage()[0]?.memoryBytes).toBeGreaterThan(10e6);
   writeFileSync(join(folder, "lose"), "");
   await expect.poll(command.output, PATIENT).toMatch(/^violation: /m);
-  await expect.poll(page, PATIENT).toMatch(/UNFINISHED.*<b>Violation/s);
+  await expect.poll(page, PATIENT).toMatch(/unfinished.*<h1>Violation/s);
   command.kill("SIGTERM");
   expect((await command.ended).output.match(/^violation: /gm)).toHaveLength(1);
   expect(directory.result()?.validity).toBe("invalid");
   expect(directory.hasReport()).toBe(true);
-  expect(page()).toMatch(PLOTS);
+  expect(gauges()).toEqual(["Memory", "CPU"]);
 }, 240_000);
 
 it("ends at a violation that the other thread has found, if it fails fast", async () => {
   const command = background([...RUN, "--fail-fast"], folder);
-  await expect.poll(page, PATIENT).toContain("UNFINISHED");
+  await expect.poll(page, PATIENT).toContain("unfinished");
   writeFileSync(join(folder, "lose"), "");
   expect((await command.ended).status).toBe(1);
 }, 240_000);

@@ -1,0 +1,104 @@
+/** The figures of a run: the tiles of its first screen, and the panel "Operations". They cover the whole history. */
+
+import { groupBy } from "../../core/history/group.ts";
+import type { History } from "../../core/history/history.ts";
+import type { FinishedRun } from "../../core/result/finished-run.ts";
+import { hitsOf, injectionsOf } from "../../core/result.ts";
+import { serviceOf } from "../../core/timeline/majority.ts";
+import { longestOutageIn } from "../../core/timeline/summary.ts";
+import { timelineOf } from "../../core/timeline/timeline.ts";
+import type { Scene } from "../explain/scene.ts";
+import { lasting } from "../html/format.ts";
+import { type Tile, tiles } from "../html/frame.ts";
+import { type Html, html, shortened } from "../html/html.ts";
+import { list } from "../html/list.ts";
+import { type Panel, panel } from "../html/section.ts";
+import { describeUnavoidable, lengthOfOutage } from "../longest-outage.ts";
+import { hasTimes } from "../picture/diagram.ts";
+import { QUANTILES, quantilesOf } from "../viewer/bins.ts";
+
+const OUTCOMES = ["ok", "fail", "info"] as const;
+
+/** A history that is not Faultline's own has no record of which faults took effect. */
+export function runTiles(run: FinishedRun, scene: Scene, isOwn: boolean): Html {
+  const { history, result } = run;
+  const faults = result?.faults.reduce((sum, each) => sum + (hitsOf(each) > 0 ? injectionsOf(each) : 0), 0);
+  const isTimed = history.succeeded > 0 && hasTimes(history);
+  return tiles([
+    operationsTile(history),
+    isOwn && faults !== undefined ? countTile(faults, "fault", " took effect") : undefined,
+    leaderTile(run, scene) ?? (isTimed ? latencyTile(history) : undefined),
+    isTimed ? outageTile(history) : undefined,
+  ]);
+}
+
+function countTile(count: number, noun: string, rest: string): Tile {
+  return { value: count.toLocaleString("en"), label: `${noun}${count === 1 ? "" : "s"}${rest}` };
+}
+
+/** The share is rounded down, so that 100% means all. */
+function operationsTile({ succeeded, rows: { length } }: History): Tile {
+  const percent = Math.floor((100 * succeeded) / length);
+  return countTile(
+    length,
+    "operation",
+    length === 0 ? "" : `, ${percent > 0 ? `${percent}%` : succeeded} succeeded`,
+  );
+}
+
+/** The elections that Faultline's own tests cause after the load do not count. Each service has a leader of its own. */
+function leaderTile({ plan, history }: FinishedRun, { leaderships }: Scene): Tile | undefined {
+  if (leaderships.length === 0) return undefined;
+  const { load } = timelineOf(history);
+  const groups = groupBy(leaderships, ({ node }) => (plan.services ? serviceOf(node) : ""));
+  const changes = [...groups.values()]
+    .flatMap((own) => own.filter(({ node }, i) => i > 0 && own[i - 1]?.node !== node))
+    .filter((change) => load.some(({ from, until }) => change.from >= from && change.from < until));
+  const doubt = leaderships.some(({ isInferred }) => isInferred) ? " (inferred)" : "";
+  return countTile(changes.length, "change", ` of leader during the load${doubt}`);
+}
+
+function latencyTile({ client }: History): Tile {
+  const [median = 0, , p99 = 0] = latenciesOf(client);
+  return { value: lasting(median), label: `median latency, p99 ${lasting(p99)}` };
+}
+
+function outageTile(history: History): Tile {
+  const outage = longestOutageIn(history);
+  if (outage === null) return { value: "No outage", label: "was seen during the load" };
+  const of = outage.f === undefined ? "" : ` of ${shortened(outage.f, 40)}`;
+  return {
+    value: lengthOfOutage(outage),
+    label: `longest outage${of}${describeUnavoidable(outage.length, outage.unavoidable)}`,
+  };
+}
+
+function latenciesOf(operations: History["client"]): number[] {
+  return quantilesOf(
+    operations
+      .filter(({ type }) => type === "ok")
+      .map(({ invokeTime, completeTime }) => completeTime - invokeTime),
+  );
+}
+
+export function operationsPanel({ history }: FinishedRun): Panel | undefined {
+  if (history.client.length === 0) return undefined;
+  const quantiles = hasTimes(history) ? QUANTILES.map(({ name }) => name) : [];
+  const rows = [...groupBy(history.client, ({ f }) => f)].map(([f, own]) => {
+    const counts = OUTCOMES.map((outcome) =>
+      own.reduce((sum, { type }) => sum + Number(type === outcome), 0),
+    );
+    const latencies = latenciesOf(own);
+    const cells = quantiles
+      .map((_, i) => latencies[i])
+      .map((value) => ({ value, content: value && lasting(value) }));
+    return { cells: [shortened(f, 80), ...counts, ...cells] };
+  });
+  const columns = ["Operation", ...[...OUTCOMES, ...quantiles].map((title) => ({ title, isNumeric: true }))];
+  return panel("operations", "Operations", [
+    list({ name: "operations", columns, rows }),
+    quantiles.length > 0
+      ? html`<p class="muted">The latencies are those of successful operations.</p>`
+      : undefined,
+  ]);
+}
