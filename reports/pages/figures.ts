@@ -66,10 +66,9 @@ function latencyTile({ client }: History): Tile {
 function outageTile(history: History): Tile {
   const outage = longestOutageIn(history);
   if (outage === null) return { value: "No outage", label: "was seen during the load" };
-  const of = outage.f === undefined ? "" : ` of ${shortened(outage.f, 40)}`;
   return {
     value: lengthOfOutage(outage),
-    label: `longest outage${of}${describeUnavoidable(outage.length, outage.unavoidable)}`,
+    label: `longest outage${describeUnavoidable(outage.length, outage.unavoidable)}`,
   };
 }
 

@@ -100,10 +100,10 @@ function outagesOf(history: History): ServiceOutage[] {
   const inMicros = ({ from, until }: Period): Period => ({ from: micros(from), until: micros(until) });
   return timeline.outages.map((outage) => {
     const summary = summaryOfOutage(timeline, outage);
-    const of = outage.f === undefined ? "" : ` of ${visible(outage.f)}`;
+    const of = outage.f === undefined ? "" : ` of some operations, such as ${visible(outage.f)}`;
     return {
       ...inMicros(outage),
-      label: `outage${of}, ${lengthOfOutage(summary)}`,
+      label: `outage, ${lengthOfOutage(summary)}`,
       text: `Outage${of}: ${describeOutage(summary)}`,
       unavoidable: timeline.unavoidableParts(outage).map(inMicros),
     };

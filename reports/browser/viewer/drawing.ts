@@ -106,7 +106,7 @@ function drawAxis(sheet: Sheet): void {
     (piece.isFolded ? drawFold : drawTicks)(sheet, piece);
   const { phases } = model.data;
   for (const { name, at } of phases.toReversed()) {
-    if (name === "end" || at <= view.from) continue;
+    if (name === "end" || at <= view.from || at >= view.from + view.span) continue;
     const x = Math.round(view.x(at));
     box(sheet, "muted", 0.6, x, AXIS - 4, 1, height);
     write(sheet, "muted", name, x + 4, view.layout.bottom - 6, { priority: -1 });

@@ -44,9 +44,9 @@ export function drawStates(sheet: Sheet): void {
   const { hosts, isDetailed, barHeight } = view.layout;
   const high = isDetailed ? 3 : barHeight - 1;
   for (const { top, height, bars, levels } of hosts) {
-    if (!isDetailed) box(sheet, "muted", 0.07, view.labels, top + 2, view.width, height - 4);
+    if (!isDetailed) box(sheet, "muted", 0.05, view.labels, top + 2, view.width, height - 4);
     const first = top + height / 2 + (isDetailed ? 9 : ((1 - levels) * barHeight) / 2);
-    for (const { id, text, from, until = Infinity, level } of bars) {
+    for (const [i, { id, text, from, until = Infinity, level }] of bars.entries()) {
       if (from > view.from + view.span || until < view.from) continue;
       const { kind, colour } = rowOf(model, id) as Row;
       const [[left, wide], y] = [extentBetween(view, from, until), first + level * (high + 1)];
@@ -57,7 +57,11 @@ export function drawStates(sheet: Sheet): void {
       box(sheet, "panel", 1, left, y - high / 2, wide - 1, high);
       box(sheet, own, alpha, left, y - high / 2, Math.max(2, wide - 1), high);
       const start = Math.max(left, view.labels) + 4;
-      if (!isDetailed) write(sheet, "ink", text, start, y, { room: left + wide - start - 2 });
+      // The words of a short bar reach beyond it, as far as the next bar.
+      const next = bars[i + 1];
+      const room = Math.min(view.width, next?.level === level ? view.x(next.from) : Infinity) - start - 2;
+      const isBrief = kind === "leader" ? wide < 95 : kind === "event" && room < 6 * text.length;
+      if (!isDetailed) write(sheet, "ink", isBrief ? text.replace(/,.*/, "") : text, start, y, { room });
       sheet.spots.push({ id, x1: left, y1: y, x2: left + wide, y2: y, reach: high / 2 });
     }
   }

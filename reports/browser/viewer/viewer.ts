@@ -178,7 +178,8 @@ function writeAddress({ history }: Page, address: URLSearchParams, isNew: boolea
 /** Once idle time is folded, what surrounds the steps would take more room than they do, so it is left out. */
 function showOpening(model: Model, view: View): void {
   const { from, until } = model.data.opening;
-  view.show(from, until, MARGIN);
+  // The idle time around the load would look like an outage.
+  view.show(from, until, model.data.isDetailed ? MARGIN : 0);
   const ids = [...model.witness, ...view.steps.map(({ id }) => id)];
   const times = [
     ...ids.flatMap((id) => [model.from[id], model.until[id]]),
