@@ -47,7 +47,7 @@ it("writes a project, and runs its suite in workers", () => {
   fs.writeFileSync(join(cwd, "suite.yaml"), read("suite.yaml").replaceAll("\n", "\r\n"));
   expect(
     faultline("suite suite.yaml --seed 1 --trials 1 --jobs 2 --set rate=10 --set place=simulated"),
-  ).toMatch(/no anomaly/i);
+  ).toMatch(/tests? passed/);
 });
 
 it("tunes", () => {

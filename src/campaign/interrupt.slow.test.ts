@@ -108,7 +108,7 @@ it.each([
   expect([outcome.state, cutShort(outcome.scope)]).toEqual([state, true]);
   expect([existsSync(page), existsSync(join(directory, "summary.json"))]).toEqual([true, false]);
   expect(readFileSync(join(directory, "junit.xml"), "utf8")).toMatch(/<error|<failure/);
-  expect(readFileSync(join(directory, "summary.md"), "utf8")).not.toContain("no anomaly");
+  expect(readFileSync(join(directory, "summary.md"), "utf8")).not.toMatch(/tests? passed/);
   const options = { store: join(home, `suite-${state}`), config, resume: directory, shrinkBudget: 0 };
   const resumed = await suite(given, options);
   expect(resumed).toMatchObject({

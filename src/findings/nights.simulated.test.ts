@@ -58,12 +58,12 @@ it("is clean, finds a bug, finds it again, has it accepted, and sees it fixed", 
     for (const output of [stderr, markdown, junit, page])
       for (const { id } of tracked) expect(output).toContain(id);
     expect(junit.includes("<failure")).toBe(status === 1);
-    const link = /<h3>.*?href="(.*?)report.html"/.exec(page)?.[1];
+    const link = /<h2><span.*?href="(.*?)report.html"/.exec(page)?.[1];
     const calls = link && JSON.parse(text(cwd, link.replace("runs", "store"), "plan.json")).script?.length;
     return { status, heading, tracked, cwd, stderr, isShrunk: calls < 30 };
   }
 
-  expect(await night()).toMatchObject({ status: 0, heading: "no anomaly" });
+  expect(await night()).toMatchObject({ status: 0, heading: expect.stringMatching(/tests? passed$/) });
 
   writeFileSync(join(repository, "system.ts"), right.replace("if (options.bug)", "if (!options.bug)"));
   const found = await night();

@@ -103,7 +103,7 @@ it("neither lets an acceptance lapse nor blames a commit for an experiment with 
   for (const output of experiment.outputs)
     expect(output).toContain("--set workloadOptions.consistency=linearizable");
   expect(experiment.outputs[0]).toContain(
-    "--trials ends each test of reads after 1 trial, in spite of untilBudget",
+    "--trials ends each test of reads after 1 seed, in spite of untilBudget",
   );
   commit(reads("serializable"));
   const { result, tracked } = await night();

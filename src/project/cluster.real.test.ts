@@ -36,7 +36,7 @@ it("the night has a part in containers", async () => {
   const matrices = suite.matrices.filter(({ name }) => name === "containers");
   fs.writeFileSync(join(home, "part.json"), JSON.stringify({ ...suite, matrices }));
   const { status, output } = await outsider("suite part.json", home).ended;
-  expect([status, output]).toEqual([0, expect.stringMatching(/2 trials in 2 tests/)]);
+  expect([status, output]).toEqual([0, expect.stringMatching(/all 2 tests passed/)]);
 });
 
 it("the tuning runs in containers, and its page links to each run", async () => {

@@ -187,9 +187,9 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
     storedPage(c, "explorations", "exploration"),
   );
 
-  app.on("GET", ["/suites/:suite/", "/suites/:suite/:night/"], (c) => {
+  app.on("GET", ["/suites/:suite/", "/suites/:suite/:night/"], async (c) => {
     const { suite = "", night } = c.req.param();
-    const body = night === undefined ? suitePage(store, suite) : nightPage(store, suite, night);
+    const body = night === undefined ? suitePage(store, suite) : await nightPage(store, suite, night);
     return body === undefined ? missing(c, "suite") : c.html(page({ title: `Suite ${suite}`, body }));
   });
 

@@ -9,7 +9,8 @@ import { HUNTS } from "../campaign/hunt/output.ts";
 import { historySection, type Listing, PAGE } from "../campaign/output/files.ts";
 import { type LinkTo, pageBody, sectionOf } from "../campaign/output/page.ts";
 import type { Section } from "../campaign/output/summary.ts";
-import { INTERRUPTED_NIGHTS, SUITES, summaryOfSuite } from "../campaign/suite/output.ts";
+import { INTERRUPTED_NIGHTS, SUITES } from "../campaign/suite/output.ts";
+import { pageOfNight } from "../campaign/suite/page.ts";
 import { seriesIn } from "../campaign/suite/series.ts";
 import { NIGHTS } from "../campaign/suite/suite.ts";
 import { findingsIn, type SuiteSummary } from "../campaign/suite/summary.ts";
@@ -117,7 +118,7 @@ export function suitePage(store: string, suite: string): Html | undefined {
 }
 
 /** It is rendered from its summary, which is all that a CI cache has to keep. Undefined if there is no such night. */
-export function nightPage(store: string, suite: string, night: string): Html | undefined {
+export async function nightPage(store: string, suite: string, night: string): Promise<Html | undefined> {
   const all = CampaignFiles.below(store, SUITES.folder, suite);
   const position = all.findIndex(({ name }) => name === night);
   const directory = all[position];
@@ -134,7 +135,7 @@ export function nightPage(store: string, suite: string, night: string): Html | u
   return summary === undefined
     ? notice(`Suite ${suite}`, "It is running, or was interrupted. To resume:", html`<code>${resume}</code>`)
     : pageBody(
-        summaryOfSuite(summary, resume, keptIn(SUITES, all.slice(position + 1), MOST_READ)),
+        await pageOfNight(summary, resume, keptIn(SUITES, all.slice(position + 1), MOST_READ)),
         linksOf(store)(directory.path),
       );
 }

@@ -3,8 +3,8 @@
 import { version } from "../../core/version.ts";
 import { type Content, type Html, html } from "../../reports/html/html.ts";
 import { styleSheet } from "../../reports/html/style.ts";
+import { NIGHT_STYLE } from "../../reports/night/style.ts";
 import { SUMMARY_STYLE } from "../campaign/output/page.ts";
-import { CELL_TABLE_STYLE } from "../campaign/suite/cell-table.ts";
 
 export interface PageParts {
   readonly title: string;
@@ -34,7 +34,7 @@ ${refresh === undefined ? undefined : html`<meta http-equiv="refresh" content="$
 `.text;
 }
 
-export const style = `${styleSheet([])}${SUMMARY_STYLE}${CELL_TABLE_STYLE}
+export const style = `${styleSheet([])}${SUMMARY_STYLE}${NIGHT_STYLE}
 kbd{font:12px ui-monospace,Menlo,Consolas,monospace;border:1px solid var(--line);border-radius:3px;padding:0 .3em}
 tr.valid>td:first-child{box-shadow:inset 4px 0 var(--valid)}tr.invalid>td:first-child{box-shadow:inset 4px 0 var(--invalid)}tr.unknown>td:first-child{box-shadow:inset 4px 0 var(--unknown)}
 tr[class]>td:first-child{padding-left:.8rem}tr[class]:hover,tr[class]:focus-within{background:var(--page)}

@@ -17,7 +17,8 @@ import { reviewKilledNights } from "./memory/killed-nights.ts";
 import { restoreRecords } from "./memory/lost-records.ts";
 import { pastOf } from "./memory/past.ts";
 import { writeNight } from "./night.ts";
-import { INTERRUPTED_NIGHTS, SUITES, summaryOfSuite } from "./output.ts";
+import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
+import { pageOfNight } from "./page.ts";
 import { reviewSuite } from "./review.ts";
 import { type Cell, plansOf } from "./suite.ts";
 import { canonical, type SuiteSummary, summarize } from "./summary.ts";
@@ -99,13 +100,13 @@ export async function concludeSuite(
   // A night keeps copies of its reports.
   await renderHeldReports();
   const { page, markdown } =
-    bestEffort("the page", () => {
-      const shown = summaryOfSuite(summary, resume, earlier, reviewed.pictures);
+    (await bestEffort("the page", async () => {
+      const shown = await pageOfNight(summary, resume, earlier, reviewed.pictures);
       const reports = summary.cells.flatMap(({ report }) => report ?? []);
       return isWhole
         ? writeNight(directory, shown, reports, session.page)
         : writeSummary(directory, shown, session.page);
-    }) ?? {};
+    })) ?? {};
   return { ...summary, directory: path, page, markdown, resume: resumeLine("suite", path, plans, session) };
 }
 

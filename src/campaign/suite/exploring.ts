@@ -2,7 +2,7 @@
 
 import { mergeAssertions } from "../../../core/result/assertions/summary.ts";
 import { injectionsOf } from "../../../core/result.ts";
-import { mergeScopes } from "../../../core/scope.ts";
+import { mergeScopes, routine } from "../../../core/scope.ts";
 import { withoutDrawnSteps } from "../../../core/script/step-scope.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
@@ -73,7 +73,7 @@ export class HuntScripts {
     const remedy = this.#cell.untilBudget
       ? "Give the suite more time, for example with `--budget 30m`."
       : `Give the matrix ${this.#cell.matrix} more than ${HUNT_TURNS} seeds.`;
-    const notTried = withoutScripts(this.#space, remedy);
+    const notTried = routine(withoutScripts(this.#space, remedy));
     return { ...trial, scope: mergeScopes([trial.scope, { notTried }]) };
   }
 
@@ -98,12 +98,15 @@ function trialOfCases(
   engine: Engine<Trial>,
 ): ExploredCell {
   const own: FinishedCase[] = [];
+  const now = (): number => Math.round(1_000 * engine.spent().seconds);
+  const began = now();
   const soFar = (): Trial => ({
     cell: cell.id,
     seed,
     ...(search !== undefined && { search }),
     ...resultOf(explorer, own, cell, isInterrupted(session) ? "interruption" : "budget"),
-    elapsed: Math.round(1_000 * engine.spent().seconds),
+    began,
+    elapsed: now(),
   });
   const record = (entry: CaseEntry): void => {
     const before = explorer.finished.length;

@@ -7,19 +7,26 @@ import type { Run } from "../../../core/runner/run.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { median } from "../../../core/statistics.ts";
 import { leadersOf } from "../../../reports/explain/leadership.ts";
-import { counted, lasting } from "../../../reports/html/format.ts";
+import { amount, lasting, listed } from "../../../reports/html/format.ts";
 import { describeUnavoidable } from "../../../reports/longest-outage.ts";
 import { byLatency, quantile, type Request } from "../tune/load/requests.ts";
 import { Measured } from "../tune/metrics.ts";
 import { WATCHED, type Watched } from "./suite.ts";
+import type { CellSummary } from "./summary.ts";
 import type { Attempt, Trial } from "./trial.ts";
 
+interface Figure {
+  readonly name: string;
+  readonly shortName: string;
+  readonly unit: Nanos;
+}
+
 /** How the figures that nights compare are called, and their units. */
-export const FIGURES: { readonly [figure in Watched]: { readonly name: string; readonly unit: Nanos } } = {
-  failover: { name: "failover time", unit: SECOND },
-  outage: { name: "mean outage during faults", unit: SECOND },
-  latency: { name: "median latency", unit: MILLISECOND },
-  "latency-p99": { name: "p99 latency", unit: MILLISECOND },
+export const FIGURES: { readonly [figure in Watched]: Figure } = {
+  failover: { name: "failover time", shortName: "failover", unit: SECOND },
+  outage: { name: "mean outage during faults", shortName: "mean outage", unit: SECOND },
+  latency: { name: "median latency", shortName: "latency", unit: MILLISECOND },
+  "latency-p99": { name: "p99 latency", shortName: "p99", unit: MILLISECOND },
 };
 
 /** The figures of a cell. A measurement is missing if no trial has it, as an outage is in a cell without faults. */
@@ -124,22 +131,51 @@ export function measureOf(figure: Watched, value: number): string {
   return lasting(value * FIGURES[figure].unit);
 }
 
-/** "3 runs, 2,114 operations, 19 faults, longest outage 1.3 s" */
-export function figuresInWords({
-  runs,
-  operations,
-  faults,
-  longestOutage,
-  unavoidableOutage = 0,
-  isOutageLowerBound,
-}: Omit<CellFigures, "medians">): string {
-  const counts = Object.entries({ run: runs, operation: operations, fault: faults }).map(([noun, count]) =>
-    counted(count, noun).replace(/\B(?=(\d{3})+ )/g, ","),
-  );
-  if (longestOutage === undefined) return counts.join(", ");
+export function nanosOf(figure: Watched, value: number | undefined): Nanos | undefined {
+  return value && value * FIGURES[figure].unit;
+}
+
+interface Counts extends Pick<CellFigures, "runs" | "operations"> {
+  /** The nights of early releases did not count faults. */
+  readonly faults: number | undefined;
+}
+
+/** Every output takes the counts of a test and of a whole night from here, so that they add up. */
+export function countsOf(cells: readonly CellSummary[]): Counts {
+  const faults = cells.flatMap(({ figures }) => figures?.faults ?? []);
+  return {
+    runs: sumOf(
+      cells.map(({ figures, valid, invalid, unknown }) => figures?.runs ?? valid + invalid + unknown),
+    ),
+    operations: sumOf(cells.map(({ figures, operations }) => figures?.operations ?? operations)),
+    faults: faults.length === 0 ? undefined : sumOf(faults),
+  };
+}
+
+/** "2,114 operations" */
+export function amountOf(count: number, noun: string): string {
+  return `${amount(count)} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+/** "3 runs, 2,114 operations and 19 faults" */
+export function countsInWords({ runs, operations, faults }: Counts): string {
+  const injected = faults === undefined ? [] : [amountOf(faults, "fault")];
+  return listed([amountOf(runs, "run"), amountOf(operations, "operation"), ...injected]);
+}
+
+/** The counts in fixed widths, so that the lines of tests that finish one by one form columns. */
+export function countsInColumns({ runs, operations, faults }: CellFigures): string {
+  const column = (count: number, noun: string, width: number): string =>
+    `${amountOf(count, noun)}${count === 1 ? " " : ""}`.padStart(width);
+  return `${column(runs, "run", 10)} ${column(operations, "operation", 20)} ${column(faults, "fault", 14)}`.trimEnd();
+}
+
+/** The longest outage, such as "at least 6.4 s (5.9 s of it without a majority)". */
+export function outageInWords(figures: CellFigures): string | undefined {
+  const { longestOutage, unavoidableOutage = 0, isOutageLowerBound } = figures;
+  if (!longestOutage) return longestOutage === 0 ? "none seen" : undefined;
   const length = longestOutage * SECOND;
-  const outage = `${isOutageLowerBound ? "at least " : ""}${lasting(length)}${describeUnavoidable(length, unavoidableOutage * SECOND)}`;
-  return [...counts, length === 0 ? "no outage seen" : `longest outage ${outage}`].join(", ");
+  return `${isOutageLowerBound ? "at least " : ""}${lasting(length)}${describeUnavoidable(length, unavoidableOutage * SECOND)}`;
 }
 
 export function sumOf(values: readonly number[]): number {

@@ -4,9 +4,12 @@ import { CampaignFiles } from "../../store/campaign-files.ts";
 import { renderJUnit } from "../output/junit.ts";
 import { renderMarkdown } from "../output/markdown.ts";
 import { renderPage } from "../output/page.ts";
+import { plain, terminalLines } from "../output/terminal.ts";
 import { withTrend } from "./measured-night.ts";
 import { summaryOfSuite } from "./output.ts";
+import { pageOfNight } from "./page.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "./summary.ts";
+import { greenNights } from "./testing/nights.ts";
 
 const cell = (id: string, state: CellSummary["state"], more: Partial<CellSummary> = {}): CellSummary => ({
   id,
@@ -53,7 +56,7 @@ const summary: SuiteSummary = {
   broken: [{ cell: "harness", seed: 3, summary: "out of files" }],
 };
 const lastNight = { ...summary, started: "2030-01-03T03:04:05.000Z", state: "valid", findings: [] } as const;
-const whole = summaryOfSuite(summary, "npx faultline suite --resume here", [
+const whole = await pageOfNight(summary, "npx faultline suite --resume here", [
   { directory: new CampaignFiles("last"), outcome: lastNight },
 ]);
 const page = renderPage(whole, (path) => `../../../${path}`);
@@ -63,9 +66,15 @@ describe("the page of a suite", () => {
     expect(page).toContain(
       "<h1>1 ongoing finding; 1 internal error, 1 inconclusive test and 1 test never run</h1>",
     );
-    expect(page).toContain("9 trials in 6 tests, 3 not run");
-    for (const { id, state } of summary.cells)
-      expect(textOf(page)).toContain(`${state === "impossible" ? "skipped" : state}${id}`);
+    const names = [...page.matchAll(/aria-label="Details of (.*?)"/g)].map(([, name]) => name);
+    expect(names).toEqual([
+      "broke",
+      "harness error",
+      "empty inconclusive",
+      "later not run",
+      "fine",
+      "docker skipped",
+    ]);
   });
 
   it("says of a finding since when it is there, how sure it is, and how to repeat it, and escapes it", () => {
@@ -93,7 +102,7 @@ describe("a night that has become slower", () => {
   const night = (day: number, failover: number): SuiteSummary => ({
     ...{ ...summary, state: "valid", findings: [], broken: [], planned: 3, done: 3 },
     started: `2030-01-0${day}T03:04:05.000Z`,
-    commit: { hash: `${day}`.repeat(40), isDirty: false },
+    commit: { hash: `${day}`.repeat(40), isDirty: false, subject: "Wait <longer>" },
     scope: { checked: [{ kind: "operation", what: "read", count: 525 }], notCompared: [], notTried: [] },
     cells: [
       cell("leaders <3>", "valid", {
@@ -112,30 +121,37 @@ describe("a night that has become slower", () => {
     const between = [first, second].map(({ started, commit }) => ({ started, commit }));
     const slowdowns = [{ cell: "leaders <3>", figure: "failover", before: 1, after: 1.3, between, exceeds }];
     const trend = { nights: 2, compared: [], uncompared: [], unchecked: [], slowdowns };
-    return summaryOfSuite(withTrend(third, trend), "", earlier);
+    return pageOfNight(withTrend(third, trend), "", earlier);
   };
 
-  it("says without a click what each cell tested, on which commit, and what became worse", () => {
-    const html = renderPage(shown(), (path) => path);
-    for (const text of [html, renderMarkdown(shown())].map((each) =>
-      textOf(each.split(/<details[^>]*scope|<details>/)[0]),
-    ))
+  it("says on which commit it ran, what became worse, and what each test covered", async () => {
+    const html = renderPage(await shown(), String);
+    for (const text of [html, renderMarkdown(await shown())].map(textOf))
       for (const words of [
-        "o anomaly, but failover time became worse",
-        "commit 3333333",
-        "between commit 1111111 and commit 2222222: failover time +30%",
-        "Workload register on raftkv (3 nodes, simulated), under partition.",
-        "3 runs, 2,114 operations, 19 faults, longest outage 2.1 s",
+        "o violation, but failover time became worse",
+        'ommit 3333333 "Wait',
+        "etween commit 1111111 and commit 2222222",
+        "ailover time +30%",
+        "2,114",
+        "2.1 s",
       ])
         expect(text).toContain(words);
-    expect(html).toContain('href="store/register/x/report.html"><b>leaders &lt;3&gt;</b>');
-    expect(html).toContain("<title>2030-01-01 03:04, 1111111, valid, failover time 1.0 s</title>");
-    expect(html).toContain('<details class="section" id="scope">');
+    for (const markup of [
+      "Wait &lt;longer&gt;",
+      "workload register on raftkv (3 nodes, simulated), under partition",
+      'href="store/register/x/report.html">leaders &lt;3&gt;',
+      'title="2030-01-01 03:04, 1111111, passed, failover 1.0 s"',
+      "<title>2030-01-02 03:04, 2222222, 1.3 s</title>",
+      "git log 1111111..2222222",
+    ])
+      expect(html).toContain(markup);
   });
 
-  it("fails only beyond its limit", () => {
-    expect([shown(), shown(20)].map(({ exitCode }) => exitCode)).toEqual([0, 1]);
-    expect(renderJUnit(shown(20))).toMatch(/<failure type="slowdown" message="failover time \+30% .* 20%"/);
+  it("fails only beyond its limit", async () => {
+    expect([await shown(), await shown(20)].map(({ exitCode }) => exitCode)).toEqual([0, 1]);
+    expect(renderJUnit(await shown(20))).toMatch(
+      /<failure type="slowdown" message="failover time \+30% .* 20%"/,
+    );
   });
 });
 
@@ -162,7 +178,44 @@ it("is told in Markdown in which a value ends no cell and is no markup", () => {
   expect(row?.match(/(?<!\\)\|/g)).toHaveLength(5);
 });
 
-it("says what was timed, and explains the charts only where they are shown", () => {
-  expect(page).toMatch(/the trials took.*each square is one run/s);
-  expect(renderMarkdown(whole)).not.toContain("each square");
+it("prints a green night in a few lines, with the sum of its tests' runs", () => {
+  const [{ outcome }] = greenNights(1, 2);
+  const [first, search] = outcome.cells;
+  const cells = [first, { ...search, figures: { ...search.figures, runs: 1_195 } }];
+  const uncompared = [{ cell: first.id, figure: "latency", why: "same seeds" }];
+  const trend = { nights: 1, compared: [], uncompared, unchecked: [], slowdowns: [] };
+  const printed = (isVerbose: boolean): string[] =>
+    terminalLines(summaryOfSuite({ ...outcome, cells, trend }, ""), { isVerbose, rest: "" }).map(plain);
+  expect(printed(false)).toEqual([
+    "VALID  all 2 tests passed",
+    "  1,196 runs, 3,000 operations and 24 faults",
+    '  commit 0aaaaaa "Make change 0"',
+  ]);
+  expect(printed(true).join()).toContain("repeated the random seeds");
+});
+
+it("draws each test's own trend, from those of the last thirty nights that had its settings", async () => {
+  const nights = greenNights(40, 12);
+  // Test number i has had its settings for i + 1 nights.
+  for (const [age, { outcome }] of nights.entries())
+    for (const { tested } of outcome.cells.slice(0, age)) Object.assign(tested, { digest: "other" });
+  const html = renderPage(await pageOfNight(nights[0].outcome, "", nights.slice(1)), String);
+  const lines = [...html.matchAll(/data-title="Trend".*?<\/td>/g)].map(
+    ([each]) => / d="(.*?)"/.exec(each)?.[1],
+  );
+  expect(lines.map((path) => path?.split("L").length)).toEqual([
+    undefined,
+    2,
+    3,
+    4,
+    5,
+    6,
+    7,
+    8,
+    9,
+    10,
+    11,
+    12,
+  ]);
+  expect(html.match(/passed in 30 of 30 nights/g)).toHaveLength(12);
 });

@@ -1,13 +1,13 @@
 /** The summary of a suite, for people and for build servers. */
 
 import { groupBy } from "../../../core/history/group.ts";
-import { counted, lasting, listed } from "../../../reports/html/format.ts";
+import { counted, listed } from "../../../reports/html/format.ts";
 import type { Html } from "../../../reports/html/html.ts";
+import { abridged } from "../../../reports/html/remedy.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import { tallyOf, whyUndecided } from "../../findings/words.ts";
-import type { Kept } from "../../store/campaign-files.ts";
 import { type Commit, shortHash } from "../../store/commit.ts";
-import { historySection, type Listing } from "../output/files.ts";
+import type { Listing } from "../output/files.ts";
 import {
   errorSection,
   exitCodeOf,
@@ -20,14 +20,14 @@ import {
 } from "../output/summary.ts";
 import { plain } from "../output/terminal.ts";
 import { INTERRUPTED } from "../scope.ts";
-import { CELL_TABLE_STYLE, cellSection, whyInconclusive } from "./cell-table.ts";
+import { cellSection, whyInconclusive } from "./cell-table.ts";
+import { amountOf, countsInWords, countsOf } from "./figures.ts";
 import { isolationSection } from "./isolation-table.ts";
-import { NIGHTS } from "./suite.ts";
 import { type CellSummary, findingsIn, SuiteSummary, type Unreadable } from "./summary.ts";
 import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./trend-words.ts";
 
-/** A night has many facts, which would read as one paragraph without bullets. */
-const FACT_STYLE = "header p.fact{display:list-item;margin:.25rem 0 .25rem 1.1rem}";
+/** The most characters of a commit's subject. */
+const LONGEST_SUBJECT = 80;
 
 export const SUITES: Listing<SuiteSummary> = {
   folder: "suites",
@@ -47,21 +47,16 @@ export const SUITES: Listing<SuiteSummary> = {
 /** What a night had when it was interrupted. Its findings count, but its figures do not. */
 export const INTERRUPTED_NIGHTS: Listing<SuiteSummary> = { ...SUITES, file: "interrupted.json" };
 
-/** `resume` is the command that resumes it, and `earlier` are its earlier runs, newest first. */
+/** `resume` is the command that resumes the night. `pageOfNight` adds the page. */
 export function summaryOfSuite(
   suite: SuiteSummary,
   resume: string,
-  earlier: readonly Kept<SuiteSummary>[] = [],
   pictures?: ReadonlyMap<string, Html>,
 ): Summary {
-  const { name, started, state, cells, broken, done, planned, isolation = [], overrides = [] } = suite;
-  const sum = (of: (cell: CellSummary) => number): number => cells.reduce((all, cell) => all + of(cell), 0);
+  const { name, started, state, cells, broken, isolation = [], overrides = [] } = suite;
   const matrices = [...groupBy(cells, ({ matrix }) => matrix)];
   const findings = withPictures(findingsIn(suite), pictures);
-  const series = earlier.flatMap(({ outcome }) =>
-    outcome && (outcome.overrides ?? []).join(" ") === overrides.join(" ") ? outcome : [],
-  );
-  const { stale, trend, unreadable = [] } = suite;
+  const { commit, trend, unreadable = [] } = suite;
   // Beside a failure, the speed matters only if it has changed.
   const isSpeedShown =
     trend !== undefined && (trend.slowdowns.length > 0 || !findings.some(({ fails }) => fails));
@@ -71,57 +66,39 @@ export function summaryOfSuite(
     overrides,
     started,
     seconds: suite.elapsed / 1_000,
-    timed: "the trials",
     verdict: state,
     headline: headlineOf(suite),
     exitCode: exitCodeOf(state, broken),
     facts: [
-      `${extentOf(suite)}: ${counted(
-        sum((cell) => cell.operations),
-        "operation",
-      )} in ${lasting(1e9 * sum((cell) => cell.seconds))} of test time`,
-      ...(suite.commit ? [commitFact(suite.commit)] : []),
-      ...(suite.unbuilt ? [unbuiltFact(suite.unbuilt)] : []),
-      ...(stale === undefined ? [] : [staleFact(stale)]),
+      countsInWords(countsOf(cells)) + (state === "valid" ? "" : ` in ${counted(cells.length, "test")}`),
+      ...(commit ? [["commit ", commitInWords(commit)]] : []),
       ...(isSpeedShown ? trendFacts(trend, started) : []),
-      ...(overrides.length > 0
-        ? [
-            [
-              "the suite ran with ",
-              span("code", overrides.join(" ")),
-              ", so it is compared only with such runs",
-            ],
-          ]
-        : []),
-      ...cells
-        .filter((cell) => cell.state === "vacuous" || cell.state === "unknown")
-        .map((cell) => `the test ${cell.id} is inconclusive: ${whyInconclusive(cell)}`),
-      ...cells.flatMap(({ id, variation }) =>
-        variation ? `${id} failed in a run that differs from its file: ${variation}` : [],
-      ),
-      ...(done < planned || suite.isInterrupted || broken.length > 0
-        ? [["resume: ", span("code", resume)]]
-        : []),
+      ...caveatsOfNight(suite),
+      ...(isUnfinished(suite) ? [["resume: ", span("code", resume)]] : []),
     ],
-    style: CELL_TABLE_STYLE + FACT_STYLE,
     findings,
     sections: [
       unreadableSection(unreadable),
-      retrySection(cells),
+      { ...retrySection(cells), isFolded: true },
       isolationSection(isolation),
-      errorSection(broken.map(({ cell, seed, summary }) => `${cell}, seed ${seed}: ${summary}`)),
-      slowdownSection(trend?.slowdowns),
-      cellSection(suite, series, findings),
-      { ...historySection("Earlier runs of this suite", SUITES, earlier.slice(0, NIGHTS)), isFolded: true },
+      {
+        ...errorSection(broken.map(({ cell, seed, summary }) => `${cell}, seed ${seed}: ${summary}`)),
+        isFolded: true,
+      },
+      ...(trend ? [slowdownSection(trend)] : []),
+      cellSection(suite),
     ],
     scope: suite.scope,
-    isScopeFolded: true,
     tests: [
       ...matrices.map(
         ([matrix, own]) =>
           [
             matrix,
-            own.map((cell) => ({ ...testOf(cell, suite, findings), output: retriesIn(cell) })),
+            own.map((cell) => ({
+              ...testOf(cell, suite, findings),
+              output: retriesIn(cell),
+              ...(cell.elapsed !== undefined && { seconds: cell.elapsed / 1_000 }),
+            })),
           ] as const,
       ),
       ["store", unreadable.map(unreadableTest)],
@@ -145,7 +122,11 @@ function retriesIn({ retried = [] }: CellSummary): string[] {
 
 function retrySection(cells: readonly CellSummary[]): Section {
   const notes = cells.flatMap((cell) => retriesIn(cell).map((retry) => `${cell.id}, ${retry}`));
-  return { title: `${counted(notes.length, "inconclusive trial")} ran once more`, from: "terminal", notes };
+  return {
+    title: `${counted(notes.length, "inconclusive run was", "inconclusive runs were")} repeated`,
+    from: "terminal",
+    notes,
+  };
 }
 
 function unreadableSection(unreadable: readonly Unreadable[]): Section {
@@ -165,11 +146,46 @@ function unreadableTest({ path, problem, remedy }: Unreadable): TestCase {
   return { name: path, element: "error", results: [{ type: "unreadable", message: problem, text: remedy }] };
 }
 
-function commitFact({ hash, isDirty }: Commit): Text {
-  return ["commit ", span("code", shortHash(hash)), isDirty ? ", with uncommitted changes" : ""];
+export function commitInWords({ hash, isDirty, subject }: Commit): Text {
+  return [
+    span("code", shortHash(hash)),
+    subject && ` "${abridged(subject, LONGEST_SUBJECT)}"`,
+    isDirty ? ", with uncommitted changes" : "",
+  ];
 }
 
-function unbuiltFact([first = "", ...rest]: readonly string[]): Text {
+export function isUnfinished({ done, planned, isInterrupted = false, broken }: SuiteSummary): boolean {
+  return done < planned || isInterrupted || broken.length > 0;
+}
+
+/** A sentence that begins with plain words. */
+type Caveat = readonly [string, ...Text[]];
+
+/** What a reader must know besides the scope. Only the first `most` inconclusive tests are explained. */
+export function caveatsOfNight(
+  { cells, unbuilt, stale, overrides = [] }: SuiteSummary,
+  most = Infinity,
+): Caveat[] {
+  const flags: Caveat = [
+    "the suite ran with ",
+    span("code", overrides.join(" ")),
+    ", so it is compared only with such nights",
+  ];
+  return [
+    ...(unbuilt ? [unbuiltFact(unbuilt)] : []),
+    ...(stale === undefined ? [] : [staleFact(stale)]),
+    ...(overrides.length > 0 ? [flags] : []),
+    ...cells
+      .filter(({ state }) => state === "vacuous" || state === "unknown")
+      .slice(0, most)
+      .map((cell): Caveat => [`the test ${cell.id} is inconclusive: ${whyInconclusive(cell)}`]),
+    ...cells.flatMap(({ id, variation }): Caveat[] =>
+      variation ? [[`the test ${id} failed in a run that differs from its file: ${variation}`]] : [],
+    ),
+  ];
+}
+
+function unbuiltFact([first = "", ...rest]: readonly string[]): Caveat {
   return [
     "the code that ran may be older than this commit: the project uses ",
     span("code", first),
@@ -180,7 +196,7 @@ function unbuiltFact([first = "", ...rest]: readonly string[]): Text {
   ];
 }
 
-function staleFact(reason: string): Text {
+function staleFact(reason: string): Caveat {
   return [
     `no commit was tested: ${reason}, so the old code ran. Run `,
     span("code", "npm run build"),
@@ -208,9 +224,18 @@ function headlineOf(suite: SuiteSummary): string {
   if (done > 0 && (suite.isInterrupted || (suite.state === "unknown" && parts.length === 0)))
     parts.push(INTERRUPTED);
   const all = [findingsInWords(findingsIn(suite)), listed(parts)].filter((part) => part !== "");
-  const found = all.join("; ") || (done > 0 ? "no anomaly" : "nothing was run");
   const slower = slowdownTally(suite.trend);
-  return slower === "" ? found : `${found}${all.length === 0 ? ", but" : ";"} ${slower}`;
+  if (all.length > 0) return [...all, slower].filter((part) => part !== "").join("; ");
+  if (done === 0) return "nothing was run";
+  return slower === "" ? passesInWords(cells) : `no violation, but ${slower}`;
+}
+
+function passesInWords(cells: readonly CellSummary[]): string {
+  const count = (wanted: CellSummary["state"]): number =>
+    cells.filter(({ state }) => state === wanted).length;
+  const [passed, skipped] = [count("valid"), count("impossible")];
+  const rest = skipped === 0 ? "" : `, and ${counted(skipped, "was", "were")} skipped`;
+  return `${passed > 1 && passed === cells.length ? "all " : ""}${counted(passed, "test")} passed${rest}`;
 }
 
 function findingsInWords(findings: readonly TrackedFinding[]): string {
@@ -221,7 +246,7 @@ function findingsInWords(findings: readonly TrackedFinding[]): string {
 }
 
 function extentOf({ cells, done, planned }: SuiteSummary): string {
-  return `${counted(done, "trial")} in ${counted(cells.length, "test")}${done < planned ? `, ${planned - done} not run` : ""}`;
+  return `${amountOf(countsOf(cells).runs, "run")} in ${counted(cells.length, "test")}${done < planned ? ", unfinished" : ""}`;
 }
 
 /** A cell fails for its findings, and for slowdowns beyond a limit. An optional one that cannot run is skipped. */

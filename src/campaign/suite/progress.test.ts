@@ -32,7 +32,7 @@ it("reports each cell once: at its last trial, at its first failure, or when the
   const { progress, lines } = progressOf(["a", "b", "c", "d"].map((name) => ({ name, seeds: 2 })));
   for (const each of [trial("a", 0), failing("b", 0), trial("c", 0), trial("a", 1), trial("b", 1)])
     progress.absorb(each);
-  expect(lines).toEqual(["b invalid: 3 was lost", "a valid: 2 runs, 1,200 operations, 4 faults"]);
+  expect(lines).toEqual(["b invalid: 3 was lost", "a valid:     2 runs     1,200 operations       4 faults"]);
   expect(progress.cells(() => undefined)).toEqual({ total: 4, done: 2, running: [] });
   progress.stop();
   expect(lines.slice(2)).toEqual(["c valid: 1 run, 600 operations, 2 faults"]);

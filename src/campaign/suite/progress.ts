@@ -3,7 +3,7 @@ import type { Acceptance } from "../../findings/accepted.ts";
 import { isNamed, signatureOf, type Violation } from "../../findings/violation.ts";
 import type { CellEvent } from "../../run/session.ts";
 import type { CellsProgress } from "../progress.ts";
-import { figuresInWords, figuresOfCell, meanOf, sumOf } from "./figures.ts";
+import { countsInColumns, figuresOfCell, meanOf, sumOf } from "./figures.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { type CellSummary, summarize } from "./summary.ts";
 import { failuresIn, type Trial } from "./trial.ts";
@@ -202,7 +202,7 @@ function textOf(
   if (state === "review") return `a failure that resembles an accepted finding: ${summaryOf("invalid")}`;
   if (state === "broken" || state === "unknown") return summaryOf(state);
   if (state === "vacuous") return incomplete ?? `these faults never took effect: ${toothless.join(", ")}`;
-  return impossible ?? figuresInWords(figuresOfCell(trials));
+  return impossible ?? countsInColumns(figuresOfCell(trials));
 }
 
 function isDone({ cell, trials }: Track): boolean {

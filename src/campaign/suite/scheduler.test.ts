@@ -103,7 +103,7 @@ describe("the trials of a suite", () => {
     const second = new Bench();
     second.outcome = fail;
     await conduct(cells, first.trials, second, all);
-    const plain = (trials: readonly Trial[]) => trials.map(({ elapsed: _, ...trial }) => trial);
+    const plain = (trials: readonly Trial[]) => trials.map(({ elapsed: _, began: _1, ...trial }) => trial);
     expect(plain([...first.trials, ...second.trials])).toEqual(plain(whole.trials));
   });
 

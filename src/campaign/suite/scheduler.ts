@@ -180,6 +180,7 @@ class TrialRunner {
     if (before !== undefined)
       return this.#hands.record(abandonedTrial(cell, seed, before, this.#hands.elapsed()));
     await this.#guard(cell, seed, async (given) => {
+      const began = this.#hands.elapsed();
       const perform = (plan: PlanInput): Promise<Kept> =>
         this.#hands.performElsewhere?.(plan, key) ?? this.#perform(plan, key);
       const decide = async (): Promise<Decided<Kept>> =>
@@ -192,9 +193,7 @@ class TrialRunner {
       const second =
         why === undefined
           ? undefined
-          : await bestEffort("the second run of an inconclusive trial", () =>
-              decide().catch(unlessOutOfTime),
-            );
+          : await bestEffort("the second run of an inconclusive test", () => decide().catch(unlessOutOfTime));
       const ending =
         second && (whyInconclusive(second, cell, this.#earlier) === undefined ? second.validity : "unknown");
       const retried: Trial["retried"] =
@@ -209,7 +208,7 @@ class TrialRunner {
       });
       while (reruns.length < cell.reruns) {
         // The failure counts, whatever keeps it from being repeated: a kill, the budget, or an error.
-        this.#record(cell, seed, soFar());
+        this.#record(cell, seed, began, soFar());
         const again = await bestEffort("the rerun of a failure", () => perform(plan).catch(unlessOutOfTime));
         if (again === undefined) break;
         reruns.push(again);
@@ -254,15 +253,16 @@ class TrialRunner {
     return { ...outcome, plan: task.plan };
   }
 
-  #record(cell: Cell, seed: number, outcome: Outcome): void {
-    const trial = trialOf(cell, seed, outcome, this.#hands.elapsed());
+  #record(cell: Cell, seed: number, began: number, outcome: Outcome): void {
+    const trial = { ...trialOf(cell, seed, outcome, this.#hands.elapsed()), began };
     if (!isSimulated(cell)) this.#earlier.push(trial);
     this.#hands.record(trial);
   }
 
   async #guard(cell: Cell, seed: number, run: (plan: PlanInput) => Promise<Outcome>): Promise<void> {
+    const began = this.#hands.elapsed();
     try {
-      this.#record(cell, seed, await this.#withPlan(cell, seed, run));
+      this.#record(cell, seed, began, await this.#withPlan(cell, seed, run));
     } catch (error) {
       if (error instanceof ExecutorError) throw error;
       this.#hands.record({
@@ -274,6 +274,7 @@ class TrialRunner {
         operations: 0,
         seconds: 0,
         faults: [],
+        began,
         elapsed: this.#hands.elapsed(),
       });
     }

@@ -1,7 +1,8 @@
 /** The scope of a suite: that of its trials, cell by cell, and the cells and trials that did not run. */
-import { mergeScopes, type Scope } from "../../../core/scope.ts";
+import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
 import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet, within } from "../scope.ts";
+import type { Cell } from "./suite.ts";
 import type { CellSummary } from "./summary.ts";
 import type { Trial } from "./trial.ts";
 
@@ -9,6 +10,7 @@ export function scopeOfSuite(
   cells: readonly CellSummary[],
   byCell: ReadonlyMap<string, readonly Trial[]>,
   isInterrupted: boolean,
+  hunts: readonly Cell[] = [],
 ): Scope {
   const sum = (of: (cell: CellSummary) => number): number => cells.reduce((all, cell) => all + of(cell), 0);
   const [unknown, broken] = [sum((cell) => cell.unknown), sum((cell) => cell.broken)];
@@ -18,7 +20,8 @@ export function scopeOfSuite(
   const open = trials.find(({ status }) => status === "unknown");
   const reason = open && `in test ${open.cell}: ${open.summary.split("\n", 1)[0]}`;
   const ofTrials = [...byCell].map(([id, own]): [string, Scope] => {
-    const scope = scopeOfCell(own);
+    const hunt = hunts.find((cell) => cell.id === id);
+    const scope = hunt ? withRoutineFaults(scopeOfCell(own), hunt) : scopeOfCell(own);
     return [
       `test ${id}`,
       cells.length > 1 ? within(`test ${id}`, scope, ["checker", "operation", "fault"]) : scope,
@@ -27,7 +30,7 @@ export function scopeOfSuite(
   return mergeScopes([
     {
       notTried: [
-        ...cutShort([...unrun, ...amount(left, "further trial")], isInterrupted ? "interruption" : "budget"),
+        ...cutShort([...unrun, ...amount(left, "further run")], isInterrupted ? "interruption" : "budget"),
         ...cells.flatMap(({ id, impossible }) =>
           impossible === undefined
             ? []
@@ -36,8 +39,22 @@ export function scopeOfSuite(
       ],
     },
     ...located(ofTrials, ({ remark, isRequired = false }) => isRequired || remark !== undefined),
-    { notCompared: undecided("trial", unknown, broken, reason), notTried: unmet(trials) },
+    {
+      notCompared: [
+        // A test that is inconclusive says so itself, and a hunt may leave a few runs undecided.
+        ...routine(undecided("run", unknown, 0, reason)),
+        ...undecided("run", 0, broken),
+      ],
+      notTried: unmet(trials),
+    },
   ]);
+}
+
+/** Of the faults that a hunt draws by itself, some find nothing to hit on every night. */
+function withRoutineFaults(scope: Scope, { plan }: Cell): Scope {
+  const marked = (each: Omission): Omission[] =>
+    each.kind === "fault" && !plan.faults?.includes(each.what) ? routine([each]) : [each];
+  return { ...scope, notTried: scope.notTried.flatMap(marked) };
 }
 
 /** Only the last round of a search counts, since it may have reached what earlier ones missed. */

@@ -49,6 +49,8 @@ const CellSummaryFields = z.object({
   broken: z.number(),
   operations: z.number(),
   seconds: z.number(),
+  /** The real time that its trials took together, in milliseconds. Missing before release 0.8. */
+  elapsed: z.number().exactOptional(),
   /** The requested faults that never took effect. */
   toothless: z.array(z.string()).readonly(),
   /** Set if a trial has left out something that a pass requires, such as a scheduled fault. This says what, and why. */
@@ -196,7 +198,12 @@ export function summarize(
     elapsed: trials.reduce((most, { elapsed }) => Math.max(most, elapsed), 0),
     state: stateOf(summaries, tracked, isInterrupted),
     ...(isInterrupted && { isInterrupted }),
-    scope: scopeOfSuite(summaries, byCell, isInterrupted),
+    scope: scopeOfSuite(
+      summaries,
+      byCell,
+      isInterrupted,
+      cells.filter(({ hunt }) => hunt),
+    ),
     planned: summaries.reduce(
       (sum, { planned, impossible }) => sum + (impossible === undefined ? planned : 0),
       0,
@@ -310,6 +317,9 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
     ...numbers,
     operations: trials.reduce((sum, { operations }) => sum + operations, 0),
     seconds: trials.reduce((sum, { seconds }) => sum + seconds, 0),
+    ...((trials.length === 0 || trials.some(({ began }) => began !== undefined)) && {
+      elapsed: trials.reduce((sum, { elapsed, began = elapsed }) => sum + elapsed - began, 0),
+    }),
     toothless: ineffective,
     ...(incomplete !== undefined && { incomplete }),
     ...(undecided && { undecided }),

@@ -5,6 +5,7 @@ import { unlessThrown } from "../../../core/attempt.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { type Checked, mergeScopes } from "../../../core/scope.ts";
 import { counted, listed } from "../../../reports/html/format.ts";
+import { guaranteesOf } from "../../../reports/scope/guarantees.ts";
 import { settingsOf } from "../../findings/settings.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import { resolve } from "../../run/resolve.ts";
@@ -28,6 +29,8 @@ export const Tested = z
     /** The faults that took effect, and the checkers that checked something. */
     faults: z.array(z.string()).readonly(),
     checkers: z.array(z.string()).readonly(),
+    /** What those checkers stand for, in words. Missing before release 0.8. */
+    guarantees: z.array(z.string()).readonly().optional(),
   })
   .readonly();
 export type Tested = z.infer<typeof Tested>;
@@ -56,27 +59,28 @@ export function testedBy(
     digest: digestOfSettings(written, system, place),
     faults: namesOf("fault"),
     checkers: namesOf("checker"),
+    guarantees: guaranteesOf({ checked }),
   };
 }
 
-/** A longer list of faults or checkers is only counted. */
-const MOST_NAMED = 10;
+/** Earlier releases stored only the names of the checkers. */
+export function guaranteesIn({ guarantees, checkers }: Tested): readonly string[] {
+  return (
+    guarantees ?? guaranteesOf({ checked: checkers.map((what) => ({ kind: "checker", what, count: 1 })) })
+  );
+}
 
-/** "Workload register on raftkv (3 nodes, simulated), under partition and kill. Checkers: linearizable and liveness." */
+/** "workload register on raftkv (3 nodes, simulated), under partition and kill" */
 export function testedInWords(tested: Tested): string {
-  const { kind, system, place, workload, nodes, target, faults, checkers } = tested;
+  const { kind, system, place, workload, nodes, target, faults } = tested;
   const load = workload === undefined ? "" : ` with workload ${workload}`;
   const subject = {
-    plan: workload === undefined ? "A test of" : `Workload ${workload} on`,
-    hunt: `A random search${load} on`,
-    explore: `A search of all small cases${load} on`,
-    scenario: `A saved scenario${load} on`,
+    plan: workload === undefined ? "a test of" : `workload ${workload} on`,
+    hunt: `a random search${load} on`,
+    explore: `a search of all small cases${load} on`,
+    scenario: `a saved scenario${load} on`,
   }[kind];
-  const some = (names: readonly string[], noun: string): string =>
-    names.length > MOST_NAMED ? `${names.length} ${noun}` : listed(names);
   const where = [nodes === undefined ? [] : counted(nodes, "node"), place].flat().join(", ");
-  const under =
-    faults.length === 0 ? "" : `, under ${some(faults, "kinds of fault")}${target ? ` (${target})` : ""}`;
-  const checked = checkers.length === 0 ? "" : ` Checkers: ${some(checkers, "in all")}.`;
-  return `${subject} ${system} (${where})${under}.${checked}`;
+  const under = faults.length === 0 ? "" : `, under ${listed(faults)}${target ? ` (${target})` : ""}`;
+  return `${subject} ${system} (${where})${under}`;
 }

@@ -2,9 +2,8 @@
 
 import { groupBy } from "../../../core/history/group.ts";
 import type { Omission } from "../../../core/scope.ts";
-import { capital, counted, listed } from "../../../reports/html/format.ts";
+import { capital, counted, listed, minute } from "../../../reports/html/format.ts";
 import { commitName } from "../../store/commit.ts";
-import { minute } from "../output/page.ts";
 import { numeric, type Section, span, type Text } from "../output/summary.ts";
 import { FIGURES, measureOf } from "./figures.ts";
 import { WATCHED } from "./suite.ts";
@@ -41,26 +40,36 @@ function namesOf(all: readonly Pick<CellFigure, "figure">[]): string {
   return listed(figures.map((figure) => FIGURES[figure].name));
 }
 
-/** A line for each pair of commits between which something became worse, or else lines that say what was compared. */
-export function trendFacts(
-  { nights, since, compared, uncompared, slowdowns }: Trend,
-  started: string,
-): Text[] {
-  if (slowdowns.length > 0) {
-    const causes = groupBy(slowdowns, ({ between, isCumulative }) => JSON.stringify([between, isCumulative]));
-    const fails = slowdowns.some(({ exceeds }) => exceeds !== undefined);
-    const remedy: Text = [
-      "to accept this night's figures as the new baseline, add this line to the suite's file: ",
-      span("code", `compareSince: ${started}`),
-    ];
-    return [...[...causes.values()].map(causeInWords), ...(fails ? [remedy] : [])];
-  }
+/** Groups the slowdowns that came between the same two nights. Those that fail the night come first. */
+export function causesIn(slowdowns: readonly Slowdown[]): readonly (readonly [Slowdown, ...Slowdown[]])[] {
+  const causes = groupBy(slowdowns, ({ between, isCumulative }) => JSON.stringify([between, isCumulative]));
+  return [...causes.values()].sort((a, b) => Number(isExcessive(b)) - Number(isExcessive(a)));
+}
+
+function isExcessive(slowdowns: readonly Slowdown[]): boolean {
+  return slowdowns.some(({ exceeds }) => exceeds !== undefined);
+}
+
+/** A line for each pair of commits between which something became worse, or else one line if anything was compared. */
+export function trendFacts({ compared, uncompared, slowdowns }: Trend, started: string): Text[] {
+  const remedy: Text = [
+    "to accept this night's figures as the new baseline, add this line to the suite's file: ",
+    span("code", `compareSince: ${started}`),
+  ];
+  if (slowdowns.length > 0)
+    return [...causesIn(slowdowns).map(causeInWords), ...(isExcessive(slowdowns) ? [remedy] : [])];
+  const rest = uncompared.length === 0 ? "" : `; ${uncompared.length} more cannot be compared yet`;
+  return compared.length === 0 ? [] : [`no slowdown in ${counted(compared.length, "figure")}${rest}`];
+}
+
+/** What was compared with earlier nights, and why the rest was not. */
+export function comparisonNotes({ nights, since, compared, uncompared }: Trend): Text[] {
   if (compared.length === 0)
     return uncompared.length === 0
-      ? ["not checked for slowdowns: that needs a passing run of a test with fixed settings"]
-      : [`not checked for slowdowns yet: ${obstaclesInWords(uncompared)}`];
+      ? ["Not checked for slowdowns: that needs a passing run of a test with fixed settings"]
+      : [`Not checked for slowdowns yet: ${obstaclesInWords(uncompared)}`];
   const comparison: Text = [
-    `no slowdown found: compared ${figuresInCells(compared)} with `,
+    `Compared ${figuresInCells(compared)} with `,
     since === undefined
       ? "the baseline"
       : [`${counted(nights, "earlier night")}, back to `, nightInWords(since)],
@@ -68,7 +77,7 @@ export function trendFacts(
   const rest =
     uncompared.length === 0
       ? []
-      : [`${figuresInCells(uncompared)} not compared yet: ${obstaclesInWords(uncompared)}`];
+      : [`Not compared yet: ${figuresInCells(uncompared)}. ${capital(obstaclesInWords(uncompared))}`];
   return [comparison, ...rest];
 }
 
@@ -84,8 +93,12 @@ function figuresInCells(all: readonly CellFigure[]): string {
 function obstaclesInWords(all: readonly Uncompared[]): string {
   const reasons = [...new Set(all.map((each) => OBSTACLES[each.why]))];
   const why = `${reasons.length > 1 ? "for some measurements, " : ""}${reasons.join("; for others, ")}`;
+  return `${why}. ${waitInWords(all)}`;
+}
+
+function waitInWords(all: readonly Uncompared[]): string {
   const waits = all.flatMap(({ moreNights }) => moreNights ?? []);
-  if (waits.length === 0) return `${why}. Give the tests more seeds, and each night another --seed`;
+  if (waits.length === 0) return "Give the tests more seeds, and each night another --seed";
   const [least, most] = [Math.min(...waits), Math.max(...waits)];
   const nights = `${least < most ? `${least} to ` : ""}${counted(most, "more nightly run")}`;
   const slow = all.filter(({ moreNights = 0 }) => moreNights > 1);
@@ -96,11 +109,11 @@ function obstaclesInWords(all: readonly Uncompared[]): string {
       ? ". On real nodes a night counts as one measurement, so run the suite more often"
       : "",
   ].join("");
-  return `${why}. A comparison needs about ${nights}${most > 1 ? ", each" : ""} with another --seed${rest}`;
+  return `A comparison needs about ${nights}${most > 1 ? ", each" : ""} with another --seed${rest}`;
 }
 
 /** "failover time +31% in leaders; p99 latency +20% to +45% in 3 tests" */
-function increasesInWords(all: readonly Increase[]): string {
+export function increasesInWords(all: readonly Increase[]): string {
   const changes = [...groupBy(all, ({ figure }) => figure)].map(([figure, own]) => {
     const sorted = own.toSorted((a, b) => a.after / a.before - b.after / b.before);
     const range = [...new Set([sorted[0], sorted.at(-1)].map((each) => changeOf(each as Increase)))];
@@ -111,16 +124,21 @@ function increasesInWords(all: readonly Increase[]): string {
 }
 
 function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
-  const [{ between, atWidest, isCumulative }] = all;
-  const fails = all.some(({ exceeds }) => exceeds !== undefined);
   return [
-    span(fails ? "invalid" : "unknown", "slower"),
-    isCumulative ? " than the baseline, through all changes" : undefined,
-    atWidest ? " most likely " : " ",
+    span(isExcessive(all) ? "invalid" : "unknown", "slower"),
+    " ",
+    whenInWords(all[0]),
+    `: ${increasesInWords(all)}`,
+    isExcessive(all) ? ". That exceeds the suite's maxSlowdown" : undefined,
+  ];
+}
+
+export function whenInWords({ between, atWidest, isCumulative }: Slowdown): Text {
+  return [
+    isCumulative ? "since the baseline, through all changes " : undefined,
+    atWidest && "most likely ",
     rangeInWords(between),
     atWidest && [" (at the widest, ", rangeInWords(atWidest), ")"],
-    `: ${increasesInWords(all)}`,
-    fails ? ". That exceeds the suite's maxSlowdown" : undefined,
   ];
 }
 
@@ -163,8 +181,8 @@ export function slowdownInWords(slowdown: Slowdown): Text {
   return [change, rangeInWords(between), `, which exceeds the maxSlowdown of ${exceeds}%`];
 }
 
-export function slowdownSection(slowdowns: readonly Slowdown[] = []): Section {
-  const rows = slowdowns.map((slowdown): Text[] => {
+export function slowdownSection(trend: Trend): Section {
+  const rows = trend.slowdowns.map((slowdown): Text[] => {
     const { cell, figure, before, after, between, exceeds, isReal, mayBeOver } = slowdown;
     const remarks = [
       slowdown.isCumulative ? "the total since the baseline" : [],
@@ -188,10 +206,17 @@ export function slowdownSection(slowdowns: readonly Slowdown[] = []): Section {
   return {
     title: "Slowdowns",
     from: "markdown",
-    isProminent: true,
-    columns: ["Test", "Figure", ...numeric("Before", "Since", "Change"), "When", "Remark"].filter(isShown),
+    isProminent: rows.length > 0,
+    isFolded: true,
+    columns:
+      rows.length === 0
+        ? []
+        : ["Test", "Figure", ...numeric("Before", "Since", "Change"), "When", "Remark"].filter(isShown),
     rows: rows.map((row) => row.filter(isShown)),
-    notes: rows.length === 0 ? [] : [`The figures are medians of the runs of one or more nights. ${note}`],
+    notes: [
+      ...(rows.length === 0 ? [] : [`The figures are medians of the runs of one or more nights. ${note}`]),
+      ...comparisonNotes(trend).map((each) => [each, "."]),
+    ],
   };
 }
 
@@ -201,5 +226,9 @@ export function uncheckedLimits({ unchecked, uncompared }: Trend): Omission[] {
     const obstacle = uncompared.find((each) => each.figure === figure)?.why;
     return obstacle === undefined ? "not measured in any valid run" : OBSTACLES[obstacle];
   });
-  return [...reasons].map(([why, figures]) => ({ what: `maxSlowdown for ${listed(figures)}`, why }));
+  return [...reasons].map(([why, figures]) => {
+    const waiting = uncompared.filter(({ figure }) => figures.includes(figure));
+    const remedy = waiting.length > 0 && { remedy: `${waitInWords(waiting)}.` };
+    return { what: `maxSlowdown for ${listed(figures)}`, why, ...remedy };
+  });
 }

@@ -8,7 +8,7 @@ import { WATCHED } from "./suite.ts";
 import { METHODS } from "./trend/methods.ts";
 import { pValueOf, ranking } from "./trend/rank-sum.ts";
 import { baselinesAfter, type MeasuredNight, trendOf } from "./trend.ts";
-import { slowdownTally, trendFacts } from "./trend-words.ts";
+import { comparisonNotes, slowdownTally } from "./trend-words.ts";
 
 /** Cells like the starter's: their seeds, and the deviation of the logarithm of a run's failover time. */
 const CELLS = { leaders: [3, 0.11], crashes: [2, 0.3], watch: [2, 0.25] };
@@ -146,8 +146,8 @@ describe("a few nights", () => {
     const trendAfter = (count: number) => trendOf(nights.slice(0, count), { latency: 20 });
     expect(slowdownTally(trendAfter(4))).toBe("the limit on median latency could not be checked");
     const [{ moreNights }] = trendAfter(4).uncompared;
-    expect(trendFacts(trendAfter(4)).map(plain).join()).toMatch(
-      new RegExp(`^not checked for slowdowns yet.*about ${moreNights} more nightly runs`),
+    expect(comparisonNotes(trendAfter(4)).map(plain).join()).toMatch(
+      new RegExp(`^Not checked for slowdowns yet.*about ${moreNights} more nightly runs`),
     );
     expect([3, 4].map((count) => trendAfter(count + moreNights).slowdowns.length)).toEqual([0, 1]);
   });
@@ -168,8 +168,8 @@ describe("a few nights", () => {
 
   it("claim only the comparisons that they made", () => {
     const trend = trendOf(nightsOf(8, ["a", 10], ["b", 10]), { outage: 20 });
-    expect(trendFacts(trend).map(plain)).toEqual([
-      "no slowdown found: compared median latency in 1 test with 1 earlier night, back to commit a",
+    expect(comparisonNotes(trend).map(plain)).toEqual([
+      "Compared median latency in 1 test with 1 earlier night, back to commit a",
     ]);
     expect(slowdownTally(trend)).toBe("the limit on mean outage during faults could not be checked");
   });

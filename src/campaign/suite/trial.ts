@@ -106,6 +106,8 @@ export const TrialFields = z.object({
   retried: Retry.readonly().exactOptional(),
   /** Milliseconds that the suite had run when the trial was over, interruptions left out. */
   elapsed: z.number(),
+  /** The same for when the trial began. Missing before release 0.8. */
+  began: z.number().exactOptional(),
 });
 export interface Trial extends Readonly<z.infer<typeof TrialFields>> {}
 export const Trial: z.ZodType<Trial> = TrialFields;

@@ -53,7 +53,10 @@ const summaryOf = (directory: string) => JSON.parse(read(directory, "summary.jso
 function essence({ started: _, elapsed: _1, tracked: _3, findings, ...rest }: SuiteSummary) {
   return {
     ...rest,
-    cells: rest.cells.map(({ report, ...cell }) => ({ ...cell, hasReport: report !== undefined })),
+    cells: rest.cells.map(({ report, elapsed: _4, ...cell }) => ({
+      ...cell,
+      hasReport: report !== undefined,
+    })),
     findings: findings.map(({ since: _2, example, tracked, ...finding }) => ({
       ...finding,
       seed: example.seed,

@@ -51,7 +51,7 @@ const BUILTIN_NAMES = builtinSuites.map(({ name }) => name).join(", ");
 
 const EXAMPLES = `
 A suite file lists groups of tests, called matrices. Each test runs once for each of its random
-seeds, and each such run is a trial. Failures are grouped by bug into findings, such as F-3fa9c1.
+seeds. Failures are grouped by bug into findings, such as F-3fa9c1.
 
 Examples:
   npx faultline suite                       run suite.yaml, which faultline init writes
@@ -77,10 +77,10 @@ export function suiteCommand(): Command {
       "--build <command>",
       "builds each side of --against (default: the system's build, or npm run build)",
     )
-    .option("--jobs <count>", "how many trials run at once (default: one per core)");
+    .option("--jobs <count>", "how many runs are made at once (default: one per core)");
   addTrialOptions(command, {
     seed: { help: "add this number to every test's seeds, so that each night tries new runs" },
-    trials: { help: "how many trials each test runs; replaces the file's seeds and untilBudget" },
+    trials: { help: "how many seeds each test runs; replaces the file's seeds and untilBudget" },
     budget: {
       help: "stop after this time, such as 30m; tests with untilBudget go on with new seeds until then (default: no limit)",
     },
@@ -91,7 +91,7 @@ export function suiteCommand(): Command {
   addAttachOptions(command);
   return addShardOptions(
     addQueueOptions(addPageOptions(addJsonOption(addHostOptions(command)))),
-    "continue an interrupted suite, and rerun trials that hit an internal error",
+    "continue an interrupted suite, and repeat the runs that hit an internal error",
   )
     .addOption(shrinkOption())
     .addOption(systemOption())
@@ -148,7 +148,7 @@ function chosenSuite(name: string, command: Command, isQuiet = false): Suite {
   const endless = suite.matrices.filter(({ untilBudget }) => untilBudget).map((each) => each.name);
   if (!isQuiet && flags.budget !== undefined && endless.length > 0)
     warn(
-      `--trials ends each test of ${endless.join(", ")} after ${counted(seeds, "trial")}, in spite of untilBudget; leave it out to use the whole --budget`,
+      `--trials ends each test of ${endless.join(", ")} after ${counted(seeds, "seed")}, in spite of untilBudget; leave it out to use the whole --budget`,
     );
   const matrices = suite.matrices.map(({ untilBudget: _, ...matrix }) => ({ ...matrix, seeds }));
   return parseSuite({ ...suite, matrices }, "--trials");
@@ -170,6 +170,6 @@ function overridesIn(flags: SuiteFlags): readonly string[] {
 /** Prints the outcome and sets the exit code. */
 export function finishSuite(outcome: SuiteOutcome): void {
   printJson(outcome);
-  if (outcome.cells.length === 0) stdout.write("this shard has no trials\n");
+  if (outcome.cells.length === 0) stdout.write("this shard has no runs\n");
   else printSummary(summaryOfSuite(outcome, outcome.resume), outcome);
 }

@@ -1,0 +1,77 @@
+/** What the page of a night shows. A night is one run of a suite. */
+import type { Validity } from "../../core/checker.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { Scope } from "../../core/scope.ts";
+import type { Tile } from "../html/frame.ts";
+import type { Section } from "../summary/section.ts";
+import type { Text } from "../summary/text.ts";
+
+export interface Night {
+  readonly tone: Validity;
+  readonly verdict: string;
+  readonly headline: string;
+  /** The commit, the time taken and the previous night. */
+  readonly origin: readonly Text[];
+  /** The command that runs what is left of an unfinished night. */
+  readonly resume?: string | undefined;
+  readonly totals: readonly Tile[];
+  /** What could change the reader's decision, besides the scope. */
+  readonly caveats: readonly Text[];
+  readonly slowdowns: readonly Slowdowns[];
+  /** The last nights, oldest first and ending with this one. Every history on the page has an entry for each. */
+  readonly nights: readonly PastNight[];
+  readonly tests: readonly NightTest[];
+  /** A section comes before the tests, unless it is folded. */
+  readonly sections: readonly Section[];
+  readonly scope: Scope | undefined;
+}
+
+export interface PastNight {
+  /** In UTC, to the minute. */
+  readonly time: string;
+  readonly commit?: string | undefined;
+}
+
+export type TestResult = "failed" | "error" | "inconclusive" | "not run" | "known bug" | "passed" | "skipped";
+
+export interface NightTest {
+  readonly name: string;
+  readonly result: TestResult;
+  /** The path of the report of one of its runs. */
+  readonly report?: string | undefined;
+  /** The kinds of fault that took effect. */
+  readonly faults: readonly string[];
+  readonly runs: number;
+  readonly latency?: Nanos | undefined;
+  readonly failover?: Nanos | undefined;
+  readonly longestOutage?: Nanos | undefined;
+  readonly isOutageLowerBound?: boolean | undefined;
+  /** The first figure is the one whose trend the test's line shows. */
+  readonly figures: readonly FigureHistory[];
+  /** Undefined for a night that did not have the test. */
+  readonly history: readonly (TestResult | undefined)[];
+  readonly findings: readonly { readonly id: string; readonly headline: string }[];
+  readonly details: readonly (readonly [title: string, text: Text])[];
+  /** What the filter matches besides the test's line. */
+  readonly keywords: readonly string[];
+}
+
+export interface FigureHistory {
+  readonly name: string;
+  readonly shortName: string;
+  /** Undefined for a night that has not measured the figure with the same settings and method. */
+  readonly values: readonly (Nanos | undefined)[];
+  /** By how much the figure has become worse, such as "+31%". */
+  readonly slowdown?: string | undefined;
+}
+
+/** The figures that became worse between the same two nights. */
+export interface Slowdowns {
+  readonly headline: string;
+  readonly when: string;
+  readonly fails: boolean;
+  /** The positions of those two nights, or -1 for a night that is older than the history. */
+  readonly between: readonly number[];
+  readonly figures: readonly { readonly test: string; readonly figure: FigureHistory }[];
+  readonly commands: readonly (readonly [name: string, line: string])[];
+}

@@ -1,0 +1,227 @@
+/** Maps a night of any release, and the nights before it, to the data of its page. */
+
+import { join } from "node:path";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { amount, capital, counted, lasting, listed, minute } from "../../../reports/html/format.ts";
+import type { Tile } from "../../../reports/html/frame.ts";
+import { type Html, html } from "../../../reports/html/html.ts";
+import { abridged } from "../../../reports/html/remedy.ts";
+import type { FigureHistory, NightTest, Slowdowns } from "../../../reports/night/night.ts";
+import { nightBody } from "../../../reports/night/page.ts";
+import { NIGHT_STYLE } from "../../../reports/night/style.ts";
+import type { TrackedFinding } from "../../findings/finding.ts";
+import type { Kept } from "../../store/campaign-files.ts";
+import { commitName, shortHash } from "../../store/commit.ts";
+import { historySection, PAGE } from "../output/files.ts";
+import { type Summary, span, type Text, toneOf } from "../output/summary.ts";
+import { plain } from "../output/terminal.ts";
+import { RESULTS, remarkOn, TESTS } from "./cell-table.ts";
+import { countsInWords, countsOf, FIGURES, nanosOf, outageInWords } from "./figures.ts";
+import { caveatsOfNight, commitInWords, isUnfinished, SUITES, summaryOfSuite } from "./output.ts";
+import { NIGHTS, type Watched } from "./suite.ts";
+import type { CellSummary, SuiteSummary } from "./summary.ts";
+import { guaranteesIn, testedInWords } from "./tested.ts";
+import { methodOf } from "./trend/methods.ts";
+import type { Slowdown } from "./trend.ts";
+import { causesIn, changeOf, increasesInWords, whenInWords } from "./trend-words.ts";
+
+interface PastNight {
+  readonly summary: SuiteSummary;
+  readonly cells: ReadonlyMap<string, CellSummary>;
+  /** Tonight has no link to itself. */
+  readonly page?: string | undefined;
+}
+
+/** A test's line shows the trend of the first of these figures that the test has, unless another has become worse. */
+const TRENDS: readonly Watched[] = ["failover", "latency", "latency-p99", "outage"];
+
+/** The most characters of an error on the first screen. */
+const LONGEST_ERROR = 300;
+
+/** `resume` is the command that resumes the night, and `earlier` are the suite's earlier nights, newest first. */
+export async function pageOfNight(
+  suite: SuiteSummary,
+  resume: string,
+  earlier: readonly Kept<SuiteSummary>[] = [],
+  pictures?: ReadonlyMap<string, Html>,
+): Promise<Summary> {
+  const summary = summaryOfSuite(suite, resume, pictures);
+  const { name, started, state, commit, elapsed, broken, trend, scope } = suite;
+  const { headline, findings = [], sections = [] } = summary;
+  const nights = lastNights(suite, earlier);
+  const previous = nights.at(-2)?.page;
+  const tests = suite.cells.map((cell) => testOf(cell, suite, nights, findings));
+  const errors = broken
+    .slice(0, 1)
+    .map((first) => `The test ${first.cell} could not be run: ${abridged(first.summary, LONGEST_ERROR)}`);
+  const body = await nightBody({
+    tone: toneOf(state),
+    verdict: state,
+    headline,
+    origin: [
+      commit && ["Commit ", commitInWords(commit)],
+      `${commit ? "the" : "The"} runs took ${lasting(elapsed * 1e6)}`,
+      previous && { text: "previous night", path: previous },
+    ],
+    resume: isUnfinished(suite) ? resume : undefined,
+    totals: totalsOf(suite),
+    caveats: [...errors, ...caveatsOfNight(suite, 2).map(([first, ...rest]) => [capital(first), rest])],
+    slowdowns: causesIn(trend?.slowdowns ?? []).map((all) => slowdownsOf(all, started, nights, tests)),
+    nights: nights.map(({ summary: each }) => ({
+      time: minute(each.started),
+      commit: each.commit && commitName(each.commit),
+    })),
+    tests,
+    sections: [
+      ...sections.filter(({ title }) => title !== TESTS),
+      { ...historySection("Earlier nights", SUITES, earlier.slice(0, NIGHTS)), isFolded: true },
+    ],
+    scope,
+  });
+  return { ...summary, body, style: NIGHT_STYLE, crumbs: [name, `night of ${minute(started)} UTC`] };
+}
+
+/** The last nights that had tonight's overrides, oldest first and ending with tonight. */
+function lastNights(suite: SuiteSummary, earlier: readonly Kept<SuiteSummary>[]): PastNight[] {
+  const flagsOf = ({ overrides = [] }: SuiteSummary): string => overrides.join(" ");
+  const series = earlier.flatMap(({ directory, outcome }) =>
+    outcome && flagsOf(outcome) === flagsOf(suite)
+      ? { summary: outcome, page: join(directory.path, PAGE) }
+      : [],
+  );
+  return [{ summary: suite }, ...series.slice(0, NIGHTS - 1)]
+    .map((night) => ({ ...night, cells: new Map(night.summary.cells.map((cell) => [cell.id, cell])) }))
+    .reverse();
+}
+
+function totalsOf({ cells, trend }: SuiteSummary): Tile[] {
+  const { runs, operations, faults } = countsOf(cells);
+  const real = countsOf(cells.filter(({ tested }) => tested && tested.place !== "simulated")).runs;
+  const where = real > 0 ? `, ${amount(real)} on real nodes` : ", all simulated";
+  const tile = (count: number, noun: string, rest: string): Tile => ({
+    value: amount(count),
+    label: `${noun}${count === 1 ? "" : "s"}${rest}`,
+  });
+  const passed = cells.filter(({ state }) => state === "valid").length;
+  const counts = [
+    { value: `${passed} of ${cells.length}`, label: "tests passed" },
+    tile(runs, "run", runs > 0 && cells.some(({ tested }) => tested) ? where : ""),
+    tile(operations, "operation", ""),
+    ...(faults === undefined ? [] : [tile(faults, "fault", " injected")]),
+  ];
+  if (trend === undefined || trend.slowdowns.length > 0) return counts;
+  const [compared, all] = [trend.compared.length, trend.compared.length + trend.uncompared.length];
+  const [value, label] =
+    compared === 0
+      ? ["Not checked", "for slowdowns"]
+      : [
+          "No slowdown",
+          compared < all ? `${compared} of ${all} figures compared` : `in ${counted(all, "figure")}`,
+        ];
+  return all === 0 ? counts : [...counts, { value, label: html`<a href="#slowdowns">${label}</a>` }];
+}
+
+function testOf(
+  cell: CellSummary,
+  suite: SuiteSummary,
+  nights: readonly PastNight[],
+  all: readonly TrackedFinding[],
+): NightTest {
+  const { id, state, tested, figures } = cell;
+  const findings = all.filter((each) => each.cells?.includes(id) && each.state !== "gone");
+  // The runs of a search differ too much to have a typical one.
+  const medians = tested?.kind === "plan" ? figures?.medians : undefined;
+  return {
+    name: id,
+    result: RESULTS[state],
+    report: cell.report ?? findings.flatMap(({ shrunk, stored }) => shrunk ?? stored ?? [])[0]?.report,
+    faults: tested?.faults ?? [],
+    runs: countsOf([cell]).runs,
+    latency: nanosOf("latency", medians?.latency),
+    failover: nanosOf("failover", medians?.failover),
+    longestOutage: figures?.longestOutage && figures.longestOutage * SECOND,
+    isOutageLowerBound: figures?.isOutageLowerBound,
+    figures: medians ? historiesOf(cell, suite, nights) : [],
+    history: nights.map(({ cells }) => cells.get(id)).map((past) => past && RESULTS[past.state]),
+    findings,
+    details: detailsOf(cell, suite, nights),
+    keywords: [tested?.workload ?? [], tested?.place ?? [], findings.map((each) => each.id)].flat(),
+  };
+}
+
+function historiesOf(
+  { id, tested }: CellSummary,
+  { methods, trend }: SuiteSummary,
+  nights: readonly PastNight[],
+): FigureHistory[] {
+  const histories = TRENDS.map((figure): FigureHistory => {
+    const slowdown = trend?.slowdowns.find((each) => each.cell === id && each.figure === figure);
+    const values = nights.map(({ summary, cells }) => {
+      const past = cells.get(id);
+      const isAlike =
+        past?.tested?.digest === tested?.digest &&
+        methodOf(figure, summary.methods) === methodOf(figure, methods);
+      return isAlike ? nanosOf(figure, past?.figures?.medians[figure]) : undefined;
+    });
+    return { ...FIGURES[figure], values, slowdown: slowdown && changeOf(slowdown) };
+  });
+  const rankOf = ({ slowdown, values }: FigureHistory): number =>
+    slowdown ? 0 : values.at(-1) === undefined ? 2 : 1;
+  return histories
+    .filter(({ values }) => values.some((value) => value !== undefined))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+function detailsOf(
+  cell: CellSummary,
+  suite: SuiteSummary,
+  nights: readonly PastNight[],
+): NightTest["details"] {
+  const { id, tested, figures, elapsed, valid } = cell;
+  const failed = nights.findLast(({ page, cells }) => page && cells.get(id)?.state === "invalid");
+  const counts = countsOf([cell]);
+  const details: Record<string, Text> = {
+    Result: remarkOn(cell, suite),
+    Tested: tested && testedInWords(tested),
+    Guarantees: tested && listed(guaranteesIn(tested)),
+    Settings: tested?.settings.length && span("code", tested.settings.join(" ")),
+    Extent: counts.runs && `${countsInWords(counts)}${elapsed ? `, in ${lasting(elapsed * 1e6)}` : ""}`,
+    // A failover is measured only if clients saw its end, so the figure may rest on few of the faults.
+    Failovers:
+      figures?.failovers && `${figures.failovers < valid ? "only " : ""}${figures.failovers} measured`,
+    Outage: figures?.longestOutage && `the longest took ${outageInWords(figures)}`,
+    "Failed before": failed && { text: `on ${minute(failed.summary.started)}`, path: failed.page },
+  };
+  return Object.entries(details).filter(([, text]) => text);
+}
+
+function slowdownsOf(
+  all: readonly [Slowdown, ...Slowdown[]],
+  started: string,
+  nights: readonly PastNight[],
+  tests: readonly NightTest[],
+): Slowdowns {
+  const [{ between, atWidest = between }] = all;
+  const fails = all.some(({ exceeds }) => exceeds !== undefined);
+  const [from, to] = atWidest.map(({ commit }) => commit && shortHash(commit.hash));
+  const commands = {
+    "the commits": from && to && from !== to && `git log ${from}..${to}`,
+    "to accept it, add to the suite": fails && `compareSince: ${started}`,
+  };
+  return {
+    headline: increasesInWords(all),
+    when: [
+      plain(whenInWords(all[0])),
+      ...(all.every(({ isReal }) => isReal) ? ["The machine may be the cause"] : []),
+      fails ? "That exceeds the suite's maxSlowdown" : "That does not fail the night",
+    ].join(". "),
+    fails,
+    between: between.map((night) => nights.findIndex(({ summary }) => summary.started === night.started)),
+    figures: all.flatMap(({ cell: test, figure }) =>
+      (tests.find(({ name }) => name === test)?.figures ?? [])
+        .filter(({ name }) => name === FIGURES[figure].name)
+        .map((history) => ({ test, figure: history })),
+    ),
+    commands: Object.entries(commands).flatMap(([name, line]) => (line ? [[name, line] as const] : [])),
+  };
+}
