@@ -40,6 +40,13 @@ export function hasSymptom(result: RunResult): boolean {
   return failuresOf(result).some(({ checker }) => isSeen(checker) && !LIVENESS.has(checker));
 }
 
+/** Whether the clients' own operations prove a wrong response. */
+export function hasWitness({ verdicts }: RunResult): boolean {
+  return verdicts
+    .filter(({ checker, validity }) => validity === "invalid" && isSeen(checker) && !LIVENESS.has(checker))
+    .some(({ anomalies }) => anomalies.some((anomaly) => precedence(anomaly) === 0));
+}
+
 /** The failure that a result's summary names; undefined if it holds none. */
 export function failureOf(result: RunResult): Failure | undefined {
   return failuresOf(result)[0];

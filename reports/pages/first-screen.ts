@@ -1,5 +1,9 @@
 /** What the report of a violation opens with: its name and values, an account or a picture with steps, and how to repeat it. */
 
+import { describeLostDisks } from "../explain/faults/lost-disks.ts";
+import { assignmentOf, describeLoss, lostWritesOf } from "../explain/lost-writes.ts";
+import { quotesOf } from "../logs/quotes.ts";
+import { at } from "../html/format.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { accountTable } from "../account/table.ts";
 import { disagree } from "../explain/consensus/logs.ts";
@@ -24,6 +28,8 @@ import { settingsLine } from "./settings.ts";
 const MOST_WORDS = 142;
 const LONGEST_HEADLINE = 200;
 const LONGEST_STEP = 220;
+const MOST_LOST = 5;
+const MOST_SETTINGS = 3;
 const MOST_LOGS = 5;
 const MOST_ENTRIES = 6;
 
@@ -88,10 +94,29 @@ ${[...describeStalls(run.trace), ...senders.map(describeSender)].map((each) => h
   return screen(content, settingsLine(origin), whole.form === "table" ? undefined : backgroundOf(whole));
 }
 
-/** The top of a crash's stack, and what the nodes did earlier. */
-function backgroundOf(story: Story): Html {
-  const frames = topFramesOf(story).map((frame) => `at ${shortened(frame, LONGEST_STEP)}`);
-  return html`${frames.length === 0 ? undefined : html`<pre>${frames.join("\n")}</pre>`}${story.pasts.map(({ text }) => html`<p class="past">${shortened(text, 2 * LONGEST_STEP)}</p>`)}`;
+/** The lost writes, unless the headline has the only one. */
+function lossLine({ run }: Story): Html | undefined {
+  const lost = lostWritesOf(run);
+  if (lost === undefined || lost.count < 2) return undefined;
+  const first = lost.writes.slice(0, MOST_LOST).map((write) => html`<code>${assignmentOf(write)}</code> `);
+  const rest = lost.count - first.length;
+  return html`<p class="loss"><b>${describeLoss(lost)}:</b> ${first}<a href="#lost-writes">${rest > 0 ? `and ${rest} more` : "details"}</a></p>`;
+}
+
+/** The top of a crash's stack, the disks that were lost, what the nodes did earlier, and what they logged. */
+export function backgroundOf(story: Story): Html {
+  const frames = story.form === "table" ? [] : topFramesOf(story).map((frame) => `at ${shortened(frame, LONGEST_STEP)}`);
+  const disks = describeLostDisks(story);
+  const quotes = quotesOf(story).map(
+    (quote) =>
+      html`<li ${selecting({ ...quote, rank: 0 })}><span>${at(quote.time)}</span> <span>${quote.node} logged</span> <samp>${quote.text}</samp></li>`,
+  );
+  return html`${[
+    frames.length === 0 ? undefined : html`<pre>${frames.join("\n")}</pre>`,
+    disks && html`<p><b>${disks}</b></p>`,
+    story.pasts.map(({ text }) => html`<p class="past">${shortened(text, 2 * LONGEST_STEP)}</p>`),
+    quotes.length === 0 ? undefined : html`<ul class="quotes">${quotes}</ul>`,
+  ]}`;
 }
 
 /** The table, or the picture with its steps. Only a first screen has a `fit`: other pages show several stories. */

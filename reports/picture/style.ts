@@ -25,6 +25,10 @@ svg.picture.narrow{display:none}
 .picture .step circle{fill:var(--ink);stroke:var(--panel)}.picture .step text{fill:var(--panel);text-anchor:middle;font-weight:700}
 .picture .axis path{stroke:var(--muted);opacity:.6}.picture .axis text,.picture .note{fill:var(--muted);font-size:11px}.picture .note{text-anchor:end}
 .picture .card>rect{fill:var(--ok-soft);stroke:var(--ok);stroke-width:1.4}.picture .card>path{stroke:var(--ok);opacity:.4}.picture .card .name{font-weight:700}
+.loss{margin:0;padding:6px 12px;border-radius:6px;background:var(--invalid-soft)}.loss b{color:var(--invalid)}.loss :is(b,code){margin-right:.4em}
+.quotes{display:grid;grid-template-columns:auto auto 1fr;gap:2px 12px;margin:8px 0;padding:8px 12px;border-radius:6px;background:var(--page);font:12.5px/1.5 var(--mono)}
+.quotes li{display:grid;grid-column:1/-1;grid-template-columns:subgrid}.quotes span{color:var(--muted);text-align:right}.quotes samp{font:inherit;overflow-wrap:anywhere}
+@media (max-width:640px){.quotes samp{grid-column:1/-1}}
 .logs{margin-top:.7rem;--term:var(--muted)}.logs p{margin:0;color:var(--muted);font-size:.75rem}.logs p span{white-space:nowrap;margin-right:.3rem}
 .logs table{width:auto;margin:0;border-collapse:separate;border-spacing:2px 3px;font:12px/17px var(--mono)}
 .logs :is(th,td){padding:0 1px;border:0;text-align:center;font:inherit;white-space:nowrap}.logs th,.logs :is(.gap,.role){color:var(--muted);font-size:10px}.logs th[scope=row]{color:var(--ink);font:700 12px var(--mono);text-align:right;padding-right:4px}

@@ -5,9 +5,9 @@ import { DURABILITY } from "../../core/result/failure.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { accountLines, lesserSteps } from "../../reports/account/text.ts";
 import { nameOf } from "../../reports/explain/name.ts";
-import type { Html } from "../../reports/html/html.ts";
+import { type Html, html } from "../../reports/html/html.ts";
 import { safeColour } from "../../reports/html/style.ts";
-import { evidenceOf } from "../../reports/pages/first-screen.ts";
+import { backgroundOf, evidenceOf } from "../../reports/pages/first-screen.ts";
 import type { Project } from "../project/config.ts";
 import { storedStory } from "../run/run-report.ts";
 import { without } from "../run/shrunk-run.ts";
@@ -33,7 +33,7 @@ export function figureOf(path: string, patterns: readonly Pattern[], project: Pr
   const explanation = accountLines(story);
   return {
     headline: story.headline,
-    evidence: evidenceOf(story, colourOf),
+    evidence: html`${evidenceOf(story, colourOf)}${backgroundOf(story)}`,
     notes: notesOn(story),
     ...(explanation && { account: { explanation, lesserSteps: lesserSteps(story) } }),
   };

@@ -27,7 +27,7 @@ import { bestEffort } from "./best-effort.ts";
 import { CpuBudget } from "./cpu-budget.ts";
 import { runMasked } from "./masked-run.ts";
 import { notRepeated } from "./repeatability.ts";
-import { type RunLocation, storeCause, storedAt } from "./run-report.ts";
+import { type RunLocation, storeCause, storedAt, storedStory } from "./run-report.ts";
 import { Experiments } from "./shrinking/causes.ts";
 import { shrinkHintsOf } from "./shrinking/hints.ts";
 import { runAndStoreShrunk, type StoredRun } from "./stored-run.ts";
@@ -35,6 +35,8 @@ import { runAndStoreShrunk, type StoredRun } from "./stored-run.ts";
 export interface ShrunkRun extends StoredRun, Pick<Shrunk, "isCutShort" | "byRoles"> {
   /** The failure that it shares with the original run. */
   readonly failure: Failure;
+  /** If the original run showed the failure under another name: both names, that of the original run first. */
+  readonly names?: readonly [string, string] | undefined;
   readonly runs: number;
   readonly cpuSeconds: number;
 }
@@ -96,7 +98,7 @@ export async function shrinkAndStore(
   shrinking: Shrinking,
   progress?: Progress,
 ): Promise<ShrunkRun> {
-  const { store, original } = shrinking;
+  const { store, original, failed, ignored = () => [] } = shrinking;
   const spent = cpuClock();
   const found = await search(plan, project, shrinking, progress);
   const { plan: small, failure, runs, isCutShort, byRoles, cause } = found;
@@ -107,7 +109,15 @@ export async function shrinkAndStore(
   // The moments of the futures are those of the shrunk run.
   const shared = cause && { ...cause, futures: undefined };
   if (source) await storeCause(source, shared, ["shrunk", stored.directory], project, original.repeat);
-  return { ...stored, failure, runs, isCutShort, byRoles, cpuSeconds };
+  const titleIn = (path: string, known?: Run): string | undefined =>
+    storedStory(path, project, known, (run) => {
+      const { result } = run;
+      return result ? { ...run, result: without(ignored({ ...run, result }), result) } : run;
+    })?.title;
+  const before = source && plan.services === undefined ? titleIn(source.path, failed) : undefined;
+  const after = before && titleIn(stored.directory.path, stored);
+  const names = before && after && before !== after ? ([before, after] as const) : undefined;
+  return { ...stored, failure, names, runs, isCutShort, byRoles, cpuSeconds };
 }
 
 async function search(

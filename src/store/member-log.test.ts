@@ -1,4 +1,5 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { NodeLog } from "../../cluster/real/nodes/node-log.ts";
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -23,4 +24,18 @@ it("reads the time of a line however it is written, and gives lines without any 
   expect([...readMemberLog(path)].map(({ wall, text }) => [Math.round(wall), text])).toEqual(
     lines.map((line) => [1767323045000, line]),
   );
+});
+
+it("dates a line by when it was read, if it has no time or that of a skewed clock", () => {
+  const directory = mkdtempSync(join(tmpdir(), "faultline-log-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  vi.useFakeTimers({ toFake: ["Date"], now: 1767323045000 });
+  onTestFinished(() => void vi.useRealTimers());
+  const log = new NodeLog(join(directory, "n1.log"));
+  for (const text of ["plain\n\nha", "lf\n2026-01-02T03:04:05.950Z exact\n", "2026-01-02T09:00:00Z skewed\n"]) {
+    appendFileSync(log.file, text);
+    log.newLines();
+    vi.advanceTimersByTime(1_000);
+  }
+  expect([...readMemberLog(log.file)].map(({ wall }) => wall - 1767323045000)).toEqual([0, 1_000, 950, 2_000]);
 });

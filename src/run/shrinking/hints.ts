@@ -1,4 +1,5 @@
 /** What the shrinker knows about a plan's system. */
+import { storyOf } from "../../../reports/explain/story.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import type { Leadership } from "../../../reports/explain/leadership.ts";
@@ -26,6 +27,10 @@ export function shrinkHintsOf(resolved: Resolved, failed?: Run): Omit<ShrinkOpti
     // A call may wait for the first election.
     return (time) => (leaderships.findLast(({ from }) => from <= time) ?? leaderships[0])?.node;
   };
+  // The runs of a search record too little for a system's own explanation, or for the account of a service.
+  const { violation: _, ...explainer } = system.explain ?? {};
+  const nameOf: ShrinkOptions["nameOf"] = (its, run) =>
+    unlessThrown(() => storyOf({ ...run, plan: its, messages: [], torn: false }, explainer)?.title);
   const style = {
     hasLeader,
     failsOver: system.quorum !== "all",
@@ -39,6 +44,7 @@ export function shrinkHintsOf(resolved: Resolved, failed?: Run): Omit<ShrinkOpti
     faults: registry.faults,
     guesses: guessesFor(plan, style, failed),
     defaults: unlessThrown(() => resolve({ ...bare, swarm: false }, registry)),
+    ...(plan.services === undefined && { nameOf }),
     ...(hasRoles && { leadersIn }),
   };
 }

@@ -23,8 +23,8 @@ const WAIT: Nanos = 200 * MILLISECOND;
 const ROUNDING = [0.1, 0.01, 0.001];
 
 /**
- * Simplifies a script as far as possible. An anomaly that clients saw is kept, unless the search has failed to make it
- * small. The script is one that the user has `given`, one that earlier stages have `reduced`, or else `raw`.
+ * Simplifies a script as far as possible. An anomaly that clients saw is kept, unless the original run had none and
+ * the script is still long. The script is one that the user has `given`, one that earlier stages have `reduced`, or else `raw`.
  */
 export async function finish(shrinking: Shrinking, state: "given" | "reduced" | "raw"): Promise<void> {
   shrinking.allowed = THINNED;
@@ -78,7 +78,8 @@ async function idleToEnd(shrinking: Shrinking): Promise<void> {
 /**
  * Replaces one call by a simpler function, in its place or after all others, and returns whether it did. One bug has
  * many symptoms, and a read that misses a write is easier to follow than two inconsistent revisions. So the symptom may
- * change, as long as clients see one and the run keeps a signature of the original, such as the broken invariant.
+ * change, as long as its name need not stay, clients see one,
+ * and the run keeps a signature of the original, such as the broken invariant.
  */
 async function substitute(shrinking: Shrinking): Promise<boolean> {
   const { plan, run, failure } = shrinking.best;

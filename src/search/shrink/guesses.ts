@@ -10,6 +10,8 @@ import { failoverScripts, longScripts, type StoreStyle, smallScripts } from "./s
 const GUESSED = 0.6;
 /** How many seeds each guess gets, unless runs are costly. */
 const CHEAP_SEEDS = 3;
+/** How many costly guesses are tried after one has failed under another name. */
+const FURTHER_GUESSES = 8;
 /** If the run had so many writes, further guesses have as many. */
 const LONG_WRITES = { least: 4, most: 500 };
 /** What a script reports of the outage that the last stage has found. */
@@ -44,17 +46,26 @@ export function guessesFor(plan: Plan, given: StoreStyle, run?: Run): Plan[] {
 
 /**
  * The first guess that shows a failure of the given run. One broken rule does not stand for another here, since a guess
- * has nothing else in common with that run.
+ * has nothing else in common with that run. A guess with another name is returned only if no further one keeps the name.
  */
 export async function firstFailingGuess(shrinking: Shrinking): Promise<Found | undefined> {
   const { best, all, options } = shrinking;
   shrinking.allowed = GUESSED;
   const wanted = all.filter(({ checker }) => isSeen(checker) || !isSeen(best.failure.checker));
   if (lastStageFault(best.run) && best.failure.anomaly === NO_FAILOVER.anomaly) wanted.push(NO_FAILOVER);
-  for (const guess of options.guesses ?? [])
-    for (let i = 0; i < (options.costly === true ? 1 : CHEAP_SEEDS); i++) {
-      const found = await shrinking.fail({ ...guess, seed: guess.seed + i }, wanted);
-      if (found !== undefined && wanted.includes(found.failure)) return found;
-    }
-  return undefined;
+  const seeds = options.costly === true ? 1 : CHEAP_SEEDS;
+  const plans = (options.guesses ?? []).flatMap((guess) =>
+    Array.from({ length: seeds }, (_, i) => ({ ...guess, seed: guess.seed + i })),
+  );
+  let renamed: Found | undefined;
+  let left = Infinity;
+  for (const plan of plans) {
+    if (left-- === 0) break;
+    const found = await shrinking.fail(plan, wanted, false);
+    if (found === undefined || !wanted.includes(found.failure)) continue;
+    if (!shrinking.isRenamed(found)) return found;
+    if (renamed === undefined && options.costly === true) left = FURTHER_GUESSES;
+    renamed ??= found;
+  }
+  return renamed;
 }

@@ -63,24 +63,33 @@ export class Rounds {
   }
 
   /** From a plan that draws what to do to the smallest script of some rounds, which search short runs and slice the first in turn. */
-  async search(): Promise<void> {
+  async search(rounds = ROUNDS): Promise<void> {
     const shrinking = this.#shrinking;
     const first = shrinking.best;
     let smallest: Found | undefined;
-    for (let round = 0; round < ROUNDS; round++) {
+    for (let round = 0; round < rounds; round++) {
       if (shrinking.options.spent() >= SEARCHES) break;
       shrinking.spent = clockOf(shrinking, round);
       shrinking.startFrom(first);
-      // What only those see who look inside is better than what nobody can take in.
-      if (round > 0 && callsOf((smallest ?? first).plan) > TOLERABLE) this.#insists = false;
+      // Another symptom is better than a run that nobody can take in.
+      if (round > 0 && callsOf((smallest ?? first).plan) > TOLERABLE) {
+        this.#insists = false;
+        shrinking.keepsName = false;
+      }
       await shrinking.controlled(() => this.#round(round, smallest));
-      if (shrinking.best !== first && callsOf(shrinking.plan) <= callsOf((smallest ?? first).plan))
-        smallest = shrinking.best;
+      if (shrinking.best !== first && this.#isBetter(shrinking.best, smallest ?? first)) smallest = shrinking.best;
       if (callsOf((smallest ?? first).plan) <= READABLE) break;
     }
     shrinking.spent = shrinking.options.spent;
     shrinking.take(smallest ?? first);
+    shrinking.keepsName = !shrinking.isRenamed(shrinking.best);
     shrinking.failures = callsOf(shrinking.plan) > TOLERABLE ? shrinking.all : [shrinking.best.failure];
+  }
+
+  /** A run gives up the name of its failure only for one of less than half its size. */
+  #isBetter(found: Found, other: Found): boolean {
+    const losesName = this.#shrinking.isRenamed(found) && !this.#shrinking.isRenamed(other);
+    return losesName ? 2 * callsOf(found.plan) < callsOf(other.plan) : callsOf(found.plan) <= callsOf(other.plan);
   }
 
   /** If it finds no script of its own, it goes on with the `smallest` of the rounds before. */

@@ -165,14 +165,24 @@ describe("shrink", () => {
     expect(failure.checker).toBe("raft-invariants");
   });
 
-  it("is content with what shows inside if no script shows what clients saw", async () => {
+  it("keeps what clients saw, even if no script shows that", async () => {
     const inside = "raft-invariants: vote-kept";
     const { run } = failing(({ script }) =>
       script === undefined ? ["register: stale read", inside] : [inside],
     );
     const { plan, failure } = await shrink(start, { run, spent: () => 0 });
-    expect(plan.script).toEqual([]);
-    expect(failure.checker).toBe("raft-invariants");
+    expect(plan.script).toBeUndefined();
+    expect(failure.checker).toBe("register");
+  });
+
+  it.each([
+    ["keeps the name of a failure, although fewer nodes show another", (plan: Plan) => plan.nodes === 5, 5],
+    ["gives up the name of a failure that no script has", (plan: Plan) => plan === start, 3],
+  ])("%s", async (_, isSplit, nodes) => {
+    const { run } = failing(() => ["register: stale read"]);
+    const nameOf = (plan: Plan): string => (isSplit(plan) ? "Split brain" : "Stale read");
+    const { plan } = await shrink(start, { run, spent: () => 0, nameOf });
+    expect(plan).toMatchObject({ nodes, script: [] });
   });
 
   it("does not go on from a script that fails without the planted bug, too", async () => {
@@ -234,7 +244,6 @@ describe("shrink", () => {
     ],
     ["the first, where a short run breaks it", "linearizable: lost update"],
     ["what another checker found", "revisions: wrong revision"],
-    ["what shows inside the cluster alone, where clients see nothing", "raft-invariants: log-matching"],
   ])("keeps to %s", async (_, simple) => {
     const all = [
       "linearizable: lost update",
@@ -261,10 +270,10 @@ describe("shrink", () => {
     expect(failure.checker).toBe("linearizable");
   });
 
-  it("goes back to a short run that it had passed over, if what clients saw cannot be made small", async () => {
-    const [inside, seen] = ["raft-invariants: log-matching", "linearizable: stale read"];
+  it("goes back to a short run that it had passed over, if an outage cannot be made small", async () => {
+    const [inside, seen] = ["raft-invariants: log-matching", "liveness: no progress"];
     const { run } = failing((plan) => {
-      if (plan === start) return [seen, inside];
+      if (plan === start) return [seen];
       // Later rounds search other seeds, and only the first of all has a script that fails.
       if (plan.seed === start.seed && plan.disk.syncMs > start.disk.syncMs) return [inside];
       return plan.seed === start.seed + 100 && plan.script === undefined ? [seen] : [];

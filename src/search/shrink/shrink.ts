@@ -15,7 +15,7 @@ import { endingFault } from "./ending.ts";
 import { finish } from "./finish.ts";
 import { firstFailingGuess } from "./guesses.ts";
 import { Rounds } from "./rounds.ts";
-import { callsOf, type Found, READABLE, Shrinking, type ShrinkOptions } from "./shrinking.ts";
+import { callsOf, type Found, READABLE, Shrinking, type ShrinkOptions, TOLERABLE } from "./shrinking.ts";
 import { sizeOfSteps } from "./steps.ts";
 
 export type { ShrinkOptions };
@@ -82,10 +82,15 @@ async function search(shrinking: Shrinking): Promise<Plan | undefined> {
   if (plan.script === undefined) {
     const rounds = new Rounds(shrinking);
     const guess = await firstFailingGuess(shrinking);
-    // A finding is identified by the faults that it needs, so a short run without any is better than a guess with one.
-    if (guess && !(isCheap && guess.plan.faults.length > 0 && (await rounds.failsWithoutFaults())))
-      return thinned(shrinking, guess);
-    if (isCheap) await rounds.search();
+    if (guess && isCheap && shrinking.isRenamed(guess)) {
+      await rounds.search(1);
+      if (callsOf(shrinking.plan) > TOLERABLE) return thinned(shrinking, guess);
+    } else {
+      // A finding is identified by the faults that it needs, so a short run without any is better than a guess with one.
+      if (guess && !(isCheap && guess.plan.faults.length > 0 && (await rounds.failsWithoutFaults())))
+        return thinned(shrinking, guess);
+      if (isCheap) await rounds.search();
+    }
   }
   const isReduced = isCheap && callsOf(shrinking.plan) <= READABLE;
   await shrinking.controlled(() => finish(shrinking, plan.script ? "given" : isReduced ? "reduced" : "raw"));
@@ -99,6 +104,7 @@ async function search(shrinking: Shrinking): Promise<Plan | undefined> {
 
 async function thinned(shrinking: Shrinking, byRoles: Found): Promise<Plan> {
   shrinking.take(byRoles);
+  shrinking.keepsName = !shrinking.isRenamed(byRoles);
   shrinking.failures = [byRoles.failure];
   await thinSteps(shrinking);
   const { run, failure } = shrinking.best;

@@ -8,6 +8,7 @@ import {
   DURABILITY,
   type Failure,
   hasSymptom,
+  hasWitness,
   isProbed,
   isSeen,
   isUnasked,
@@ -51,6 +52,11 @@ export interface ShrinkOptions {
   readonly leadersIn?: (run: Run) => (time: Nanos) => NodeId | undefined;
   /** The faults that the plan may name; without them, a partition keeps its shape in a script by roles. */
   readonly faults?: readonly Fault[];
+  /**
+   * Returns the name under which a run's failure is reported. The shrinker keeps that name, unless only a run with
+   * another name gets small.
+   */
+  readonly nameOf?: (plan: Plan, run: Run) => string | undefined;
   /** Called with each smaller plan that still fails. */
   readonly progress?: (plan: Plan) => void;
 }
@@ -64,7 +70,7 @@ export interface Found {
 
 /** After this share of the whole budget, no more calls are removed. */
 export const THINNED = 0.95;
-/** If more calls than this are left after the first round, the shrinker stops insisting on an anomaly that clients saw. */
+/** If more calls than this are left after the first round, the shrinker stops insisting on the failure's name. */
 export const TOLERABLE = 10;
 /** The most calls that a person takes in at once. */
 export const READABLE = 8;
@@ -85,6 +91,8 @@ export class Shrinking {
   failures: readonly Failure[];
   /** Whether clients must see an anomaly, whichever signature is kept. */
   needsSymptom = false;
+  /** Whether a run must have the name of the original run's failure. */
+  keepsName = true;
   best: Found;
   /** Returns the share of the present stage's budget that is spent. No run starts once that is `allowed`. */
   spent: () => number;
@@ -105,7 +113,11 @@ export class Shrinking {
    * broken inside says more than either.
    */
   readonly #needsLoss: boolean;
+  /** What a client saw is never given up for a smaller run in which a rule is only broken inside. */
+  readonly #needsWitness: boolean;
   readonly #original: Found;
+  /** An outage has none to keep, since it gets another name once its fault is a step. */
+  readonly #name: string | undefined;
 
   constructor(options: ShrinkOptions, failures: readonly Failure[], first: Found) {
     this.options = options;
@@ -122,6 +134,8 @@ export class Shrinking {
     this.spent = options.spent;
     this.runs = new KnownRuns((plan) => this.#timed(plan), first);
     this.lastCost = options.spent();
+    this.#needsWitness = hasWitness(first.run.result) && isSeen(first.failure.checker);
+    this.#name = LIVENESS.has(first.failure.checker) ? undefined : options.nameOf?.(first.plan, first.run);
     this.#needsLoss =
       kept.some(({ checker }) => checker === DURABILITY) && kept.every(({ checker }) => isSeen(checker));
   }
@@ -141,6 +155,11 @@ export class Shrinking {
     const counts =
       this.options.costly === true && script !== undefined && (services ?? scriptSteps) === undefined;
     return counts ? this.runs.count - this.#gainedAt : 0;
+  }
+
+  isRenamed({ plan, run }: Found): boolean {
+    if (this.#name === undefined || run === this.#original.run) return false;
+    return this.options.nameOf?.(plan, run) !== this.#name;
   }
 
   /** Forgets the fruitless runs, for a stage that tries something else. */
@@ -209,7 +228,7 @@ export class Shrinking {
   }
 
   /** The run of a plan, if it fails as the first one did. */
-  async fail(plan: Plan, failures = this.failures): Promise<Found | undefined> {
+  async fail(plan: Plan, failures = this.failures, keepsName = this.keepsName): Promise<Found | undefined> {
     const known =
       this.isOver || !keepsLimits(plan, this.#original)
         ? undefined
@@ -221,10 +240,12 @@ export class Shrinking {
     // The probes call every operation, so they would stand in for those that tell this bug from another.
     if (isProbed(known.run, failure) && !isProbed(this.best.run, this.best.failure)) return undefined;
     if (this.needsSymptom && !hasSymptom(result)) return undefined;
+    if (this.#needsWitness && !hasWitness(result)) return undefined;
     if (this.#needsLoss && plan.faults.length > 0 && anomaliesOf(result, DURABILITY).length === 0)
       return undefined;
     const found = { ...known, failure };
     if (outlastsLimit(found, this.#original)) return undefined;
+    if (keepsName && this.isRenamed(found)) return undefined;
     return this.#defersControl || !(await this.failsAnyway(found)) ? found : undefined;
   }
 

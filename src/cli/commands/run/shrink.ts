@@ -250,7 +250,7 @@ interface Later {
 }
 
 function printRun(
-  shrunk: StoredRun & Pick<ShrunkRun, "failure">,
+  shrunk: StoredRun & Pick<ShrunkRun, "failure" | "names">,
   effort: string,
   { isExplainedLater, isReviewed }: Later = {},
 ): void {
@@ -258,6 +258,10 @@ function printRun(
   const name = isVerbose() ? `: ${printable(`${failure.anomaly} (${failure.checker})`)}` : "";
   const reached = plan.script === undefined ? "no further than" : "to";
   stdout.write(`${pc.bold("Shrunk")} ${reached} ${extent(plan)} in ${effort}${name}\n`);
+  if (shrunk.names !== undefined) {
+    const [before, after] = shrunk.names.map((each) => printable(each));
+    stdout.write(`  In this smaller run, the failure "${before}" shows as "${after}".\n`);
+  }
   if (isReviewed && !isVerbose()) return;
   const headlines = new Set([headlineOf(shrunk), ...(isVerbose() ? [result.summary] : [])]);
   const explanation = explanationOf(shrunk);
