@@ -52,7 +52,7 @@ h1:has(b){font-weight:500}h1 b{color:var(--tone);font-weight:700}
 .badge{display:inline-block;font-weight:700;letter-spacing:.04em;font-size:.8rem;padding:.1rem .5rem;border-radius:4px;color:var(--tone);border:1.5px solid var(--tone)}
 header>.badge,.origin .badge{background:var(--tone);color:var(--panel)}
 .origin{display:flex;flex-wrap:wrap;align-items:center;gap:.1rem 1.1rem;margin:0 0 .45rem;color:var(--muted);font-size:.88rem;overflow-wrap:anywhere}
-.changed{display:flex;flex-wrap:wrap;align-items:baseline;gap:.2rem .45rem;color:var(--muted);font-size:.88rem}.changed code{padding:.05rem .4rem;border-radius:4px;background:var(--page)}.changed .major{background:var(--unknown-soft)}.changed .major b{color:var(--ink)}.changed .minor b{font-weight:400}
+.changed{display:flex;flex-wrap:wrap;align-items:baseline;gap:.2rem .45rem;color:var(--muted);font-size:.88rem}.changed code{padding:.05rem .4rem;border-radius:4px;background:var(--page)}.changed .major b{color:var(--ink)}.changed .minor b{font-weight:400}
 .section{margin:.5rem 0;padding-block:0}.section[open]{padding-bottom:1rem}
 .section>summary{padding:.6rem 0;color:var(--muted)}.section>summary h2{display:inline;font-size:1rem;margin-left:.3rem;color:var(--ink)}
 .evidence{display:flex;gap:1.8rem;align-items:center;margin:.8rem 0}

@@ -1,9 +1,10 @@
 /** What the report of a violation opens with: its name and values, an account or a picture with steps, and how to repeat it. */
 
+import { card, heading } from "../html/frame.ts";
 import { describeLostDisks } from "../explain/faults/lost-disks.ts";
 import { assignmentOf, describeLoss, lostWritesOf } from "../explain/lost-writes.ts";
 import { quotesOf } from "../logs/quotes.ts";
-import { at } from "../html/format.ts";
+import { at, counted } from "../html/format.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { accountTable } from "../account/table.ts";
 import { disagree } from "../explain/consensus/logs.ts";
@@ -21,7 +22,7 @@ import { culpritOf } from "../picture/finding-diagram.ts";
 import { logsPicture } from "../picture/logs.ts";
 import { prefixLine } from "../picture/prefix.ts";
 import { selecting } from "../viewer/address.ts";
-import { type Origin, repeatBox, verdictLine } from "./origin.ts";
+import { type Origin, extentOf, repeatBox } from "./origin.ts";
 import { settingsLine } from "./settings.ts";
 
 /** The screen has room for 150 words, and the top of the viewer may have the rest. */
@@ -72,13 +73,23 @@ export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: stri
   const { run, title, headline } = whole;
   const bold = headline.startsWith(title) ? title : "";
   const senders = unlessThrown(() => sendersOf(whole), []);
-  const screen = (content: Content, settings?: Html, background?: Html): Html =>
-    html`<header class="invalid first" id="verdict">
-${verdictLine("invalid", "invalid", run, origin, content.isTerse.origin)}
-<h1><b>${shortened(bold, 80)}</b>${shortened(firstWords(headline.slice(bold.length), 2 * content.words), LONGEST_HEADLINE)}</h1>
-${settings}${evidenceOf(content.story, colourOf, content)}${background}
-${[...describeStalls(run.trace), ...senders.map(describeSender)].map((each) => html`<p class="muted">${shortened(each, LONGEST_STEP)}</p>`)}${repeatBox(origin, content.isTerse.commands)}
-</header>`;
+  const hints = [...describeStalls(run.trace), ...senders.map(describeSender)];
+  const screen = (content: Content, above?: Html, below?: Html, settings?: Html): Html => {
+    const clause = shortened(firstWords(headline.slice(bold.length), 2 * content.words), LONGEST_HEADLINE);
+    const top = heading({
+      tone: "invalid",
+      headline: html`<b>${shortened(bold, 80)}</b>${clause}`,
+      origin: testedIn(whole, origin, content.isTerse.origin).map((fact) => shortened(fact, 80)),
+    });
+    return html`<div class="first" id="verdict">${top}${card([
+      above,
+      evidenceOf(content.story, colourOf, content),
+      below,
+      hints.map((each) => html`<p class="muted">${shortened(each, LONGEST_STEP)}</p>`),
+      settings,
+      repeatBox(origin, content.isTerse.commands),
+    ])}</div>`;
+  };
   let content: Content = {
     story: withOneContradiction(whole),
     isTerse: {},
@@ -90,8 +101,17 @@ ${[...describeStalls(run.trace), ...senders.map(describeSender)].map((each) => h
     if (wordsIn(screen(content)) <= MOST_WORDS) break;
     content = { ...content, ...saving(content) };
   }
-  // The settings and the background have limits of their own, so that they never displace the evidence.
-  return screen(content, settingsLine(origin), whole.form === "table" ? undefined : backgroundOf(whole));
+  // These parts have limits of their own, so that they never displace the evidence.
+  return screen(content, lossLine(whole), backgroundOf(whole), settingsLine(origin, MOST_SETTINGS));
+}
+
+function testedIn({ run: { plan, history } }: Story, { source }: Origin, isTerse = false): string[] {
+  if (source !== undefined) return [source.name, ...(isTerse ? [] : [counted(history.rows.length, "operation")])];
+  return [
+    `${plan.system} (${plan.place})${isTerse ? "" : `, ${extentOf(plan)}`}`,
+    ...(isTerse ? [] : [`${plan.workload} workload, seed ${plan.seed}`]),
+    ...(plan.bug === "" ? [] : [`planted bug: ${plan.bug}`]),
+  ];
 }
 
 /** The lost writes, unless the headline has the only one. */

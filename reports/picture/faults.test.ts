@@ -1,4 +1,5 @@
 /** The faults in the markup of a first screen, against those that the nemesis's operations show. */
+import { Html } from "../html/html.ts";
 import { describe, expect, it } from "vitest";
 import type { History } from "../../core/history/history.ts";
 import type { PlanInput } from "../../core/plan.ts";
@@ -36,8 +37,8 @@ function screenOf(story: Story) {
     });
   const kinds = /<p class="undrawn" title="([^"]*)"/.exec(markup)?.[1].split(", ") ?? [];
   const counted = new Map(kinds.map((each) => [each.split(" ×")[0], Number(each.split(" ×")[1] ?? 1)]));
-  // The sentences on what the nodes did earlier have a limit of their own, and do not count against the screen's words.
-  const words = wordsIn(firstScreen({ ...story, pasts: [] }, { repeat: "" }, (kind) => kind));
+  // The lost writes and what the nodes did earlier have a limit of their own, and do not count against the screen's words.
+  const words = wordsIn(new Html(markup.replace(/<p class="(?:past|loss)">.*?<\/p>/g, "")));
   const pasts = markup.match(/<p class="past">/g) ?? [];
   return { faults: boxes("fault"), operations: boxes("operation"), counted, words, pasts };
 }

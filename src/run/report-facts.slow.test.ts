@@ -17,7 +17,7 @@ async function reported(input) {
     { ...finished, plan },
     { repeat: "", explainer, checkers: test.workload.checkers },
   );
-  return { ...finished, page, firstScreen: /<header.*?<\/header>/s.exec(page)[0] };
+  return { ...finished, page, firstScreen: /<header.*?<\/section>/s.exec(page)[0] };
 }
 
 const faultsIn = (page: string) => /<dt>Faults<\/dt><dd>(.*?)<\/dd>/.exec(page)[1].replace(/<.*?>/g, "");

@@ -135,7 +135,7 @@ it("the report of a vote by the lengths of logs has the partitions and the logs"
     prints: [/The wrong message was sent by \S*server\.js:\d+/],
   });
   const page = project.read("store/latest/report.html");
-  expect(page.split("</header>")[0]).toMatch(/(<li[^>]*>[^<]*partition.*){2}class="logs".*at fault/s);
+  expect(page.split("</section>")[0]).toMatch(/(<li[^>]*>[^<]*partition.*){2}class="logs".*at fault/s);
   expect(page.match(/role="tab" id="\w+-tab"/g)?.length).toBeLessThanOrEqual(5);
 });
 
