@@ -2,6 +2,7 @@
  * Chooses the few lines of the nodes' logs that a first screen quotes. They are those from the period of the violation
  * that are rare, name its key, or come from the node that responded wrongly. None is called the cause.
  */
+import { diskLossesIn } from "../explain/faults/lost-disks.ts";
 import { errorIn, isOfLibrary, loggedText } from "../../core/cluster/logged-errors.ts";
 import { isFrame } from "../../core/cluster/logged-stacks.ts";
 import { template } from "../../core/cluster/template.ts";
@@ -37,7 +38,15 @@ const USUAL = { firstLines: 2_000, time: 60 * SECOND };
 const MOST_KINDS = 10_000;
 /** A real node's line may get the time at which Faultline has read it, which is up to this much later. */
 const READING_DELAY: Nanos = 120 * MILLISECOND;
-const WEIGHTS = { subject: 3, wrongNode: 2, wrongMoment: 2, unusual: 2, concerned: 1, warning: 1 };
+const WEIGHTS = { subject: 3, wrongNode: 2, wrongMoment: 2, unusual: 2, concerned: 1 };
+/** Words only order the lines. Any partition or kill makes nodes complain of their connections. */
+const WORDS: readonly (readonly [pattern: RegExp, weight: number])[] = [
+  [/\b(?:bec[ao]m\w+|is the|elected|promoted)\b.{0,12}\b(?:leader|primary|master)|\bt(?:ook|ak\w+) over/i, 3],
+  [/\b(?:truncat|discard|drop|skip|ignor|corrupt|evict|compact|restor|recover|replay|roll\w* ?back)/i, 2],
+  [/connect|\bdial\b|unreachable|ECONN/i, -3],
+];
+/** What a line loses for each line of its node that is already chosen, so that both sides are heard. */
+const SAME_NODE = 1;
 /** A line is left out if the best line outweighs it by more than this. */
 const MOST_BEHIND = 4;
 /** The simulator marks a program's start and end with dashes, and an indented line continues another. */
@@ -57,7 +66,7 @@ export function quotesOf(story: Story): Quote[] {
   const mayRepeat = isOutage(story);
   const { error, line } = factsOf(story);
   const ranked = kinds
-    .filter(({ count, best }) => count <= ROUTINE || mayRepeat || best.weight >= DIRECT)
+    .filter(({ count, best }) => count <= ROUTINE || mayRepeat || namesSubject(story, best.text))
     .filter(
       ({ count, best }) => story.form !== "table" || (count <= ROUTINE && namesSubject(story, best.text)),
     )
@@ -69,18 +78,22 @@ export function quotesOf(story: Story): Quote[] {
     })
     .sort((a, b) => b.weight - a.weight || b.time - a.time);
   const chosen: typeof ranked = [];
-  for (const quote of ranked) {
-    const isBehind = quote.weight < Math.max(1, (chosen[0]?.weight ?? 0) - MOST_BEHIND);
-    if (isBehind || chosen.length === MOST_QUOTES) break;
-    if (chosen.every(({ shape }) => shape !== quote.shape)) chosen.push(quote);
+  const least = Math.max(1, (ranked[0]?.weight ?? 0) - MOST_BEHIND);
+  const worthOf = ({ node, weight }: Quote): number =>
+    weight - SAME_NODE * chosen.filter((each) => each.node === node).length;
+  while (chosen.length < MOST_QUOTES) {
+    // Two nodes that log the same, such as their election, may be the whole story. A third adds nothing.
+    const [next] = ranked
+      .filter((quote) => !chosen.includes(quote) && quote.weight >= least)
+      .filter(({ shape }) => chosen.filter((each) => each.shape === shape).length < 2)
+      .sort((a, b) => worthOf(b) - worthOf(a));
+    if (next === undefined) break;
+    chosen.push(next);
   }
   return chosen
     .sort((a, b) => a.time - b.time || a.line - b.line)
     .map(({ shape: _, ...quote }) => ({ ...quote, text: clipped(quote.text, LONGEST_QUOTE) }));
 }
-
-/** The weight of a line that the wrong node logged about the subject. Even a routine line may then be quoted. */
-const DIRECT = WEIGHTS.subject + WEIGHTS.wrongNode + WEIGHTS.concerned;
 
 /** "n1 logged at 2.500 s: dropped 3 entries" */
 export function describeQuote({ node, time, text }: Quote): string {
@@ -119,7 +132,7 @@ function kindsIn(story: Story): { readonly kinds: Kind[]; readonly usual: Readon
         time,
         line,
         text,
-        weight: weigh(node, time, text) + (isWarning ? WEIGHTS.warning : 0),
+        weight: weigh(node, time, text) + Number(isWarning),
       };
       const kind = kinds.get(`${node} ${shape}`);
       if (kind !== undefined) {
@@ -131,7 +144,7 @@ function kindsIn(story: Story): { readonly kinds: Kind[]; readonly usual: Readon
   return { kinds: [...kinds.values()], usual };
 }
 
-/** Returns the weight that a line has by its node, its time and its subject. */
+/** Returns the weight that a line has by its node, its time and its words. */
 function weigher(story: Story, delay: Nanos): (node: NodeId, time: Nanos, text: string) => number {
   const { run, window, until } = story;
   const { culprit = story.witness.at(-1), against } = window;
@@ -142,6 +155,7 @@ function weigher(story: Story, delay: Nanos): (node: NodeId, time: Nanos, text: 
     .flat()
     .map((each) => ({ node: nodeOf(each), from: each.invokeTime, until: each.completeTime }));
   if (culprit === undefined) moments.push({ node: wrongNode, from: until, until });
+  const wiped = diskLossesIn(story).flatMap(({ nodes }) => nodes);
   const concerned = [...concernedIn(story), ...moments.map(({ node }) => node)];
   return (node, time, text) => {
     const isThen = moments.some(
@@ -149,7 +163,8 @@ function weigher(story: Story, delay: Nanos): (node: NodeId, time: Nanos, text: 
     );
     return (
       (namesSubject(story, text) ? WEIGHTS.subject : 0) +
-      (node === wrongNode ? WEIGHTS.wrongNode : 0) +
+      (node === wrongNode || wiped.includes(node) ? WEIGHTS.wrongNode : 0) +
+ WORDS.reduce((sum, [pattern, weight]) => sum + (pattern.test(text) ? weight : 0), 0) +
       (isThen ? WEIGHTS.wrongMoment : 0) +
       (concerned.includes(node) ? WEIGHTS.concerned : 0)
     );

@@ -6,10 +6,13 @@ import { fields } from "../../core/history/fault-spans.ts";
 /** Fields that every line of JSON has. */
 const USUAL: readonly string[] = ["level", "time", "timestamp", "ts", "caller", "pid", "hostname", "name"];
 
+/** Go's logger puts its prefix before the time, and Redis puts its process there. */
+const PREFIXED_TIME = /^(\S{1,16}?) ?(?:\d{4}\/\d\d\/\d\d|\d\d \w{3} \d{4}) \d\d:\d\d:[\d.]+ /;
+
 /** The line without its time. A line of JSON gives its message, and then its other fields. */
 export function withFields(line: string): string {
   const text = withoutTime(line).trimEnd();
-  if (!text.startsWith("{")) return text;
+  if (!text.startsWith("{")) return text.replace(PREFIXED_TIME, "$1 ");
   const all = fields(unlessThrown(() => JSON.parse(text), null));
   const main = "msg" in all ? "msg" : "message";
   const message = all[main];

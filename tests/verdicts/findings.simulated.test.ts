@@ -61,7 +61,9 @@ it("an explored finding is saved with its read, is there after a partial fix, an
     project,
     "explore --system programs --set mode=fast --seed 1 --jobs 1",
   );
-  expect(printed).toMatch(/f: read, on: \w+ } {2}# returned \w+, from src\/network\.mjs:\d+/);
+  expect(printed).toMatch(/f: read, on: \w+ } {2}# returned \w+\n/);
+  // Every reply leaves through that file.
+  expect(printed).not.toContain("network.mjs");
   expect(printed).not.toContain("Suspect");
   const repro = `${findings[0].repro.replace("npx faultline ", "")} --jobs 1`;
   await json(project, `${repro} --save saved.yaml`);
