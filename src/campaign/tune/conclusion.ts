@@ -1,14 +1,15 @@
 /** Turns measurements into a recommendation: what to set, what to avoid, and how certain that is. */
 
 import { z } from "zod";
+import { groupBy } from "../../../core/history/group.ts";
 import { ScopeOrEmpty, unchecked } from "../../../core/result/schemas.ts";
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
-import { answerFor, vacuousAnswer, warningOf } from "./answer.ts";
+import { answerFor, vacuousAnswer, warningOf } from "./answer/answer.ts";
 import { ineffectiveSettings } from "./effect.ts";
 import { Skipped } from "./impossible.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
-import { type Measurement, Rated, rate, violationIn } from "./rating.ts";
+import { type Measurement, Rated, rate, violationIn, withLimitsChecked } from "./rating.ts";
 import { conditionsOf, remarksOn } from "./remarks.ts";
 import { whyBeyondSimulator } from "./simulator-limits.ts";
 import { freeSizes } from "./sizes.ts";
@@ -66,6 +67,16 @@ const ConclusionFields = z.object({
 export interface Conclusion extends Readonly<z.infer<typeof ConclusionFields>> {}
 export const Conclusion: z.ZodType<Conclusion> = ConclusionFields;
 
+/** Fills in what an earlier release did not store. A study without a margin has no ratios either, and is rated again. */
+export function upgraded(stored: Conclusion): Conclusion {
+  const study = { ...stored.study, margin: stored.study.margin ?? 10 };
+  const rated = [...groupBy(stored.rated, ({ network }) => network).values()].flatMap((all) => {
+    if (stored.study.margin === undefined) return rate(study, all, false);
+    return stored.vacuous || all.some(({ faults }) => faults) ? all : withLimitsChecked(study, all);
+  });
+  return { ...stored, study, rated };
+}
+
 const ONLY_COMPUTING =
   "The simulator does not measure computing, so it also sees no effect of a setting that only changes how much a node computes.";
 
@@ -94,7 +105,7 @@ export function conclude(
   const command = reason && realCommand(rated);
   const readings = measured.flatMap((each) => each.readings);
   const remarks = remarksOn(study, rated, readings);
-  const { verdict, notes } = vacuousAnswer(ineffective ?? [], rated);
+  const { verdict, notes } = vacuousAnswer(study, ineffective ?? [], rated);
   const answers = ineffective
     ? [verdict, ...notes]
     : study.networks.flatMap((each) => answerIn(study, rated, each));

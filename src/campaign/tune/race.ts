@@ -4,6 +4,7 @@
  * the answer.
  */
 import { isDeterministic } from "../../registry.ts";
+import { baselineOf, changesOf } from "./baseline.ts";
 import { ineffectiveSettings } from "./effect.ts";
 import {
   asksForLimits,
@@ -39,10 +40,11 @@ export function nextRound(study: Study, measured: readonly Measurement[]): numbe
     Object.keys(study.limits).length > 0 && measured.every(({ plan }) => isDeterministic(plan));
   const least = Math.max(study.seeds, hasLimits ? SEEDS_FOR_LIMITS : 0);
   if (ineffectiveSettings(study, measured)) return seeds.map((count) => Math.max(count, study.seeds));
+  const hasBaseline = decisive(study).length === 0;
   for (const network of study.networks) {
     const own = measured.filter((each) => each.network === network);
     const rated = rate(
-      { ...study, metrics: [...decisive(study)] },
+      hasBaseline ? study : { ...study, metrics: [...decisive(study)] },
       own,
       false,
       (metric) => metric in study.limits,
@@ -55,10 +57,22 @@ export function nextRound(study: Study, measured: readonly Measurement[]): numbe
 
 function seedsWanted(study: Study, rated: readonly Rated[], least: number): number[] {
   const seedsOf = ({ readings }: Rated): number => readings.length;
+  const baseline = baselineOf(study, rated);
+  const mayBeWorse = (each: Rated): boolean => {
+    const changes = changesOf(study, each, rated);
+    return (
+      changes.every(({ verdict }) => verdict !== "worse") &&
+      changes.some(
+        ({ verdict, seedsNeeded = Infinity }) =>
+          verdict === "undecided" && (seedsOf(each) < FUTILE.seeds || seedsNeeded <= FUTILE.needed),
+      )
+    );
+  };
   const isUnsettled = (each: Rated): boolean => {
     const { standing, comparison, obstacle, incomplete } = each;
     if (standing === "bad" || incomplete || isUnchecked(each)) return false;
     if (asksForLimits(study) && (seedsOf(each) < least || needsSeedsForLimits(study, each))) return true;
+    if (baseline !== undefined) return seedsOf(each) < least || mayBeWorse(each);
     if (study.goal === undefined || comparison?.verdict === "worse") return false;
     if (seedsOf(each) < least) return true;
     if (
@@ -76,7 +90,7 @@ function seedsWanted(study: Study, rated: readonly Rated[], least: number): numb
   const fewest = Math.min(...unsettled.map(seedsOf));
   const next = Math.min(Math.ceil(GROWTH * fewest), fewest < least ? least : MOST_SEEDS);
   const runs = (each: Rated): boolean =>
-    unsettled.includes(each) || (each.standing === "best" && unsettled.length > 0);
+    unsettled.includes(each) || ((each.standing === "best" || each === baseline) && unsettled.length > 0);
   return rated.map((each) => Math.max(seedsOf(each), runs(each) ? next : 0));
 }
 

@@ -130,9 +130,19 @@ export function rate(
   });
 }
 
-function criteriaOf({ margin, addsSeeds }: Study, metric: string, configurations: number): Criteria {
+/** Adds `keepsLimits`, which releases up to 0.7.0 did not store. */
+export function withLimitsChecked(study: Study, all: readonly Rated[]): Rated[] {
+  return all.map((each) => {
+    const { keepsLimits } = flaw(study, each) ?? withinLimits(study, each, all);
+    return keepsLimits === undefined || each.standing === "doubtful" ? each : { ...each, keepsLimits };
+  });
+}
+
+/** Without a goal, any metric may make the answer, so all of them share the level of significance. */
+function criteriaOf({ margin, addsSeeds, goal, metrics }: Study, metric: string, configurations: number): Criteria {
+  const tests = testsAmong(configurations, goal === undefined ? metrics.length : 1);
   const { better } = metricOf(metric);
-  return { better, margin, configurations, ignoresSmallDifferences: true, looksOnce: !addsSeeds };
+  return { better, margin, configurations, tests, ignoresSmallDifferences: true, looksOnce: !addsSeeds };
 }
 
 /** Together, these comparisons get half of the goal's level of significance. */
@@ -202,7 +212,7 @@ function standingsBy(goal: string, study: Study, all: readonly Figured[]): Ratin
     if (obstacle === undefined)
       return {
         standing: STANDINGS[comparison.verdict],
-        reason: compared(study, comparison, each),
+        reason: compared(study, comparison, each, best),
         ...flawed,
         comparison,
       };
@@ -210,7 +220,7 @@ function standingsBy(goal: string, study: Study, all: readonly Figured[]): Ratin
     const open: Comparison = { verdict: "undecided", ratio, confidence };
     return {
       standing: "undecided",
-      reason: compared(study, open, each),
+      reason: compared(study, open, each, best),
       ...flawed,
       comparison: open,
       obstacle,
@@ -253,7 +263,7 @@ const STANDINGS = {
 const ALWAYS_EXERCISED =
   /^(system|nodes|workload|workloadOptions|client|rate|concurrency|duration|faults|regions|cpuLimit|bandwidthLimit|valueSize|initialData|initialKeys)(\.|$)/;
 
-export const SAME_RUN = "both had the very same run";
+const SAME_RUN = "both had the very same run";
 
 /** Why the statistics of a comparison do not mean what they say; undefined if they do. */
 function obstacleTo(
@@ -405,11 +415,22 @@ export function isClose({ margin }: Study, { standing, comparison, obstacle }: R
   return standing === "undecided" && obstacle === undefined && Math.max(ratio, 1 / ratio) < 1 + margin / 100;
 }
 
-/** The best mean may be luck while a comparison is open. */
-export function shownStanding({ standing, network }: Rated, all: readonly Rated[]): Standing {
-  return standing === "best" && all.some((each) => each.network === network && isOpen(each))
-    ? "undecided"
-    : standing;
+/** Whether it ran like the best configuration, so that no number of seeds could tell the two apart. */
+export function isTwin({ standing, comparison, obstacle }: Rated): boolean {
+  const isEqual = [1, Number.NaN].includes(comparison?.ratio.value ?? 0);
+  return standing === "undecided" && isEqual && obstacle?.startsWith(SAME_RUN) === true;
+}
+
+/** The best mean may be luck while a comparison is open. Twins that beat another configuration share the first place. */
+function shownStanding(own: Rated, rated: readonly Rated[]): Standing {
+  const all = rated.filter(({ network }) => network === own.network);
+  const open = all.filter(isOpen);
+  if (open.every(isTwin) && all.some(hasLost)) return isTwin(own) ? "as good" : own.standing;
+  return own.standing === "best" && open.length > 0 ? "undecided" : own.standing;
+}
+
+export function hasLost({ standing }: Rated): boolean {
+  return standing === "worse" || standing === "bad";
 }
 
 /** The standing as users read it. */

@@ -63,8 +63,8 @@ export function pairsOf(metric: string, own: Runs, other: Runs): readonly Pair[]
  * Bonferroni's correction counts all pairs of configurations, since the same data choose the one that the others are
  * compared with. A single pair counts twice, which leaves room for skewed data.
  */
-export function testsAmong(configurations: number): number {
-  return Math.max(2, (configurations * (configurations - 1)) / 2);
+export function testsAmong(configurations: number, metrics = 1): number {
+  return Math.max(2, (metrics * configurations * (configurations - 1)) / 2);
 }
 
 /** With fewer seeds than this, every comparison is undecided, whatever is measured. */

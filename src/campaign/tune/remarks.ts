@@ -20,8 +20,8 @@ const CEILINGS: { readonly [ceiling in Ceiling]: string } = {
 /** A workload that leaves out a smaller share of the offered load changes no figure much. */
 const NOTABLE_SHARE = 0.05;
 
-/** What belongs to every answer: the skipped configurations, the faults, pinned clients, and the commonest error. */
-export function conditionsOf(rated: readonly Rated[], skipped: Skipped = []): string[] {
+/** "kill (n1) and pause"; undefined if an earlier release has not recorded the faults. */
+export function faultsOf(rated: readonly Rated[]): string | undefined {
   const injectedIn = ({ faults = [], unreachedLimits = [] }: Rated): string[] => [
     ...faults,
     ...unreachedLimits,
@@ -37,6 +37,23 @@ export function conditionsOf(rated: readonly Rated[], skipped: Skipped = []): st
     ];
     return details.length > 0 ? `${fault} (${details.join(", ")})` : fault;
   });
+  return rated.every(({ faults }) => faults) ? listed(lists) : undefined;
+}
+
+/** What belongs to every answer: the faults, pinned clients, the skipped configurations, and the commonest error. */
+export function conditionsOf(rated: readonly Rated[], skipped?: Skipped): string[] {
+  const faults = faultsOf(rated);
+  return [
+    faults !== undefined && `Faults injected: ${faults || "none"}.`,
+    Boolean(faults) &&
+      rated.every(({ plan }) => plan.clientFailover !== true) &&
+      "Each client stayed with its node, even while that node was down or cut off.",
+    ...surprisesIn(rated, skipped),
+  ].filter((sentence) => sentence !== false);
+}
+
+/** The conditions that the study's file does not show. An error needs at least this share of the requests. */
+export function surprisesIn(rated: readonly Rated[], skipped: Skipped = [], leastShare = 0): string[] {
   const [worst] = rated.toSorted((a, b) => errorShare(b) - errorShare(a));
   const isOneNetwork = rated.every(({ network }) => network === worst?.network);
   const unreached = [...new Set(rated.flatMap(({ unreachedLimits = [] }) => unreachedLimits))].map(
@@ -50,11 +67,7 @@ export function conditionsOf(rated: readonly Rated[], skipped: Skipped = []): st
   return [
     ...unreached,
     ...skipped.map(({ setting, reason }) => `Skipped ${setting}, which is impossible: ${reason}.`),
-    rated.every(({ faults }) => faults) && `Faults injected: ${listed(lists) || "none"}.`,
-    lists.length > 0 &&
-      rated.every(({ plan }) => plan.clientFailover !== true) &&
-      "Each client stayed with its node, even while that node was down or cut off.",
-    worst?.commonestError !== undefined &&
+    worst?.commonestError !== undefined && errorShare(worst) >= leastShare &&
       `The commonest error was "${worst.commonestError.error}", for ${figure(100 * errorShare(worst))}% of the requests with ${worst.setting}${isOneNetwork ? "" : ` (${worst.network})`}.`,
   ].filter((sentence) => sentence !== false);
 }
@@ -71,13 +84,20 @@ export function remarksOn(study: Study, rated: readonly Rated[], readings: reado
   return [
     old > 0 &&
       `An earlier release made ${old} of the ${readings.length} runs. It counted latency from sending a request and left failed requests out, so a stall hardly shows in them.`,
-    ...(study.metrics.some(isThroughput) ? onThroughput(study, rated) : []),
+    ...(study.metrics.some(isThroughput) ? Object.values(onThroughput(study, rated)).flat() : []),
     hasLatency && study.metrics.includes("unserved") && onUnserved(rated),
-    ...(hasLatency ? onLatency(rated) : []),
+    ...(hasLatency ? Object.values(onLatency(rated)).flat() : []),
   ].filter((remark) => remark !== false);
 }
 
-function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): (string | false)[] {
+/** The remarks that only say how a figure was counted. Any other remark warns that a figure may mislead. */
+export function explanationsOf(study: Study, rated: readonly Rated[]): (string | false)[] {
+  return [...onThroughput(study, rated).explanations, onUnserved(rated), ...onLatency(rated).explanations];
+}
+
+type Remarks = Record<"explanations" | "warnings", (string | false)[]>;
+
+function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): Remarks {
   const ramped = rated.filter(({ readings }) => readings.some(({ capacity }) => capacity));
   const ratesOf = (some: readonly Rated[]): string =>
     listed([...new Set(some.map(({ load }) => figure(load?.rate ?? 0)))]);
@@ -99,13 +119,16 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): (str
       `The capacity of ${listed([...new Set(names)])} is higher than was measured, because ${why}.`
     );
   });
-  return [
+  const explanations = [
     ramped.length > 0 &&
       `The throughput is the capacity: the study raised the load in steps until the system fell behind${isLimited ? " or broke a limit" : ""}.${others.length > 0 ? ` It measured ${listed(others)} at the first step, with ${ratesOf(ramped)} requests a second.` : ""}`,
+  ];
+  const warnings = [
     ...ceilings,
     fixed.length > 0 &&
       `The rate is fixed at ${ratesOf(fixed)} requests a second, so a configuration that keeps up shows only the offered load, and not its capacity. ${advice}`,
   ];
+  return { explanations, warnings };
 }
 
 const UNSERVED = [
@@ -131,7 +154,7 @@ function onUnserved(rated: readonly Rated[]): string | false {
   );
 }
 
-function onLatency(rated: readonly Rated[]): (string | false)[] {
+function onLatency(rated: readonly Rated[]): Remarks {
   type Share = "lost" | "rejected" | "misdirected" | "waited" | "heldBack";
   const loads = rated.flatMap(({ load }) => load ?? []);
   const most = (name: Share | "timeout"): number => Math.max(0, ...loads.map((load) => load[name]));
@@ -140,18 +163,21 @@ function onLatency(rated: readonly Rated[]): (string | false)[] {
     const isCommon = loads.every((load) => load[name] > 0.8 * most(name));
     return `${isCommon ? "About" : `With ${worst?.setting},`} ${figure(100 * most(name))}% of the requests`;
   };
-  return [
-    loads.some(({ isOpenLoop }) => !isOpenLoop) &&
-      "The requests were not due at a steady rate, so each client waited for its last response. A stall then delays only a few requests, and the latency understates it. Set a rate above 0, without a script, to measure what users feel.",
+  const explanations = [
     most("lost") > 0 &&
       `${share("lost")} failed or timed out. The percentiles count them as slower than the timeout of ${figure(most("timeout"))} s.`,
     most("rejected") > 0 &&
       `${share("rejected")} were rejected with an error that also occurs without faults, such as a conflict. The latency counts the time until that error.`,
     most("misdirected") > 0 &&
       `${share("misdirected")} went to a node that was down or refused them while another node served. The latency leaves those out, since a real client would have asked the other node.`,
+  ];
+  const warnings = [
+    loads.some(({ isOpenLoop }) => !isOpenLoop) &&
+      "The requests were not due at a steady rate, so each client waited for its last response. A stall then delays only a few requests, and the latency understates it. Set a rate above 0, without a script, to measure what users feel.",
     most("waited") > 0.5 &&
       `${share("waited")} waited for a free client, and the latency includes that wait. Either the system was overloaded, or concurrency is too low for this rate.`,
     most("heldBack") > NOTABLE_SHARE &&
       `${share("heldBack")} that the rate allows were never made, because the workload paces its own clients. A stall may therefore delay fewer requests than it would in production.`,
   ];
+  return { explanations, warnings };
 }

@@ -78,7 +78,7 @@ export const Study = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "whether the study drops clear losers, and runs the others with more than `seeds` seeds until it has an answer; by default, if it has a `goal` or `limits`, and no `seeds`",
+      "whether the study drops clear losers, and runs the others with more than `seeds` seeds until it has an answer; by default, if it has something to decide, and no `seeds`",
     ),
   first: int(0, Number.MAX_SAFE_INTEGER).default(0).describe("the first seed"),
 });
@@ -110,11 +110,13 @@ export function parseStudy(value: unknown, source: string): Study {
   const limits = Object.fromEntries(
     Object.entries(given.limits).map(([name, limit]) => [name, limitOf(name, limit, source)]),
   );
-  const decides = given.goal !== undefined || Object.keys(limits).length > 0;
+  const isComparison =
+    Object.keys(given.settings).length + Math.max(0, ...Object.values(given.vary).map(({ length }) => length)) > 1;
+  const decides = given.goal !== undefined || Object.keys(limits).length > 0 || isComparison;
   const { goal, addsSeeds = decides && (value as StudyInput).seeds === undefined } = given;
   if (addsSeeds && !decides)
     throw new UsageError(
-      `${source}: addsSeeds: a study without a goal or limits has nothing to decide; give it a goal or limits`,
+      `${source}: addsSeeds: a study of one configuration has nothing to decide; give it limits, or another configuration`,
     );
   const study = { ...given, limits, ...(addsSeeds && { addsSeeds }), networks: networkNames(given, source) };
   const used = [...Object.keys(limits), ...(goal === undefined ? [] : [goal])];

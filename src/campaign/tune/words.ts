@@ -5,6 +5,7 @@ import type { Json } from "../../../core/history/op.ts";
 import { Interval } from "../../../core/statistics.ts";
 import { findMetric, metricOf } from "./metrics.ts";
 import type { Comparison } from "./ratio.ts";
+import type { Study } from "./study.ts";
 
 /** What a configuration has measured. */
 export const Figures = z
@@ -26,7 +27,7 @@ export function figure(value: number): string {
     : String(Number(value.toPrecision(size < 1 ? 2 : 3)));
 }
 
-export function factor(ratio: number): string {
+function factor(ratio: number): string {
   return ratio === Infinity ? "∞" : figure(ratio);
 }
 
@@ -76,10 +77,24 @@ export function measure(metric: string, { figures, lowerBounds }: Figures): stri
   return (lowerBounds?.includes(metric) ? lowerBound : inUnit)(metric, figures[metric]?.value);
 }
 
+/** A metric in plain words, such as "p99 read latency". */
+export function headingOf(metric: string): string {
+  const [, name = "", p99, kind] = /^(.*?)(-p99)?(?:\.(.*))?$/s.exec(metric) ?? [];
+  return [p99 && "p99", kind, name.replaceAll("-", " ")].filter(Boolean).join(" ");
+}
+
 /** The name of a metric as it fits after "its". */
 export function nounOf(metric: string): string {
-  if (metric === "leader-changes") return "number of leader changes";
-  return metric === "unserved" ? "share of unserved requests" : metric;
+  if (metric.startsWith("unserved")) return `share of ${metric.replace(".", " ")} requests`;
+  const unit = findMetric(metric)?.unit ?? "";
+  const amount = { "/run": "number of ", "/h": "rate of ", "/M": "rate of ", "%": "share of " }[unit];
+  return `${amount ?? ""}${headingOf(metric)}`;
+}
+
+/** The ratio that a reader gets by dividing the two figures as they are printed. */
+export function shownRatio(metric: string, own: Figures, other: Figures): number {
+  const shown = ({ figures }: Figures): number => Number(figure(figures[metric]?.value ?? Number.NaN));
+  return shown(own) / shown(other);
 }
 
 /** "outage 1.3 s". */
@@ -90,34 +105,26 @@ export function named(metric: string, known: Figures): string {
 /** One or two pairs of runs give less confidence than this. */
 const LEAST_CONFIDENCE = 0.75;
 
+/** "; about 20 seeds would decide (--trials 20)", or nothing if no number of seeds would. */
+export function moreSeeds({ seeds, addsSeeds }: Study, needed = Infinity): string {
+  if (needed === Infinity) return "";
+  const ofFixed = needed <= seeds ? `, so let the study finish all ${seeds}` : ` (--trials ${needed})`;
+  return `; about ${needed} seeds would decide${addsSeeds ? ` (--trials ${needed}, with enough --budget)` : ofFixed}`;
+}
+
 /** "2.1× the outage (97.5% confidence interval 0.9 to 3.4); about 20 seeds would decide (--trials 20)". */
-export function compared(
-  {
-    goal = "",
-    seeds = 0,
-    addsSeeds,
-  }: {
-    readonly goal?: string | undefined;
-    readonly seeds?: number;
-    readonly addsSeeds?: boolean | undefined;
-  },
-  { ratio, confidence, seedsNeeded = Infinity }: Omit<Comparison, "verdict">,
-  own?: Figures,
-): string {
+export function compared(study: Study, comparison: Comparison, own: Figures, best: Figures): string {
+  const { goal = "" } = study;
+  const { ratio, confidence, seedsNeeded } = comparison;
   if (Number.isNaN(ratio.value))
-    return own?.figures[goal]?.value === 0
+    return own.figures[goal]?.value === 0
       ? `${named(goal, own)} in every run`
       : `no seed measured ${goal} above 0, so there is no ratio; use longer runs`;
-  const [value, low, high] = [ratio.value, ratio.low, ratio.high].map(factor);
-  const ofFixed =
-    seedsNeeded <= seeds ? `, so let the study finish all ${seeds}` : ` (--trials ${seedsNeeded})`;
-  const more =
-    seedsNeeded === Infinity
-      ? ""
-      : `; about ${seedsNeeded} seeds would decide${addsSeeds ? ` (--trials ${seedsNeeded}, with enough --budget)` : ofFixed}`;
-  if (own && (ratio.value === Infinity || isTimedOut(goal, own))) return `${named(goal, own)}${more}`;
-  if (confidence < LEAST_CONFIDENCE)
-    return `${own ? named(goal, own) : `${value}× the ${goal}`} (too little data for a confidence interval)${more}`;
-  const basis = own && metricOf(goal).percentile ? " in the average run" : "";
-  return `${value}× the ${goal}${basis} (${Math.floor(1_000 * confidence) / 10}% confidence interval ${low} to ${high})${more}`;
+  const [shown, more] = [shownRatio(goal, own, best), moreSeeds(study, seedsNeeded)];
+  if (ratio.low === 1 && ratio.high === 1) return `the same ${goal} with every seed${more}`;
+  if (!Number.isFinite(shown * ratio.value) || isTimedOut(goal, own)) return `${named(goal, own)}${more}`;
+  if (confidence < LEAST_CONFIDENCE) return `${named(goal, own)} (too little data for a confidence interval)${more}`;
+  // The test pairs single runs, and only of the seeds that both have run.
+  const basis = Math.abs(shown / ratio.value - 1) > 0.05 ? "seed by seed, " : "";
+  return `${factor(shown)}× the ${goal} (${basis}${Math.floor(1_000 * confidence) / 10}% confidence interval ${factor(ratio.low)} to ${factor(ratio.high)})${more}`;
 }

@@ -1,14 +1,34 @@
 /** The page of a study. */
-import type { PlanInput } from "../../../../core/plan.ts";
+import { studyPage } from "../../../../reports/study/page.ts";
 import { lineOfFlags } from "../../../run/repeat-line.ts";
 import type { Session } from "../../../run/session.ts";
-import type { Summary } from "../../output/summary.ts";
-import type { Conclusion } from "../conclusion.ts";
+import { type Summary, sectionsOf } from "../../output/summary.ts";
+import { type Conclusion, upgraded } from "../conclusion.ts";
 import { summaryOfTuning } from "../output.ts";
-import { figureOfTuning } from "./figure.ts";
+import { overviewOf } from "./overview.ts";
+import { plotsOf } from "./plots.ts";
 import { runsSection } from "./runs.ts";
+import { csvRows } from "./tables.ts";
 
-export async function pageOfTuning(conclusion: Conclusion, project: Session["project"]): Promise<Summary> {
-  const commandOf = (plan: PlanInput): string | undefined => lineOfFlags(plan, { path: "" }, project);
-  return summaryOfTuning(conclusion, await figureOfTuning(conclusion), [runsSection(conclusion, commandOf)]);
+/** Any release may have stored the conclusion. */
+export async function pageOfTuning(stored: Conclusion, project: Session["project"]): Promise<Summary> {
+  const conclusion = upgraded(stored);
+  const { study, scope, vacuous } = conclusion;
+  const [summary, overview] = [summaryOfTuning(conclusion), overviewOf(conclusion)];
+  const drawn = vacuous ? [] : overview.groups.map((group) => plotsOf(study, group));
+  const page = await studyPage({
+    ...overview,
+    tone: summary.verdict === "invalid" ? "invalid" : summary.exitCode === 0 ? undefined : "unknown",
+    label: summary.label,
+    question: study.question,
+    plots: [...drawn.flatMap(({ plots }) => plots.slice(0, 1)), ...drawn.flatMap(({ plots }) => plots.slice(1))],
+    otherPlots: drawn.flatMap(({ otherPlots }) => otherPlots),
+    details: [
+      ...sectionsOf(summary, "markdown"),
+      runsSection(conclusion, (plan) => lineOfFlags(plan, { path: "" }, project)),
+    ],
+    scope,
+    csv: { name: `${study.name}.csv`, rows: csvRows(conclusion) },
+  });
+  return { ...summary, ...page, crumbs: ["studies", study.name] };
 }

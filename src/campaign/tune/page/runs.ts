@@ -1,17 +1,14 @@
-/** The table of a study's single runs, to which the ticks of its chart lead. */
+/** The table of a study's single runs. */
 import type { PlanInput } from "../../../../core/plan.ts";
 import { numeric, type Section, span, type Text, toneOf } from "../../output/summary.ts";
 import type { Conclusion } from "../conclusion.ts";
+import { fullNameOf } from "../labels.ts";
 import { leading, type Rated } from "../rating.ts";
 import type { Reading } from "../reading.ts";
 import { inUnit, lowerBound } from "../words.ts";
 
 /** Of a study with more runs, the table has the first seeds and every run that is not valid. */
 const MOST_ROWS = 2_000;
-
-export function anchorOf(all: readonly Rated[], rated: Rated, { seed }: Reading): string {
-  return `run-${all.indexOf(rated)}-${seed}`;
-}
 
 /** `commandOf` gives the line that makes a run again. A run that no line repeats was stored. */
 export function runsSection(
@@ -21,12 +18,11 @@ export function runsSection(
   const metric = leading(study, rated) ?? study.metrics[0] ?? "";
   const row = (each: Rated, reading: Reading): Text[] => {
     const { seed, samples, report, validity, summary, capacity } = reading;
-    const name = study.networks.length > 1 ? `${each.setting} (${each.network})` : each.setting;
     const sample = samples[metric];
     return [
-      { text: name, anchor: anchorOf(rated, each, reading) },
+      fullNameOf(study, each),
       seed,
-      sample ? (sample.isLowerBound ? lowerBound : inUnit)(metric, sample.value) : "no data",
+      sample ? { text: (sample.isLowerBound ? lowerBound : inUnit)(metric, sample.value), value: sample.value } : "no data",
       { ...span(toneOf(validity), validity), detail: validity === "valid" ? undefined : summary },
       report
         ? { text: capacity && validity !== "invalid" ? "report of the first step" : "report", path: report }
@@ -36,7 +32,7 @@ export function runsSection(
   const seeds = Math.ceil(MOST_ROWS / rated.length);
   const isCut = rated.some(({ readings }) => readings.length > seeds);
   return {
-    title: "Runs",
+    title: "All runs",
     from: "page",
     columns: [
       "Configuration",

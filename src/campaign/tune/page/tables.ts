@@ -1,81 +1,181 @@
 /** The tables of a study's figures. */
-import { isDeterministic } from "../../../registry.ts";
+import type { Field } from "../../../../reports/html/csv.ts";
+import { capital, listed, sentence } from "../../../../reports/html/format.ts";
+import type { Row, Table } from "../../../../reports/study/table.ts";
 import { numeric, type Section, span, type Text } from "../../output/summary.ts";
+import { differingPaths, valuesOf } from "../effect.ts";
+import { baselineOf, changesOf, isUndecided } from "../baseline.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { withLeaderChanges } from "../figures.ts";
+import { coordinatesOf, fullNameOf, nameOf, withShortNames } from "../labels.ts";
 import { kindOf, metricOf } from "../metrics.ts";
-import { networksOf } from "../networks.ts";
+import { flagsOf } from "../overrides.ts";
 import { rateOfNothing } from "../paired.ts";
-import { label, leading, type Rated, shownStanding, violationIn } from "../rating.ts";
-import { figure, isTimedOut, measure } from "../words.ts";
-import { TONES } from "./figure.ts";
+import { asksForLimits, isTwin, isUnchecked, label, leading, type Rated, ranked, violationIn } from "../rating.ts";
+import type { Study } from "../study.ts";
+import { compared, figure, headingOf, inUnit, isTimedOut, measure, shownRatio, valueText, withUnit } from "../words.ts";
 
-/** A longer table of operations is left to the page. */
-const MOST_TERMINAL_ROWS = 16;
 /** After a shorter time without an event, "0/h" would claim too much. */
 const SHORTEST_TELLING_SECONDS = 600;
+/** Green is kept for the choice. */
+const COLOURS = [0, 1, 4, 3, 6, 5, 7, 8].map((i) => `var(--node${i})`);
 
-export function networkSection({ study, rated }: Conclusion, network: string): Section {
-  const own = rated.filter((each) => each.network === network);
-  const shown = shownMetrics(study.metrics, own);
-  const hasVerdicts = own.some(({ standing, keepsLimits }) => standing !== "measured" || keepsLimits);
-  const row = (each: Rated): Text[] => {
-    const { setting, pareto, standing, reason } = each;
-    const tone = standing === "measured" && each.keepsLimits ? "valid" : TONES[shownStanding(each, own)];
-    // The lines of a violation have its headline.
-    const why = violationIn(each) ? { text: "broke a guarantee", path: each.stored?.report } : reason;
-    const verdict = tone === "ok" ? "" : [span(tone, label(each, own)), "  ", why];
-    return [
-      { text: setting, detail: pareto ? "◆" : undefined },
-      ...shown.map((metric) => cellOf(metric, each)),
-      ...(study.addsSeeds ? [each.readings.length] : []),
-      ...(hasVerdicts ? [verdict] : []),
-    ];
-  };
-  const isUnshaped = own.every(({ plan }) => !isDeterministic(plan) && plan.regions === undefined);
-  const { summary } = networksOf(study).find(({ name }) => name === network) ?? {};
-  return {
-    title: `Network ${network}: ${isUnshaped ? "the real network, without added latency" : summary}`,
-    from: "terminal",
-    columns: [
-      "Configuration",
-      ...numeric(...shown, ...(study.addsSeeds ? ["Seeds"] : [])),
-      ...(hasVerdicts ? ["Verdict"] : []),
-    ],
-    rows: own.map(row),
-  };
+/** The configurations of one network, and those of them that are recommended. */
+export interface Group {
+  readonly all: readonly Rated[];
+  readonly chosen: readonly Rated[];
 }
 
-/** Changes of leader are shown unasked if there were any. */
-export function shownMetrics(asked: readonly string[], rated: readonly Rated[]): readonly string[] {
-  return withLeaderChanges(asked).filter((metric) =>
-    rated.some(({ figures }) => (asked.includes(metric) ? figures[metric] : figures[metric]?.value)),
+/** By name, the colours of the configurations that are plotted: the best ones, if there are too many. */
+export function coloursOf(study: Study, { all, chosen }: Group): ReadonlyMap<string, string> {
+  const byMerit = ranked(leading(study, all) ?? (study.metrics[0] as string), all);
+  const plotted = [...new Set([...chosen, baselineOf(study, all) ?? [], ...byMerit].flat())].slice(0, COLOURS.length);
+  const choice = study.networks.length === 1 ? chosen[0] : undefined;
+  return new Map(
+    all
+      .filter((each) => plotted.includes(each))
+      .map((each, i) => [each.setting, each === choice ? "var(--node2)" : (COLOURS[i] as string)]),
   );
 }
 
-export function confirmationSections({ study, confirmation }: Conclusion): Section[] {
-  if (confirmation === undefined) return [];
-  const { place, rated } = confirmation;
-  const shown = shownMetrics(study.metrics, rated);
-  return [
-    {
-      title: `On ${place}, with the study's load but without simulated latency or loss`,
-      from: "terminal",
-      columns: ["Configuration", ...numeric(...shown, "Seeds")],
-      rows: rated.map((each) => [
-        {
-          text: study.networks.length > 1 ? `${each.setting} (${each.network})` : each.setting,
-          path: each.readings[0]?.report,
-        },
-        ...shown.map((metric) => cellOf(metric, each)),
+export function networkTable({ study, vacuous }: Conclusion, group: Group): Table {
+  const { all, chosen } = group;
+  const [metrics, colours] = [shownMetrics(study, all), coloursOf(study, group)];
+  const [metric = ""] = metrics;
+  const isGrid = all.every((each) => coordinatesOf(study, each).length > 0);
+  const keysOf = (each: Rated): (readonly [string, string])[] =>
+    isGrid ? coordinatesOf(study, each) : [["Configuration", nameOf(study, each)]];
+  const keys = keysOf(all[0] as Rated).map(([name]) => name);
+  const rows = all.map((each): Row => {
+    const known = each.figures[metric];
+    return {
+      cells: [
+        ...keysOf(each).map(([, value]) => span("strong", value)),
+        flawOf(study, each) ?? (vacuous ? span("muted", "not rated") : resultOf(study, each, group)),
+        ...metrics.map((name) => cellOf(study, name, each)),
         each.readings.length,
-      ]),
-    },
-  ];
+      ],
+      colour: colours.get(each.setting) ?? "var(--line)",
+      tone: chosen.includes(each) ? "valid" : violationIn(each) && "invalid",
+      bar: known && { ...known, label: intervalOf(metric, each) },
+      details: detailsOf(study, each, all, metrics),
+    };
+  });
+  return {
+    name: "configurations",
+    columns: [...keys, "Result", ...numeric(...metrics.map(columnOf), "Runs")],
+    rows,
+    bars: { after: keys.length + 1, line: study.limits[metric] },
+  };
+}
+
+function columnOf(metric: string): string {
+  return capital(headingOf(metric));
+}
+
+/** The metric of the answer comes first. Changes of leader are shown unasked if there were any. */
+export function shownMetrics(study: Study, rated: readonly Rated[]): readonly string[] {
+  return withLeaderChanges([mainMetric(study, rated) ?? [], study.metrics].flat()).filter((metric) =>
+    rated.some(({ figures }) => (study.metrics.includes(metric) ? figures[metric] : figures[metric]?.value)),
+  );
+}
+
+/** The metric that the answer is about. */
+export function mainMetric(study: Study, all: readonly Rated[]): string | undefined {
+  const changes = all.flatMap((each) => changesOf(study, each, all));
+  const [telling] = ["worse", "better", "undecided", "no worse"].flatMap((wanted) =>
+    changes.filter(({ verdict }) => verdict === wanted),
+  );
+  return telling?.metric ?? leading(study, all);
+}
+
+export function isBeyondLimit({ limits }: Study, metric: string, { figures }: Rated): boolean {
+  const excess = (figures[metric]?.value ?? Number.NaN) - (limits[metric] ?? Number.NaN);
+  return metricOf(metric).better === "less" ? excess > 0 : excess < 0;
+}
+
+/** What speaks against a configuration, whatever the others have measured. */
+function flawOf(study: Study, own: Rated): Text {
+  const { standing, incomplete, stored } = own;
+  if (violationIn(own)) return { ...span("invalid", "broke a guarantee"), path: stored?.report };
+  if (incomplete !== undefined) return span("unknown", "not tested as planned");
+  if (isUnchecked(own)) return span("unknown", "not checked");
+  if (standing !== "bad" && standing !== "doubtful") return undefined;
+  const broken = Object.entries(study.limits).filter(([metric]) => isBeyondLimit(study, metric, own));
+  if (broken[0] === undefined) return span("unknown", standing === "bad" ? "no data" : "doubtful");
+  const limit = broken.length > 1 ? "the limits" : `the limit of ${withUnit(...broken[0])}`;
+  return standing === "bad" ? span("invalid", `breaks ${limit}`) : span("unknown", `may break ${limit}`);
+}
+
+function resultOf(study: Study, own: Rated, { all, chosen }: Group): Text {
+  const { goal } = study;
+  const best = all.find(({ standing }) => standing === "best");
+  if (asksForLimits(study) && own.keepsLimits) return span("valid", "within the limits");
+  if (goal === undefined || best === undefined)
+    return own.standing === "undecided" ? span("unknown", "undecided") : againstBaseline(study, own, all);
+  if (own.standing === "worse") return `worse${byHowMuch(goal, own, best)}`;
+  const tone = chosen.includes(own) ? "valid" : undefined;
+  if (isTwin(own)) return span(tone ?? "unknown", `ran like ${nameOf(study, best, own)}`);
+  if (own === chosen[0]) return span(tone, "best");
+  const word = label(own, all);
+  if (word !== "undecided") return span(tone, word === "best" && chosen.length > 0 ? "equivalent" : word);
+  return tone ? span(tone, "close to the best") : span("unknown", word);
+}
+
+/** The ratio is that of the figures which the table shows. */
+function byHowMuch(metric: string, own: Rated, best: Rated): string {
+  const ratio = shownRatio(metric, own, best);
+  const isExact = [own, best].every(({ lowerBounds }) => !lowerBounds?.includes(metric));
+  return isExact && Number.isFinite(ratio) ? `: ${figure(ratio)}× the ${headingOf(metric)}` : "";
+}
+
+function againstBaseline(study: Study, own: Rated, all: readonly Rated[]): Text {
+  const changes = changesOf(study, own, all);
+  if (changes.length === 0) return span("muted", own === baselineOf(study, all) ? "baseline" : "measured");
+  const [worse, better] = ["worse", "better"].map((wanted) =>
+    listed(changes.filter(({ verdict }) => verdict === wanted).map(({ metric }) => headingOf(metric))),
+  );
+  const gain = better && span("valid", `better in ${better}`);
+  if (worse) return [span("invalid", `worse in ${worse}`), gain && ["; ", gain]];
+  return gain || (changes.some(isUndecided) ? span("unknown", "undecided") : span("valid", "not worse"));
+}
+
+function intervalOf(metric: string, own: Rated): string {
+  const { low = 0, high = Infinity } = own.figures[metric] ?? {};
+  const isBounded = Number.isFinite(high - low) && !isTimedOut(metric, own);
+  const interval = isBounded ? ` (95% confidence interval ${figure(low)} to ${inUnit(metric, high)})` : "";
+  return `${columnOf(metric)}: ${measure(metric, own)}${interval}`;
+}
+
+function detailsOf(study: Study, own: Rated, all: readonly Rated[], metrics: readonly string[]): Text[] {
+  const flags = flagsOf(study.settings[own.setting] ?? {}).join(" ");
+  const best = all.find(({ standing }) => standing === "best");
+  return [
+    flawOf(study, own) && sentence(withShortNames(study, own.reason)),
+    best && own.comparison && `Against ${nameOf(study, best)}: ${compared(study, own.comparison, own, best)}.`,
+    ...metrics.map((metric) => own.figures[metric] && intervalOf(metric, own)),
+    flags && ["Settings: ", span("code", flags)],
+  ].filter(Boolean);
+}
+
+export function confirmationTables({ study, confirmation }: Conclusion): Table[] {
+  if (!confirmation?.rated.length) return [];
+  const { place, rated } = confirmation;
+  const metrics = shownMetrics(study, rated);
+  const rows = rated.map((each) => ({
+    cells: [
+      { text: fullNameOf(study, each), path: each.readings[0]?.report },
+      ...metrics.map((metric) => cellOf(study, metric, each)),
+      each.readings.length,
+    ],
+  }));
+  const title = `On ${place}, without simulated latency or loss`;
+  const columns = ["Configuration", ...numeric(...metrics.map(columnOf), "Runs")];
+  return [{ name: "configurations on real nodes", title, columns, rows }];
 }
 
 /** It has no rows if the workload has a single kind of operation. */
-export function operationsSection({ study, rated, vacuous }: Conclusion): Section {
+export function operationsSection({ study, rated }: Conclusion): Section {
   const names = rated.flatMap(({ figures }) => Object.keys(figures));
   const kinds = [...new Set(names.flatMap((name) => kindOf(name) ?? []))].sort();
   const general = study.metrics.filter((name) => metricOf(name).ofRequests && kindOf(name) === undefined);
@@ -84,24 +184,51 @@ export function operationsSection({ study, rated, vacuous }: Conclusion): Sectio
       .filter(({ figures }) => general.some((metric) => figures[`${metric}.${kind}`]))
       .map((each): Text[] => [
         kind,
-        study.networks.length > 1 ? `${each.setting} (${each.network})` : each.setting,
-        ...general.map((metric) => cellOf(`${metric}.${kind}`, each)),
+        fullNameOf(study, each),
+        ...general.map((metric) => cellOf(study, `${metric}.${kind}`, each)),
       ]),
   );
-  const isAboutLatency = vacuous === undefined && leading(study, rated)?.startsWith("latency") === true;
   return {
     title: "By kind of operation",
-    from: isAboutLatency && rows.length <= MOST_TERMINAL_ROWS ? "terminal" : "page",
-    columns: ["Operation", "Configuration", ...numeric(...general)],
+    from: "markdown",
+    columns: ["Operation", "Configuration", ...numeric(...general.map(columnOf))],
     rows: kinds.length > 1 ? rows : [],
   };
 }
 
-function cellOf(metric: string, rated: Rated): Text {
-  if (isTimedOut(metric, rated)) return measure(metric, rated);
+function cellOf(study: Study, metric: string, rated: Rated): Text {
   const known = rated.figures[metric];
-  const seconds = (3_600 * rateOfNothing(1)) / (known?.high ?? 0);
-  if (metric.startsWith("false-") && known?.value === 0 && seconds < SHORTEST_TELLING_SECONDS)
-    return `none in ${figure(seconds)} s without faults`;
-  return known && { text: measure(metric, rated), detail: `[${figure(known.low)}..${figure(known.high)}]` };
+  if (known === undefined) return span("muted", "no data");
+  const seconds = (3_600 * rateOfNothing(1)) / known.high;
+  const isBrief = metric.startsWith("false-") && known.value === 0 && seconds < SHORTEST_TELLING_SECONDS;
+  return {
+    text: isBrief ? `none in ${figure(seconds)} s without faults` : measure(metric, rated),
+    look: isBeyondLimit(study, metric, rated) ? "invalid" : undefined,
+    value: known.value,
+  };
+}
+
+/** Every figure with its interval, unrounded. A figure that is only a lower bound has neither a value nor an upper end. */
+export function csvRows({ study, rated, confirmation }: Conclusion): Field[][] {
+  const metrics = [...new Set(rated.flatMap(({ figures }) => Object.keys(figures)))];
+  const paths = differingPaths(study);
+  const rowsOf = (all: readonly Rated[]): Field[][] =>
+    all.map((each) => [
+      each.setting,
+      ...paths.map((path) => {
+        const value = valuesOf(study, each.setting).get(path);
+        return typeof value === "number" ? value : valueText(value);
+      }),
+      ...[each.network, each.plan.place ?? "simulated", label(each, all), each.readings.length],
+      ...metrics.flatMap((metric) => {
+        const { value, low, high } = each.figures[metric] ?? {};
+        return each.lowerBounds?.includes(metric) ? [undefined, low, undefined] : [value, low, high];
+      }),
+    ]);
+  const figures = metrics.flatMap((name) => [`${name} (${metricOf(name).unit})`, `${name} low`, `${name} high`]);
+  return [
+    ["configuration", ...paths, "network", "backend", "rating", "runs", ...figures],
+    ...rowsOf(rated),
+    ...rowsOf(confirmation?.rated ?? []),
+  ];
 }

@@ -1,17 +1,14 @@
 /** What each varied setting does by itself: whether it matters, and between which values it breaks the limits. */
-import { groupBy } from "../../../core/history/group.ts";
-import type { Json } from "../../../core/history/op.ts";
-import { BANDWIDTH, CPU_SHARE, DATA_SIZE } from "../../../core/plan/quantities.ts";
-import { combinations } from "../../../core/plan.ts";
-import { listed } from "../../../reports/html/format.ts";
-import { compareBy, isUnchecked, type Rated, ranked, violationIn } from "./rating.ts";
-import { freeSizes } from "./sizes.ts";
-import type { Study } from "./study.ts";
-import { measure, nounOf, valueText } from "./words.ts";
-
-export function axesOf({ vary }: Study): string[] {
-  return Object.keys(vary).filter((path) => (vary[path]?.length ?? 0) > 1);
-}
+import { groupBy } from "../../../../core/history/group.ts";
+import type { Json } from "../../../../core/history/op.ts";
+import { BANDWIDTH, CPU_SHARE, DATA_SIZE } from "../../../../core/plan/quantities.ts";
+import { combinations } from "../../../../core/plan.ts";
+import { listed } from "../../../../reports/html/format.ts";
+import { changeIn, isSound } from "../baseline.ts";
+import { axesOf } from "../labels.ts";
+import { type Rated, ranked } from "../rating.ts";
+import type { Study } from "../study.ts";
+import { measure, nounOf, valueText } from "../words.ts";
 
 /** The configurations that differ only in one setting, by the values of the other settings. */
 function linesAlong(path: string, study: Study, all: readonly Rated[]): [string, readonly Rated[]][] {
@@ -28,33 +25,23 @@ function linesAlong(path: string, study: Study, all: readonly Rated[]): [string,
 /** A sentence for each varied setting, or a single sentence if the configurations have names. */
 export function effectsOn(metric: string, study: Study, rated: readonly Rated[]): string[] {
   const all = ranked(metric, rated).filter(
-    (each) => metric in each.figures && !violationIn(each) && !each.incomplete && !isUnchecked(each),
+    (each) => metric in each.figures && isSound(each),
   );
   const noun = nounOf(metric);
   const effectOf = (subject: string, lines: readonly (readonly Rated[])[]): string[] => {
     const pairs = lines.flatMap((line) =>
       line.slice(1).map((own) => {
         const best = line[0] as Rated;
-        const { verdict } = compareBy(metric, study, own, best, rated.length);
-        const [isOwnBound, isBestBound] = [own, best].map(({ lowerBounds }) => lowerBounds?.includes(metric));
-        const isSmallerBound =
-          (own.figures[metric]?.value ?? 0) > (best.figures[metric]?.value ?? 0) ? isBestBound : isOwnBound;
-        const isMeasured = !isOwnBound && !isBestBound && freeSizes([own, best]).length === 0;
-        return {
-          own,
-          best,
-          differs: verdict === "worse" && !isSmallerBound,
-          isSame: verdict === "equivalent" && isMeasured,
-        };
+        return { ...changeIn(metric, study, own, best, rated.length), best };
       }),
     );
-    const { own, best } = pairs.findLast(({ differs }) => differs) ?? {};
+    const { own, best } = pairs.findLast(({ verdict }) => verdict === "worse") ?? {};
     if (own && best)
       return [
         `${subject} matters for the ${noun}, which is ${measure(metric, best)} with ${best.setting}, against ${measure(metric, own)} with ${own.setting}.`,
       ];
     if (pairs.length === 0 || all.every(({ figures }) => figures[metric]?.value === 0)) return [];
-    return pairs.every(({ isSame }) => isSame)
+    return pairs.every(({ verdict }) => verdict === "equivalent")
       ? [`${subject} changes the ${noun} by less than ${study.margin}% in these runs.`]
       : [
           `${subject} made no clear difference to the ${noun}. The runs do not rule out a difference of ${study.margin}%, and more runs (--trials) may show one.`,
@@ -78,8 +65,20 @@ function amountsOf(values: readonly (Json | undefined)[]): readonly number[] | u
   ].find((amounts) => amounts.every((each) => typeof each === "number")) as readonly number[] | undefined;
 }
 
+/** Where the values of a setting begin to keep the limits. */
+export interface Threshold {
+  /** The values of the other settings, if there are any. */
+  readonly others: string;
+  readonly path: string;
+  /** The last configuration that keeps the limits, and the first that breaks them. */
+  readonly kept: Rated;
+  readonly broken: Rated;
+  /** On which side of `kept` all values that were tried keep the limits. */
+  readonly side: "more" | "less";
+}
+
 /** The thresholds of the ordered setting with the most values. There is none where the verdict changes twice. */
-export function thresholdsOf(study: Study, rated: readonly Rated[]): string[] {
+export function thresholdsOf(study: Study, rated: readonly Rated[]): Threshold[] {
   const valuesAt = (path: string): readonly Json[] => study.vary[path] ?? [];
   const [path] = axesOf(study)
     .filter((each) => amountsOf(valuesAt(each)))
@@ -88,17 +87,12 @@ export function thresholdsOf(study: Study, rated: readonly Rated[]): string[] {
   const amounts = amountsOf(valuesAt(path)) ?? [];
   const valueIn = ({ setting }: Rated): Json => study.settings[setting]?.[path] ?? null;
   const amountIn = (each: Rated): number => amounts[valuesAt(path).indexOf(valueIn(each))] ?? 0;
-  const decided = rated.filter(({ keepsLimits }) => keepsLimits !== undefined);
-  return linesAlong(path, study, decided).flatMap(([others, line]) => {
-    const sorted = line.toSorted((a, b) => amountIn(a) - amountIn(b));
-    const changes = sorted.flatMap((each, i) => {
-      const next = sorted[i + 1];
-      return next && next.keepsLimits !== each.keepsLimits
-        ? listed([each, next].map(valueIn).map(valueText))
-        : [];
-    });
-    return changes.length === 1
-      ? `${others ? `With ${others}, the` : "The"} threshold of ${path} lies between ${changes[0]}.`
-      : [];
-  });
+  return linesAlong(path, study, rated).flatMap(([others, line]) =>
+    (["less", "more"] as const).flatMap((side) => {
+      const sorted = line.toSorted((a, b) => (amountIn(a) - amountIn(b)) * (side === "less" ? 1 : -1));
+      const keepers = sorted.filter(({ keepsLimits }) => keepsLimits);
+      const [kept, broken] = [keepers.at(-1), sorted.find(({ keepsLimits }) => keepsLimits === false)];
+      return kept && broken && kept === sorted[keepers.length - 1] ? { others, path, kept, broken, side } : [];
+    }),
+  );
 }

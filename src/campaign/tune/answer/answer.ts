@@ -1,9 +1,11 @@
 /** The answer to a study's question, as sentences. */
-import type { Interval } from "../../../core/statistics.ts";
-import { counted, listed } from "../../../reports/html/format.ts";
-import { isDeterministic } from "../../registry.ts";
-import { axesOf, effectsOn, thresholdsOf } from "./axes.ts";
-import { limitsVerdict } from "./limits-answer.ts";
+import type { Interval } from "../../../../core/statistics.ts";
+import { counted, listed } from "../../../../reports/html/format.ts";
+import { isDeterministic } from "../../../registry.ts";
+import { axesOf, nameOf, namesOf, shortPath } from "../labels.ts";
+import { answerByBaseline, contrast, type ShortAnswer } from "./short.ts";
+import { effectsOn } from "./axes.ts";
+import { answerByLimits, limitsVerdict, needsOf } from "./limits.ts";
 import {
   asksForLimits,
   isClose,
@@ -12,21 +14,19 @@ import {
   leading,
   type Rated,
   ranked,
-  SAME_RUN,
+  hasLost,
+  isTwin,
   type Standing,
   unprovenLimits,
   violationIn,
-} from "./rating.ts";
-import type { Comparison } from "./ratio.ts";
-import { FREE_BYTES, freeSizes } from "./sizes.ts";
-import type { Study } from "./study.ts";
-import { compared, few, figure, measure, nounOf, withUnit } from "./words.ts";
+} from "../rating.ts";
+import type { Comparison } from "../ratio.ts";
+import { FREE_BYTES, freeSizes } from "../sizes.ts";
+import type { Study } from "../study.ts";
+import { compared, few, figure, measure, moreSeeds, nounOf, withUnit } from "../words.ts";
 
-export interface Answer {
-  /** The configuration to choose, unless that is undecided, or all are equivalent, or there is none. */
-  readonly choice?: Rated;
-  /** Whether the runs have decided the question. */
-  readonly isDecided?: boolean;
+interface Answer {
+  readonly short: ShortAnswer;
   /** A sentence that says which configuration to choose. */
   readonly verdict: string;
   /** Sentences that say by how much and how surely, and what is left open. */
@@ -42,18 +42,20 @@ export function answerFor(study: Study, rated: readonly Rated[], network: string
   if (!asksForLimits(study) || !all.some(({ keepsLimits }) => keepsLimits)) return { ...answer, notes };
   // The best configuration is often just the most generous, and the question is which is enough.
   return {
-    ...answer,
+    short: answerByLimits(study, all),
     verdict: limitsVerdict(study, all),
-    notes: [...thresholdsOf(study, all), `By the goal, ${answer.verdict}`, ...notes],
+    notes: [...needsOf(study, all), `By the goal, ${answer.verdict}`, ...notes],
   };
 }
 
 function answerWithoutGoal(study: Study, all: readonly Rated[]): Answer {
   const sizes = freeSizes(all);
+  const short = (asksForLimits(study) ? answerByLimits : answerByBaseline)(study, all);
   const answer = (verdict: string, notes: readonly string[]): Answer =>
     sizes.length === 0
-      ? { verdict, notes }
+      ? { short, verdict, notes }
       : {
+ short: { headline: `The simulator cannot tell what a larger ${sizes.join(" or ")} costs` },
           verdict: `the runs cannot tell what a larger ${sizes.join(" or ")} costs: ${FREE_BYTES}.`,
           notes: [`Without that cost, ${verdict}`, ...notes],
         };
@@ -65,7 +67,7 @@ function answerWithoutGoal(study: Study, all: readonly Rated[]): Answer {
   const doubts = all
     .filter((each) => each.keepsLimits === undefined && !each.obstacle && !violationIn(each))
     .map(({ setting, reason }) => `${setting}: ${reason}.`);
-  return answer(limitsVerdict(study, all), [...thresholdsOf(study, all), ...few(doubts, " are undecided.")]);
+  return answer(limitsVerdict(study, all), [...needsOf(study, all), ...few(doubts, " are undecided.")]);
 }
 
 /** `all` are the configurations in one network, and `rated` those in every network. */
@@ -78,10 +80,11 @@ function answerByGoal(goal: string, study: Study, all: readonly Rated[], rated: 
     const reasons = all
       .filter((each) => !violationIn(each))
       .map(({ setting, reason }) => `${setting}: ${reason}.`);
-    return { verdict: "no configuration can be recommended.", notes: few(reasons, ".") };
+    const short = { headline: "No configuration can be recommended" };
+    return { short, verdict: "no configuration can be recommended.", notes: few(reasons, ".") };
   }
   const against = (each: Rated): string =>
-    `${each.setting} has ${compared(study, each.comparison as Comparison, each)}`;
+    `${each.setting} has ${compared(study, each.comparison as Comparison, each, best)}`;
   const apart = ({ setting, obstacle }: Rated): string =>
     `the runs cannot decide between ${best.setting} and ${setting}: ${obstacle}.`;
   const open = ranked(goal, all.filter(isOpen));
@@ -95,12 +98,15 @@ function answerByGoal(goal: string, study: Study, all: readonly Rated[], rated: 
       ? ""
       : ` ${counted(others.length, "other configuration")} ${others.length === 1 ? "is" : "are"} worse too.`;
   const elsewhere = rated.find((each) => each.setting === best.setting && violationIn(each));
-  const notes = [
+  const caveats = [
     ...(elsewhere
       ? [`${best.setting} broke a guarantee in ${elsewhere.network}, and may do so here too.`]
       : []),
     ...doubtsAboutLimits(study, best),
     ...longTail(study, best, all),
+  ];
+  const notes = [
+    ...caveats,
     ...few(
       having("bad")
         .filter((each) => !violationIn(each))
@@ -131,44 +137,46 @@ function answerByGoal(goal: string, study: Study, all: readonly Rated[], rated: 
   const rival = open[0] ?? next;
   const noun = nounOf(goal);
   const figures = `its ${noun} is ${measure(goal, best)}${rival ? `, against ${measure(goal, rival)} for ${rival.setting}` : ""}.`;
-  if (open[0]?.standing === "doubtful") {
-    const { setting, reason } = open[0];
-    const verdict = `the result is undecided: ${setting} may have a better ${noun} than ${best.setting}, but is doubtful (${reason}).`;
-    return { verdict, notes };
+  const use = (chosen: readonly Rated[], why = contrast(study, goal, best, next)): ShortAnswer => ({
+    headline: `Use ${namesOf(study, chosen, "or")}: ${why}`,
+    chosen,
+    notes: having("worse").flatMap((each) => otherMetrics(each, best)).slice(0, 1),
+    caveats,
+  });
+  const [first] = open;
+  if (first && all.some(hasLost) && open.every((each) => (next && isClose(study, each)) || isTwin(each))) {
+    const chosen = [best, ...equals, ...open];
+    const names = few(chosen.map(({ setting }) => setting), "").join(" or ");
+    const verdict = `choose ${names}, which ${open.every(isTwin) ? "behaved alike" : "are too close to tell apart"}: the best ${noun} is ${measure(goal, best)}${next ? `, against ${measure(goal, next)} for ${next.setting}` : ""}.`;
+    return { short: use(chosen), verdict, notes };
   }
-  const isTwin = ({ comparison, obstacle }: Rated): boolean =>
-    comparison?.ratio.value === 1 && obstacle?.startsWith(SAME_RUN) === true;
-  if (open.length > 0 && next !== undefined && open.every((each) => isClose(study, each) || isTwin(each))) {
-    const names = few(
-      [best, ...equals, ...open].map(({ setting }) => setting),
-      "",
-    ).join(" or ");
-    const verdict = `choose ${names}, which ${open.every(isTwin) ? "behaved alike" : "are too close to tell apart"}: the best ${noun} is ${measure(goal, best)}, against ${measure(goal, next)} for ${next.setting}.`;
-    return { verdict, notes };
+  if (first !== undefined) {
+    const { setting, standing, reason, obstacle, comparison } = first;
+    const doubt = `${setting} may have a better ${noun} than ${best.setting}, but is doubtful (${reason}).`;
+    const [verdict, why] =
+      standing === "doubtful"
+        ? [`the result is undecided: ${doubt}`, doubt]
+        : obstacle
+          ? [apart(first), `More seeds would not help, since ${obstacle}.`]
+          : [undecided(goal, best, first), `The runs show neither a difference nor equivalence${moreSeeds(study, comparison?.seedsNeeded)}.`];
+    const headline = `Undecided: the ${noun} is ${measure(goal, best)} with ${nameOf(study, best)}, and ${measure(goal, first)} with ${nameOf(study, first, best)}`;
+    return { short: { headline, caveats: [why, ...caveats] }, verdict, notes };
   }
-  if (open[0] !== undefined)
-    return {
-      verdict: open[0].obstacle ? apart(open[0]) : undecided(goal, best, open[0]),
-      notes,
-    };
   const winner = tieBreak(best, equals);
   if (winner !== undefined) {
     const [choice, other, metric] = winner;
     const verdict = `choose ${choice.setting}: its ${noun} (${measure(goal, choice)}) is as good as that of ${other.setting}, and its ${nounOf(metric)} is ${measure(metric, choice)}, against ${measure(metric, other)}.`;
-    return { choice, isDecided: true, verdict, notes };
+    return { short: use([choice], contrast(study, metric, choice, other)), verdict, notes };
   }
   const tied = equals.length > 1 ? ` and ${counted(equals.length - 1, "other")}` : "";
   const rank = next === undefined ? "the only choice" : "best";
   const verdict = equals[0]
     ? `${best.setting} is as good as ${equals[0].setting}${tied}: its ${noun} is ${measure(goal, best)}, against ${measure(goal, equals[0])}.`
     : `${best.setting} is ${rank}: ${figures}`;
-  const isArbitrary = all.length > 1 && equals.length === all.length - 1;
-  return {
-    ...(!isArbitrary && { choice: best }),
-    isDecided: true,
-    verdict,
-    notes,
-  };
+  const chosen = [best, ...equals.filter((each) => metricsWhere("worse", each).length === 0 && unprovenLimits(study, each).length <= unprovenLimits(study, best).length)];
+  const isArbitrary = all.length > 1 && chosen.length === all.length;
+  const headline = `The configurations are equivalent: the ${noun} differs by less than ${margin}%`;
+  return { short: { ...use(chosen), ...(isArbitrary && { headline }) }, verdict, notes };
 }
 
 function undecided(goal: string, best: Rated, rival: Rated): string {
@@ -199,8 +207,10 @@ function tieBreak(
 
 /** What the choice of the best costs, and what else speaks against a configuration that the goal has not ruled out. */
 function otherMetrics(own: Rated, best: Rated): string[] {
+  // A configuration often loses just because it fails to replace its leader.
+  const isTelling = (metric: string): boolean => own.standing !== "worse" || metric !== "leader-changes";
   return (["better", "worse"] as const).flatMap((verdict) => {
-    const parts = metricsWhere(verdict, own).map(
+    const parts = metricsWhere(verdict, own).filter(isTelling).map(
       (metric) => `${metric} (${measure(metric, own)} against ${measure(metric, best)})`,
     );
     return parts.length === 0 || verdict === own.standing
@@ -210,24 +220,23 @@ function otherMetrics(own: Rated, best: Rated): string[] {
 }
 
 /** The answer of a study in which these settings had no effect. */
-export function vacuousAnswer(paths: readonly string[], [first]: readonly Rated[]): Answer {
-  if (paths.length === 0)
-    return {
-      verdict: "The study recommends nothing, because all of its configurations have the same settings.",
-      notes: ["Give the configurations different values under settings or vary."],
-    };
+export function vacuousAnswer(study: Study, paths: readonly string[], [first]: readonly Rated[]): Answer {
+  if (paths.length === 0) {
+    const notes = ["Give the configurations different values under settings or vary."];
+    const verdict = "The study recommends nothing, because all of its configurations have the same settings.";
+    return { short: { headline: "No answer: all configurations have the same settings", notes }, verdict, notes };
+  }
   const [names, it] = [listed(paths), paths.length === 1 ? "the setting" : "the settings"];
   const faults = first?.plan.faults?.length ? `faults of the kind ${listed(first.plan.faults)}` : "no faults";
   const requests = first?.readings[0]?.capacity
     ? "thousands of requests"
     : `about ${figure(first?.load?.requests ?? 0)} requests`;
-  return {
-    verdict: `The study recommends nothing, because ${names} had no effect on any run.`,
-    notes: [
+  const notes = [
       `With each seed, the runs were the same down to the nanosecond, whatever the value of ${names}. A run had ${requests}, and ${faults}.`,
       `To exercise ${it}, compare values that a run of this size reaches, raise the duration or the rate, or add the workload or the fault that ${it} ${paths.length === 1 ? "is" : "are"} meant for.`,
-    ],
-  };
+  ];
+  const headline = `No answer: ${listed(paths.map((path) => shortPath(study, path)))} had no effect on any run`;
+  return { short: { headline, notes }, verdict: `The study recommends nothing, because ${names} had no effect on any run.`, notes };
 }
 
 /** The sentence that comes before any figure, if a configuration broke a guarantee in some network. */

@@ -1,0 +1,62 @@
+/** A study without a goal or limits compares each configuration with the first one, in every metric. */
+import { metricOf } from "./metrics.ts";
+import { LEVEL } from "./paired.ts";
+import { compareBy, decisive, isUnchecked, type Rated, violationIn } from "./rating.ts";
+import type { Comparison } from "./ratio.ts";
+import { freeSizes } from "./sizes.ts";
+import type { Study } from "./study.ts";
+
+export interface Change extends Omit<Comparison, "verdict"> {
+  readonly metric: string;
+  readonly own: Rated;
+  /**
+   * `no worse`: the interval rules out a loss beyond the margin. `unmeasured`: more seeds would not decide, since the
+   * figures are only bounds, or leave out the cost of bytes.
+   */
+  readonly verdict: Comparison["verdict"] | "no worse" | "unmeasured";
+}
+
+/** Whether its figures can be compared with those of others. */
+export function isSound(own: Rated): boolean {
+  return !violationIn(own) && !own.incomplete && !isUnchecked(own);
+}
+
+/** `all` are the configurations in one network. */
+export function baselineOf(study: Study, all: readonly Rated[]): Rated | undefined {
+  return decisive(study).length === 0 && all.length > 1 ? all.find(isSound) : undefined;
+}
+
+export function changesOf(study: Study, own: Rated, all: readonly Rated[]): Change[] {
+  const baseline = baselineOf(study, all);
+  if (baseline === undefined || own === baseline || !isSound(own)) return [];
+  return study.metrics
+    .filter((metric) => metric in own.figures || metric in baseline.figures)
+    .map((metric) => changeIn(metric, study, own, baseline, all.length));
+}
+
+/** `count` is the number of configurations in the network. */
+export function changeIn(metric: string, study: Study, own: Rated, other: Rated, count: number): Change {
+  const change = { ...compareBy(metric, study, own, other, count), metric, own };
+  const { verdict, ratio } = change;
+  const [mine, theirs] = [own, other].map(({ figures }) => figures[metric]?.value);
+  const isBound = ({ lowerBounds }: Rated): boolean => lowerBounds?.includes(metric) === true;
+  if (mine === undefined || theirs === undefined || isBound(mine > theirs ? other : own))
+    return { ...change, verdict: "unmeasured" };
+  // The percentiles of most single runs may point another way than those of all requests, which the table shows.
+  if (verdict === "worse" || verdict === "better")
+    return ratio.value > 1 === mine > theirs ? change : { ...change, verdict: "undecided" };
+  const bound = 1 + study.margin / 100;
+  const isNoWorse =
+    change.confidence >= 1 - LEVEL &&
+    (metricOf(metric).better === "less"
+      ? ratio.high < bound && mine < bound * theirs
+      : ratio.low > 1 / bound);
+  if (verdict === "undecided" && !isNoWorse) return change;
+  if (isBound(own) || isBound(other) || freeSizes([own, other]).length > 0)
+    return { ...change, verdict: "unmeasured" };
+  return verdict === "undecided" ? { ...change, verdict: "no worse" } : change;
+}
+
+export function isUndecided({ verdict }: Change): boolean {
+  return verdict === "undecided" || verdict === "unmeasured";
+}

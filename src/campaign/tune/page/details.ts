@@ -1,0 +1,73 @@
+/** What a study says behind a click, or with `--verbose`. */
+import { type Section, span, type Text } from "../../output/summary.ts";
+import { answerFor, vacuousAnswer } from "../answer/answer.ts";
+import type { Conclusion } from "../conclusion.ts";
+import { metricOf } from "../metrics.ts";
+import { decisive, type Rated, violationIn } from "../rating.ts";
+import { fewestSeeds } from "../ratio.ts";
+import { conditionsOf } from "../remarks.ts";
+import { realPlaces } from "../simulator-limits.ts";
+import type { Study } from "../study.ts";
+import { boundsOf, isTimedOut } from "../words.ts";
+import { networkWords, violationLines } from "./overview.ts";
+import { operationsSection, shownMetrics } from "./tables.ts";
+
+export function detailsOf(conclusion: Conclusion): Section[] {
+  return [
+    { title: "The answer in full", from: "markdown", notes: fullAnswer(conclusion) },
+    { title: "How this was measured", from: "markdown", notes: method(conclusion) },
+    operationsSection(conclusion),
+  ];
+}
+
+function fullAnswer({ study, rated, vacuous, beyondSimulator }: Conclusion): Text[] {
+  if (vacuous !== undefined) {
+    const { verdict, notes } = vacuousAnswer(study, vacuous.settings, rated);
+    return [verdict, ...notes];
+  }
+  return [
+    ...study.networks.flatMap((network) => {
+      const { verdict, notes } = answerFor(study, rated, network);
+      return [span("strong", `In the network ${network}, ${verdict}`), ...notes];
+    }),
+    ...rated.filter(violationIn).slice(1).flatMap((each) => violationLines(each, study)),
+    ...(beyondSimulator && beyondSimulator.command === undefined
+      ? [
+          `Real nodes can run the study with --place ${realPlaces(rated).join(" or --place ")}, if its system has a program and the study uses no setting that only the simulator has.`,
+        ]
+      : []),
+  ];
+}
+
+function method({ study, rated, skipped, remarks = [] }: Conclusion): Text[] {
+  const [seeds, ...others] = new Set(rated.map(({ readings }) => readings.length));
+  const extent =
+    others.length > 0
+      ? "The configurations ran with the same seeds, and were dropped once their rating was clear."
+      : `Each configuration ran with the same ${seeds} seeds.`;
+  return [
+    `${objective(study)}${extent}`,
+    ...study.networks.map((name) => `Network ${name}: ${networkWords(study, rated, name)}.`),
+    ...conditionsOf(rated, skipped),
+    ...remarks,
+    ...[...new Set([...study.metrics, ...shownMetrics(study, rated)])].map((name) => meaningOf(name, rated)),
+    `Latencies are percentiles of all requests, and other figures are means over the seeds, with 95% confidence intervals (bootstrap). Two configurations are compared seed by seed, with a paired t-test${study.addsSeeds ? " that allows for repeated looks" : ""}, and with Bonferroni's correction for the comparisons in a network. They are equivalent if the whole interval of their ratio is within ${study.margin}%. A configuration is worse if its ratio is beyond that margin and the interval excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds.`,
+  ];
+}
+
+function meaningOf(metric: string, rated: readonly Rated[]): Text {
+  const { unit, summary } = metricOf(metric);
+  const timeout = rated.some((each) => isTimedOut(metric, each))
+    ? ' "Over the timeout" means that so many requests failed or timed out that the true value is unknown.'
+    : "";
+  return [span("strong", metric), ` (${unit}): ${summary}.${timeout}`];
+}
+
+function objective(study: Study): string {
+  const { goal, limits } = study;
+  const bounds = boundsOf(limits).join(", ");
+  if (decisive(study).length === 0) return "The study has no goal, so its first configuration is the baseline. ";
+  if (goal === undefined) return `Limits: ${bounds}. `;
+  const extreme = metricOf(goal).better === "less" ? "lowest" : "highest";
+  return `Goal: the ${extreme} ${goal.replace(/^latency(?=\.|$)/, "median latency")}${bounds && ` with ${bounds}`}. `;
+}

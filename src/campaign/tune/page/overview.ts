@@ -1,0 +1,146 @@
+/** What the first screen of a study says, on its page and in the terminal alike. */
+import { groupBy } from "../../../../core/history/group.ts";
+import { capital, counted, listed } from "../../../../reports/html/format.ts";
+import type { Table } from "../../../../reports/study/table.ts";
+import { isDeterministic } from "../../../registry.ts";
+import { span, type Text } from "../../output/summary.ts";
+import { answerFor, vacuousAnswer, warningOf } from "../answer/answer.ts";
+import { acrossNetworks, type ShortAnswer } from "../answer/short.ts";
+import type { Conclusion } from "../conclusion.ts";
+import { fullNameOf, withShortNames } from "../labels.ts";
+import { networksOf } from "../networks.ts";
+import { flagsOf, overridesNote } from "../overrides.ts";
+import { isUnchecked, type Rated, violationIn } from "../rating.ts";
+import { explanationsOf, faultsOf, surprisesIn } from "../remarks.ts";
+import type { Study } from "../study.ts";
+import { few } from "../words.ts";
+import { confirmationTables, type Group, networkTable } from "./tables.ts";
+
+interface Overview {
+  readonly headline: string;
+  /** The flags that apply the choice. */
+  readonly command: string | undefined;
+  readonly origin: readonly string[];
+  readonly notes: readonly Text[];
+  readonly caveats: readonly Text[];
+  readonly tables: readonly Table[];
+  readonly groups: readonly Group[];
+}
+
+export function overviewOf(conclusion: Conclusion): Overview {
+  const { study, rated, vacuous, overrides, confirmation } = conclusion;
+  const { networks } = study;
+  const answers = vacuous ? [] : networks.map((network) => answerFor(study, rated, network).short);
+  const whole = vacuous ? vacuousAnswer(study, vacuous.settings, rated).short : acrossNetworks(study, rated, answers);
+  // If every configuration is as good as the others, none is singled out.
+  const choicesOf = ({ chosen = [] }: Partial<ShortAnswer> = {}): readonly Rated[] =>
+    chosen.length > 1 && chosen.length * networks.length === rated.length ? [] : chosen;
+  const flagsFor = ([choice]: readonly Rated[]): string | undefined =>
+    (choice && flagsOf({ ...overrides, ...study.settings[choice.setting] }).join(" ")) || undefined;
+  const groups = networks.map((name, i) => ({
+    all: rated.filter(({ network }) => network === name),
+    chosen: choicesOf(answers[i]),
+  }));
+  const tables = groups.map((group, i) => ({
+    ...networkTable(conclusion, group),
+    ...(networks.length > 1 && {
+      title: [`Network ${networks[i]}`, answers[i]?.headline ?? []].flat().join(" · "),
+      command: whole.chosen ? undefined : flagsFor(group.chosen),
+    }),
+  }));
+  const sentences = (kind: "notes" | "caveats"): string[] =>
+    answers.length < 2
+      ? [...(whole[kind] ?? [])]
+      : answers.flatMap((each, i) => (each[kind] ?? []).map((text) => `Network ${networks[i]}: ${text}`));
+  const short = (text: string): string => withShortNames(study, text);
+  const confirmed = confirmation ? [short(confirmation.answer)] : [];
+  return {
+    headline: [...warningOf(rated), whole.headline].join(" "),
+    command: flagsFor(choicesOf(whole)),
+    origin: originOf(conclusion),
+    notes: [
+      ...[...sentences("notes"), ...surprisesIn(rated, conclusion.skipped, NOTABLE_ERRORS)].map(short),
+      ...overridesNote(overrides),
+    ],
+    caveats: [
+      ...[rated.find(violationIn) ?? [], confirmation?.rated.filter(violationIn) ?? []]
+        .flat()
+        .flatMap((each) => violationLines(each, study)),
+      ...[...gapsIn(conclusion), ...sentences("caveats")].map(short),
+      ...confirmed,
+      ...simulatorLines(conclusion),
+    ],
+    tables: [...tables, ...confirmationTables(conclusion)],
+    groups,
+  };
+}
+
+/** An error that a smaller share of the requests got is left to the details. */
+const NOTABLE_ERRORS = 0.01;
+
+function originOf({ study, rated }: Conclusion): string[] {
+  const places = new Set(rated.map(({ plan }) => (isDeterministic(plan) ? "simulated" : `on ${plan.place}`)));
+  const readings = rated.flatMap((each) => each.readings);
+  const isSafe = readings.every(({ validity }) => validity === "valid");
+  const faults = faultsOf(rated);
+  return [
+    capital(listed([...places])),
+    `${counted(readings.length, "run")}${isSafe ? ", all valid" : ""}`,
+    ...(study.networks.length > 1 ? [] : study.networks.map((name) => networkWords(study, rated, name))),
+    ...(faults === undefined ? [] : [faults === "" ? "no faults" : `faults: ${faults}`]),
+  ];
+}
+
+export function networkWords(study: Study, rated: readonly Rated[], network: string): string {
+  const own = rated.filter((each) => each.network === network);
+  if (own.every(({ plan }) => !isDeterministic(plan) && plan.regions === undefined))
+    return "the real network, without added latency";
+  if (/^\d+ms$/.test(network)) return `${Number.parseInt(network, 10)} ms round trip`;
+  return networksOf(study).find(({ name }) => name === network)?.summary ?? network;
+}
+
+export function wasInterrupted({ scope }: Conclusion): boolean {
+  return scope.notTried.some(({ why }) => why === "interrupted");
+}
+
+/** What was not run or measured as the study asks. */
+function gapsIn(conclusion: Conclusion): string[] {
+  const { study, rated, vacuous, remarks = [] } = conclusion;
+  const seeds = rated.map(({ readings }) => readings.length);
+  const done = study.addsSeeds ? Math.max(...seeds) : `${Math.min(...seeds)} of its ${study.seeds}`;
+  const untested = groupBy(
+    rated.filter((each) => each.incomplete !== undefined || isUnchecked(each)),
+    ({ reason }) => reason,
+  );
+  const explanations = explanationsOf(study, rated);
+  return [
+    ...(wasInterrupted(conclusion) ? [`The study was interrupted after ${done} seeds.`] : []),
+    ...[...untested].map(
+      ([reason, same]) => `With ${listed(few(same.map((each) => fullNameOf(study, each)), ""))}: ${reason}.`,
+    ),
+    ...remarks.filter((remark) => !vacuous && !explanations.includes(remark)),
+  ];
+}
+
+function simulatorLines({ beyondSimulator, confirmation }: Conclusion): Text[] {
+  if (beyondSimulator === undefined) return [];
+  const { reason, command } = beyondSimulator;
+  return command === undefined || confirmation
+    ? [reason]
+    : [reason, ["To run the study on real nodes: ", span("code", command)]];
+}
+
+export function violationLines(rated: Rated, study: Study): Text[] {
+  const { reason, stored } = rated;
+  const evidence: Text[] = stored
+    ? [
+        ["  report: ", { text: stored.report, path: stored.report }],
+        [`  ${repeatWord(rated)}: `, span("code", stored.repeat)],
+      ]
+    : [];
+  return [[span("strong", fullNameOf(study, rated)), ` is ${reason}`], ...evidence];
+}
+
+export function repeatWord({ plan }: Rated): string {
+  return isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
+}
