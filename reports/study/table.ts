@@ -2,6 +2,7 @@
 import type { Validity } from "../../core/checker.ts";
 import type { Interval } from "../../core/statistics.ts";
 import { chartTemplate, type Spec } from "../charts/vega.ts";
+import { capital } from "../html/format.ts";
 import { card, command } from "../html/frame.ts";
 import { type Html, html } from "../html/html.ts";
 import { type ListCell, type ListColumn, list } from "../html/list.ts";
@@ -38,7 +39,7 @@ export interface Row {
 }
 
 /** The table as a terminal and Markdown show it. */
-export function sectionOfTable({ title = "", columns, rows, command: flags }: Table): Section {
+export function sectionOfTable({ name, title = capital(name), columns, rows, command: flags }: Table): Section {
   const notes = flags === undefined ? [] : [toApply(flags)];
   return { title, from: "terminal", columns, rows: rows.map(({ cells }) => cells), notes };
 }

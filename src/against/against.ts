@@ -8,6 +8,8 @@ import { Scratch } from "../bisect/scratch.ts";
 import { type Paths, writeSummary } from "../campaign/output/files.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
 import { comparison, isUnknown } from "../compare/comparison.ts";
+import { unreachedIn } from "../compare/suites.ts";
+import { counted } from "../../reports/html/format.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { withDefaults } from "../run/resolve.ts";
 import type { Complete } from "../settings/spellings.ts";
@@ -15,7 +17,7 @@ import { CampaignFiles } from "../store/campaign-files.ts";
 import { shortHash } from "../store/commit.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { explainBugs } from "./findings.ts";
-import { COMPARISONS, type Outcome, summaryOfOutcome } from "./outcome.ts";
+import { COMPARISONS, type Outcome, SIDES, summaryOfOutcome } from "./outcome.ts";
 import { Rounds } from "./rounds.ts";
 import { CheckoutRunner } from "./runner.ts";
 import { runRound } from "./side.ts";
@@ -81,7 +83,7 @@ async function compareSides(
   const { isDirty } = repository;
   const { tests, removed } = matchTests(sides.a.suite, sides.b.suite, completing(request));
   const runner = new CheckoutRunner(sides, directory, request);
-  const rounds = new Rounds(tests, { maxSlowdown: suite.maxSlowdown, looksOnce: isFixed }, runner, budget);
+  const rounds = new Rounds(tests, { maxSlowdown: suite.maxSlowdown, looksOnce: isFixed, sides: SIDES }, runner, budget);
   const trialsOf = (side: SideName) => rounds.done[side].flatMap(({ trials }) => trials);
   const doubt = await rounds.play().catch((error: unknown) => {
     if (signal.aborted) return "the comparison was interrupted";
@@ -99,12 +101,12 @@ async function compareSides(
     ).catch((error: unknown) => signal.aborted || warn(`the failures were not shrunk: ${reasonOf(error)}`));
   });
   const { sections, scope, needs } = rounds.compare(accepted);
-  const onlyInA = removed.map((what) => ({ what, why: "only in A" }));
+  const onlyInA = removed.map((what) => ({ what, why: `only in ${SIDES.a}` }));
   const ofRuns = mergeScopes(trialsOf("b").map((trial) => trial.scope));
   const compared = {
     ...comparison(
       "suites",
-      `commit ${shortHash(commits.a)} ${repository.subjectOf(commits.a)}`,
+      `commit ${shortHash(commits.a)} "${repository.subjectOf(commits.a)}"`,
       `the working tree, at commit ${shortHash(commits.b)}${isDirty ? " with uncommitted changes" : ""}`,
       sections,
       {
@@ -117,15 +119,15 @@ async function compareSides(
   };
   const state = compared.worse ? "invalid" : isUnknown(compared) ? "unknown" : "valid";
   const mayHelp = state === "unknown" && !doubt && needs.some(({ reason }) => reason !== "precision");
-  const remedy = isFixed
-    ? "Leave --trials out"
-    : `Give ${budget === undefined ? "--budget 30m" : "a larger --budget"}`;
+  const moreTime = `Give ${budget === undefined ? "--budget 30m" : "a larger --budget"}`;
+  const unreached = doubt ? 0 : unreachedIn(sections);
   return {
     ...compared,
     remarks: [
-      ...(mayHelp ? [`${remedy} to run more seeds.`] : []),
+      ...(unreached > 0 && !compared.worse ? [`The time ran out before ${counted(unreached, "test")} had run on both sides. ${moreTime}.`] : []),
+      ...(mayHelp && unreached === 0 ? [`${isFixed ? "Leave --trials out" : moreTime} to run more seeds.`] : []),
       ...(doubt && compared.worse ? [`The result is incomplete: ${doubt}.`] : []),
-      ...sides.lent.map((name) => `A has no ${name}, so both sides have used the file of the working tree.`),
+      ...sides.lent.map((name) => `The commit has no ${name}, so both sides have used the file of the working tree.`),
     ],
     name: suite.name,
     state,

@@ -1,9 +1,9 @@
 /** The result of `suite --against` as plain data, and its summary. */
 import { z } from "zod";
-import { counted } from "../../reports/html/format.ts";
+import { counted, minute } from "../../reports/html/format.ts";
 import { type Summary, span, type Text } from "../campaign/output/summary.ts";
-import { ComparisonFields } from "../compare/comparison.ts";
-import { summaryOfComparison } from "../compare/output.ts";
+import { ComparisonFields, type Sides } from "../compare/comparison.ts";
+import { pageOfComparison } from "../compare/output.ts";
 import { NightFinding } from "../findings/finding.ts";
 import type { Shelf } from "../store/campaign-files.ts";
 import { Commit } from "../store/commit.ts";
@@ -27,19 +27,13 @@ export type Outcome = z.infer<typeof Outcome>;
 
 export const COMPARISONS: Shelf<Outcome> = { folder: "comparisons", file: "summary.json", schema: Outcome };
 
+export const SIDES: Sides = { a: "the commit", b: "the working tree" };
+
 export async function summaryOfOutcome(outcome: Outcome): Promise<Summary> {
   const { name, started, seconds, trials, tracked, undecided } = outcome;
-  // Beside findings, a terminal is sure to keep only two facts, which name A and B.
-  const { remarks = [] } = outcome;
-  const [above, below] = tracked.length > 0 ? [[], remarks] : [remarks, []];
-  const summary = summaryOfComparison({
-    ...outcome,
-    remarks: above,
-    a: `${outcome.a} (${counted(trials.a, "trial")})`,
-    b: `${outcome.b} (${counted(trials.b, "trial")})`,
-  });
+  const [a, b] = [`${outcome.a} (${counted(trials.a, "run")})`, `${outcome.b} (${counted(trials.b, "run")})`];
   const notes = undecided.flatMap(({ id, headline, stored, shrunk: run = stored }): Text[] => [
-    span("strong", `${id} ${headline}`),
+    ["This bug may be new: ", span("strong", `${id} ${headline}`)],
     ...(run
       ? [
           ["report: ", { text: run.report, path: run.report }],
@@ -48,12 +42,8 @@ export async function summaryOfOutcome(outcome: Outcome): Promise<Summary> {
       : []),
   ]);
   return {
-    ...summary,
-    sections: [
-      { title: "Remarks", from: "terminal", notes: below, isWhole: true },
-      { title: "Bugs that may be new", from: "terminal", notes },
-      ...(summary.sections ?? []),
-    ],
+    ...(await pageOfComparison({ ...outcome, a, b }, SIDES, notes)),
+    crumbs: ["comparisons", name, `${minute(started)} UTC`],
     title: `comparison by suite ${name}`,
     subject: name,
     started,

@@ -40,7 +40,7 @@ export class CheckoutRunner implements Runner {
   }
 
   announce(batches: readonly Batch[]): void {
-    const trials = counted(sumOf(batches.map(({ seeds }) => seeds)), "trial");
+    const trials = counted(sumOf(batches.map(({ seeds }) => seeds)), "run");
     this.#options.onProgress(
       `round ${++this.#round}: ${trials} of ${counted(batches.length, "test")} on each side`,
     );

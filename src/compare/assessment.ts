@@ -3,7 +3,7 @@ import type { Omission } from "../../core/scope.ts";
 import type { Suite } from "../campaign/suite/suite.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../campaign/suite/summary.ts";
 import type { Tested } from "../campaign/suite/tested.ts";
-import type { Difference } from "./comparison.ts";
+import type { Difference, Sides } from "./comparison.ts";
 import type { ComparedTrial } from "./pairs.ts";
 
 export interface ComparedCell
@@ -21,6 +21,7 @@ export interface ComparedSuite {
 }
 
 export interface Rules extends Pick<Suite, "maxSlowdown"> {
+  readonly sides?: Sides;
   /** Whether the number of trials was fixed before they ran. */
   readonly looksOnce: boolean;
   /** Set if nobody will read the means of the figures, whose intervals take long to compute. */

@@ -8,7 +8,7 @@ import { sumOf } from "../campaign/suite/figures.ts";
 import { LEVEL } from "../campaign/tune/paired.ts";
 import { namesSite, signatureOf } from "../findings/violation.ts";
 import { type Assessment, type ComparedSuite, RARE, trialsOf } from "./assessment.ts";
-import { namesIn } from "./comparison.ts";
+import { namesIn, type Sides } from "./comparison.ts";
 import type { ComparedTrial } from "./pairs.ts";
 
 interface Rate {
@@ -24,8 +24,8 @@ interface Rates {
 /** A bug gets more of the time than any figure. */
 const WEIGHT = 20;
 
-export function compareBugs(a: ComparedSuite, b: ComparedSuite): readonly Assessment[] {
-  return namesIn(signaturesIn(a), signaturesIn(b)).map((name) => assessed(name, a, b));
+export function compareBugs(a: ComparedSuite, b: ComparedSuite, sides: Sides): readonly Assessment[] {
+  return namesIn(signaturesIn(a), signaturesIn(b)).map((name) => assessed(name, a, b, sides));
 }
 
 export function shows({ failures = [] }: ComparedTrial, signature: string): boolean {
@@ -36,7 +36,7 @@ function signaturesIn({ summary }: ComparedSuite): readonly string[] {
   return summary.findings.map(({ signature }) => signature);
 }
 
-function assessed(name: string, a: ComparedSuite, b: ComparedSuite): Assessment {
+function assessed(name: string, a: ComparedSuite, b: ComparedSuite, sides: Sides): Assessment {
   const [before, after] = [a, b].map(({ summary }) =>
     summary.findings.find(({ signature }) => signature === name),
   );
@@ -60,7 +60,7 @@ function assessed(name: string, a: ComparedSuite, b: ComparedSuite): Assessment 
     where.some((test) => a.summary.cells.every(({ id }) => id !== test));
   const isWorse = (isProven && (before !== undefined || !isTolerated)) || (isUnexplained && isPlain);
   const isBetter = pValue(all.b, all.a) < RARE;
-  const doubt = `"${name}" showed in ${all.b.times} of ${all.b.tries} trials of B and in none of ${all.a.tries} trials of A, which is too rare to tell whether the bug is new`;
+  const doubt = `"${name}" showed in ${all.b.times} of ${all.b.tries} runs of ${sides.b} and in none of ${all.a.tries} runs of ${sides.a}, which is too rare to tell whether the bug is new`;
   const open =
     isProven || isTolerated
       ? []

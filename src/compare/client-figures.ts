@@ -43,8 +43,12 @@ export function rounded(value: number): string {
   return value.toFixed(Math.abs(value) < 10 ? 2 : 1);
 }
 
+export function withUnit(value: number, unit: string): string {
+  return `${rounded(value)}${/^\w/.test(unit) ? " " : ""}${unit}`;
+}
+
 /** Such as "rises from 1.30 s to 4.10 s". */
 export function movement(a: number, b: number, unit = ""): string {
-  const [from, to] = [a, b].map((value) => `${rounded(value)}${/^\w/.test(unit) ? " " : ""}${unit}`);
+  const [from, to] = [a, b].map((value) => withUnit(value, unit));
   return `${b < a ? "falls" : "rises"} from ${from} to ${to}`;
 }

@@ -4,6 +4,7 @@ import { ScopeSchema } from "../../core/result/schemas.ts";
 import type { Scope } from "../../core/scope.ts";
 import { Interval } from "../../core/statistics.ts";
 import { capital } from "../../reports/html/format.ts";
+import { rounded } from "./client-figures.ts";
 
 /** How the second compares with the first. "worse" and "better" are statistically significant; "other" is neither. */
 const Standing = z.enum(["same", "better", "worse", "other"]);
@@ -41,8 +42,12 @@ const Difference = z
   .readonly();
 export type Difference = z.infer<typeof Difference>;
 
-/** The change of a goal or a figure, with the title of its section. */
-export type Change = Difference & Required<Pick<Difference, "change">> & Pick<Section, "title">;
+/** A difference with the title of its section. */
+export type Titled = Difference & Pick<Section, "title">;
+
+/** What a sentence calls the two sides. */
+export type Sides = Readonly<Record<"a" | "b", string>>;
+export const LETTERS: Sides = { a: "A", b: "B" };
 
 const Section = z.object({ title: z.string(), differences: z.array(Difference).readonly() }).readonly();
 export type Section = z.infer<typeof Section>;
@@ -84,7 +89,7 @@ export function isUnknown(compared: Comparison): boolean {
 export function doubtsIn({ kind, sections, doubt: general }: Comparison): readonly string[] {
   const ofRows = sections.flatMap(({ title, differences }) =>
     differences.flatMap(({ doubt }) =>
-      doubt === undefined ? [] : kind === "tunings" ? `for ${title}, ${doubt}` : doubt,
+      doubt === undefined ? [] : kind === "tunings" ? `for ${shortTitle(title)}, ${doubt}` : doubt,
     ),
   );
   return [general ?? [], ofRows].flat().map((doubt) => `${capital(doubt).replace(/\.$/, "")}.`);
@@ -97,23 +102,28 @@ export function percentOf(ratio: number): string {
   return `${percent > 0 ? "+" : ""}${percent}%`;
 }
 
-/** Those that are worse come first, then those that are better. */
-export function changesIn({ sections }: Comparison): readonly Change[] {
-  const rank = ({ standing }: Change): number => ["better", "worse"].indexOf(standing);
-  return sections
-    .flatMap(({ title, differences }) =>
-      differences.flatMap(({ change, ...rest }) => (change ? [{ ...rest, change, title }] : [])),
-    )
-    .sort((a, b) => rank(b) - rank(a));
+export function rowsIn({ sections }: Comparison): readonly Titled[] {
+  return sections.flatMap(({ title, differences }) => differences.map((row) => ({ ...row, title })));
+}
+
+/** The ratio that a reader gets by dividing the printed figures. The paired test weighs the seeds in another way. */
+export function shownRatio({ a, b }: Difference): number {
+  if (typeof a !== "object" || typeof b !== "object") return Number.NaN;
+  return Number(rounded(b.value)) / Number(rounded(a.value));
+}
+
+/** The section of a study's configuration, without the groups of its settings and without the default network. */
+export function shortTitle(title: string): string {
+  return title.replace(/(?<=^| )[\w-]+\.(?=[a-z][\w.]*=)|, lan$/g, "");
 }
 
 /** Only what both sides have is compared. `noun` says what the names are. */
-export function scopeOfBoth(noun: string, a: readonly string[], b: readonly string[]): Scope {
+export function scopeOfBoth(noun: string, a: readonly string[], b: readonly string[], sides = LETTERS): Scope {
   const both = new Set(a.filter((name) => b.includes(name)));
   const alone = (names: readonly string[], side: string) =>
     names.filter((name) => !both.has(name)).map((what) => ({ what, why: `only in ${side}` }));
   const checked = both.size === 0 ? [] : [{ kind: "case" as const, what: noun, count: both.size }];
-  return { checked, notCompared: [...alone(a, "A"), ...alone(b, "B")], notTried: [] };
+  return { checked, notCompared: [...alone(a, sides.a), ...alone(b, sides.b)], notTried: [] };
 }
 
 /** Names in either, those of `a` first. */

@@ -1,12 +1,15 @@
 /** The result of a comparison in one sentence. */
-import { groupBy } from "../../core/history/group.ts";
-import { counted } from "../../reports/html/format.ts";
+import { capital } from "../../reports/html/format.ts";
 import { findMetric } from "../campaign/tune/metrics.ts";
 import { nounOf } from "../campaign/tune/words.ts";
 import { FIGURES, movement, SUCCEEDED } from "./client-figures.ts";
 import {
   type Comparison,
-  type Difference,
+  LETTERS,
+  rowsIn,
+ shortTitle,
+ shownRatio,
+  type Titled,
   doubtsIn,
   isUnknown,
   percentOf,
@@ -15,41 +18,32 @@ import {
 import { ANOMALIES, VERDICTS, WHOLE_RUN } from "./runs.ts";
 import { FINDINGS, STATES } from "./suites.ts";
 
-/** A difference with the title of its section. */
-type Row = Difference & { readonly title: string };
-
-/** So many differences are named in the sentence. The tables have all. */
-const NAMED = 2;
-
-export function headlineOf(compared: Comparison): string {
-  const { kind, sections, worse, scope } = compared;
+export function headlineOf(compared: Comparison, { a, b } = LETTERS): string {
+  const { kind, worse, scope } = compared;
   if (isUnknown(compared))
-    return doubtsIn(compared)[0] ?? "A and B have nothing in common that could be compared.";
-  const all = sections.flatMap(({ title, differences }) => differences.map((row) => ({ ...row, title })));
-  const having = (wanted: Standing): Row[] => all.filter(({ standing }) => standing === wanted);
-  if (worse) return `B is worse: ${inWords(having("worse"), kind)}`;
+    return doubtsIn(compared)[0] ?? `${capital(a)} and ${b} have nothing in common that could be compared.`;
+  const all = rowsIn(compared);
+  const having = (wanted: Standing): Titled[] => all.filter(({ standing }) => standing === wanted);
+  if (worse) return `${capital(b)} is worse: ${inWords(having("worse"), kind)}`;
   const slower = having("other").filter(({ seeds }) => seeds);
-  if (slower.length > 0) return `B is slower, but within the suite's maxSlowdown: ${inWords(slower, kind)}`;
-  if (having("better").length > 0) return `B is better: ${inWords(having("better"), kind)}`;
+  if (slower.length > 0) return `${capital(b)} is slower, but within the suite's maxSlowdown: ${inWords(slower, kind)}`;
+  if (having("better").length > 0) return `${capital(b)} is better: ${inWords(having("better"), kind)}`;
   const isPartial = kind === "tunings" && scope.notCompared.length > 0;
-  return `B is not worse than A${isPartial ? " in the configurations that could be compared" : ""}.`;
+  return `${capital(b)} is not worse than ${a}${isPartial ? " in the configurations that could be compared" : ""}.`;
 }
 
-function inWords(rows: readonly Row[], kind: Comparison["kind"]): string {
+/** Names the most telling of the rows. The tables have the others. */
+function inWords(rows: readonly Titled[], kind: Comparison["kind"]): string {
   const hasBug = rows.some(({ title }) => title === FINDINGS || title === ANOMALIES);
   // A bug speaks for what it fails, and a figure of the whole suite for the same figure of its tests.
   const own = rows
     .filter(({ a, b }) => !hasBug || (a !== "invalid" && b !== "invalid"))
     .filter(({ name, seeds }) => !seeds || rows.every((row) => !name.startsWith(`${row.name}: `)));
-  const clauses = [
-    ...groupBy([...own.filter(({ isNew }) => isNew), ...own], ({ name }) => name).values(),
-  ].map(([row]) => (kind === "tunings" ? `${clauseOfStudy(row)} (${row.title})` : clauseOf(row)));
-  const left = clauses.length - NAMED;
-  const rest = left > 0 ? ` The tables have ${counted(left, "more such difference")}.` : "";
-  return `${clauses.slice(0, NAMED).join(", and ")}.${rest}`;
+  const row = (own.find(({ isNew }) => isNew) ?? own[0]) as Titled;
+  return kind === "tunings" ? `${clauseOfStudy(row)} (${shortTitle(row.title)}).` : `${clauseOf(row)}.`;
 }
 
-function clauseOf(row: Row): string {
+function clauseOf(row: Titled): string {
   const { title, name, b, standing, isNew, change } = row;
   const isWorse = standing === "worse";
   if (title === FINDINGS)
@@ -61,19 +55,19 @@ function clauseOf(row: Row): string {
   const figure = FIGURES.find((each) => name.startsWith(each.name));
   if (figure === undefined) return `${name} ${movementOf(row)}`;
   const where = name.slice(figure.name.length).replace(/^: (.*)/s, ' in "$1"');
-  if (change === undefined) return `the ${figure.noun}${where} ${movementOf(row, figure.unit)}`;
-  const { value } = change.ratio;
-  return `the ${figure.noun}${where} ${value < 1 ? "falls" : "rises"} by ${percentOf(value).replace(/^[+-]/, "")}`;
+  const { value = shownRatio(row) } = change?.ratio ?? {};
+  if (value > 1 === shownRatio(row) > 1) return `the ${figure.noun}${where} ${movementOf(row, figure.unit)}`;
+  return `the ${figure.noun}${where} ${value < 1 ? "falls" : "rises"} by ${percentOf(value).replace(/^[+-]/, "")} with a typical seed`;
 }
 
-function clauseOfStudy(row: Row): string {
+function clauseOfStudy(row: Titled): string {
   const metric = findMetric(row.name) ?? FIGURES.find((each) => each.metric === row.name);
   if (metric === undefined) return row.standing === "worse" ? "a guarantee is broken" : "the guarantees hold";
   const limit = row.limit === undefined ? "" : `, with a limit of ${row.limit}`;
   return `the ${nounOf(row.name)} ${movementOf(row, metric.unit)}${limit}`;
 }
 
-function movementOf({ a, b }: Row, unit?: string): string {
+function movementOf({ a, b }: Titled, unit?: string): string {
   const [from = 0, to = 0] = [a, b].map((each) => (typeof each === "object" ? each.value : Number(each)));
   return movement(from, to, unit);
 }

@@ -1,133 +1,136 @@
-/** The summary of a comparison. */
-
-import { counted } from "../../reports/html/format.ts";
-import type { Html } from "../../reports/html/html.ts";
-import { numeric, type Section, type Summary, span, type Text } from "../campaign/output/summary.ts";
-import { CHART_STYLE } from "../campaign/tune/chart.ts";
-import { compared } from "../campaign/tune/words.ts";
-import { rounded } from "./client-figures.ts";
-import {
-  type Change,
-  type Comparison,
-  changesIn,
-  type Difference,
-  doubtsIn,
-  isUnknown,
-  percentOf,
-  type Value,
-} from "./comparison.ts";
+/** The summary of a comparison, and its page. */
+import type { Field } from "../../reports/html/csv.ts";
+import { capital, counted } from "../../reports/html/format.ts";
+import { studyPage } from "../../reports/study/page.ts";
+import type { Plot } from "../../reports/study/plots.ts";
+import { sectionOfTable } from "../../reports/study/table.ts";
+import { type Section, type Summary, sectionsOf, span, type Text, toneOf } from "../campaign/output/summary.ts";
+import { type Comparison, doubtsIn, isUnknown, LETTERS, rowsIn, type Sides, shortTitle, type Titled, type Value } from "./comparison.ts";
 import { headlineOf } from "./headline.ts";
 import { withCellsAsTests } from "./suites.ts";
+import { columnOf, intervalsOf, isNotable, resultOf, tablesOf, wordsOf } from "./tables.ts";
 
-const STANDINGS = {
-  same: undefined,
-  other: span("unknown", "differs"),
-  better: span("valid", "better"),
-  worse: span("invalid", "worse"),
-};
-
-const LEGEND = span(
-  "muted",
-  'Brackets hold confidence intervals. "Worse" and "better" mark differences that are significant and large enough to matter. "Slower" marks a slowdown within the limit that the suite allows.',
-);
+const LEGEND =
+  '"Worse" and "better" mark differences that are significant and large enough to matter. "Slower" marks a slowdown within the limit that the suite allows.';
 const MORE_RUNS =
   "To decide, compare many seeds: settings with faultline tune, or commits with suite --against.";
 const IDENTICAL =
   'Figures marked "identical" were exactly equal with every seed, so the change has not affected those runs.';
 
-/** How many changes or doubts are spelled out above the tables. */
-const MOST_CHANGES = 4;
+/** How many doubts are spelled out above the tables, including the headline. */
+const MOST_DOUBTS = 3;
+const MOST_PLOTS = 2;
 
-export function summaryOfComparison(found: Comparison, figure?: Html): Summary {
+export function summaryOfComparison(found: Comparison, sides = LETTERS, warnings: readonly Text[] = []): Summary {
   const comparison = withCellsAsTests(found);
-  const { kind, a, b, worse, scope } = comparison;
-  const tables = comparison.sections.map(tableOf);
-  const lastWithIntervals = tables.findLastIndex(({ rows }) => /\d \[|% \[/.test(String(rows)));
+  const { kind, worse, scope } = comparison;
+  const { open, folded } = tablesOf(comparison, sides);
+  const caveats = [...caveatsOf(comparison), ...warnings];
   return {
     title: `comparison of ${kind}`,
     subject: kind,
     ...(isUnknown(comparison)
       ? { verdict: "unknown", label: "cannot tell" }
       : { verdict: worse ? "invalid" : "valid", label: worse ? "worse" : "not worse" }),
-    headline: headlineOf(found),
-    facts: [
-      ...(kind === "tunings" ? changeLines(comparison) : []),
-      ...(worse ? [] : doubtsIn(comparison).slice(1, MOST_CHANGES)),
-      ...(comparison.remarks ?? []),
-      ["A: ", span("code", a)],
-      ["B: ", span("code", b)],
-      ...(worse ? [] : evidenceOf(comparison)),
+    headline: headlineOf(found, sides),
+    // Beside findings, a terminal is sure to keep only two facts, which name the sides.
+    facts: [...(worse ? [] : caveats), ...originOf(comparison, sides).map((line) => span("muted", line))],
+    sections: [
+      { title: "Remarks", from: "terminal", notes: worse ? caveats : [], isWhole: true },
+      ...open.map(sectionOfTable),
+      ...folded.map((table): Section => ({ ...sectionOfTable(table), from: "markdown" })),
+      { title: "How this was compared", from: "markdown", notes: methodOf(comparison, sides) },
     ],
-    figure,
-    style: CHART_STYLE,
-    sections: tables.map((table, i) => (i === lastWithIntervals ? { ...table, notes: [LEGEND] } : table)),
     scope: { ...scope, checked: [] },
   };
 }
 
-/** What was compared, and why few seeds were enough. */
-function evidenceOf(comparison: Comparison): string[] {
-  const {
-    kind,
-    scope: { checked },
-    sections,
-  } = comparison;
-  if (kind === "runs") return doubtsIn(comparison).length > 0 ? [MORE_RUNS] : [];
-  if (checked[0] === undefined) return [];
-  const compared = `The comparison covers ${counted(checked[0].count, kind === "suites" ? "test" : "configuration")}.`;
-  const isIdentical = sections.some(({ differences }) => differences.some((row) => row.isIdentical));
-  return isIdentical ? [compared, IDENTICAL] : [compared];
+/** The summary with the body of its page. `warnings` are further lines for the first screen. */
+export async function pageOfComparison(found: Comparison, sides = LETTERS, warnings: readonly Text[] = []): Promise<Summary> {
+  const [summary, comparison] = [summaryOfComparison(found, sides, warnings), withCellsAsTests(found)];
+  const { verdict, label, headline } = summary;
+  const rows = rowsIn(comparison);
+  const page = await studyPage({
+    tone: toneOf(verdict),
+    label,
+    headline: `${verdict === "unknown" ? "Cannot tell. " : ""}${headline.replace(/\.$/, "")}`,
+    origin: originOf(comparison, sides),
+    notes: [],
+    caveats: [...caveatsOf(comparison), ...warnings],
+    tables: tablesOf(comparison, sides).open,
+    plots: [...new Set([...rows.filter(({ standing }) => standing === "worse"), ...rows.filter(isNotable)])]
+      .flatMap((row) => plotOf(row, comparison, sides))
+      .slice(0, MOST_PLOTS),
+    details: sectionsOf(summary, "markdown"),
+    scope: { ...comparison.scope, checked: [] },
+    csv: { name: "comparison.csv", rows: csvRows(rows, sides) },
+  });
+  return { ...summary, ...page };
 }
 
-function tableOf({ title, differences }: Comparison["sections"][number]): Section {
-  const isPaired = differences.some(({ seeds }) => seeds !== undefined);
-  return {
-    title,
-    from: "terminal",
-    columns: ["", "A", "B", ...(isPaired ? ["Change", ...numeric("Seeds")] : []), ""],
-    rows: differences.map((each) => [
-      each.limit === undefined
-        ? each.name.replace("latency of 99 in 100", "p99 latency")
-        : `${each.name} (limit ${each.limit})`,
-      ...[each.labels?.a ?? each.a, each.labels?.b ?? each.b].map((value) => described(value, isPaired)),
-      ...(isPaired ? [changeOf(each), each.seeds] : []),
-      markOf(each),
+/** Sides that have names are described by those names already. */
+function originOf({ a, b }: Comparison, sides: Sides): string[] {
+  return sides === LETTERS ? [`A: ${a}`, `B: ${b}`] : [a, b].map(capital);
+}
+
+function caveatsOf(comparison: Comparison): string[] {
+  const doubts = comparison.worse ? [] : doubtsIn(comparison);
+  return [
+    ...doubts.slice(1, MOST_DOUBTS),
+    ...(comparison.kind === "runs" && doubts.length > 0 ? [MORE_RUNS] : []),
+    ...(comparison.remarks ?? []),
+  ];
+}
+
+function methodOf(comparison: Comparison, sides: Sides): Text[] {
+  const { kind, scope } = comparison;
+  const rows = rowsIn(comparison);
+  const noun = kind === "suites" ? "test" : "configuration";
+  return [
+    ...(kind === "runs" ? [] : scope.checked.slice(0, 1)).map(({ count }) => `The comparison covers ${counted(count, noun)}.`),
+    LEGEND,
+    ...(rows.some((row) => row.isIdentical) ? [IDENTICAL] : []),
+    ...doubtsIn(comparison).slice(comparison.worse ? 0 : MOST_DOUBTS),
+    ...rows.flatMap((row): Text[] => {
+      const lines = intervalsOf(row, sides);
+      return lines.length === 0 ? [] : [[span("strong", nameOf(row, comparison)), `. ${lines.join(". ")}.`]];
+    }),
+  ];
+}
+
+function nameOf(row: Titled, { kind }: Comparison): string {
+  return `${capital(wordsOf(row).label)}${kind === "tunings" ? ` (${shortTitle(row.title)})` : ""}`;
+}
+
+function plotOf(row: Titled, comparison: Comparison, sides: Sides): Plot[] {
+  const { a, b, limit } = row;
+  if (typeof a !== "object" || typeof b !== "object" || !Number.isFinite(a.high + b.high)) return [];
+  const { label, unit } = wordsOf(row);
+  const rule = limit === undefined ? undefined : { at: limit, label: "limit" };
+  return [
+    {
+      kind: "estimates",
+      title: nameOf(row, comparison),
+      caption: "The dot is the table's figure, and the line is its confidence interval.",
+      x: { title: row.title.includes("%") && label === row.name ? "% of the runs" : `${label.split(":")[0]} (${unit})`, rule, scale: "linear" },
+      rows: [
+        { ...a, name: columnOf(sides.a), colour: "var(--muted)", runs: [] },
+        { ...b, name: columnOf(sides.b), colour: `var(--${resultOf(row)?.look})`, runs: [] },
+      ],
+    },
+  ];
+}
+
+function csvRows(rows: readonly Titled[], { a, b }: Sides): Field[][] {
+  const fields = (value: Value = ""): Field[] =>
+    typeof value === "object" ? [value.value, value.low, value.high] : [value, undefined, undefined];
+  const figures = [a, b, "paired ratio"].map(columnOf).flatMap((name) => [name, `${name} low`, `${name} high`]);
+  return [
+    ["Section", "Name", "Unit", "Result", ...figures, "Seeds"],
+    ...rows.map((row) => [
+      ...[row.title, wordsOf(row).label, wordsOf(row).unit, resultOf(row)?.text],
+      ...[row.a, row.b, row.change?.ratio].flatMap((value) => fields(value)),
+      row.seeds,
     ]),
-  };
-}
-
-function changeOf({ change, isIdentical }: Difference): string {
-  if (isIdentical) return "identical";
-  if (change === undefined) return "too few seeds";
-  const { value, low, high } = change.ratio;
-  return `${percentOf(value)} [${percentOf(low)}..${percentOf(high)}]`;
-}
-
-function markOf({ standing, doubt, isNew, seeds }: Difference): Text {
-  if (seeds && standing === "other") return span("unknown", "slower");
-  if (isNew) return span("invalid", "new");
-  return doubt === undefined ? STANDINGS[standing] : span("unknown", "undecided");
-}
-
-/** By how much, and how surely, the goals of a tuning have changed by more than the margin. */
-function changeLines(comparison: Comparison): Text[] {
-  const isNotable = ({ standing, change: { ratio, margin } }: Change): boolean =>
-    standing !== "same" || Math.max(ratio.value, 1 / ratio.value) > 1 + margin / 100;
-  return changesIn(comparison)
-    .filter(isNotable)
-    .slice(0, MOST_CHANGES)
-    .map(({ title, name, change, standing }) => {
-      const verdict = standing === "same" ? "not significant" : standing;
-      return `For ${title}, B has ${compared({ goal: name }, change)}, which is ${verdict}.`;
-    });
-}
-
-/** A value as a person reads it: "3.1 [2.9..3.4]". */
-function described(value: Value, isPaired: boolean): string {
-  if (typeof value !== "object") return `${value}` || "-";
-  if (!Number.isFinite(value.value)) return "no data";
-  // The interval of the change says more than those of the two sides.
-  if (isPaired) return rounded(value.value);
-  const isBounded = Number.isFinite(value.low) && Number.isFinite(value.high);
-  return `${rounded(value.value)}${isBounded ? ` [${rounded(value.low)}..${rounded(value.high)}]` : ""}`;
+  ];
 }

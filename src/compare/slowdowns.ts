@@ -10,7 +10,7 @@ import { fewestPairs, interval } from "../campaign/tune/paired.ts";
 import { compare } from "../campaign/tune/ratio.ts";
 import { type Assessment, type ComparedSuite, RARE, type Rules } from "./assessment.ts";
 import { FIGURES, type Figure, isMuchHigher } from "./client-figures.ts";
-import { type Difference, percentOf } from "./comparison.ts";
+import { type Difference, LETTERS, percentOf } from "./comparison.ts";
 import { type ComparedTrial, type Paired, paired, sharesBySeed, valuesOf } from "./pairs.ts";
 
 /** The least slowdown that is reported, in percent, as between nights. */
@@ -143,15 +143,16 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
   const isIncidental = inB.tries >= INCIDENTAL.trials && inB.times < INCIDENTAL.share * inB.tries;
   const isRequired = !isSecondary && (isStated || !isIncidental);
   const [subject, seeds] = [subjectOf(series), counted(shares.length, "seed")];
+  const { sides = LETTERS } = rules;
   const doubtOf = (): string | undefined => {
     if (isSlower)
       return isWorse || likely.high <= bound
         ? undefined
-        : `${subject} is higher in B (${percentOf(ratio.value)}), and may exceed the limit of ${limit}%`;
+        : `${subject} is higher in ${sides.b} (${percentOf(ratio.value)} seed by seed), and may exceed the limit of ${limit}%`;
     // A failover that outlasts its fault is not measured at all.
     const isRarer = 2 * inB.times * inA.tries < inA.times * inB.tries;
     if (isWhole && isRarer && (pValue(inB, inA) < RARE || (pairs.length === 0 && isRequired)))
-      return `${subject} was measured in ${inA.times} of ${inA.tries} trials of A, but only in ${inB.times} of ${inB.tries} trials of B`;
+      return `${subject} was measured in ${inA.times} of ${inA.tries} runs of ${sides.a}, but only in ${inB.times} of ${inB.tries} runs of ${sides.b}`;
     const isNearlySure = isWhole
       ? test(rivals / 2, true).verdict === "worse"
       : shares.length >= GLARING.seeds && shares.every(([own, other]) => own > GLARING.factor * other);
@@ -161,11 +162,11 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
       pairs.every(({ a, b }) => isMuchHigher(figure, a, b) && b > DOUBLED.factor * a);
     const isGlaring = isThin && isRequired && isLarge && ratio.value > GLARING.factor;
     if (((isSuspect && isNearlySure) || isDoubled || isGlaring) && ratio.value > bound)
-      return `${subject} looks higher in B (${percentOf(ratio.value)}), but ${seeds} cannot prove that`;
+      return `${subject} looks higher in ${sides.b} (${percentOf(ratio.value)} seed by seed), but ${seeds} cannot prove that`;
     if (!isThin || !isRequired) return undefined;
     return pairs.length === 0
       ? `no test has measured ${subject} on both sides`
-      : `${seeds} cannot show whether ${subject} is higher in B`;
+      : `${seeds} cannot show whether ${subject} is higher in ${sides.b}`;
   };
   const doubt = doubtOf();
   const isOpen = isUnchanged
@@ -189,7 +190,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     ...((isWhole || isSlower || isBetter || doubt) && { row: row() }),
     ...(isThin &&
       !isSlower &&
-      !doubt && { omission: { what: subject, why: "too few trials have that figure" } }),
+      !doubt && { omission: { what: subject, why: "too few runs have that figure" } }),
     // Real time is scarce, so only a doubt gets more of it.
     needs: (isOpen && (!series.isReal || doubt) ? tests : []).map(({ id, a, b }) => ({
       test: id,

@@ -14,7 +14,7 @@ import { readJson } from "../store/stored-json.ts";
 import { type Comparison, comparison, type Section } from "./comparison.ts";
 import type { ComparedTrial } from "./pairs.ts";
 import { compareRuns, scopeOfRuns } from "./runs.ts";
-import { compareSuites } from "./suites.ts";
+import { compareSuites, unreachedIn } from "./suites.ts";
 import { compareTunings, parseTuning, remarksOnTunings, scopeOfTunings } from "./tunings.ts";
 
 type Of<T, Result> = (a: T, b: T) => Result;
@@ -66,8 +66,9 @@ function compareNights(a: string, b: string): Comparison {
   const partial = Object.entries(nights).filter(([, { summary, recorded }]) => recorded < summary.done);
   const remarks = partial.map(
     ([side, { summary, recorded }]) =>
-      `The trials.jsonl of ${side} has only ${recorded} of ${summary.done} trials, so not all figures of the other trials were compared.`,
+      `The trials.jsonl of ${side} has only ${recorded} of ${summary.done} runs, so not all figures of the other runs were compared.`,
   );
+  if (unreachedIn(sections) > 0) remarks.push("To compare every test, run the suite with a larger --budget.");
   return { ...comparison("suites", a, b, sections, scope), ...(remarks.length > 0 && { remarks }) };
 }
 

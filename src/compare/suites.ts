@@ -12,16 +12,18 @@ import {
   trialsOf,
 } from "./assessment.ts";
 import { compareBugs } from "./bugs.ts";
-import { type Comparison, type Difference, type Section, scopeOfBoth } from "./comparison.ts";
+import { type Comparison, type Difference, LETTERS, type Section, type Sides, scopeOfBoth } from "./comparison.ts";
 import { alone } from "./runs.ts";
 import { compareFigures, isUntouched } from "./slowdowns.ts";
 
 export const STATES = "Cells whose state differs";
 export const FINDINGS = "Findings, % of the trials of their cells";
+const CLIENTS = "Clients, in trials that both ran";
 const ALONE = "Exercised by one alone";
 const SHOWN_TITLES: { readonly [title: string]: string } = {
   [STATES]: "Tests whose state differs or is open",
-  [FINDINGS]: "Findings, % of the trials of their tests",
+  [FINDINGS]: "Findings, % of the runs of their tests",
+  [CLIENTS]: "What clients saw, with the same seeds",
 };
 
 /** The states in which a test says nothing about its side. */
@@ -42,11 +44,12 @@ export interface SuitesCompared {
 }
 
 export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules): SuitesCompared {
-  const bugs = compareBugs(a, b);
+  const { sides = LETTERS } = rules;
+  const bugs = compareBugs(a, b, sides);
   const parts = {
-    [STATES]: b.summary.cells.map((cell) => stateOf(cell, a, b, rowsOf(bugs))),
+    [STATES]: b.summary.cells.map((cell) => stateOf(cell, a, b, rowsOf(bugs), sides)),
     [FINDINGS]: bugs,
-    "Clients, in trials that both ran": compareFigures(a, b, rules),
+    [CLIENTS]: compareFigures(a, b, rules),
   };
   const all = Object.values(parts).flat();
   const failing = [...a.summary.cells, ...b.summary.cells].filter(
@@ -54,9 +57,9 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
   );
   const unmeasured = [...new Set(failing.map(({ id }) => id))].map((id) => ({
     what: `the figures of ${id}`,
-    why: "no trial has passed on one side",
+    why: "no run has passed on one side",
   }));
-  const scope = scopeOfBoth("cell", [...ran(a)], [...ran(b)]);
+  const scope = scopeOfBoth("cell", [...ran(a)], [...ran(b)], sides);
   return {
     sections: [
       ...Object.entries(parts).map(([title, each]) => ({ title, differences: rowsOf(each) })),
@@ -69,6 +72,12 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
     needs: all.flatMap(({ needs = [] }) => needs),
     isUntouched: isUntouched(a, b),
   };
+}
+
+/** How many tests one side or both have not reached. */
+export function unreachedIn(sections: readonly Section[]): number {
+  const { differences = [] } = sections.find(({ title }) => title === STATES) ?? {};
+  return differences.filter(({ a, b }) => a === "not run" || b === "not run").length;
 }
 
 /** A person reads of a suite's "tests". The JSON keeps the word "cell", because programs may select by it. */
@@ -95,6 +104,7 @@ function stateOf(
   a: ComparedSuite,
   b: ComparedSuite,
   bugs: readonly Difference[],
+  sides: Sides,
 ): Assessment {
   const { id, state } = cell;
   const was = a.summary.cells.find((each) => each.id === id);
@@ -104,7 +114,7 @@ function stateOf(
   const undecided = (each: ComparedCell) => ({ times: each.unknown, tries: trialsOf(each) });
   if (was && pValue(undecided(was), undecided(cell)) < RARE)
     return { row: { ...row, b: state === "invalid" ? state : "unknown", standing: "worse" } };
-  const doubt = whyOpen(cell, b, "B") ?? (was && whyOpen(was, a, "A"));
+  const doubt = state === "not run" && was?.state === state ? `neither side got to the test "${id}"` : (whyOpen(cell, b, was?.state === state ? `${sides.a} and in ${sides.b}` : sides.b) ?? (was && whyOpen(was, a, sides.a)));
   if (doubt !== undefined) {
     const mayPass = [row.a, row.b].every((each) => each !== "broken" && each !== "impossible");
     return {

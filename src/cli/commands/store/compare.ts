@@ -1,10 +1,9 @@
 /** `faultline compare A B`: two runs, suites or tunings side by side, and whether the second is worse. */
 
 import { Command } from "commander";
-import { figureOfComparison } from "../../../compare/figure.ts";
-import { summaryOfComparison } from "../../../compare/output.ts";
+import { pageOfComparison } from "../../../compare/output.ts";
 import { compare } from "../../../compare/stored.ts";
-import { addJsonOption, printJson } from "../../output/output.ts";
+import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
 
@@ -17,14 +16,14 @@ Examples:
 Exit codes: 0 B is not worse than A, 1 it is, 2 that could not be decided.`;
 
 export function compareCommand(): Command {
-  return addPageOptions(addJsonOption(new Command("compare")))
+  return addPageOptions(addJsonOption(addVerboseOption(new Command("compare"))))
     .description("compare two runs, suites or tunings; exit 1 if the second is worse")
     .argument("<a>", "run or suite directory, or the file of tune --json")
     .argument("<b>", "another of the same kind")
     .addHelpText("after", EXAMPLES)
     .action(async (a: string, b: string) => {
       const found = compare(a, b);
-      printSummary(summaryOfComparison(found, await figureOfComparison(found)));
+      printSummary(await pageOfComparison(found));
       printJson(found);
     });
 }

@@ -1,0 +1,130 @@
+/** The tables of a comparison: those that explain its answer, and those behind a click. */
+import { groupBy } from "../../core/history/group.ts";
+import { capital } from "../../reports/html/format.ts";
+import type { Row, Table } from "../../reports/study/table.ts";
+import { numeric, type Span, span, type Text } from "../campaign/output/summary.ts";
+import { findMetric } from "../campaign/tune/metrics.ts";
+import { headingOf } from "../campaign/tune/words.ts";
+import { FIGURES, rounded, withUnit } from "./client-figures.ts";
+import { type Comparison, percentOf, rowsIn, type Sides, shortTitle, shownRatio, type Titled, type Value } from "./comparison.ts";
+import { SETTINGS } from "./settings.ts";
+
+/** More settings than these are left to the details. */
+const FEW_SETTINGS = 3;
+
+export function tablesOf(compared: Comparison, sides: Sides): { open: Table[]; folded: Table[] } {
+  const isStudy = compared.kind === "tunings";
+  const groups = groupBy(rowsIn(compared), ({ title }) => (isStudy && title !== SETTINGS ? "All figures" : title));
+  const [open, folded]: [Table[], Table[]] = [[], []];
+  for (const [title, rows] of groups) {
+    const tableOf = (some: readonly Titled[]): Table => table(title, some, sides, isStudy && title !== SETTINGS);
+    if (title === SETTINGS) (rows.length > FEW_SETTINGS ? folded : open).push(tableOf(rows));
+    else if (isStudy) {
+      const decisive = rows.filter((row) => isNotable(row) || row.change || row.limit !== undefined);
+      if (decisive.length > 0) open.push({ ...tableOf(decisive), title: "Goals, limits and changes" });
+      folded.push(tableOf(rows));
+    } else {
+      const isTelling = rows.some((row) => isNotable(row) || typeof row.b === "object" || row.b === "invalid");
+      (isTelling ? open : folded).push(tableOf(rows));
+    }
+  }
+  return { open, folded };
+}
+
+/** Whether it is a part of the answer. */
+export function isNotable({ standing, doubt, seeds }: Titled): boolean {
+  return doubt !== undefined || (standing === "other" ? Boolean(seeds) : standing !== "same");
+}
+
+/** The stored name of a figure has its unit, and may end with the test that measured it. */
+export function wordsOf({ name, title, a, b }: Titled): { label: string; unit: string } {
+  if (typeof a !== "object" && typeof b !== "object") return { label: name, unit: "" };
+  const metric = findMetric(name) ?? FIGURES.find((each) => each.metric === name);
+  if (metric) return { label: headingOf(name), unit: metric.unit };
+  const [, figure, unit = "", where = ""] = /^([^:]*), (s|ms|%)(: .*)?$/s.exec(name) ?? [];
+  if (figure === undefined) return { label: name, unit: title.includes("%") ? "%" : "" };
+  return { label: `${figure.replace("latency of 99 in 100", "p99 latency")}${where}`, unit };
+}
+
+function table(title: string, all: readonly Titled[], sides: Sides, hasTitles: boolean): Table {
+  const hasFigures = all.some(({ a, b }) => typeof a === "object" || typeof b === "object");
+  const hasChanges = all.some((each) => changeOf(each) !== undefined);
+  const hasSeeds = all.some(({ seeds }) => seeds !== undefined);
+  const hasResults = title !== SETTINGS && all.some(resultOf);
+  const rank = (row: Titled): number => (row.standing === "worse" ? 0 : isNotable(row) ? 1 : 2);
+  const rows = all.toSorted((a, b) => rank(a) - rank(b)).map((each): Row => {
+    const { label, unit } = wordsOf(each);
+    const { a, b } = each.labels ?? each;
+    return {
+      cells: [
+        ...(hasTitles ? [shortTitle(each.title)] : []),
+        each.limit === undefined ? label : `${label} (limit ${each.limit})`,
+        ...(hasResults ? [resultOf(each)] : []),
+        ...[a, b].map((value) => cellOf(value, unit)),
+        ...(hasChanges ? [changeOf(each)] : []),
+        ...(hasSeeds ? [each.seeds] : []),
+      ],
+      tone: each.standing === "worse" ? "invalid" : each.standing === "better" ? "valid" : undefined,
+      bar: barOf(each),
+      details: intervalsOf(each, sides),
+    };
+  });
+  const names = [sides.a, sides.b].map(columnOf);
+  const columns = [
+    ...(hasTitles ? ["Configuration"] : []),
+    hasFigures ? "Figure" : "Name",
+    ...(hasResults ? ["Result"] : []),
+    ...(hasFigures ? numeric(...names) : names),
+    ...numeric(...(hasChanges ? ["Change"] : [])),
+  ];
+  const bars = { after: columns.length - 1, line: 0 };
+  return { name: "rows", title, columns: hasSeeds ? [...columns, ...numeric("Seeds")] : columns, rows, bars };
+}
+
+export function columnOf(side: string): string {
+  return capital(side.replace(/^the /, ""));
+}
+
+function cellOf(value: Value, unit: string): Text {
+  if (typeof value !== "object") return `${value}` || "-";
+  return Number.isFinite(value.value) ? { text: withUnit(value.value, unit), value: value.value } : "no data";
+}
+
+function changeOf(row: Titled): Text {
+  if (row.isIdentical) return span("muted", "identical");
+  if (row.seeds !== undefined && row.change === undefined) return span("muted", "too few seeds");
+  const value = shownRatio(row);
+  if (!Number.isFinite(value)) return undefined;
+  return { text: percentOf(value), value, look: isNotable(row) ? "strong" : "muted" };
+}
+
+function barOf(row: Titled): Row["bar"] {
+  if (row.change === undefined || row.isIdentical) return undefined;
+  const { ratio: { low, high }, confidence } = row.change;
+  const label = `Change, seed by seed: ${percentOf(low)} to ${percentOf(high)} (${Math.floor(1_000 * confidence) / 10}% confidence interval)`;
+  return { value: shownRatio(row) - 1, low: low - 1, high: high - 1, label };
+}
+
+/** A line for the change and for each side, as far as they have intervals. */
+export function intervalsOf(row: Titled, sides: Sides): string[] {
+  const ofSides = (["a", "b"] as const).flatMap((side) => {
+    const value = row[side];
+    return typeof value === "object" && Number.isFinite(value.high - value.low)
+      ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${withUnit(value.high, wordsOf(row).unit)} (95% confidence interval)`
+      : [];
+  });
+  return [barOf(row)?.label ?? [], ofSides].flat();
+}
+
+const STANDINGS = {
+  same: undefined,
+  other: span("muted", "differs"),
+  better: span("valid", "better"),
+  worse: span("invalid", "worse"),
+};
+
+export function resultOf({ standing, doubt, isNew, seeds }: Titled): Span | undefined {
+  if (seeds && standing === "other") return span("unknown", "slower");
+  if (isNew) return span("invalid", "new");
+  return doubt === undefined || standing === "worse" ? STANDINGS[standing] : span("unknown", "undecided");
+}
