@@ -23,17 +23,21 @@ interface StudyPage extends Heading {
   readonly otherPlots?: readonly Plot[];
   readonly details: readonly Section[];
   readonly scope: Scope;
+  /** Set if nothing that the runs have left out could change the answer. */
+  readonly isSettled?: boolean;
+  /** What helps to read the figures, below the plots. */
+  readonly footnotes?: readonly string[];
   readonly csv: { readonly name: string; readonly rows: readonly (readonly Field[])[] };
 }
 
 const MOST_OPEN_PLOTS = 2;
 /** In pixels. */
-const WIDTHS = { alone: 760, abreast: 560 };
+const WIDTHS = { alone: 1_000, abreast: 560 };
 
 const STYLE = `${CHART_STYLE}
 .drawing{margin:0}.drawing .legend{margin:0 0 .2rem;overflow-wrap:anywhere}.drawing figcaption{font-size:.82rem;margin-top:.3rem}
 .drawings{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,28rem),1fr));gap:0 2rem}
-.remark{overflow-wrap:anywhere}`;
+td:has(>.vega){vertical-align:middle!important}.remark{overflow-wrap:anywhere}`;
 
 /** Draws the charts. The links are filled in later, since they depend on where the page is written. */
 export async function studyPage(page: StudyPage): Promise<Pick<SummaryPage, "body" | "style">> {
@@ -54,10 +58,11 @@ export async function studyPage(page: StudyPage): Promise<Pick<SummaryPage, "bod
       return html`${heading({ ...page, origin: [...origin, scopeLink(scope)] })}
 ${notes.map((note) => html`<p class="remark">${inline(note, linkTo)}</p>`)}
 ${notice(...caveats.map((caveat) => inline(caveat, linkTo)))}
+${page.isSettled ? undefined : scopeBox(scope)}
 ${findingCards(findings, linkTo)}
 ${tables.map((table) => table(linkTo))}
-${page.tone === "invalid" ? undefined : scopeBox(scope)}
 ${plots.length > 0 ? sideBySide(...plots) : undefined}
+${page.footnotes?.map((note) => html`<p class="remark muted">${note}</p>`)}
 ${folds([...sections, more.length > 0 ? morePlots : undefined, scopeFold(scope)], csvLink(csv.name, csv.rows))}`;
     },
   };

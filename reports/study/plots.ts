@@ -29,6 +29,8 @@ interface Curves {
   readonly kind: "lines" | "dots";
   readonly x: Axis;
   readonly y: Axis;
+  /** What the names of the lines are values of. */
+  readonly legend?: string | undefined;
   readonly lines: readonly Line[];
 }
 
@@ -70,7 +72,7 @@ export async function plotFigure(plot: Plot, width: number): Promise<Html> {
   const height = plot.kind === "estimates" ? Math.min(HEIGHT + 24, 60 + 50 * plot.rows.length) : HEIGHT;
   const named = "lines" in plot ? plot.lines.filter(({ name, points }) => name && points.length > 0) : [];
   const legend = named.map(({ name, colour }) => html`<span>${swatch(colour)}${name}</span>`);
-  return html`<figure class="drawing"><div class="legend">${legend}</div>${await chart(plot.title, { layer }, { width, height })}<figcaption>${plot.caption}</figcaption></figure>`;
+  return html`<figure class="drawing"><div class="legend">${"lines" in plot && plot.legend ? html`<span>${plot.legend}</span>` : undefined}${legend}</div>${await chart(plot.title, { layer }, { width, height })}<figcaption>${plot.caption}</figcaption></figure>`;
 }
 
 /** As in HdrHistogram's plots, each further nine of a percentile takes the same room. */
@@ -96,7 +98,7 @@ function quantity(field: string, { title, rule, most, scale }: Axis, values: rea
     ...channel,
     title: `${title}, log scale`,
     scale: { type: "log", domain: [low / 1.3, 1.3 * high], nice: false, clamp: true },
-    axis: { ...channel.axis, values: ticks, tickCount: ticks.length },
+    axis: { ...channel.axis, values: ticks.filter((tick) => low / 1.3 <= tick && tick <= 1.3 * high), tickCount: ticks.length },
   };
 }
 

@@ -103,8 +103,8 @@ it(
       expect.objectContaining({ name: "median latency, ms: far", standing: "worse" }),
     );
     expect(scope.notCompared.filter(({ why }) => why.startsWith("only in"))).toEqual([
-      { what: "removed", why: "only in A" },
-      { what: "added", why: "only in B" },
+      { what: "removed", why: "only in the commit" },
+      { what: "added", why: "only in the working tree" },
     ]);
   },
 );
@@ -117,7 +117,7 @@ it(
     history.commit("Break it", { "app/source.mjs": codec("-1") });
     const run = (line: string) => commandLine.run(line.split(" "), { cwd, env: { TMPDIR } });
     const { out } = await run("suite --jobs 1 --against HEAD~1 --shrink-budget 1");
-    expect(out).toMatch(/^WORSE.* is new.*\n {2}A: commit.*\n {2}B: the working tree/m);
+    expect(out).toMatch(/^WORSE.* is new.*\n {2}Commit.*\n {2}The working tree/m);
     expect(out).not.toContain("dirty");
     expect(await run(`accept ${/repro (F-\w+ --store \S+)/.exec(out)?.[1]} --reason later`)).toMatchObject({
       code: 0,

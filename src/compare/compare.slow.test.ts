@@ -13,7 +13,7 @@ import { FIGURES, type Figure } from "./client-figures.ts";
 import { type Comparison, comparison, type Difference, scopeOfBoth } from "./comparison.ts";
 import { headlineOf } from "./headline.ts";
 import { compareObserved } from "./load.ts";
-import { summaryOfComparison } from "./output.ts";
+import { pageOfComparison, summaryOfComparison } from "./output.ts";
 import { compareRuns } from "./runs.ts";
 import { compareSuites } from "./suites.ts";
 
@@ -247,7 +247,7 @@ it("names a figure once, however many configurations are worse by it", () => {
   );
 });
 
-it("is shown without taking names for markup", () => {
+it("is shown without taking names for markup", async () => {
   const attack = "<script>alert(1)</script>";
   const differences: Difference[] = [{ name: attack, a: attack, b: 1, standing: "worse" }];
   const compared = comparison(
@@ -257,6 +257,6 @@ it("is shown without taking names for markup", () => {
     [{ title: attack, differences }],
     scopeOfBoth("run", [], []),
   );
-  const page = renderPage(summaryOfComparison(compared), String);
+  const page = renderPage(await pageOfComparison(compared), String);
   expect(page).not.toContain("<script>alert");
 });

@@ -56,6 +56,7 @@ export async function pageOfComparison(found: Comparison, sides = LETTERS, warni
     headline: `${verdict === "unknown" ? "Cannot tell. " : ""}${headline.replace(/\.$/, "")}`,
     origin: originOf(comparison, sides),
     notes: [],
+    isSettled: found.worse,
     caveats: [...caveatsOf(comparison), ...warnings],
     tables: tablesOf(comparison, sides).open,
     plots: [...new Set([...rows.filter(({ standing }) => standing === "worse"), ...rows.filter(isNotable)])]

@@ -9,8 +9,7 @@ import { conclude } from "../campaign/tune/conclusion.ts";
 import type { Reading } from "../campaign/tune/reading.ts";
 import { parseStudy, type StudyInput } from "../campaign/tune/study.ts";
 import { type Comparison, comparison } from "./comparison.ts";
-import { figureOfComparison } from "./figure.ts";
-import { summaryOfComparison } from "./output.ts";
+import { pageOfComparison, summaryOfComparison } from "./output.ts";
 import { compare as compareStored } from "./stored.ts";
 import { compareTunings, parseTuning, remarksOnTunings, scopeOfTunings, type Tuning } from "./tunings.ts";
 
@@ -127,9 +126,9 @@ it("says which configurations were not compared", () => {
 
 it("says first by how much the goal has changed, and draws it", async () => {
   const compared = compare(plain, tuning({ outage: 3 }));
-  const page = renderPage(summaryOfComparison(compared, await figureOfComparison(compared)), String);
-  expect(page.split("</header>")[0]).toMatch(
-    /B has 3× the outage \(97.5% confidence interval.*<svg.*outage \(s\)/s,
+  const page = renderPage(await pageOfComparison(compared), String);
+  expect(page).toMatch(
+    /<h1>B is worse: the outage rises.*\+200%.*97.5% confidence interval.*<svg.*outage \(s\)/s,
   );
 });
 
@@ -242,7 +241,7 @@ it("calls a tie equivalent, as tune does, and keeps the stored words in JSON", (
     rated: rated.map(({ comparison: _, ...each }, i) => ({ ...each, standing: i ? "as good" : "best" })),
   };
   const compared = compare(tie, tie);
-  expect(summaryOfComparison(compared).sections?.map(({ rows }) => rows?.[0]?.[1])).toEqual([
+  expect(summaryOfComparison(compared).sections?.flatMap(({ rows = [] }) => rows.filter((row) => row[1] === "standing").map((row) => row[2]))).toEqual([
     "equivalent",
     "equivalent",
   ]);

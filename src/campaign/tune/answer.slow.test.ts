@@ -23,7 +23,7 @@ function concluded(fields, latencies, more = {}) {
 }
 
 const printed = (...given: Parameters<typeof concluded>): string =>
-  plain(terminalLines(summaryOfTuning(concluded(...given)), { isVerbose: false, isRemote: false, rest: "" }));
+  plain(terminalLines(summaryOfTuning(concluded(...given)), { isVerbose: true, isRemote: false, rest: "" }));
 const limits = { latency: "100ms" };
 const goal = "latency";
 
@@ -33,14 +33,14 @@ describe("limits without a goal", () => {
     expect(text).toContain(
       "latency ≤ 100 ms is kept by link=1Gbit/s (4 ms) and link=5Mbit/s (40 ms), and broken by link=1Mbit/s (900 ms).",
     );
-    expect(text).toContain("The threshold of link lies between 1Mbit/s and 5Mbit/s.");
-    expect(text).toContain("good  latency 40 ms, within the limit of 100 ms");
+    expect(text).toContain("Use link=5Mbit/s or more: latency ≤ 100 ms holds with 5Mbit/s, but not with 1Mbit/s");
+    expect(text).toMatch(/5Mbit\/s +within the limits +40 ms/);
     expect(text).not.toContain("cannot answer");
   });
 
   it("have a threshold for each value of another setting, unless the verdict changes twice", () => {
     const { answer } = concluded({ limits, vary: { a: [3, 5], b: [1, 2, 3] } }, [1, 1, 200, 200, 1, 200]);
-    expect(answer.match(/With a.*?\./g)).toEqual(["With a=3, the threshold of b lies between 2 and 3."]);
+    expect(answer.match(/With a.*?\./g)).toEqual(["With a=3, use b=2 or less: latency ≤ 100 ms holds with 2, but not with 3."]);
   });
 
   it("get more seeds only where they are undecided", () => {
@@ -72,7 +72,7 @@ describe("a CPU limit that never throttled", () => {
 
   it("is enough", () => {
     const text = printedAfter("its cpu-slow had no effect", 0);
-    expect(text).toMatch(/kept by cpuLimit=500m.*To apply the choice.*never throttled.*--place docker/s);
+    expect(text).toMatch(/Use cpuLimit=500m.*To apply the choice.*never throttled.*--place docker/s);
     expect(text).not.toMatch(/processes|takes no time|Not tested/);
   });
 
@@ -100,7 +100,7 @@ it.each([
 ])("names no leader and no interval for %j", (latencies) => {
   const text = printed({ goal, seeds: 3, vary: { a: [1, 2] } }, latencies);
   expect(text).toContain("the result is undecided");
-  expect(text).not.toMatch(/leads|best|% confidence/);
+  expect(text).not.toMatch(/leads|best|% confidence interval \d/);
 });
 
 it.each([{ goal }, {}])("says which of two settings matters, with %j", (fields) => {
@@ -115,4 +115,45 @@ it("says how long a confirmation takes, and starts none that its budget cannot h
   const whole = await confirmed(conclusion, "processes", session, 600);
   expect(whole.confirmation.answer).toMatch(/not confirmed.*--budget 90m/);
   expect(summaryOfTuning(whole).exitCode).toBe(2);
+});
+
+const briefly = (conclusion): string =>
+  terminalLines(summaryOfTuning(conclusion), { isVerbose: false, isRemote: false, rest: "" }).map(plain).join("\n");
+
+describe("a study without a goal or limits", () => {
+  const raced = (factor: number, noise: number, fields = {}) =>
+    conclude(...race(2, (i, random) => ({ outage: (i ? factor : 1) * (1 + noise * random.next()) }), { goal: undefined, ...fields }));
+
+  it.each([
+    [1.25, "The outage is worse with c1 than with c0"],
+    [1, "Nothing is worse with c1 than with c0"],
+  ])("adds seeds until it can say whether a factor of %s is worse", (factor, headline) => {
+    expect(briefly(raced(factor, 0.9, { seeds: 7 }))).toContain("cannot rule out that c1 is over 10% worse");
+    const conclusion = raced(factor, 0.9);
+    expect(briefly(conclusion)).toContain(headline);
+    expect(conclusion.rated[0].readings.length).toBeGreaterThan(12);
+  });
+
+  it("does not reassure about a large difference that too few seeds cannot prove", () => {
+    expect(briefly(raced(3, 0, { seeds: 3 }))).toContain("Undecided, but c1 looks worse");
+  });
+});
+
+it("recommends twins, prints the ratio of the table's figures, and does not praise the loser", () => {
+  const draw = (i, _, seed) => ({ outage: i === 0 ? 30 : seed < 7 ? 2 : 0.8, "leader-changes": i === 0 ? 1 : 3 });
+  const [study, measured] = race(3, draw);
+  const conclusion = conclude(
+    study,
+    measured.map((each, i) => ({ ...each, readings: each.readings.map((run) => ({ ...run, fingerprint: `${i > 0}` })) })),
+  );
+  expect(briefly(conclusion)).toMatch(/Use c1 or c2.*c0 +worse: 20× the outage +30 s.*c1 +best +1.5 s.*c2 +ran like c1/s);
+  expect(conclusion.answer).toContain("c0 has 20× the outage (seed by seed");
+  expect(briefly(conclusion) + conclusion.answer).not.toMatch(/undecided|1 to 1\b|is better/);
+});
+
+it("withdraws a choice that real nodes rule out", () => {
+  const [simulated, real] = [50, 500].map((ms) => concluded({ goal, limits, vary: { a: [1] } }, [ms]));
+  const text = briefly({ ...simulated, confirmation: { place: "docker", answer: "", rated: real.rated } });
+  expect(text).toContain("a=1 is best in the study, but is ruled out on docker");
+  expect(text).not.toContain("To apply");
 });

@@ -72,7 +72,7 @@ export function upgraded(stored: Conclusion): Conclusion {
   const study = { ...stored.study, margin: stored.study.margin ?? 10 };
   const rated = [...groupBy(stored.rated, ({ network }) => network).values()].flatMap((all) => {
     if (stored.study.margin === undefined) return rate(study, all, false);
-    return stored.vacuous || all.some(({ faults }) => faults) ? all : withLimitsChecked(study, all);
+    return stored.vacuous || all.some((each) => "keepsLimits" in each) ? all : withLimitsChecked(study, all);
   });
   return { ...stored, study, rated };
 }

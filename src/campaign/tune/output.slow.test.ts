@@ -5,7 +5,8 @@ import { renderPage } from "../output/page.ts";
 import { plain, terminalLines } from "../output/terminal.ts";
 import { conclude } from "./conclusion.ts";
 import { openingOf, summaryOfTuning } from "./output.ts";
-import { figureOfTuning } from "./page/figure.ts";
+import { pageOfTuning } from "./page/page.ts";
+import { builtins } from "../../registry.ts";
 import type { Reading } from "./reading.ts";
 import { parseStudy } from "./study.ts";
 
@@ -32,17 +33,11 @@ it("answers first, names what is worse, and takes no setting for markup", async 
     readings: readings(outage),
   });
   const conclusion = conclude(study, [tried("quick", 1), tried(hostile, 5)]);
-  const page = renderPage(summaryOfTuning(conclusion, await figureOfTuning(conclusion)), String);
+  const page = renderPage(await pageOfTuning(conclusion, builtins), String);
   const [header = "", rest = ""] = page.split("</header>");
-  expect(header).toContain("Which one?</p>\n<h1>Answer: quick is best: its outage is 1.35 s, against");
-  expect(header).toMatch(
-    /3.96× the outage \(97.5% confidence interval .*--set raftkv.electionTicks=5 --set \S+target=\S+n1 n2/s,
-  );
-  expect(rest).toContain("worse</span>  3.96× the outage");
-  const drawn = [...header.matchAll(/<text[^>]*>([^<]*)/g)].map(([, text]) => text);
-  expect(drawn).toEqual(
-    expect.arrayContaining(["outage (s), less is better", "best", "worse", "quick: 1.35 s", "1", "2"]),
-  );
+  expect(header).toMatch(/Which one\?.*<h1>Use quick: the outage is 1.35 s, against/s);
+  expect(header).toMatch(/--set raftkv.electionTicks=5 --set \S+target=\S+n1 n2/s);
+  expect(rest).toMatch(/worse: 3.96× the outage.*97.5% confidence interval.*>outage \(s\)<\/text>/s);
   expect(page).not.toContain("<script>alert");
 });
 
@@ -62,7 +57,7 @@ it("fails a test case for each configuration that broke a guarantee, and exits w
   );
 });
 
-it("names the report of a violation, and the command that repeats it, in every output", () => {
+it("names the report of a violation, and the command that repeats it, in every output", async () => {
   const study = parseStudy({ name: "s", question: "?", settings: { a: {} }, metrics: ["outage"] }, "s");
   const stored = {
     directory: "store/run",
@@ -75,7 +70,7 @@ it("names the report of a violation, and the command that repeats it, in every o
   const conclusion = conclude(study, [
     { network: "lan", setting: "a", plan: {}, weather: [], readings: all },
   ]);
-  const summary = summaryOfTuning(conclusion);
+  const summary = await pageOfTuning(conclusion, builtins);
   const page = renderPage(summary, (path) => `../${path}`);
   const terminal = plain(terminalLines(summary, { isVerbose: false, isRemote: false, rest: "" }));
   for (const output of [
@@ -89,26 +84,26 @@ it("names the report of a violation, and the command that repeats it, in every o
   expect(page).toContain('href="../store/run/report.html"');
 });
 
-it("names the overrides in every output, and in the flags that apply the choice", () => {
+it("names the overrides in every output, and in the flags that apply the choice", async () => {
   const given = { name: "s", question: "?", settings: { a: {} }, metrics: ["outage"], goal: "outage" };
   const measured = [{ network: "lan", setting: "a", plan: {}, readings: readings(1) }];
   const conclusion = conclude(parseStudy(given, "s"), measured, false, { "raftkv.electionTicks": 50 });
-  const summary = summaryOfTuning(conclusion);
+  const summary = await pageOfTuning(conclusion, builtins);
   const terminal = plain(terminalLines(summary, { isVerbose: false, isRemote: false, rest: "" }));
   const others = [renderPage(summary, String), renderMarkdown(summary), renderJUnit(summary)];
   for (const output of [terminal, ...others, JSON.stringify(conclusion)])
     expect(output.replaceAll("\\", "")).toContain("Every run had --set raftkv.electionTicks=50.");
-  expect(terminal).toMatch(/To apply the choice, add .*--set raftkv.electionTicks=50/);
+  expect(terminal).toMatch(/To apply the choice: --set raftkv.electionTicks=50/);
 });
 
-it("says what it will do, and explains the figures of an interrupted study", () => {
+it("says what it will do, and explains the figures of an interrupted study", async () => {
   const metrics = ["outage", "latency-p99", "unserved"];
   const study = parseStudy(
     { name: "s", question: "?", settings: { a: {}, b: {} }, metrics, goal: "outage", seeds: 8 },
     "s",
   );
   expect(openingOf(study, 600)).toMatch(
-    /^Comparing 2 configurations, with 8 runs each \(16 trials\).* 10 minutes/,
+    /^Comparing 2 configurations, with 8 runs each \(16 in all\).* 10 minutes/,
   );
   const shares = { lost: 0.3, rejected: 0, misdirected: 0.1, waited: 0, heldBack: 0 };
   const load = { rate: 10, clients: 5, timeout: 5, requests: 100, isOpenLoop: true, ...shares };
@@ -119,16 +114,16 @@ it("says what it will do, and explains the figures of an interrupted study", () 
       .slice(0, 2)
       .map((each) => ({ ...each, load, samples: { ...each.samples, ...samples } })),
   }));
-  const summary = summaryOfTuning(conclude(study, measured, true, { place: "docker" }));
-  const [header, rest] = renderPage(summary, String).split("</header>");
+  const summary = await pageOfTuning(conclude(study, measured, true, { place: "docker" }), builtins);
+  const [header, rest] = renderPage(summary, String).split("The answer in full");
   for (const text of [
-    "Answer: the result is undecided",
+    "Undecided: the outage",
     "interrupted after 2 of its 8 seeds",
     "Every run had --place docker.",
     "7 seeds would decide, so let the study finish all 8.",
-    "40% of the requests were unserved: 30% that failed or timed out, plus 10% that went",
   ])
     expect(header).toContain(text);
+  expect(rest).toContain("40% of the requests were unserved: 30% that failed or timed out, plus 10% that went");
   expect(rest).toContain("the true value is unknown");
 });
 
@@ -136,7 +131,7 @@ it.each([
   ["only zeros", [0, 0]],
   ["a leader with zeros", [0, 3]],
   ["an outlier", [0.001, 5_000]],
-])("draws %s on an axis with numbers", async (_, factors) => {
+])("has a plot for %s only if it shows something", async (_, factors) => {
   const settings = { 0: {}, 1: {} };
   const study = parseStudy({ name: "s", question: "?", settings, metrics: ["outage"], goal: "outage" }, "s");
   const measured = factors.map((factor, i) => ({
@@ -146,7 +141,8 @@ it.each([
       samples: { outage: { value: factor * (1 + each.seed) } },
     })),
   }));
-  const { text = "" } = (await figureOfTuning(conclude(study, measured))) ?? {};
-  expect(text).toMatch(/<text[^>]*>1<\/text>/);
+  const [text = ""] = renderPage(await pageOfTuning(conclude(study, measured), builtins), String).split("<script");
+  expect(/<text[^>]*>10<\/text>/.test(text)).toBe(factors.some(Boolean));
+  expect(text.includes("<figure")).toBe(factors.some(Boolean));
   expect(text).not.toMatch(/NaN|Infinity/);
 });

@@ -44,7 +44,7 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
   const exitCode = hasFailed ? 1 : isAnswered && isWhole && vacuous === undefined ? 0 : 2;
   const isLimitOpen = asksForLimits(study) && rated.some(({ keepsLimits }) => keepsLimits === undefined);
   const verdict = exitCode === 0 && !rated.some(isOpen) && !isLimitOpen ? "valid" : "unknown";
-  const { headline, command, origin, notes, caveats, tables } = overviewOf(conclusion);
+  const { headline, command, origin, notes, caveats, footnotes, tables } = overviewOf(conclusion);
   return {
     title: `study ${study.name}`,
     subject: study.name,
@@ -53,7 +53,7 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
     question: study.question,
     headline,
     exitCode,
-    facts: [...(command ? [toApply(command)] : []), span("muted", origin.join(" · ")), ...notes, ...caveats],
+    facts: [...(command ? [toApply(command)] : []), span("muted", origin.join(" · ")), ...notes, ...caveats, ...footnotes],
     sections: [...tables.map(sectionOfTable), ...detailsOf(conclusion)],
     scope,
     tests: [

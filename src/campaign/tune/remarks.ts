@@ -48,12 +48,17 @@ export function conditionsOf(rated: readonly Rated[], skipped?: Skipped): string
     Boolean(faults) &&
       rated.every(({ plan }) => plan.clientFailover !== true) &&
       "Each client stayed with its node, even while that node was down or cut off.",
-    ...surprisesIn(rated, skipped),
+    ...skippedIn(skipped),
+    ...observationsOf(rated),
   ].filter((sentence) => sentence !== false);
 }
 
-/** The conditions that the study's file does not show. An error needs at least this share of the requests. */
-export function surprisesIn(rated: readonly Rated[], skipped: Skipped = [], leastShare = 0): string[] {
+export function skippedIn(skipped: Skipped = []): string[] {
+  return skipped.map(({ setting, reason }) => `Skipped ${setting}, which is impossible: ${reason}.`);
+}
+
+/** The limits that throttled nothing, and the commonest error if at least this share of the requests got it. */
+export function observationsOf(rated: readonly Rated[], leastShare = 0): string[] {
   const [worst] = rated.toSorted((a, b) => errorShare(b) - errorShare(a));
   const isOneNetwork = rated.every(({ network }) => network === worst?.network);
   const unreached = [...new Set(rated.flatMap(({ unreachedLimits = [] }) => unreachedLimits))].map(
@@ -66,7 +71,6 @@ export function surprisesIn(rated: readonly Rated[], skipped: Skipped = [], leas
   );
   return [
     ...unreached,
-    ...skipped.map(({ setting, reason }) => `Skipped ${setting}, which is impossible: ${reason}.`),
     worst?.commonestError !== undefined && errorShare(worst) >= leastShare &&
       `The commonest error was "${worst.commonestError.error}", for ${figure(100 * errorShare(worst))}% of the requests with ${worst.setting}${isOneNetwork ? "" : ` (${worst.network})`}.`,
   ].filter((sentence) => sentence !== false);

@@ -7,11 +7,11 @@ import { span, type Text } from "../../output/summary.ts";
 import { answerFor, vacuousAnswer, warningOf } from "../answer/answer.ts";
 import { acrossNetworks, type ShortAnswer } from "../answer/short.ts";
 import type { Conclusion } from "../conclusion.ts";
-import { fullNameOf, withShortNames } from "../labels.ts";
+import { fullNameOf, nameOf, withShortNames } from "../labels.ts";
 import { networksOf } from "../networks.ts";
 import { flagsOf, overridesNote } from "../overrides.ts";
 import { isUnchecked, type Rated, violationIn } from "../rating.ts";
-import { explanationsOf, faultsOf, surprisesIn } from "../remarks.ts";
+import { explanationsOf, faultsOf, observationsOf, skippedIn } from "../remarks.ts";
 import type { Study } from "../study.ts";
 import { few } from "../words.ts";
 import { confirmationTables, type Group, networkTable } from "./tables.ts";
@@ -23,6 +23,7 @@ interface Overview {
   readonly origin: readonly string[];
   readonly notes: readonly Text[];
   readonly caveats: readonly Text[];
+  readonly footnotes: readonly string[];
   readonly tables: readonly Table[];
   readonly groups: readonly Group[];
 }
@@ -53,23 +54,28 @@ export function overviewOf(conclusion: Conclusion): Overview {
       ? [...(whole[kind] ?? [])]
       : answers.flatMap((each, i) => (each[kind] ?? []).map((text) => `Network ${networks[i]}: ${text}`));
   const short = (text: string): string => withShortNames(study, text);
+  const brokenOnRealNodes = confirmation?.rated.filter(violationIn) ?? [];
+  const [choice] = choicesOf(whole);
+  const isRefuted = choice !== undefined && confirmation?.rated.some(({ setting, standing }) => setting === choice.setting && standing === "bad");
   const confirmed = confirmation ? [short(confirmation.answer)] : [];
   return {
-    headline: [...warningOf(rated), whole.headline].join(" "),
-    command: flagsFor(choicesOf(whole)),
+    headline: [...warningOf([...rated, ...brokenOnRealNodes]), isRefuted ? `${nameOf(study, choice)} is best in the study, but is ruled out on ${confirmation?.place}` : whole.headline].join(" "),
+    command: isRefuted ? undefined : flagsFor(choicesOf(whole)),
     origin: originOf(conclusion),
     notes: [
-      ...[...sentences("notes"), ...surprisesIn(rated, conclusion.skipped, NOTABLE_ERRORS)].map(short),
+      ...[...sentences("notes"), ...skippedIn(conclusion.skipped)].map(short),
+      ...(isConfirmed(conclusion) ? confirmed : []),
       ...overridesNote(overrides),
     ],
     caveats: [
-      ...[rated.find(violationIn) ?? [], confirmation?.rated.filter(violationIn) ?? []]
+      ...[rated.find(violationIn) ?? [], brokenOnRealNodes]
         .flat()
         .flatMap((each) => violationLines(each, study)),
       ...[...gapsIn(conclusion), ...sentences("caveats")].map(short),
-      ...confirmed,
+      ...(isConfirmed(conclusion) ? [] : confirmed),
       ...simulatorLines(conclusion),
     ],
+    footnotes: observationsOf(rated, NOTABLE_ERRORS).map(short),
     tables: [...tables, ...confirmationTables(conclusion)],
     groups,
   };
@@ -77,6 +83,12 @@ export function overviewOf(conclusion: Conclusion): Overview {
 
 /** An error that a smaller share of the requests got is left to the details. */
 const NOTABLE_ERRORS = 0.01;
+
+/** Whether the configuration that came first in each network is the best on real nodes too. */
+function isConfirmed({ confirmation }: Conclusion): boolean {
+  const pairs = [...groupBy(confirmation?.rated ?? [], ({ network }) => network).values()];
+  return !confirmation?.isIncomplete && pairs.every(([first]) => first.standing === "best");
+}
 
 function originOf({ study, rated }: Conclusion): string[] {
   const places = new Set(rated.map(({ plan }) => (isDeterministic(plan) ? "simulated" : `on ${plan.place}`)));

@@ -21,27 +21,37 @@ const STEADY = 1.3;
 export function plotsOf(study: Study, group: Group): { plots: Plot[]; otherPlots: Plot[] } {
   const metric = mainMetric(study, group.all);
   if (metric === undefined) return { plots: [], otherPlots: [] };
+  const isGrid = group.all.every((each) => coordinatesOf(study, each).length > 0);
   const colours = coloursOf(study, group);
   const all = group.all.flatMap((each): Plotted[] => {
     const colour = colours.get(each.setting);
-    return colour ? [{ ...each, name: nameOf(study, each), colour, isChosen: each === group.chosen[0] }] : [];
+    return colour ? [{ ...each, name: (isGrid ? valuesOf : nameOf)(study, each), colour, isChosen: each === group.chosen[0] }] : [];
   });
   const isOfLatency = metric.startsWith("latency");
+  const isOfTail = metric.startsWith("latency-p99");
+  const ofPercentiles = study.metrics.some((name) => name.startsWith("latency")) ? [percentiles(all)] : [];
   const candidates: [explains: boolean, plots: Plot[]][] = [
     [true, heatMap(study, metric, group.all)],
     [isOfLatency || isThroughput(metric), loadPlots(study, metric, all)],
     [/^(outage|unserved)/.test(metric), timeline("servedAroundFault", all)],
     [true, tradeOffs(study, all)],
-    [isOfLatency, study.metrics.some((name) => name.startsWith("latency")) ? [percentiles(all)] : []],
+    [true, isOfTail ? ofPercentiles : []],
     [true, [singleRuns(study, metric, all)]],
+    [isOfLatency, isOfTail ? [] : ofPercentiles],
     [isOfLatency, timeline("latencyAroundFault", all)],
   ];
+  const legend = isGrid ? axesOf(study).map((path) => shortPath(study, path)).join(", ") : undefined;
   const place = study.networks.length > 1 ? `Network ${all[0]?.network}: ` : "";
   const those = (wanted: boolean): Plot[] =>
     candidates
       .flatMap(([explains, plots]) => (explains === wanted ? plots.filter(showsSomething) : []))
-      .map((plot) => ({ ...plot, title: capital(`${place}${plot.title}`) }));
+      .map((plot) => ({ legend, ...plot, title: capital(`${place}${plot.title}`) }));
   return { plots: those(true), otherPlots: those(false) };
+}
+
+/** The legend names the settings once, unless some configurations have names of their own. */
+function valuesOf(study: Study, own: Rated): string {
+  return coordinatesOf(study, own).map(([, value]) => value).join(", ");
 }
 
 function axisOf({ limits }: Study, metric: string): Axis {
@@ -60,9 +70,8 @@ function singleRuns(study: Study, metric: string, all: readonly Plotted[]): Plot
       const text = (sample?.isLowerBound ? lowerBound : inUnit)(metric, sample?.value);
       return sample ? { at: sample.value, label: `seed ${seed}: ${text}` } : [];
     });
-    const name = coordinatesOf(study, each).map(([, value]) => value).join(", ") || each.name;
     const known = each.figures[metric];
-    return known ? { ...known, name, colour: each.colour, runs } : [];
+    return known ? { ...known, name: each.name, colour: each.colour, runs } : [];
   });
   return {
     kind: "estimates",
@@ -117,7 +126,7 @@ function loadPlots(study: Study, main: string, all: readonly Plotted[]): Plot[] 
   const isRamped = all.some(({ curves }) => curves?.servedByLoad);
   const asked = [main, ...study.metrics].find((name) => name.startsWith("latency"));
   const latency = isRamped || asked === undefined ? "latency-p99" : asked;
-  const shared = { kind: "lines", x: { title: "offered requests a second" } } as const;
+  const shared = { kind: "lines", x: { title: "offered requests a second" }, ...(!isRamped && { legend: undefined }) } as const;
   return [
     {
       ...shared,

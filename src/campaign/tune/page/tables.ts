@@ -70,7 +70,7 @@ export function networkTable({ study, vacuous }: Conclusion, group: Group): Tabl
 }
 
 function columnOf(metric: string): string {
-  return capital(headingOf(metric));
+  return metric === "latency" ? "Median latency" : capital(headingOf(metric));
 }
 
 /** The metric of the answer comes first. Changes of leader are shown unasked if there were any. */
