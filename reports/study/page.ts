@@ -43,12 +43,18 @@ td:has(>.vega){vertical-align:middle!important}.remark{overflow-wrap:anywhere}`;
 export async function studyPage(page: StudyPage): Promise<Pick<SummaryPage, "body" | "style">> {
   const { origin = [], notes, caveats, otherPlots = [], details, scope, csv } = page;
   const open = page.plots.filter(showsSomething).slice(0, MOST_OPEN_PLOTS);
-  const folded = [...page.plots, ...otherPlots].filter((each) => showsSomething(each) && !open.includes(each));
+  const folded = [...page.plots, ...otherPlots].filter(
+    (each) => showsSomething(each) && !open.includes(each),
+  );
   const width = open.length > 1 ? WIDTHS.abreast : WIDTHS.alone;
   const tables = await Promise.all(page.tables.map(tableCard));
-  const plots = await Promise.all(open.map(async (each) => card(await plotFigure(each, width), { title: each.title })));
+  const plots = await Promise.all(
+    open.map(async (each) => card(await plotFigure(each, width), { title: each.title })),
+  );
   const more = await Promise.all(
-    folded.map(async (each) => html`<div><h3>${each.title}</h3>${await plotFigure(each, WIDTHS.abreast)}</div>`),
+    folded.map(
+      async (each) => html`<div><h3>${each.title}</h3>${await plotFigure(each, WIDTHS.abreast)}</div>`,
+    ),
   );
   const morePlots = { id: "plots", title: "More plots", content: html`<div class="drawings">${more}</div>` };
   return {

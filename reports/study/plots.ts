@@ -59,7 +59,8 @@ const FLAT = 0.02;
 const COLOUR = { field: "colour", type: "nominal", scale: null };
 
 export function showsSomething(plot: Plot): boolean {
-  const varies = (values: readonly number[]): boolean => Math.min(...values) < (1 - FLAT) * Math.max(...values);
+  const varies = (values: readonly number[]): boolean =>
+    Math.min(...values) < (1 - FLAT) * Math.max(...values);
   if (plot.kind === "heat map") return new Set(plot.cells.map(({ text }) => text)).size > 1;
   if (plot.kind === "estimates") return varies(valuesIn(plot));
   const points = plot.lines.flatMap((line) => line.points);
@@ -68,7 +69,8 @@ export function showsSomething(plot: Plot): boolean {
 }
 
 export async function plotFigure(plot: Plot, width: number): Promise<Html> {
-  const layer = plot.kind === "heat map" ? heatMap(plot) : plot.kind === "estimates" ? estimates(plot) : curves(plot);
+  const layer =
+    plot.kind === "heat map" ? heatMap(plot) : plot.kind === "estimates" ? estimates(plot) : curves(plot);
   const height = plot.kind === "estimates" ? Math.min(HEIGHT + 24, 60 + 50 * plot.rows.length) : HEIGHT;
   const named = "lines" in plot ? plot.lines.filter(({ name, points }) => name && points.length > 0) : [];
   const legend = named.map(({ name, colour }) => html`<span>${swatch(colour)}${name}</span>`);
@@ -84,7 +86,11 @@ function quantity(field: string, { title, rule, most, scale }: Axis, values: rea
   const channel = { field, type: "quantitative", title, axis: { format: ",~r" } };
   if (scale === "percentiles") {
     const labelExpr = "format(100 - pow(10, 2 - datum.value), '.3~r') + '%'";
-    return { ...channel, scale: { nice: false }, axis: { values: [0, 50, 90, 99, 99.9].map(nines), labelExpr } };
+    return {
+      ...channel,
+      scale: { nice: false },
+      axis: { values: [0, 50, 90, 99, 99.9].map(nines), labelExpr },
+    };
   }
   const all = [...values, rule?.at ?? []].flat();
   const [low, high] = [Math.min(...all), Math.max(...all)];
@@ -98,7 +104,11 @@ function quantity(field: string, { title, rule, most, scale }: Axis, values: rea
     ...channel,
     title: `${title}, log scale`,
     scale: { type: "log", domain: [low / 1.3, 1.3 * high], nice: false, clamp: true },
-    axis: { ...channel.axis, values: ticks.filter((tick) => low / 1.3 <= tick && tick <= 1.3 * high), tickCount: ticks.length },
+    axis: {
+      ...channel.axis,
+      values: ticks.filter((tick) => low / 1.3 <= tick && tick <= 1.3 * high),
+      tickCount: ticks.length,
+    },
   };
 }
 
@@ -125,14 +135,23 @@ function curves({ kind, lines, ...axes }: Curves): Spec[] {
     .flatMap(({ points, name, colour, isChosen }) =>
       points.map(([x, y]) => ({ x: place(x), y, name, colour, width: isChosen ? 3 : 1.6 })),
     );
-  const channel = (field: "x" | "y"): Spec => quantity(field, axes[field], values.map((each) => each[field]));
+  const channel = (field: "x" | "y"): Spec =>
+    quantity(
+      field,
+      axes[field],
+      values.map((each) => each[field]),
+    );
   const encoding = { x: channel("x"), y: channel("y"), color: COLOUR, description: { field: "name" } };
   const line = {
     data: { values },
     mark: { type: "line", strokeJoin: "round" },
     encoding: { ...encoding, strokeWidth: { field: "width", type: "nominal", scale: null } },
   };
-  const dots = { data: { values }, mark: { type: "circle", size: kind === "dots" ? 140 : 45, opacity: 0.9 }, encoding };
+  const dots = {
+    data: { values },
+    mark: { type: "circle", size: kind === "dots" ? 140 : 45, opacity: 0.9 },
+    encoding,
+  };
   return [
     ...ruleAcross("x", axes.x, encoding.x),
     ...ruleAcross("y", axes.y, encoding.y),
@@ -169,7 +188,11 @@ function estimates(plot: Estimates): Spec[] {
       mark: { type: "tick", size: 16, thickness: 2, opacity: 0.4 },
       encoding: { x, y, color: COLOUR, description: { field: "label" } },
     },
-    { data: { values: rows }, mark: { type: "circle", size: 130, opacity: 1 }, encoding: { x, y, color: COLOUR } },
+    {
+      data: { values: rows },
+      mark: { type: "circle", size: 130, opacity: 1 },
+      encoding: { x, y, color: COLOUR },
+    },
   ];
 }
 

@@ -39,7 +39,13 @@ export interface Row {
 }
 
 /** The table as a terminal and Markdown show it. */
-export function sectionOfTable({ name, title = capital(name), columns, rows, command: flags }: Table): Section {
+export function sectionOfTable({
+  name,
+  title = capital(name),
+  columns,
+  rows,
+  command: flags,
+}: Table): Section {
   const notes = flags === undefined ? [] : [toApply(flags)];
   return { title, from: "terminal", columns, rows: rows.map(({ cells }) => cells), notes };
 }
@@ -81,7 +87,9 @@ async function barsOf({ rows, bars }: Table): Promise<(Html | undefined)[]> {
   const reach = 3 * Math.max(0, ...all.map(({ value }) => Math.abs(value)));
   if (bars === undefined || reach === 0) return [];
   const lines = [bars.line ?? []].flat().filter((at) => at <= reach);
-  const ends = all.flatMap(({ value, low, high }) => [value, low, high]).filter((at) => Math.abs(at) <= reach);
+  const ends = all
+    .flatMap(({ value, low, high }) => [value, low, high])
+    .filter((at) => Math.abs(at) <= reach);
   const [least, most] = [1.1 * Math.min(0, ...ends), 1.1 * Math.max(0, ...ends, ...lines)];
   const scale = { domain: [least, most], nice: false };
   const x = (field: string): Spec => ({ field, type: "quantitative", scale, axis: null });

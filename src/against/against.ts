@@ -4,12 +4,12 @@ import { join, relative } from "node:path";
 import { asTask } from "../../core/runner/tasks.ts";
 import { mergeScopes } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { counted } from "../../reports/html/format.ts";
 import { Scratch } from "../bisect/scratch.ts";
 import { type Paths, writeSummary } from "../campaign/output/files.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
 import { comparison, isUnknown } from "../compare/comparison.ts";
 import { unreachedIn } from "../compare/suites.ts";
-import { counted } from "../../reports/html/format.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { withDefaults } from "../run/resolve.ts";
 import type { Complete } from "../settings/spellings.ts";
@@ -83,7 +83,12 @@ async function compareSides(
   const { isDirty } = repository;
   const { tests, removed } = matchTests(sides.a.suite, sides.b.suite, completing(request));
   const runner = new CheckoutRunner(sides, directory, request);
-  const rounds = new Rounds(tests, { maxSlowdown: suite.maxSlowdown, looksOnce: isFixed, sides: SIDES }, runner, budget);
+  const rounds = new Rounds(
+    tests,
+    { maxSlowdown: suite.maxSlowdown, looksOnce: isFixed, sides: SIDES },
+    runner,
+    budget,
+  );
   const trialsOf = (side: SideName) => rounds.done[side].flatMap(({ trials }) => trials);
   const doubt = await rounds.play().catch((error: unknown) => {
     if (signal.aborted) return "the comparison was interrupted";
@@ -124,10 +129,16 @@ async function compareSides(
   return {
     ...compared,
     remarks: [
-      ...(unreached > 0 && !compared.worse ? [`The time ran out before ${counted(unreached, "test")} had run on both sides. ${moreTime}.`] : []),
-      ...(mayHelp && unreached === 0 ? [`${isFixed ? "Leave --trials out" : moreTime} to run more seeds.`] : []),
+      ...(unreached > 0 && !compared.worse
+        ? [`The time ran out before ${counted(unreached, "test")} had run on both sides. ${moreTime}.`]
+        : []),
+      ...(mayHelp && unreached === 0
+        ? [`${isFixed ? "Leave --trials out" : moreTime} to run more seeds.`]
+        : []),
       ...(doubt && compared.worse ? [`The result is incomplete: ${doubt}.`] : []),
-      ...sides.lent.map((name) => `The commit has no ${name}, so both sides have used the file of the working tree.`),
+      ...sides.lent.map(
+        (name) => `The commit has no ${name}, so both sides have used the file of the working tree.`,
+      ),
     ],
     name: suite.name,
     state,

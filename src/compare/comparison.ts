@@ -118,7 +118,12 @@ export function shortTitle(title: string): string {
 }
 
 /** Only what both sides have is compared. `noun` says what the names are. */
-export function scopeOfBoth(noun: string, a: readonly string[], b: readonly string[], sides = LETTERS): Scope {
+export function scopeOfBoth(
+  noun: string,
+  a: readonly string[],
+  b: readonly string[],
+  sides = LETTERS,
+): Scope {
   const both = new Set(a.filter((name) => b.includes(name)));
   const alone = (names: readonly string[], side: string) =>
     names.filter((name) => !both.has(name)).map((what) => ({ what, why: `only in ${side}` }));

@@ -5,15 +5,15 @@ import { nounOf } from "../campaign/tune/words.ts";
 import { FIGURES, movement, SUCCEEDED } from "./client-figures.ts";
 import {
   type Comparison,
-  LETTERS,
-  rowsIn,
- shortTitle,
- shownRatio,
-  type Titled,
   doubtsIn,
   isUnknown,
+  LETTERS,
   percentOf,
+  rowsIn,
   type Standing,
+  shortTitle,
+  shownRatio,
+  type Titled,
 } from "./comparison.ts";
 import { ANOMALIES, VERDICTS, WHOLE_RUN } from "./runs.ts";
 import { FINDINGS, STATES } from "./suites.ts";
@@ -26,7 +26,8 @@ export function headlineOf(compared: Comparison, { a, b } = LETTERS): string {
   const having = (wanted: Standing): Titled[] => all.filter(({ standing }) => standing === wanted);
   if (worse) return `${capital(b)} is worse: ${inWords(having("worse"), kind)}`;
   const slower = having("other").filter(({ seeds }) => seeds);
-  if (slower.length > 0) return `${capital(b)} is slower, but within the suite's maxSlowdown: ${inWords(slower, kind)}`;
+  if (slower.length > 0)
+    return `${capital(b)} is slower, but within the suite's maxSlowdown: ${inWords(slower, kind)}`;
   if (having("better").length > 0) return `${capital(b)} is better: ${inWords(having("better"), kind)}`;
   const isPartial = kind === "tunings" && scope.notCompared.length > 0;
   return `${capital(b)} is not worse than ${a}${isPartial ? " in the configurations that could be compared" : ""}.`;

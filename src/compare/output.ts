@@ -4,8 +4,25 @@ import { capital, counted } from "../../reports/html/format.ts";
 import { studyPage } from "../../reports/study/page.ts";
 import type { Plot } from "../../reports/study/plots.ts";
 import { sectionOfTable } from "../../reports/study/table.ts";
-import { type Section, type Summary, sectionsOf, span, type Text, toneOf } from "../campaign/output/summary.ts";
-import { type Comparison, doubtsIn, isUnknown, LETTERS, rowsIn, type Sides, shortTitle, type Titled, type Value } from "./comparison.ts";
+import {
+  type Section,
+  type Summary,
+  sectionsOf,
+  span,
+  type Text,
+  toneOf,
+} from "../campaign/output/summary.ts";
+import {
+  type Comparison,
+  doubtsIn,
+  isUnknown,
+  LETTERS,
+  rowsIn,
+  type Sides,
+  shortTitle,
+  type Titled,
+  type Value,
+} from "./comparison.ts";
 import { headlineOf } from "./headline.ts";
 import { withCellsAsTests } from "./suites.ts";
 import { columnOf, intervalsOf, isNotable, resultOf, tablesOf, wordsOf } from "./tables.ts";
@@ -21,7 +38,11 @@ const IDENTICAL =
 const MOST_DOUBTS = 3;
 const MOST_PLOTS = 2;
 
-export function summaryOfComparison(found: Comparison, sides = LETTERS, warnings: readonly Text[] = []): Summary {
+export function summaryOfComparison(
+  found: Comparison,
+  sides = LETTERS,
+  warnings: readonly Text[] = [],
+): Summary {
   const comparison = withCellsAsTests(found);
   const { kind, worse, scope } = comparison;
   const { open, folded } = tablesOf(comparison, sides);
@@ -46,7 +67,11 @@ export function summaryOfComparison(found: Comparison, sides = LETTERS, warnings
 }
 
 /** The summary with the body of its page. `warnings` are further lines for the first screen. */
-export async function pageOfComparison(found: Comparison, sides = LETTERS, warnings: readonly Text[] = []): Promise<Summary> {
+export async function pageOfComparison(
+  found: Comparison,
+  sides = LETTERS,
+  warnings: readonly Text[] = [],
+): Promise<Summary> {
   const [summary, comparison] = [summaryOfComparison(found, sides, warnings), withCellsAsTests(found)];
   const { verdict, label, headline } = summary;
   const rows = rowsIn(comparison);
@@ -88,7 +113,9 @@ function methodOf(comparison: Comparison, sides: Sides): Text[] {
   const rows = rowsIn(comparison);
   const noun = kind === "suites" ? "test" : "configuration";
   return [
-    ...(kind === "runs" ? [] : scope.checked.slice(0, 1)).map(({ count }) => `The comparison covers ${counted(count, noun)}.`),
+    ...(kind === "runs" ? [] : scope.checked.slice(0, 1)).map(
+      ({ count }) => `The comparison covers ${counted(count, noun)}.`,
+    ),
     LEGEND,
     ...(rows.some((row) => row.isIdentical) ? [IDENTICAL] : []),
     ...doubtsIn(comparison).slice(comparison.worse ? 0 : MOST_DOUBTS),
@@ -113,7 +140,14 @@ function plotOf(row: Titled, comparison: Comparison, sides: Sides): Plot[] {
       kind: "estimates",
       title: nameOf(row, comparison),
       caption: "The dot is the table's figure, and the line is its confidence interval.",
-      x: { title: row.title.includes("%") && label === row.name ? "% of the runs" : `${label.split(":")[0]} (${unit})`, rule, scale: "linear" },
+      x: {
+        title:
+          row.title.includes("%") && label === row.name
+            ? "% of the runs"
+            : `${label.split(":")[0]} (${unit})`,
+        rule,
+        scale: "linear",
+      },
       rows: [
         { ...a, name: columnOf(sides.a), colour: "var(--muted)", runs: [] },
         { ...b, name: columnOf(sides.b), colour: `var(--${resultOf(row)?.look})`, runs: [] },
@@ -125,7 +159,9 @@ function plotOf(row: Titled, comparison: Comparison, sides: Sides): Plot[] {
 function csvRows(rows: readonly Titled[], { a, b }: Sides): Field[][] {
   const fields = (value: Value = ""): Field[] =>
     typeof value === "object" ? [value.value, value.low, value.high] : [value, undefined, undefined];
-  const figures = [a, b, "paired ratio"].map(columnOf).flatMap((name) => [name, `${name} low`, `${name} high`]);
+  const figures = [a, b, "paired ratio"]
+    .map(columnOf)
+    .flatMap((name) => [name, `${name} low`, `${name} high`]);
   return [
     ["Section", "Name", "Unit", "Result", ...figures, "Seeds"],
     ...rows.map((row) => [

@@ -12,7 +12,14 @@ import {
   trialsOf,
 } from "./assessment.ts";
 import { compareBugs } from "./bugs.ts";
-import { type Comparison, type Difference, LETTERS, type Section, type Sides, scopeOfBoth } from "./comparison.ts";
+import {
+  type Comparison,
+  type Difference,
+  LETTERS,
+  type Section,
+  type Sides,
+  scopeOfBoth,
+} from "./comparison.ts";
 import { alone } from "./runs.ts";
 import { compareFigures, isUntouched } from "./slowdowns.ts";
 
@@ -114,7 +121,11 @@ function stateOf(
   const undecided = (each: ComparedCell) => ({ times: each.unknown, tries: trialsOf(each) });
   if (was && pValue(undecided(was), undecided(cell)) < RARE)
     return { row: { ...row, b: state === "invalid" ? state : "unknown", standing: "worse" } };
-  const doubt = state === "not run" && was?.state === state ? `neither side got to the test "${id}"` : (whyOpen(cell, b, was?.state === state ? `${sides.a} and in ${sides.b}` : sides.b) ?? (was && whyOpen(was, a, sides.a)));
+  const doubt =
+    state === "not run" && was?.state === state
+      ? `neither side got to the test "${id}"`
+      : (whyOpen(cell, b, was?.state === state ? `${sides.a} and in ${sides.b}` : sides.b) ??
+        (was && whyOpen(was, a, sides.a)));
   if (doubt !== undefined) {
     const mayPass = [row.a, row.b].every((each) => each !== "broken" && each !== "impossible");
     return {

@@ -6,7 +6,16 @@ import { numeric, type Span, span, type Text } from "../campaign/output/summary.
 import { findMetric } from "../campaign/tune/metrics.ts";
 import { headingOf } from "../campaign/tune/words.ts";
 import { FIGURES, rounded, withUnit } from "./client-figures.ts";
-import { type Comparison, percentOf, rowsIn, type Sides, shortTitle, shownRatio, type Titled, type Value } from "./comparison.ts";
+import {
+  type Comparison,
+  percentOf,
+  rowsIn,
+  type Sides,
+  shortTitle,
+  shownRatio,
+  type Titled,
+  type Value,
+} from "./comparison.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** More settings than these are left to the details. */
@@ -14,17 +23,22 @@ const FEW_SETTINGS = 3;
 
 export function tablesOf(compared: Comparison, sides: Sides): { open: Table[]; folded: Table[] } {
   const isStudy = compared.kind === "tunings";
-  const groups = groupBy(rowsIn(compared), ({ title }) => (isStudy && title !== SETTINGS ? "All figures" : title));
+  const groups = groupBy(rowsIn(compared), ({ title }) =>
+    isStudy && title !== SETTINGS ? "All figures" : title,
+  );
   const [open, folded]: [Table[], Table[]] = [[], []];
   for (const [title, rows] of groups) {
-    const tableOf = (some: readonly Titled[]): Table => table(title, some, sides, isStudy && title !== SETTINGS);
+    const tableOf = (some: readonly Titled[]): Table =>
+      table(title, some, sides, isStudy && title !== SETTINGS);
     if (title === SETTINGS) (rows.length > FEW_SETTINGS ? folded : open).push(tableOf(rows));
     else if (isStudy) {
       const decisive = rows.filter((row) => isNotable(row) || row.change || row.limit !== undefined);
       if (decisive.length > 0) open.push({ ...tableOf(decisive), title: "Goals, limits and changes" });
       folded.push(tableOf(rows));
     } else {
-      const isTelling = rows.some((row) => isNotable(row) || typeof row.b === "object" || row.b === "invalid");
+      const isTelling = rows.some(
+        (row) => isNotable(row) || typeof row.b === "object" || row.b === "invalid",
+      );
       (isTelling ? open : folded).push(tableOf(rows));
     }
   }
@@ -52,23 +66,25 @@ function table(title: string, all: readonly Titled[], sides: Sides, hasTitles: b
   const hasSeeds = all.some(({ seeds }) => seeds !== undefined);
   const hasResults = title !== SETTINGS && all.some(resultOf);
   const rank = (row: Titled): number => (row.standing === "worse" ? 0 : isNotable(row) ? 1 : 2);
-  const rows = all.toSorted((a, b) => rank(a) - rank(b)).map((each): Row => {
-    const { label, unit } = wordsOf(each);
-    const { a, b } = each.labels ?? each;
-    return {
-      cells: [
-        ...(hasTitles ? [shortTitle(each.title)] : []),
-        each.limit === undefined ? label : `${label} (limit ${each.limit})`,
-        ...(hasResults ? [resultOf(each)] : []),
-        ...[a, b].map((value) => cellOf(value, unit)),
-        ...(hasChanges ? [changeOf(each)] : []),
-        ...(hasSeeds ? [each.seeds] : []),
-      ],
-      tone: each.standing === "worse" ? "invalid" : each.standing === "better" ? "valid" : undefined,
-      bar: barOf(each),
-      details: intervalsOf(each, sides),
-    };
-  });
+  const rows = all
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map((each): Row => {
+      const { label, unit } = wordsOf(each);
+      const { a, b } = each.labels ?? each;
+      return {
+        cells: [
+          ...(hasTitles ? [shortTitle(each.title)] : []),
+          each.limit === undefined ? label : `${label} (limit ${each.limit})`,
+          ...(hasResults ? [resultOf(each)] : []),
+          ...[a, b].map((value) => cellOf(value, unit)),
+          ...(hasChanges ? [changeOf(each)] : []),
+          ...(hasSeeds ? [each.seeds] : []),
+        ],
+        tone: each.standing === "worse" ? "invalid" : each.standing === "better" ? "valid" : undefined,
+        bar: barOf(each),
+        details: intervalsOf(each, sides),
+      };
+    });
   const names = [sides.a, sides.b].map(columnOf);
   const columns = [
     ...(hasTitles ? ["Configuration"] : []),
@@ -100,7 +116,10 @@ function changeOf(row: Titled): Text {
 
 function barOf(row: Titled): Row["bar"] {
   if (row.change === undefined || row.isIdentical) return undefined;
-  const { ratio: { low, high }, confidence } = row.change;
+  const {
+    ratio: { low, high },
+    confidence,
+  } = row.change;
   const label = `Change, seed by seed: ${percentOf(low)} to ${percentOf(high)} (${Math.floor(1_000 * confidence) / 10}% confidence interval)`;
   return { value: shownRatio(row) - 1, low: low - 1, high: high - 1, label };
 }

@@ -241,9 +241,10 @@ it("calls a tie equivalent, as tune does, and keeps the stored words in JSON", (
     rated: rated.map(({ comparison: _, ...each }, i) => ({ ...each, standing: i ? "as good" : "best" })),
   };
   const compared = compare(tie, tie);
-  expect(summaryOfComparison(compared).sections?.flatMap(({ rows = [] }) => rows.filter((row) => row[1] === "standing").map((row) => row[2]))).toEqual([
-    "equivalent",
-    "equivalent",
-  ]);
+  expect(
+    summaryOfComparison(compared).sections?.flatMap(({ rows = [] }) =>
+      rows.filter((row) => row[1] === "standing").map((row) => row[2]),
+    ),
+  ).toEqual(["equivalent", "equivalent"]);
   expect(compared.sections.map(({ differences }) => differences[0]?.a)).toEqual(["best", "as good"]);
 });

@@ -51,7 +51,7 @@ describe("in a project of another starter", () => {
   it("the example of a tuning runs on its own system", async () => {
     const text = fs.readFileSync(join(root, "examples/cluster/timeouts.yaml"), "utf8");
     fs.writeFileSync(join(home, "short.yaml"), `${text}seeds: 2\n`);
-    expect((await cli("tune short.yaml --jobs 1")).stdout).toContain("raftkv.electionTicks=40");
+    expect((await cli("tune short.yaml --jobs 1")).stdout).toMatch(/electionTicks +Result.*\n {2}40 /s);
   });
 });
 

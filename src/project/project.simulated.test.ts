@@ -83,7 +83,7 @@ describe("a project", () => {
     );
     expect(await cli("tune t.yaml --jobs 1")).toMatchObject({
       status: 0,
-      stdout: expect.stringContaining("nodes=5"),
+      stdout: expect.stringMatching(/nodes +Result.*\n {2}5 /s),
     });
     expect((await cli("list systems")).stdout).toMatch(/^quorum /);
     expect((await cli("doctor")).stdout).toMatch(/yes {2}quorum with \d+ faults/);

@@ -33,14 +33,18 @@ describe("limits without a goal", () => {
     expect(text).toContain(
       "latency ≤ 100 ms is kept by link=1Gbit/s (4 ms) and link=5Mbit/s (40 ms), and broken by link=1Mbit/s (900 ms).",
     );
-    expect(text).toContain("Use link=5Mbit/s or more: latency ≤ 100 ms holds with 5Mbit/s, but not with 1Mbit/s");
+    expect(text).toContain(
+      "Use link=5Mbit/s or more: latency ≤ 100 ms holds with 5Mbit/s, but not with 1Mbit/s",
+    );
     expect(text).toMatch(/5Mbit\/s +within the limits +40 ms/);
     expect(text).not.toContain("cannot answer");
   });
 
   it("have a threshold for each value of another setting, unless the verdict changes twice", () => {
     const { answer } = concluded({ limits, vary: { a: [3, 5], b: [1, 2, 3] } }, [1, 1, 200, 200, 1, 200]);
-    expect(answer.match(/With a.*?\./g)).toEqual(["With a=3, use b=2 or less: latency ≤ 100 ms holds with 2, but not with 3."]);
+    expect(answer.match(/With a.*?\./g)).toEqual([
+      "With a=3, use b=2 or less: latency ≤ 100 ms holds with 2, but not with 3.",
+    ]);
   });
 
   it("get more seeds only where they are undecided", () => {
@@ -118,11 +122,18 @@ it("says how long a confirmation takes, and starts none that its budget cannot h
 });
 
 const briefly = (conclusion): string =>
-  terminalLines(summaryOfTuning(conclusion), { isVerbose: false, isRemote: false, rest: "" }).map(plain).join("\n");
+  terminalLines(summaryOfTuning(conclusion), { isVerbose: false, isRemote: false, rest: "" })
+    .map(plain)
+    .join("\n");
 
 describe("a study without a goal or limits", () => {
   const raced = (factor: number, noise: number, fields = {}) =>
-    conclude(...race(2, (i, random) => ({ outage: (i ? factor : 1) * (1 + noise * random.next()) }), { goal: undefined, ...fields }));
+    conclude(
+      ...race(2, (i, random) => ({ outage: (i ? factor : 1) * (1 + noise * random.next()) }), {
+        goal: undefined,
+        ...fields,
+      }),
+    );
 
   it.each([
     [1.25, "The outage is worse with c1 than with c0"],
@@ -140,13 +151,21 @@ describe("a study without a goal or limits", () => {
 });
 
 it("recommends twins, prints the ratio of the table's figures, and does not praise the loser", () => {
-  const draw = (i, _, seed) => ({ outage: i === 0 ? 30 : seed < 7 ? 2 : 0.8, "leader-changes": i === 0 ? 1 : 3 });
+  const draw = (i, _, seed) => ({
+    outage: i === 0 ? 30 : seed < 7 ? 2 : 0.8,
+    "leader-changes": i === 0 ? 1 : 3,
+  });
   const [study, measured] = race(3, draw);
   const conclusion = conclude(
     study,
-    measured.map((each, i) => ({ ...each, readings: each.readings.map((run) => ({ ...run, fingerprint: `${i > 0}` })) })),
+    measured.map((each, i) => ({
+      ...each,
+      readings: each.readings.map((run) => ({ ...run, fingerprint: `${i > 0}` })),
+    })),
   );
-  expect(briefly(conclusion)).toMatch(/Use c1 or c2.*c0 +worse: 20× the outage +30 s.*c1 +best +1.5 s.*c2 +ran like c1/s);
+  expect(briefly(conclusion)).toMatch(
+    /Use c1 or c2.*c0 +worse: 20× the outage +30 s.*c1 +best +1.5 s.*c2 +ran like c1/s,
+  );
   expect(conclusion.answer).toContain("c0 has 20× the outage (seed by seed");
   expect(briefly(conclusion) + conclusion.answer).not.toMatch(/undecided|1 to 1\b|is better/);
 });

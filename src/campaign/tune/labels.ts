@@ -13,7 +13,9 @@ export function axesOf({ vary }: Study): string[] {
 /** "electionTicks" for raftkv.electionTicks, unless another varied setting would get that name too. */
 export function shortPath({ vary }: Study, path: string): string {
   const short = (whole: string): string => whole.replace(/^(?!regions\.|faultSchedule\.)[^.]+\./, "");
-  return Object.keys(vary).some((other) => other !== path && short(other) === short(path)) ? path : short(path);
+  return Object.keys(vary).some((other) => other !== path && short(other) === short(path))
+    ? path
+    : short(path);
 }
 
 /** The varied settings of a combination, with their values. It is empty for a configuration that the user has named. */

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { builtins } from "../../registry.ts";
 import { renderJUnit } from "../output/junit.ts";
 import { renderMarkdown } from "../output/markdown.ts";
 import { renderPage } from "../output/page.ts";
@@ -6,7 +7,6 @@ import { plain, terminalLines } from "../output/terminal.ts";
 import { conclude } from "./conclusion.ts";
 import { openingOf, summaryOfTuning } from "./output.ts";
 import { pageOfTuning } from "./page/page.ts";
-import { builtins } from "../../registry.ts";
 import type { Reading } from "./reading.ts";
 import { parseStudy } from "./study.ts";
 
@@ -123,7 +123,9 @@ it("says what it will do, and explains the figures of an interrupted study", asy
     "7 seeds would decide, so let the study finish all 8.",
   ])
     expect(header).toContain(text);
-  expect(rest).toContain("40% of the requests were unserved: 30% that failed or timed out, plus 10% that went");
+  expect(rest).toContain(
+    "40% of the requests were unserved: 30% that failed or timed out, plus 10% that went",
+  );
   expect(rest).toContain("the true value is unknown");
 });
 
@@ -141,7 +143,9 @@ it.each([
       samples: { outage: { value: factor * (1 + each.seed) } },
     })),
   }));
-  const [text = ""] = renderPage(await pageOfTuning(conclude(study, measured), builtins), String).split("<script");
+  const [text = ""] = renderPage(await pageOfTuning(conclude(study, measured), builtins), String).split(
+    "<script",
+  );
   expect(/<text[^>]*>10<\/text>/.test(text)).toBe(factors.some(Boolean));
   expect(text.includes("<figure")).toBe(factors.some(Boolean));
   expect(text).not.toMatch(/NaN|Infinity/);

@@ -16,7 +16,10 @@ export const TUNINGS: Listing<Conclusion> = {
   file: "tuning.json",
   schema: Conclusion,
   describe: (stored) => ({
-    headline: [span("strong", shortened(stored.study.question, 200)), ` ${shortened(headlineOf(stored), 300)}`],
+    headline: [
+      span("strong", shortened(stored.study.question, 200)),
+      ` ${shortened(headlineOf(stored), 300)}`,
+    ],
   }),
 };
 
@@ -53,7 +56,13 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
     question: study.question,
     headline,
     exitCode,
-    facts: [...(command ? [toApply(command)] : []), span("muted", origin.join(" · ")), ...notes, ...caveats, ...footnotes],
+    facts: [
+      ...(command ? [toApply(command)] : []),
+      span("muted", origin.join(" · ")),
+      ...notes,
+      ...caveats,
+      ...footnotes,
+    ],
     sections: [...tables.map(sectionOfTable), ...detailsOf(conclusion)],
     scope,
     tests: [

@@ -139,7 +139,11 @@ export function withLimitsChecked(study: Study, all: readonly Rated[]): Rated[] 
 }
 
 /** Without a goal, any metric may make the answer, so all of them share the level of significance. */
-function criteriaOf({ margin, addsSeeds, goal, metrics }: Study, metric: string, configurations: number): Criteria {
+function criteriaOf(
+  { margin, addsSeeds, goal, metrics }: Study,
+  metric: string,
+  configurations: number,
+): Criteria {
   const tests = testsAmong(configurations, goal === undefined ? metrics.length : 1);
   const { better } = metricOf(metric);
   return { better, margin, configurations, tests, ignoresSmallDifferences: true, looksOnce: !addsSeeds };

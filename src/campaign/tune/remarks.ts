@@ -71,7 +71,8 @@ export function observationsOf(rated: readonly Rated[], leastShare = 0): string[
   );
   return [
     ...unreached,
-    worst?.commonestError !== undefined && errorShare(worst) >= leastShare &&
+    worst?.commonestError !== undefined &&
+      errorShare(worst) >= leastShare &&
       `The commonest error was "${worst.commonestError.error}", for ${figure(100 * errorShare(worst))}% of the requests with ${worst.setting}${isOneNetwork ? "" : ` (${worst.network})`}.`,
   ].filter((sentence) => sentence !== false);
 }

@@ -111,7 +111,9 @@ export function parseStudy(value: unknown, source: string): Study {
     Object.entries(given.limits).map(([name, limit]) => [name, limitOf(name, limit, source)]),
   );
   const isComparison =
-    Object.keys(given.settings).length + Math.max(0, ...Object.values(given.vary).map(({ length }) => length)) > 1;
+    Object.keys(given.settings).length +
+      Math.max(0, ...Object.values(given.vary).map(({ length }) => length)) >
+    1;
   const decides = given.goal !== undefined || Object.keys(limits).length > 0 || isComparison;
   const { goal, addsSeeds = decides && (value as StudyInput).seeds === undefined } = given;
   if (addsSeeds && !decides)

@@ -123,7 +123,8 @@ export function compared(study: Study, comparison: Comparison, own: Figures, bes
   const [shown, more] = [shownRatio(goal, own, best), moreSeeds(study, seedsNeeded)];
   if (ratio.low === 1 && ratio.high === 1) return `the same ${goal} with every seed${more}`;
   if (!Number.isFinite(shown * ratio.value) || isTimedOut(goal, own)) return `${named(goal, own)}${more}`;
-  if (confidence < LEAST_CONFIDENCE) return `${named(goal, own)} (too little data for a confidence interval)${more}`;
+  if (confidence < LEAST_CONFIDENCE)
+    return `${named(goal, own)} (too little data for a confidence interval)${more}`;
   // The test pairs single runs, and only of the seeds that both have run.
   const basis = Math.abs(shown / ratio.value - 1) > 0.05 ? "seed by seed, " : "";
   return `${factor(shown)}× the ${goal} (${basis}${Math.floor(1_000 * confidence) / 10}% confidence interval ${factor(ratio.low)} to ${factor(ratio.high)})${more}`;

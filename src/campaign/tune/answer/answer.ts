@@ -3,19 +3,16 @@ import type { Interval } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { axesOf, nameOf, namesOf, shortPath } from "../labels.ts";
-import { answerByBaseline, contrast, type ShortAnswer } from "./short.ts";
-import { effectsOn } from "./axes.ts";
-import { answerByLimits, limitsVerdict, needsOf } from "./limits.ts";
 import {
   asksForLimits,
+  hasLost,
   isClose,
   isOpen,
+  isTwin,
   isUnchecked,
   leading,
   type Rated,
   ranked,
-  hasLost,
-  isTwin,
   type Standing,
   unprovenLimits,
   violationIn,
@@ -24,6 +21,9 @@ import type { Comparison } from "../ratio.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
 import { compared, few, figure, measure, moreSeeds, nounOf, withUnit } from "../words.ts";
+import { effectsOn } from "./axes.ts";
+import { answerByLimits, limitsVerdict, needsOf } from "./limits.ts";
+import { answerByBaseline, contrast, type ShortAnswer } from "./short.ts";
 
 interface Answer {
   readonly short: ShortAnswer;
@@ -55,7 +55,7 @@ function answerWithoutGoal(study: Study, all: readonly Rated[]): Answer {
     sizes.length === 0
       ? { short, verdict, notes }
       : {
- short: { headline: `The simulator cannot tell what a larger ${sizes.join(" or ")} costs` },
+          short: { headline: `The simulator cannot tell what a larger ${sizes.join(" or ")} costs` },
           verdict: `the runs cannot tell what a larger ${sizes.join(" or ")} costs: ${FREE_BYTES}.`,
           notes: [`Without that cost, ${verdict}`, ...notes],
         };
@@ -140,13 +140,18 @@ function answerByGoal(goal: string, study: Study, all: readonly Rated[], rated: 
   const use = (chosen: readonly Rated[], why = contrast(study, goal, best, next)): ShortAnswer => ({
     headline: `Use ${namesOf(study, chosen, "or")}: ${why}`,
     chosen,
-    notes: having("worse").flatMap((each) => otherMetrics(each, best)).slice(0, 1),
+    notes: having("worse")
+      .flatMap((each) => otherMetrics(each, best))
+      .slice(0, 1),
     caveats,
   });
   const [first] = open;
   if (first && all.some(hasLost) && open.every((each) => (next && isClose(study, each)) || isTwin(each))) {
     const chosen = [best, ...equals, ...open];
-    const names = few(chosen.map(({ setting }) => setting), "").join(" or ");
+    const names = few(
+      chosen.map(({ setting }) => setting),
+      "",
+    ).join(" or ");
     const verdict = `choose ${names}, which ${open.every(isTwin) ? "behaved alike" : "are too close to tell apart"}: the best ${noun} is ${measure(goal, best)}${next ? `, against ${measure(goal, next)} for ${next.setting}` : ""}.`;
     return { short: use(chosen), verdict, notes };
   }
@@ -158,7 +163,10 @@ function answerByGoal(goal: string, study: Study, all: readonly Rated[], rated: 
         ? [`the result is undecided: ${doubt}`, doubt]
         : obstacle
           ? [apart(first), `More seeds would not help, since ${obstacle}.`]
-          : [undecided(goal, best, first), `The runs show neither a difference nor equivalence${moreSeeds(study, comparison?.seedsNeeded)}.`];
+          : [
+              undecided(goal, best, first),
+              `The runs show neither a difference nor equivalence${moreSeeds(study, comparison?.seedsNeeded)}.`,
+            ];
     const headline = `Undecided: the ${noun} is ${measure(goal, best)} with ${nameOf(study, best)}, and ${measure(goal, first)} with ${nameOf(study, first, best)}`;
     return { short: { headline, caveats: [why, ...caveats] }, verdict, notes };
   }
@@ -173,7 +181,14 @@ function answerByGoal(goal: string, study: Study, all: readonly Rated[], rated: 
   const verdict = equals[0]
     ? `${best.setting} is as good as ${equals[0].setting}${tied}: its ${noun} is ${measure(goal, best)}, against ${measure(goal, equals[0])}.`
     : `${best.setting} is ${rank}: ${figures}`;
-  const chosen = [best, ...equals.filter((each) => metricsWhere("worse", each).length === 0 && unprovenLimits(study, each).length <= unprovenLimits(study, best).length)];
+  const chosen = [
+    best,
+    ...equals.filter(
+      (each) =>
+        metricsWhere("worse", each).length === 0 &&
+        unprovenLimits(study, each).length <= unprovenLimits(study, best).length,
+    ),
+  ];
   const isArbitrary = all.length > 1 && chosen.length === all.length;
   const headline = `The configurations are equivalent: the ${noun} differs by less than ${margin}%`;
   return { short: { ...use(chosen), ...(isArbitrary && { headline }) }, verdict, notes };
@@ -210,9 +225,9 @@ function otherMetrics(own: Rated, best: Rated): string[] {
   // A configuration often loses just because it fails to replace its leader.
   const isTelling = (metric: string): boolean => own.standing !== "worse" || metric !== "leader-changes";
   return (["better", "worse"] as const).flatMap((verdict) => {
-    const parts = metricsWhere(verdict, own).filter(isTelling).map(
-      (metric) => `${metric} (${measure(metric, own)} against ${measure(metric, best)})`,
-    );
+    const parts = metricsWhere(verdict, own)
+      .filter(isTelling)
+      .map((metric) => `${metric} (${measure(metric, own)} against ${measure(metric, best)})`);
     return parts.length === 0 || verdict === own.standing
       ? []
       : `${own.setting} is ${verdict} than ${best.setting} in ${listed(parts)}.`;
@@ -224,7 +239,11 @@ export function vacuousAnswer(study: Study, paths: readonly string[], [first]: r
   if (paths.length === 0) {
     const notes = ["Give the configurations different values under settings or vary."];
     const verdict = "The study recommends nothing, because all of its configurations have the same settings.";
-    return { short: { headline: "No answer: all configurations have the same settings", notes }, verdict, notes };
+    return {
+      short: { headline: "No answer: all configurations have the same settings", notes },
+      verdict,
+      notes,
+    };
   }
   const [names, it] = [listed(paths), paths.length === 1 ? "the setting" : "the settings"];
   const faults = first?.plan.faults?.length ? `faults of the kind ${listed(first.plan.faults)}` : "no faults";
@@ -232,11 +251,15 @@ export function vacuousAnswer(study: Study, paths: readonly string[], [first]: r
     ? "thousands of requests"
     : `about ${figure(first?.load?.requests ?? 0)} requests`;
   const notes = [
-      `With each seed, the runs were the same down to the nanosecond, whatever the value of ${names}. A run had ${requests}, and ${faults}.`,
-      `To exercise ${it}, compare values that a run of this size reaches, raise the duration or the rate, or add the workload or the fault that ${it} ${paths.length === 1 ? "is" : "are"} meant for.`,
+    `With each seed, the runs were the same down to the nanosecond, whatever the value of ${names}. A run had ${requests}, and ${faults}.`,
+    `To exercise ${it}, compare values that a run of this size reaches, raise the duration or the rate, or add the workload or the fault that ${it} ${paths.length === 1 ? "is" : "are"} meant for.`,
   ];
   const headline = `No answer: ${listed(paths.map((path) => shortPath(study, path)))} had no effect on any run`;
-  return { short: { headline, notes }, verdict: `The study recommends nothing, because ${names} had no effect on any run.`, notes };
+  return {
+    short: { headline, notes },
+    verdict: `The study recommends nothing, because ${names} had no effect on any run.`,
+    notes,
+  };
 }
 
 /** The sentence that comes before any figure, if a configuration broke a guarantee in some network. */

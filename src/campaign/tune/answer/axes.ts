@@ -24,9 +24,7 @@ function linesAlong(path: string, study: Study, all: readonly Rated[]): [string,
 
 /** A sentence for each varied setting, or a single sentence if the configurations have names. */
 export function effectsOn(metric: string, study: Study, rated: readonly Rated[]): string[] {
-  const all = ranked(metric, rated).filter(
-    (each) => metric in each.figures && isSound(each),
-  );
+  const all = ranked(metric, rated).filter((each) => metric in each.figures && isSound(each));
   const noun = nounOf(metric);
   const effectOf = (subject: string, lines: readonly (readonly Rated[])[]): string[] => {
     const pairs = lines.flatMap((line) =>
@@ -92,7 +90,9 @@ export function thresholdsOf(study: Study, rated: readonly Rated[]): Threshold[]
       const sorted = line.toSorted((a, b) => (amountIn(a) - amountIn(b)) * (side === "less" ? 1 : -1));
       const keepers = sorted.filter(({ keepsLimits }) => keepsLimits);
       const [kept, broken] = [keepers.at(-1), sorted.find(({ keepsLimits }) => keepsLimits === false)];
-      return kept && broken && kept === sorted[keepers.length - 1] ? { others, path, kept, broken, side } : [];
+      return kept && broken && kept === sorted[keepers.length - 1]
+        ? { others, path, kept, broken, side }
+        : [];
     }),
   );
 }

@@ -1,10 +1,10 @@
 /** The answer to a question such as "How slow may the disk be?": which configurations keep the limits. */
 import { listed } from "../../../../reports/html/format.ts";
+import { isSound } from "../baseline.ts";
+import { namesOf, withShortNames } from "../labels.ts";
 import { type Rated, violationIn } from "../rating.ts";
 import type { Study } from "../study.ts";
 import { boundsOf, few, measure, valueText } from "../words.ts";
-import { isSound } from "../baseline.ts";
-import { namesOf, withShortNames } from "../labels.ts";
 import { type Threshold, thresholdsOf } from "./axes.ts";
 import type { ShortAnswer } from "./short.ts";
 
@@ -43,7 +43,8 @@ export function answerByLimits(study: Study, all: readonly Rated[]): ShortAnswer
   const open = all.filter((each) => each.keepsLimits === undefined && isSound(each));
   const [bound, ...more] = boundsOf(study.limits);
   const limit = more.length > 0 ? "the limits" : bound;
-  const caveats = open.length === 0 ? [] : [`The runs do not decide whether ${namesOf(study, open, "or")} keeps ${limit}.`];
+  const caveats =
+    open.length === 0 ? [] : [`The runs do not decide whether ${namesOf(study, open, "or")} keeps ${limit}.`];
   const [threshold] = thresholdsOf(study, all);
   if (threshold?.others === "")
     return { headline: withShortNames(study, needOf(study, threshold)), chosen: [threshold.kept], caveats };
@@ -51,7 +52,19 @@ export function answerByLimits(study: Study, all: readonly Rated[]): ShortAnswer
     const isSure = all.every(({ keepsLimits }) => keepsLimits === false);
     return { headline: `No configuration ${isSure ? "keeps" : "was shown to keep"} ${limit}`, caveats };
   }
-  if (keepers.length === 1) return { headline: `Use ${namesOf(study, keepers, "or")}, which keeps ${limit}`, chosen: keepers, caveats };
-  const subject = keepers.length === all.length ? "Every configuration keeps" : `${keepers.length} of ${all.length} configurations keep`;
-  return { headline: `${subject} ${limit}`, notes: few(needsOf(study, all), " thresholds are in the full answer."), caveats };
+  if (keepers.length === 1)
+    return {
+      headline: `Use ${namesOf(study, keepers, "or")}, which keeps ${limit}`,
+      chosen: keepers,
+      caveats,
+    };
+  const subject =
+    keepers.length === all.length
+      ? "Every configuration keeps"
+      : `${keepers.length} of ${all.length} configurations keep`;
+  return {
+    headline: `${subject} ${limit}`,
+    notes: few(needsOf(study, all), " thresholds are in the full answer."),
+    caveats,
+  };
 }

@@ -31,10 +31,15 @@ export function answerByBaseline(study: Study, all: readonly Rated[]): ShortAnsw
   if (baseline === undefined || changes[0] === undefined) {
     const only = all.find(isSound);
     const metric = only && leading(study, [only]);
-    return { headline: metric ? `With ${nameOf(study, only)}, ${contrast(study, metric, only)}` : "No figures could be compared" };
+    return {
+      headline: metric
+        ? `With ${nameOf(study, only)}, ${contrast(study, metric, only)}`
+        : "No figures could be compared",
+    };
   }
   const owners = (some: readonly Change[]): Rated[] => [...new Set(some.map(({ own }) => own))];
-  const nouns = (some: readonly Change[]): string => listed([...new Set(some.map(({ metric }) => `the ${nounOf(metric)}`))]);
+  const nouns = (some: readonly Change[]): string =>
+    listed([...new Set(some.map(({ metric }) => `the ${nounOf(metric)}`))]);
   const having = (wanted: Change["verdict"]): Change[] => changes.filter(({ verdict }) => verdict === wanted);
   const stated = (verdict: "worse" | "better"): string[] => {
     const [first] = having(verdict);
@@ -42,7 +47,9 @@ export function answerByBaseline(study: Study, all: readonly Rated[]): ShortAnsw
     const { metric, own } = first;
     const same = owners(having(verdict).filter((each) => each.metric === metric));
     const figures = same.length > 1 ? "" : `: ${measure(metric, own)} against ${measure(metric, baseline)}`;
-    return [`the ${nounOf(metric)} is ${verdict} with ${namesOf(study, same, "and")} than with ${nameOf(study, baseline, same.length > 1 && axesOf(study).length > 1 ? undefined : own)}${figures}`];
+    return [
+      `the ${nounOf(metric)} is ${verdict} with ${namesOf(study, same, "and")} than with ${nameOf(study, baseline, same.length > 1 && axesOf(study).length > 1 ? undefined : own)}${figures}`,
+    ];
   };
   const [open, unmeasured] = [having("undecided"), having("unmeasured")];
   const needed = Math.max(...open.map(({ seedsNeeded = Infinity }) => seedsNeeded));
@@ -67,7 +74,11 @@ export function answerByBaseline(study: Study, all: readonly Rated[]): ShortAnsw
 }
 
 /** The answer of a study with several networks, each of which has one of the `answers`. */
-export function acrossNetworks(study: Study, rated: readonly Rated[], answers: readonly ShortAnswer[]): ShortAnswer {
+export function acrossNetworks(
+  study: Study,
+  rated: readonly Rated[],
+  answers: readonly ShortAnswer[],
+): ShortAnswer {
   const [first] = answers as [ShortAnswer];
   if (answers.length === 1) return first;
   const ofAll = (count: number): string => `${count} of ${counted(answers.length, "network")}`;
@@ -93,7 +104,9 @@ export function acrossNetworks(study: Study, rated: readonly Rated[], answers: r
     if (worse > 0) return { headline: `In ${ofAll(worse)}, a configuration is worse than the baseline` };
     if (changes.flat().length === 0) return { headline: `The figures in ${answers.length} networks` };
     const isOpen = changes.some((some) => some.length === 0 || some.some(isUndecided));
-    return { headline: `Nothing ${isOpen ? "was shown to be" : "is"} worse than the baseline in any network` };
+    return {
+      headline: `Nothing ${isOpen ? "was shown to be" : "is"} worse than the baseline in any network`,
+    };
   }
   const chosen = everywhere((own) => answers.some((each) => each.chosen?.includes(own)));
   if (chosen.length > 1 && chosen.length * answers.length === rated.length)
@@ -101,5 +114,7 @@ export function acrossNetworks(study: Study, rated: readonly Rated[], answers: r
   if (chosen.length > 0) return { headline: `Use ${namesOf(study, chosen, "or")} in every network`, chosen };
   const { length } = answers.filter((each) => each.chosen);
   if (length === answers.length) return { headline: "The best configuration depends on the network" };
-  return { headline: length === 0 ? "No network has a clear choice" : `There is a clear choice in ${ofAll(length)}` };
+  return {
+    headline: length === 0 ? "No network has a clear choice" : `There is a clear choice in ${ofAll(length)}`,
+  };
 }

@@ -30,7 +30,10 @@ function fullAnswer({ study, rated, vacuous, beyondSimulator }: Conclusion): Tex
       const { verdict, notes } = answerFor(study, rated, network);
       return [span("strong", `In the network ${network}, ${verdict}`), ...notes];
     }),
-    ...rated.filter(violationIn).slice(1).flatMap((each) => violationLines(each, study)),
+    ...rated
+      .filter(violationIn)
+      .slice(1)
+      .flatMap((each) => violationLines(each, study)),
     ...(beyondSimulator && beyondSimulator.command === undefined
       ? [
           `Real nodes can run the study with --place ${realPlaces(rated).join(" or --place ")}, if its system has a program and the study uses no setting that only the simulator has.`,
@@ -66,7 +69,8 @@ function meaningOf(metric: string, rated: readonly Rated[]): Text {
 function objective(study: Study): string {
   const { goal, limits } = study;
   const bounds = boundsOf(limits).join(", ");
-  if (decisive(study).length === 0) return "The study has no goal, so its first configuration is the baseline. ";
+  if (decisive(study).length === 0)
+    return "The study has no goal, so its first configuration is the baseline. ";
   if (goal === undefined) return `Limits: ${bounds}. `;
   const extreme = metricOf(goal).better === "less" ? "lowest" : "highest";
   return `Goal: the ${extreme} ${goal.replace(/^latency(?=\.|$)/, "median latency")}${bounds && ` with ${bounds}`}. `;

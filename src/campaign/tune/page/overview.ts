@@ -32,7 +32,9 @@ export function overviewOf(conclusion: Conclusion): Overview {
   const { study, rated, vacuous, overrides, confirmation } = conclusion;
   const { networks } = study;
   const answers = vacuous ? [] : networks.map((network) => answerFor(study, rated, network).short);
-  const whole = vacuous ? vacuousAnswer(study, vacuous.settings, rated).short : acrossNetworks(study, rated, answers);
+  const whole = vacuous
+    ? vacuousAnswer(study, vacuous.settings, rated).short
+    : acrossNetworks(study, rated, answers);
   // If every configuration is as good as the others, none is singled out.
   const choicesOf = ({ chosen = [] }: Partial<ShortAnswer> = {}): readonly Rated[] =>
     chosen.length > 1 && chosen.length * networks.length === rated.length ? [] : chosen;
@@ -56,10 +58,17 @@ export function overviewOf(conclusion: Conclusion): Overview {
   const short = (text: string): string => withShortNames(study, text);
   const brokenOnRealNodes = confirmation?.rated.filter(violationIn) ?? [];
   const [choice] = choicesOf(whole);
-  const isRefuted = choice !== undefined && confirmation?.rated.some(({ setting, standing }) => setting === choice.setting && standing === "bad");
+  const isRefuted =
+    choice !== undefined &&
+    confirmation?.rated.some(({ setting, standing }) => setting === choice.setting && standing === "bad");
   const confirmed = confirmation ? [short(confirmation.answer)] : [];
   return {
-    headline: [...warningOf([...rated, ...brokenOnRealNodes]), isRefuted ? `${nameOf(study, choice)} is best in the study, but is ruled out on ${confirmation?.place}` : whole.headline].join(" "),
+    headline: [
+      ...warningOf([...rated, ...brokenOnRealNodes]),
+      isRefuted
+        ? `${nameOf(study, choice)} is best in the study, but is ruled out on ${confirmation?.place}`
+        : whole.headline,
+    ].join(" "),
     command: isRefuted ? undefined : flagsFor(choicesOf(whole)),
     origin: originOf(conclusion),
     notes: [
@@ -128,7 +137,13 @@ function gapsIn(conclusion: Conclusion): string[] {
   return [
     ...(wasInterrupted(conclusion) ? [`The study was interrupted after ${done} seeds.`] : []),
     ...[...untested].map(
-      ([reason, same]) => `With ${listed(few(same.map((each) => fullNameOf(study, each)), ""))}: ${reason}.`,
+      ([reason, same]) =>
+        `With ${listed(
+          few(
+            same.map((each) => fullNameOf(study, each)),
+            "",
+          ),
+        )}: ${reason}.`,
     ),
     ...remarks.filter((remark) => !vacuous && !explanations.includes(remark)),
   ];

@@ -38,13 +38,18 @@ async function opened(summary: Promise<Summary>): Promise<Page> {
 }
 
 async function onFirstScreen(page: Page, selector: string): Promise<number> {
-  const boxes = await Promise.all((await page.locator(`${selector}:visible`).all()).map((each) => each.boundingBox()));
+  const boxes = await Promise.all(
+    (await page.locator(`${selector}:visible`).all()).map((each) => each.boundingBox()),
+  );
   return boxes.filter((box) => box && box.y + box.height <= 800).length;
 }
 
 it.each([
   [{ "kv.ticks": [3, 10, 20, 30, 40, 50] }, "Use ticks=10: the outage is 2.5 s, against 3.5 s with 20"],
-  [{ "kv.beat": [1, 2], "kv.ticks": [3, 10, 20] }, "Use beat=1 ticks=10: the outage is 2.5 s, against 3.5 s with ticks=20"],
+  [
+    { "kv.beat": [1, 2], "kv.ticks": [3, 10, 20] },
+    "Use beat=1 ticks=10: the outage is 2.5 s, against 3.5 s with ticks=20",
+  ],
 ])("has the answer, six configurations and two plots on the first screen, for %j", async (vary, answer) => {
   const page = await opened(pageOfTuning(concluded({ vary }), builtins));
   expect(await page.locator("h1").textContent()).toBe(answer);
@@ -59,7 +64,9 @@ it.each([
 });
 
 it("sorts by keyboard, and saves a CSV file in which a name is no formula", async () => {
-  const page = await opened(pageOfTuning(concluded({ settings: { '=A1,"x"': {}, constructor: {} } }), builtins));
+  const page = await opened(
+    pageOfTuning(concluded({ settings: { '=A1,"x"': {}, constructor: {} } }), builtins),
+  );
   const table = page.getByRole("table", { name: "configurations" });
   const firsts = new Set<string>();
   for (const key of ["Enter", "Space"]) {
@@ -67,15 +74,26 @@ it("sorts by keyboard, and saves a CSV file in which a name is no formula", asyn
     firsts.add(await table.locator("tbody b").first().innerText());
   }
   expect(firsts.size).toBe(2);
-  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save as CSV").press("Enter")]);
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    page.getByText("Save as CSV").press("Enter"),
+  ]);
   const [first] = parse(readFileSync(await download.path()), { bom: true, columns: true, cast: true });
-  expect(first).toMatchObject({ configuration: `'=A1,"x"`, rating: "bad", "outage (s)": expect.closeTo(1.5) });
+  expect(first).toMatchObject({
+    configuration: `'=A1,"x"`,
+    rating: "bad",
+    "outage (s)": expect.closeTo(1.5),
+  });
 });
 
 it("gives a comparison the same form", async () => {
   const [a, b] = [1, 2].map((factor) => concluded({ vary: { "kv.ticks": [3, 10] } }, factor));
-  const page = await opened(pageOfComparison(comparison("tunings", "a", "b", compareTunings(a, b), scopeOfTunings(a, b))));
-  expect(await page.locator("h1").textContent()).toBe("B is worse: the outage rises from 1.50 s to 3.00 s (ticks=3)");
+  const page = await opened(
+    pageOfComparison(comparison("tunings", "a", "b", compareTunings(a, b), scopeOfTunings(a, b))),
+  );
+  expect(await page.locator("h1").textContent()).toBe(
+    "B is worse: the outage rises from 1.50 s to 3.00 s (ticks=3)",
+  );
   expect([await onFirstScreen(page, "tbody tr"), await onFirstScreen(page, "figure")]).toEqual([4, 2]);
   expect(await flawsOf(page)).toEqual([]);
 });

@@ -21,7 +21,10 @@ export async function pageOfTuning(stored: Conclusion, project: Session["project
     tone: summary.verdict === "invalid" ? "invalid" : summary.exitCode === 0 ? undefined : "unknown",
     label: summary.label,
     question: study.question,
-    plots: [...drawn.flatMap(({ plots }) => plots.slice(0, 1)), ...drawn.flatMap(({ plots }) => plots.slice(1))],
+    plots: [
+      ...drawn.flatMap(({ plots }) => plots.slice(0, 1)),
+      ...drawn.flatMap(({ plots }) => plots.slice(1)),
+    ],
     otherPlots: drawn.flatMap(({ otherPlots }) => otherPlots),
     details: [
       ...sectionsOf(summary, "markdown"),

@@ -1,7 +1,13 @@
 /** Chooses the plots that explain a study's answer. Each compares the configurations of one network. */
 import { groupBy } from "../../../../core/history/group.ts";
 import { capital } from "../../../../reports/html/format.ts";
-import { type Axis, type Line, type Plot, type Series, showsSomething } from "../../../../reports/study/plots.ts";
+import {
+  type Axis,
+  type Line,
+  type Plot,
+  type Series,
+  showsSomething,
+} from "../../../../reports/study/plots.ts";
 import { axesOf, coordinatesOf, nameOf, shortPath } from "../labels.ts";
 import type { Curve, Curves } from "../load/profile.ts";
 import { isThroughput, metricOf } from "../metrics.ts";
@@ -25,7 +31,16 @@ export function plotsOf(study: Study, group: Group): { plots: Plot[]; otherPlots
   const colours = coloursOf(study, group);
   const all = group.all.flatMap((each): Plotted[] => {
     const colour = colours.get(each.setting);
-    return colour ? [{ ...each, name: (isGrid ? valuesOf : nameOf)(study, each), colour, isChosen: each === group.chosen[0] }] : [];
+    return colour
+      ? [
+          {
+            ...each,
+            name: (isGrid ? valuesOf : nameOf)(study, each),
+            colour,
+            isChosen: each === group.chosen[0],
+          },
+        ]
+      : [];
   });
   const isOfLatency = metric.startsWith("latency");
   const isOfTail = metric.startsWith("latency-p99");
@@ -40,7 +55,11 @@ export function plotsOf(study: Study, group: Group): { plots: Plot[]; otherPlots
     [isOfLatency, isOfTail ? [] : ofPercentiles],
     [isOfLatency, timeline("latencyAroundFault", all)],
   ];
-  const legend = isGrid ? axesOf(study).map((path) => shortPath(study, path)).join(", ") : undefined;
+  const legend = isGrid
+    ? axesOf(study)
+        .map((path) => shortPath(study, path))
+        .join(", ")
+    : undefined;
   const place = study.networks.length > 1 ? `Network ${all[0]?.network}: ` : "";
   const those = (wanted: boolean): Plot[] =>
     candidates
@@ -51,7 +70,9 @@ export function plotsOf(study: Study, group: Group): { plots: Plot[]; otherPlots
 
 /** The legend names the settings once, unless some configurations have names of their own. */
 function valuesOf(study: Study, own: Rated): string {
-  return coordinatesOf(study, own).map(([, value]) => value).join(", ");
+  return coordinatesOf(study, own)
+    .map(([, value]) => value)
+    .join(", ");
 }
 
 function axisOf({ limits }: Study, metric: string): Axis {
@@ -120,13 +141,18 @@ function loadPlots(study: Study, main: string, all: readonly Plotted[]): Plot[] 
       name,
       colour: name === "" ? "var(--muted)" : same[0].colour,
       points: same.flatMap(
-        ({ load, figures }): Curve => (load?.rate && figures[metric] ? [[load.rate, figures[metric].value]] : []),
+        ({ load, figures }): Curve =>
+          load?.rate && figures[metric] ? [[load.rate, figures[metric].value]] : [],
       ),
     }));
   const isRamped = all.some(({ curves }) => curves?.servedByLoad);
   const asked = [main, ...study.metrics].find((name) => name.startsWith("latency"));
   const latency = isRamped || asked === undefined ? "latency-p99" : asked;
-  const shared = { kind: "lines", x: { title: "offered requests a second" }, ...(!isRamped && { legend: undefined }) } as const;
+  const shared = {
+    kind: "lines",
+    x: { title: "offered requests a second" },
+    ...(!isRamped && { legend: undefined }),
+  } as const;
   return [
     {
       ...shared,
@@ -166,16 +192,23 @@ function tradeOffs(study: Study, all: readonly Plotted[]): Plot[] {
 
 function heatMap(study: Study, metric: string, all: readonly Rated[]): Plot[] {
   const axes = axesOf(study);
-  if (axes.length !== 2 || axes.some((path) => (study.vary[path]?.length ?? 0) > MOST_CELLS_ACROSS)) return [];
+  if (axes.length !== 2 || axes.some((path) => (study.vary[path]?.length ?? 0) > MOST_CELLS_ACROSS))
+    return [];
   const sign = metricOf(metric).better === "more" ? 1 : -1;
   const cells = all.flatMap((each) => {
-    const [[x, y], known, isBad] = [coordinatesOf(study, each), each.figures[metric], each.standing === "bad"];
+    const [[x, y], known, isBad] = [
+      coordinatesOf(study, each),
+      each.figures[metric],
+      each.standing === "bad",
+    ];
     if (!x || !y || !known) return [];
     const text = `${measure(metric, each)}${isBad ? " ✕" : ""}`;
     return { x: x[1], y: y[1], text, merit: isBad ? undefined : sign * known.value };
   });
   const [x, y] = axes.map((path) => ({ title: shortPath(study, path) })) as [Axis, Axis];
-  const crosses = cells.some(({ merit }) => merit === undefined) ? " A cross marks a configuration that is ruled out." : "";
+  const crosses = cells.some(({ merit }) => merit === undefined)
+    ? " A cross marks a configuration that is ruled out."
+    : "";
   const caption = `A stronger green is better.${crosses}`;
   return [{ kind: "heat map", title: `the ${nounOf(metric)} for each pair of values`, caption, x, y, cells }];
 }

@@ -22,7 +22,9 @@ export function runsSection(
     return [
       fullNameOf(study, each),
       seed,
-      sample ? { text: (sample.isLowerBound ? lowerBound : inUnit)(metric, sample.value), value: sample.value } : "no data",
+      sample
+        ? { text: (sample.isLowerBound ? lowerBound : inUnit)(metric, sample.value), value: sample.value }
+        : "no data",
       { ...span(toneOf(validity), validity), detail: validity === "valid" ? undefined : summary },
       report
         ? { text: capacity && validity !== "invalid" ? "report of the first step" : "report", path: report }

@@ -3,17 +3,36 @@ import type { Field } from "../../../../reports/html/csv.ts";
 import { capital, listed, sentence } from "../../../../reports/html/format.ts";
 import type { Row, Table } from "../../../../reports/study/table.ts";
 import { numeric, type Section, span, type Text } from "../../output/summary.ts";
-import { differingPaths, valuesOf } from "../effect.ts";
 import { baselineOf, changesOf, isUndecided } from "../baseline.ts";
 import type { Conclusion } from "../conclusion.ts";
+import { differingPaths, valuesOf } from "../effect.ts";
 import { withLeaderChanges } from "../figures.ts";
 import { coordinatesOf, fullNameOf, nameOf, withShortNames } from "../labels.ts";
 import { kindOf, metricOf } from "../metrics.ts";
 import { flagsOf } from "../overrides.ts";
 import { rateOfNothing } from "../paired.ts";
-import { asksForLimits, isTwin, isUnchecked, label, leading, type Rated, ranked, violationIn } from "../rating.ts";
+import {
+  asksForLimits,
+  isTwin,
+  isUnchecked,
+  label,
+  leading,
+  type Rated,
+  ranked,
+  violationIn,
+} from "../rating.ts";
 import type { Study } from "../study.ts";
-import { compared, figure, headingOf, inUnit, isTimedOut, measure, shownRatio, valueText, withUnit } from "../words.ts";
+import {
+  compared,
+  figure,
+  headingOf,
+  inUnit,
+  isTimedOut,
+  measure,
+  shownRatio,
+  valueText,
+  withUnit,
+} from "../words.ts";
 
 /** After a shorter time without an event, "0/h" would claim too much. */
 const SHORTEST_TELLING_SECONDS = 600;
@@ -29,7 +48,10 @@ export interface Group {
 /** By name, the colours of the configurations that are plotted: the best ones, if there are too many. */
 export function coloursOf(study: Study, { all, chosen }: Group): ReadonlyMap<string, string> {
   const byMerit = ranked(leading(study, all) ?? (study.metrics[0] as string), all);
-  const plotted = [...new Set([...chosen, baselineOf(study, all) ?? [], ...byMerit].flat())].slice(0, COLOURS.length);
+  const plotted = [...new Set([...chosen, baselineOf(study, all) ?? [], ...byMerit].flat())].slice(
+    0,
+    COLOURS.length,
+  );
   const choice = study.networks.length === 1 ? chosen[0] : undefined;
   return new Map(
     all
@@ -152,7 +174,9 @@ function detailsOf(study: Study, own: Rated, all: readonly Rated[], metrics: rea
   const best = all.find(({ standing }) => standing === "best");
   return [
     flawOf(study, own) && sentence(withShortNames(study, own.reason)),
-    best && own.comparison && `Against ${nameOf(study, best)}: ${compared(study, own.comparison, own, best)}.`,
+    best &&
+      own.comparison &&
+      `Against ${nameOf(study, best)}: ${compared(study, own.comparison, own, best)}.`,
     ...metrics.map((metric) => own.figures[metric] && intervalOf(metric, own)),
     flags && ["Settings: ", span("code", flags)],
   ].filter(Boolean);
@@ -225,7 +249,11 @@ export function csvRows({ study, rated, confirmation }: Conclusion): Field[][] {
         return each.lowerBounds?.includes(metric) ? [undefined, low, undefined] : [value, low, high];
       }),
     ]);
-  const figures = metrics.flatMap((name) => [`${name} (${metricOf(name).unit})`, `${name} low`, `${name} high`]);
+  const figures = metrics.flatMap((name) => [
+    `${name} (${metricOf(name).unit})`,
+    `${name} low`,
+    `${name} high`,
+  ]);
   return [
     ["configuration", ...paths, "network", "backend", "rating", "runs", ...figures],
     ...rowsOf(rated),
