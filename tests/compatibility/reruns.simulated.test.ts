@@ -146,7 +146,7 @@ it.each([
     "0.4.0/projects/cluster",
     "tuning.yaml",
     "store/tunings/timeouts/2026-12-30-104150/tuning.json",
-    "raftkv.electionTicks=10",
+    "electionTicks=10",
   ],
 ])(
   "the study of %s runs, and its old tuning is compared with the new one",

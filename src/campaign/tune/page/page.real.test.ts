@@ -68,10 +68,10 @@ it("sorts by keyboard, and saves a CSV file in which a name is no formula", asyn
     pageOfTuning(concluded({ settings: { '=A1,"x"': {}, constructor: {} } }), builtins),
   );
   const table = page.getByRole("table", { name: "configurations" });
-  const firsts = new Set<string>();
+  const firsts = new Set<string | null>();
   for (const key of ["Enter", "Space"]) {
     await table.getByRole("button", { name: "Outage" }).press(key);
-    firsts.add(await table.locator("tbody b").first().innerText());
+    firsts.add(await table.locator("tbody b").first().textContent());
   }
   expect(firsts.size).toBe(2);
   const [download] = await Promise.all([
