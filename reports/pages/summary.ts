@@ -2,7 +2,7 @@
 
 import { coreIsolationOf } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import type { RunResult } from "../../core/result.ts";
+import { hitsOf, type RunResult } from "../../core/result.ts";
 import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import type { Omissions } from "../../core/scope.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -42,7 +42,7 @@ export function summaryScreen(run: FinishedRun, origin: Origin, scene?: Scene): 
     result && scopeLink(omissions),
   ];
   const command = source || tone === "invalid" ? repeat : undefined;
-  return html`<div id="verdict">${heading({ tone, label, headline: shortened(headline(run), 300), origin: facts, command })}
+  return html`<div id="verdict">${heading({ tone, label, headline: shortened(headline(run, origin), 300), origin: facts, command })}
 ${scopeBox(omissions)}${scene && runTiles(run, scene, source === undefined)}
 ${source?.notes.map((note) => html`<p class="muted">${shortened(note, 400)}</p>`)}</div>`;
 }
@@ -86,7 +86,7 @@ function verdictOf(result: RunResult | undefined): readonly [Tone, word: string]
     : [result.validity, result.validity];
 }
 
-function headline({ result, history, torn }: FinishedRun): string {
+function headline({ result, history, torn }: FinishedRun, { source }: Origin): string {
   if (result === undefined)
     return `No verdict: ${torn ? "Faultline was killed during this run" : "this run did not finish"}`;
   if (result.validity === "invalid") return `Invalid: ${result.summary}`;
@@ -100,5 +100,7 @@ function headline({ result, history, torn }: FinishedRun): string {
   }
   const kept = guaranteesOf(scopeOfResult(result)).slice(0, MOST_GUARANTEES);
   const names = [kept.slice(0, -1).join(", "), kept.at(-1)].filter(Boolean).join(" or ");
-  return `No violation ${names ? `of ${names}` : "found"}${result.vacuous ? ", but not every fault took effect" : ""}`;
+  const pass = `No violation ${names ? `of ${names}` : "found"}`;
+  if (result.vacuous) return `${pass}, but not every fault took effect`;
+  return source || result.faults.some((each) => hitsOf(each) > 0) ? pass : `${pass}, in a run without faults`;
 }
