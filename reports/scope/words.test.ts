@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Omission, Scope } from "../../core/scope.ts";
-import { scopeBox, scopeSection } from "./section.ts";
+import { scopeBox, scopeLink, scopeLists } from "./section.ts";
 import { fullLines } from "./words.ts";
 
 const many = (name: string): Omission[] =>
@@ -22,9 +22,17 @@ it("names the cases of a store in the reader's words", () => {
 });
 
 it("has everything in full and on the page, as text", () => {
-  const [page = "", box = ""] = [scopeSection(large)?.text, scopeBox(large)?.text];
+  const [page = "", box = ""] = [scopeLists(large).text, scopeBox(large)?.text];
   for (const text of [JSON.stringify(fullLines(large)), page])
     expect([...large.notCompared, ...large.notTried].filter(({ what }) => !text.includes(what))).toEqual([]);
   expect(page).not.toContain("<b>");
   expect(box).toContain('href="#scope"');
+});
+
+it("opens a page with what prevents a pass, and only counts routine omissions", () => {
+  const routine = { what: "longer runs", why: "every search ends", isRoutine: true };
+  expect(scopeBox({ notTried: [routine] })).toBeUndefined();
+  expect(scopeLink({ notTried: [routine] })?.text).toContain("1 thing was not tested");
+  const notTried = [...large.notTried, { what: "kill", why: "it failed", isRequired: true }];
+  expect(scopeBox({ ...large, notTried })?.text).toMatch(/kill \(it failed\).*field-0/);
 });

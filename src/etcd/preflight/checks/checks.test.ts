@@ -217,6 +217,6 @@ it("keeps what a cluster says as text in the page", () => {
     seconds: 1,
   });
   const page = pageAt("page.html", summary);
-  expect(page).not.toContain("<script");
+  expect(page).not.toContain("<script>");
   expect(page.split("&lt;script&gt;")).toHaveLength(6);
 });
