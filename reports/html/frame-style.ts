@@ -24,7 +24,7 @@ header{margin:16px 0 12px}.question{margin:0 0 2px;color:var(--muted)}
 .byline{display:flex;flex-wrap:wrap;align-items:center;gap:2px 24px;margin-top:2px;color:var(--muted)}.byline>:first-child{flex:1 1 24rem;min-width:0}.byline :is(p,.command){margin:0}
 .command{display:flex;align-items:center;gap:10px;margin:4px 0;color:var(--ink)}.command>span{flex:none}.command button{flex:none;min-height:24px;padding:1px 10px;font-size:13px}
 html:not(.scripted) [data-copy]{display:none}
-section,.section,.finding,.tiles>li{min-width:0;margin:12px 0;padding:12px var(--inset);background:var(--panel);border:1px solid var(--line);border-radius:10px}
+section,.finding,.tiles>li{min-width:0;margin:12px 0;padding:12px var(--inset);background:var(--panel);border:1px solid var(--line);border-radius:10px}
 .edged,.finding{border-left:4px solid var(--tone);padding-left:calc(var(--inset) - 3px)}
 .caption{display:flex;flex-wrap:wrap;justify-content:space-between;gap:0 18px;margin-bottom:6px}.caption h2{min-width:0;margin:0}
 .tiles,.abreast{display:grid;gap:12px;margin:12px 0;padding:0}.abreast:empty{display:none}
@@ -41,7 +41,7 @@ section,.section,.finding,.tiles>li{min-width:0;margin:12px 0;padding:12px var(-
 .finding>.byline p{display:inline;margin-right:.35em}
 .finding>details>summary{position:absolute;top:9px;right:var(--inset);color:var(--muted)}
 .finding>details[open]{margin-top:8px;padding-top:4px;border-top:1px solid var(--rule)}
-.finding>details>.command>span{width:14em}.finding .evidence svg.picture{max-height:400px}
+.finding>details>.command>span{width:14em}.finding>details>.command>code{flex:1}.finding .evidence svg.picture{max-height:400px}
 @media (width<=640px){html{--gutter:10px;--inset:12px}.headline{font-size:19px}.headline.long{font-size:17px}.tiles{gap:8px}.tiles>li>b{font-size:18px}
 .command{flex-wrap:wrap;row-gap:0}.command>span{min-width:100%}.command code{flex:1}}
 @media print{html{--gutter:0px;print-color-adjust:exact}body{background:none}nav .links,button:not([data-sort]),.controls,.filters,a[download]{display:none!important}figure,tr,.tiles{break-inside:avoid}}`;

@@ -1,10 +1,5 @@
-/** Parts that all pages share. */
+/** The panels of a report, and its tables of evidence, whose rows keep their order. */
 import { type Content, type Html, html } from "./html.ts";
-
-/** Folded unless it `isOpen`. */
-export function section(id: string, title: string, content: Content, { isOpen = false } = {}): Html {
-  return html`<details class="section" id="${id}"${isOpen ? html` open` : undefined}><summary><h2>${title}</h2></summary>${content}</details>`;
-}
 
 /** A part of a report that a tab of its viewer opens. */
 export interface Panel {
@@ -26,11 +21,6 @@ export function table(columns: readonly Column[], rows: Content): Html {
     typeof column === "string" ? html`<th>${column}</th>` : html`<th class="num">${column.numbers}</th>`,
   );
   return html`<div class="scroll"><table><thead><tr>${heads}</tr></thead><tbody>${rows}</tbody></table></div>`;
-}
-
-/** A few figures, side by side. */
-export function figures(all: readonly (readonly [name: string, value: Content])[]): Html {
-  return html`<dl class="facts">${all.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
 }
 
 /** How many words a reader sees of `markup` on a wide screen, apart from the grid of the logs. */

@@ -49,12 +49,7 @@ const DARK = `--page:#12161c;--panel:#1a2029;--ink:#e6eaf0;--muted:#a3aebd;--lin
 
 const RULES = `
 h1:has(b){font-weight:500}h1 b{color:var(--tone);font-weight:700}
-.badge{display:inline-block;font-weight:700;letter-spacing:.04em;font-size:.8rem;padding:.1rem .5rem;border-radius:4px;color:var(--tone);border:1.5px solid var(--tone)}
-header>.badge,.origin .badge{background:var(--tone);color:var(--panel)}
-.origin{display:flex;flex-wrap:wrap;align-items:center;gap:.1rem 1.1rem;margin:0 0 .45rem;color:var(--muted);font-size:.88rem;overflow-wrap:anywhere}
 .changed{display:flex;flex-wrap:wrap;align-items:baseline;gap:.2rem .45rem;color:var(--muted);font-size:.88rem}.changed code{padding:.05rem .4rem;border-radius:4px;background:var(--page)}.changed .major b{color:var(--ink)}.changed .minor b{font-weight:400}
-.section{margin:.5rem 0;padding-block:0}.section[open]{padding-bottom:1rem}
-.section>summary{padding:.6rem 0;color:var(--muted)}.section>summary h2{display:inline;font-size:1rem;margin-left:.3rem;color:var(--ink)}
 .evidence{display:flex;gap:1.8rem;align-items:center;margin:.8rem 0}
 .evidence figure{flex:1 1 800px;min-width:0;margin:0}
 .evidence svg.picture{max-height:530px}.evidence figure:has(.prefix) svg.picture{max-height:470px}
@@ -76,13 +71,11 @@ ${[1, 2, 3, 4, 5].map((n) => `.evidence:has(li[data-step="${n}"]:hover) .step[da
 .account tr{display:flex;flex-wrap:wrap;align-items:baseline;gap:.1rem .6rem;position:relative;padding:.3rem .4rem .3rem 2.6rem;border-bottom:1px solid var(--line)}
 .account .num{position:absolute;right:calc(100% - 2.2rem)}.account .call{flex-basis:100%}.source{overflow-wrap:anywhere}.source dd{margin:0 0 .3rem .8rem}}
 dl.scope{display:grid;grid-template-columns:minmax(0,1fr) minmax(0,3fr);gap:.35rem 1rem;margin:.4rem 0 .8rem;overflow-wrap:anywhere}dl.scope dt{color:var(--muted)}dl.scope dd{margin:0}
-.commands{display:flex;flex-wrap:wrap;gap:0 .6rem}.commands .repeat{flex:1 1 auto}
+.commands{display:flex;flex-wrap:wrap;gap:0 2rem;margin-top:8px;padding-top:4px;border-top:1px solid var(--rule)}
 span.fault{white-space:nowrap;margin-right:.4rem}
-.chart{overflow-x:auto}.chart svg{display:block;width:100%;min-width:800px;height:auto}
 .vega svg{display:block;max-width:100%;height:auto;overflow:visible}.vega svg+svg{display:none}
 @media (max-width:520px){.vega svg{display:none}.vega svg:last-child{display:block}}
 .anomalies{overflow-wrap:anywhere}.anomalies>li{margin:.5rem 0}
-.section p,.section li{overflow-wrap:anywhere}.section details{margin:.4rem 0}
 .cell{--tone:var(--line);display:inline-block;width:1.4rem;border-radius:4px;background:var(--tone);color:var(--panel);text-align:center;font:700 .8rem/1.4rem var(--mono)}.cell::before{content:attr(data-sign)}
 .cell.valid{--tone:var(--valid)}.cell.invalid{--tone:var(--invalid)}.cell.unknown{--tone:var(--unknown)}.cell:not(.valid,.invalid,.unknown){color:var(--muted)}
 td.text{min-width:16rem}
@@ -91,17 +84,11 @@ td.text{min-width:16rem}
 code,pre,.mono{font:13px/1.45 var(--mono)}
 code{overflow-wrap:anywhere}
 pre{white-space:pre-wrap;overflow-wrap:anywhere;margin:.4rem 0;overflow:auto}@media screen{pre{max-height:32rem}}
-.repeat{display:flex;gap:.6rem;align-items:center;margin:.6rem 0 .2rem;background:var(--page);border-radius:6px;padding:.3rem .4rem .3rem .7rem;font-size:.88rem}
-.repeat code{flex:1}
 button,select,input{font:inherit;font-size:.88rem;color:var(--ink);background:var(--panel);border:1px solid var(--line);border-radius:5px;padding:.2rem .55rem;min-height:1.9rem}
 button{cursor:pointer}
 button:hover{border-color:var(--focus)}
 button.plain{border:0;background:none;padding:0;min-height:0;color:var(--link);text-decoration:underline;text-align:left}
 :focus-visible{outline:2px solid var(--focus);outline-offset:2px}
-dl.facts{display:grid;grid-template-columns:repeat(auto-fit,minmax(8.5rem,1fr));gap:.4rem 1rem;margin:.8rem 0 0}
-dl.facts dt{color:var(--muted);font-size:.82rem}
-dl.facts dd{margin:0;font-weight:600}
-.first dl.facts{grid-template-columns:repeat(auto-fit,minmax(13rem,1fr));gap:.4rem 1.6rem}.first dl.facts dd{font-weight:500;overflow-wrap:anywhere}
 .scroll{overflow-x:auto;position:relative}
 table{border-collapse:collapse;width:100%}
 th,td{text-align:left;vertical-align:top;padding:.35rem .6rem .35rem 0;border-bottom:1px solid var(--rule)}

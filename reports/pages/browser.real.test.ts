@@ -317,14 +317,14 @@ describe("the report of a violation", () => {
 
   it("names the anomaly, and says how to repeat it", async () => {
     const header = opened.page.locator("#verdict");
-    expect(await text(header.locator(".badge"))).toBe("INVALID");
+    expect(await header.locator(".headline .mark").getAttribute("aria-label")).toBe("invalid");
     expect(await text(header.locator("h1"))).toMatch(/^Split brain/);
-    expect(await text(header.locator("#repeat"))).toBe("npx faultline run --seed 5");
+    expect(await text(header.locator(".command code").first())).toBe("npx faultline run --seed 5");
   });
 
   it("hands over the line that repeats the run", async () => {
     const { page } = opened;
-    const button = page.locator("[data-copy=repeat]");
+    const button = page.locator("#verdict [data-copy]").first();
     await button.click();
     expect(await page.evaluate("String(document.getSelection())")).toBe("npx faultline run --seed 5");
     await expect.poll(() => text(button)).not.toBe("Copy");

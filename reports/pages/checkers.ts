@@ -51,7 +51,7 @@ export function verdictTable({ result }: FinishedRun, evidence?: EvidenceOf): Co
 }
 
 export function verdictBadge(validity: string): Html {
-  return html`<span class="badge ${validity === "valid" || validity === "invalid" ? validity : "unknown"}">${validity}</span>`;
+  return html`<span class="toned ${validity === "valid" || validity === "invalid" ? validity : "unknown"}">${validity}</span>`;
 }
 
 function anomalyList(verdict: Verdict, evidence?: EvidenceOf): Html | undefined {

@@ -32,7 +32,7 @@ export function coveragePanel(run: FinishedRun, scene: Scene): Panel | undefined
 }
 
 function outcomes({ ok, fail, info }: Outcomes): Content {
-  if (ok + fail + info === 0) return html`<span class="badge unknown">none</span>`;
+  if (ok + fail + info === 0) return html`<span class="toned unknown">none</span>`;
   const others = Object.entries({ fail, info }).filter(([, count]) => count > 0);
   return html`${ok} ok${others.map(([type, count]) => html`<br><span class="muted">${count} ${type}</span>`)}`;
 }

@@ -5,11 +5,11 @@ import { NEMESIS } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { bounds, type Futures, rate, rise } from "../../core/result/futures.ts";
 import { chart, type Spec } from "../charts/vega.ts";
-import { card, folds, heading } from "../html/frame.ts";
-import { list } from "../html/list.ts";
 import { describeRise } from "../explain/cause.ts";
 import { htmlDocument } from "../html/document.ts";
+import { card, folds, heading } from "../html/frame.ts";
 import { type Html, html, shown } from "../html/html.ts";
+import { list } from "../html/list.ts";
 import { styleSheet } from "../html/style.ts";
 
 /** Something that happened in a run. */

@@ -20,7 +20,7 @@ export function linearizationPanel(orders: readonly Order[], history: History): 
     );
   const rows = first.entries.map(
     ({ event, place, process, text, state }) =>
-      html`<tr data-select="event=${event}"><td class="num">${place}</td><td>${process}</td><td class="value mono">${text}</td><td class="value mono">${state ?? html`<span class="badge invalid">impossible</span>`}</td></tr>`,
+      html`<tr data-select="event=${event}"><td class="num">${place}</td><td>${process}</td><td class="value mono">${text}</td><td class="value mono">${state ?? html`<span class="toned invalid">impossible</span>`}</td></tr>`,
   );
   return panel("prefix", "Linearization", [
     html`<p><label>Key <select id="order">${orders.map(({ title }, i) => html`<option value="${i}">${title}</option>`)}</select></label> <span id="order-summary">${first.summary}</span></p>`,

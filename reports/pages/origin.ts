@@ -3,10 +3,9 @@
 import type { Json } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { CrossCheck } from "../../core/result/cross-check.ts";
-import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { describeCrossCheck } from "../explain/cause.ts";
 import { counted } from "../html/format.ts";
-import type { Bar } from "../html/frame.ts";
+import { type Bar, command } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 
 export interface Origin {
@@ -59,30 +58,11 @@ export type Tone = "valid" | "invalid" | "unknown";
 /** A longer command is in the panel of the plan. */
 const LONGEST_COMMAND = 130;
 
-/** The verdict in a word, and what was tested. */
-export function verdictLine(
-  tone: Tone,
-  word: string,
-  { plan, history }: FinishedRun,
-  { source }: Origin,
-  isTerse = false,
-): Html {
-  const facts =
-    source === undefined
-      ? [
-          `${plan.system} (${plan.place})`,
-          ...(isTerse ? [] : [`${plan.workload} workload`, extentOf(plan), `seed ${plan.seed}`]),
-          ...(plan.bug === "" ? [] : [`planted bug: ${plan.bug}`]),
-        ]
-      : [source.name, ...(isTerse ? [] : [counted(history.rows.length, "operation")])];
-  return html`<p class="origin"><span class="badge ${tone}">${word.toUpperCase()}</span> ${facts.map((fact) => html`<span>${shortened(fact, 80)}</span> `)}</p>`;
-}
-
 /** Shows how to repeat the run: by flags if that is short, and from the report itself. */
 export function repeatBox({ repeat, replay }: Origin, isTerse = false): Html {
   const byFlags = replay === undefined || (repeat.length <= LONGEST_COMMAND && !isTerse);
   const [first, second] = new Set([...(byFlags ? [repeat] : []), ...(replay ? [replay.command] : [])]);
-  return html`<div class="commands">${commandLine("repeat", first ?? "", "Repeat")}${second === undefined ? undefined : commandLine("replay", second, "or")}</div>`;
+  return html`<div class="commands">${command(first ?? "", "Repeat")}${second === undefined ? undefined : command(second, "or")}</div>`;
 }
 
 /** The top bar of a run that belongs to no other page. */
@@ -101,10 +81,6 @@ export function relatedLinks({ related, crossCheck }: Origin): Html | undefined 
       ? undefined
       : html`<a hidden data-store="${related.store}" data-own="${related.own}" data-run="${run}">${text}</a>`;
   return html`${backends}<p class="related">${link(related.original, `← Original run${where}`)}${link(related.simulated, "Shrunk run in the simulator →")}${link(related.confirmed, `Confirming run${where} →`)}${link(related.shrunk, `Shrunk run${where} →`)}</p>`;
-}
-
-export function commandLine(id: string, command: string, label?: string): Html {
-  return html`<div class="repeat">${label === undefined ? undefined : html`<span class="muted">${label}</span>`}<code id="${id}">${command}</code><button type="button" data-copy="${id}">Copy</button></div>`;
 }
 
 /** "3 nodes", or "db, api ×2". */

@@ -4,10 +4,11 @@ import { CONCLUDE, concludes } from "../../core/plan.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { SPARE_KEY } from "../../core/workload.ts";
 import { at, counted, listed } from "../html/format.ts";
+import { command } from "../html/frame.ts";
 import { html } from "../html/html.ts";
 import { type Panel, panel } from "../html/section.ts";
 import { PROBE_KEY } from "../names.ts";
-import { commandLine, extentOf, type Origin } from "./origin.ts";
+import { extentOf, type Origin } from "./origin.ts";
 import { settingsLine } from "./settings.ts";
 import { hasRecoveryPartition } from "./summary.ts";
 
@@ -20,7 +21,7 @@ export function planPanel(run: FinishedRun, origin: Origin): Panel {
     "plan",
     "Plan",
     html`<p>${inALine(run)}</p>
-${settingsLine(origin, Infinity)}${commands.map((command, i) => commandLine(`command${i}`, command))}
+${settingsLine(origin, Infinity)}${commands.map((line) => command(line))}
 ${phases.length === 0 ? undefined : html`<p>Phases: ${phases.map(([phase, time], i) => html`${i > 0 ? ", " : ""}<b>${phase}</b> from ${at(time)}`)}.</p>`}
 ${result?.traceHash ? html`<p>Trace hash: <code>${result.traceHash}</code>. The same plan and build give the same hash on every machine.</p>` : undefined}
 ${glossesOf(run).map((text) => html`<p class="muted">${text}</p>`)}

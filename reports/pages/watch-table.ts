@@ -127,7 +127,7 @@ function table(rows: readonly Row[]): Html {
     }
     pass(" as they should be");
     parts.push(
-      html`<tr><td class="num">${revision}</td><td class="value mono">${shortened(describe(change), 120)}</td><td>${change.by}</td><td class="value">${isRight ? received : html`<span class="badge invalid">${shortened(received, 200)}</span>`}</td></tr>`,
+      html`<tr><td class="num">${revision}</td><td class="value mono">${shortened(describe(change), 120)}</td><td>${change.by}</td><td class="value">${isRight ? received : html`<span class="toned invalid">${shortened(received, 200)}</span>`}</td></tr>`,
     );
   }
   pass(parts.length >= MOST ? "" : " as they should be");

@@ -59,9 +59,7 @@ export function scopeBox(omissions: Omissions = {}): Html | undefined {
 /** Counts the caveats as a terminal does, and links to their list. */
 export function scopeLink({ notCompared = [], notTried = [] }: Omissions = {}): Html | undefined {
   const count = groupsOf(notCompared).length + groupsOf(notTried).length;
-  return count === 0
-    ? undefined
-    : html`<a href="#scope">${counted(count, "thing was", "things were")} not tested</a>`;
+  return count === 0 ? undefined : html`<a href="#scope">${counted(count, "caveat")}</a>`;
 }
 
 function row(group: Group): Html {

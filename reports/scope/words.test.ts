@@ -32,7 +32,7 @@ it("has everything in full and on the page, as text", () => {
 it("opens a page with what prevents a pass, and only counts routine omissions", () => {
   const routine = { what: "longer runs", why: "every search ends", isRoutine: true };
   expect(scopeBox({ notTried: [routine] })).toBeUndefined();
-  expect(scopeLink({ notTried: [routine] })?.text).toContain("1 thing was not tested");
+  expect(scopeLink({ notTried: [routine] })?.text).toContain("1 caveat");
   const notTried = [...large.notTried, { what: "kill", why: "it failed", isRequired: true }];
   expect(scopeBox({ ...large, notTried })?.text).toMatch(/kill \(it failed\).*field-0/);
 });

@@ -31,8 +31,6 @@ export interface SummaryPage {
   /** What the campaign was asked, if its headline is an answer. */
   readonly question?: string;
   readonly headline: string;
-  /** What the page shows between the headline and the facts. */
-  readonly lead?: Html | undefined;
   /** The lines under the headline. */
   readonly facts: readonly Text[];
   /** What the page shows below them, and the rules of its style sheet. */
@@ -40,8 +38,6 @@ export interface SummaryPage {
   readonly style?: string;
   readonly sections?: readonly Section[];
   readonly scope: Scope | undefined;
-  /** Set if a section says what was tested, so that the page keeps the counters of the scope behind a click. */
-  readonly isScopeFolded?: boolean;
   /** The top bar. By default, the title is the only breadcrumb. */
   readonly crumbs?: readonly Text[];
   readonly links?: readonly Text[];
@@ -78,12 +74,12 @@ export function summaryDocument(summary: SummaryPage, parts: BodyParts, result: 
 
 export function summaryBody(summary: SummaryPage, parts: BodyParts): Html {
   if (summary.body !== undefined) return summary.body(parts);
-  const { verdict, lead, facts, figure, scope } = summary;
+  const { verdict, facts, figure, scope } = summary;
   const { linkTo, findings } = parts;
   const sections = (summary.sections ?? []).filter(hasContent);
   const sentences = facts.map((fact) => html`<p class="fact">${inline(fact, linkTo)}</p>`);
   const hasTiles = summary.tiles?.some(Boolean);
-  const about = html`${lead}${hasTiles ? undefined : sentences}${figure}`;
+  const about = html`${hasTiles ? undefined : sentences}${figure}`;
   const guarantees = verdict === "valid" ? guaranteesOf(scope) : [];
   const folded = [
     ...sections.filter(({ isFolded }) => isFolded).map((each) => foldOf(each, linkTo)),

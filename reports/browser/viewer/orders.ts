@@ -18,7 +18,7 @@ export function followOrder(page: Page, model: Model, view: View): void {
   for (const figure of panel.querySelectorAll("[data-order]"))
     figure.hidden = figure.dataset.order !== chosen;
   const rows = order.entries.map(({ event, place, process, text, state }) => {
-    const values = [text, state ?? made(page, "span.badge invalid", "impossible")].map((each) =>
+    const values = [text, state ?? made(page, "span.toned invalid", "impossible")].map((each) =>
       made(page, "td.value mono", each),
     );
     const row = made(page, "tr", made(page, "td.num", place), made(page, "td", process), ...values);

@@ -2,8 +2,11 @@
 import { counted } from "../../../reports/html/format.ts";
 import { countTile, shareTile } from "../../../reports/html/frame.ts";
 import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
+import { figureOf } from "../../findings/figure.ts";
 import { tallyOf } from "../../findings/words.ts";
+import type { Project } from "../../project/config.ts";
 import { isDeterministic } from "../../registry.ts";
+import { bestEffort } from "../../run/best-effort.ts";
 import { numeric, type Summary, type Text } from "../output/summary.ts";
 import { figureLines } from "../output/terminal.ts";
 import { INTERRUPTED } from "../scope.ts";
@@ -94,4 +97,16 @@ export function failingSeeds({ findings }: SweepSummary): string[] {
         `  ${checker}: ${anomaly}  (${own.length === 1 ? "seed" : `${own.length} seeds, first`} ${own[0]})`,
     ),
   ];
+}
+
+/** The summary with the pictures of its findings, which are drawn from their stored runs. */
+export function pageOfSweep(outcome: SweepSummary, project: Project): Summary {
+  const summary = summaryOfSweep(outcome);
+  const findings = (summary.findings ?? []).map((finding) => {
+    const { id, patterns, stored, shrunk: run = stored } = finding;
+    const figure =
+      run && bestEffort(`the picture of ${id}`, () => figureOf(run.directory, patterns, project));
+    return { ...finding, picture: figure?.evidence };
+  });
+  return { ...summary, findings };
 }

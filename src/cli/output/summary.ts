@@ -15,11 +15,14 @@ interface Written {
   readonly page?: string | undefined;
   readonly markdown?: string | undefined;
   /** The summary for a page, if the printed one leaves out what was printed earlier. */
-  readonly whole?: Summary;
+  readonly whole?: () => Summary;
 }
 
 /** Prints it, writes the page of `--page` and the summary of a GitHub job, and sets the exit code. */
-export function printSummary(summary: Summary, { page, markdown, whole = summary }: Written = {}): void {
+export function printSummary(
+  summary: Summary,
+  { page, markdown, whole = () => summary }: Written = {},
+): void {
   const rest = page === undefined ? VERBOSE : "the page";
   printLines(terminalLines(summary, { isVerbose: isVerbose(), isRemote: Boolean(env.CI), rest }));
   if (page !== undefined) printLines([`page: ${page}`]);
@@ -27,7 +30,7 @@ export function printSummary(summary: Summary, { page, markdown, whole = summary
   const isFailingJob = Boolean(env.CI) && summary.findings?.some(({ fails }) => fails) === true;
   if (markdown !== undefined && !isFailingJob)
     printLines([`to share it as one file: npx faultline report ${quote(dirname(markdown))}`]);
-  printPage((file) => pageAt(file, whole), page);
+  printPage((file) => pageAt(file, whole()), page);
   if (markdown !== undefined) appendStepSummary(markdown);
   process.exitCode = summary.exitCode ?? exitCodeOf(summary.verdict);
 }

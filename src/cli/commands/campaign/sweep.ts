@@ -11,6 +11,7 @@ import {
   factsOfSweep,
   failingSeeds,
   figuresOfSweep,
+  pageOfSweep,
   summaryOfSweep,
 } from "../../../campaign/sweep/output.ts";
 import { RUNS_PER_PAIR } from "../../../campaign/sweep/pairs.ts";
@@ -126,7 +127,10 @@ export function finishSweep(summary: SweepSummary | undefined): SweepJson {
     rest.explanation && small ? { ...rest, shrunk: small } : rest,
   );
   const facts = summary.seeds.invalid === 0 && !isVerbose() ? figuresOfSweep(summary) : [];
-  printSummary({ ...summaryOfSweep({ ...summary, tracked }), facts }, { whole: summaryOfSweep(summary) });
+  printSummary(
+    { ...summaryOfSweep({ ...summary, tracked }), facts },
+    { whole: () => pageOfSweep(summary, project()) },
+  );
   return { ...summary, run: run && runJson(run), shrunk: shrunk && runJson(shrunk) };
 }
 
