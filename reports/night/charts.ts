@@ -6,7 +6,7 @@ import type { FigureHistory, PastNight, Slowdowns } from "./night.ts";
 
 export type Sparklines = ReadonlyMap<FigureHistory, Html>;
 
-const SPARKLINE = { width: 87, height: 20 };
+const SPARKLINE = { width: 72, height: 20 };
 /** How many figures of one slowdown get a chart. The table of slowdowns has all figures. */
 const MOST_CHARTS = 2;
 
@@ -47,7 +47,7 @@ export async function slowdownCharts(
   nights: readonly PastNight[],
 ): Promise<Html[]> {
   const charts = figures.slice(0, MOST_CHARTS).map(async ({ test, figure }) => {
-    const [unit, nanos] = Math.max(...measuredIn(figure)) < 1e9 ? ["ms", 1e6] : ["s", 1e9];
+    const [unit, nanos] = Math.max(...measuredIn(figure)) < 1e9 ? ["milliseconds", 1e6] : ["seconds", 1e9];
     const last = nights.length - 1;
     const values = nights.flatMap(({ time, commit }, i) => {
       const value = figure.values[i];

@@ -11,8 +11,8 @@ import { slowdownCharts, sparklinesOf } from "./charts.ts";
 import type { Night, PastNight, Slowdowns } from "./night.ts";
 import { testList } from "./tests.ts";
 
-/** So many cards or boxes leave room for ten tests on the first screen. */
-const ROOM = 3;
+/** So many cards, boxes or rows of totals leave room for ten tests on the first screen. */
+const ROOM = 2;
 
 /** Draws the charts once. The result renders the page for each place from which its links have to work. */
 export async function nightBody(night: Night): Promise<(parts: BodyParts) => Html> {
@@ -26,10 +26,9 @@ export async function nightBody(night: Night): Promise<(parts: BodyParts) => Htm
       notice(...caveats.map((caveat) => inline(caveat, linkTo))),
       tone === "invalid" ? undefined : scopeBox(scope),
     ].filter((box) => box !== undefined);
-    const room = ROOM - boxes.length;
-    // The totals give way to what is new, and the line of further findings takes the room of one card.
-    const [above, below] = news.length + boxes.length < ROOM - 1 ? [totals, []] : [[], totals];
-    const most = news.length > room ? Math.max(1, room - 1) : room;
+    // The totals give way to what is new.
+    const [above, below] = news.length + boxes.length < ROOM ? [totals, []] : [[], totals];
+    const most = Math.max(1, ROOM - boxes.length);
     return html`${heading({
       tone,
       label: verdict,

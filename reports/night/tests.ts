@@ -22,7 +22,7 @@ const TONES: { readonly [result in TestResult]?: Validity } = {
 const STATES = ["Failed", "Error", "Inconclusive", "Not run", "Slower", "Known bug", "Passed", "Skipped"];
 
 /** How many characters of a line the faults may take. */
-const FAULT_ROOM = 25;
+const FAULT_ROOM = 22;
 
 interface Column extends ListColumn {
   /** A column in which no test has a cell is left out. */
@@ -60,7 +60,7 @@ function columnsOf(nights: readonly PastNight[], sparklines: Sparklines, linkTo:
     { title: "Latency", isNumeric: true, cellOf: ({ latency }) => timeCell(latency) },
     { title: "Failover", isNumeric: true, cellOf: ({ failover }) => timeCell(failover) },
     {
-      title: "Longest outage",
+      title: "Max outage",
       isNumeric: true,
       cellOf: (test) => timeCell(test.longestOutage, test.isOutageLowerBound),
     },

@@ -45,7 +45,7 @@ export function cellSection(suite: SuiteSummary): Section {
     title: TESTS,
     from: "markdown",
     isProminent: suite.state !== "valid",
-    columns: ["Test", "Result", ...figures, "Longest outage", "Remark"].filter(isUsed),
+    columns: ["Test", "Result", ...figures, "Max outage", "Remark"].filter(isUsed),
     rows: rows.map((row) => row.filter(isUsed)),
   };
 }
