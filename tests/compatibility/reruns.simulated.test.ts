@@ -140,8 +140,8 @@ describe("what the campaigns of 0.4.0 left", () => {
 });
 
 it.each([
-  ["0.1.0", "study.yaml", "tuning.json", "raftkv.tickMs=50, lan"],
-  ["0.3.0/tuned", "study.yaml", `store/${TUNING}/tuning.json`, "raftkv.tickMs=50, lan"],
+  ["0.1.0", "study.yaml", "tuning.json", "tickMs=50"],
+  ["0.3.0/tuned", "study.yaml", `store/${TUNING}/tuning.json`, "tickMs=50"],
   [
     "0.4.0/projects/cluster",
     "tuning.yaml",
