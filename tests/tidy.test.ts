@@ -19,8 +19,10 @@ const floors = [
 /** The same within src/. Types are exempt, since importing one loads nothing. */
 const srcFloors = [
   ["cli", "index.ts"],
+  ["pack", "serve"],
+  ["reopen"],
   ["against"],
-  ["bisect", "check", "compare", "doctor", "etcd", "init", "pack", "serve", "arbitrary.ts", "catalogue.ts"],
+  ["bisect", "check", "compare", "doctor", "etcd", "init", "arbitrary.ts", "catalogue.ts"],
   ["flags", "compatibility"],
   ["campaign"],
   ["scenarios"],
@@ -222,6 +224,7 @@ const application = [
   "src/init/",
   "src/pack/",
   "src/project/",
+  "src/reopen/",
   "src/run/monitor/",
   "src/run/replay.ts",
   "src/run/stored-run.ts",

@@ -79,16 +79,6 @@ async function show(): Promise<void> {
   frame.focus();
   window.document.title = document.title;
   element("back").hidden = page === "0";
-  offerToSave(frame);
-}
-
-/** `faultline repro` repeats a run from its report, which has to be a file of its own for that. */
-function offerToSave(frame: Frame): void {
-  const link = element("save");
-  URL.revokeObjectURL(link.getAttribute("href") ?? "");
-  link.hidden = frame.contentWindow.document.getElementById("run-record") === null;
-  const report = (frame.getAttribute("srcdoc") ?? "").replace(`<base href="${FRAMED}">`, "");
-  link.setAttribute("href", URL.createObjectURL(new Blob([report], { type: "text/html" })));
 }
 
 window.addEventListener("hashchange", show);

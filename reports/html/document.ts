@@ -15,13 +15,16 @@ export interface DocumentParts {
   readonly refresh?: number | undefined;
 }
 
+/** Tells the pages of this release from those of others. */
+export const GENERATOR = html`<meta name="generator" content="Faultline ${version}">`;
+
 export function htmlDocument({ title, style, body, bar, script, refresh }: DocumentParts): string {
   // The policy forbids every request and every script but the page's own, should a value ever slip through.
   return html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta name="generator" content="Faultline ${version}">
+${GENERATOR}
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'nonce-report'; img-src data:">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="referrer" content="no-referrer">

@@ -24,12 +24,16 @@ export interface PackParts {
   readonly first: string;
   /** The results of `packedPage`. */
   readonly others: readonly Html[];
+  /** The plans that the commands of the pages name. */
+  readonly records: readonly Html[];
   readonly leftOut: readonly LeftOut[];
 }
 
 /** Values on a page are escaped, so this matches only markup. Scripts and styles are matched in order to skip them. */
 const ANCHORS = /<(script|style)\b.*?<\/\1>|<a\s[^>]*>/gs;
 const HREF = /\s(?:xlink:)?href="([^"]*)"/;
+/** A command is the whole text of a `code` element, or the start of the lines that the viewer makes. */
+const COMMANDS = /npx faultline (?<=(?:<code[^<>]*>| data-replay=")npx faultline )[^<>"]*/g;
 
 /** Without the base, a link such as `#scope` would load the whole file into the frame. */
 const FRAME_HEAD = `<base href="about:srcdoc"><style>a:not([href]){color:inherit;text-decoration:none;cursor:default}</style>`;
@@ -38,11 +42,11 @@ const STYLE = `
 html,body,main{height:100%}main{display:flex;flex-direction:column;max-width:none;padding:0}nav.top,main>footer{display:none}
 #bar{display:flex;flex-wrap:wrap;gap:.2rem 1.2rem;padding:.4rem 1rem;font-size:.88rem;background:var(--panel);border-bottom:1px solid var(--line);overflow-wrap:anywhere}
 #bar details[open]{flex-basis:100%;max-height:45vh;overflow:auto}#bar summary{color:var(--unknown)}#bar ul{margin:.2rem 0 .6rem}
-#back:not([hidden])+span{display:none}#save{margin-left:auto}
+#back:not([hidden])+span{display:none}
 #pages{flex:1;position:relative}#pages iframe{position:absolute;width:100%;height:100%;border:0}
 #pages iframe[hidden]{display:block;visibility:hidden}`;
 
-export function renderPack({ subject, first, others, leftOut }: PackParts): string {
+export function renderPack({ subject, first, others, records, leftOut }: PackParts): string {
   const missing = leftOut.reduce((sum, { pages }) => sum + pages.length, 0);
   const lists = leftOut.map(
     (each) =>
@@ -57,10 +61,9 @@ export function renderPack({ subject, first, others, leftOut }: PackParts): stri
     style: styleSheet([]) + STYLE,
     body: html`<div id="bar"><a id="back" href="#page=0" hidden>← Back to ${subject}</a><span class="muted">This file holds ${describeContents(subject, others.length)}.</span>
 ${others.length > 0 ? html`<noscript>The links to those pages need JavaScript.</noscript>` : undefined}
-${missing > 0 ? html`<details id="left-out"><summary>${werePages(missing)} left out</summary>${lists}</details>` : undefined}
-<a id="save" download="report.html" title="npx faultline repro report.html then repeats the run" hidden>Save this report</a></div>
+${missing > 0 ? html`<details id="left-out"><summary>${werePages(missing)} left out</summary>${lists}</details>` : undefined}</div>
 <div id="pages"><iframe id="first-page" title="${subject}" srcdoc="${new Html(framed)}"></iframe></div>
-${new Html(record ?? "")}${others}`,
+${new Html(record ?? "")}${records}${others}`,
     script: new Html(packScript()),
   });
 }
@@ -102,7 +105,17 @@ export function forFrame(page: string, numberOf: (address: string) => number | u
   return relinked.replace(/<head>|<html[^>]*>(?!\s*<head>)|$/i, (opening) => opening + FRAME_HEAD);
 }
 
-/** Undefined for a link within the page. A report names a related run by its path in the store (see origin.ts). */
+/** The command lines that a page shows. */
+export function commandsIn(page: string): string[] {
+  return [...new Set(page.match(COMMANDS))].map(textOf);
+}
+
+/** `lines` has the replacement of each command line that changes. */
+export function withCommands(page: string, lines: ReadonlyMap<string, string>): string {
+  return page.replace(COMMANDS, (markup) => html`${lines.get(textOf(markup)) ?? new Html(markup)}`.text);
+}
+
+/** Undefined unless the link leads to another file. A report names a related run by its path in the store (see origin.ts). */
 function addressIn(tag: string): string | undefined {
   if (!tag.startsWith("<a")) return undefined;
   const [href, run] = [HREF, /\sdata-run="([^"]*)"/].map((attribute) => attribute.exec(tag)?.[1]);

@@ -3,6 +3,7 @@ import type { Validity } from "../../core/checker.ts";
 import { capital, counted, listed } from "../html/format.ts";
 import { attribute, command, folds } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
+import { storedPicture } from "./stored-picture.ts";
 import type { LinkTo } from "./text.ts";
 
 export interface FindingCard {
@@ -63,7 +64,7 @@ function findingCard(finding: FindingCard, linkTo: LinkTo, isOpen: boolean): Htm
   const [report, original] = [finding.report, finding.original].map((path) => path && linkTo(path));
   const title = capital(shortened(finding.headline, 240));
   const details = [
-    picture,
+    picture && storedPicture(picture),
     remarks.map(paragraph),
     original && html`<p><a href="${original}">The run before shrinking</a></p>`,
     commands.map(([name, line]) => command(line, capital(name))),
@@ -76,15 +77,6 @@ function findingCard(finding: FindingCard, linkTo: LinkTo, isOpen: boolean): Htm
 <div class="byline"><div><p>${extent && `${capital(extent)}.`}</p>${paragraph(commits)}</div>${finding.command && command(finding.command)}</div>
 <details${isOpen ? html` open` : undefined}><summary>Details</summary>${details}</details>
 </article>`;
-}
-
-/** Replaces what a finding's card on a stored page says of its commits. Only that page has the pictures, so it is not rendered again. */
-export function withCommits(page: string, id: string, before: string, after: string): string {
-  return page.replace(/<article class="finding \w+" id="(.*?)">.*?<\/article>/gs, (whole, own: string) =>
-    own === id
-      ? whole.replace(paragraph(before).text, "").replace("</p>", () => `</p>${paragraph(after).text}`)
-      : whole,
-  );
 }
 
 function paragraph(remark: string): Html {

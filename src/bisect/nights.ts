@@ -1,15 +1,11 @@
 /** The nights that have seen a finding: between which commits it appeared, and their pages, which show its bisection. */
-import { join } from "node:path";
-import { withCommits } from "../../reports/summary/finding.ts";
-import { PAGE } from "../campaign/output/files.ts";
+import { rewriteNight } from "../campaign/suite/night.ts";
 import { SUITES } from "../campaign/suite/output.ts";
 import type { SuiteSummary } from "../campaign/suite/summary.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
 import { type FindingRecord, FindingRecords } from "../findings/records.ts";
-import { commitsOf } from "../findings/words.ts";
 import type { Bisection } from "../store/bisection.ts";
 import { CampaignFiles, namesBelow } from "../store/campaign-files.ts";
-import { readPart, writeWhole } from "../store/run-files.ts";
 
 export interface Night {
   readonly directory: CampaignFiles;
@@ -31,21 +27,23 @@ export function nightsOf({ id, first }: FindingRecord, store: string): readonly 
     );
 }
 
-/** Adds it to the finding's record, from which later nights take it, and to the nights so far. Returns their pages. */
-export function keepBisection(id: string, bisection: Bisection, store: string): readonly string[] {
+/** Adds it to the finding's record, from which later nights take it, and to the nights so far. Resolves to their pages. */
+export async function keepBisection(
+  id: string,
+  bisection: Bisection,
+  store: string,
+): Promise<readonly string[]> {
   const records = new FindingRecords(store);
   if (!records.ids().includes(id)) return [];
   // A night may have changed the record meanwhile.
   const record = records.read(id);
   records.write({ ...record, bisection });
-  return nightsOf(record, store).flatMap(({ directory, summary, finding }) => {
+  const pages: (string | undefined)[] = [];
+  for (const { directory, summary, finding } of nightsOf(record, store)) {
     const bisected = { ...finding, bisection };
     const tracked = (summary.tracked ?? []).map((each) => (each === finding ? bisected : each));
     directory.writeJson(SUITES, { ...summary, tracked });
-    const page = join(directory.path, PAGE);
-    const text = readPart(page, 0, Infinity)?.toString();
-    if (text === undefined) return [];
-    writeWhole(page, withCommits(text, finding.id, commitsOf(finding), commitsOf(bisected)));
-    return page;
-  });
+    pages.push(await rewriteNight(directory));
+  }
+  return pages.filter((page) => page !== undefined);
 }

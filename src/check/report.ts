@@ -2,9 +2,11 @@
 import { basename, dirname } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
 import { limitsOf } from "../flags/limits.ts";
+import { bestEffort } from "../run/best-effort.ts";
 import { runReport } from "../run/run-report.ts";
 import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { keepOriginal } from "../store/stored-page.ts";
 import { caseOf, requireFlags } from "./case.ts";
 import { openHistory } from "./input.ts";
 import { historyPage, pageBeside, writePage } from "./page.ts";
@@ -35,7 +37,9 @@ export async function writeReport(path: string, flags: ReportFlags & CheckReques
       ["init", "consistency", "nil", "budget", "steps", "jobs"],
       "a run's report has its recorded verdicts",
     );
-    writePage(output, await runReport(run, flags.project, { file: output, around }), flag, name);
+    const page = await runReport(run, flags.project, { file: output, around });
+    if (flag === undefined) bestEffort("a copy of the earlier report", () => keepOriginal(output));
+    writePage(output, page, flag, name);
   } else {
     if (run !== undefined && flags.page === undefined)
       throw new UsageError("--page: name a file, so that the run keeps its own report");

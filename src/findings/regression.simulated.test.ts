@@ -83,7 +83,7 @@ it("fails for an accepted finding that was gone and is back, until it is accepte
     if (!["suites", "findings"].includes(name)) rmSync(join(home, "store", name), { recursive: true });
   const [line] = await once(started(["serve", "--port", "0"], home).stdout!, "data");
   const origin = /^http:\/\/[^/]+/.exec(String(line))![0];
-  const front = await (await fetch(origin)).text();
+  const front = await (await fetch(`${origin}/findings/`)).text();
   expect(front).toMatch(new RegExp(`>regressed<.*${id}.*between commits ${fixed} and ${broken}`, "s"));
   const page = await (await fetch(`${origin}/${found.directory.replace("store/", "")}/`)).text();
   const links = [...(front + page).matchAll(/href="(\/[^"]*)"/g)].map(([, link]) => link);

@@ -4,8 +4,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
+import { flawsOf } from "../../reports/pages/testing/accessibility.ts";
 import { launchBrowser } from "../../reports/pages/testing/browser.ts";
 import { folder } from "../project/testing/folder.ts";
+import { paste } from "./testing/paste.ts";
 
 const { home, cli } = folder();
 
@@ -17,9 +19,15 @@ it("leads from a red night to its reports and back", async () => {
     { f: "read", key: "x", on: "cut" },
   ];
   const base = { nodes: 3, timeout: 1, bug: "follower-reads-locally", script };
+  const green = {
+    name: "green",
+    base: { nodes: 1, duration: 2, faults: [] },
+    vary: { rate: [10, 11, 12, 13, 14, 15, 16, 17, 18, 19] },
+    seeds: 1,
+  };
   writeFileSync(
     join(home, "red.json"),
-    JSON.stringify({ name: "red", base, matrices: [{ name: "reads", seeds: 1 }] }),
+    JSON.stringify({ name: "red", matrices: [{ name: "reads", base, seeds: 1 }, green] }),
   );
   const night = await cli("suite red.json --seed 1 --jobs 1");
   expect(night.status, night.stderr).toBe(1);
@@ -45,8 +53,25 @@ it("leads from a red night to its reports and back", async () => {
   page.on("console", (message) => message.type() === "error" && trouble.push(message.text()));
   page.on("pageerror", (error) => trouble.push(String(error)));
   const shown = page.frameLocator("iframe:not([hidden])");
-  const finding = shown.locator(".finding h3 a[href]");
+  const finding = shown.locator(".finding h2 a[href]");
   await page.goto(address);
+  expect([await flawsOf(page), await flawsOf(page, page.frames()[1])]).toEqual([[], []]);
+  const repeat = async (code) =>
+    expect(paste(await code.first().textContent(), elsewhere).stdout).toMatch(/^IDENTICAL/);
+  await repeat(shown.locator(".finding .command", { hasText: "Repeat" }).locator("code"));
+
+  const tests = shown.locator("table[aria-label=tests]>tbody:visible>tr:first-child>td:first-child");
+  const unsorted = await tests.allTextContents();
+  await shown.getByRole("button", { name: "Test", exact: true }).press("Enter");
+  expect(await tests.allTextContents()).toEqual([...unsorted.slice(1), unsorted[0]]);
+  await page.keyboard.press("/");
+  await page.keyboard.type("rate=13");
+  expect(await tests.allTextContents()).toEqual([expect.stringContaining("rate=13")]);
+  const [csv] = await Promise.all([
+    page.waitForEvent("download"),
+    shown.getByRole("link", { name: "CSV" }).first().press("Enter"),
+  ]);
+  expect(readFileSync(await csv.path(), "utf8")).toContain("rate=13");
 
   await finding.click();
   // The report's script fills the list of events, and shows the details of a step.
@@ -59,10 +84,12 @@ it("leads from a red night to its reports and back", async () => {
   await shown.getByRole("button", { name: "Copy link" }).click();
   const link = await page.evaluate("navigator.clipboard.readText()");
 
-  const [saved] = await Promise.all([page.waitForEvent("download"), page.locator("#save").click()]);
-  await saved.saveAs(join(home, "report.html"));
-  expect((await cli("repro report.html")).stdout).toMatch(/^IDENTICAL/);
-  expect(readFileSync(join(home, "report.html"), "utf8")).not.toContain("<base ");
+  await repeat(shown.locator("code", { hasText: "faultline repro" }));
+  const lanes = () => shown.locator("#lanes").evaluate((canvas) => canvas.toDataURL());
+  const whole = await lanes();
+  await shown.getByRole("button", { name: "Zoom in" }).press("Enter");
+  await expect.poll(lanes).not.toBe(whole);
+  expect(await flawsOf(page, page.frames()[2])).toEqual([]);
 
   await shown.getByRole("link", { name: "Original run" }).click();
   await shown.getByRole("link", { name: "Shrunk run" }).waitFor();

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -9,6 +9,7 @@ import { extracted, html } from "../../reports/html/html.ts";
 import { titleOf } from "../../reports/pages/pack.ts";
 import { copyOf } from "../../tests/compatibility/testing/command-line.ts";
 import { builtins } from "../registry.ts";
+import { recordIn } from "../store/report-file.ts";
 import { pack } from "./pack.ts";
 import { campaignAt, findingIn } from "./subject.ts";
 
@@ -28,17 +29,18 @@ function scratch() {
   return { home, write };
 }
 
+const packed = (subject, limit) => pack(subject, builtins, limit);
 const pagesIn = (text) => (text.match(/(?<= id=")page-\d+/g) ?? []).map((id) => extracted(text, id, 1e8));
 const titlesIn = (text) => pagesIn(text).map(titleOf);
 
-it("keeps failures first when not all reports fit, and lists the others", () => {
+it("keeps failures first when not all reports fit, and lists the others", async () => {
   const { home, write } = scratch();
   const tones = ["valid", "unknown", "valid", "invalid", "invalid"];
   for (const [i, tone] of tones.entries())
     write(`${NIGHT}/runs/kv/${i}/report.html`, `${tone} ${i}`, { tone, bytes: 100_000 });
   write(`${NIGHT}/index.html`, "night", { links: tones.map((_, i) => `runs/kv/${i}/report.html`) });
   const subject = campaignAt(join(home, NIGHT));
-  const { text, leftOut } = pack(subject, 0.5);
+  const { text, leftOut } = await packed(subject, 0.5);
   expect(Buffer.byteLength(text)).toBeLessThanOrEqual(500_000);
   expect(titlesIn(text)).toEqual(["invalid 3", "invalid 4", "unknown 1"]);
   expect(leftOut).toEqual([
@@ -48,11 +50,11 @@ it("keeps failures first when not all reports fit, and lists the others", () => 
     },
   ]);
   for (const name of leftOut[0].pages) expect(text).toContain(`<li>${name}</li>`);
-  expect(pack(subject).leftOut).toEqual([]);
-  expect(() => pack(subject, 0.001)).toThrow(/--max-size/);
+  expect((await packed(subject)).leftOut).toEqual([]);
+  await expect(packed(subject, 0.001)).rejects.toThrow(/--max-size/);
 });
 
-it("packs an earlier night, but not the pages that only that night links to", () => {
+it("packs an earlier night, but not the pages that only that night links to", async () => {
   const { home, write } = scratch();
   write("store/kv/a b/report.html", "own");
   write("store/kv/old/report.html", "old", { tone: "invalid" });
@@ -61,7 +63,7 @@ it("packs an earlier night, but not the pages that only that night links to", ()
   write(`${NIGHT}/index.html`, "night", {
     links: ["../2030-01-01-020000/index.html#F-1", "../../../kv/a%20b/report.html"],
   });
-  const { text } = pack(campaignAt(join(home, NIGHT)));
+  const { text } = await packed(campaignAt(join(home, NIGHT)));
   expect(titlesIn(text)).toEqual(["own", "earlier"]);
   expect(pagesIn(text)[1].match(/<a .*?>/g)).toEqual([
     '<a data-page="none" class="item">',
@@ -70,7 +72,7 @@ it("packs an earlier night, but not the pages that only that night links to", ()
   expect(text).toContain("<a data-page=&quot;2&quot; data-at=&quot;F-1&quot;");
 });
 
-it("packs nothing from outside the store, and no file that is not a page", () => {
+it("packs nothing from outside the store, and no file that is not a page", async () => {
   const { home, write } = scratch();
   for (const path of ["private.html", "store-2/private.html"]) write(path, "private");
   const outside = [
@@ -87,7 +89,7 @@ it("packs nothing from outside the store, and no file that is not a page", () =>
   write(`${NIGHT}/index.html`, "night", { links: [...outside, ...missing] });
   symlinkSync(join(home, "private.html"), join(home, NIGHT, "linked.html"));
   symlinkSync(home, join(home, NIGHT, "folder"));
-  const { text, leftOut } = pack(campaignAt(join(home, NIGHT)));
+  const { text, leftOut } = await packed(campaignAt(join(home, NIGHT)));
   expect(titlesIn(text)).toEqual([]);
   expect(leftOut.map(({ pages }) => pages)).toEqual([
     missing.map((path) => expect.stringContaining(path)),
@@ -99,11 +101,11 @@ it("packs nothing from outside the store, and no file that is not a page", () =>
   cpSync(join(home, NIGHT), join(home, "copy"), { recursive: true });
   write("copy/index.html", "night", { links: ["../private.html", "own.html"] });
   write("copy/own.html", "own");
-  expect(titlesIn(pack(campaignAt(join(home, "copy"))).text)).toEqual(["own"]);
+  expect(titlesIn((await packed(campaignAt(join(home, "copy")))).text)).toEqual(["own"]);
 
   rmSync(join(home, "copy/index.html"));
   symlinkSync(join(home, "private.html"), join(home, "copy/index.html"));
-  expect(() => pack(campaignAt(join(home, "copy")))).toThrow(/out of the store/);
+  await expect(packed(campaignAt(join(home, "copy")))).rejects.toThrow(/out of the store/);
 });
 
 it("takes a folder of campaigns for its newest page, and leaves runs and histories alone", () => {
@@ -128,18 +130,12 @@ it("takes a folder of campaigns for its newest page, and leaves runs and histori
   for (const path of ["store", "jepsen", "nothing"]) expect(campaignAt(join(home, path))).toBeUndefined();
 });
 
-it("packs a night and a finding of earlier releases", async () => {
-  const night = pack(campaignAt(join(copyOf("0.1.0"), "store/suites/nightly")));
-  expect(titleOf(night.text)).toBe("invalid: suite nightly");
-  expect(night.text).not.toMatch(/<a [^>]*href=&quot;[^#]/);
-
+it("packs a finding of an earlier release", async () => {
   const store = join(copyOf("0.4.0/projects/kiosk"), "store");
-  const { text, files } = pack(await findingIn(store, "f-B6475F", builtins));
+  const { text, files } = await packed(findingIn(store, "f-B6475F"));
   expect(files.map((file) => /103912|103909/.exec(file)[0])).toEqual(["103912", "103909"]);
   // `repro` finds the plan of the first report in the packed file.
-  expect(extracted(text, "run-record", 1e8)).toEqual(
-    extracted(readFileSync(files[0], "utf8"), "run-record", 1e8),
-  );
+  expect(recordIn(text, "sent.html").plan).toMatchObject({ workload: "labels", script: expect.anything() });
   rmSync(join(store, "suites"), { recursive: true });
-  await expect(findingIn(store, "F-b6475f", builtins)).rejects.toThrow(/faultline repro F-b6475f/);
+  expect(() => findingIn(store, "F-b6475f")).toThrow(/faultline repro F-b6475f/);
 });

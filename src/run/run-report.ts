@@ -28,6 +28,7 @@ import { withLines, withPlaceholders } from "../store/masks.ts";
 import { digestOf, RECORD_VERSION, type RunRecord, StoredRecord } from "../store/report-file.ts";
 import { type Relation, RunDirectory, type RunParts } from "../store/run-directory.ts";
 import { checkWrite } from "../store/stored-json.ts";
+import { ORIGINAL, ORIGINAL_TITLE, originalOf } from "../store/stored-page.ts";
 import { checkersOfPlan } from "./assemble.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
 import { Gate } from "./gate/gate.ts";
@@ -60,7 +61,10 @@ export function runReport(
   const isBrief = !directory.hasRoomToRender();
   const missing = isBrief ? ["history"] : (run.omitted ?? []);
   const plan = directory.plan();
-  const fromFile = portableCommand(storedRunLine(`repro ${quote(fromHere(file))}`, plan, directory, project));
+  const isStored = file === directory.file("report");
+  // A report that is written elsewhere is for sending, and its recipient does not have the sender's folders.
+  const name = isStored ? fromHere(file) : basename(file).replace(/^-/, "./-");
+  const fromFile = portableCommand(storedRunLine(`repro ${quote(name)}`, plan, directory, project));
   const line = command ?? repeatLine(plan, directory, project);
   const [build, commit] = [directory.build(), directory.commit()];
   if (!isInterim) count({ kind: "report" });
@@ -76,6 +80,7 @@ export function runReport(
       ? checkersFor(plan, project)
       : undefined,
     related: relatedOf(directory),
+    bar: isStored && originalOf(file) ? { links: [{ text: ORIGINAL_TITLE, href: ORIGINAL }] } : undefined,
     crossCheck: bestEffort("the result of the simulator", () =>
       withChanged(directory.crossCheck(), localPaths(directory.path)),
     ),

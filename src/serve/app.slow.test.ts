@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import {
+  existsSync,
   fstatSync,
   mkdirSync,
   mkdtempSync,
@@ -16,6 +17,9 @@ import { setImmediate } from "node:timers/promises";
 import { unzipSync } from "fflate";
 import type { Hono } from "hono";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { GENERATOR } from "../../reports/html/document.ts";
+import { linksIn } from "../../reports/pages/pack.ts";
+import { pictureIn } from "../../reports/summary/stored-picture.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { hunt, suite } from "../campaign/from-code.ts";
 import { tiny } from "../campaign/hunt/testing/tiny.ts";
@@ -40,7 +44,6 @@ beforeEach(() => {
     store,
     names: ["lab.example"],
     replays,
-    choices: { systems: ["raftkv", "etcd"], places: ["simulated", "processes"] },
     repeat: () => "npx faultline run",
     compare: async (a, b) => `${a} and ${b}`,
   });
@@ -81,7 +84,9 @@ describe("the list of runs", () => {
     stored(3, { ...valid, vacuous: true }, { workload: "set" });
     stored(2, { validity: "invalid", vacuous: false, summary: "a stale read" });
     stored(4);
-    const badges = [...(await textOf("/")).matchAll(/class="badge \w+">(\w+)</g)].map(([, state]) => state);
+    const badges = [...(await textOf("/")).matchAll(/role="img" aria-label="(\w+)"/g)].map(
+      ([, state]) => state,
+    );
     expect(badges).toEqual(["unfinished", "vacuous", "invalid", "valid"]);
   });
 
@@ -94,7 +99,7 @@ describe("the list of runs", () => {
     const related = { original: original.path.slice(store.length + 1) };
     writeFileSync(join(shrunk.path, "related.json"), JSON.stringify(related, null, 2));
     const seeds = (page: string) =>
-      [...page.matchAll(/<td class="num">(\d+)</g)].map(([, seed]) => Number(seed));
+      [...page.matchAll(/<td data-title="Seed"[^>]*>(\d+)</g)].map(([, seed]) => Number(seed));
     expect(seeds(await textOf("/"))).toEqual([2, 1, 3]);
     expect(seeds(await textOf("/?text=stale"))).toEqual([3]);
     expect(await textOf(shrunk.page)).toContain("<h1>Stale read: of &quot;&lt;x&gt;&quot;</h1>");
@@ -138,7 +143,7 @@ describe("the list of runs", () => {
     stored(3, valid, { workload: "set" });
     stored(4, valid, { place: "processes", system: "etcd" });
     const page = await textOf(`/?${query}`);
-    const found = [...page.matchAll(/<td class="num">(\d+)</g)].map(([, seed]) => Number(seed));
+    const found = [...page.matchAll(/<td data-title="Seed"[^>]*>(\d+)</g)].map(([, seed]) => Number(seed));
     expect(found).toEqual(seeds);
   });
 
@@ -148,7 +153,7 @@ describe("the list of runs", () => {
     let path: string | undefined = "/?verdict=valid";
     while (path !== undefined) {
       const page = await textOf(path);
-      seen.push(...[...page.matchAll(/<td class="num">(\d+)</g)].map(([, seed]) => Number(seed)));
+      seen.push(...[...page.matchAll(/<td data-title="Seed"[^>]*>(\d+)</g)].map(([, seed]) => Number(seed)));
       path = /rel="next" href="([^"]+)"/.exec(page)?.[1]?.replaceAll("&amp;", "&");
     }
     expect(seen).toEqual(Array.from({ length: 201 }, (_, i) => 200 - i));
@@ -221,7 +226,7 @@ describe("what a run left", () => {
     expect(seen).toEqual(lines);
     const found = await textOf(`${page}text/history.jsonl?find=${encodeURIComponent("line 29999 ")}`);
     expect(found).toContain('<pre class="text"><mark>line 29999 </mark>of the log</pre>');
-    expect(await textOf(`${page}text/history.jsonl?find=nothing`)).toContain("No more of it");
+    expect(await textOf(`${page}text/history.jsonl?find=nothing`)).toContain("No further match");
   });
 });
 
@@ -256,11 +261,13 @@ describe("hostile runs", () => {
 
   it("have their report in a sandbox, and all else as a download", async () => {
     const { path, page } = stored(1, valid);
-    writeFileSync(join(path, "report.html"), "<script>fetch('/')</script>");
+    writeFileSync(join(path, "report.html"), `${GENERATOR.text}<script>fetch("/")</script>`);
     writeFileSync(join(path, "other.html"), "<script>fetch('/')</script>");
     const policy = async (file: string) =>
       (await ask(`${page}${file}`)).headers.get("content-security-policy");
-    expect(await policy("report.html")).toMatch(/^sandbox allow-scripts; default-src 'none';/);
+    expect(await policy("report.html")).toMatch(
+      /^sandbox allow-scripts allow-downloads; default-src 'none';/,
+    );
     const other = await ask(`${page}files/other.html`);
     expect(other.headers.get("content-disposition")).toBe("attachment");
     expect(other.headers.get("content-type")).toBe("application/octet-stream");
@@ -378,6 +385,33 @@ describe("requests", () => {
   });
 });
 
+it("opens with the latest night, shows the verdicts of other suites, and names runs by their tests", async () => {
+  const night = (name, miscounts) => {
+    const base = { system: tiny.name, workload: "counter", faults: [], duration: 2, tiny: { miscounts } };
+    const matrices = [{ name: `${name} counting`, base, seeds: 1 }];
+    return suite({ name, matrices }, { store, config: { systems: [tiny] }, shrinkBudget: 0 });
+  };
+  const red = await night("wrong", true);
+  await night("right", false);
+  const front = await textOf("/");
+  expect(front).toMatch(/suite=wrong"><span class="mark invalid".*<header class="valid".*right counting/s);
+  expect(await textOf("/?suite=wrong")).toMatch(
+    new RegExp(`<header class="invalid".*${red.tracked[0].id}`, "s"),
+  );
+  const found = await textOf("/runs/?text=wrong+counting");
+  expect(found).toMatch(/>wrong counting<.*>suite wrong</);
+  expect(found).not.toContain("right counting");
+
+  // Once its reports are gone, the next night draws the page again, with its picture and without dead links.
+  const picture = () => pictureIn(readFileSync(red.page, "utf8"), red.tracked[0].id).text;
+  const before = picture();
+  for (const path of [join(store, "counter"), join(red.directory, "runs")]) rmSync(path, { recursive: true });
+  await night("wrong", false);
+  const links = linksIn(readFileSync(red.page, "utf8"));
+  expect(links.filter((link) => !existsSync(join(red.directory, link)))).toEqual([]);
+  expect(picture()).toBe(before);
+});
+
 it("lists the open findings of an exploration and of an interrupted night, with their pages", async () => {
   const interruption = new AbortController();
   const onEvent = ({ kind }) => kind === "shrinking" && interruption.abort();
@@ -414,7 +448,7 @@ it("lists the open findings of an exploration and of an interrupted night, with 
     expect(front).toContain(text);
   expect(front).not.toContain("F-000002");
   const follow = (text) => textOf(new RegExp(`href="([^"]+)">${text}<`).exec(front)[1]);
-  expect(await follow("explore")).toBe("the page");
+  expect(await follow("explore")).toContain('id="F-000001"');
   for (const page of [await follow("latest night"), readFileSync(outcome.page, "utf8")]) {
     expect(page).toMatch(/<h1>.*interrupted/);
     expect(page).toContain(record.id);

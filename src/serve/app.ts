@@ -4,51 +4,62 @@
  * sandbox without an origin, and only requests that this site's own pages make can start anything.
  */
 
+import { createHash } from "node:crypto";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { type Context, Hono } from "hono";
 import { ZipFile } from "yazl";
-import { slashed } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
-import { capital, lasting } from "../../reports/html/format.ts";
-import { html } from "../../reports/html/html.ts";
+import { frameScript } from "../../reports/html/script.ts";
+import { styleSheet } from "../../reports/html/style.ts";
+import { emptyPage } from "../../reports/serve/campaigns.ts";
+import { findingsPage } from "../../reports/serve/findings.ts";
+import { messagePage, SERVE_STYLE, type ServedPage, servedDocument } from "../../reports/serve/layout.ts";
+import { replayPage, runPage } from "../../reports/serve/run.ts";
+import { runsPage } from "../../reports/serve/runs.ts";
+import { textPage } from "../../reports/serve/text.ts";
 import { PAGE } from "../campaign/output/files.ts";
-import { namesBelow } from "../store/campaign-files.ts";
-import { keptReport } from "../store/night-reports.ts";
-import { filesOf, irregularFile, readPart, type StoredFile, streamOf } from "../store/run-files.ts";
-import { type ListedRun, RunList } from "../store/run-list.ts";
-import { findingsPage, LISTS, listPage, nightPage, SUITE_LIST, suitePage } from "./campaigns.ts";
-import { address, keys, notice, page, style } from "./layout.ts";
-import type { Replay, Replays } from "./replays.ts";
-import { runPage } from "./run-page.ts";
-import { type Choices, FILTERS, runsPage } from "./runs-page.ts";
-import { textPage } from "./text-page.ts";
+import { NOUNS } from "../campaign/output/redraw.ts";
+import type { Project } from "../project/config.ts";
+import { builtins } from "../registry.ts";
+import { problemOfCampaign } from "../reopen/campaigns.ts";
+import { currentPage } from "../reopen/pages.ts";
+import { quote } from "../run/repeat-line.ts";
+import { REPORT } from "../store/night-reports.ts";
+import { filesOf, irregularFile, type StoredFile, streamOf } from "../store/run-files.ts";
+import { RunList } from "../store/run-list.ts";
+import { folderBelow, ORIGINAL, textOfPage } from "../store/stored-page.ts";
+import { address, addressOf } from "./addresses.ts";
+import { CAMPAIGN_LISTS, campaignDocument, listPage, missingNight, pageOfSuite } from "./campaigns.ts";
+import { findingsOf } from "./findings.ts";
+import { frontDocument } from "./front.ts";
+import type { Replays } from "./replays.ts";
+import { detailsOf } from "./run.ts";
+import { FILTERS, searchRuns } from "./runs.ts";
+import { pieceOf } from "./text-piece.ts";
 
 export interface ServeOptions {
   readonly store: string;
   /** The host names, besides addresses and localhost, under which this server accepts requests. */
   readonly names: readonly string[];
   readonly replays: Replays;
-  readonly choices: Choices;
+  readonly project?: Project;
   /** The line that repeats the run of a directory. Throws if its plan is invalid. */
   readonly repeat: (directory: string) => string;
   /** The page that compares the run of the second directory with that of the first. */
   readonly compare: (a: string, b: string) => Promise<string>;
 }
 
-const PAGE_POLICY =
-  "default-src 'none'; style-src 'self'; script-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
+/** The server's own pages run only the script that all pages share. */
+const PAGE_POLICY = `default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${createHash("sha256").update(frameScript()).digest("base64")}'; img-src data:; form-action 'self'; frame-ancestors 'none'; base-uri 'none'`;
 /** A report has its own script, which may only draw: it has no origin, and can send no request. */
 const REPORT_POLICY =
-  "sandbox allow-scripts; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'; base-uri 'none'";
+  "sandbox allow-scripts allow-downloads; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'; base-uri 'none'";
 const FILE_POLICY = "sandbox; default-src 'none'; frame-ancestors 'none'";
 
-/** The size limit for a plan or a result. A longer one is truncated, and then fails to parse. */
-const MOST_BYTES = 1 << 26;
-
-export function serveApp({ store, names, replays, choices, repeat, compare }: ServeOptions): Hono {
+export function serveApp({ store, names, replays, project = builtins, repeat, compare }: ServeOptions): Hono {
   const runs = new RunList(store);
   const app = new Hono();
 
@@ -70,54 +81,38 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
     return c.text("Only this server's own pages may start or stop anything.\n", 403);
   });
 
-  app.get("/style.css", (c) => c.body(style, 200, { "Content-Type": "text/css; charset=utf-8" }));
-  app.get("/keys.js", (c) => c.body(keys, 200, { "Content-Type": "text/javascript; charset=utf-8" }));
+  // Pages hold their own style and script, but these addresses have been released.
+  app.get("/style.css", (c) =>
+    c.body(styleSheet([]) + SERVE_STYLE, 200, { "Content-Type": "text/css; charset=utf-8" }),
+  );
+  app.get("/keys.js", (c) =>
+    c.body(frameScript(), 200, { "Content-Type": "text/javascript; charset=utf-8" }),
+  );
 
   app.on("GET", ["/", "/runs/"], async (c) => {
+    const isSearch = [...FILTERS, "page"].some((name) => c.req.query(name) !== undefined);
+    if (c.req.path === "/" && !isSearch)
+      return c.html(await frontDocument(runs, project, c.req.query("suite")));
     const filter = Object.fromEntries(FILTERS.map((name) => [name, c.req.query(name) ?? ""]));
-    const number = Math.max(1, natural(c.req.query("page")) ?? 1);
-    const list = await runsPage(runs, filter, number, choices);
-    const isFront = c.req.path === "/" && Object.keys(c.req.query()).length === 0;
-    const findings = isFront ? findingsPage(store) : undefined;
-    return c.html(page({ title: findings ? "Findings" : "Runs", body: html`${findings}${list}` }));
+    const search = await searchRuns(runs, project, filter, Math.max(1, natural(c.req.query("page")) ?? 1));
+    return show(c, search.menus.workload.length === 0 ? emptyPage("runs", quote(store)) : runsPage(search));
   });
 
   app.get("/runs/:workload/:name/", async (c) => {
     const run = runs.find(c.req.param("workload"), c.req.param("name"));
     if (run === undefined) return missing(c, "run");
     const directory = resolve(store, run.workload, run.name);
-    const body = runPage({
-      run,
-      plan: textOf(join(directory, "plan.json")) ?? "",
-      result: textOf(join(directory, "result.json")),
-      files: await filesOf(directory),
-      repeat: unlessThrown(() => repeat(directory)),
-      replays: replays.of(directory),
-      original: runs.originalOf(run),
-      others: othersThan(run, runs),
-    });
-    return c.html(page({ title: `${run.state}: ${run.workload}, seed ${run.seed}`, body }));
-  });
-
-  app.get("/runs/:workload/:name/report.html", async (c) => {
-    const stream = streamed(await fileOf(c, "report.html"));
-    if (stream === undefined) return missing(c, "report");
-    c.header("Content-Security-Policy", REPORT_POLICY);
-    c.header("Content-Type", "text/html; charset=utf-8");
-    return c.body(webStream(stream));
+    const actions = { repeat: unlessThrown(() => repeat(directory)), replays: replays.of(directory) };
+    return show(c, runPage({ ...(await detailsOf(run, runs)), ...actions }));
   });
 
   app.get("/runs/:workload/:name/text/:path{.+}", async (c) => {
     const found = await fileOf(c, c.req.param("path"));
     if (found === undefined) return missing(c, "file");
-    const body = textPage({
-      file: found.place,
-      name: found.path,
-      back: `${address("runs", c.req.param("workload"), c.req.param("name"))}/`,
-      at: Math.min(natural(c.req.query("at")) ?? 0, found.bytes),
-      find: c.req.query("find") ?? "",
-    });
-    return body === undefined ? missing(c, "file") : c.html(page({ title: found.path, body }));
+    const at = Math.min(natural(c.req.query("at")) ?? 0, found.bytes);
+    const piece = pieceOf(found.place, at, c.req.query("find") ?? "");
+    const back = address("runs", c.req.param("workload"), c.req.param("name"), "");
+    return piece === undefined ? missing(c, "file") : show(c, textPage(found.path, back, piece));
   });
 
   app.get("/runs/:workload/:name/files/:path{.+}", async (c) => {
@@ -146,8 +141,11 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
     if (link !== undefined) return notFollowed(c, link);
     const id = replays.start(directory);
     if (id !== undefined) return c.redirect(`/replays/${id}`, 303);
-    const body = notice("Other replays are under way", "Wait until one of them is over, and try again.");
-    return c.html(page({ title: "Busy", body }), 503);
+    return show(
+      c,
+      messagePage("Other replays are under way", "Wait until one of them is over, and try again."),
+      503,
+    );
   });
 
   app.post("/runs/:workload/:name/compare", async (c) => {
@@ -166,8 +164,7 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
   app.get("/replays/:id", (c) => {
     const replay = replays.find(Number(c.req.param("id")));
     if (replay === undefined) return missing(c, "replay");
-    const refresh = replay.state === "running" ? { refresh: 1 } : {};
-    return c.html(page({ title: `Replay: ${replay.state}`, body: replayPage(replay, store), ...refresh }));
+    return show(c, replayPage(replay, `${addressOf(store, replay.run)}/`));
   });
 
   app.post("/replays/:id/stop", (c) => {
@@ -176,52 +173,49 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
     return c.redirect(`/replays/${id}`, 303);
   });
 
-  for (const list of LISTS) {
-    const [{ folder }] = list;
-    app.get(`/${folder}/`, (c) => c.html(page({ title: capital(folder), body: listPage(store, list) })));
-  }
-  app.get("/tunings/:subject/:name/", (c) => storedPage(c, "tunings", "tuning"));
-  app.get("/runs/tunings/:subject/:name/index.html", (c) => storedPage(c, "tunings", "tuning"));
-  app.get("/runs/hunts/:subject/:name/index.html", (c) => storedPage(c, "hunts", "hunt"));
-  app.get("/runs/explorations/:subject/:name/index.html", (c) =>
-    storedPage(c, "explorations", "exploration"),
+  for (const list of CAMPAIGN_LISTS) app.get(`/${list}/`, (c) => show(c, listPage(store, list)));
+  app.get("/findings/", (c) => show(c, findingsPage(findingsOf(store))));
+
+  app.get("/suites/:suite/", (c) => {
+    const page = pageOfSuite(store, c.req.param("suite"));
+    return page === undefined ? missing(c, "suite") : show(c, page);
+  });
+
+  app.get("/suites/:suite/:night/", async (c) => {
+    const directory = folderBelow(store, "suites", c.req.param("suite"), c.req.param("night"));
+    if (directory === undefined) return missing(c, "night");
+    const text = await campaignDocument(store, directory, project);
+    return text === undefined ? show(c, missingNight(directory)) : c.html(text);
+  });
+
+  app.get("/tunings/:subject/:name/", (c) =>
+    pageInStore(c, ["tunings", c.req.param("subject"), c.req.param("name"), PAGE]),
   );
-
-  app.on("GET", ["/suites/:suite/", "/suites/:suite/:night/"], async (c) => {
-    const { suite = "", night } = c.req.param();
-    const body = night === undefined ? suitePage(store, suite) : await nightPage(store, suite, night);
-    return body === undefined ? missing(c, "suite") : c.html(page({ title: `Suite ${suite}`, body }));
-  });
-
-  app.get("/findings/", (c) => {
-    const body = findingsPage(store) ?? listPage(store, SUITE_LIST);
-    return c.html(page({ title: "Findings", body }));
-  });
-
-  app.get("/suites/:suite/:night/runs/:workload/:name/report.html", (c) => {
-    const { suite, night, workload, name } = c.req.param();
-    const isListed = namesBelow(store, "suites", suite).includes(night);
-    const file = isListed ? keptReport(join(store, "suites", suite, night), workload, name) : undefined;
-    const text = file && textOf(file);
-    if (text === undefined) return missing(c, "report");
-    c.header("Content-Security-Policy", REPORT_POLICY);
-    return c.html(text);
-  });
+  app.get("/suites/:path{.+\\.html}", (c) => pageInStore(c, ["suites", ...c.req.param("path").split("/")]));
+  app.get("/runs/:path{.+\\.html}", (c) => pageInStore(c, c.req.param("path").split("/")));
 
   app.notFound((c) => missing(c, "page"));
   app.onError((error, c) => {
     if ("getResponse" in error) return (error.getResponse as () => Response)();
-    const body = notice("This cannot be shown", `What is stored is not what was expected: ${error.message}`);
-    return c.html(page({ title: "Error", body }), 500);
+    return show(
+      c,
+      messagePage("This cannot be shown", `What is stored is not what was expected: ${error.message}`),
+      500,
+    );
   });
   return app;
 
-  /** The page that a campaign has written. */
-  function storedPage(c: Context, folder: string, noun: string): Response | Promise<Response> {
-    const { subject = "", name = "" } = c.req.param();
-    const isListed = namesBelow(store, folder, subject).includes(name);
-    const text = isListed ? textOf(join(store, folder, subject, name, PAGE)) : undefined;
-    if (text === undefined) return missing(c, noun);
+  /** The page of a run or a campaign, by its path in the store. It may be a stored page, so it gets a sandbox. */
+  async function pageInStore(c: Context, path: readonly string[]): Promise<Response> {
+    const [directory, name = ""] = [folderBelow(store, ...path.slice(0, -1)), path.at(-1)];
+    const isCampaign = name === PAGE && path.length === 4 && NOUNS.has(path[0] ?? "");
+    if (directory === undefined || !(isCampaign || name === REPORT || name === ORIGINAL))
+      return missing(c, "page");
+    const file = join(directory, name);
+    const text = isCampaign
+      ? ((await campaignDocument(store, directory, project)) ?? textOfPage(file))
+      : await currentPage(file, project);
+    if (text === undefined) return missing(c, "page", isCampaign ? problemOfCampaign(directory) : undefined);
     c.header("Content-Security-Policy", REPORT_POLICY);
     return c.html(text);
   }
@@ -235,19 +229,6 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
     const file = (await filesOf(directory)).find((each) => each.path === path);
     return file && { ...file, place: join(directory, path) };
   }
-}
-
-/** How many other runs are offered for a comparison. */
-const OTHERS = 30;
-
-/** The newest others of the same workload. */
-function othersThan({ workload, name }: ListedRun, runs: RunList): readonly ListedRun[] {
-  const others: ListedRun[] = [];
-  for (const other of runs.newest(workload)) {
-    if (other.name !== name && other.state !== "unfinished") others.push(other);
-    if (others.length === OTHERS) break;
-  }
-  return others;
 }
 
 interface Found extends StoredFile {
@@ -275,41 +256,21 @@ function isFromOurPage({ req }: Context): boolean {
 }
 
 /** Replays and comparisons are made by commands that would follow a link. */
-function notFollowed(c: Context, file: string): Response | Promise<Response> {
-  const body = notice(
-    `${file} is not a regular file`,
-    "Links are not followed: put the file itself into the run.",
-  );
-  return c.html(page({ title: "Refused", body }), 403);
+function notFollowed(c: Context, file: string): Response {
+  const remedy = "Links are not followed: put the file itself into the run.";
+  return show(c, messagePage(`${file} is not a regular file`, remedy), 403);
 }
 
-function missing(c: Context, what: string): Response | Promise<Response> {
-  const body = notice(
-    `There is no such ${what}`,
-    html`It may have been removed. <a href="/runs/">All runs</a>`,
-  );
-  return c.html(page({ title: "Not found", body }), 404);
+function missing(
+  c: Context,
+  what: string,
+  why = "It may have been removed, or not be finished yet.",
+): Response {
+  return show(c, messagePage(`There is no such ${what}`, why), 404);
 }
 
-function replayPage({ id, run, state, elapsed, output }: Replay, store: string) {
-  const here = address(
-    "runs",
-    ...slashed(run)
-      .slice(resolve(store).length + 1)
-      .split("/"),
-  );
-  const kind = state === "identical" ? "valid" : state === "different" ? "invalid" : "unknown";
-  const words = {
-    running: "The run is repeated from its plan, and will be compared event for event.",
-    identical: "The second run was the first, event for event.",
-    different: "The second run differs from the first.",
-    failed: "The run could not be repeated.",
-    stopped: "The replay was stopped.",
-  };
-  return html`<header class="${kind}"><span class="badge">${state.toUpperCase()}</span>
-<h1>${words[state]}</h1><p>${lasting(elapsed * 1e6)}. <a href="${here}/">Back to the run</a></p>
-${state === "running" ? html`<form class="actions" method="post" action="/replays/${id}/stop"><button>Stop</button></form>` : undefined}
-</header>${output === "" ? undefined : html`<section><h2>What it says</h2><pre>${output}</pre></section>`}`;
+function show(c: Context, page: ServedPage, status: 200 | 403 | 404 | 500 | 503 = 200): Response {
+  return c.html(servedDocument(page), status);
 }
 
 /** All files of a run, in a folder of its name, packed while they are sent. */
@@ -331,10 +292,6 @@ function archive(directory: string, folder: string, files: readonly StoredFile[]
 
 function webStream(stream: Readable): ReadableStream {
   return Readable.toWeb(stream) as ReadableStream;
-}
-
-function textOf(file: string): string | undefined {
-  return readPart(file, 0, MOST_BYTES)?.toString("utf8");
 }
 
 function natural(text: string | undefined): number | undefined {

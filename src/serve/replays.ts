@@ -1,16 +1,11 @@
 /** Replays of stored runs, each in a process of its own: a run that never ends holds nobody up. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { stripVTControlCharacters } from "node:util";
+import type { ReplayState } from "../../reports/serve/run.ts";
 
-export interface Replay {
-  readonly id: number;
+interface Replay extends ReplayState {
   /** The run directory. */
   readonly run: string;
-  readonly state: "running" | "identical" | "different" | "failed" | "stopped";
-  /** Milliseconds so far, or in all. */
-  readonly elapsed: number;
-  /** What it said, the end of it. */
-  readonly output: string;
 }
 
 /** At a time: they compete for the cores with the runs of the person who looks on. */

@@ -39,10 +39,7 @@ export async function startServer(
     store,
     names: [host],
     replays,
-    choices: {
-      systems: project.systems.map(({ name }) => name),
-      places: project.backends.map(({ name }) => name),
-    },
+    project,
     repeat: (path) => {
       const directory = RunDirectory.open(path);
       return repeatLine(directory.plan(), directory, project);

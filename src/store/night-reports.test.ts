@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { CampaignFiles } from "./campaign-files.ts";
-import { dropOldReports, keepExamples, keepReports, keptReport, repairLinks } from "./night-reports.ts";
+import { dropOldReports, keepExamples, keepReports, keptReport } from "./night-reports.ts";
 
 let store: string;
 beforeEach(() => {
@@ -51,21 +51,4 @@ it("drops the examples of green nights without the reports of an older finding",
   for (const name of [1, 2, 3]) keepExamples(night(name), [run("a"), run("b")]);
   dropOldReports(CampaignFiles.below(store, "suites", "s"), { nights: 30, bytes: 25 });
   expect([1, 2, 3].map((name) => has(name, "ab").join())).toEqual(["true,false", "false,false", "true,true"]);
-});
-
-it("leaves no dead link on a page", () => {
-  keepReports(night(1), [run("a")]);
-  run("b");
-  const links = [..."abc"].map((name) => `<a href="runs/set/${name}/report.html">${name}</a>`);
-  const page = write(
-    "suites/s/1/index.html",
-    `${links.join("")}<a class="item" href="../0/index.html">d</a>`,
-  );
-  repairLinks(page);
-  const text = readFileSync(page, "utf8");
-  expect([...text.matchAll(/href="(.*?)"/g)].map(([, link]) => link)).toEqual([
-    "runs/set/a/report.html",
-    "../../../set/b/report.html",
-  ]);
-  expect(text.replace(/<.*?>/g, "")).toBe("abcd");
 });

@@ -80,24 +80,6 @@ export function dropOldReports(nights: readonly CampaignFiles[], limits: Limits 
   }
 }
 
-/** Points each link of a night's page whose file is missing at the run in the store, or else turns it into text. */
-export function repairLinks(page: string): void {
-  const exists = (link: string): boolean =>
-    unlessThrown(() => existsSync(join(dirname(page), decodeURIComponent(link)))) === true;
-  const text = readPart(page, 0, Infinity)?.toString();
-  const repaired = text?.replace(
-    /<a( class="item")? href="([^"#:]+\.html)">(.*?)<\/a>/g,
-    (whole, kind = "", link: string, content: string) => {
-      if (exists(link)) return whole;
-      const inStore = link.replace(new RegExp(`^${RUNS}/`), "../../../");
-      return exists(inStore)
-        ? `<a${kind} href="${inStore}">${content}</a>`
-        : `<span title="This page is not in the store any more">${content}</span>`;
-    },
-  );
-  if (repaired !== undefined && repaired !== text) writeWhole(page, repaired);
-}
-
 /** The directory of a run, and those that its report leads to, directly or not. */
 function withRelated(run: string): ReadonlySet<string> {
   const all = new Set([join(run)]);

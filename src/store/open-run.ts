@@ -2,7 +2,7 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
-import { locateReport, type RunRecord, readPage, recordIn } from "./report-file.ts";
+import { fileOfReport, locateReport, type RunRecord, readPage, recordIn } from "./report-file.ts";
 import { RunDirectory } from "./run-directory.ts";
 
 /** `path` is a run directory or a report. Throws UsageError. */
@@ -13,7 +13,7 @@ export function openRun(path: string): RunDirectory | RunRecord {
     basename(path) === "report.html" && beside !== undefined && existsSync(beside.file("history"));
   const page = isOfRun ? undefined : readPage(path);
   if (page !== undefined) return recordIn(page, path);
-  if (beside === undefined && statSync(path, { throwIfNoEntry: false })?.isFile())
+  if (beside === undefined && statSync(fileOfReport(path), { throwIfNoEntry: false })?.isFile())
     throw new UsageError(
       `${path}: is neither a report nor in a run directory; expected report.html or store/latest`,
     );

@@ -17,6 +17,7 @@
  *   related.json   the run that it was shrunk from, and the one that it was shrunk to
  *   masks.json     the secrets in the plan and the history, which pages hide
  *   report.html    the report
+ *   original.html  the report of another release, once it has been replaced
  */
 
 import {
@@ -61,6 +62,7 @@ import { logsIn, readMemberLog } from "./member-log.ts";
 import { readPart, writeWhole } from "./run-files.ts";
 import { readText } from "./settings-file.ts";
 import { parseStored, readJson, readStored, storedText, writeStored } from "./stored-json.ts";
+import { keepOriginal } from "./stored-page.ts";
 
 const FILES = {
   plan: "plan.json",
@@ -279,6 +281,7 @@ export class RunDirectory {
   }
 
   writeReport(html: string): void {
+    keepOriginal(this.file("report"));
     writeWhole(this.file("report"), html);
   }
 

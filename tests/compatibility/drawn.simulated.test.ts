@@ -73,5 +73,8 @@ it("a scenario that varies its timings fails with its bug", async () => {
 it("the page of an exploration is served", async () => {
   const { serve, text } = open("0.6.0/projects/scripts");
   const page = "explorations/raftkv/2027-01-01-140704/index.html";
-  await expectPages(await serve(), [[`/runs/${page}`, text(`store/${page}`)]]);
+  await expectPages(await serve(), [
+    [`/runs/${page}`, "original.html"],
+    [`/runs/${page.replace("index", "original")}`, text(`store/${page}`)],
+  ]);
 });

@@ -11,7 +11,7 @@ import { type CampaignOptions, hunt, merge, suite, sweep, tune } from "../../src
 import { plain, terminalLines } from "../../src/campaign/output/terminal.ts";
 import type { SuiteOutcome } from "../../src/campaign/suite/conclusion.ts";
 import { SUITES, summaryOfSuite } from "../../src/campaign/suite/output.ts";
-import { findingsPage } from "../../src/serve/campaigns.ts";
+import { findingsOf } from "../../src/serve/findings.ts";
 import { CampaignFiles } from "../../src/store/campaign-files.ts";
 import { cases } from "./testing/cases.ts";
 import { addLaterFields, contentOf, damage, damages, dataFilesIn, readBack } from "./testing/stored-files.ts";
@@ -204,7 +204,7 @@ describe("a store whose bug is fixed", () => {
             const offered = await expectNamed(store, path);
             // Reporting a file once does not settle it.
             if (i === 0) await expectNamed(store, path);
-            if (!isTrials) expect(findingsPage(store)?.text).toContain(path);
+            if (!isTrials) expect(findingsOf(store).caveats.join()).toContain(path);
             fs.rmSync(isRestored ? join(store, path) : offered, { recursive: true });
             if (isRestored) fs.copyFileSync(join(original, path), join(store, path));
             await expectValid(store);

@@ -1,5 +1,6 @@
 /** The summary of a hunt. */
 import { relative } from "node:path";
+import { statsOf } from "../../../cluster/files.ts";
 import { unmetAssertions } from "../../../core/result/assertions/summary.ts";
 import { capital, counted } from "../../../reports/html/format.ts";
 import { countTile, shareTile } from "../../../reports/html/frame.ts";
@@ -144,11 +145,11 @@ export function figuresOfHunt(summary: HuntSummary): Text[] {
 }
 
 /** The sections of its page that need more than its outcome. */
-export async function detailsOfHunt(outcome: HuntOutcome, store: string): Promise<Section[]> {
+export async function detailsOfHunt(outcome: HuntOutcome, store: string, isPast = false): Promise<Section[]> {
   const { system, place, started, coverage } = outcome;
   const rows = coverage.unreachedLines.map((range) => [
     span("code", rangeOf(range)),
-    span("code", shortened(sourceOf(range.file, range.line), 160)),
+    span("code", shortened(sourceOf(range.file, range.line, isPast ? started : undefined), 160)),
   ]);
   const past = keptIn(
     HUNTS,
@@ -259,10 +260,12 @@ function checksOf({ checkers, assertions }: HuntSummary) {
   };
 }
 
-/** A worker or a shard may name any file, so only the project's own modules are read. */
-function sourceOf(file: string, line: number): string {
+/**
+ * A worker or a shard may name any file, so only the project's own modules are read. A file that has changed since a
+ * past hunt `started` may have other code in that line.
+ */
+function sourceOf(file: string, line: number, started?: string): string {
   const isOwn = /\.[cm]?[jt]sx?$/.test(file) && !relative(".", file).startsWith("..");
-  return (
-    (isOwn ? readPart(file, 0, LIMITS.jsonBytes)?.toString().split("\n")[line - 1]?.trim() : undefined) ?? ""
-  );
+  const isSame = isOwn && (started === undefined || (statsOf(file)?.mtime.toISOString() ?? "") <= started);
+  return (isSame && readPart(file, 0, LIMITS.jsonBytes)?.toString().split("\n")[line - 1]?.trim()) || "";
 }

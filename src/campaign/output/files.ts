@@ -47,8 +47,8 @@ export async function publish<Outcome extends object>(
   return published ?? outcome;
 }
 
-/** The file that a link to this file of the store leads to, such as a copy of it. */
-type Locate = (path: string) => string;
+/** The file that a link to this file of the store leads to, such as a copy of it. Undefined if the file is gone. */
+type Locate = (path: string) => string | undefined;
 
 /** The page is also written to `copy`, which is then the one that is named. */
 export function writeSummary(
@@ -69,12 +69,16 @@ export function writeSummary(
 
 /** The page with the links that lead from `file` into the store. */
 export function pageAt(file: string, summary: Summary, locate: Locate = (path) => path): string {
-  return renderPage(summary, (path) =>
-    slashed(relative(dirname(file), resolve(locate(path))))
-      .split("/")
-      .map(encodeURIComponent)
-      .join("/"),
-  );
+  return renderPage(summary, (path) => {
+    const target = locate(path);
+    return (
+      target &&
+      slashed(relative(dirname(file), resolve(target)))
+        .split("/")
+        .map(encodeURIComponent)
+        .join("/")
+    );
+  });
 }
 
 /** A kind of campaign whose stored outcomes are listed. */

@@ -5,13 +5,17 @@ import type { FindingCard } from "../../../reports/summary/finding.ts";
 import { type BodyParts, summaryBody, summaryDocument } from "../../../reports/summary/page.ts";
 import type { LinkTo } from "../../../reports/summary/text.ts";
 import { commitsOf, extentOf, LABELS, labelOf, tallyOf } from "../../findings/words.ts";
-import { commandsOf, factsOf, NEEDS_STORE, PASTE, toneOfFinding } from "./finding.ts";
+import { commandsOf, factsOf, PASTE, toneOfFinding } from "./finding.ts";
 import type { Shown, Summary } from "./summary.ts";
 
 export { minute } from "../../../reports/html/format.ts";
 export { PICTURE_STYLE as SUMMARY_STYLE } from "../../../reports/picture/style.ts";
 export { sectionOf } from "../../../reports/summary/section.ts";
 export { inline, type LinkTo } from "../../../reports/summary/text.ts";
+
+/** It also holds in a packed file, whose commands for repeating a run name that file instead. */
+const NEEDS_STORE =
+  'a command that names the finding or a stored run needs the results folder, which in CI is the artifact "store"';
 
 export function renderPage(summary: Summary, linkTo: LinkTo, bar?: Bar): string {
   const { verdict, label = verdict, findings = [] } = summary;

@@ -1,28 +1,31 @@
 /** Writes the files of a night so that its links, and those of earlier nights, work without the runs of the store. */
 
 import { basename, dirname, join, resolve } from "node:path";
+import { linksIn } from "../../../reports/pages/pack.ts";
 import { bestEffort } from "../../run/best-effort.ts";
-import { CampaignFiles } from "../../store/campaign-files.ts";
-import {
-  dropOldReports,
-  keepExamples,
-  keepReports,
-  keptReport,
-  namesOfRun,
-  REPORT,
-  repairLinks,
-} from "../../store/night-reports.ts";
-import { PAGE, type Paths, writeSummary } from "../output/files.ts";
+import { quote } from "../../run/repeat-line.ts";
+import { CampaignFiles, keptIn } from "../../store/campaign-files.ts";
+import { dropOldReports, keepExamples, keepReports, REPORT } from "../../store/night-reports.ts";
+import { writeWhole } from "../../store/run-files.ts";
+import { isRegular, keepOriginal, textOfPage } from "../../store/stored-page.ts";
+import { PAGE, type Paths, pageAt, writeSummary } from "../output/files.ts";
+import { reportsOf, withStoredParts } from "../output/redraw.ts";
 import type { Summary } from "../output/summary.ts";
-import { SUITES } from "./output.ts";
+import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
+import { pageOfNight } from "./page.ts";
+import { NIGHTS } from "./suite.ts";
+import type { SuiteSummary } from "./summary.ts";
+
+/** How many nights of a suite a page reads. It is more than are shown, so that experiments do not push the nights out. */
+export const MOST_READ = 5 * NIGHTS;
 
 /** `reports` are those of its cells. The page is also written to `copy`. */
-export function writeNight(
+export async function writeNight(
   directory: CampaignFiles,
   summary: Summary,
   reports: readonly string[],
   copy?: string,
-): Paths {
+): Promise<Paths> {
   const { findings = [] } = summary;
   const siblings = CampaignFiles.below(dirname(resolve(directory.path)));
   // A directory that was moved lies among the user's own folders, which are left alone.
@@ -39,11 +42,47 @@ export function writeNight(
     keepExamples(directory.path, reports.map(dirname));
     dropOldReports(nights);
   });
-  const paths = writeSummary(directory, summary, copy, (path) =>
-    basename(path) === REPORT ? (keptReport(directory.path, ...namesOfRun(path)) ?? path) : path,
-  );
-  bestEffort("the links of earlier nights", () => {
-    for (const { path } of nights) repairLinks(join(path, PAGE));
-  });
+  const paths = writeSummary(directory, summary, copy, (path) => fileOf(directory, path));
+  for (const night of nights)
+    await bestEffort(`the links of ${night.path}`, async () => hasLostReports(night) && rewriteNight(night));
   return paths;
+}
+
+/** Draws the night's page again from its summary. Resolves to the page's path, unless the night has no summary. */
+export async function rewriteNight(directory: CampaignFiles): Promise<string | undefined> {
+  const night = directory.outcome(directory.has(SUITES.file) ? SUITES : INTERRUPTED_NIGHTS);
+  if (night === undefined) return undefined;
+  const page = join(directory.path, PAGE);
+  const summary = withStoredParts(await pageOfStoredNight(night, directory.path), directory.path);
+  keepOriginal(page);
+  writeWhole(
+    page,
+    pageAt(page, summary, (path) => fileOf(directory, path)),
+  );
+  return page;
+}
+
+/** `siblings` are the directories beside the night's own, newest first. */
+export function pageOfStoredNight(
+  night: SuiteSummary,
+  directory: string,
+  siblings = CampaignFiles.below(dirname(resolve(directory))),
+): Promise<Summary> {
+  const isInStore = basename(resolve(directory, "../..")) === SUITES.folder;
+  const isEarlier = (other?: SuiteSummary): boolean => other !== undefined && other.started < night.started;
+  const earlier = isInStore ? keptIn(SUITES, siblings, MOST_READ, isEarlier) : [];
+  return pageOfNight(night, `npx faultline suite --resume ${quote(directory)}`, earlier);
+}
+
+/** A link leads to the night's own copy of a report, if the night has one. */
+function fileOf(directory: CampaignFiles, path: string): string | undefined {
+  return (basename(path) === REPORT ? [path, ...reportsOf(directory.path, path)] : [path]).findLast(
+    isRegular,
+  );
+}
+
+function hasLostReports({ path }: CampaignFiles): boolean {
+  return linksIn(textOfPage(join(path, PAGE)) ?? "").some(
+    (link) => link.endsWith(REPORT) && !isRegular(join(path, decodeURIComponent(link))),
+  );
 }

@@ -5,7 +5,8 @@ import { expect, it, onTestFinished } from "vitest";
 import { systemTest } from "../../../core/testing/thorough.ts";
 import { FindingRecords } from "../../findings/records.ts";
 import { labelOf } from "../../findings/words.ts";
-import { findingsPage, suitePage } from "../../serve/campaigns.ts";
+import { findingsOf } from "../../serve/findings.ts";
+import { nightsOf } from "../../serve/nights.ts";
 import { hunt, suite } from "../from-code.ts";
 import { tiny } from "../hunt/testing/tiny.ts";
 import { overrideFlags } from "./series.ts";
@@ -43,8 +44,10 @@ systemTest(
     expect([labels, records()]).toEqual([[], before]);
     for (const file of ["index.html", "summary.md", "summary.json", "junit.xml"])
       expect(readFileSync(join(directory, file), "utf8")).toContain("--set tiny.miscounts=false");
-    expect(findingsPage(store)?.text).toMatch(/>INVALID<.*1 new finding.*Not counted.*tiny.miscounts=false/s);
-    expect(suitePage(store, "s")?.text.match(/<header/g)).toHaveLength(3);
+    const { series, caveats } = findingsOf(store);
+    expect(series).toMatchObject([{ state: "invalid", rows: [{ label: "new" }] }]);
+    expect(caveats.join()).toContain("tiny.miscounts=false");
+    expect(nightsOf(store, "s").series).toHaveLength(3);
     expect((await night(WRONG)).labels).toEqual(["ongoing"]);
     expect((await night(RIGHT)).labels).toEqual(["passing"]);
   },
@@ -63,7 +66,9 @@ systemTest(
       );
     expect((await night(WRONG, usual)).labels).toEqual(["ongoing"]);
     expect((await night(WRONG, { ...usual, ...RIGHT })).labels).toEqual([]);
-    expect(findingsPage(store)?.text).toMatch(/>INVALID<.*--set duration=3.*1 ongoing finding/s);
+    expect(findingsOf(store).series).toMatchObject([
+      { state: "invalid", overrides: ["--set duration=3"], rows: [{ label: "ongoing" }] },
+    ]);
     expect((await night(RIGHT, usual)).labels).toEqual(["passing"]);
     expect((await night(WRONG, usual)).labels).toEqual(["regressed"]);
   },

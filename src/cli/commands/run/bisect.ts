@@ -115,7 +115,7 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
   const [page] =
     (result &&
       set.length === 0 &&
-      bestEffort("the pages", () => keepBisection(id, result.bisection, store))) ||
+      (await bestEffort("the pages", () => keepBisection(id, result.bisection, store)))) ||
     [];
   printLines([
     "",

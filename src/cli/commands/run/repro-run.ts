@@ -21,7 +21,7 @@ import { storedRun } from "../../../run/replay.ts";
 import { resolve } from "../../../run/resolve.ts";
 import { runRegression } from "../../../scenarios/runner.ts";
 import { openRun, planOfStored } from "../../../store/open-run.ts";
-import { locateReport, readPage } from "../../../store/report-file.ts";
+import { fileOfReport, locateReport, PACKED_RUN, readPage } from "../../../store/report-file.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { execute, executeAgain, executeInMemory } from "../../execute.ts";
 import { givenOptions, warnIfGiven } from "../../options/options.ts";
@@ -50,7 +50,7 @@ const CHANGING = ["seed", "set", "place", "hosts", "hostsFile", "endpoints", "at
 /** The path of the run that `name` stands for. Whatever resembles a run counts, since a scenario would be trusted. */
 export function runNamed(name: string, store: string): string | undefined {
   if (name === "latest" && !existsSync(name)) return join(store, name);
-  const isReport = /\.html?$/i.test(name) || readPage(name) !== undefined;
+  const isReport = /\.html?$/i.test(name) || PACKED_RUN.test(name) || readPage(name) !== undefined;
   const directory = RunDirectory.find(name);
   const hasRecords = (["history", "build", "result", "report"] as const).some(
     (file) => directory && existsSync(directory.file(file)),
@@ -97,7 +97,7 @@ async function replay(path: string, failed: Failed | undefined, command: Command
     json = comparison;
   };
   const { difference, result } = (await printReplay(run, command.opts(), true, keep)) ?? {};
-  const report = run.directory?.file("report") ?? locateReport(path);
+  const report = run.directory?.file("report") ?? fileOfReport(locateReport(path));
   if (existsSync(report)) printPage(() => readFileSync(report, "utf8"), report);
   const fails = result?.validity === "invalid";
   if (difference !== undefined && failed !== undefined && !fails)

@@ -44,7 +44,7 @@ export function reportCommand(): Command {
     .description("write the results of a run, suite, hunt or study as one HTML file that you can send")
     .argument(
       "[run]",
-      "the folder of a run, suite, study or hunt; a finding's id; or a history file, such as one from Jepsen",
+      "the folder of a run, suite, study, hunt or comparison; a finding's id; or a history file, such as one from Jepsen",
       "store/latest",
     )
     .addOption(olderSpelling("-o, --output <file>", "--page"))
@@ -65,8 +65,8 @@ export function reportCommand(): Command {
         `${path}: no such file, because no test has run in this folder yet; run a test first, as with npx faultline run, or name a run's folder or a history file`,
       );
     const isFinding = isFindingId(path) && !existsSync(path);
-    const subject = isFinding ? await findingIn(flags.store, path, project()) : campaignAt(path);
-    if (subject !== undefined) return announce(writePack(subject, command));
+    const subject = isFinding ? findingIn(flags.store, path) : campaignAt(path);
+    if (subject !== undefined) return announce(await writePack(subject, command));
     await guardingHeap(async () => {
       warnIfGiven({ "--max-size": flags.maxSize }, "the report of a run includes no other page");
       const page = await writeReport(path, requestOf(flags));
@@ -90,8 +90,8 @@ function announce(page: string): void {
   stdout.write(`${printable(page)}\n`);
 }
 
-/** Returns the path of the file. Throws UsageError. */
-function writePack(subject: Subject, command: Command): string {
+/** Resolves to the path of the file. Rejects with UsageError. */
+async function writePack(subject: Subject, command: Command): Promise<string> {
   const { page, maxSize } = command.opts<Flags>();
   const limit = Number(maxSize ?? SIZE_LIMIT);
   if (!(limit > 0 && limit <= 400))
@@ -100,11 +100,9 @@ function writePack(subject: Subject, command: Command): string {
     );
   for (const option of givenOptions(command))
     if (!OF_PACK.includes(option.attributeName()))
-      warn(
-        `${option.long} has no effect: the stored pages of ${printable(subject.name)} are packed as they are`,
-      );
-  const { text, files, leftOut } = pack(subject, limit);
+      warn(`${option.long} has no effect: the pages of ${printable(subject.name)} show the stored results`);
   const output = page ?? subject.output;
+  const { text, files, leftOut } = await pack({ ...subject, output }, project(), limit);
   if (existsSync(output) && files.includes(realpathSync(output)))
     throw new UsageError(`--page: ${output} is one of the stored pages; name another file`);
   writePage(output, text, page === undefined ? undefined : "--page", subject.page);

@@ -1,12 +1,14 @@
 /** `faultline serve` as a person meets it: the built command line, and a real browser. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Browser, chromium, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { flawsOf } from "../../../../reports/pages/testing/accessibility.ts";
+import { launchBrowser } from "../../../../reports/pages/testing/browser.ts";
 
 const main = fileURLToPath(new URL("../../../../dist/src/cli/main.js", import.meta.url));
 const home = mkdtempSync(join(tmpdir(), "faultline-serve-"));
@@ -27,8 +29,7 @@ beforeAll(async () => {
   server = spawn(process.execPath, [main, "serve", "--port", "0"], { cwd: home, env });
   const [line] = (await once(server.stdout as NodeJS.ReadableStream, "data")) as [Buffer];
   base = /^http:\S+/.exec(String(line))?.[0] as string;
-  const args = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-background-networking"];
-  browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args });
+  browser = await launchBrowser();
   page = await browser.newPage();
   page.on("console", (message) => {
     if (message.type() === "error" || message.type() === "warning") trouble.push(message.text());
@@ -53,7 +54,7 @@ describe("the pages", () => {
     await page.keyboard.press("j");
     await page.keyboard.press("Enter");
     await page.waitForURL(/runs\/register/);
-    expect(await page.locator("header .badge").textContent()).toBe("INVALID");
+    expect(await page.locator("header .mark").getAttribute("aria-label")).toBe("invalid");
     await page.getByText("Open the report").click();
     await page.waitForURL(/report\.html/);
     // Its script runs, and has no origin to ask anybody from.
@@ -71,7 +72,7 @@ describe("the pages", () => {
     await page.waitForURL(/replays\/1/);
     await page.getByText("IDENTICAL", { exact: true }).waitFor({ timeout: 120_000 });
     await page.getByText("Back to the run").click();
-    expect(await page.locator("header").textContent()).toContain("Replay 1: identical");
+    expect(await page.locator("main").textContent()).toContain("Replay 1: identical");
     expect(trouble).toEqual([]);
   });
 
@@ -86,6 +87,38 @@ describe("the pages", () => {
     ]);
     expect(answer.status()).toBe(403);
   });
+});
+
+it("opens with the latest night once there is one, and everybody can read its pages", async () => {
+  trouble.length = 0;
+  await page.goto(base);
+  expect(await flawsOf(page)).toEqual([]);
+  for (const project of [
+    "0.7.0/projects/nights",
+    "0.4.0/projects/kiosk",
+    "0.6.0/projects/kv",
+    "0.5.0/projects/kv",
+  ]) {
+    const stored = new URL(`../../../../tests/compatibility/testdata/${project}/store`, import.meta.url);
+    cpSync(stored, join(home, "store"), { recursive: true, filter: (path) => !path.endsWith("latest") });
+  }
+  await page.reload();
+  expect(await page.locator(".crumbs").textContent()).toMatch(/nightly.*2027/);
+  const follow = async (name: string | RegExp): Promise<void> => {
+    await Promise.all([page.waitForEvent("load"), page.getByRole("link", { name }).first().press("Enter")]);
+    expect(await flawsOf(page), String(name)).toEqual([]);
+  };
+  for (const name of ["regressions", /^Nights/, "What fails", /^Findings/, /^Comparisons/, /^Hunts/, /^Runs/])
+    await follow(name);
+
+  await page.getByRole("button", { name: "Seed" }).press("Enter");
+  const seeds = (await page.locator("[data-title=Seed]").allTextContents()).map(Number);
+  const ascending = seeds.toSorted((a, b) => a - b);
+  expect([ascending, ascending.toReversed()]).toContainEqual(seeds);
+  for (const name of [/^set$/, "plan.json", /^Studies/, /^2027/]) await follow(name);
+  // A study is shown in a sandbox, which must allow this.
+  await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "CSV" }).first().click()]);
+  expect(trouble).toEqual([]);
 });
 
 it("says what is wrong with a port, and ends by a signal", async () => {

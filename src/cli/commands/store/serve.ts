@@ -15,7 +15,7 @@ const LOOPBACK = ["localhost", "127.0.0.1", "::1"];
 
 export function serveCommand(): Command {
   return new Command("serve")
-    .description("browse, replay and compare runs, suites and tunings in a web UI")
+    .description("browse the latest night, studies, comparisons and runs in a web UI")
     .option("--host <name>", "address to listen on; there is no authentication", "127.0.0.1")
     .option("--port <number>", "port to listen on; 0 for any free port", "8080")
     .addOption(openOption())
@@ -28,7 +28,7 @@ export function serveCommand(): Command {
       const address = server.address() as AddressInfo;
       const name = address.family === "IPv6" ? `[${address.address}]` : address.address;
       const url = `http://${name}:${address.port}/`;
-      stdout.write(`${url} shows the findings and runs of ${store}; Ctrl-C ends it\n`);
+      stdout.write(`${url} shows the results in ${store}; Ctrl-C ends it\n`);
       hideProgress();
       if (!LOOPBACK.includes(host))
         stderr.write(
