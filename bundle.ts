@@ -110,20 +110,22 @@ function bundleAgent(): Metafile {
   }).metafile;
 }
 
-function bundleServer(): Metafile {
-  const entryPoints = ["src/cli/kv-main.ts"];
-  const { metafile } = buildSync({
+async function bundleServer(): Promise<Metafile> {
+  const [entryPoints, plugins] = [["src/cli/kv-main.ts"], [builtScript()]];
+  const { metafile } = await build({
     ...bundled,
     entryPoints,
+    plugins,
     minifySyntax: true,
     legalComments: "none",
     outfile: "dist/faultline-kv.mjs",
   });
   // A guest's ES modules are parsed and rewritten first, which takes seconds for one of this size. It only serves, so
   // it does without the library of gRPC clients.
-  buildSync({
+  await build({
     ...common,
     entryPoints,
+    plugins,
     bundle: true,
     format: "cjs",
     minifySyntax: true,
@@ -138,7 +140,7 @@ function bundleServer(): Metafile {
 const inputs = inputsOf(".");
 rmSync(INPUTS, { force: true });
 writeFileSync("dist/code-hashes.json", JSON.stringify(hashesOfSource(".")));
-writeLicences([await bundlePackage(), bundleStandalonePrograms(), bundleAgent(), bundleServer()]);
+writeLicences([await bundlePackage(), bundleStandalonePrograms(), bundleAgent(), await bundleServer()]);
 for (const file of exportedDeclarations()) restoreSchemaComments(`dist/${file}`);
 writePackingRules();
 recordInputs(".", inputs);
