@@ -3,9 +3,10 @@ import { counted } from "../../../reports/html/format.ts";
 import { countTile } from "../../../reports/html/frame.ts";
 import { faultsTile } from "../../../reports/summary/tiles.ts";
 import { tallyOf } from "../../findings/words.ts";
-import { exitCodeOf, type Summary, type TestCase } from "../output/summary.ts";
+import { exitCodeOf, type Summary, type TestCase, type Text } from "../output/summary.ts";
 import type { ExploreOutcome } from "./campaign.ts";
 import { coverageLine } from "./summary.ts";
+import { figureLines } from "../output/terminal.ts";
 
 export function summaryOfExploration(outcome: ExploreOutcome): Summary {
   const { system, validity, reason, coverage, scope, seconds, broken } = outcome;
@@ -43,4 +44,15 @@ export function summaryOfExploration(outcome: ExploreOutcome): Summary {
     scope,
     tests: [["explore", [whole]]],
   };
+}
+
+/** The figures of an exploration that has passed, for a terminal. */
+export function figuresOfExploration({ coverage, seconds }: ExploreOutcome): Text[] {
+  return figureLines({
+    Cases: coverage.cases,
+    "Not run": coverage.remaining > 0 ? `at least ${coverage.remaining}` : undefined,
+    Operations: coverage.operations,
+    Calls: coverage.calls || undefined,
+    Time: `${Math.round(seconds)} s`,
+  });
 }

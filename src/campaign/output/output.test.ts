@@ -92,7 +92,7 @@ it.each([
     id,
     headline,
     "set: lost element",
-    "2 trials in set",
+    "2 runs in set",
     "a restart",
     stored?.repeat,
     accept,
@@ -214,4 +214,14 @@ it("labels a script in a comment that takes no further row", () => {
   const own = { id: "F-123456", fails: true, script: ["script:"], repro: "npx faultline repro F-123456" };
   const lines = briefly({ ...found, findings: [{ ...finding, ...own }] });
   expect(rowsOf(lines.filter((line) => /script: +# the same failure.*repro F-123456/.test(line)))).toBe(1);
+});
+
+it("gives each test of JUnit its time, and counts no time twice", () => {
+  const times = (...all: (number | undefined)[]): string[] => {
+    const tests = [["group", all.map((seconds) => ({ name: "test", seconds }))]] as const;
+    const xml = renderJUnit({ ...found, verdict: "valid", exitCode: 0, findings: [], seconds: 9, tests });
+    return xml.match(/(?<=<test(?:suite|case) [^>]* time=")[^"]*/g) ?? [];
+  };
+  expect(times(1.5, 2)).toEqual(["3.500", "1.500", "2.000"]);
+  expect(times(undefined, undefined)).toEqual(["9.000", "9.000", "0.000"]);
 });

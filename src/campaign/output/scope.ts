@@ -37,7 +37,8 @@ export function scopeText(scope: Partial<Scope>, { isVerbose, rest, isTight = fa
   if (isVerbose) return fullLines(scope).map(({ label, text }) => labelled(label, text));
   const guarantees = namedGuarantees(scope, MOST.guarantees);
   const { decisive, others } = caveatsOf(scope);
-  const count = `${capital(rest)} lists ${counted(others, "routine caveat")}.`;
+  const routine = counted(others, "routine caveat");
+  const count = rest.startsWith("--") ? `Add ${rest} to see ${routine}.` : `${capital(rest)} lists ${routine}.`;
   return [
     ...(guarantees ? [labelled(CHECKED, `${guarantees}.`)] : []),
     ...caveatLines(decisive, isTight ? ROWS.tight : ROWS.usual, rest),

@@ -10,6 +10,7 @@ const ARGUMENT = String.raw`(?:'[^']*'|"[^"]*"|\\.|[^ ])+`;
 const ARGUMENTS = String.raw`(?:(?<![,;]|[^ .]\.) ${ARGUMENT})*`;
 const COPIED = [
   "`[^`]*`",
+  "(?<=^ *)- ",
   '"(?:npx )?faultline [^"]*"',
   String.raw`(?<=\b(?:report|page|repeat|rerun \(not deterministic\)): )\S.*`,
   String.raw`\b(?:[A-Z_]+=\S* )*(?:npx|npm|sudo|apt(?:-get)?|sysctl|(?:docker|podman) (?:pull|run|rm|build))(?= )${ARGUMENTS}`,
@@ -24,14 +25,19 @@ export function wrapped(line: string, columns: number): string[] {
   const text = stripVTControlCharacters(line);
   if (JSON_LINE.test(text) || widthOf(text) <= columns) return [line];
   const comment = text.search(/(?<=^ *| {2})# /);
-  const hanging = indentOf(text, columns);
+  const cells = isYaml(text) ? [] : [...text.matchAll(/(?<=[^ ] {2,})[^ ]/g)].map(({ index }) => index);
+  // Later rows begin under the last column of a table that leaves them half of the width.
+  const under = cells.findLast((start) => start <= columns / 2);
+  const hanging = under === undefined ? text.search(/[^ ]|$/) + (isYaml(text) ? 4 : 2) : widthOf(text.slice(0, under));
   /** What replaces the spaces at these positions. */
   const replaced = new Map<number, string>();
   let [end, used] = [0, 0];
   for (const { 0: piece, index } of text.matchAll(PIECE)) {
     const width = widthOf(piece);
     used += index - end + width;
-    if (used > columns && index > 0) {
+    // A last cell that begins far to the right is easier to read in rows of its own.
+    const movesDown = index === cells.at(-1) && index !== under && replaced.size === 0;
+    if ((used > columns && index > 0) || movesDown) {
       const sign = comment >= 0 && index > comment ? "# " : "";
       const wanted = end === 0 ? index : hanging;
       const room = columns - sign.length - width;
@@ -52,14 +58,6 @@ export function wrapped(line: string, columns: number): string[] {
 
 function isYaml(text: string): boolean {
   return /^ *(?:- |[\w.-]+: [{[])/.test(text);
-}
-
-/** Later rows begin under the last column of a table, if that leaves them half of the width. */
-function indentOf(text: string, columns: number): number {
-  const own = text.search(/[^ ]|$/);
-  if (isYaml(text)) return own + 4;
-  const starts = [...text.matchAll(/(?<=[^ ] {2,})[^ ]/g)].map(({ index }) => widthOf(text.slice(0, index)));
-  return starts.findLast((start) => start <= columns / 2) ?? own + 2;
 }
 
 /** From now on, the text that is written to this stream fits its width, if the stream is a terminal. */
