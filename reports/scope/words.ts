@@ -26,7 +26,7 @@ export const PARTS = [
 /** Omissions with the same reason and remedy. */
 export type Group = readonly [Omission, ...Omission[]];
 
-export interface ScopeLine {
+interface ScopeLine {
   readonly label: string;
   readonly text: string;
 }
@@ -60,7 +60,7 @@ export function fullLines(scope: Partial<Scope>, longest = Infinity): ScopeLine[
     ...(guarantees ? [{ label: CHECKED, text: `${short(guarantees)}.` }] : []),
     ...kindsOf(scope.checked).map((each) => ({
       label: CHECKED,
-      text: `${short(checkedClause(...each, FULL))}.`,
+      text: `${short(checkedClause(...each))}.`,
     })),
     ...PARTS.flatMap(([part, label]) =>
       groupsOf(scope[part]).map((group) => ({ label, text: withRemedy(short(clause(group, FULL)), group) })),
@@ -124,10 +124,9 @@ export function nameOfChecked({ kind, what, count }: Checked): string {
   return kind === "case" ? nameOfCases(what, count) : what;
 }
 
-export function checkedClause(kind: Checked["kind"], all: readonly Checked[], extent: Extent): string {
-  const names = all.map((each) => (kind === "case" ? `${nameOfChecked(each)} x${each.count}` : each.what));
-  if (kind === "case") return some(names, extent);
-  return `${kind}${all.length === 1 ? "" : "s"} ${some(names, extent)}`;
+function checkedClause(kind: Checked["kind"], all: readonly Checked[]): string {
+  if (kind === "case") return listed(all.map((each) => `${nameOfChecked(each)} x${each.count}`));
+  return `${kind}${all.length === 1 ? "" : "s"} ${listed(all.map(({ what }) => what))}`;
 }
 
 export function some(names: readonly string[], extent: Extent): string {

@@ -255,12 +255,15 @@ export function printHeadline(headline: string): void {
 /** The guarantees of a history that has passed, or else the checkers that it has not passed, with their first anomalies. */
 export function printVerdicts({
   validity,
+  vacuous,
   verdicts,
   scope,
-}: Pick<RunResult, "validity" | "verdicts" | "scope">): void {
+}: Pick<RunResult, "validity" | "vacuous" | "verdicts" | "scope">): void {
   if (validity === "valid") {
     const names = namedGuarantees(scope);
-    stdout.write(`${verdictLabel(validity)}  No violation found${names && ` (${printable(names)})`}.\n`);
+    const label = vacuous ? pc.yellow(pc.bold("VALID, BUT VACUOUS")) : verdictLabel(validity);
+    stdout.write(`${label}  No violation found${names && ` (${printable(names)})`}.\n`);
+    if (vacuous) stdout.write(`  ${VACUOUS}\n`);
     // The first checker is that of the model, and says how much it has checked.
     if (!isVerbose() && verdicts[0]) stdout.write(`  ${printable(verdicts[0].reason)}\n`);
   }

@@ -38,6 +38,14 @@ it.each([
   fc.assert(law, { ...SEEDED, numRuns: 50 });
 });
 
+it("breaks the sentence that goes on after a command", () => {
+  expect(wrapped("Run npm run build to get the new code", 18)).toEqual([
+    "Run npm run build",
+    "  to get the new",
+    "  code",
+  ]);
+});
+
 it("keeps the meaning of a script and of JSON at any width", () => {
   const script = [
     "  workloadOptions: { keys: 1, staleRead: 0 }",

@@ -7,7 +7,9 @@ import { widthOf } from "../../../reports/html/width.ts";
 
 /** A word of a shell. A comma, semicolon or full stop at its end belongs to the sentence around the command. */
 const ARGUMENT = String.raw`(?:'[^']*'|"[^"]*"|\\.|[^ ])+`;
-const ARGUMENTS = String.raw`(?:(?<![,;]|[^ .]\.) ${ARGUMENT})*`;
+/** The words with which a sentence goes on after a command. */
+const PROSE = "(?:to|in|on|and|or|for|if|with|as|is|has|that|which|gives|lists|shows|again|instead)[ ,.]|[(]";
+const ARGUMENTS = String.raw`(?:(?<![,;]|[^ .]\.) (?!${PROSE})${ARGUMENT})*`;
 const COPIED = [
   "`[^`]*`",
   "(?<=^ *)- ",
@@ -28,7 +30,8 @@ export function wrapped(line: string, columns: number): string[] {
   const cells = isYaml(text) ? [] : [...text.matchAll(/(?<=[^ ] {2,})[^ ]/g)].map(({ index }) => index);
   // Later rows begin under the last column of a table that leaves them half of the width.
   const under = cells.findLast((start) => start <= columns / 2);
-  const hanging = under === undefined ? text.search(/[^ ]|$/) + (isYaml(text) ? 4 : 2) : widthOf(text.slice(0, under));
+  const hanging =
+    under === undefined ? text.search(/[^ ]|$/) + (isYaml(text) ? 4 : 2) : widthOf(text.slice(0, under));
   /** What replaces the spaces at these positions. */
   const replaced = new Map<number, string>();
   let [end, used] = [0, 0];

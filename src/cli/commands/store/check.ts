@@ -70,11 +70,12 @@ async function check(path: string, asked: Flags): Promise<void> {
   );
   const { validity, verdicts, scope, hints } = checked;
   printJson({ validity, about: [...given.about, ...hints], verdicts, scope });
-  if (flags.json !== true) printVerdicts(checked);
+  const { vacuous = false, outOfMemory, cutShort } = given.run?.result ?? {};
+  const isVacuous = vacuous || (outOfMemory ?? cutShort) !== undefined;
+  if (flags.json !== true) printVerdicts({ ...checked, vacuous: isVacuous });
   const unstated = { ...scope, ...withoutStated(scope, verdicts.map(({ reason }) => reason).join("\n")) };
   if (flags.json !== true && validity !== "invalid") stdout.write(omissionsText(unstated));
-  const { vacuous = false, outOfMemory, cutShort } = given.run?.result ?? {};
-  settle(exitCode({ validity, vacuous: vacuous || (outOfMemory ?? cutShort) !== undefined }));
+  settle(exitCode({ validity, vacuous: isVacuous }));
   const headline =
     flags.json !== true && validity === "invalid" ? headlineOf(input, given, verdicts) : undefined;
   if (headline !== undefined) printHeadline(headline);
