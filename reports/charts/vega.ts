@@ -20,10 +20,6 @@ type Datasets = { readonly [name: string]: readonly Spec[] };
 /** An SVG does not reflow, so a chart that is too wide for a phone is drawn a second time at this width. */
 const NARROW = 340;
 
-export const CHART_STYLE = `
-.vega svg{display:block;max-width:100%;height:auto;overflow:visible}.vega svg+svg{display:none}
-@media (max-width:520px){.vega svg{display:none}.vega svg:last-child{display:block}}`;
-
 const CONFIG: Spec = {
   font: "inherit",
   aria: false,

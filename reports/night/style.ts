@@ -1,7 +1,6 @@
 /** The rules that only the page of a night needs. The marks of past nights differ in height as well as in colour. */
-import { CHART_STYLE } from "../charts/vega.ts";
 
-export const NIGHT_STYLE = `${CHART_STYLE}
+export const NIGHT_STYLE = `
 #tests{padding-block:8px}#tests small{font-size:12px;white-space:nowrap}#tests small:not(.toned){color:var(--muted)}
 #tests :is(.minor,.drawn){white-space:nowrap}
 .spark{overflow:visible;margin-right:4px;fill:none;stroke:var(--muted);stroke-width:1.2;stroke-linejoin:round}.spark.slower{stroke:var(--unknown);stroke-width:1.8}

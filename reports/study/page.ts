@@ -1,6 +1,5 @@
 /** The page of a study or a comparison: a short answer, a table and two plots, with everything else behind a click. */
 import type { Scope } from "../../core/scope.ts";
-import { CHART_STYLE } from "../charts/vega.ts";
 import { csvLink, type Field } from "../html/csv.ts";
 import { card, folds, type Heading, heading, notice, sideBySide } from "../html/frame.ts";
 import { html } from "../html/html.ts";
@@ -34,7 +33,7 @@ const MOST_OPEN_PLOTS = 2;
 /** In pixels. */
 const WIDTHS = { alone: 1_000, abreast: 560 };
 
-const STYLE = `${CHART_STYLE}
+const STYLE = `
 .drawing{margin:0}.drawing .legend{margin:0 0 .2rem;overflow-wrap:anywhere}.drawing figcaption{font-size:.82rem;margin-top:.3rem}
 .drawings{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,28rem),1fr));gap:0 2rem}
 td:has(>.vega){vertical-align:middle!important}.remark{overflow-wrap:anywhere}`;

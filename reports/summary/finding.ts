@@ -4,7 +4,7 @@ import { capital, counted, listed } from "../html/format.ts";
 import { attribute, command, folds } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { storedPicture } from "./stored-picture.ts";
-import type { LinkTo } from "./text.ts";
+import type { LinkTo, Span } from "./text.ts";
 
 export interface FindingCard {
   readonly id: string;
@@ -20,9 +20,10 @@ export interface FindingCard {
   readonly commits: string;
   /** The command that the closed card shows. */
   readonly command?: string | undefined;
-  /** The reports in the store of the smallest failing run, and of that run before it was shrunk. */
+  /** The path in the store of the smallest failing run's report. */
   readonly report?: string | undefined;
-  readonly original?: string | undefined;
+  /** The reports of other runs. A report that is missing gets no link. */
+  readonly related?: readonly Span[];
   readonly picture?: Html | undefined;
   readonly remarks: readonly string[];
   readonly commands: readonly (readonly [name: string, line: string])[];
@@ -61,12 +62,15 @@ export function findingCards(
 
 function findingCard(finding: FindingCard, linkTo: LinkTo, isOpen: boolean): Html {
   const { id, label, tone, extent, commits, picture, remarks, commands, requirement, script } = finding;
-  const [report, original] = [finding.report, finding.original].map((path) => path && linkTo(path));
+  const report = finding.report && linkTo(finding.report);
   const title = capital(shortened(finding.headline, 240));
   const details = [
     picture && storedPicture(picture),
     remarks.map(paragraph),
-    original && html`<p><a href="${original}">The run before shrinking</a></p>`,
+    finding.related?.map(({ text, path }) => {
+      const href = path && linkTo(path);
+      return href && html`<p><a href="${href}">${text}</a></p>`;
+    }),
     commands.map(([name, line]) => command(line, capital(name))),
     requirement && html`<p class="needs-store">${capital(requirement)}.</p>`,
     script &&

@@ -1,6 +1,7 @@
 /** Writes what a campaign leaves for its readers, and lists what earlier ones have left. */
 import { dirname, join, relative, resolve } from "node:path";
 import { slashed } from "../../../cluster/files.ts";
+import { minute } from "../../../reports/html/format.ts";
 import { labelOf } from "../../findings/words.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import type { Session } from "../../run/session.ts";
@@ -10,7 +11,7 @@ import { writeWhole } from "../../store/run-files.ts";
 import { begun } from "../../store/run-list.ts";
 import { renderJUnit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
-import { minute, renderPage } from "./page.ts";
+import { renderPage } from "./page.ts";
 import {
   type Section,
   type Shown,

@@ -8,11 +8,6 @@ import { commitsOf, extentOf, LABELS, labelOf, tallyOf } from "../../findings/wo
 import { commandsOf, factsOf, PASTE, toneOfFinding } from "./finding.ts";
 import type { Shown, Summary } from "./summary.ts";
 
-export { minute } from "../../../reports/html/format.ts";
-export { PICTURE_STYLE as SUMMARY_STYLE } from "../../../reports/picture/style.ts";
-export { sectionOf } from "../../../reports/summary/section.ts";
-export { inline, type LinkTo } from "../../../reports/summary/text.ts";
-
 /** It also holds in a packed file, whose commands for repeating a run name that file instead. */
 const NEEDS_STORE =
   'a command that names the finding or a stored run needs the results folder, which in CI is the artifact "store"';
@@ -31,7 +26,7 @@ function partsOf({ findings = [] }: Summary, linkTo: LinkTo): BodyParts {
   return { linkTo, findings: sorted.map(cardOf) };
 }
 
-export function cardOf(finding: Shown): FindingCard {
+function cardOf(finding: Shown): FindingCard {
   const { id, signature, headline, accept, repro, stored, shrunk, picture, script } = finding;
   const [tone, commits, run] = [toneOfFinding(finding), commitsOf(finding), shrunk ?? stored];
   const remarks = factsOf(finding)
@@ -48,7 +43,14 @@ export function cardOf(finding: Shown): FindingCard {
     commits,
     command: repro ?? run?.repeat,
     report: run?.report,
-    original: shrunk && stored?.report,
+    related: [
+      { text: "The run before shrinking", path: shrunk && stored?.report },
+      { text: "The shrunk run in the simulator", path: finding.simulated?.report },
+      ...(finding.onRealBackends ?? []).map((real) => ({
+        text: "The run on real nodes",
+        path: (real.shrunk ?? real.stored)?.report,
+      })),
+    ],
     picture,
     remarks: [...remarks, `signature${id && ` of ${id}`}: ${signature}`],
     commands: commandsOf(finding),
