@@ -1,5 +1,6 @@
 /** The lines for the violations that a campaign sees while its trials run. */
 
+import { isVerbose } from "./output.ts";
 import pc from "picocolors";
 import { namesOf } from "../../findings/figure.ts";
 import type { CampaignEvent } from "../../run/session.ts";
@@ -18,7 +19,9 @@ export class SightingLines {
 
   line({ signatures, state, report, seconds }: Extract<CampaignEvent, { kind: "sighted" }>): string {
     if (state === "unconfirmed") for (const each of signatures) this.#suspected.add(each);
-    const names = printable(namesOf(signatures, report, project()).join("; "));
+    // Only a stored run shows what the bug is called, and a guess from its signature would be a second name.
+    const name = report === undefined ? "a violation" : namesOf(signatures, report, project()).join("; ");
+    const names = printable(isVerbose() ? `${name} (${signatures.join("; ")})` : name);
     const confirms = signatures.some((each) => this.#suspected.has(each))
       ? " (confirms the suspicion above)"
       : "";

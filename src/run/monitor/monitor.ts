@@ -5,6 +5,7 @@
  * Each check reads the whole journal. The pause after a job is a multiple of that job's CPU time, so the jobs become
  * rarer as the history grows, and keep their share of a core.
  */
+import { wordingOf } from "../../../reports/explain/glossary.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { unlessDiskFull } from "../../../cluster/full-disk.ts";
 import type { Nanos } from "../../../core/history/op.ts";
@@ -196,7 +197,10 @@ class Monitor {
     const ends = sink.cutoff?.cause === "interruption" ? [] : this.#subject().circumstances.nodeEnds;
     const { validity, summary } = overallVerdict(early.violation ? [early.violation] : [], [], ends);
     if (validity !== "invalid") return;
-    this.#violation = shortened(named(maskedText(summary, this.#options.secrets), test), 1_000);
+    const [anomaly] = early.violation?.anomalies ?? [];
+    const [title] = wordingOf(anomaly?.name ?? "") ?? [];
+    const said = title === undefined ? summary : `${title}: ${anomaly?.explanation}`;
+    this.#violation = shortened(named(maskedText(said, this.#options.secrets), test), 1_000);
     Object.assign(this.#due, { check: Infinity, page: 0 });
     const { workload, seed } = test.plan;
     const where = `${workload}, seed ${seed}, found after ${lasting(recording.now())}`;

@@ -68,7 +68,7 @@ it("repeats a trial with many settings by a command that fits a line", async () 
     `hunt --bug lock-skips-queue --blind --seed 1 --trials 200 --jobs 1 --verbose ${flags}`,
   );
   // Its worker thread reports the violation before it repeats the run.
-  expect(hunted.stderr).toMatch(/^unconfirmed after \d+ s: \S+: .*^INVALID/ms);
+  expect(hunted.stderr).toMatch(/^unconfirmed after \d+ s: a violation.*^INVALID/ms);
   const [, line = ""] = /^ +repeat: npx faultline (.*)/m.exec(hunted.stderr) ?? [];
   expect(line).toMatch(/^run --plan .{1,80}$/);
   const [{ stored }] = JSON.parse(hunted.stdout).findings;
