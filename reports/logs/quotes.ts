@@ -118,15 +118,14 @@ function kindsIn(story: Story): { readonly kinds: Kind[]; readonly usual: Readon
       const time = (wall - began) * MILLISECOND;
       if (time > story.until + delay) break;
       if (line >= USUAL.firstLines && time < from - USUAL.time) continue;
-      const message = loggedText(whole);
       const text = withFields(whole).replace(/\p{Cc}+/gu, " ");
       if (NO_ENTRY.test(text) || isFrame(text) || isOfLibrary(whole)) continue;
-      const shape = template(message.includes(": ") ? message : text);
+      const shape = template(text);
       if (time + MILLISECOND <= from) {
         if (usual.size < MOST_KINDS) usual.add(shape);
         continue;
       }
-      const isWarning = /\bwarn/i.test(message) || errorIn(whole) !== undefined;
+      const isWarning = /\bwarn/i.test(loggedText(whole)) || errorIn(whole) !== undefined;
       const best = {
         node,
         time,

@@ -170,10 +170,12 @@ export class SuiteProgress {
     const failure = failuresIn(trial).find((each) => !this.#isExpected(track, signatureOf(each)));
     if (failure === undefined) return trial.summary;
     const run = failure.run ?? trial.run;
-    const violation = trial.seen
-      ?.slice(0, failure.run === undefined ? 1 : undefined)
-      .flatMap(({ violations }) => violations)
-      .find((each) => signatureOf(each.failure) === signatureOf(failure));
+    const seen = trial.seen?.slice(0, failure.run === undefined ? 1 : undefined) ?? [];
+    const all = seen.flatMap(({ violations }) => violations);
+    // What a client saw after a broken invariant is not among them, but the invariant's headline describes it.
+    const violation =
+      all.find((each) => signatureOf(each.failure) === signatureOf(failure)) ??
+      all.find((each) => !this.#isExpected(track, signatureOf(each.failure)));
     return (run && violation && this.#readHeadline(run, violation)) || failure.summary;
   }
 
