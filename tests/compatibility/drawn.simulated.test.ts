@@ -58,7 +58,7 @@ describe("a script with expected results", () => {
   });
 
   it("has its expectations checked again in a run that passed", async () => {
-    expect(await scripts().call(`check ${EXPECTED.met}`)).toMatchObject({
+    expect(await scripts().call(`check ${EXPECTED.met} --verbose`)).toMatchObject({
       status: 0,
       stdout: expect.stringContaining("expectations"),
     });

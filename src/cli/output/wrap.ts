@@ -60,7 +60,7 @@ export function wrapped(line: string, columns: number): string[] {
 }
 
 function isYaml(text: string): boolean {
-  return /^ *(?:- |[\w.-]+: [{[])/.test(text);
+  return /^ *(?:- |[\w.-]+:(?: [{[]| {2}#|$))/.test(text);
 }
 
 /** From now on, the text that is written to this stream fits its width, if the stream is a terminal. */

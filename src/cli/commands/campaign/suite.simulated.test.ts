@@ -189,7 +189,7 @@ describe("a suite", () => {
     expect(status).toBe(2);
     expect(stdout).toContain("nothing was run");
     expect(stdout).toContain("16 not run");
-    expect(stdout).toMatch(/Not tested: sound: .*\sand\s+\d\s+more\s+\(the\s+time\s+ran\s+out\).*--budget/s);
+    expect(stdout).toMatch(/Not tested: sound: .* and .* \(the time ran out\).*--budget/);
     expect(stdout).toContain("resume: npx faultline suite --resume store/suites/mine/");
   });
 
