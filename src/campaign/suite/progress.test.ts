@@ -35,7 +35,7 @@ it("reports each cell once: at its last trial, at its first failure, or when the
   expect(lines).toEqual(["b invalid: 3 was lost", "a valid:     2 runs     1,200 operations       4 faults"]);
   expect(progress.cells(() => undefined)).toEqual({ total: 4, done: 2, running: [] });
   progress.stop();
-  expect(lines.slice(2)).toEqual(["c valid: 1 run, 600 operations, 2 faults"]);
+  expect(lines.slice(2)).toEqual(["c valid:     1 run        600 operations       2 faults"]);
 });
 
 it("calls no failure a failure that is known or may be accepted, and no undecided cell valid", () => {
