@@ -88,16 +88,12 @@ it.each([
   ["a page", textOf(renderPage(found, String))],
 ])("says the same of a finding in %s", (_, text) => {
   const { id, headline, accept, stored } = finding;
-  for (const words of [
-    id,
-    headline,
-    "set: lost element",
-    "2 runs in set",
-    "a restart",
-    stored?.repeat,
-    accept,
-  ])
+  for (const words of [id, headline, "2 runs in set", "a restart", stored?.repeat, accept])
     expect(text).toContain(words);
+});
+
+it("keeps the signature of a finding in JUnit and with --verbose", () => {
+  for (const text of [renderJUnit(found), terminal(found)]) expect(text).toContain(finding.signature);
 });
 
 it("has a finding's script ready to paste, and one command in a terminal", () => {
