@@ -2,7 +2,7 @@
  * Chooses the few lines of the nodes' logs that a first screen quotes. They are those from the period of the violation
  * that are rare, name its key, or come from the node that responded wrongly. None is called the cause.
  */
-import { diskLossesIn } from "../explain/faults/lost-disks.ts";
+
 import { errorIn, isOfLibrary, loggedText } from "../../core/cluster/logged-errors.ts";
 import { isFrame } from "../../core/cluster/logged-stacks.ts";
 import { template } from "../../core/cluster/template.ts";
@@ -12,6 +12,7 @@ import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { isOutage } from "../explain/consensus/repetitions.ts";
 import { responderOf } from "../explain/failover.ts";
+import { diskLossesIn } from "../explain/faults/lost-disks.ts";
 import { factsOf } from "../explain/incident.ts";
 import type { Story } from "../explain/story.ts";
 import { concernedIn } from "../explain/suspects.ts";
@@ -163,7 +164,7 @@ function weigher(story: Story, delay: Nanos): (node: NodeId, time: Nanos, text: 
     return (
       (namesSubject(story, text) ? WEIGHTS.subject : 0) +
       (node === wrongNode || wiped.includes(node) ? WEIGHTS.wrongNode : 0) +
- WORDS.reduce((sum, [pattern, weight]) => sum + (pattern.test(text) ? weight : 0), 0) +
+      WORDS.reduce((sum, [pattern, weight]) => sum + (pattern.test(text) ? weight : 0), 0) +
       (isThen ? WEIGHTS.wrongMoment : 0) +
       (concerned.includes(node) ? WEIGHTS.concerned : 0)
     );

@@ -31,15 +31,31 @@ function storyWith(more: object, { before = "", between = "", after = "" } = {})
 describe("the sender of a wrong reply", () => {
   /** The lines of one function have the same tens. */
   const reply = (seconds: number, lines: readonly number[]) => {
-    const [site, ...callers] = lines.map((line) => ({ file: "a.js", line, functionId: Math.floor(line / 10) }));
+    const [site, ...callers] = lines.map((line) => ({
+      file: "a.js",
+      line,
+      functionId: Math.floor(line / 10),
+    }));
     const time = seconds * 1e9;
-    return { from: "n1", to: "clients", what: "", sent: time, arrived: time, site: site && { ...site, callers } };
+    return {
+      from: "n1",
+      to: "clients",
+      what: "",
+      sent: time,
+      arrived: time,
+      site: site && { ...site, callers },
+    };
   };
 
   it.each([
     ["is not the line that sends all replies", [11], [11], []],
     ["is not another line of the function that sends all replies", [11], [12], []],
-    ["is the caller of that function, without their common dispatcher", [11, 21, 31], [12, 22, 31], ["a.js:22"]],
+    [
+      "is the caller of that function, without their common dispatcher",
+      [11, 21, 31],
+      [12, 22, 31],
+      ["a.js:22"],
+    ],
     ["is a handler that replies by itself", [11, 31], [21, 32], ["a.js:21, called by a.js:32"]],
     ["is unknown without another reply to compare", [], [11], []],
   ])("%s", (_, right, wrong, expected) => {
@@ -51,7 +67,9 @@ describe("the sender of a wrong reply", () => {
 describe("the quoted lines of the logs", () => {
   type Line = readonly [seconds: number, text: string];
   const logged = (lines: readonly Line[]): Story => {
-    const sorted = lines.toSorted(([a], [b]) => a - b).map(([seconds, text]) => ({ wall: 1e3 * seconds, text }));
+    const sorted = lines
+      .toSorted(([a], [b]) => a - b)
+      .map(([seconds, text]) => ({ wall: 1e3 * seconds, text }));
     return storyWith({ logs: [{ node: "n2", lines: sorted }] });
   };
   const quoted = (lines: readonly Line[]): string[] => quotesOf(logged(lines)).map(({ text }) => text);

@@ -1,20 +1,20 @@
 /** What the report of a violation opens with: its name and values, an account or a picture with steps, and how to repeat it. */
 
-import { card, heading } from "../html/frame.ts";
-import { describeLostDisks } from "../explain/faults/lost-disks.ts";
-import { assignmentOf, describeLoss, lostWritesOf } from "../explain/lost-writes.ts";
-import { quotesOf } from "../logs/quotes.ts";
-import { at, counted } from "../html/format.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { accountTable } from "../account/table.ts";
 import { disagree } from "../explain/consensus/logs.ts";
 import { isOutage } from "../explain/consensus/repetitions.ts";
 import { topFramesOf } from "../explain/crash.ts";
+import { describeLostDisks } from "../explain/faults/lost-disks.ts";
 import { describeStalls } from "../explain/faults/stalls.ts";
+import { assignmentOf, describeLoss, lostWritesOf } from "../explain/lost-writes.ts";
 import { describeSender, sendersOf } from "../explain/sender.ts";
 import type { Story } from "../explain/story.ts";
+import { at, counted } from "../html/format.ts";
+import { card, heading } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { wordsIn } from "../html/section.ts";
+import { quotesOf } from "../logs/quotes.ts";
 import { withOneContradiction, withoutAStep, withoutUnnamed } from "../picture/brief.ts";
 import { MOST_OTHERS } from "../picture/faults.ts";
 import { findingPicture } from "../picture/finding.ts";
@@ -22,7 +22,7 @@ import { culpritOf } from "../picture/finding-diagram.ts";
 import { logsPicture } from "../picture/logs.ts";
 import { prefixLine } from "../picture/prefix.ts";
 import { selecting } from "../viewer/address.ts";
-import { type Origin, extentOf, repeatBox } from "./origin.ts";
+import { extentOf, type Origin, repeatBox } from "./origin.ts";
 import { settingsLine } from "./settings.ts";
 
 /** The screen has room for 150 words, and the top of the viewer may have the rest. */
@@ -106,7 +106,8 @@ export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: stri
 }
 
 function testedIn({ run: { plan, history } }: Story, { source }: Origin, isTerse = false): string[] {
-  if (source !== undefined) return [source.name, ...(isTerse ? [] : [counted(history.rows.length, "operation")])];
+  if (source !== undefined)
+    return [source.name, ...(isTerse ? [] : [counted(history.rows.length, "operation")])];
   return [
     `${plan.system} (${plan.place})${isTerse ? "" : `, ${extentOf(plan)}`}`,
     ...(isTerse ? [] : [`${plan.workload} workload, seed ${plan.seed}`]),
@@ -125,7 +126,8 @@ function lossLine({ run }: Story): Html | undefined {
 
 /** The top of a crash's stack, the disks that were lost, what the nodes did earlier, and what they logged. */
 export function backgroundOf(story: Story): Html {
-  const frames = story.form === "table" ? [] : topFramesOf(story).map((frame) => `at ${shortened(frame, LONGEST_STEP)}`);
+  const frames =
+    story.form === "table" ? [] : topFramesOf(story).map((frame) => `at ${shortened(frame, LONGEST_STEP)}`);
   const disks = describeLostDisks(story);
   const quotes = quotesOf(story).map(
     (quote) =>

@@ -2,8 +2,8 @@
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { describeLoss, lostWritesOf } from "../explain/lost-writes.ts";
 import { at } from "../html/format.ts";
-import { type Html, html, shown } from "../html/html.ts";
 import { folds } from "../html/frame.ts";
+import { type Html, html, shown } from "../html/html.ts";
 import { table } from "../html/section.ts";
 import { jump } from "./story.ts";
 

@@ -1,5 +1,5 @@
 /** The faults in the markup of a first screen, against those that the nemesis's operations show. */
-import { Html } from "../html/html.ts";
+
 import { describe, expect, it } from "vitest";
 import type { History } from "../../core/history/history.ts";
 import type { PlanInput } from "../../core/plan.ts";
@@ -8,6 +8,7 @@ import { systemTest } from "../../core/testing/thorough.ts";
 import { explainer } from "../../systems/raftkv/explain/explainer.ts";
 import { real } from "../../systems/raftkv/explain/testdata/stories.ts";
 import { type Story, storyOf } from "../explain/story.ts";
+import { Html } from "../html/html.ts";
 import { wordsIn } from "../html/section.ts";
 import { firstScreen } from "../pages/first-screen.ts";
 

@@ -1,8 +1,8 @@
-import { NodeLog } from "../../cluster/real/nodes/node-log.ts";
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { NodeLog } from "../../cluster/real/nodes/node-log.ts";
 import { readMemberLog } from "./member-log.ts";
 
 it("reads the time of a line however it is written, and gives lines without any that of the one before", () => {
@@ -32,10 +32,16 @@ it("dates a line by when it was read, if it has no time or that of a skewed cloc
   vi.useFakeTimers({ toFake: ["Date"], now: 1767323045000 });
   onTestFinished(() => void vi.useRealTimers());
   const log = new NodeLog(join(directory, "n1.log"));
-  for (const text of ["plain\n\nha", "lf\n2026-01-02T03:04:05.950Z exact\n", "2026-01-02T09:00:00Z skewed\n"]) {
+  for (const text of [
+    "plain\n\nha",
+    "lf\n2026-01-02T03:04:05.950Z exact\n",
+    "2026-01-02T09:00:00Z skewed\n",
+  ]) {
     appendFileSync(log.file, text);
     log.newLines();
     vi.advanceTimersByTime(1_000);
   }
-  expect([...readMemberLog(log.file)].map(({ wall }) => wall - 1767323045000)).toEqual([0, 1_000, 950, 2_000]);
+  expect([...readMemberLog(log.file)].map(({ wall }) => wall - 1767323045000)).toEqual([
+    0, 1_000, 950, 2_000,
+  ]);
 });

@@ -1,10 +1,10 @@
 /** The lines for the violations that a campaign sees while its trials run. */
 
-import { isVerbose } from "./output.ts";
 import pc from "picocolors";
 import { namesOf } from "../../findings/figure.ts";
 import type { CampaignEvent } from "../../run/session.ts";
 import { project } from "../project.ts";
+import { isVerbose } from "./output.ts";
 import { printable } from "./terminal.ts";
 
 /** The word for each state, and what it means. */

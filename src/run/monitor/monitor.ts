@@ -5,7 +5,7 @@
  * Each check reads the whole journal. The pause after a job is a multiple of that job's CPU time, so the jobs become
  * rarer as the history grows, and keep their share of a core.
  */
-import { wordingOf } from "../../../reports/explain/glossary.ts";
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { unlessDiskFull } from "../../../cluster/full-disk.ts";
 import type { Nanos } from "../../../core/history/op.ts";
@@ -15,6 +15,7 @@ import { overallVerdict } from "../../../core/runner/overall-verdict.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { maskedText } from "../../../core/secrets/masking.ts";
 import type { Secrets } from "../../../core/secrets/secrets.ts";
+import { wordingOf } from "../../../reports/explain/glossary.ts";
 import { lasting } from "../../../reports/html/format.ts";
 import { shortened } from "../../../reports/html/html.ts";
 import { named } from "../../../reports/names.ts";

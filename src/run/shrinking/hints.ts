@@ -1,9 +1,10 @@
 /** What the shrinker knows about a plan's system. */
-import { storyOf } from "../../../reports/explain/story.ts";
+
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import type { Leadership } from "../../../reports/explain/leadership.ts";
 import { sceneOf } from "../../../reports/explain/scene.ts";
+import { storyOf } from "../../../reports/explain/story.ts";
 import { ownRequestsOf } from "../../../systems/requests.ts";
 import { builtins } from "../../registry.ts";
 import { operationsOf } from "../../search/scripts/operations.ts";

@@ -77,7 +77,8 @@ export class Rounds {
         shrinking.keepsName = false;
       }
       await shrinking.controlled(() => this.#round(round, smallest));
-      if (shrinking.best !== first && this.#isBetter(shrinking.best, smallest ?? first)) smallest = shrinking.best;
+      if (shrinking.best !== first && this.#isBetter(shrinking.best, smallest ?? first))
+        smallest = shrinking.best;
       if (callsOf((smallest ?? first).plan) <= READABLE) break;
     }
     shrinking.spent = shrinking.options.spent;
@@ -89,7 +90,9 @@ export class Rounds {
   /** A run gives up the name of its failure only for one of less than half its size. */
   #isBetter(found: Found, other: Found): boolean {
     const losesName = this.#shrinking.isRenamed(found) && !this.#shrinking.isRenamed(other);
-    return losesName ? 2 * callsOf(found.plan) < callsOf(other.plan) : callsOf(found.plan) <= callsOf(other.plan);
+    return losesName
+      ? 2 * callsOf(found.plan) < callsOf(other.plan)
+      : callsOf(found.plan) <= callsOf(other.plan);
   }
 
   /** If it finds no script of its own, it goes on with the `smallest` of the rounds before. */
