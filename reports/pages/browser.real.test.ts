@@ -439,7 +439,7 @@ describe("the report of a pass", () => {
     passed = await finished({
       nodes: 3,
       faults: ["kill"],
-      target: "leader",
+      target: "leaders",
       faultInterval: 5,
       seed: 3,
       duration: 15,
