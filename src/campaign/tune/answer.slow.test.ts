@@ -136,11 +136,12 @@ describe("a study without a goal or limits", () => {
     );
 
   it.each([
-    [1.25, "The outage is worse with c1 than with c0"],
-    [1, "Nothing is worse with c1 than with c0"],
-  ])("adds seeds until it can say whether a factor of %s is worse", (factor, headline) => {
-    expect(briefly(raced(factor, 0.9, { seeds: 7 }))).toContain("cannot rule out that c1 is over 10% worse");
-    const conclusion = raced(factor, 0.9);
+    [1.25, 0.9, "The outage is worse with c1 than with c0"],
+    [1, 0.4, "Nothing is worse with c1 than with c0"],
+    [1, 0.9, "Nothing was shown to be worse with c1 than with c0"],
+  ])("adds seeds within its budget, for a factor of %s and a noise of %s", (factor, noise, headline) => {
+    expect(briefly(raced(factor, noise, { seeds: 7 }))).toContain("cannot rule out that c1 is");
+    const conclusion = raced(factor, noise);
     expect(briefly(conclusion)).toContain(headline);
     expect(conclusion.rated[0].readings.length).toBeGreaterThan(12);
   });

@@ -143,9 +143,8 @@ it.each([
       samples: { outage: { value: factor * (1 + each.seed) } },
     })),
   }));
-  const [text = ""] = renderPage(await pageOfTuning(conclude(study, measured), builtins), String).split(
-    "<script",
-  );
+  const page = renderPage(await pageOfTuning(conclude(study, measured), builtins), String);
+  const text = page.slice(page.indexOf("<main"));
   expect(/<text[^>]*>10<\/text>/.test(text)).toBe(factors.some(Boolean));
   expect(text.includes("<figure")).toBe(factors.some(Boolean));
   expect(text).not.toMatch(/NaN|Infinity/);
