@@ -113,6 +113,6 @@ export function findingsPage({ series, others, caveats }: StoreFindings): Served
   const none = caveats.length > 0 ? "Findings" : "No open finding";
   const body = html`${heading({ tone, headline: size > 0 ? counted(size, "open finding") : none })}
 ${caveatBox(caveats)}${series.map(seriesCard)}
-${others.length > 0 ? card(findingList(others), { title: series.length > 0 ? "Found outside these nights" : undefined }) : undefined}`;
+${others.length > 0 ? card(findingList(others), { title: series.length > 0 ? "Open, but not shown by the latest nights" : undefined }) : undefined}`;
   return { title: "Findings", list: "findings", body };
 }

@@ -29,7 +29,8 @@ export const SERVE_STYLE = `
 .actions,.suites{display:flex;flex-wrap:wrap;gap:.5rem 1.2rem;align-items:center}.actions select{max-width:100%}
 .suites{margin-top:.8rem;overflow-wrap:anywhere}.suites [aria-current]{color:var(--ink);font-weight:600}
 .squares{display:flex;flex-wrap:wrap;gap:3px;min-width:8rem}.squares .cell{text-decoration:none}
-.whole-words{white-space:nowrap}.run-name{overflow-wrap:anywhere}
+.whole-words{white-space:nowrap}.suites a:not(:hover){text-decoration:none}
+@media (width>1000px){table:is([aria-label=runs],[aria-label=results]) td:not(.long){white-space:nowrap}}
 pre.text{max-height:none}pre.text mark{background:var(--unknown-soft);color:inherit;font-weight:700}`;
 
 export function servedDocument({ title, body, list, crumbs, refresh }: ServedPage): string {

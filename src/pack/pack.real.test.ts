@@ -6,6 +6,7 @@ import { pathToFileURL } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { flawsOf } from "../../reports/pages/testing/accessibility.ts";
 import { launchBrowser } from "../../reports/pages/testing/browser.ts";
+import { copyOf } from "../../tests/compatibility/testing/command-line.ts";
 import { folder } from "../project/testing/folder.ts";
 import { paste } from "./testing/paste.ts";
 
@@ -67,11 +68,6 @@ it("leads from a red night to its reports and back", async () => {
   await page.keyboard.press("/");
   await page.keyboard.type("rate=13");
   expect(await tests.allTextContents()).toEqual([expect.stringContaining("rate=13")]);
-  const [csv] = await Promise.all([
-    page.waitForEvent("download"),
-    shown.getByRole("link", { name: "CSV" }).first().press("Enter"),
-  ]);
-  expect(readFileSync(await csv.path(), "utf8")).toContain("rate=13");
 
   await finding.click();
   // The report's script fills the list of events, and shows the details of a step.
@@ -121,5 +117,12 @@ it("leads from a red night to its reports and back", async () => {
   await page.goto("about:blank");
   await page.goto(link);
   await shown.locator("#selection h2", { hasText: selection }).waitFor();
+
+  const study = join(elsewhere, "study.html");
+  await cli(`report ${copyOf("0.3.0/tuned")}/store/tunings --page ${study}`);
   expect(trouble).toEqual([]);
+  await page.goto(pathToFileURL(study).href);
+  const download = page.waitForEvent("download");
+  await shown.getByRole("link", { name: "CSV" }).first().press("Enter");
+  expect(readFileSync(await (await download).path(), "utf8")).toMatch(/latency.*50.*100/is);
 });

@@ -8,7 +8,7 @@ import { address } from "./addresses.ts";
 import { type NameOf, runNames } from "./run-names.ts";
 
 /** A search filter. A field that is missing or "" matches all runs. */
-export interface Filter {
+interface Filter {
   readonly workload?: string;
   readonly verdict?: string;
   readonly system?: string;
