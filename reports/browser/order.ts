@@ -6,14 +6,18 @@ const FIGURE = /^([+-]?\d[\d,]*(?:\.\d+)?(?:e[+-]\d+)?) ?(µs|ms|s|min|h)?(?:$|[
 
 /** Returns the indexes of the sorted values. In both directions, figures come before texts, and missing values come last. */
 export function orderOf(values: readonly string[], isDescending: boolean): number[] {
-  const { compare } = new Intl.Collator("en", { numeric: true });
   const keys = values.map((value, index) => {
     const text = value.trim().replace(/^−/, "-");
     const [, digits, unit = "s"] = FIGURE.exec(text) ?? [];
     const figure = Number(digits?.replaceAll(",", "") ?? 0) * (SECONDS[unit] as number);
-    return { index, text, figure, rank: digits ? 0 : /^[-–]?$/.test(text) ? 2 : 1 };
+    // With padded numbers, n2 comes before n10.
+    const name = text.toLowerCase().replace(/\d+/g, (number) => number.padStart(20, "0"));
+    return { index, name, figure, rank: digits ? 0 : /^[-–]?$/.test(text) ? 2 : 1 };
   });
   const sign = isDescending ? -1 : 1;
-  keys.sort((a, b) => a.rank - b.rank || sign * (a.figure - b.figure || compare(a.text, b.text)));
+  keys.sort(
+    (a, b) =>
+      a.rank - b.rank || sign * (a.figure - b.figure || Number(a.name > b.name) - Number(a.name < b.name)),
+  );
   return keys.map(({ index }) => index);
 }

@@ -6,7 +6,7 @@ html{scroll-padding-top:1rem;--gutter:32px;--inset:18px}
 body{margin:0;background:var(--page);color:var(--ink);font:14px/1.45 system-ui,-apple-system,"Segoe UI",Roboto,sans-serif;overflow-wrap:break-word}
 main,nav.top>div{max-width:1360px;margin:0 auto;padding:0 var(--gutter)}
 a{color:var(--link);text-decoration-thickness:1px;text-underline-offset:2px}
-:is(.links,h2,nav b) a:not(:hover),a[download]:not(:hover,p a){text-decoration:none}
+:is(.links,.finding>h2,nav b) a:not(:hover),a[download]:not(:hover,p a){text-decoration:none}
 h1{font-size:24px;line-height:1.3;letter-spacing:-.01em;margin:0;overflow-wrap:anywhere}
 h2,h3{font-size:14px;margin:0 0 6px}h3{margin-top:14px}
 p{margin:.3rem 0}p.fact{white-space:pre-wrap}
@@ -14,7 +14,6 @@ p{margin:.3rem 0}p.fact{white-space:pre-wrap}
 .toned{color:var(--tone);font-weight:600}
 .mark{display:inline-block;min-width:1.1em;color:var(--muted);font-weight:700;text-align:center}.mark::before{content:attr(data-sign)}
 .mark:is(.valid,.invalid,.unknown){color:var(--tone)}
-.spoken{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%);white-space:nowrap}
 .chip{display:inline-block;padding:0 7px;border-radius:4px;background:var(--rule);color:var(--muted);font-size:12px;line-height:19px}
 nav.top{background:var(--panel);border-bottom:1px solid var(--line);color:var(--muted);overflow-wrap:anywhere}
 nav.top>div,nav .links{display:flex;flex-wrap:wrap;gap:4px 18px}nav.top>div{padding-block:10px}nav .crumbs{flex:1 1 12rem}nav .links:empty{display:none}
@@ -28,7 +27,7 @@ section,.finding,.tiles>li{min-width:0;margin:12px 0;padding:12px var(--inset);b
 .edged,.finding{border-left:4px solid var(--tone);padding-left:calc(var(--inset) - 3px)}
 .caption{display:flex;flex-wrap:wrap;justify-content:space-between;gap:0 18px;margin-bottom:6px}.caption h2{min-width:0;margin:0}
 .tiles,.abreast{display:grid;gap:12px;margin:12px 0;padding:0}.abreast:empty{display:none}
-.tiles{grid-template-columns:repeat(auto-fit,minmax(150px,1fr));list-style:none}.tiles>li{margin:0;padding-block:9px;color:var(--muted)}
+.tiles{display:flex;flex-wrap:wrap;list-style:none}.tiles>li{flex:1 1 150px;margin:0;padding-block:9px;color:var(--muted)}
 .tiles>li>b{display:block;font-size:21px;font-weight:700;line-height:1.3}.tiles>li>b:not(.toned){color:var(--ink)}
 .abreast{grid-template-columns:repeat(auto-fit,minmax(min(420px,100%),1fr))}.abreast>*{margin:0}
 .notice{margin:12px 0;padding:7px var(--inset);border-radius:10px;background:var(--unknown-soft)}.notice b{color:var(--unknown)}.notice p{margin:2px 0}
@@ -68,7 +67,9 @@ button.opener{position:absolute;left:0;top:3px;width:24px;color:var(--muted);tex
 tr.more>td>div{contain:inline-size;padding-bottom:8px}
 .scripted tbody:not(.opened)>tr.more,tbody[hidden],html:not(.scripted) :is(.opener,.filters :is(button,input)){display:none!important}
 html:not(.scripted) [data-sort]{pointer-events:none}
-@media (width<=640px){.listing${CELL}.minor,.stacked${CELL}:empty,.stacked${TABLE}>thead th:not(:has(button)){display:none}
+@media (width>640px){.listing${CELL}:first-child:not(th,.long,[colspan]){white-space:nowrap}}
+@media (width<=640px){.stacked${TABLE}:not(:has(>tbody:nth-of-type(7)))>thead{display:none}
+.listing${CELL}.minor,.stacked${CELL}:empty,.stacked${TABLE}>thead th:not(:has(button)){display:none}
 .listing${CELL}{padding-inline:5px}.listing td.long{min-width:8rem}.filters input{width:100%;margin-top:4px}
 .stacked${TABLE},.stacked${TABLE}>*{display:block}.stacked${TABLE}>*>tr{display:flex;flex-wrap:wrap;gap:2px 16px;padding:6px 4px}
 .stacked${TABLE}>thead>tr:has(button)::before{content:"Sort by";color:var(--muted);font:600 .82rem/24px system-ui,sans-serif}

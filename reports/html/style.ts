@@ -54,7 +54,7 @@ h1:has(b){font-weight:500}h1 b{color:var(--tone);font-weight:700}
 .evidence figure{flex:1 1 800px;min-width:0;margin:0}
 .evidence svg.picture{max-height:530px}.evidence figure:has(.prefix) svg.picture{max-height:470px}
 .beside{flex:0 0 21rem;min-width:0}.beside:has(.logs) li{padding-bottom:0}
-.steps{list-style:none;margin:0;padding:0;font-size:.94rem;line-height:1.4}
+.steps{list-style:none;margin:0;padding:0;line-height:1.4}
 .steps li{position:relative;padding:.5rem 0 .5rem 2rem;overflow-wrap:anywhere}
 .steps li::before{content:attr(data-step);position:absolute;left:0;top:.5rem;width:1.35rem;border-radius:50%;background:var(--ink);color:var(--panel);text-align:center;font:700 .8rem/1.35rem var(--mono)}
 .steps li:hover::before{background:var(--focus)}
