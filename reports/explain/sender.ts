@@ -58,7 +58,8 @@ function ownLines(wrong: readonly MessageRecord[], others: readonly MessageRecor
   const shared = new Set(stacks.flat().map(placeOf));
   // A helper may have one line for empty replies, and another for those with a body.
   const isExit = ({ file, functionId }: CallSite): boolean =>
-    functionId !== undefined && stacks.every(([top]) => top?.file === file && top.functionId === functionId);
+    functionId !== undefined &&
+    stacks.every(([top]) => top?.file === file && (top.functionId ?? functionId) === functionId);
   const [site, ...callers] = stack
     .filter((frame) => !shared.has(placeOf(frame)) && !isExit(frame))
     .filter((frame) => alike.every((other) => other.map(placeOf).includes(placeOf(frame))));

@@ -40,7 +40,7 @@ const MOST_KINDS = 10_000;
 /** A real node's line may get the time at which Faultline has read it, which is up to this much later. */
 const READING_DELAY: Nanos = 120 * MILLISECOND;
 const WEIGHTS = { subject: 3, wrongNode: 2, wrongMoment: 2, unusual: 2, concerned: 1 };
-/** Words only order the lines. Any partition or kill makes nodes complain of their connections. */
+/** Changes of leader and of data are telling, while any partition or kill makes nodes complain of their connections. */
 const WORDS: readonly (readonly [pattern: RegExp, weight: number])[] = [
   [/\b(?:bec[ao]m\w+|is the|elected|promoted)\b.{0,12}\b(?:leader|primary|master)|\bt(?:ook|ak\w+) over/i, 3],
   [/\b(?:truncat|discard|drop|skip|ignor|corrupt|evict|compact|restor|recover|replay|roll\w* ?back)/i, 2],
@@ -66,8 +66,11 @@ export function quotesOf(story: Story): Quote[] {
   const { kinds, usual } = kindsIn(story);
   const mayRepeat = isOutage(story);
   const { error, line } = factsOf(story);
+  // A short period has few lines of any kind, so the time before it counts too.
+  const isRoutine = ({ shape, count, best }: Kind): boolean =>
+    count > ROUTINE || ((usual.get(shape) ?? 0) > ROUTINE * story.scene.nodes.length && weightOfWords(best.text) <= 0);
   const ranked = kinds
-    .filter(({ count, best }) => count <= ROUTINE || mayRepeat || namesSubject(story, best.text))
+    .filter((kind) => !isRoutine(kind) || (mayRepeat && !usual.has(kind.shape)) || namesSubject(story, kind.best.text))
     .filter(
       ({ count, best }) => story.form !== "table" || (count <= ROUTINE && namesSubject(story, best.text)),
     )
@@ -101,11 +104,11 @@ export function describeQuote({ node, time, text }: Quote): string {
   return `${node} logged at ${at(time)}: ${text}`;
 }
 
-/** The kinds of line within the period, and the shapes of the lines before it. Each log is read once, as a stream. */
-function kindsIn(story: Story): { readonly kinds: Kind[]; readonly usual: ReadonlySet<string> } {
+/** The kinds of line within the period, and how often each shape was logged before it. */
+function kindsIn(story: Story): { readonly kinds: Kind[]; readonly usual: ReadonlyMap<string, number> } {
   const { run, window, faults } = story;
   const began = run.trace.find(({ kind }) => kind === "began")?.detail.wall;
-  const [kinds, usual] = [new Map<string, Kind>(), new Set<string>()];
+  const [kinds, usual] = [new Map<string, Kind>(), new Map<string, number>()];
   if (typeof began !== "number") return { kinds: [], usual };
   const delay = run.plan.place === "simulated" ? 0 : READING_DELAY;
   const booted = Math.min(run.history.client[0]?.invokeTime ?? story.from, story.from);
@@ -123,7 +126,7 @@ function kindsIn(story: Story): { readonly kinds: Kind[]; readonly usual: Readon
       if (NO_ENTRY.test(text) || isFrame(text) || isOfLibrary(whole)) continue;
       const shape = template(text);
       if (time + MILLISECOND <= from) {
-        if (usual.size < MOST_KINDS) usual.add(shape);
+        if (usual.size < MOST_KINDS) usual.set(shape, (usual.get(shape) ?? 0) + 1);
         continue;
       }
       const isWarning = /\bwarn/i.test(loggedText(whole)) || errorIn(whole) !== undefined;
@@ -164,11 +167,15 @@ function weigher(story: Story, delay: Nanos): (node: NodeId, time: Nanos, text: 
     return (
       (namesSubject(story, text) ? WEIGHTS.subject : 0) +
       (node === wrongNode || wiped.includes(node) ? WEIGHTS.wrongNode : 0) +
-      WORDS.reduce((sum, [pattern, weight]) => sum + (pattern.test(text) ? weight : 0), 0) +
+      weightOfWords(text) +
       (isThen ? WEIGHTS.wrongMoment : 0) +
       (concerned.includes(node) ? WEIGHTS.concerned : 0)
     );
   };
+}
+
+function weightOfWords(text: string): number {
+  return WORDS.reduce((sum, [pattern, weight]) => sum + (pattern.test(text) ? weight : 0), 0);
 }
 
 /** A number in a log is more likely a term or an index than a client's value. */

@@ -79,6 +79,10 @@ describe("the quoted lines of the logs", () => {
     expect(quoted([[1, "listening"], ...chatter, [25, "-- started"], [32, "lost apple"]])).toEqual([]);
   });
 
+  it("leave out a line that was routine before the period", () => {
+    expect(quoted(chatter.filter(([seconds]) => seconds < 20.15))).toEqual([]);
+  });
+
   it("have a rare line among the routine, with the fields of its JSON", () => {
     const line = '{"level":30,"msg":"compacted","kept":0}';
     expect(quoted([...chatter, [25, line]])).toEqual(['compacted {"kept":0}']);

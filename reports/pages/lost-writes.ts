@@ -1,6 +1,6 @@
 /** The table of a run's lost writes, which stands below the first screen. */
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { describeLoss, lostWritesOf } from "../explain/lost-writes.ts";
+import { lostWritesOf } from "../explain/lost-writes.ts";
 import { at } from "../html/format.ts";
 import { folds } from "../html/frame.ts";
 import { type Html, html, shown } from "../html/html.ts";

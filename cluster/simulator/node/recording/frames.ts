@@ -65,7 +65,7 @@ export class StackReader {
     const site =
       only === undefined || other !== undefined
         ? head
-        : { ...head, ...this.#sources.site(file, head.line + 1 + only) };
+        : { ...head, ...this.#sources.site(file, head.line + 1 + only, head.functionId) };
     this.#returns.set(head, site);
     return site;
   }
