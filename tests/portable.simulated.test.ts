@@ -59,7 +59,7 @@ it("reproduces a failure, and reports it without this machine's paths", () => {
   // Shells differ in what they make of backslashes.
   expect(faultline("repro split-brain")).not.toMatch(/npx faultline .*\\/);
   const report = read(faultline("report").split("\n")[0] ?? "");
-  expect(report).toContain("INVALID");
+  expect(report).toContain('aria-label="invalid"');
   expect(report).not.toContain(basename(cwd));
 });
 

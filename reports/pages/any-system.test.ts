@@ -65,7 +65,7 @@ it("names a part that cannot be made, and keeps the others", async () => {
 it("keeps the verdict and its anomalies if nothing else can be made", async () => {
   const trace = [null] as unknown as FinishedRun["trace"];
   const page = await renderReport({ ...run, trace }, { repeat: "" });
-  for (const part of ["Could not make the details", "INVALID", "it read null after 7"])
+  for (const part of ["Could not make the details", 'aria-label="invalid"', "it read null after 7"])
     expect(page).toContain(part);
 });
 

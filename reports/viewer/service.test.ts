@@ -21,7 +21,7 @@ const history = parseHistory(
   requests
     .flatMap(({ sent, took, f, type }, i) => [
       `${sent}ms ${i} invoke ${f}`,
-      `${sent + took}ms ${i} ${type} ${f}`,
+      `${sent + took}ms ${i} ${type} ${f}${type === "ok" ? "" : " ! refused"}`,
     ])
     .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10))
     .join("\n"),

@@ -273,7 +273,7 @@ describe("a failing run keeps its report", () => {
     const { page } = await endedBy("SIGKILL");
     const [, command = ""] = /was killed, run npx faultline (report [^<]+)/.exec(page) ?? [];
     const { code, out } = faultline(command.split(" "));
-    expect([code, page.includes(">INVALID<")]).toEqual([0, true]);
+    expect([code, page.includes('aria-label="invalid"')]).toEqual([0, true]);
     expect(readFileSync(resolve(home, out.trim()), "utf8")).not.toContain(INTERIM);
 
     // Shrinking moves store/latest, through which it has reached the run.
