@@ -8,7 +8,7 @@ import { serviceOf } from "../../core/timeline/majority.ts";
 import { longestOutageIn } from "../../core/timeline/summary.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
 import type { Scene } from "../explain/scene.ts";
-import { lasting } from "../html/format.ts";
+import { amount, lasting } from "../html/format.ts";
 import { type Tile, tiles } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { list } from "../html/list.ts";
@@ -33,7 +33,7 @@ export function runTiles(run: FinishedRun, scene: Scene, isOwn: boolean): Html {
 }
 
 function countTile(count: number, noun: string, rest: string): Tile {
-  return { value: count.toLocaleString("en"), label: `${noun}${count === 1 ? "" : "s"}${rest}` };
+  return { value: amount(count), label: `${noun}${count === 1 ? "" : "s"}${rest}` };
 }
 
 /** The share is rounded down, so that 100% means all. */
