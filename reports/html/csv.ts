@@ -4,7 +4,7 @@ import { type Html, html, visible } from "./html.ts";
 export type Field = string | number | undefined;
 
 /** Where a formula could begin. In some locales, a spreadsheet also starts a cell after a semicolon, a tab or a line break. */
-const FORMULA = /(^|[;\t\n])(?=[\s"]*[=+\-@＝＋－＠])/g;
+const FORMULA = /(?<=^|[;\t\n])(?=[\s"]*[=+\-@＝＋－＠])/g;
 
 export function csvOf(rows: readonly (readonly Field[])[]): string {
   return rows.map((row) => `${row.map(written).join(",")}\r\n`).join("");
@@ -12,7 +12,7 @@ export function csvOf(rows: readonly (readonly Field[])[]): string {
 
 function written(field: Field): string {
   if (typeof field !== "string") return Number.isFinite(field) ? String(field) : "";
-  const text = visible(field).replace(FORMULA, "$1'");
+  const text = visible(field).replace(FORMULA, "'");
   return /[",;\t\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
