@@ -26,7 +26,7 @@ export interface Quote {
   /** Its number in the node's log. */
   readonly line: number;
   readonly text: string;
-  /** The more evidence ties the line to the violation, the greater its weight. */
+  /** The more evidence links the line to the violation, the greater its weight. */
   readonly weight: number;
 }
 
