@@ -9,7 +9,7 @@ export const MAX_GATE_MINUTES = 22;
 const MAX_ADDED_MINUTES = 2;
 export const MAX_FULL_CPU_MINUTES = 200;
 /** The number of shards in the nightly workflow. */
-export const SHARDS = 8;
+export const SHARDS = 9;
 export const MAX_SHARD_MINUTES = 25;
 
 const CORES = 2;
