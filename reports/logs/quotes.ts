@@ -68,9 +68,13 @@ export function quotesOf(story: Story): Quote[] {
   const { error, line } = factsOf(story);
   // A short period has few lines of any kind, so the time before it counts too.
   const isRoutine = ({ shape, count, best }: Kind): boolean =>
-    count > ROUTINE || ((usual.get(shape) ?? 0) > ROUTINE * story.scene.nodes.length && weightOfWords(best.text) <= 0);
+    count > ROUTINE ||
+    ((usual.get(shape) ?? 0) > ROUTINE * story.scene.nodes.length && weightOfWords(best.text) <= 0);
   const ranked = kinds
-    .filter((kind) => !isRoutine(kind) || (mayRepeat && !usual.has(kind.shape)) || namesSubject(story, kind.best.text))
+    .filter(
+      (kind) =>
+        !isRoutine(kind) || (mayRepeat && !usual.has(kind.shape)) || namesSubject(story, kind.best.text),
+    )
     .filter(
       ({ count, best }) => story.form !== "table" || (count <= ROUTINE && namesSubject(story, best.text)),
     )

@@ -132,7 +132,8 @@ it("the report of a vote by the lengths of logs has the partitions and the logs"
     args: `${RUN} --plan longest-log.yaml --seed 1`,
     code: 1,
     anomaly: "raft-invariants: vote for a stale log",
-    prints: [/The wrong message was sent by \S*server\.js:\d+/],
+    // Every response of this store leaves through one line.
+    omits: [/was sent by/],
   });
   const page = project.read("store/latest/report.html");
   expect(page.split("</section>")[0]).toMatch(/(<li[^>]*>[^<]*partition.*){2}class="logs".*at fault/s);

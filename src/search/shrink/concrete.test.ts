@@ -18,7 +18,9 @@ it.each([
   const plan = parsePlan({ ...random, services: { api: {}, db: {} } });
   const run = async ({ script }) => {
     const validity = JSON.stringify(script[0].value) === JSON.stringify(needed) ? "invalid" : "valid";
-    const verdicts = [{ checker: "set", validity, anomalies: [{ guarantee: "g", name: failure.anomaly, witness: [] }] }];
+    const verdicts = [
+      { checker: "set", validity, anomalies: [{ guarantee: "g", name: failure.anomaly, witness: [] }] },
+    ];
     return { trace, result: { validity, nodeEnds: [], verdicts, counts: { events: 1 } } };
   };
   const shrinking = new Shrinking({ run, spent: () => 0 }, [failure], {

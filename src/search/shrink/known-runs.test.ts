@@ -11,7 +11,7 @@ function known(events: number) {
   const runOf = ({ seed }: Plan): Run => {
     if (seed === 4) throw new UsageError("no such plan");
     const verdicts = [
-      { checker: "set", validity: seed % 2 ? "invalid" : "valid", anomalies: [{ guarantee: "g", name: "lost" }] },
+      { checker: "set", validity: seed % 2 ? "invalid" : "valid", anomalies: [{ name: "lost" }] },
     ];
     return { result: { verdicts, nodeEnds: [], counts: { events } } } as unknown as Run;
   };

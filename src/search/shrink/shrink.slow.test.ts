@@ -307,7 +307,7 @@ describe("shrink", () => {
   /** Fails as long as nothing is left out. */
   const brittle = async ({ script = [] }: Plan): Promise<Run> => {
     const heard = (kind: string, time: number) => ({ kind, time: time * SECOND, node: "n1", detail: {} });
-    const anomalies = script.length < 2 ? [] : [{ name: "stale read", witness: [] }];
+    const anomalies = script.length < 2 ? [] : [{ name: "stale read", guarantee: "g", witness: [] }];
     const verdicts = [{ checker: "register", validity: "invalid", anomalies }];
     const trace = [heard("phase-load", 0), heard("become-leader", 0.9), heard("snapshot-sent", 1.02)];
     return {
