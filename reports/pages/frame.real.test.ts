@@ -221,8 +221,7 @@ describe("every kind of page", () => {
     async (path) => expectReadable(await open(path)),
   );
 
-  const served = (shelf: string): string =>
-    `/${shelf}/${readdirSync(join(home, "store", shelf))[0]}/`;
+  const served = (shelf: string): string => `/${shelf}/${readdirSync(join(home, "store", shelf))[0]}/`;
 
   it.each(["a file", "serve"])("leads from a night's failed tests to the report, in %s", async (where) => {
     const page = await open(where === "serve" ? served("suites/red") : "night.html");

@@ -4,9 +4,9 @@ import { countTile } from "../../../reports/html/frame.ts";
 import { faultsTile } from "../../../reports/summary/tiles.ts";
 import { tallyOf } from "../../findings/words.ts";
 import { exitCodeOf, type Summary, type TestCase, type Text } from "../output/summary.ts";
+import { figureLines } from "../output/terminal.ts";
 import type { ExploreOutcome } from "./campaign.ts";
 import { coverageLine } from "./summary.ts";
-import { figureLines } from "../output/terminal.ts";
 
 export function summaryOfExploration(outcome: ExploreOutcome): Summary {
   const { system, validity, reason, coverage, scope, seconds, broken } = outcome;

@@ -38,7 +38,9 @@ export function scopeText(scope: Partial<Scope>, { isVerbose, rest, isTight = fa
   const guarantees = namedGuarantees(scope, MOST.guarantees);
   const { decisive, others } = caveatsOf(scope);
   const routine = counted(others, "routine caveat");
-  const count = rest.startsWith("--") ? `Add ${rest} to see ${routine}.` : `${capital(rest)} lists ${routine}.`;
+  const count = rest.startsWith("--")
+    ? `Add ${rest} to see ${routine}.`
+    : `${capital(rest)} lists ${routine}.`;
   return [
     ...(guarantees ? [labelled(CHECKED, `${guarantees}.`)] : []),
     ...caveatLines(decisive, isTight ? ROWS.tight : ROWS.usual, rest),

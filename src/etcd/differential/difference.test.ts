@@ -53,7 +53,7 @@ it("a request is shown without its defaults", () => {
 });
 
 describe("a comparison", () => {
-  const side = { name: "<b>", version: "<i>" };
+  const side = { name: "<s>", version: "<i>" };
   const empty: VersionComparison = {
     old: side,
     new: side,
@@ -77,7 +77,7 @@ describe("a comparison", () => {
       summaryOfVersions({ ...empty, differences: [differenceOf("r", ["<u>", "x"])] }),
     );
     expect(page).toContain("&lt;u&gt;");
-    expect(page).not.toMatch(/<[biu]>/);
+    expect(page).not.toMatch(/<[siu]>/);
   });
 });
 

@@ -10,7 +10,7 @@ it("keeps a heal that the next start of its fault would make unseen, and removes
   const failure = { checker: "set", anomaly: "lost element" };
   const run = async ({ script }) => {
     const validity = script.filter(({ f }) => f === "start-kill").length === 2 ? "invalid" : "valid";
-    const anomalies = validity === "valid" ? [] : [{ name: failure.anomaly, witness: [] }];
+    const anomalies = validity === "valid" ? [] : [{ name: failure.anomaly, guarantee: "g", witness: [] }];
     const verdicts = [{ checker: "set", validity, anomalies }];
     const result = { validity, counts: { events: 1 }, nodeEnds: [], phases: {}, verdicts };
     return { history: parseHistory(""), trace: [], result };

@@ -18,7 +18,8 @@ it("takes out the writes after the one that the final state lacks, in one run", 
     const calls = script.filter(({ thread }) => thread === 0);
     const history = parseHistory(calls.map(({ value }) => `0 invoke add ${value}\n0 ok add`).join("\n"));
     const validity = calls[2]?.value === 2 ? "invalid" : "valid";
-    const anomalies = validity === "valid" ? [] : [{ name: failure.anomaly, witness: [4, 5] }];
+    const anomalies =
+      validity === "valid" ? [] : [{ name: failure.anomaly, guarantee: "g", witness: [4, 5] }];
     return {
       history,
       result: {
@@ -55,7 +56,7 @@ it("finds the moment at which a fault must hit an operation, once the earlier ca
     const moment = all.length === 20 ? 0.01 : 0.004;
     const torn = all.find(({ invokeTime }) => Math.abs(kill.at - invokeTime / SECOND - moment) < 0.001);
     const anomalies = torn
-      ? [{ name: failure.anomaly, witness: [torn.invokeIndex, read.completeIndex] }]
+      ? [{ name: failure.anomaly, guarantee: "g", witness: [torn.invokeIndex, read.completeIndex] }]
       : [];
     const validity = torn ? "invalid" : "valid";
     const verdicts = [{ checker: "bank", validity, anomalies }];

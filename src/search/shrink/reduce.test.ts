@@ -12,7 +12,7 @@ it("does not spend a budget of 30 costly runs on seeds for a script without its 
   const run = async ({ script }) => {
     runs++;
     const validity = new Set(script.map(({ f }) => f)).size === 2 ? "invalid" : "valid";
-    const anomalies = validity === "valid" ? [] : [{ name: failure.anomaly, witness: [] }];
+    const anomalies = validity === "valid" ? [] : [{ name: failure.anomaly, guarantee: "g", witness: [] }];
     return {
       history: parseHistory(""),
       result: {

@@ -154,6 +154,6 @@ describe("the report", () => {
     );
     const { text } = await faultline("check", file, "--report", `${file}.html`);
     expect(text).toContain("with 2 operations is linearizable");
-    expect(readFileSync(`${file}.html`, "utf8")).toContain("in 2 operations that succeeded (of 3)");
+    expect(readFileSync(`${file}.html`, "utf8")).toContain("operations, 66% succeeded");
   });
 });
