@@ -22,7 +22,7 @@ export interface Traffic {
   /** How many messages are left out. */
   readonly omitted: number;
   /** When others than routine ones are, and how many. */
-  readonly gaps: OperationsData["gaps"];
+  readonly gaps: readonly Omit<OperationsData["gaps"][number], "ended">[];
 }
 
 /** Messages in the file. Those between the replicas of a store are many, and say less one by one. */

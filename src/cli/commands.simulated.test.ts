@@ -124,8 +124,8 @@ describe("a run", () => {
 
   it("draws a seed of its own, and prints it", () => {
     const [first, second] = [1, 2].map(() => faultline(["run", "-d", "1s"]).out);
-    const seed = /^ {2}seed (\d+):/m.exec(first as string)?.[1] as string;
-    expect(second).not.toContain(`seed ${seed}:`);
+    const seed = /^ {2}Seed .*\n {2}(\d+) /m.exec(first as string)?.[1] as string;
+    expect(second).not.toContain(`  ${seed} `);
     faultline(["run", "-d", "1s", "-s", seed]);
     const again = latest("history.jsonl");
     const runs = readdirSync(join(home, "store/register")).filter((name) => name.includes(`-seed${seed}`));
