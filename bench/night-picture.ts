@@ -38,8 +38,8 @@ const COMMITS: Record<number, readonly [subject: string, before: string, after: 
   13: ["Confirm reads with a majority again", LOCAL_READ, CONFIRMED_READ],
   26: [
     "Wait longer before an election",
-    "electionTicks: options.electionTicks,",
-    "electionTicks: options.electionTicks + 5,",
+    "electionTicks: int(2, 1e3).default(10)",
+    "electionTicks: int(2, 1e3).default(15)",
   ],
   30: ["Restore snapshots faster", 'if (this.#bug === "watch-restore-synced") return;', "return;"],
 };

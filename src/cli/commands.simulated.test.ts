@@ -221,7 +221,7 @@ describe("a run that is ended early", () => {
     const { ended, kill } = await running(least);
     kill("SIGKILL");
     await ended;
-    const { code, out } = faultline(["check", "store/latest"]);
+    const { code, out } = faultline(["check", "store/latest", "--verbose"]);
     // Nothing wrong was recorded, but perhaps too little to prove anything.
     expect([0, 2]).toContain(code);
     expect(out).toMatch(/ linearizable: /);

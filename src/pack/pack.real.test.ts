@@ -81,7 +81,7 @@ it("leads from a red night to its reports and back", async () => {
   const link = await page.evaluate("navigator.clipboard.readText()");
 
   await repeat(shown.locator("code", { hasText: "faultline repro" }));
-  const lanes = () => shown.locator("#lanes").evaluate((canvas) => canvas.toDataURL());
+  const lanes = () => shown.locator("#lanes-canvas").evaluate((canvas) => canvas.toDataURL());
   const whole = await lanes();
   await shown.getByRole("button", { name: "Zoom in" }).press("Enter");
   await expect.poll(lanes).not.toBe(whole);

@@ -86,6 +86,7 @@ describe("the pages", () => {
       page.locator("button").click(),
     ]);
     expect(answer.status()).toBe(403);
+    await expect.poll(() => trouble.join()).toContain("403");
   });
 });
 
