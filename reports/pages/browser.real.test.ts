@@ -466,7 +466,7 @@ describe("the report of a pass", () => {
       "n3",
       "leader, term",
       "killed",
-      "Served",
+      "Requests",
       `outage, ${figures[3]}`,
       "Latency",
       "10 ms",
@@ -542,7 +542,7 @@ describe("the report of a pass", () => {
     const file = join(folder, "running.html");
     writeFileSync(file, renderRunning({ ...passed, usage, messages: [], result: undefined }, state));
     const running = await openReport(browser, file);
-    for (const part of ["killed", "Served", "Latency", "Memory", "3 MB"])
+    for (const part of ["killed", "Requests", "Latency", "Memory", "3 MB"])
       expect(await drawn(running)).toContain(part);
     expect(await flawsOf(running)).toEqual([]);
   });

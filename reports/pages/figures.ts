@@ -4,7 +4,6 @@ import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { hitsOf, injectionsOf } from "../../core/result.ts";
-import { serviceOf } from "../../core/timeline/majority.ts";
 import { longestOutageIn } from "../../core/timeline/summary.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -16,6 +15,7 @@ import { type Panel, panel } from "../html/section.ts";
 import { describeUnavoidable, lengthOfOutage } from "../longest-outage.ts";
 import { hasTimes } from "../picture/diagram.ts";
 import { QUANTILES, quantilesOf } from "../viewer/bins.ts";
+import { successionsIn } from "../viewer/leaders.ts";
 
 const OUTCOMES = ["ok", "fail", "info"] as const;
 
@@ -46,15 +46,15 @@ function operationsTile({ succeeded, rows: { length } }: History): Tile {
   );
 }
 
-/** The elections that Faultline's own tests cause after the load do not count. Each service has a leader of its own. */
-function leaderTile({ plan, history }: FinishedRun, { leaderships }: Scene): Tile | undefined {
-  if (leaderships.length === 0) return undefined;
-  const { load } = timelineOf(history);
-  const groups = groupBy(leaderships, ({ node }) => (plan.services ? serviceOf(node) : ""));
-  const changes = [...groups.values()]
+/** The elections that Faultline's own tests cause after the load do not count. */
+function leaderTile(run: FinishedRun, scene: Scene): Tile | undefined {
+  const successions = successionsIn(run, scene);
+  if (successions.length === 0) return undefined;
+  const { load } = timelineOf(run.history);
+  const changes = successions
     .flatMap((own) => own.filter(({ node }, i) => i > 0 && own[i - 1]?.node !== node))
     .filter((change) => load.some(({ from, until }) => change.from >= from && change.from < until));
-  const doubt = leaderships.some(({ isInferred }) => isInferred) ? " (inferred)" : "";
+  const doubt = scene.leaderships.some(({ isInferred }) => isInferred) ? " (inferred)" : "";
   return countTile(changes.length, "change", ` of leader during the load${doubt}`);
 }
 

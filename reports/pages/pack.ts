@@ -3,7 +3,8 @@
  * a script. The others are compressed, and reports/browser/pack.ts opens each in a frame when a link to it is followed.
  */
 import { htmlDocument } from "../html/document.ts";
-import { counted } from "../html/format.ts";
+import { counted, listed } from "../html/format.ts";
+import { command } from "../html/frame.ts";
 import { embedded, Html, html, shortened, textOf } from "../html/html.ts";
 import { packScript } from "../html/script.ts";
 import { styleSheet } from "../html/style.ts";
@@ -34,6 +35,10 @@ const ANCHORS = /<(script|style)\b.*?<\/\1>|<a\s[^>]*>/gs;
 const HREF = /\s(?:xlink:)?href="([^"]*)"/;
 /** A command is the whole text of a `code` element, or the start of the lines that the viewer makes. */
 const COMMANDS = /npx faultline (?<=(?:<code[^<>]*>| data-replay=")npx faultline )[^<>"]*/g;
+/** The markup of `command`. Its groups are the label and the line. */
+const BOXES = /<div class="command">(?:<span class="muted">([^<]*)<\/span>)?<code>([^<]*)<\/code>.*?<\/div>/g;
+const FINDINGS = /<article class="finding .*?<\/article>/gs;
+const FINDING_ID = /\sF-[0-9a-f]+\b/;
 
 /** Without the base, a link such as `#scope` would load the whole file into the frame. */
 const FRAME_HEAD = `<base href="about:srcdoc"><style>a:not([href]){color:inherit;text-decoration:none;cursor:default}</style>`;
@@ -112,7 +117,35 @@ export function commandsIn(page: string): string[] {
 
 /** `lines` has the replacement of each command line that changes. */
 export function withCommands(page: string, lines: ReadonlyMap<string, string>): string {
-  return page.replace(COMMANDS, (markup) => html`${lines.get(textOf(markup)) ?? new Html(markup)}`.text);
+  return page
+    .replace(FINDINGS, (card) => cardForRecipient(card, lines))
+    .replace(COMMANDS, (markup) => html`${lines.get(textOf(markup)) ?? new Html(markup)}`.text);
+}
+
+/**
+ * A command that tested a whole finding only repeats one run after its replacement, so it takes the label
+ * of the command for that run. The note about the store names only the commands that still need the store.
+ */
+function cardForRecipient(card: string, lines: ReadonlyMap<string, string>): string {
+  const boxes = [...card.matchAll(BOXES)].map(([, label = "", line = ""]) => ({
+    label: textOf(label),
+    line: textOf(line),
+  }));
+  const shown = new Set<string>();
+  const needy = boxes
+    .filter(({ line }) => !lines.has(line) && (FINDING_ID.test(line) || /plan\.json|report\.html/.test(line)))
+    .map(({ label }) => `"${label}"`);
+  const note = html`<p class="needs-store">${listed(needy)} ${needy.length === 1 ? "needs" : "need"} the sender's results folder.</p>`;
+  return card
+    .replace(BOXES, (box: string, _label: unknown, markup: string) => {
+      const sent = lines.get(textOf(markup));
+      if (sent === undefined) return box;
+      if (shown.has(sent)) return "";
+      shown.add(sent);
+      const ofRun = boxes.find(({ line }) => lines.get(line) === sent && !FINDING_ID.test(line));
+      return command(sent, ofRun?.label ?? "Run again").text;
+    })
+    .replace(/<p class="needs-store">.*?<\/p>/, () => (needy.length > 0 ? note.text : ""));
 }
 
 /** Undefined unless the link leads to another file. A report names a related run by its path in the store (see origin.ts). */

@@ -63,15 +63,15 @@ function factsOf(run: FinishedRun, { commit, settings = [] }: Origin): Content[]
   ];
 }
 
-/** "10 clients, 5.0 s of virtual time". The boot, the recovery and the final reads do not count. */
+/** "10 clients, 5.0 s of load". The boot, the recovery and the final reads do not count. */
 function loadOf({ plan, result, history }: FinishedRun): string {
   const { load = history.client[0]?.invokeTime ?? 0, recovery, end = history.end } = result?.phases ?? {};
   const elapsed = Math.max(0, (recovery ?? end) - load);
   // A script has no duration, and a load may be cut short.
   const time = lasting(plan.script === undefined ? Math.min(plan.duration * 1e9, elapsed) : elapsed);
-  const clock = plan.place === "simulated" ? " of virtual time" : "";
+  const part = plan.script === undefined ? "load" : "scripted steps";
   const rounds = plan.script === undefined && (plan.roundsPerBoot ?? 1) > 1 ? " in each round" : "";
-  return `${counted(plan.concurrency, "client")}, ${time}${clock}${rounds}`;
+  return `${counted(plan.concurrency, "client")}, ${time} of ${part}${rounds}`;
 }
 
 /** Whether a majority was cut off from the other nodes, to see that it recovers alone. */

@@ -64,6 +64,7 @@ function findingCard(finding: FindingCard, linkTo: LinkTo, isOpen: boolean): Htm
   const { id, label, tone, extent, commits, picture, remarks, commands, requirement, script } = finding;
   const report = finding.report && linkTo(finding.report);
   const title = capital(shortened(finding.headline, 240));
+  const [purpose] = commands.find(([, line]) => line === finding.command) ?? [];
   const details = [
     picture && storedPicture(picture),
     remarks.map(paragraph),
@@ -71,14 +72,16 @@ function findingCard(finding: FindingCard, linkTo: LinkTo, isOpen: boolean): Htm
       const href = path && linkTo(path);
       return href && html`<p><a href="${href}">${text}</a></p>`;
     }),
-    commands.map(([name, line]) => command(line, capital(name))),
+    commands
+      .filter(([, line]) => line !== finding.command)
+      .map(([name, line]) => command(line, capital(name))),
     requirement && html`<p class="needs-store">${capital(requirement)}.</p>`,
     script &&
       html`<details><summary>Script</summary><p class="muted">${script.introduction}:</p><pre>${script.text}</pre></details>`,
   ];
   return html`<article class="finding ${tone}"${attribute("id", id)}>
 <h2><span class="toned">${capital(label)}</span> ${report ? html`<a href="${report}">${title}</a>` : title}</h2>
-<div class="byline"><div><p>${extent && `${capital(extent)}.`}</p>${paragraph(commits)}</div>${finding.command && command(finding.command)}</div>
+<div class="byline"><div><p>${extent && `${capital(extent)}.`}</p>${paragraph(commits)}</div>${finding.command && command(finding.command, purpose && capital(purpose))}</div>
 <details${isOpen ? html` open` : undefined}><summary>Details</summary>${details}</details>
 </article>`;
 }

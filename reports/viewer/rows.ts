@@ -17,6 +17,7 @@ import { shortened, shown, visible } from "../html/html.ts";
 import { kindOf } from "./address.ts";
 import type { ViewerInput } from "./data.ts";
 import { type Hit, hitsBy } from "./hits.ts";
+import { replacementsIn, successionsIn } from "./leaders.ts";
 import { limitFor } from "./long-texts.ts";
 import { nearest, type Stretch } from "./moments.ts";
 
@@ -53,6 +54,8 @@ export interface Row {
   readonly colour?: number | undefined;
   /** Of a fault that was in force: what it did to each node. */
   readonly hits?: readonly Hit[] | undefined;
+  /** Of a leader: when a higher term got a leader. */
+  readonly replaced?: number | undefined;
   /** The symbol of an event. */
   readonly mark?: string | undefined;
   readonly isLost?: true | undefined;
@@ -101,7 +104,9 @@ export function legible(all: readonly Row[]): { readonly rows: Row[]; readonly t
 }
 
 /** Faults, leaders, outages, and what the steps of the story mark inside nodes and clients. */
-export function sceneEvents({ run: { history }, scene, story, faults }: ViewerInput): Row[] {
+export function sceneEvents({ run, scene, story, faults }: ViewerInput): Row[] {
+  const { history } = run;
+  const replacements = replacementsIn(successionsIn(run, scene));
   const span = (from: Nanos, until: Nanos): Pick<Row, "time" | "took" | "rank" | "isOpen"> => ({
     time: micros(from),
     took: Math.max(0, micros(Math.min(until, history.end)) - micros(from)),
@@ -131,7 +136,16 @@ export function sceneEvents({ run: { history }, scene, story, faults }: ViewerIn
       }),
     ...scene.leaderships.map((leadership): Row => {
       const { node, from } = leadership;
-      return { kind: "leader", ...span(from, endOf(leadership)), from: node, text: leaderLabel(leadership) };
+      const row: Row = {
+        kind: "leader",
+        ...span(from, endOf(leadership)),
+        from: node,
+        text: leaderLabel(leadership),
+      };
+      const replaced = replacements.get(leadership);
+      if (replaced === undefined) return row;
+      const more = `A higher term had a leader from ${at(replaced)}, before ${node} had stepped down.`;
+      return { ...row, replaced: micros(replaced), more };
     }),
     ...(cut?.away.map((node): Row => {
       const text = "cut off, to test whether the other nodes recover alone";

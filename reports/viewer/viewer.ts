@@ -61,6 +61,9 @@ function lanes(data: ViewerData, { style }: ViewerParts): Html {
       ? key("low", "muted", "no majority")
       : undefined,
     has("leader") ? key("pale", "valid", "leader") : undefined,
+    data.rows.some(({ replaced }) => replaced !== undefined)
+      ? key("hollow", "valid", "replaced leader")
+      : undefined,
     data.faults.map((fault, i) =>
       data.rows.some(({ hits, colour }) => hits && colour === i)
         ? key("pale", `fault${i}`, shortened(fault, 40))

@@ -113,7 +113,7 @@ export async function keptOf(
   const left = settingsOf(given, script);
   return {
     stored,
-    shrunk: small && locationOf(small),
+    shrunk: small?.isUnchanged && stored ? stored : small && locationOf(small),
     script,
     plans: [small?.plan ?? [], plan].flat().map(bare),
     experiments: cause && { cause: { ...cause, foundAt: scope.started }, traceHash },

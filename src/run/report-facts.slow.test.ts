@@ -58,7 +58,7 @@ it("prefers the read with a wrong value to an earlier one that has only an old r
 it("gives the length of the load without the boot and the recovery", async () => {
   const { firstScreen, result } = await reported({ nodes: 3, duration: 5, seed: 1 });
   expect(result.counts.virtualSeconds).toBeGreaterThan(6);
-  expect(firstScreen).toContain("10 clients, 5.0 s of virtual time");
+  expect(firstScreen).toContain("10 clients, 5.0 s of load");
 });
 
 it("plots every kind of operation, and puts each fault on the nodes that it hit", async () => {

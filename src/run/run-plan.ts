@@ -87,7 +87,10 @@ export async function assertValid<Options>(
       shrinkBudget > 0 && isShrinkable(found)
         ? await shrinkAndStore(found.plan, project, { store, budget: shrinkBudget, original: found })
         : undefined;
-    throw new AssertionError({ message: describe(found, shrunk, project), stackStartFn: assertValid });
+    throw new AssertionError({
+      message: describe(found, shrunk?.isUnchanged ? undefined : shrunk, project),
+      stackStartFn: assertValid,
+    });
   }
 }
 

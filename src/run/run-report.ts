@@ -159,14 +159,14 @@ export function storedAt({ report }: RunLocation, plan: Plan): RunDirectory | un
 export async function storeCause(
   directory: RunDirectory,
   cause: Cause | undefined,
-  related: readonly [Relation, RunDirectory],
+  related: readonly [Relation, RunDirectory] | undefined,
   project: Project,
   command?: string,
 ): Promise<void> {
   await bestEffort(`the cause in ${directory.path}`, async () => {
     if (cause !== undefined)
-      directory.writeCause(related[0] === "shrunk" ? { ...cause, isOfAnotherRun: true } : cause);
-    directory.relate(...related);
+      directory.writeCause(related?.[0] === "shrunk" ? { ...cause, isOfAnotherRun: true } : cause);
+    if (related !== undefined) directory.relate(...related);
     await storeReport(directory, project, { command });
   });
 }

@@ -37,6 +37,8 @@ export interface ShrunkRun extends StoredRun, Pick<Shrunk, "isCutShort" | "byRol
   readonly failure: Failure;
   /** If the original run showed the failure under another name: both names, that of the original run first. */
   readonly names?: readonly [string, string] | undefined;
+  /** True if nothing could be removed, so that this run only repeats the original run. */
+  readonly isUnchanged?: boolean;
   readonly runs: number;
   readonly cpuSeconds: number;
 }
@@ -104,11 +106,13 @@ export async function shrinkAndStore(
   const { plan: small, failure, runs, isCutShort, byRoles, cause } = found;
   const cpuSeconds = spent();
   const source = original && storedAt(original, plan);
-  const stored = await runAndStoreShrunk(small, project, store, cause, source);
+  const isUnchanged = JSON.stringify(small) === JSON.stringify(plan);
+  const stored = await runAndStoreShrunk(small, project, store, cause, isUnchanged ? undefined : source);
   if (!shows(stored.result, failure)) throw notRepeated(stored.result, "the shrunk run did not fail again");
   // The moments of the futures are those of the shrunk run.
   const shared = cause && { ...cause, futures: undefined };
-  if (source) await storeCause(source, shared, ["shrunk", stored.directory], project, original.repeat);
+  if (source && isUnchanged) await storeCause(source, cause, undefined, project, original.repeat);
+  else if (source) await storeCause(source, shared, ["shrunk", stored.directory], project, original.repeat);
   const titleIn = (path: string, known?: Run): string | undefined =>
     storedStory(path, project, known, (run) => {
       const { result } = run;
@@ -117,7 +121,7 @@ export async function shrinkAndStore(
   const before = source && plan.services === undefined ? titleIn(source.path, failed) : undefined;
   const after = before && titleIn(stored.directory.path, stored);
   const names = before && after && before !== after ? ([before, after] as const) : undefined;
-  return { ...stored, failure, names, runs, isCutShort, byRoles, cpuSeconds };
+  return { ...stored, failure, names, isUnchanged, runs, isCutShort, byRoles, cpuSeconds };
 }
 
 async function search(

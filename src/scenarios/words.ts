@@ -18,7 +18,7 @@ export function outcomeInWords(
     const which = presence?.state === "there" ? `run ${presence.runs}` : "it";
     const signature = (own ?? violationsOf(run)[0])?.signature ?? summary;
     const other = own ? "" : `, and not with ${scenario.anomalies.join(" or ")}`;
-    return withVariation(`${which} fails with the anomaly "${signature}"${other}`, variation);
+    return withVariation(`${which} fails with the signature "${signature}"${other}`, variation);
   }
   if (form === "broken") return `the bug did not show in ${counted(presence?.runs ?? 1, "run")}`;
   return presence === undefined ? summary : passedInWords(presence);

@@ -46,7 +46,7 @@ export function drawStates(sheet: Sheet): void {
   for (const { top, height, bars, levels } of hosts) {
     if (!isDetailed) box(sheet, "muted", 0.05, view.labels, top + 2, view.width, height - 4);
     const first = top + height / 2 + (isDetailed ? 9 : ((1 - levels) * barHeight) / 2);
-    for (const [i, { id, text, from, until = Infinity, level }] of bars.entries()) {
+    for (const { id, text, from, until = Infinity, level } of bars) {
       if (from > view.from + view.span || until < view.from) continue;
       const { kind, colour } = rowOf(model, id) as Row;
       const [[left, wide], y] = [extentBetween(view, from, until), first + level * (high + 1)];
@@ -56,15 +56,37 @@ export function drawStates(sheet: Sheet): void {
         box(sheet, "focus", 1, left - 2, y - high / 2 - 2, wide + 3, high + 4);
       box(sheet, "panel", 1, left, y - high / 2, wide - 1, high);
       box(sheet, own, alpha, left, y - high / 2, Math.max(2, wide - 1), high);
-      const start = Math.max(left, view.labels) + 4;
-      // The words of a short bar reach beyond it, as far as the next bar.
-      const next = bars[i + 1];
-      const room = Math.min(view.width, next?.level === level ? view.x(next.from) : Infinity) - start - 2;
-      const isBrief = kind === "leader" ? wide < 95 : kind === "event" && room < 6 * text.length;
-      if (!isDetailed) write(sheet, "ink", isBrief ? text.replace(/,.*/, "") : text, start, y, { room });
+      if (!isDetailed)
+        writeWithin(sheet, "ink", text, left, drawReplaced(sheet, id, y, high) ?? left + wide, y);
       sheet.spots.push({ id, x1: left, y1: y, x2: left + wide, y2: y, reach: high / 2 });
     }
   }
+}
+
+/** Empties a leader's bar from where a higher term has a leader, and returns that place if it can be seen. */
+function drawReplaced(sheet: Sheet, id: number, y: number, high: number): number | undefined {
+  const { replaced, isOpen, time, took = 0 } = rowOf(sheet.model, id) as Row;
+  if (replaced === undefined || replaced > sheet.view.from + sheet.view.span) return undefined;
+  const [left, wide] = extentBetween(sheet.view, replaced, isOpen ? Infinity : time + took);
+  if (wide < 4) return undefined;
+  box(sheet, "valid", 0.4, left, y - high / 2, wide - 1, high);
+  box(sheet, "panel", 1, left + 1, y - high / 2 + 1, wide - 3, high - 2);
+  writeWithin(sheet, "muted", "replaced, has not stepped down", left, left + wide, y);
+  return left;
+}
+
+/** A text that is too long for its bar ends at its first comma. */
+function writeWithin(
+  sheet: Sheet,
+  colour: string,
+  text: string,
+  left: number,
+  right: number,
+  y: number,
+): void {
+  const start = Math.max(left, sheet.view.labels) + 4;
+  const room = Math.min(right, sheet.view.width) - start - 2;
+  write(sheet, colour, room < 6 * text.length ? text.replace(/,.*/, "") : text, start, y, { room });
 }
 
 export function drawNodes(sheet: Sheet): void {
@@ -111,6 +133,7 @@ function bar(sheet: Sheet, id: number, colour: string, alpha: number, ink?: stri
   const y = laneY(sheet, id);
   box(sheet, "panel", 1, left, y - 7, wide, 14);
   box(sheet, colour, alpha, left, y - 7, Math.max(2, wide - 1), 14);
+  drawReplaced(sheet, id, y, 14);
   if (ink !== undefined) caption(sheet, id, ink);
   sheet.spots.push({ id, x1: left, y1: y, x2: left + wide, y2: y, reach: 7 });
 }
@@ -121,7 +144,9 @@ function caption(sheet: Sheet, id: number, colour: string, others: readonly numb
   const [[left, wide], y] = [extentOf(sheet, id), laneY(sheet, id)];
   const start = Math.max(left, sheet.view.labels) + 4;
   const next = others.find((other) => other > id && laneY(sheet, other) === y);
-  const end = Math.min(left + wide, next === undefined ? Infinity : extentOf(sheet, next)[0]);
+  const replaced = rowOf(model, id)?.replaced;
+  const right = replaced === undefined ? Infinity : sheet.view.x(replaced);
+  const end = Math.min(left + wide, right, next === undefined ? Infinity : extentOf(sheet, next)[0]);
   write(sheet, colour, rowOf(model, id)?.text ?? "", start, y, {
     room: end - start,
     hidesLines: others.length > 0,

@@ -83,8 +83,11 @@ function drawServed(sheet: Sheet, { outages }: Service, { f }: Kind, bins: reado
     ((counts[type] as number) * 1e6) / (until - from);
   const most = Math.max(0, ...bins.flatMap((bin) => OUTCOMES.map((_, type) => rateOf(bin, type))));
   const steps = bins[0] ? `, in steps of ${lasting((bins[0].until - bins[0].from) * 1e3)}` : "";
-  const caption = `${f === undefined ? "" : `${f} `}requests per second${steps}`;
-  const yOf = drawFrame(sheet, served, "Served", [[caption, "muted"]], linearScale(most, "/s"));
+  const caption = `${f === undefined ? "" : `${f} requests `}per second${steps}`;
+  const keys = OUTCOMES.filter((_, type) => bins.some((bin) => rateOf(bin, type) > 0)).map(
+    (name): Key => [`━ ${name}`, name],
+  );
+  const yOf = drawFrame(sheet, served, "Requests", [...keys, [caption, "muted"]], linearScale(most, "/s"));
   for (const bin of bins) {
     const [left, right, y] = [
       Math.round(view.x(bin.from)),

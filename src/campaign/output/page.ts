@@ -8,7 +8,6 @@ import { commitsOf, extentOf, LABELS, labelOf, tallyOf } from "../../findings/wo
 import { commandsOf, factsOf, PASTE, toneOfFinding } from "./finding.ts";
 import type { Shown, Summary } from "./summary.ts";
 
-/** It also holds in a packed file, whose commands for repeating a run name that file instead. */
 const NEEDS_STORE =
   'a command that names the finding or a stored run needs the results folder, which in CI is the artifact "store"';
 
@@ -44,7 +43,7 @@ function cardOf(finding: Shown): FindingCard {
     command: repro ?? run?.repeat,
     report: run?.report,
     related: [
-      { text: "The run before shrinking", path: shrunk && stored?.report },
+      { text: "The run before shrinking", path: run?.report === stored?.report ? undefined : stored?.report },
       { text: "The shrunk run in the simulator", path: finding.simulated?.report },
       ...(finding.onRealBackends ?? []).map((real) => ({
         text: "The run on real nodes",
