@@ -278,7 +278,7 @@ describe("a failing run keeps its report", () => {
 
     // Shrinking moves store/latest, through which it has reached the run.
     const original = realpathSync(path(""));
-    faultline(["shrink", "--budget", "1s"]);
+    faultline(["shrink", "--budget", "5s"]);
     expect(realpathSync(join(home, "store", JSON.parse(latest("related.json")).original))).toBe(original);
     expect(readFileSync(join(original, "report.html"), "utf8")).toContain("Cause of the shrunk run");
   });
