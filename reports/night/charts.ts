@@ -7,7 +7,7 @@ import type { FigureHistory, PastNight, Slowdowns } from "./night.ts";
 export type Sparklines = ReadonlyMap<FigureHistory, Html>;
 
 const SPARKLINE = { width: 72, height: 20 };
-/** How many figures of one slowdown get a chart. The table of slowdowns has all figures. */
+/** How many slower figures get a chart. The table of slowdowns has all figures. */
 const MOST_CHARTS = 2;
 
 export function measuredIn({ values }: FigureHistory): number[] {
@@ -41,39 +41,38 @@ export async function sparklinesOf(all: readonly FigureHistory[]): Promise<Spark
   );
 }
 
-/** The figures of a slowdown, with a band between the two nights that it names. */
-export async function slowdownCharts(
-  { figures, between: [from = -1, to = -1] }: Slowdowns,
-  nights: readonly PastNight[],
-): Promise<Html[]> {
-  const charts = figures.slice(0, MOST_CHARTS).map(async ({ test, figure }) => {
-    const [unit, nanos] = Math.max(...measuredIn(figure)) < 1e9 ? ["milliseconds", 1e6] : ["seconds", 1e9];
-    const last = nights.length - 1;
-    const values = nights.flatMap(({ time, commit }, i) => {
-      const value = figure.values[i];
-      if (value === undefined) return [];
-      const tip = [time, commit ?? [], lasting(value)].flat().join(", ");
-      return { age: last - i, value: value / nanos, tip };
+/** The worst figures, each with a band between the nights before and after its change. */
+export async function slowdownCharts({ figures }: Slowdowns, nights: readonly PastNight[]): Promise<Html[]> {
+  const charts = figures
+    .slice(0, MOST_CHARTS)
+    .map(async ({ test, figure, between: [from = -1, to = -1] }) => {
+      const [unit, nanos] = Math.max(...measuredIn(figure)) < 1e9 ? ["milliseconds", 1e6] : ["seconds", 1e9];
+      const last = nights.length - 1;
+      const values = nights.flatMap(({ time, commit }, i) => {
+        const value = figure.values[i];
+        if (value === undefined) return [];
+        const tip = [time, commit ?? [], lasting(value)].flat().join(", ");
+        return { age: last - i, value: value / nanos, tip };
+      });
+      const x = {
+        field: "age",
+        type: "quantitative",
+        scale: { domain: [last, 0] },
+        axis: { title: "nights before this one", tickMinStep: 1, format: "d" },
+      };
+      const y = { field: "value", type: "quantitative", title: unit };
+      const band = {
+        data: { values: to < 0 ? [] : [{ age: last - Math.max(0, from), until: last - to }] },
+        mark: { type: "rect", color: "var(--unknown)", opacity: 0.2 },
+        encoding: { x, x2: { field: "until" } },
+      };
+      const layer = [
+        band,
+        { mark: "line", encoding: { x, y } },
+        { mark: { type: "circle", opacity: 1 }, encoding: { x, y, description: { field: "tip" } } },
+      ];
+      const title = `${capital(figure.name)} in ${test}`;
+      return html`<div><h3>${title}</h3>${await chart(title, { data: { values }, layer }, { width: 560, height: 190 })}</div>`;
     });
-    const x = {
-      field: "age",
-      type: "quantitative",
-      scale: { domain: [last, 0] },
-      axis: { title: "nights before this one", tickMinStep: 1, format: "d" },
-    };
-    const y = { field: "value", type: "quantitative", title: unit };
-    const band = {
-      data: { values: to < 0 ? [] : [{ age: last - Math.max(0, from), until: last - to }] },
-      mark: { type: "rect", color: "var(--unknown)", opacity: 0.2 },
-      encoding: { x, x2: { field: "until" } },
-    };
-    const layer = [
-      band,
-      { mark: "line", encoding: { x, y } },
-      { mark: { type: "circle", opacity: 1 }, encoding: { x, y, description: { field: "tip" } } },
-    ];
-    const title = `${capital(figure.name)} in ${test}`;
-    return html`<div><h3>${title}</h3>${await chart(title, { data: { values }, layer }, { width: 560, height: 190 })}</div>`;
-  });
   return Promise.all(charts);
 }

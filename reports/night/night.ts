@@ -1,7 +1,7 @@
 /** What the page of a night shows. A night is one run of a suite. */
 import type { Validity } from "../../core/checker.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { Scope } from "../../core/scope.ts";
+import type { Omissions, Scope } from "../../core/scope.ts";
 import type { Tile } from "../html/frame.ts";
 import type { Section } from "../summary/section.ts";
 import type { Text } from "../summary/text.ts";
@@ -17,7 +17,9 @@ export interface Night {
   readonly totals: readonly Tile[];
   /** What could change the reader's decision, besides the scope. */
   readonly caveats: readonly Text[];
-  readonly slowdowns: readonly Slowdowns[];
+  /** The omissions of the scope whose reasons those caveats have not given. */
+  readonly unstated: Omissions;
+  readonly slowdowns: Slowdowns | undefined;
   /** The last nights, oldest first and ending with this one. Every history on the page has an entry for each. */
   readonly nights: readonly PastNight[];
   readonly tests: readonly NightTest[];
@@ -65,13 +67,21 @@ export interface FigureHistory {
   readonly slowdown?: string | undefined;
 }
 
-/** The figures that became worse between the same two nights. */
+/** All figures that have become worse. */
 export interface Slowdowns {
   readonly headline: string;
   readonly when: string;
   readonly fails: boolean;
-  /** The positions of those two nights, or -1 for a night that is older than the history. */
-  readonly between: readonly number[];
-  readonly figures: readonly { readonly test: string; readonly figure: FigureHistory }[];
+  /** If the figures did not all change at once, a sentence for each range of commits. */
+  readonly ranges: readonly string[];
+  /** The worst comes first. */
+  readonly figures: readonly {
+    readonly test: string;
+    readonly figure: FigureHistory;
+    /** The positions of the nights before and after the change, or -1 for a night that is older than the history. */
+    readonly between: readonly number[];
+  }[];
+  /** The command that the closed card shows. */
+  readonly command: string | undefined;
   readonly commands: readonly (readonly [name: string, line: string])[];
 }

@@ -18,13 +18,13 @@ const ROOM = 2;
 export async function nightBody(night: Night): Promise<(parts: BodyParts) => Html> {
   const { tone, verdict, headline, origin, resume, totals, caveats, nights, tests, scope } = night;
   const sparklines = await sparklinesOf(tests.flatMap(({ figures }) => figures));
-  const slowdowns = await Promise.all(night.slowdowns.map((each) => slowdownCard(each, nights)));
+  const slowdowns = night.slowdowns ? [await slowdownCard(night.slowdowns, nights)] : [];
   const sections = night.sections.filter(hasContent);
   return ({ linkTo, findings }) => {
     const news = [...findings, ...slowdowns];
     const boxes = [
       notice(...caveats.map((caveat) => inline(caveat, linkTo))),
-      tone === "invalid" ? undefined : scopeBox(scope),
+      tone === "invalid" ? undefined : scopeBox(night.unstated),
     ].filter((box) => box !== undefined);
     // The totals give way to what is new.
     const [above, below] = news.length + boxes.length < ROOM ? [totals, []] : [[], totals];
@@ -47,7 +47,7 @@ ${folds([scopeFold(scope), ...sections.filter(({ isFolded }) => isFolded).map((e
 }
 
 async function slowdownCard(slowdowns: Slowdowns, nights: readonly PastNight[]): Promise<FindingCard> {
-  const { headline, when, fails, commands } = slowdowns;
+  const { headline, when, fails, ranges, command, commands } = slowdowns;
   return {
     id: "",
     label: "slower",
@@ -56,9 +56,9 @@ async function slowdownCard(slowdowns: Slowdowns, nights: readonly PastNight[]):
     headline,
     extent: when,
     commits: "",
-    command: commands[0]?.[1],
+    command,
     picture: html`${sideBySide(await slowdownCharts(slowdowns, nights))}<p><a href="#slowdowns">All figures, before and since</a></p>`,
-    remarks: [],
+    remarks: ranges,
     commands,
   };
 }

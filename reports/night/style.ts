@@ -11,6 +11,6 @@ export const NIGHT_STYLE = `
 #tests dl{flex:1 1 26rem;display:grid;grid-template-columns:6.5rem minmax(0,1fr);gap:3px 12px;margin:4px 0}#tests dt{color:var(--muted)}#tests dd{margin:0;overflow-wrap:anywhere}
 #tests .more table{width:auto;overflow-wrap:normal}
 @media (width>640px){#tests .drawn{width:1%}#tests .num+.drawn{padding-left:20px}}
-@media (width>=1200px){#tests thead th:first-child{min-width:19.5rem}#tests td.minor:not(.drawn){width:16%;min-width:0;max-width:0;overflow:hidden;text-overflow:ellipsis}}
+@media (width>=1200px){#tests thead th:first-child{min-width:17rem}#tests td.minor:not(.drawn){width:16%;min-width:0;max-width:0;overflow:hidden;text-overflow:ellipsis}}
 @media (640px<width<1200px){#tests .minor:not(.drawn){display:none}}
-@media (width<=640px){#tests td.drawn{width:100%}#tests td.drawn::before{content:none}}`;
+@media (width<=640px){#tests td.drawn{width:100%}}`;

@@ -24,24 +24,26 @@ const STATES = ["Failed", "Error", "Inconclusive", "Not run", "Slower", "Known b
 /** How many characters of a line the faults may take. */
 const FAULT_ROOM = 22;
 
+const MISSING: ListCell = { content: html`<span class="muted">–</span>`, value: undefined };
+
 interface Column extends ListColumn {
   /** A column in which no test has a cell is left out. */
   cellOf(test: NightTest): ListCell;
 }
 
 export function testList({ tests, nights }: Night, sparklines: Sparklines, linkTo: LinkTo): Html {
-  const rankOf = (test: NightTest): number => Math.min(...statesOf(test).map((each) => STATES.indexOf(each)));
+  const rankOf = (test: NightTest): number => STATES.indexOf(tabOf(test));
   const columns = columnsOf(nights, sparklines, linkTo).filter(({ cellOf }) => tests.some(cellOf));
   return list({
     name: "tests",
     columns,
-    states: STATES.filter((state) => tests.some((test) => !statesOf(test).includes(state))),
+    states: STATES.filter((state) => tests.some((test) => tabOf(test) !== state)),
     hasFilter: tests.length > 1,
     rows: tests
       .toSorted((a, b) => rankOf(a) - rankOf(b))
       .map((test) => ({
-        cells: columns.map(({ cellOf }) => cellOf(test)),
-        states: statesOf(test),
+        cells: columns.map(({ cellOf }) => cellOf(test) ?? MISSING),
+        states: [tabOf(test)],
         keywords: [...statesOf(test), ...test.faults, ...test.keywords].join(" "),
         details: detailsOf(test, sparklines, linkTo),
       })),
@@ -57,12 +59,15 @@ function columnsOf(nights: readonly PastNight[], sparklines: Sparklines, linkTo:
       isNumeric: true,
       cellOf: ({ runs }) => ({ content: amount(runs), value: runs }),
     },
-    { title: "Latency", isNumeric: true, cellOf: ({ latency }) => timeCell(latency) },
+    { title: "Median latency", isNumeric: true, cellOf: ({ latency }) => timeCell(latency) },
     { title: "Failover", isNumeric: true, cellOf: ({ failover }) => timeCell(failover) },
     {
       title: "Max outage",
       isNumeric: true,
-      cellOf: (test) => timeCell(test.longestOutage, test.isOutageLowerBound),
+      cellOf: ({ longestOutage, isOutageLowerBound }) =>
+        longestOutage === 0
+          ? { content: "none seen", value: 0 }
+          : timeCell(longestOutage, isOutageLowerBound),
     },
     { title: "Trend", isPicture: true, isMinor: true, cellOf: (test) => trendOf(test, sparklines) },
     {
@@ -75,6 +80,11 @@ function columnsOf(nights: readonly PastNight[], sparklines: Sparklines, linkTo:
 
 function statesOf({ result, figures }: NightTest): string[] {
   return [capital(result), ...(figures[0]?.slowdown ? ["Slower"] : [])];
+}
+
+/** A test is only under the tab of its worst state, so that the tabs add up. */
+function tabOf(test: NightTest): string {
+  return statesOf(test).reduce((a, b) => (STATES.indexOf(a) < STATES.indexOf(b) ? a : b));
 }
 
 function nameOf({ name, result, report, figures }: NightTest, linkTo: LinkTo): Html {
@@ -132,7 +142,7 @@ function detailsOf({ findings, details, figures }: NightTest, sparklines: Sparkl
   const rows = figures.map((figure) => {
     const [measured, tonight] = [measuredIn(figure), figure.values.at(-1)];
     const range = html`<td>${sparklines.get(figure)} <small>${timeOf(Math.min(...measured))} to ${timeOf(Math.max(...measured))}</small></td>`;
-    return html`<tr><td>${figure.name}${figure.slowdown && html` <b class="toned unknown">${figure.slowdown}</b>`}</td><td class="num">${tonight === undefined ? "" : timeOf(tonight)}</td>${hasPast ? range : undefined}</tr>`;
+    return html`<tr><td>${figure.name}${figure.slowdown && html` <b class="toned unknown">${figure.slowdown}</b>`}</td><td class="num">${tonight === undefined ? "–" : timeOf(tonight)}</td>${hasPast ? range : undefined}</tr>`;
   });
   const table = html`<table><tr><th>A typical passing run</th><th class="num">This night</th>${hasPast ? html`<th>Last nights</th>` : undefined}</tr>${rows}</table>`;
   return html`<dl>${found}${facts}</dl>${rows.length > 0 ? table : undefined}`;

@@ -34,7 +34,7 @@ export interface FindingCard {
 
 interface Layout {
   readonly isFirstOpen?: boolean;
-  /** How many cards are shown without a click. */
+  /** How many cards are shown before the fold. A single further card is shown too. */
   readonly most?: number;
 }
 
@@ -43,8 +43,11 @@ export function findingCards(
   linkTo: LinkTo,
   { isFirstOpen = false, most = Infinity }: Layout = {},
 ): Html {
-  const shown = all.filter(({ isProminent }) => isProminent).slice(0, most);
-  const rest = all.filter((each) => !shown.includes(each));
+  const first = all.filter(({ isProminent }) => isProminent).slice(0, most);
+  const others = all.filter((each) => !first.includes(each));
+  // A fold takes almost as much room as one card.
+  const rest = others.length > 1 ? others : [];
+  const shown = others.length > 1 ? first : [...first, ...others];
   const tally = [...new Set(rest.map(({ label }) => label))].map(
     (label) => `${rest.filter((each) => each.label === label).length} ${label}`,
   );
@@ -57,7 +60,7 @@ export function findingCards(
         : `${counted(rest.length, `${more}finding`)}: ${listed(tally)}`,
     content: rest.map((each) => findingCard(each, linkTo, false)),
   };
-  return html`<div id="findings">${shown.map((each, i) => findingCard(each, linkTo, isFirstOpen && i === 0))}${folds([fold])}</div>`;
+  return html`<div id="findings">${shown.map((each) => findingCard(each, linkTo, isFirstOpen && each === first[0]))}${folds([fold])}</div>`;
 }
 
 function findingCard(finding: FindingCard, linkTo: LinkTo, isOpen: boolean): Html {

@@ -51,7 +51,7 @@ export function scopeOfTrial({ validity, scope, faults = [], unsuccessful }: Rec
 /** Keeps the omissions of one workload or cell apart, since another may have checked something of the same name. */
 export function within(name: string, scope: Scope, kinds: readonly Omission["kind"][]): Scope {
   const named = (each: Omission): Omission =>
-    kinds.includes(each.kind) ? { ...each, what: `${each.kind} ${each.what} in ${name}` } : each;
+    kinds.includes(each.kind) ? { ...each, what: `the ${each.kind} "${each.what}" in ${name}` } : each;
   return { ...scope, notCompared: scope.notCompared.map(named), notTried: scope.notTried.map(named) };
 }
 

@@ -30,8 +30,8 @@ export function factsOf(finding: Shown): [string, ...string[]] {
 }
 
 /** The keys by which a suite's `known` matches the finding. They are no names, so only the details have them. */
-export function signatureLine({ signature, also = [] }: Shown): string {
-  return `signature: ${[signature, ...also.map((each) => each.signature)].map((each) => `"${each}"`).join(", ")}`;
+export function signatureLine({ signature, also = [] }: Shown, id = ""): string {
+  return `signature${id && ` of ${id}`}: ${[signature, ...also.map((each) => each.signature)].map((each) => `"${each}"`).join(", ")}`;
 }
 
 export function commandsOf({

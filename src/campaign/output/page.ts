@@ -5,7 +5,7 @@ import type { FindingCard } from "../../../reports/summary/finding.ts";
 import { type BodyParts, summaryBody, summaryDocument } from "../../../reports/summary/page.ts";
 import type { LinkTo } from "../../../reports/summary/text.ts";
 import { commitsOf, extentOf, LABELS, labelOf, tallyOf } from "../../findings/words.ts";
-import { commandsOf, factsOf, PASTE, toneOfFinding } from "./finding.ts";
+import { commandsOf, factsOf, PASTE, signatureLine, toneOfFinding } from "./finding.ts";
 import type { Shown, Summary } from "./summary.ts";
 
 const NEEDS_STORE =
@@ -26,7 +26,7 @@ function partsOf({ findings = [] }: Summary, linkTo: LinkTo): BodyParts {
 }
 
 function cardOf(finding: Shown): FindingCard {
-  const { id, signature, headline, accept, repro, stored, shrunk, picture, script } = finding;
+  const { id, headline, accept, repro, stored, shrunk, picture, script } = finding;
   const [tone, commits, run] = [toneOfFinding(finding), commitsOf(finding), shrunk ?? stored];
   const remarks = factsOf(finding)
     .slice(1)
@@ -51,7 +51,7 @@ function cardOf(finding: Shown): FindingCard {
       })),
     ],
     picture,
-    remarks: [...remarks, `signature${id && ` of ${id}`}: ${signature}`],
+    remarks: [...remarks, signatureLine(finding, id)],
     commands: commandsOf(finding),
     requirement: (shrunk ?? accept) && NEEDS_STORE,
     script: script && { introduction: `This failure ${PASTE}`, text: script.join("\n") },

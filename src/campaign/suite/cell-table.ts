@@ -35,11 +35,11 @@ export function cellSection(suite: SuiteSummary): Section {
         span(state === "impossible" ? "muted" : toneOf(state), RESULTS[state]),
         ...[runs, operations, faults].map((count) => count && amount(count)),
         ...medians,
-        figures && outageInWords(figures),
+        figures && hasOutageFigure(cell) ? outageInWords(figures) : undefined,
         remarkOn(cell, suite),
       ];
     });
-  const figures = numeric("Runs", "Operations", "Faults", "Latency", "Failover");
+  const figures = numeric("Runs", "Operations", "Faults", "Median latency", "Failover");
   const isUsed = (_: unknown, i: number): boolean => rows.some((row) => spansOf(row[i]).length > 0);
   return {
     title: TESTS,
@@ -48,6 +48,16 @@ export function cellSection(suite: SuiteSummary): Section {
     columns: ["Test", "Result", ...figures, "Max outage", "Remark"].filter(isUsed),
     rows: rows.map((row) => row.filter(isUsed)),
   };
+}
+
+export function isInconclusive({ state }: CellSummary): boolean {
+  return RESULTS[state] === "inconclusive";
+}
+
+/** An inconclusive test may have had too few requests or faults to see an outage, so its zero means nothing. */
+export function hasOutageFigure(cell: CellSummary): boolean {
+  const outage = cell.figures?.longestOutage;
+  return outage !== undefined && (outage > 0 || !isInconclusive(cell));
 }
 
 /** Why the test has not passed. */
@@ -79,5 +89,6 @@ export function whyInconclusive(cell: CellSummary): string {
   if (unknown === 0) return "a bug that this test found earlier may still be there";
   // An exploration may lack a verdict although each of its runs has one.
   const subject = cell.tested?.kind === "explore" ? "the search" : shareOfRuns(unknown, cell);
-  return `${subject} could not be decided${undecided ? `: ${undecided}` : ""}`;
+  const [, checker, reason] = /^(?:([a-z][\w-]*): )?(.*)/.exec(undecided ?? "") ?? [];
+  return `${subject} ended without a verdict${checker ? ` on "${checker}"` : ""}${reason ? `: ${reason}` : ""}`;
 }

@@ -45,6 +45,8 @@ export const CellFigures = z
     isOutageLowerBound: z.boolean().exactOptional(),
     /** How many failovers the valid trials have measured. */
     failovers: z.number().exactOptional(),
+    /** The percentage of a run's operations that did not succeed, as a mean over the trials. Missing before release 0.8. */
+    unserved: z.number().exactOptional(),
     /** The medians over the valid trials. Latencies are in milliseconds, and the others in seconds. */
     medians: byName(WATCHED, z.number().exactOptional()),
   })
@@ -110,6 +112,7 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
   const worst = made.find(({ figures }) => figures?.["longest-outage"] === longestOutage)?.figures;
   const { "unavoidable-outage": unavoidableOutage = 0, "rough-outages": open = 0 } = worst ?? {};
   const failovers = sumOf(valuesOf("failovers", valid));
+  const unserved = meanOf(valuesOf("unserved", made));
   const medians = WATCHED.map((figure) => [figure, median(valuesOf(figure, valid))] as const);
   return {
     runs: sumOf(made.map(({ runs = 1 }) => runs)),
@@ -122,6 +125,7 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
     ...(unavoidableOutage > 0 && { unavoidableOutage }),
     ...(open > 0 && { isOutageLowerBound: true }),
     ...(failovers > 0 && { failovers }),
+    ...(unserved !== undefined && { unserved }),
     medians: Object.fromEntries(medians.filter(([, value]) => !Number.isNaN(value))),
   };
 }

@@ -147,12 +147,48 @@ describe("a night that has become slower", () => {
       expect(html).toContain(markup);
   });
 
+  it("has one card for the slowdowns of all commits, and tabs that add up", async () => {
+    const nights = greenNights(3, 3);
+    const [c, b, a] = nights.map(({ outcome }) => outcome);
+    const slowdowns = [
+      { cell: "test 0", figure: "failover", before: 1, after: 1.3, between: [a, b] },
+      { cell: "test 1", figure: "failover", before: 1, after: 1.8, between: [b, c] },
+    ];
+    const trend = { nights: 2, compared: [], uncompared: [], unchecked: [], slowdowns };
+    const tonight = { ...withTrend(c, trend), findings: [finding, finding] };
+    const html = renderPage(await pageOfNight(tonight, "", nights.slice(1)), String);
+    expect(html).toContain("Failover time +30% to +80% in 2 tests");
+    expect(html).toContain("commit 1aaaaaa and commit 2aaaaaa: failover time +80% in test 1");
+    expect(html).toContain("git log 0aaaaaa..2aaaaaa");
+    expect(html).toMatch(/Slower <span>2<.*Passed <span>1</);
+    expect(html).not.toContain("more finding");
+  });
+
   it("fails only beyond its limit", async () => {
     expect([await shown(), await shown(20)].map(({ exitCode }) => exitCode)).toEqual([0, 1]);
     expect(renderJUnit(await shown(20))).toMatch(
       /<failure type="slowdown" message="failover time \+30% .* 20%"/,
     );
   });
+});
+
+it("says once why a test has no verdict, and claims nothing for that test", async () => {
+  const [{ outcome }] = greenNights(1, 2);
+  const [first, second] = outcome.cells;
+  const why = "no write was acknowledged";
+  const figures = { ...first.figures, longestOutage: 0, unserved: 12.5 };
+  const cells = [
+    { ...first, state: "unknown", valid: 0, unknown: 1, undecided: `writes: ${why}`, figures },
+    second,
+  ];
+  const notCompared = cells.map(({ id }) => ({ what: `durability in the test "${id}"`, why }));
+  const scope = { checked: [], notCompared, notTried: [] };
+  const html = renderPage(await pageOfNight({ ...outcome, state: "unknown", cells, scope }, ""), String);
+  const [above, row] = html.slice(html.indexOf("<h1>")).split("<tbody").map(textOf);
+  expect(above).toContain(`because 1 of 1 run ended without a verdict on "writes": ${why}`);
+  expect(above.match(/durability in the test ".*?"/g)).toEqual(['durability in the test "test 1"']);
+  expect(row).not.toMatch(/partition|linearizability|none seen/);
+  expect(row).toContain("12.5% without success");
 });
 
 it("is told to build servers: failures, errors and what was skipped", () => {

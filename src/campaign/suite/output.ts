@@ -20,9 +20,10 @@ import {
 } from "../output/summary.ts";
 import { plain } from "../output/terminal.ts";
 import { INTERRUPTED } from "../scope.ts";
-import { cellSection, whyInconclusive } from "./cell-table.ts";
+import { cellSection, isInconclusive, whyInconclusive } from "./cell-table.ts";
 import { amountOf, countsInWords, countsOf } from "./figures.ts";
 import { isolationSection } from "./isolation-table.ts";
+import { nameOfTest } from "./scope.ts";
 import { type CellSummary, findingsIn, SuiteSummary, type Unreadable } from "./summary.ts";
 import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./trend-words.ts";
 
@@ -176,9 +177,13 @@ export function caveatsOfNight(
     ...(stale === undefined ? [] : [staleFact(stale)]),
     ...(overrides.length > 0 ? [flags] : []),
     ...cells
-      .filter(({ state }) => state === "vacuous" || state === "unknown")
+      .filter(isInconclusive)
       .slice(0, most)
-      .map((cell): Caveat => [`the test ${cell.id} is inconclusive: ${whyInconclusive(cell)}`]),
+      .map(
+        (cell): Caveat => [
+          `${nameOfTest(cell.id)} is inconclusive${cell.incomplete ? ":" : ", because"} ${whyInconclusive(cell)}`,
+        ],
+      ),
     ...cells.flatMap(({ id, variation }): Caveat[] =>
       variation ? [[`the test ${id} failed in a run that differs from its file: ${variation}`]] : [],
     ),
@@ -211,7 +216,7 @@ function headlineOf(suite: SuiteSummary): string {
     "internal error": broken.filter(({ refused }) => !refused),
     "unreadable night": unreadable.filter(({ kind }) => kind === "night"),
     "unreadable finding": unreadable.filter(({ kind }) => kind === "finding"),
-    "inconclusive test": cells.filter(({ state }) => state === "unknown" || state === "vacuous"),
+    "inconclusive test": cells.filter(isInconclusive),
   };
   const parts = Object.entries(counts).flatMap(([noun, { length }]) =>
     length > 0 ? counted(length, noun) : [],

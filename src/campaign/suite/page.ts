@@ -1,7 +1,7 @@
 /** Maps a night of any release, and the nights before it, to the data of its page. */
 
 import { join } from "node:path";
-import { SECOND } from "../../../core/runtime/runtime.ts";
+import type { Omission, Omissions } from "../../../core/scope.ts";
 import { amount, capital, counted, lasting, listed, minute } from "../../../reports/html/format.ts";
 import type { Tile } from "../../../reports/html/frame.ts";
 import { type Html, html } from "../../../reports/html/html.ts";
@@ -15,15 +15,23 @@ import { commitName, shortHash } from "../../store/commit.ts";
 import { historySection, PAGE } from "../output/files.ts";
 import { type Summary, span, type Text, toneOf } from "../output/summary.ts";
 import { plain } from "../output/terminal.ts";
-import { RESULTS, remarkOn, TESTS } from "./cell-table.ts";
+import { hasOutageFigure, isInconclusive, RESULTS, remarkOn, TESTS, whyInconclusive } from "./cell-table.ts";
 import { countsInWords, countsOf, FIGURES, nanosOf, outageInWords } from "./figures.ts";
 import { caveatsOfNight, commitInWords, isUnfinished, SUITES, summaryOfSuite } from "./output.ts";
+import { nameOfTest } from "./scope.ts";
 import { NIGHTS, type Watched } from "./suite.ts";
 import type { CellSummary, SuiteSummary } from "./summary.ts";
 import { guaranteesIn, testedInWords } from "./tested.ts";
 import { methodOf } from "./trend/methods.ts";
 import type { Slowdown } from "./trend.ts";
-import { causesIn, changeOf, increasesInWords, whenInWords } from "./trend-words.ts";
+import {
+  causeInWords,
+  causesIn,
+  changeOf,
+  increasesInWords,
+  isExcessive,
+  whenInWords,
+} from "./trend-words.ts";
 
 interface PastNight {
   readonly summary: SuiteSummary;
@@ -37,6 +45,8 @@ const TRENDS: readonly Watched[] = ["failover", "latency", "latency-p99", "outag
 
 /** The most characters of an error on the first screen. */
 const LONGEST_ERROR = 300;
+/** How many inconclusive tests are explained above the list. */
+const MOST_EXPLAINED = 2;
 
 /** `resume` is the command that resumes the night, and `earlier` are the suite's earlier nights, newest first. */
 export async function pageOfNight(
@@ -50,7 +60,7 @@ export async function pageOfNight(
   const { headline, findings = [], sections = [] } = summary;
   const nights = lastNights(suite, earlier);
   const previous = nights.at(-2)?.page;
-  const tests = suite.cells.map((cell) => testOf(cell, suite, nights, findings));
+  const tests = suite.cells.map((cell) => testOf(withoutUndecided(cell), suite, nights, findings));
   const errors = broken
     .slice(0, 1)
     .map((first) => `The test ${first.cell} could not be run: ${abridged(first.summary, LONGEST_ERROR)}`);
@@ -65,8 +75,12 @@ export async function pageOfNight(
     ],
     resume: isUnfinished(suite) ? resume : undefined,
     totals: totalsOf(suite),
-    caveats: [...errors, ...caveatsOfNight(suite, 2).map(([first, ...rest]) => [capital(first), rest])],
-    slowdowns: causesIn(trend?.slowdowns ?? []).map((all) => slowdownsOf(all, started, nights, tests)),
+    caveats: [
+      ...errors,
+      ...caveatsOfNight(suite, MOST_EXPLAINED).map(([first, ...rest]) => [capital(first), rest]),
+    ],
+    unstated: unstatedIn(suite),
+    slowdowns: slowdownsOf(trend?.slowdowns ?? [], started, nights, tests),
     nights: nights.map(({ summary: each }) => ({
       time: minute(each.started),
       commit: each.commit && commitName(each.commit),
@@ -79,6 +93,27 @@ export async function pageOfNight(
     scope,
   });
   return { ...summary, body, style: NIGHT_STYLE, crumbs: [name, `night of ${minute(started)} UTC`] };
+}
+
+/** The omissions without those that only repeat why a test is inconclusive. */
+function unstatedIn({ cells, scope }: SuiteSummary): Omissions {
+  const explained = cells.filter(isInconclusive).slice(0, MOST_EXPLAINED);
+  // Earlier releases did not quote the name of a test.
+  const isOf = ({ id }: CellSummary, what: string): boolean =>
+    cells.length === 1 || [nameOfTest(id), `test ${id}`].some((name) => what.endsWith(` in ${name}`));
+  const isNew = ({ what, why, detail = why }: Omission): boolean =>
+    !explained.some((cell) => isOf(cell, what) && whyInconclusive(cell).includes(detail));
+  return {
+    notCompared: scope?.notCompared.filter(isNew) ?? [],
+    notTried: scope?.notTried.filter(isNew) ?? [],
+  };
+}
+
+/** Earlier releases counted the faults and checkers of runs without a verdict as tested. */
+function withoutUndecided(cell: CellSummary): CellSummary {
+  const { tested, valid, invalid } = cell;
+  if (tested?.kind !== "plan" || valid + invalid > 0) return cell;
+  return { ...cell, tested: { ...tested, faults: [], checkers: [], guarantees: [] } };
 }
 
 /** The last nights that had tonight's overrides, oldest first and ending with tonight. */
@@ -102,9 +137,13 @@ function totalsOf({ cells, trend }: SuiteSummary): Tile[] {
     value: amount(count),
     label: `${noun}${count === 1 ? "" : "s"}${rest}`,
   });
-  const passed = cells.filter(({ state }) => state === "valid").length;
+  const passed = cells.filter(({ state }) => state === "valid");
+  const slower = passed.filter(({ id }) => trend?.slowdowns.some(({ cell }) => cell === id)).length;
   const counts = [
-    { value: `${passed} of ${cells.length}`, label: "tests passed" },
+    {
+      value: `${passed.length} of ${cells.length}`,
+      label: `tests passed${slower > 0 ? `, ${slower} of them slower` : ""}`,
+    },
     tile(runs, "run", runs > 0 && cells.some(({ tested }) => tested) ? where : ""),
     tile(operations, "operation", ""),
     ...(faults === undefined ? [] : [tile(faults, "fault", " injected")]),
@@ -116,7 +155,7 @@ function totalsOf({ cells, trend }: SuiteSummary): Tile[] {
       ? ["Not checked", "for slowdowns"]
       : [
           "No slowdown",
-          compared < all ? `${compared} of ${all} figures compared` : `in ${counted(all, "figure")}`,
+          compared < all ? `${compared} of ${all} timings compared` : "compared with earlier nights",
         ];
   return all === 0 ? counts : [...counts, { value, label: html`<a href="#slowdowns">${label}</a>` }];
 }
@@ -139,7 +178,7 @@ function testOf(
     runs: countsOf([cell]).runs,
     latency: nanosOf("latency", medians?.latency),
     failover: nanosOf("failover", medians?.failover),
-    longestOutage: figures?.longestOutage && figures.longestOutage * SECOND,
+    longestOutage: hasOutageFigure(cell) ? nanosOf("outage", figures?.longestOutage) : undefined,
     isOutageLowerBound: figures?.isOutageLowerBound,
     figures: medians ? historiesOf(cell, suite, nights) : [],
     history: nights.map(({ cells }) => cells.get(id)).map((past) => past && RESULTS[past.state]),
@@ -182,10 +221,14 @@ function detailsOf(
   const counts = countsOf([cell]);
   const details: Record<string, Text> = {
     Result: remarkOn(cell, suite),
-    Tested: tested && testedInWords(tested),
+    [valid + cell.invalid > 0 ? "Tested" : "Setup"]: tested && testedInWords(tested),
     Guarantees: tested && listed(guaranteesIn(tested)),
     Settings: tested?.settings.length && span("code", tested.settings.join(" ")),
     Extent: counts.runs && `${countsInWords(counts)}${elapsed ? `, in ${lasting(elapsed * 1e6)}` : ""}`,
+    Operations:
+      figures?.unserved === undefined
+        ? undefined
+        : `${Number(figures.unserved.toPrecision(3))}% without success${counts.runs > 1 ? ", in an average run" : ""}`,
     // A failover is measured only if clients saw its end, so the figure may rest on few of the faults.
     Failovers:
       figures?.failovers && `${figures.failovers < valid ? "only " : ""}${figures.failovers} measured`,
@@ -196,32 +239,55 @@ function detailsOf(
 }
 
 function slowdownsOf(
-  all: readonly [Slowdown, ...Slowdown[]],
+  all: readonly Slowdown[],
   started: string,
   nights: readonly PastNight[],
   tests: readonly NightTest[],
-): Slowdowns {
-  const [{ between, atWidest = between }] = all;
-  const fails = all.some(({ exceeds }) => exceeds !== undefined);
-  const [from, to] = atWidest.map(({ commit }) => commit && shortHash(commit.hash));
-  const commands = {
-    "the commits": from && to && from !== to && `git log ${from}..${to}`,
-    "to accept it, add to the suite": fails && `compareSince: ${started}`,
-  };
+): Slowdowns | undefined {
+  const sorted = all.toSorted(
+    (a, b) => Number(isExcessive([b])) - Number(isExcessive([a])) || b.after / b.before - a.after / a.before,
+  );
+  const [worst] = sorted;
+  if (worst === undefined) return undefined;
+  const causes = causesIn(sorted);
+  const fails = isExcessive(all);
+  const logs = [...new Set(causes.flatMap(([first]) => logCommandOf([first]) ?? []))];
+  const accept = fails ? [`compareSince: ${started}`] : [];
   return {
     headline: increasesInWords(all),
     when: [
-      plain(whenInWords(all[0])),
+      causes.length > 1
+        ? `The details name ${counted(causes.length, "range")} of ${logs.length > 0 ? "commits" : "nights"}`
+        : plain(whenInWords(worst)),
       ...(all.every(({ isReal }) => isReal) ? ["The machine may be the cause"] : []),
       fails ? "That exceeds the suite's maxSlowdown" : "That does not fail the night",
     ].join(". "),
     fails,
-    between: between.map((night) => nights.findIndex(({ summary }) => summary.started === night.started)),
-    figures: all.flatMap(({ cell: test, figure }) =>
+    ranges: causes.length > 1 ? causes.map((cause) => plain(causeInWords(cause))) : [],
+    figures: sorted.flatMap(({ cell: test, figure, between }) =>
       (tests.find(({ name }) => name === test)?.figures ?? [])
         .filter(({ name }) => name === FIGURES[figure].name)
-        .map((history) => ({ test, figure: history })),
+        .map((history) => ({
+          test,
+          figure: history,
+          between: between.map((night) =>
+            nights.findIndex(({ summary }) => summary.started === night.started),
+          ),
+        })),
     ),
-    commands: Object.entries(commands).flatMap(([name, line]) => (line ? [[name, line] as const] : [])),
+    command: logCommandOf(causes.map(([first]) => first)) ?? accept[0],
+    commands: [
+      ...logs.map((line) => ["the commits", line] as const),
+      ...accept.map((line) => ["to accept it, add to the suite", line] as const),
+    ],
   };
+}
+
+/** The command that lists every commit that may have caused one of these slowdowns. */
+function logCommandOf(all: readonly Slowdown[]): string | undefined {
+  const ends = all
+    .flatMap(({ between, atWidest = between }) => [...atWidest])
+    .sort((a, b) => Date.parse(a.started) - Date.parse(b.started));
+  const [from, to] = [ends[0], ends.at(-1)].map((night) => night?.commit && shortHash(night.commit.hash));
+  return from && to && from !== to ? `git log ${from}..${to}` : undefined;
 }

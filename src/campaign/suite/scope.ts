@@ -18,13 +18,13 @@ export function scopeOfSuite(
   const left = sum(({ id, planned }) => planned - (byCell.get(id)?.length ?? planned));
   const trials = [...byCell.values()].flat();
   const open = trials.find(({ status }) => status === "unknown");
-  const reason = open && `in test ${open.cell}: ${open.summary.split("\n", 1)[0]}`;
+  const reason = open && `in ${nameOfTest(open.cell)}, ${open.summary.split("\n", 1)[0]}`;
   const ofTrials = [...byCell].map(([id, own]): [string, Scope] => {
     const hunt = hunts.find((cell) => cell.id === id);
     const scope = hunt ? withRoutineFaults(scopeOfCell(own), hunt) : scopeOfCell(own);
     return [
-      `test ${id}`,
-      cells.length > 1 ? within(`test ${id}`, scope, ["checker", "operation", "fault"]) : scope,
+      nameOfTest(id),
+      cells.length > 1 ? within(nameOfTest(id), scope, ["checker", "operation", "fault"]) : scope,
     ];
   });
   return mergeScopes([
@@ -50,6 +50,11 @@ export function scopeOfSuite(
   ]);
 }
 
+/** The quotes keep a name such as "reads" from being read as part of the sentence. */
+export function nameOfTest(id: string): string {
+  return `the test "${id}"`;
+}
+
 /** Of the faults that a hunt draws by itself, some find nothing to hit on every night. */
 function withRoutineFaults(scope: Scope, { plan }: Cell): Scope {
   const marked = (each: Omission): Omission[] =>
@@ -58,7 +63,7 @@ function withRoutineFaults(scope: Scope, { plan }: Cell): Scope {
 }
 
 /** Only the last round of a search counts, since it may have reached what earlier ones missed. */
-function scopeOfCell(trials: readonly Trial[]): Scope {
+export function scopeOfCell(trials: readonly Trial[]): Scope {
   const rounds = trials.filter(({ search }) => search !== undefined).sort((a, b) => a.elapsed - b.elapsed);
   const ofSearches = new Map(rounds.map(({ search, scope }) => [search, scope]));
   const others = trials.filter(({ search }) => search === undefined);

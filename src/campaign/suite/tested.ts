@@ -3,13 +3,14 @@
 import { z } from "zod";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { type Checked, mergeScopes } from "../../../core/scope.ts";
+import type { Checked } from "../../../core/scope.ts";
 import { counted, listed } from "../../../reports/html/format.ts";
 import { guaranteesOf } from "../../../reports/scope/guarantees.ts";
 import { settingsOf } from "../../findings/settings.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import { resolve } from "../../run/resolve.ts";
 import { digestOfSettings, isMeasured } from "./readings.ts";
+import { scopeOfCell } from "./scope.ts";
 import type { Cell } from "./suite.ts";
 import type { Trial } from "./trial.ts";
 
@@ -26,7 +27,7 @@ export const Tested = z
     settings: z.array(z.string()).readonly(),
     /** The digest of the settings as the suite first had them. Figures are comparable only between nights that agree in it. */
     digest: z.string(),
-    /** The faults that took effect, and the checkers that checked something. */
+    /** The faults that took effect, and the checkers that checked something, in the runs that have a verdict. */
     faults: z.array(z.string()).readonly(),
     checkers: z.array(z.string()).readonly(),
     /** What those checkers stand for, in words. Missing before release 0.8. */
@@ -45,7 +46,7 @@ export function testedBy(
   const { plan, hunt, explore } = cell;
   const [system, place] = [systemOf(plan, project).name, plan.place ?? "simulated"];
   const whole = (isMeasured(cell) && unlessThrown(() => resolve(plan, project))) || plan;
-  const { checked } = mergeScopes(trials.map(({ scope }) => ({ checked: scope?.checked ?? [] })));
+  const { checked } = scopeOfCell(trials);
   const namesOf = (wanted: Checked["kind"]): string[] =>
     checked.flatMap(({ kind, what }) => (kind === wanted ? what : []));
   return {

@@ -46,7 +46,7 @@ export function causesIn(slowdowns: readonly Slowdown[]): readonly (readonly [Sl
   return [...causes.values()].sort((a, b) => Number(isExcessive(b)) - Number(isExcessive(a)));
 }
 
-function isExcessive(slowdowns: readonly Slowdown[]): boolean {
+export function isExcessive(slowdowns: readonly Slowdown[]): boolean {
   return slowdowns.some(({ exceeds }) => exceeds !== undefined);
 }
 
@@ -123,7 +123,7 @@ export function increasesInWords(all: readonly Increase[]): string {
   return changes.join("; ");
 }
 
-function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
+export function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
   return [
     span(isExcessive(all) ? "invalid" : "unknown", "slower"),
     " ",
