@@ -30,6 +30,7 @@ import {
   changeOf,
   increasesInWords,
   isExcessive,
+  rangeInWords,
   whenInWords,
 } from "./trend-words.ts";
 
@@ -252,13 +253,13 @@ function slowdownsOf(
   const causes = causesIn(sorted);
   const fails = isExcessive(all);
   const logs = [...new Set(causes.flatMap(([first]) => logCommandOf([first]) ?? []))];
+  const spans = new Set(all.map(({ between }) => plain(rangeInWords(between))));
+  const ranges = `${counted(spans.size, "range")} of ${logs.length > 0 ? "commits" : "nights"}`;
   const accept = fails ? [`compareSince: ${started}`] : [];
   return {
     headline: increasesInWords(all),
     when: [
-      causes.length > 1
-        ? `The details name ${counted(causes.length, "range")} of ${logs.length > 0 ? "commits" : "nights"}`
-        : plain(whenInWords(worst)),
+      spans.size > 1 ? `The details name ${ranges}` : plain(whenInWords(worst)),
       ...(all.every(({ isReal }) => isReal) ? ["The machine may be the cause"] : []),
       fails ? "That exceeds the suite's maxSlowdown" : "That does not fail the night",
     ].join(". "),
@@ -287,7 +288,7 @@ function slowdownsOf(
 function logCommandOf(all: readonly Slowdown[]): string | undefined {
   const ends = all
     .flatMap(({ between, atWidest = between }) => [...atWidest])
-    .sort((a, b) => Date.parse(a.started) - Date.parse(b.started));
+    .sort((a, b) => (a.started < b.started ? -1 : 1));
   const [from, to] = [ends[0], ends.at(-1)].map((night) => night?.commit && shortHash(night.commit.hash));
   return from && to && from !== to ? `git log ${from}..${to}` : undefined;
 }

@@ -142,7 +142,7 @@ export function whenInWords({ between, atWidest, isCumulative }: Slowdown): Text
   ];
 }
 
-function rangeInWords([before, after]: Slowdown["between"]): Text {
+export function rangeInWords([before, after]: Slowdown["between"]): Text {
   if (before.commit && isSameCode(before.commit, after.commit))
     return [
       `between the nights of ${minute(before.started)} and ${minute(after.started)}, both at commit `,
