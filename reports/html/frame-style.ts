@@ -69,11 +69,13 @@ tr.more>td>div{contain:inline-size;padding-bottom:8px}
 html:not(.scripted) [data-sort]{pointer-events:none}
 @media (width>640px){.listing${CELL}:first-child:not(th,.long,[colspan]){white-space:nowrap}}
 @media (width<=640px){.stacked${TABLE}:not(:has(>tbody:nth-of-type(7)))>thead{display:none}
-.listing${CELL}.minor,.stacked${CELL}:empty,.stacked${TABLE}>thead th:not(:has(button)){display:none}
+.listing${CELL}.minor,.stacked${CELL}:empty:not(.num),.stacked${TABLE}>thead th:not(:has(button)){display:none}
 .listing${CELL}{padding-inline:5px}.listing td.long{min-width:8rem}.filters input{width:100%;margin-top:4px}
 .stacked${TABLE},.stacked${TABLE}>*{display:block}.stacked${TABLE}>*>tr{display:flex;flex-wrap:wrap;gap:2px 16px;padding:6px 4px}
 .stacked${TABLE}>thead>tr:has(button)::before{content:"Sort by";color:var(--muted);font:600 .82rem/24px system-ui,sans-serif}
 .listing.stacked${CELL}{min-width:0;max-width:100%;padding:0;text-align:left;white-space:normal;overflow-wrap:anywhere}
-.stacked${TABLE}>tbody>tr>:is(:first-child,.long){width:100%}.stacked button.opener{top:-2px}
+.stacked${TABLE}>tbody>tr{display:grid;grid-template-columns:repeat(3,minmax(0,1fr));gap:6px 8px;padding-block:9px}
+.stacked${TABLE}>tbody>tr>:is(:first-child,:not(.num)){grid-column:1/-1}.stacked button.opener{top:-2px}
 .scripted .stacked.opens${TABLE}>*>tr>:is(th,[colspan]){padding:0}
-.stacked${CELL}[data-title]::before{content:attr(data-title);display:block;font-size:12px;color:var(--muted)}}`;
+.stacked${CELL}[data-title]:not(:empty)::before{content:attr(data-title);display:block;font-size:12px;line-height:1.2;color:var(--muted)}
+.stacked${CELL}[data-title]:not(.num,.long,.drawn)::before{display:inline;margin-right:8px}}`;

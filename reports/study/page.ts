@@ -2,7 +2,7 @@
 import type { Scope } from "../../core/scope.ts";
 import { csvLink, type Field } from "../html/csv.ts";
 import { card, folds, type Heading, heading, notice, sideBySide } from "../html/frame.ts";
-import { html } from "../html/html.ts";
+import { type Content, html } from "../html/html.ts";
 import { scopeBox, scopeFold, scopeLink } from "../scope/section.ts";
 import { findingCards } from "../summary/finding.ts";
 import type { SummaryPage } from "../summary/page.ts";
@@ -12,6 +12,7 @@ import { type Plot, plotFigure, showsSomething } from "./plots.ts";
 import { type Table, tableCard } from "./table.ts";
 
 interface StudyPage extends Heading {
+  readonly headline: string;
   /** Lines that complete the answer. */
   readonly notes: readonly Text[];
   /** What could change the reader's decision. */
@@ -36,7 +37,14 @@ const WIDTHS = { alone: 1_000, abreast: 560 };
 const STYLE = `
 .drawing{margin:0}.drawing .legend{margin:0 0 .2rem;overflow-wrap:anywhere}.drawing figcaption{font-size:.82rem;margin-top:.3rem}
 .drawings{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,28rem),1fr));gap:0 2rem}
-td:has(>.vega){vertical-align:middle!important}.remark{overflow-wrap:anywhere}`;
+td:has(>.vega){vertical-align:middle!important}.remark{overflow-wrap:anywhere}h1>span{white-space:nowrap}`;
+
+/** Keeps each number on one line with its unit. */
+function withWholeAmounts(text: string): Content {
+  return text
+    .split(/(\d[\d.]* (?:%|(?:ms|s|[kMG]i?B)\b))/)
+    .map((part, i) => (i % 2 === 1 ? html`<span>${part}</span>` : part));
+}
 
 /** Draws the charts. The links are filled in later, since they depend on where the page is written. */
 export async function studyPage(page: StudyPage): Promise<Pick<SummaryPage, "body" | "style">> {
@@ -60,7 +68,7 @@ export async function studyPage(page: StudyPage): Promise<Pick<SummaryPage, "bod
     style: STYLE,
     body: ({ linkTo, findings }) => {
       const sections = details.filter(hasContent).map((each) => foldOf(each, linkTo));
-      return html`${heading({ ...page, origin: [...origin, scopeLink(scope)] })}
+      return html`${heading({ ...page, headline: withWholeAmounts(page.headline), origin: [...origin, scopeLink(scope)] })}
 ${notes.map((note) => html`<p class="remark">${inline(note, linkTo)}</p>`)}
 ${notice(...caveats.map((caveat) => inline(caveat, linkTo)))}
 ${page.isSettled ? undefined : scopeBox(scope)}

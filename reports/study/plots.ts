@@ -15,10 +15,16 @@ export interface Line extends Series {
   readonly points: readonly (readonly [x: number, y: number])[];
 }
 
+/** A dashed line across the plot, such as a limit. */
+export interface Rule {
+  readonly at: number;
+  readonly label: string;
+}
+
 export interface Axis {
   readonly title: string;
-  /** A dashed line across the plot, such as a limit. */
-  readonly rule?: { readonly at: number; readonly label: string } | undefined;
+  /** In ascending order. */
+  readonly rules?: readonly Rule[];
   /** Higher values are drawn at this value. */
   readonly most?: number | undefined;
   /** Unless it is set, values that are far apart get a logarithmic scale. */
@@ -52,6 +58,7 @@ interface HeatMap {
 export type Plot = (Curves | Estimates | HeatMap) & { readonly title: string; readonly caption: string };
 
 const HEIGHT = 210;
+const CHARACTERS_ACROSS = 55;
 /** Values that are further apart than this factor get a logarithmic scale. */
 const SPREAD = 20;
 /** Values that differ by less than this share look alike. */
@@ -82,7 +89,7 @@ function nines(percent: number): number {
   return -Math.log10(1 - percent / 100);
 }
 
-function quantity(field: string, { title, rule, most, scale }: Axis, values: readonly number[]): Spec {
+function quantity(field: string, { title, rules = [], most, scale }: Axis, values: readonly number[]): Spec {
   const channel = { field, type: "quantitative", title, axis: { format: ",~r" } };
   if (scale === "percentiles") {
     const labelExpr = "format(100 - pow(10, 2 - datum.value), '.3~r') + '%'";
@@ -92,7 +99,7 @@ function quantity(field: string, { title, rule, most, scale }: Axis, values: rea
       axis: { values: [0, 50, 90, 99, 99.9].map(nines), labelExpr },
     };
   }
-  const all = [...values, rule?.at ?? []].flat();
+  const all = [...values, ...rules.map(({ at }) => at)];
   const [low, high] = [Math.min(...all), Math.max(...all)];
   if (scale === "linear" || low <= 0 || high < SPREAD * low) {
     const domain = [Math.min(0, low), Math.min(most ?? Infinity, 1.08 * high)];
@@ -112,9 +119,17 @@ function quantity(field: string, { title, rule, most, scale }: Axis, values: rea
   };
 }
 
-function ruleAcross(field: "x" | "y", { rule }: Axis, channel: Spec): Spec[] {
-  if (rule === undefined) return [];
-  const data = { values: [{ [field]: rule.at, label: rule.label }] };
+/** On an axis of this `length`, a label that would touch the previous label is left out. */
+function ruleAcross(field: "x" | "y", { rules = [] }: Axis, channel: Spec, length = 0): Spec[] {
+  if (rules.length === 0) return [];
+  let taken = -Infinity;
+  const values = rules.map(({ at, label }) => {
+    const half = (length * label.length) / CHARACTERS_ACROSS / 2;
+    const fits = at - half >= taken;
+    if (fits) taken = at + half;
+    return { [field]: at, label: fits ? label : "" };
+  });
+  const data = { values };
   const color = "var(--invalid)";
   const place = field === "x" ? { y: 0 } : { x: 4, align: "left" };
   return [
@@ -153,7 +168,7 @@ function curves({ kind, lines, ...axes }: Curves): Spec[] {
     encoding,
   };
   return [
-    ...ruleAcross("x", axes.x, encoding.x),
+    ...ruleAcross("x", axes.x, encoding.x, Math.max(...values.map(({ x }) => x))),
     ...ruleAcross("y", axes.y, encoding.y),
     ...(kind === "lines" ? [line] : []),
     ...(lines.every(({ points }) => points.length < 10) ? [dots] : []),

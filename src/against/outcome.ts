@@ -1,12 +1,14 @@
 /** The result of `suite --against` as plain data, and its summary. */
 import { z } from "zod";
 import { counted, minute } from "../../reports/html/format.ts";
+import { quote } from "../../reports/html/shell-word.ts";
 import { type Summary, span, type Text } from "../campaign/output/summary.ts";
 import { ComparisonFields, type Sides } from "../compare/comparison.ts";
+import { withFindings } from "../compare/findings.ts";
 import { pageOfComparison } from "../compare/output.ts";
 import { NightFinding } from "../findings/finding.ts";
 import type { Shelf } from "../store/campaign-files.ts";
-import { Commit } from "../store/commit.ts";
+import { Commit, shortHash } from "../store/commit.ts";
 
 const Outcome = ComparisonFields.extend({
   /** The suite's name. */
@@ -41,8 +43,23 @@ export async function summaryOfOutcome(outcome: Outcome): Promise<Summary> {
         ]
       : []),
   ]);
+  const compared = withFindings({ ...outcome, a, b }, (row) =>
+    [...tracked, ...undecided].filter((each) =>
+      [each, ...(each.also ?? [])].some(({ signature }) => signature === row.name),
+    ),
+  );
+  // A finding has commands of its own.
+  const steps: Text[] =
+    outcome.worse && tracked.length === 0
+      ? [
+          [
+            "Look for the cause among the changes: ",
+            span("code", `git diff ${quote(shortHash(outcome.commits.a.hash))}`),
+          ],
+        ]
+      : [];
   return {
-    ...(await pageOfComparison({ ...outcome, a, b }, SIDES, notes)),
+    ...(await pageOfComparison(compared, SIDES, notes, steps)),
     crumbs: ["comparisons", name, `${minute(started)} UTC`],
     title: `comparison by suite ${name}`,
     subject: name,

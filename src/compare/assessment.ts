@@ -8,7 +8,7 @@ import type { ComparedTrial } from "./pairs.ts";
 
 export interface ComparedCell
   extends Pick<CellSummary, "id" | "state" | "valid" | "invalid" | "unknown" | "impossible"> {
-  readonly tested?: Pick<Tested, "kind" | "place">;
+  readonly tested?: Pick<Tested, "kind" | "place" | "timeout">;
 }
 
 /** One side: a stored night, or all that `suite --against` has run on one commit. */

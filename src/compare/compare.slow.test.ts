@@ -11,6 +11,7 @@ import type { Trial } from "../campaign/suite/trial.ts";
 import { assemble } from "../run/assemble.ts";
 import { FIGURES, type Figure } from "./client-figures.ts";
 import { type Comparison, comparison, type Difference, scopeOfBoth } from "./comparison.ts";
+import { withFindings } from "./findings.ts";
 import { headlineOf } from "./headline.ts";
 import { compareObserved } from "./load.ts";
 import { pageOfComparison, summaryOfComparison } from "./output.ts";
@@ -149,6 +150,41 @@ describe("two suites", () => {
     const { sections, facts } = summaryOfComparison({ ...compared, worse: false });
     expect(JSON.stringify([sections, facts])).toMatch(/Tests whose.*their tests.*"tests".*covers 1 test/);
     expect(JSON.stringify(compared)).toMatch(/Cells whose.*their cells.*"cells".*"cell"/);
+  });
+
+  it("name a finding with two signatures once, and offer a next step", () => {
+    const findings = suite(9).findings.flatMap((each) => [each, { ...each, signature: "durability: lost" }]);
+    const compared = { ...compare(suite(0), { ...suite(9), findings }), scope: scopeOfBoth("cell", [], []) };
+    const { headline, sections } = summaryOfComparison(
+      withFindings(compared, () => [{ id: "F-1", headline: "Lost write: 7 is gone" }]),
+    );
+    expect(headline).toBe("B is worse: the finding F-1 (Lost write) is new.");
+    expect(sections?.find(({ title }) => title.startsWith("Findings"))?.rows).toHaveLength(1);
+    expect(JSON.stringify(sections)).toContain("npx faultline report b");
+  });
+
+  it.each([
+    [2, /not measurable.*over the timeout.*over the timeout/],
+    [3, /2000.0 ms.*2000.0 ms.*"0%"/],
+  ])("show a p99 of 2 s under a timeout of %s s", (timeout, shown) => {
+    const side = (latency: number) => ({
+      summary: {
+        ...suite(0),
+        cells: [
+          { ...cell("one", "valid", 12, 0), tested: { kind: "plan" as const, place: "simulated", timeout } },
+        ],
+      },
+      trials: Array.from({ length: 12 }, (_, seed) => ({
+        cell: "one",
+        seed,
+        status: "valid" as const,
+        figures: { latency, "latency-p99": 2_000 },
+      })),
+    });
+    const { sections, scope } = compareSuites(side(10), side(10.1), { looksOnce: true });
+    expect(JSON.stringify(summaryOfComparison(comparison("suites", "a", "b", sections, scope)))).toMatch(
+      shown,
+    );
   });
 
   it("ask for the rate where it can happen", () => {

@@ -25,6 +25,13 @@ const Difference = z
     labels: z.object({ a: z.string(), b: z.string() }).readonly().exactOptional(),
     /** Set for a finding that only B has, and that makes B worse. */
     isNew: z.boolean().exactOptional(),
+    /** For a signature: the findings that have it. */
+    findings: z
+      .array(z.object({ id: z.string(), headline: z.string() }).readonly())
+      .readonly()
+      .exactOptional(),
+    /** For a latency: the share of each side's runs in which it has reached the clients' timeout. */
+    timedOut: z.object({ a: z.number(), b: z.number() }).readonly().exactOptional(),
     /** For a tuning's goal or a suite's figure: B divided by A, the confidence of that interval, and the margin in percent. */
     change: z
       .object({ ratio: Interval, confidence: z.number(), margin: z.number() })

@@ -2,7 +2,7 @@
 import { capital } from "../../reports/html/format.ts";
 import { findMetric } from "../campaign/tune/metrics.ts";
 import { nounOf } from "../campaign/tune/words.ts";
-import { FIGURES, movement, SUCCEEDED } from "./client-figures.ts";
+import { FIGURES, movement, SUCCEEDED, withUnit } from "./client-figures.ts";
 import {
   type Comparison,
   doubtsIn,
@@ -15,8 +15,10 @@ import {
   shownRatio,
   type Titled,
 } from "./comparison.ts";
+import { namesOfFindings } from "./findings.ts";
 import { ANOMALIES, VERDICTS, WHOLE_RUN } from "./runs.ts";
 import { FINDINGS, STATES } from "./suites.ts";
+import { isCutOff, lowerBoundOf } from "./timeouts.ts";
 
 export function headlineOf(compared: Comparison, { a, b } = LETTERS): string {
   const { kind, worse, scope } = compared;
@@ -45,10 +47,12 @@ function inWords(rows: readonly Titled[], kind: Comparison["kind"]): string {
 }
 
 function clauseOf(row: Titled): string {
-  const { title, name, b, standing, isNew, change } = row;
+  const { title, name, b, standing, isNew, change, findings } = row;
   const isWorse = standing === "worse";
-  if (title === FINDINGS)
-    return `the anomaly "${name}" is ${isNew ? "new" : isWorse ? "more frequent" : "rarer"}`;
+  if (title === FINDINGS) {
+    const bug = findings?.length === 1 ? `the finding ${namesOfFindings(findings)}` : `the anomaly "${name}"`;
+    return `${bug} is ${isNew ? "new" : isWorse ? "more frequent" : "rarer"}`;
+  }
   if (title === ANOMALIES) return `the anomaly "${name}" is ${isWorse ? "new" : "gone"}`;
   if (title === STATES) return `the test "${name}" is ${b === "unknown" ? "more often inconclusive" : b}`;
   if (title === VERDICTS) return `the verdict of ${name === WHOLE_RUN ? "the run" : name} is ${b}`;
@@ -68,7 +72,14 @@ function clauseOfStudy(row: Titled): string {
   return `the ${nounOf(row.name)} ${movementOf(row, metric.unit)}${limit}`;
 }
 
-function movementOf({ a, b }: Titled, unit?: string): string {
-  const [from = 0, to = 0] = [a, b].map((each) => (typeof each === "object" ? each.value : Number(each)));
-  return movement(from, to, unit);
+function movementOf(row: Titled, unit = ""): string {
+  const [from = 0, to = 0] = [row.a, row.b].map((each) =>
+    typeof each === "object" ? each.value : Number(each),
+  );
+  if (!isCutOff(row)) return movement(from, to, unit);
+  const [a, b] = [
+    lowerBoundOf(row, "a") ?? withUnit(from, unit),
+    lowerBoundOf(row, "b") ?? withUnit(to, unit),
+  ];
+  return `${to < from ? "falls" : "rises"}${a === b ? `, and is ${a} on both sides` : ` from ${a} to ${b}`}`;
 }

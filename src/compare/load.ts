@@ -8,6 +8,7 @@ import { failoversIn, meanOf } from "../campaign/suite/figures.ts";
 import { Measured } from "../campaign/tune/metrics.ts";
 import { FIGURES, type Figure, isMuchHigher, movement, SUCCEEDED } from "./client-figures.ts";
 import type { Difference } from "./comparison.ts";
+import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 
 /**
  * Stretches that the load is cut into. A fault slows all operations of its time, so they are no independent
@@ -43,6 +44,11 @@ export function compareLoad(a: FinishedRun, b: FinishedRun): readonly Difference
     const [x, y] = [before[figure.metric], after[figure.metric]];
     if (x.blocks.length + y.blocks.length === 0) return [];
     const row = compareObserved(figure, x, y);
+    const hasTimedOut = (side: "a" | "b"): boolean => {
+      const [latency, { plan }] = [row[side], side === "a" ? a : b];
+      return typeof latency === "object" && reachesTimeout(latency.value, plan.timeout);
+    };
+    if (figure.unit === "ms") return { ...row, ...timedOutIn((side) => Number(hasTimedOut(side))) };
     return figure.metric === "unserved"
       ? { ...row, name: SUCCEEDED, a: restOf(row.a), b: restOf(row.b) }
       : row;

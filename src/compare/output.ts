@@ -23,9 +23,12 @@ import {
   type Titled,
   type Value,
 } from "./comparison.ts";
+import { withEachFindingOnce } from "./findings.ts";
 import { headlineOf } from "./headline.ts";
+import { nextSteps } from "./next-steps.ts";
 import { withCellsAsTests } from "./suites.ts";
 import { columnOf, intervalsOf, isNotable, resultOf, tablesOf, wordsOf } from "./tables.ts";
+import { isCutOff } from "./timeouts.ts";
 
 const LEGEND =
   '"Worse" and "better" mark differences that are significant and large enough to matter. "Slower" marks a slowdown within the limit that the suite allows.';
@@ -42,8 +45,9 @@ export function summaryOfComparison(
   found: Comparison,
   sides = LETTERS,
   warnings: readonly Text[] = [],
+  steps: readonly Text[] = [],
 ): Summary {
-  const comparison = withCellsAsTests(found);
+  const comparison = withCellsAsTests(withEachFindingOnce(found));
   const { kind, worse, scope } = comparison;
   const { open, folded } = tablesOf(comparison, sides);
   const caveats = [...caveatsOf(comparison), ...warnings];
@@ -59,6 +63,12 @@ export function summaryOfComparison(
     sections: [
       { title: "Remarks", from: "terminal", notes: worse ? caveats : [], isWhole: true },
       ...open.map(sectionOfTable),
+      {
+        title: "What to do next",
+        from: "terminal",
+        notes: [...steps, ...nextSteps(found, sides)],
+        isWhole: true,
+      },
       ...folded.map((table): Section => ({ ...sectionOfTable(table), from: "markdown" })),
       { title: "How this was compared", from: "markdown", notes: methodOf(comparison, sides) },
     ],
@@ -66,13 +76,15 @@ export function summaryOfComparison(
   };
 }
 
-/** The summary with the body of its page. `warnings` are further lines for the first screen. */
+/** The summary with the body of its page. `warnings` and next `steps` are further lines for the first screen. */
 export async function pageOfComparison(
   found: Comparison,
   sides = LETTERS,
   warnings: readonly Text[] = [],
+  steps: readonly Text[] = [],
 ): Promise<Summary> {
-  const [summary, comparison] = [summaryOfComparison(found, sides, warnings), withCellsAsTests(found)];
+  const summary = summaryOfComparison(found, sides, warnings, steps);
+  const comparison = withCellsAsTests(withEachFindingOnce(found));
   const { verdict, label, headline } = summary;
   const rows = rowsIn(comparison);
   const page = await studyPage({
@@ -80,7 +92,7 @@ export async function pageOfComparison(
     label,
     headline: `${verdict === "unknown" ? "Cannot tell. " : ""}${headline.replace(/\.$/, "")}`,
     origin: originOf(comparison, sides),
-    notes: [],
+    notes: [...steps, ...nextSteps(found, sides)],
     isSettled: found.worse,
     caveats: [...caveatsOf(comparison), ...warnings],
     tables: tablesOf(comparison, sides).open,
@@ -132,9 +144,10 @@ function nameOf(row: Titled, { kind }: Comparison): string {
 
 function plotOf(row: Titled, comparison: Comparison, sides: Sides): Plot[] {
   const { a, b, limit } = row;
+  if (isCutOff(row)) return [];
   if (typeof a !== "object" || typeof b !== "object" || !Number.isFinite(a.high + b.high)) return [];
   const { label, unit } = wordsOf(row);
-  const rule = limit === undefined ? undefined : { at: limit, label: "limit" };
+  const rules = limit === undefined ? [] : [{ at: limit, label: "limit" }];
   return [
     {
       kind: "estimates",
@@ -142,10 +155,10 @@ function plotOf(row: Titled, comparison: Comparison, sides: Sides): Plot[] {
       caption: "The dot is the table's figure, and the line is its confidence interval.",
       x: {
         title:
-          row.title.includes("%") && label === row.name
+          row.findings || (row.title.includes("%") && label === row.name)
             ? "% of the runs"
             : `${label.split(":")[0]} (${unit})`,
-        rule,
+        rules,
         scale: "linear",
       },
       rows: [

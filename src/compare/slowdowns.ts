@@ -12,6 +12,7 @@ import { type Assessment, type ComparedSuite, RARE, type Rules } from "./assessm
 import { FIGURES, type Figure, isMuchHigher } from "./client-figures.ts";
 import { type Difference, LETTERS, percentOf } from "./comparison.ts";
 import { type ComparedTrial, type Paired, paired, sharesBySeed, valuesOf } from "./pairs.ts";
+import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 
 /** The least slowdown that is reported, in percent, as between nights. */
 const MARGINS = { simulated: 10, real: 25 };
@@ -34,6 +35,8 @@ interface Test {
   readonly isReal: boolean;
   readonly a: readonly ComparedTrial[];
   readonly b: readonly ComparedTrial[];
+  /** In seconds. */
+  readonly timeouts: Readonly<Record<"a" | "b", number | undefined>>;
 }
 
 /** One figure of one test, or of the `whole` suite on one kind of backend. */
@@ -107,7 +110,11 @@ function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
   return b.summary.cells.flatMap(({ id, tested }) => {
     const [x, y] = [before.get(id), after.get(id)];
     const { kind = "plan", place = "simulated" } = tested ?? {};
-    return x && y && kind === "plan" ? { id, isReal: place !== "simulated", a: x, b: y } : [];
+    const timeouts = {
+      a: a.summary.cells.find((each) => each.id === id)?.tested?.timeout,
+      b: tested?.timeout,
+    };
+    return x && y && kind === "plan" ? { id, isReal: place !== "simulated", a: x, b: y, timeouts } : [];
   });
 }
 
@@ -182,6 +189,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     b: rules.isInterim ? "" : meanIn(figure, pairs, "b"),
     standing: isWorse ? "worse" : isSlower ? "other" : isBetter ? "better" : "same",
     seeds: shares.length,
+    ...(figure.unit === "ms" && timedOutIn((side) => timedOutShare(series, side))),
     ...(isUnchanged && { isIdentical: true }),
     ...(!isFew && { change: { ratio, confidence, margin: limit } }),
     ...(doubt && { doubt }),
@@ -234,6 +242,15 @@ function countIn({ figure, tests }: Series, side: "a" | "b") {
     times: trials.filter(({ figures }) => figures?.[figure.metric] !== undefined).length,
     tries: trials.length,
   };
+}
+
+/** A night of an earlier release has not stored its timeout, so that of the other side stands in. */
+function timedOutShare({ figure, tests }: Series, side: "a" | "b"): number {
+  const reached = tests.flatMap(({ a, b, timeouts }) => {
+    const timeout = timeouts[side] ?? timeouts.b ?? timeouts.a ?? Infinity;
+    return paired(figure.metric, a, b).map((pair) => Number(reachesTimeout(pair[side], timeout)));
+  });
+  return meanOf(reached) ?? 0;
 }
 
 /** Times differ by factors, so their mean is geometric, unless they may be 0. */

@@ -12,6 +12,7 @@ import { quote } from "../run/repeat-line.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { readJson } from "../store/stored-json.ts";
 import { type Comparison, comparison, type Section } from "./comparison.ts";
+import { withFindings } from "./findings.ts";
 import type { ComparedTrial } from "./pairs.ts";
 import { compareRuns, scopeOfRuns } from "./runs.ts";
 import { compareSuites, unreachedIn } from "./suites.ts";
@@ -69,7 +70,14 @@ function compareNights(a: string, b: string): Comparison {
       `The trials.jsonl of ${side} has only ${recorded} of ${summary.done} runs, so not all figures of the other runs were compared.`,
   );
   if (unreachedIn(sections) > 0) remarks.push("To compare every test, run the suite with a larger --budget.");
-  return { ...comparison("suites", a, b, sections, scope), ...(remarks.length > 0 && { remarks }) };
+  const [before, after] = [nights.A.summary.findings, nights.B.summary.findings];
+  const old = new Set(before.flatMap(({ tracked = [] }) => tracked.map(({ id }) => id)));
+  const compared = withFindings(comparison("suites", a, b, sections, scope), ({ name, isNew }) => {
+    const tracked = [...after, ...before].find(({ signature }) => signature === name)?.tracked ?? [];
+    // A new symptom does not make an old finding new.
+    return tracked.filter(({ id }) => !isNew || !old.has(id));
+  });
+  return { ...compared, ...(remarks.length > 0 && { remarks }) };
 }
 
 function nightAt(path: string) {

@@ -16,7 +16,9 @@ import {
   type Titled,
   type Value,
 } from "./comparison.ts";
+import { namesOfFindings } from "./findings.ts";
 import { SETTINGS } from "./settings.ts";
+import { isCutOff, lowerBoundOf } from "./timeouts.ts";
 
 /** More settings than these are left to the details. */
 const FEW_SETTINGS = 3;
@@ -51,7 +53,8 @@ export function isNotable({ standing, doubt, seeds }: Titled): boolean {
 }
 
 /** The stored name of a figure has its unit, and may end with the test that measured it. */
-export function wordsOf({ name, title, a, b }: Titled): { label: string; unit: string } {
+export function wordsOf({ name, title, a, b, findings }: Titled): { label: string; unit: string } {
+  if (findings) return { label: namesOfFindings(findings), unit: "%" };
   if (typeof a !== "object" && typeof b !== "object") return { label: name, unit: "" };
   const metric = findMetric(name) ?? FIGURES.find((each) => each.metric === name);
   if (metric) return { label: headingOf(name), unit: metric.unit };
@@ -70,13 +73,14 @@ function table(title: string, all: readonly Titled[], sides: Sides, hasTitles: b
     .toSorted((a, b) => rank(a) - rank(b))
     .map((each): Row => {
       const { label, unit } = wordsOf(each);
-      const { a, b } = each.labels ?? each;
       return {
         cells: [
           ...(hasTitles ? [shortTitle(each.title)] : []),
           each.limit === undefined ? label : `${label} (limit ${each.limit})`,
           ...(hasResults ? [resultOf(each)] : []),
-          ...[a, b].map((value) => cellOf(value, unit)),
+          ...(["a", "b"] as const).map(
+            (side) => lowerBoundOf(each, side) ?? cellOf((each.labels ?? each)[side], unit),
+          ),
           ...(hasChanges ? [changeOf(each)] : []),
           ...(hasSeeds ? [each.seeds] : []),
         ],
@@ -108,14 +112,16 @@ function cellOf(value: Value, unit: string): Text {
 
 function changeOf(row: Titled): Text {
   if (row.isIdentical) return span("muted", "identical");
+  if (isCutOff(row)) return span("muted", "unknown");
   if (row.seeds !== undefined && row.change === undefined) return span("muted", "too few seeds");
   const value = shownRatio(row);
   if (!Number.isFinite(value)) return undefined;
+  if (resultOf(row) === UNDECIDED) return { text: `perhaps ${percentOf(value)}`, value, look: "muted" };
   return { text: percentOf(value), value, look: isNotable(row) ? "strong" : "muted" };
 }
 
 function barOf(row: Titled): Row["bar"] {
-  if (row.change === undefined || row.isIdentical) return undefined;
+  if (row.change === undefined || row.isIdentical || isCutOff(row)) return undefined;
   const {
     ratio: { low, high },
     confidence,
@@ -128,6 +134,8 @@ function barOf(row: Titled): Row["bar"] {
 export function intervalsOf(row: Titled, sides: Sides): string[] {
   const ofSides = (["a", "b"] as const).flatMap((side) => {
     const value = row[side];
+    if (lowerBoundOf(row, side))
+      return `${columnOf(sides[side])}: requests timed out, so their true latency is unknown`;
     return typeof value === "object" && Number.isFinite(value.high - value.low)
       ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${withUnit(value.high, wordsOf(row).unit)} (95% confidence interval)`
       : [];
@@ -135,6 +143,7 @@ export function intervalsOf(row: Titled, sides: Sides): string[] {
   return [barOf(row)?.label ?? [], ofSides].flat();
 }
 
+const UNDECIDED = span("unknown", "undecided");
 const STANDINGS = {
   same: undefined,
   other: span("muted", "differs"),
@@ -142,8 +151,10 @@ const STANDINGS = {
   worse: span("invalid", "worse"),
 };
 
-export function resultOf({ standing, doubt, isNew, seeds }: Titled): Span | undefined {
+export function resultOf(row: Titled): Span | undefined {
+  const { standing, doubt, isNew, seeds, isIdentical } = row;
+  if (isCutOff(row) && !isNotable(row) && !isIdentical) return span("unknown", "not measurable");
   if (seeds && standing === "other") return span("unknown", "slower");
   if (isNew) return span("invalid", "new");
-  return doubt === undefined || standing === "worse" ? STANDINGS[standing] : span("unknown", "undecided");
+  return doubt === undefined || standing === "worse" ? STANDINGS[standing] : UNDECIDED;
 }

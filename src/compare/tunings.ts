@@ -9,13 +9,14 @@ import { findMetric, kindOf, type Metric, possible } from "../campaign/tune/metr
 import { fewestPairs, interval } from "../campaign/tune/paired.ts";
 import { label, type Rated } from "../campaign/tune/rating.ts";
 import { compare, type Pair } from "../campaign/tune/ratio.ts";
-import { nounOf } from "../campaign/tune/words.ts";
+import { isTimedOut, nounOf } from "../campaign/tune/words.ts";
 import { isDeterministic } from "../registry.ts";
 import { givenSecrets } from "../store/masks.ts";
 import { parseStored } from "../store/stored-json.ts";
 import { FIGURES, isMuchHigher, movement } from "./client-figures.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
 import { differingSettings, SETTINGS } from "./settings.ts";
+import { timedOutIn } from "./timeouts.ts";
 
 export type Tuning = Pick<Conclusion, "study" | "rated">;
 
@@ -137,6 +138,14 @@ function figureOf(rated: Rated | undefined, metric: string): Interval | undefine
   return figure && possible(metric, figure);
 }
 
+/** A figure that the study has reported is a percentile of all runs together. */
+function timedOutShare(rated: Rated | undefined, metric: string): number {
+  if (rated === undefined || findMetric(metric)?.percentile === undefined) return 0;
+  if (metric in rated.figures) return Number(isTimedOut(metric, rated));
+  const all = rated.readings.flatMap(({ samples }) => samples[metric] ?? []);
+  return all.filter(({ isLowerBound }) => isLowerBound).length / Math.max(1, all.length);
+}
+
 function differences(
   a: Rated | undefined,
   b: Rated | undefined,
@@ -158,7 +167,16 @@ function differences(
       const assessment = isSound && metric ? assessed(metric, a, b, yardstick) : {};
       const beside = isSound && before && after ? besideGoal(name, [a, b], before, after, yardstick) : {};
       const decisive = assessment.standing === "worse" ? {} : beside;
-      const row = { name, a: before ?? "", b: after ?? "", standing, ...assessment, ...decisive } as const;
+      const cutOff = timedOutIn((side) => timedOutShare(side === "a" ? a : b, name));
+      const row = {
+        name,
+        a: before ?? "",
+        b: after ?? "",
+        standing,
+        ...cutOff,
+        ...assessment,
+        ...decisive,
+      } as const;
       return metric?.ofRequests && !areMeasuredAlike(a, b) ? acrossMethods(row) : row;
     });
   return [

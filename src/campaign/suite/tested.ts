@@ -23,6 +23,8 @@ export const Tested = z
     workload: z.string().optional(),
     nodes: z.number().optional(),
     target: z.string().optional(),
+    /** The clients' timeout in seconds. Missing before release 0.8. */
+    timeout: z.number().optional(),
     /** The options that the suite sets, each as "path=value". */
     settings: z.array(z.string()).readonly(),
     /** The digest of the settings as the suite first had them. Figures are comparable only between nights that agree in it. */
@@ -56,6 +58,7 @@ export function testedBy(
     workload: whole.workload,
     nodes: whole.services === undefined ? whole.nodes : undefined,
     target: typeof written.target === "string" ? written.target : undefined,
+    timeout: whole.timeout,
     settings: settingsOf({ ...written, place }),
     digest: digestOfSettings(written, system, place),
     faults: namesOf("fault"),

@@ -33,9 +33,7 @@ describe("limits without a goal", () => {
     expect(text).toContain(
       "latency ≤ 100 ms is kept by link=1Gbit/s (4 ms) and link=5Mbit/s (40 ms), and broken by link=1Mbit/s (900 ms).",
     );
-    expect(text).toContain(
-      "Use link=5Mbit/s or more: latency ≤ 100 ms holds with 5Mbit/s, but not with 1Mbit/s",
-    );
+    expect(text).toContain("Use link=5Mbit/s or more: link=1Mbit/s breaks the limit of 100 ms on latency");
     expect(text).toMatch(/5Mbit\/s +within the limits +40 ms/);
     expect(text).not.toContain("cannot answer");
   });
@@ -43,7 +41,7 @@ describe("limits without a goal", () => {
   it("have a threshold for each value of another setting, unless the verdict changes twice", () => {
     const { answer } = concluded({ limits, vary: { a: [3, 5], b: [1, 2, 3] } }, [1, 1, 200, 200, 1, 200]);
     expect(answer.match(/With a.*?\./g)).toEqual([
-      "With a=3, use b=2 or less: latency ≤ 100 ms holds with 2, but not with 3.",
+      "With a=3, use b=2 or less: b=3 breaks the limit of 100 ms on latency.",
     ]);
   });
 
@@ -76,7 +74,9 @@ describe("a CPU limit that never throttled", () => {
 
   it("is enough", () => {
     const text = printedAfter("its cpu-slow had no effect", 0);
-    expect(text).toMatch(/Use cpuLimit=500m.*To apply the choice.*never throttled.*--place docker/s);
+    expect(text).toMatch(
+      /Cannot tell for real nodes. In the simulator, use cpuLimit=500m.*To apply the choice.*never throttled.*--place docker/s,
+    );
     expect(text).not.toMatch(/processes|takes no time|Not tested/);
   });
 
@@ -138,7 +138,7 @@ describe("a study without a goal or limits", () => {
   it.each([
     [1.25, 0.9, "The outage is worse with c1 than with c0"],
     [1, 0.4, "Nothing is worse with c1 than with c0"],
-    [1, 0.9, "Nothing was shown to be worse with c1 than with c0"],
+    [1, 0.9, "Cannot tell whether anything is worse with c1 than with c0"],
   ])("adds seeds within its budget, for a factor of %s and a noise of %s", (factor, noise, headline) => {
     expect(briefly(raced(factor, noise, { seeds: 7 }))).toContain("cannot rule out that c1 is");
     const conclusion = raced(factor, noise);

@@ -35,7 +35,7 @@ it("answers first, names what is worse, and takes no setting for markup", async 
   const conclusion = conclude(study, [tried("quick", 1), tried(hostile, 5)]);
   const page = renderPage(await pageOfTuning(conclusion, builtins), String);
   const [header = "", rest = ""] = page.split("</header>");
-  expect(header).toMatch(/Which one\?.*<h1>Use quick: the outage is 1.35 s, against/s);
+  expect(header).toMatch(/Which one\?.*<h1>Use quick: the outage is <span>1.35 s<\/span>, against/s);
   expect(header).toMatch(/--set raftkv.electionTicks=5 --set \S+target=\S+n1 n2/s);
   expect(rest).toMatch(/worse: 3.96× the outage.*97.5% confidence interval.*>outage \(s\)<\/text>/s);
   expect(page).not.toContain("<script>alert");

@@ -54,6 +54,13 @@ export function boundsOf(limits: { readonly [metric: string]: number }): string[
   );
 }
 
+/** "the limit of 2 % on unserved requests", or "the limits" if there are several. */
+export function limitsInWords(limits: readonly (readonly [metric: string, limit: number])[]): string {
+  const [only] = limits;
+  if (only === undefined || limits.length > 1) return "the limits";
+  return `the limit of ${withUnit(...only)} on ${nounOf(only[0]).replace(/^(share|number|rate) of /, "")}`;
+}
+
 /** How many configurations of a kind an answer names. */
 const RIVALS = 3;
 
@@ -121,11 +128,12 @@ export function compared(study: Study, comparison: Comparison, own: Figures, bes
       ? `${named(goal, own)} in every run`
       : `no seed measured ${goal} above 0, so there is no ratio; use longer runs`;
   const [shown, more] = [shownRatio(goal, own, best), moreSeeds(study, seedsNeeded)];
-  if (ratio.low === 1 && ratio.high === 1) return `the same ${goal} with every seed${more}`;
+  if (ratio.low === 1 && ratio.high === 1) return `the same ${nounOf(goal)} with every seed${more}`;
   if (!Number.isFinite(shown * ratio.value) || isTimedOut(goal, own)) return `${named(goal, own)}${more}`;
   if (confidence < LEAST_CONFIDENCE)
     return `${named(goal, own)} (too little data for a confidence interval)${more}`;
   // The test pairs single runs, and only of the seeds that both have run.
   const basis = Math.abs(shown / ratio.value - 1) > 0.05 ? "seed by seed, " : "";
-  return `${factor(shown)}× the ${goal} (${basis}${Math.floor(1_000 * confidence) / 10}% confidence interval ${factor(ratio.low)} to ${factor(ratio.high)})${more}`;
+  const times = factor(shown) === "1" ? "about the same" : `${factor(shown)}× the`;
+  return `${times} ${nounOf(goal)} (${basis}${Math.floor(1_000 * confidence) / 10}% confidence interval ${factor(ratio.low)} to ${factor(ratio.high)})${more}`;
 }

@@ -4,7 +4,7 @@ import { isSound } from "../baseline.ts";
 import { namesOf, withShortNames } from "../labels.ts";
 import { type Rated, violationIn } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { boundsOf, few, measure, valueText } from "../words.ts";
+import { boundsOf, few, limitsInWords, measure, valueText } from "../words.ts";
 import { type Threshold, thresholdsOf } from "./axes.ts";
 import type { ShortAnswer } from "./short.ts";
 
@@ -27,11 +27,11 @@ export function limitsVerdict({ limits }: Study, all: readonly Rated[]): string 
   return `${metrics.length > 1 ? `the limits ${bounds} are` : `the limit ${bounds} is`} ${parts.join(", and ")}.`;
 }
 
-/** "Use nodes=5 or more: unserved ≤ 2 % holds with 5, but not with 4". */
+/** "Use nodes=5 or more: nodes=4 breaks the limit of 2 % on unserved requests". */
 function needOf(study: Study, { others, path, kept, broken, side }: Threshold): string {
   const [good, bad] = [kept, broken].map(({ setting }) => valueText(study.settings[setting]?.[path]));
-  const [bound, ...more] = boundsOf(study.limits);
-  return `${others ? `With ${others}, use` : "Use"} ${path}=${good} or ${side}: ${more.length > 0 ? "the limits hold" : `${bound} holds`} with ${good}, but not with ${bad}`;
+  const limits = Object.entries(study.limits);
+  return `${others ? `With ${others}, use` : "Use"} ${path}=${good} or ${side}: ${path}=${bad} breaks ${limits.length > 1 ? "a limit" : limitsInWords(limits)}`;
 }
 
 export function needsOf(study: Study, all: readonly Rated[]): string[] {
@@ -41,8 +41,7 @@ export function needsOf(study: Study, all: readonly Rated[]): string[] {
 export function answerByLimits(study: Study, all: readonly Rated[]): ShortAnswer {
   const keepers = all.filter(({ keepsLimits }) => keepsLimits);
   const open = all.filter((each) => each.keepsLimits === undefined && isSound(each));
-  const [bound, ...more] = boundsOf(study.limits);
-  const limit = more.length > 0 ? "the limits" : bound;
+  const limit = limitsInWords(Object.entries(study.limits));
   const caveats =
     open.length === 0 ? [] : [`The runs do not decide whether ${namesOf(study, open, "or")} keeps ${limit}.`];
   const [threshold] = thresholdsOf(study, all);

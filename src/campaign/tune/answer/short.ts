@@ -69,7 +69,7 @@ export function answerByBaseline(study: Study, all: readonly Rated[]): ShortAnsw
   });
   const headline = suspect
     ? `Undecided, but ${nameOf(study, suspect.own)} looks worse: ${contrast(study, suspect.metric, suspect.own, baseline)}`
-    : `Nothing was shown to be worse ${sides}`;
+    : `Cannot tell whether anything is worse ${sides}`;
   return { headline, notes, caveats };
 }
 
@@ -105,7 +105,7 @@ export function acrossNetworks(
     if (changes.flat().length === 0) return { headline: `The figures in ${answers.length} networks` };
     const isOpen = changes.some((some) => some.length === 0 || some.some(isUndecided));
     return {
-      headline: `Nothing ${isOpen ? "was shown to be" : "is"} worse than the baseline in any network`,
+      headline: `${isOpen ? "Cannot tell whether anything" : "Nothing"} is worse than the baseline in any network`,
     };
   }
   const chosen = everywhere((own) => answers.some((each) => each.chosen?.includes(own)));

@@ -67,7 +67,7 @@ export function overviewOf(conclusion: Conclusion): Overview {
       ...warningOf([...rated, ...brokenOnRealNodes]),
       isRefuted
         ? `${nameOf(study, choice)} is best in the study, but is ruled out on ${confirmation?.place}`
-        : whole.headline,
+        : qualified(whole.headline, conclusion),
     ].join(" "),
     command: isRefuted ? undefined : flagsFor(choicesOf(whole)),
     origin: originOf(conclusion),
@@ -88,6 +88,16 @@ export function overviewOf(conclusion: Conclusion): Overview {
     tables: [...tables, ...confirmationTables(conclusion)],
     groups,
   };
+}
+
+/** An answer that may not hold on real nodes says so first. */
+function qualified(headline: string, { beyondSimulator, confirmation, vacuous }: Conclusion): string {
+  if (!beyondSimulator || confirmation || vacuous || /^(Cannot tell|Undecided|The simulator)/.test(headline))
+    return headline;
+  const clause = headline.replace(/^(Use|The|With|In|No|Nothing|Every|There|All) /, (word) =>
+    word.toLowerCase(),
+  );
+  return `Cannot tell for real nodes. In the simulator, ${clause}`;
 }
 
 /** An error that a smaller share of the requests got is left to the details. */

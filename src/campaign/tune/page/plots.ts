@@ -5,6 +5,7 @@ import {
   type Axis,
   type Line,
   type Plot,
+  type Rule,
   type Series,
   showsSomething,
 } from "../../../../reports/study/plots.ts";
@@ -77,8 +78,8 @@ function valuesOf(study: Study, own: Rated): string {
 
 function axisOf({ limits }: Study, metric: string): Axis {
   const at = limits[metric];
-  const rule = at === undefined ? undefined : { at, label: "limit" };
-  return { title: `${headingOf(metric)} (${metricOf(metric).unit})`, rule };
+  const rules = at === undefined ? [] : [{ at, label: "limit" }];
+  return { title: `${headingOf(metric)} (${metricOf(metric).unit})`, rules };
 }
 
 function linesOf(all: readonly Plotted[], curve: keyof Curves): Line[] {
@@ -119,17 +120,37 @@ function timeline(curve: "servedAroundFault" | "latencyAroundFault", all: readon
   const heights = lines.map(({ points }) => points.map(([, y]) => y));
   if (!heights.some((ys) => Math.max(...ys) > STEADY * Math.min(...ys))) return [];
   const [only = "fault", ...others] = new Set(all.flatMap(({ faults = [] }) => faults));
-  const rule = { at: 0, label: others.length > 0 ? "first fault" : only };
-  const shared = { kind: "lines", lines, x: { title: "seconds since the first fault began", rule } } as const;
+  const end = Math.max(...lines.flatMap(({ points }) => points.map(([x]) => x)));
+  const scheduled = scheduledFaults(all, end);
+  const rules =
+    scheduled.length > 0 ? scheduled : [{ at: 0, label: others.length > 0 ? "first fault" : only }];
+  const around = `around the ${rules.length > 1 ? "faults" : "fault"}`;
+  const shared = {
+    kind: "lines",
+    lines,
+    x: { title: "seconds since the first fault began", rules },
+  } as const;
   if (curve === "latencyAroundFault") {
     const caption = "The median latency of the requests that were due at each moment, in a typical run.";
-    return [{ ...shared, title: "latency around the fault", caption, y: { title: "latency (ms)" } }];
+    return [{ ...shared, title: `latency ${around}`, caption, y: { title: "latency (ms)" } }];
   }
   // The burst in which a queue is worked off would flatten everything else.
   const most = 2 * Math.max(...all.map(({ load }) => load?.rate ?? 0)) || undefined;
   const caption = "A dip is an outage. A peak is the backlog, and is cut at twice the offered load.";
   const y = { title: "requests a second", scale: "linear", most } as const;
-  return [{ ...shared, title: "requests served around the fault", caption, y }];
+  return [{ ...shared, title: `requests served ${around}`, caption, y }];
+}
+
+/** The starts of faults up to `end` seconds after the first, if they are the same in every run. */
+function scheduledFaults(all: readonly Plotted[], end: number): Rule[] {
+  const schedules = all.map(({ plan, faults = [] }): Rule[] => {
+    const steps = (plan.faultSchedule ?? []).toSorted((a, b) => a.at - b.at);
+    if (steps.some(({ fault, optional }) => optional || !faults.includes(fault))) return [];
+    return [...groupBy(steps, ({ at }) => at - (steps[0]?.at ?? 0))]
+      .filter(([at]) => at <= end)
+      .map(([at, same]) => ({ at, label: [...new Set(same.map(({ fault }) => fault))].join(", ") }));
+  });
+  return new Set(schedules.map((each) => JSON.stringify(each))).size === 1 ? (schedules[0] ?? []) : [];
 }
 
 /** The load differs either between the steps of a search for the capacity, or between the configurations. */

@@ -28,10 +28,10 @@ import {
   headingOf,
   inUnit,
   isTimedOut,
+  limitsInWords,
   measure,
   shownRatio,
   valueText,
-  withUnit,
 } from "../words.ts";
 
 /** After a shorter time without an event, "0/h" would claim too much. */
@@ -125,7 +125,7 @@ function flawOf(study: Study, own: Rated): Text {
   if (standing !== "bad" && standing !== "doubtful") return undefined;
   const broken = Object.entries(study.limits).filter(([metric]) => isBeyondLimit(study, metric, own));
   if (broken[0] === undefined) return span("unknown", standing === "bad" ? "no data" : "doubtful");
-  const limit = broken.length > 1 ? "the limits" : `the limit of ${withUnit(...broken[0])}`;
+  const limit = limitsInWords(broken);
   return standing === "bad" ? span("invalid", `breaks ${limit}`) : span("unknown", `may break ${limit}`);
 }
 
