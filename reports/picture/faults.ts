@@ -58,7 +58,7 @@ export function faultsDuring(story: Story, first: Nanos, last: Nanos): FaultSpan
 type RunInScene = Pick<Story, "run" | "scene">;
 
 /** The faults of a whole run that were in force, including the cuts that Faultline makes by itself. */
-export function picturableFaults(source: RunInScene): FaultSpan[] {
+function picturableFaults(source: RunInScene): FaultSpan[] {
   // A partition was in force even if it dropped nothing.
   const spans = source.scene.spans.filter((span) => tookEffect(span) || span.cut.length > 0);
   return [...spans, ...recoveryOf(source), ...turnsOf(source)];

@@ -13,7 +13,7 @@ export const LISTS = {
   hunts: "Hunts",
   runs: "Runs",
 } as const;
-export type ListName = keyof typeof LISTS;
+type ListName = keyof typeof LISTS;
 
 export interface ServedPage {
   readonly title: string;

@@ -28,7 +28,7 @@ interface Lane {
 }
 
 /** A state of a node, which the event `id` stands for. Bars that overlap have different levels. */
-export interface Bar extends Hit {
+interface Bar extends Hit {
   readonly id: number;
   readonly level: number;
 }
