@@ -73,7 +73,11 @@ export function listenToCopy(page: Page): void {
 
 /** The button then says that the text is copied, or what to do `otherwise`. */
 export function copy({ navigator }: Page, text: string, button: Element, otherwise: string): void {
-  const say = (words: string): void => void Object.assign(button, { textContent: words });
+  const say = (words: string): void => {
+    // A screen reader would go on reading the old label.
+    button.removeAttribute("aria-label");
+    button.textContent = words;
+  };
   (navigator.clipboard?.writeText(text) ?? Promise.reject()).then(
     () => say("Copied"),
     () => say(otherwise),
