@@ -67,7 +67,7 @@ export function suspectsOf(incident: Incident<Recording>, standard = ""): Suspec
 
 /**
  * The faults that the steps must name, however long ago they ended: the last of each kind that experiments have shown
- * to be needed, and the last restore and lost disk, since their data stays lost. One of the `chosen` stands for its kind.
+ * to be needed, and the last restore and lost disk, since their data stays lost. A `chosen` fault stands for its kind.
  */
 export function essentialFaults(incident: Incident<Recording>, chosen: readonly FaultSpan[]): FaultSpan[] {
   const isEssential = ({ fault }: FaultSpan): boolean =>

@@ -88,7 +88,7 @@ const BOOKKEEPING = new Set(
   ),
 );
 
-/** The guarantees whose checkers have reached a verdict. Those of the user come first, under the names that the user gave them. */
+/** The guarantees whose checkers have reached a verdict. The user's own guarantees come first, under the names that the user gave them. */
 export function guaranteesOf(scope: Partial<Scope> | undefined): string[] {
   const names = (scope?.checked ?? [])
     .filter(({ kind, what, count }) => kind === "checker" && count > 0 && !BOOKKEEPING.has(what))

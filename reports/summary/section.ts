@@ -9,7 +9,7 @@ import { inline, type LinkTo, type Span, spansOf, type Text } from "./text.ts";
 /** A row takes one line, so it opens to any detail of more characters. */
 const LONGEST_DETAIL = 24;
 
-/** One without notes, rows or a figure is left out. */
+/** A section without notes, rows or a figure is left out. */
 export interface Section {
   readonly title: string;
   /** The briefest output that has it. The page has every section. */

@@ -31,7 +31,7 @@ export interface Viewer {
   readonly page: Page;
   readonly model: Model;
   readonly view: View;
-  /** Those of the last frame. */
+  /** The targets of the last frame. */
   targets: Targets;
   element(id: string): Element;
   /** Draws soon; many calls give one frame. */

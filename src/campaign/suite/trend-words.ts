@@ -40,7 +40,7 @@ function namesOf(all: readonly Pick<CellFigure, "figure">[]): string {
   return listed(figures.map((figure) => FIGURES[figure].name));
 }
 
-/** Groups the slowdowns that came between the same two nights. Those that fail the night come first. */
+/** Groups the slowdowns that came between the same two nights. The groups that fail the night come first. */
 export function causesIn(slowdowns: readonly Slowdown[]): readonly (readonly [Slowdown, ...Slowdown[]])[] {
   const causes = groupBy(slowdowns, ({ between, isCumulative }) => JSON.stringify([between, isCumulative]));
   return [...causes.values()].sort((a, b) => Number(isExcessive(b)) - Number(isExcessive(a)));
