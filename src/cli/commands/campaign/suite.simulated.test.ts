@@ -72,7 +72,7 @@ describe("a suite", () => {
     const first = suite(["mine.yaml"], { GITHUB_STEP_SUMMARY: job });
     expect(first.status).toBe(1);
     expect(first.stdout).toMatch(/^INVALID {2}\d new findings?/);
-    expect(first.stderr.match(/^ {2}ok +sound: .* 3 runs, /gm)).toHaveLength(4);
+    expect(first.stderr.match(/^ {2}ok +sound: .* 3 runs /gm)).toHaveLength(4);
     expect(first.stderr.match(/^ {2}FAIL +planted /gm)).toHaveLength(1);
     const [directory] = directories("store") as [string];
     const summary = summaryOf(directory);
@@ -134,7 +134,7 @@ describe("a suite", () => {
     });
     const [first] = directories("store") as [string];
     const [, link] = /href="(runs[^"]*report\.html)"/.exec(read(first, "index.html"));
-    expect(read(first, link)).toContain("VALID");
+    expect(read(first, link)).toContain("<title>valid: ");
     // The first night is made to have been a hundred times as fast.
     const [cell] = JSON.parse(read(first, "readings.json"));
     const latency = cell.figures.latency.map(([seed, value]) => [seed, value / 100]);
@@ -188,7 +188,7 @@ describe("a suite", () => {
     const { status, stdout } = suite(["mine.yaml", "--budget", "1ms", "--jobs", "1"]);
     expect(status).toBe(2);
     expect(stdout).toContain("nothing was run");
-    expect(stdout).toContain("16 not run");
+    expect(stdout).toMatch(/0 runs, .* in 5 tests/);
     expect(stdout).toMatch(/Not tested: sound: .* and .* \(the time ran out\).*--budget/);
     expect(stdout).toContain("resume: npx faultline suite --resume store/suites/mine/");
   });
