@@ -29,7 +29,15 @@ import { BARE, CaseResult, caseTrial, Waits } from "./trial.ts";
  */
 export const CaseEntry = z.union([
   z.object({ begun: z.int(), digest: z.string().optional() }).readonly(),
-  z.object({ case: z.int(), outcome: z.union([CaseResult, ScriptResult]), ...SPENT }).readonly(),
+  z
+    .object({
+      case: z.int(),
+      /** The strategy that made a store's script. Missing for the cases of a service, and in the journals of earlier releases. */
+      strategy: z.string().optional(),
+      outcome: z.union([CaseResult, ScriptResult]),
+      ...SPENT,
+    })
+    .readonly(),
 ]);
 export type CaseEntry = z.infer<typeof CaseEntry>;
 

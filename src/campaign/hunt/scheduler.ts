@@ -43,7 +43,8 @@ export class Scheduler {
       const strategy = this.strategies.get(name);
       if (turns?.(turn) === false || strategy === undefined || strategy.applies?.(turn) === false) continue;
       turn = { ...turn, ...strategy.propose(turn, work) };
-      if (turn.trial !== undefined) return turn.trial;
+      if (turn.trial instanceof Promise) return turn.trial;
+      if (turn.trial !== undefined) return { strategy: name, ...turn.trial };
     }
     throw new Error("no strategy has proposed a trial");
   }

@@ -21,6 +21,8 @@ import { Unreached, unreachedOf } from "./unreached.ts";
 
 export interface HuntTask {
   readonly plan: PlanInput;
+  /** The strategy that proposed it. Missing in the journals of earlier releases. */
+  readonly strategy?: string | undefined;
   /** How the plan was drawn. */
   readonly draft: Draft;
   /** The kinds of violation for which a run is already stored. */
@@ -81,6 +83,7 @@ export const huntTrial: TrialKind<HuntTask, HuntResult> = {
   task: (plan) =>
     z.object({
       plan,
+      strategy: z.string().optional(),
       draft: Draft,
       known: z.array(z.string()),
       allowance: z.object({ cpuSeconds: z.number(), seconds: z.number().optional() }).optional(),

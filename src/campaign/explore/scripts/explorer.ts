@@ -19,7 +19,7 @@ import { breakdown } from "../../trial.ts";
 import type { CaseEntry } from "../explorer.ts";
 import type { CaseSource } from "../source.ts";
 import type { ExploreCoverage } from "../summary.ts";
-import { type Pending, RANKS, StoreCases, type Subject } from "./cases.ts";
+import { type Pending, RANKS, StoreCases, type Subject, strategyOf } from "./cases.ts";
 import { DrawnSearch } from "./drawn/search.ts";
 import { effectsOf, planOf, stepsOf, subjectOf } from "./plans.ts";
 import {
@@ -142,7 +142,7 @@ export class ScriptExplorer implements CaseSource {
       })
       .then((outcome) => {
         this.quickest = Math.min(this.quickest, engine.spent().seconds - began);
-        engine.record({ case: number, outcome, ...engine.spent() });
+        engine.record({ case: number, strategy: strategyOf({ rank }), outcome, ...engine.spent() });
       })
       .finally(() => this.#running.delete(number));
     this.#running.set(number, running);
