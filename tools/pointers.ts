@@ -5,30 +5,52 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 
-const MOVED_TO = {
-  databases: `preflight redis sql zookeeper`,
-  debugging: `determinism findings reports`,
-  evidence: `bugs etcd-bugs performance`,
-  guides: `assertions check clients docker extending guests hunt maelstrom processes queue
-    real-clusters regions simulated-systems suites systems tuning upgrades yaml-systems`,
-  internals: `raftkv`,
-  reference: `api checkers cli compatibility etcd-api faults history plans scenarios workloads`,
-  start: `glossary tutorial`,
+/** By the present path of a page, the released paths that lead to it. All paths are within docs/. */
+const RELEASED_PATHS: Record<string, string> = {
+  "databases/etcd": "databases/preflight etcd-api guarantees preflight reference/etcd-api",
+  "databases/raftkv": "raftkv reference/server server",
+  "databases/simulated": "databases/lockstep",
+  "databases/sql": "databases/redis databases/zookeeper redis sql zookeeper",
+  "debugging/findings": "debugging/causes findings",
+  "debugging/reports": "debugging/trust reference/reports reports",
+  "debugging/troubleshooting": "debugging/determinism determinism",
+  "evidence/etcd-bugs": "etcd-bugs evidence/applications evidence/gallery evidence/library-bugs",
+  "evidence/performance": "bugs evidence/bugs performance",
+  "guides/campaigns": "guides/queue queue",
+  "guides/clients": "clients guides/watches",
+  "guides/explore": "reference/exploring",
+  "guides/extending": "extending guides/simulated-systems simulated-systems",
+  "guides/guests": "guests reference/guests",
+  "guides/hunt": "hunt reference/hunts",
+  "guides/languages": "start/go",
+  "guides/maelstrom": "maelstrom reference/maelstrom",
+  "guides/properties": "guides/apis reference/own-workloads",
+  "guides/raft": "assertions guides/assertions",
+  "guides/real-clusters": "docker guides/docker real-clusters reference/machines",
+  "guides/services": "guides/init reference/applications",
+  "guides/ssh": "guides/attached",
+  "guides/stores": "reference/stores",
+  "guides/suites": "reference/suites serve suites",
+  "guides/systems": "guides/processes guides/yaml-systems processes systems yaml-systems",
+  "guides/tuning": "compare evidence/studies guides/compare reference/studies tuning",
+  "guides/upgrades": "guides/regions regions upgrades",
+  "reference/api": "api",
+  "reference/checkers": "checkers",
+  "reference/cli": "cli",
+  "reference/compatibility": "compatibility",
+  "reference/faults": "faults reference/backends",
+  "reference/formats": "check guides/check history reference/history",
+  "reference/plans": "plans",
+  "reference/scenarios": "scenarios",
+  "reference/workloads": "workloads",
+  "start/concepts": "start/comparison",
+  "start/glossary": "glossary",
+  "start/tutorial": "tutorial",
 };
 
-/** By its released path, a page's present one. Both are within docs/. */
-const moved: ReadonlyMap<string, string> = new Map([
-  ...Object.entries(MOVED_TO).flatMap(([folder, names]) =>
-    names.split(/\s+/).map((name) => [`${name}.md`, `${folder}/${name}.md`] as const),
-  ),
-  ["serve.md", "guides/suites.md"],
-  ["guarantees.md", "databases/etcd.md"],
-  ["server.md", "databases/raftkv.md"],
-  ["compare.md", "guides/tuning.md"],
-  ["guides/compare.md", "guides/tuning.md"],
-  ["evidence/studies.md", "guides/tuning.md"],
-  ["databases/lockstep.md", "databases/simulated.md"],
-]);
+const moved = Object.entries(RELEASED_PATHS).flatMap(([page, names]) =>
+  names.split(" ").map((name) => [`${name}.md`, `${page}.md`] as const),
+);
 
 const [command, root = "."] = process.argv.slice(2);
 for (const [name, page] of moved) {

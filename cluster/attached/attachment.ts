@@ -38,7 +38,7 @@ export function attach(system: AttachedSystem, given: readonly Attachment[]): At
   const { endpoints = [] } = from("endpoints");
   if (endpoints.length === 0)
     throw new UsageError(
-      `system ${system.name} has no endpoints to attach to; add --endpoints URL,URL,… (see docs/guides/attached.md)`,
+      `system ${system.name} has no endpoints to attach to; add --endpoints URL,URL,… (see docs/guides/ssh.md)`,
     );
   const pem = readCertificates((name) => {
     const { [name]: path, directory } = from(name);

@@ -71,7 +71,7 @@ it("checks watches with the built-in client of a YAML system, while others write
 });
 
 describe("etcd, with TLS and a user who may use one prefix", () => {
-  const GUIDE = "docs/guides/attached.md";
+  const GUIDE = "docs/guides/ssh.md";
   const ETCD = commandLines(GUIDE, /^sh attached$/)[0].replace("run ", "");
   const others = (): string => servers.sh("sh etcdctl get '' --prefix -w json | sed 's/.*\"kvs\"//'");
   let before: string;

@@ -1,4 +1,4 @@
-/** `--place attached`: a cluster that somebody else runs (docs/guides/attached.md). */
+/** `--place attached`: a cluster that somebody else runs (docs/guides/ssh.md). */
 import { type Attached, applying, attach } from "../../cluster/attached/attachment.ts";
 import { CLEANUP, faultsOf, healOf } from "../../cluster/attached/commands.ts";
 import type { Attachment } from "../../cluster/attached/definition.ts";

@@ -9,7 +9,7 @@ import { edit, FIX, MISTAKES, REPLICAS } from "../../tests/verdicts/testing/gate
 import { folder } from "./testing/folder.ts";
 import { buildGo } from "./testing/languages.ts";
 
-const page = read("docs/start/go.md");
+const page = read("docs/guides/languages.md");
 const linesOf = (kind: RegExp): string[] => blocks(page, kind).flatMap(({ body }) => body.trim().split("\n"));
 const project = folder("examples/gateway");
 const counts = new Counts();

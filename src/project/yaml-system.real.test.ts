@@ -14,7 +14,7 @@ it.each([
   const home = mkdtempSync(join(tmpdir(), "faultline-python-"));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
   cpSync(fileURLToPath(new URL("../../examples/python-client", import.meta.url)), home, { recursive: true });
-  const [line] = commandLines("docs/guides/yaml-systems.md", /^sh python$/);
+  const [line] = commandLines("docs/guides/systems.md", /^sh python$/);
   const ended = await faultline(`${line} --seed 1 ${flags}`.split(" "), home);
   expect(ended).toMatchObject({ status, stdout: expect.stringMatching(verdict) });
 });

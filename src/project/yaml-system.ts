@@ -1,4 +1,4 @@
-/** A system described in YAML: the fields of `defineSystem`, with templates in place of functions (docs/guides/yaml-systems.md). */
+/** A system described in YAML: the fields of `defineSystem`, with templates in place of functions (docs/guides/systems.md). */
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { z } from "zod";

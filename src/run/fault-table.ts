@@ -133,7 +133,7 @@ export class FaultTable {
     const because = (why: string): Obstacle => ({ lack, refusal: `fault ${name} ${why}` });
     if (needs.includes("regions") && regions === undefined)
       return because(
-        "needs regions, and the plan has none; add --set regions.nodes=us,eu,ap --set regions.roundTripMs=100 (see docs/guides/regions.md)",
+        "needs regions, and the plan has none; add --set regions.nodes=us,eu,ap --set regions.roundTripMs=100 (see docs/guides/upgrades.md)",
       );
     if (awaits !== undefined && events !== undefined && !awaits.some((event) => events.includes(event)))
       return because(

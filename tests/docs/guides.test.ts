@@ -38,8 +38,8 @@ it("docs/reference/formats.md has watches that can be checked", () => {
   expect(check((text) => text.replace('"start":2', '"start":3'))?.validity).toBe("invalid");
 });
 
-describe("docs/reference/backends.md", () => {
-  const text = read("docs/reference/backends.md");
+describe("docs/reference/faults.md", () => {
+  const text = read("docs/reference/faults.md");
   const listed = (head: string): string[] => firsts(rows(text, head)).flatMap((cell) => cell.split(", "));
 
   it("has every ability that a fault needs", () => {
@@ -57,13 +57,13 @@ describe("docs/reference/backends.md", () => {
   });
 });
 
-it("docs/reference/maelstrom.md has every workload", () => {
-  const listed = firsts(rows(read("docs/reference/maelstrom.md"), "Workload"));
+it("docs/guides/maelstrom.md has every workload", () => {
+  const listed = firsts(rows(read("docs/guides/maelstrom.md"), "Workload"));
   expect(listed.flatMap((cell) => cell.split(", ")).sort()).toEqual(names(maelstromWorkloads).sort());
 });
 
-it("docs/guides/assertions.md has a line that fails an assertion", () => {
-  const [example] = blocks(read("docs/guides/assertions.md"), /^json assertion$/);
+it("docs/guides/raft.md has a line that fails an assertion", () => {
+  const [example] = blocks(read("docs/guides/raft.md"), /^json assertion$/);
   const log = new AssertionLog();
   readAssertions(log, "n1", undefined, example.body);
   expect(log.failures).toMatchObject([{ kind: "always", details: { term: 7 } }]);

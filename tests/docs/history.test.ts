@@ -3,8 +3,8 @@ import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import { blocks, firsts, read, rows } from "./testing/pages.ts";
 
-describe("docs/reference/history.md", () => {
-  const text = read("docs/reference/history.md");
+describe("docs/reference/formats.md", () => {
+  const text = read("docs/reference/formats.md");
 
   it("has every file of a run", () => {
     const source = read("src/store/run-directory.ts");

@@ -10,7 +10,7 @@ const { home, latest } = folder();
 const [line] = commandLines("README.md", /^sh docker$/);
 
 it("the built-in store survives partitions, kills and clock skew", async () => {
-  expect(commandLines("docs/guides/docker.md", /^sh containers$/)[0]).toBe(line);
+  expect(commandLines("docs/guides/real-clusters.md", /^sh containers$/)[0]).toBe(line);
   // The project's own system cannot run in containers.
   await init(home, "simulated");
   const began = new Date().toISOString();

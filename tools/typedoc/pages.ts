@@ -119,7 +119,7 @@ export const PAGES: readonly Page[] = [
   {
     file: "api/checkers.md",
     title: "Check histories",
-    introduction: `All of this page is also exported by \`faultline/checkers\`, which needs neither Node nor other packages. See [the guide](../../guides/check.md).${block(
+    introduction: `All of this page is also exported by \`faultline/checkers\`, which needs neither Node nor other packages. See [the guide](../formats.md).${block(
       `declare const history: History;
 declare const transactions: History<TransactionSignature>;
 const registers = linearizable(register(), asCalled<RegisterCall>);`,
@@ -138,7 +138,7 @@ const registers = linearizable(register(), asCalled<RegisterCall>);`,
   {
     file: "api/nodes.md",
     title: "Write simulated nodes and assertions",
-    introduction: `See the guides to [simulated systems](../../guides/simulated-systems.md) and [assertions](../../guides/assertions.md).${block(
+    introduction: `See the guides to [simulated systems](../../guides/extending.md) and [assertions](../../guides/raft.md).${block(
       "declare const runtime: NodeRuntime;",
     )}`,
     sources: [

@@ -138,6 +138,6 @@ function complaintOf({ issues }: z.ZodError): string {
       : [];
   });
   return refused.length > 0
-    ? `not supported: ${refused.join(", ")}; remove that, docs/reference/backends.md lists what is`
+    ? `not supported: ${refused.join(", ")}; remove that, docs/reference/faults.md lists what is`
     : issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; ");
 }

@@ -1,6 +1,6 @@
 /**
  * A ZooKeeper session on one server, with the calls that the workloads need. Each request is sent at most once. It is
- * not a library's, because those reconnect and queue behind the caller's back: docs/databases/zookeeper.md compares them.
+ * not a library's, because those reconnect and queue behind the caller's back: docs/databases/sql.md compares them.
  */
 import { KeeperError, SESSION_EXPIRED } from "./errors.ts";
 import { bool, int, long, type Reader, sized, text } from "./jute.ts";

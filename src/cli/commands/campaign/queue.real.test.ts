@@ -68,8 +68,8 @@ const journalIn = (cwd: string) =>
     .split("\n")
     .map((line) => JSON.parse(line));
 
-it("runs the commands of docs/guides/queue.md", async () => {
-  const [example] = blocks(read("docs/guides/queue.md"), /^sh queue$/);
+it("runs the commands of docs/guides/campaigns.md", async () => {
+  const [example] = blocks(read("docs/guides/campaigns.md"), /^sh queue$/);
   const [serve, search] = example.body
     .replaceAll("redis://queue:6379", queue[1])
     .split("\n")
