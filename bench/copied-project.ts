@@ -22,9 +22,13 @@ export function scratchFolder(): string {
 }
 
 export function copiedProject(name: string, edits: readonly Edit[] = []): Promise<Project> {
+  return loadProject({ configFile: join(copiedFolder(name, edits), "faultline.config.mjs") });
+}
+
+export function copiedFolder(name: string, edits: readonly Edit[]): string {
   const folder = scratchFolder();
   cpSync(resolve("tests/verdicts/testdata", name), folder, { recursive: true });
   plant(folder, edits);
   if (existsSync(join(folder, "go.mod"))) buildGo(folder, "server");
-  return loadProject({ configFile: join(folder, "faultline.config.mjs") });
+  return folder;
 }

@@ -1,29 +1,35 @@
 /**
  * Whether `repro` tells a partial fix from a full one:
  *
- *   npm run bench -- partial-fixes [PATTERN]
+ *   npm run bench -- partial-fixes [PATTERN] [--against CHECKOUT] [--findings FOLDER] [-- FLAGS OF REPRO]
  *
- * It finds each mistake, and asks `repro` about each of its fixes. No partial fix may be gone, and every full
- * fix must be. PATTERN chooses among the names "MISTAKE: FIX". The names that begin with "blind/" belong to
- * fixes whose author did not know the rule.
+ * It finds each mistake with `hunt`, and asks `repro` about each of its fixes. `repro` has to exit with 1 after a partial
+ * fix, and with 0 after a full fix. PATTERN chooses among the names "MISTAKE: FIX". The names that begin with "blind/"
+ * belong to fixes whose author did not know how `repro` searches.
+ *
+ * CHECKOUT is an earlier build, which is measured too. Both builds get the finding of the earlier build, unless only this
+ * build finds the mistake. FOLDER keeps the findings for the next time.
  */
-import { cpuClock } from "../cluster/cpu-time.ts";
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
 import { median } from "../core/statistics.ts";
-import { hunt } from "../src/campaign/from-code.ts";
-import { rechecking } from "../src/campaign/recheck/rechecking.ts";
-import { isGone } from "../src/findings/gone.ts";
-import { huntSentences } from "../src/findings/gone-words.ts";
-import { questionOf } from "../src/findings/question.ts";
-import { recheck } from "../src/findings/recheck.ts";
-import { FindingRecords } from "../src/findings/records.ts";
-import { systemOf } from "../src/registry.ts";
-import { Gate } from "../src/run/gate/gate.ts";
 import { SUBJECTS, type Subject } from "../tests/verdicts/testing/partial-fixes.ts";
-import { copiedProject, scratchFolder } from "./copied-project.ts";
+import { copiedFolder, scratchFolder } from "./copied-project.ts";
 import { blindFixes, type FixedBug } from "./store-mistakes/blind-fixes.ts";
 
-/** The most cases, and the most trials, of the hunt that has to find a mistake. */
-const MOST_TRIALS = 1_000;
+const FIXED_BUGS: readonly FixedBug[] = [...blindFixes];
+const HUNT = "hunt --plan hunted.json --seed 1 --trials 400 --shrink-budget 60".split(" ");
+
+const end = process.argv.includes("--") ? process.argv.indexOf("--") : Infinity;
+const { values, positionals } = parseArgs({
+  args: process.argv.slice(2, end),
+  allowPositionals: true,
+  options: { against: { type: "string" }, findings: { type: "string", default: scratchFolder() } },
+});
+const builds = [...(values.against === undefined ? [] : [values.against]), "."];
+const pattern = new RegExp(positionals[0] ?? "");
 
 function subjectOf({ name, folder, system, workload, edits, fixes }: FixedBug): Subject {
   const editsOf = (isFull: boolean): Subject["partial"] =>
@@ -40,41 +46,68 @@ function subjectOf({ name, folder, system, workload, edits, fixes }: FixedBug): 
   };
 }
 
-const subjects = [...SUBJECTS, ...blindFixes.map(subjectOf)];
-const pattern = new RegExp(process.argv[2] ?? "");
-const results: { readonly isFull: boolean; readonly state: string; readonly seconds: number }[] = [];
+interface Ended {
+  readonly code: number | null;
+  readonly cpuSeconds: number;
+  readonly output: string;
+}
 
-for (const { name, folder, plan, mistake, partial, full = { "the full fix": [] } } of subjects) {
+function faultline(build: string, args: readonly string[], cwd: string): Ended {
+  const command = [process.execPath, resolve(build, "dist/src/cli/main.js"), ...args, "--jobs", "1"];
+  const timed = ["-c", 'TIMEFORMAT="%U %S"; time "$@"', "bash", ...command];
+  const { status, stdout, stderr } = spawnSync("bash", timed, { cwd, encoding: "utf8" });
+  const [user, system] = stderr.trim().split(/\s/).slice(-2);
+  const output = (stdout || stderr).trimEnd().replace(/^/gm, "      ");
+  return { code: status, cpuSeconds: Number(user) + Number(system), output };
+}
+
+/** The file of the mistake's finding. Undefined if no build finds the mistake. */
+function findingOf({ name, folder, plan, mistake }: Subject): string | undefined {
+  const kept = join(values.findings, name);
+  for (const build of builds) {
+    if (existsSync(kept)) break;
+    const project = copiedFolder(folder, mistake);
+    writeFileSync(join(project, "hunted.json"), JSON.stringify(plan));
+    const { code, cpuSeconds, output } = faultline(build, HUNT, project);
+    console.log(`${name}: the hunt of ${build} took ${cpuSeconds.toFixed(0)} CPU-seconds\n${output}`);
+    if (code === 1) cpSync(join(project, "store/findings"), kept, { recursive: true });
+  }
+  return existsSync(kept) ? readdirSync(kept).find((file) => file.endsWith(".json")) : undefined;
+}
+
+const results: (Ended & { readonly build: string; readonly isFull: boolean; readonly isRight: boolean })[] =
+  [];
+for (const subject of [...SUBJECTS, ...FIXED_BUGS.map(subjectOf)]) {
+  const { name, folder, partial, full = { "the full fix": [] } } = subject;
   const fixes = Object.entries({ ...partial, ...full }).filter(([fix]) => pattern.test(`${name}: ${fix}`));
   if (fixes.length === 0) continue;
-  const store = scratchFolder();
-  const system = systemOf(plan, await copiedProject(folder, mistake));
-  const options = { store, trials: MOST_TRIALS, shrinkBudget: 60 };
-  const [finding] = (await hunt({ seed: 1, ...plan, system }, options)).findings;
-  if (finding === undefined) throw new Error(`${name} was not found`);
-  console.log([`${name}: ${finding.headline}`, ...(finding.script ?? [])].join("\n    "));
-  const record = new FindingRecords(store).read(finding.id);
-  for (const [fix, edits] of fixes) {
-    const project = await copiedProject(folder, edits);
-    // In a store of its own, no fix profits from the script that an earlier one has left.
-    const session = { project, gate: new Gate(project), store: scratchFolder(), rechecking, notify() {} };
-    const [terms, spent] = [{ given: plan, source: record.id, isHunted: true }, cpuClock()];
-    const question = questionOf(record, terms, false, session);
-    const answer = await isGone(question, () => recheck(record, terms, session), {}, session);
-    const [{ state, runs, why }, seconds, isFull] = [answer, spent(), fix in full];
-    results.push({ isFull, state, seconds });
-    const mark = (state === "gone") === isFull ? "" : "WRONG: ";
-    const details = [why ?? [], answer.hunt ? huntSentences(answer) : `Its script ran ${runs} times.`].flat();
-    console.log(
-      [`  ${mark}${fix}: ${state} after ${seconds.toFixed(0)} CPU-seconds`, ...details].join("\n      "),
-    );
+  const file = findingOf(subject);
+  if (file === undefined) {
+    console.log(`NOT FOUND: ${name}, so its fixes are not counted`);
+    process.exitCode = 1;
+    continue;
   }
+  for (const [fix, edits] of fixes)
+    for (const build of builds) {
+      // In a store of its own, no fix profits from the script that an earlier one has left.
+      const project = copiedFolder(folder, edits);
+      cpSync(join(values.findings, name, file), join(project, "store/findings", file));
+      const args = ["repro", file.replace(".json", ""), ...process.argv.slice(end + 1)];
+      const ended = faultline(build, args, project);
+      const isFull = fix in full;
+      const isRight = ended.code === (isFull ? 0 : 1);
+      results.push({ ...ended, build, isFull, isRight });
+      if (!isRight && build === ".") process.exitCode = 1;
+      const cost = `${ended.cpuSeconds.toFixed(0)} CPU-seconds`;
+      console.log(`${isRight ? "right" : "WRONG"}  ${name}: ${fix}  ${build}  ${cost}\n${ended.output}`);
+    }
 }
 
-for (const isFull of [false, true]) {
-  const own = results.filter((each) => each.isFull === isFull);
-  const gone = own.filter(({ state }) => state === "gone").length;
-  console.log(`${isFull ? "full" : "partial"} fixes: ${gone} of ${own.length} are gone`);
-}
-console.log(`median: ${median(results.map(({ seconds }) => seconds)).toFixed(0)} CPU-seconds`);
-process.exitCode = Number(results.some(({ isFull, state }) => (state === "gone") !== isFull));
+for (const build of builds)
+  for (const isFull of [false, true]) {
+    const own = results.filter((each) => each.build === build && each.isFull === isFull);
+    if (own.length === 0) continue;
+    const right = `${own.filter(({ isRight }) => isRight).length} of ${own.length}`;
+    const cost = `the median is ${median(own.map(({ cpuSeconds }) => cpuSeconds)).toFixed(0)} CPU-seconds`;
+    console.log(`${build}: ${right} ${isFull ? "full fixes pass" : "partial fixes are exposed"}; ${cost}`);
+  }
