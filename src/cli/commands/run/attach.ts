@@ -30,7 +30,7 @@ const OPTIONS: readonly (readonly [flags: string, help: string, isRepeated?: tru
   ["--insecure-skip-tls-verify", "connect although a certificate does not verify"],
   [
     "--command <name=line>",
-    "how to inject or heal a fault, such as kill='kubectl delete pod {{ name }}'",
+    "how to inject or heal a fault, such as stop='kubectl delete pod {{ name }}'",
     true,
   ],
   ["-y, --yes", "inject the faults without asking"],
