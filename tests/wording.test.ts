@@ -7,7 +7,7 @@ import { specifications } from "../checkers/catalogue/catalogue.ts";
 import { listCheckers } from "../src/catalogue.ts";
 import { builtins } from "../src/registry.ts";
 import { mutants } from "../systems/raftkv/bugs/catalogue.ts";
-import { pages } from "./docs/testing/pages.ts";
+import { pages, readmes } from "./docs/testing/pages.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const read = (path: string) => readFileSync(join(root, path), "utf8");
@@ -67,7 +67,7 @@ it("sees dialect in prose and strings, but not in names and comments", () => {
 });
 
 it("keeps it out of the manual", () => {
-  expect(inFiles(pages, proseOf)).toEqual([]);
+  expect(inFiles([...pages, ...readmes], proseOf)).toEqual([]);
 });
 
 it("keeps it out of help, output and errors", () => {

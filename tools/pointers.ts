@@ -2,7 +2,7 @@
  * Releases had pages at other paths, which messages and links name, so the package has a pointer at each such path:
  * `jiti tools/pointers.ts write|remove [PACKAGE]`.
  */
-import { rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 
 /** By the present path of a page, the released paths that lead to it. All paths are within docs/. */
@@ -48,6 +48,17 @@ const RELEASED_PATHS: Record<string, string> = {
   "start/tutorial": "tutorial",
 };
 
+/** By its name in docs/internals, the folder whose README a released page has become. The package lacks these folders. */
+const INTERNALS: Record<string, string> = {
+  backends: "cluster",
+  linux: "cluster/simulator/linux",
+  raftkv: "systems/raftkv",
+  reports: "reports",
+  runs: "core/runner",
+  search: "src/campaign",
+  simulator: "cluster/simulator",
+};
+
 const moved = Object.entries(RELEASED_PATHS).flatMap(([page, names]) =>
   names.split(" ").map((name) => [`${name}.md`, `${page}.md`] as const),
 );
@@ -59,3 +70,13 @@ for (const [name, page] of moved) {
   if (command === "write") writeFileSync(path, `See [${page}](${link}).\n`);
   else rmSync(path, { force: true });
 }
+
+const internals = join(root, "docs", "internals");
+if (command === "write") {
+  mkdirSync(internals, { recursive: true });
+  for (const [name, folder] of Object.entries(INTERNALS))
+    writeFileSync(
+      join(internals, `${name}.md`),
+      `See \`${folder}/README.md\` in Faultline's repository, and [Architecture](../../ARCHITECTURE.md).\n`,
+    );
+} else rmSync(internals, { recursive: true, force: true });

@@ -4,22 +4,23 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { deadLinks, linksOf } from "./testing/links.ts";
 import { unprinted } from "./testing/output.ts";
-import { blocks, FOLDERS, pages, read, root, sources } from "./testing/pages.ts";
+import { blocks, FOLDERS, pages, read, readmes, root, sources } from "./testing/pages.ts";
 
 const packaged: readonly string[] = JSON.parse(read("package.json")).files;
+const isPackaged = (file: string): boolean => packaged.some((entry) => `${file}/`.startsWith(`${entry}/`));
 const unindented = (text: string): string => `\n${text.replace(/^[ \t]+/gm, "")}`;
 
-describe.each(pages)("%s", (page) => {
+describe.each([...pages, ...readmes])("%s", (page) => {
   const text = read(page);
 
   it("has no dead link", () => {
     expect(deadLinks(root, page)).toEqual([]);
   });
 
-  it("does not link out of the package", () => {
-    const isPackaged = (file: string) => packaged.some((entry) => `${file}/`.startsWith(`${entry}/`));
-    expect(linksOf(root, page).filter(({ file }) => !isPackaged(file))).toEqual([]);
-  });
+  if (isPackaged(page))
+    it("does not link out of the package", () => {
+      expect(linksOf(root, page).filter(({ file }) => !isPackaged(file))).toEqual([]);
+    });
 
   it("names only files that exist", () => {
     const missing = [...text.matchAll(new RegExp(`\`((?:docs|${FOLDERS.join("|")})/[\\w./-]*)\``, "g"))]

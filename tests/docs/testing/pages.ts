@@ -23,17 +23,22 @@ export const pointers =
     guides/simulated-systems guides/watches guides/yaml-systems reference/applications reference/backends
     reference/etcd-api reference/exploring reference/guests reference/history reference/hunts reference/machines
     reference/maelstrom reference/own-workloads reference/reports reference/server reference/stores
-    reference/studies reference/suites start/comparison start/go`
+    reference/studies reference/suites start/comparison start/go
+    internals/backends internals/linux internals/raftkv internals/reports internals/runs internals/search
+    internals/simulator`
     .split(/\s+/)
     .map((name) => `docs/${name}.md`);
 export const pages = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", ...docs];
 export const FOLDERS =
   "src systems core protocols tests workloads nemesis checkers cluster reports bench examples".split(" ");
-export const sources = FOLDERS.flatMap((folder) =>
+const files = FOLDERS.flatMap((folder) =>
   readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
-    .filter((name) => /\.(ts|[cm]js|ya?ml|py|sh)$/.test(name) && !/testdata|node_modules/.test(name))
+    .filter((name) => !/testdata|node_modules/.test(name))
     .map((name) => `${folder}/${name}`),
 );
+export const sources = files.filter((path) => /\.(ts|[cm]js|ya?ml|py|sh)$/.test(path));
+/** The READMEs of the source's folders, of which the package has only those in examples/. */
+export const readmes = files.filter((path) => path.endsWith("/README.md"));
 export const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
 /** Rows of all tables whose first column is called `head`, as cells; code marks are taken off the first. */
