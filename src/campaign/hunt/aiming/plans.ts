@@ -7,7 +7,8 @@ import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { playedFaults } from "../../../../core/script/play.ts";
 import { optionsOf } from "../../../../core/system.ts";
 import { parsePlan } from "../../../../systems/plan.ts";
-import { drawOutages, durationFor, isOutage } from "../../../search/outages.ts";
+import { durationFor } from "../../../search/dense/outages.ts";
+import { densePlan } from "../../../search/dense/plan.ts";
 import { type Parent, WeightedChooser } from "../chooser.ts";
 import type { Aim, Draft } from "../draft.ts";
 import { drawPlan } from "../draw.ts";
@@ -30,10 +31,6 @@ const FAILOVER = { least: 0.5, most: 75 };
 const PREFERRED: Preferred = { concurrency: [10, 20], "lease.maxTtl": [2, 5], "registry.maxTtl": [2] };
 type Preferred = { readonly [label: string]: readonly unknown[] };
 const TURNS_WITH_ALL_OPERATIONS = 4;
-/** The mean time between the faults that occur beside the outages, in failovers. */
-const INTERVAL = 2;
-/** How long a load may go on if the outages have kept some operation from ever succeeding, in failovers. */
-const OVERTIME = 5;
 /** How long a script waits for service that the store does not owe, in failovers. */
 const OUTAGE_WAIT = 3;
 /** The system's options are varied so many times, by drawing this share of them again. */
@@ -146,22 +143,14 @@ function loaded(
   const [least, wanted] =
     kind === "calm" ? [CALM.least, CALM.perWeight * weight] : [seconds(1), seconds(OUTAGES[kind])];
   const duration = fixed.duration ?? Math.max(least, Math.min(wanted, LONGEST_LOAD));
-  const { faults: all = [], seed = 0 } = drawn;
-  const scheduled = all.flatMap((name) => faults.filter((each) => each.name === name && isOutage(each)));
-  const random = all.filter((name) => scheduled.every((each) => each.name !== name));
-  const schedule = drawOutages(
-    { ...fixed, faults: scheduled, duration, failover, leader: aim.hasLeader ? "leader" : "leaders" },
-    seededRandom(seed).fork("outages"),
+  const { faultInterval: _, maxOvertime: __, faults: names = [], ...plan } = drawn;
+  return densePlan(
+    { ...fixed, ...plan, duration, rate: fixed.rate ?? rate },
+    {
+      faults: names.flatMap((name) => faults.filter((each) => each.name === name)),
+      failover,
+      leader: aim.hasLeader ? "leader" : "leaders",
+      isRealTime: true,
+    },
   );
-  const { faultInterval: _, maxOvertime: __, ...plan } = drawn;
-  return {
-    ...plan,
-    duration,
-    rate: fixed.rate ?? rate,
-    ...(random.length > 0 && { faultInterval: Number((INTERVAL * failover).toPrecision(2)) }),
-    ...(all.length > 0 && { maxOvertime: fixed.maxOvertime ?? Math.ceil(OVERTIME * failover) }),
-    // A fault that has no entry occurs at random times.
-    faults: all.filter((name) => random.includes(name) || schedule.some(({ fault }) => fault === name)),
-    ...(schedule.length > 0 && { faultSchedule: schedule }),
-  };
 }

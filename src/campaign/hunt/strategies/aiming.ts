@@ -4,7 +4,7 @@ import { SLOW_FAULTS } from "../../../../core/cluster/waits.ts";
 import type { Fault } from "../../../../core/fault.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
 import { median } from "../../../../core/statistics.ts";
-import { isOutage } from "../../../search/outages.ts";
+import { isOutage } from "../../../search/dense/outages.ts";
 import { agendaOf, type Visit } from "../aiming/agenda.ts";
 import { aimedTrial, declaredFailover, sizeOf } from "../aiming/plans.ts";
 import { joinedScripts } from "../aiming/scripts.ts";
