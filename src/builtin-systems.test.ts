@@ -100,9 +100,10 @@ describe("a plan that cannot be run", () => {
 });
 
 it.each([
-  ["redis", DEFINITE],
-  ["zookeeper", [...ERRORS.values()].filter(([, definite]) => definite).map(([name]) => name)],
-])("docs/databases/%s.md has the definite errors", (system, definite) => {
-  const text = section(read(`docs/databases/${system}.md`), "Definite errors");
+  ["Redis", DEFINITE],
+  ["ZooKeeper", [...ERRORS.values()].filter(([, definite]) => definite).map(([name]) => name)],
+])("docs/databases/sql.md has the definite errors of %s", (system, definite) => {
+  const lines = section(read("docs/databases/sql.md"), "Definite errors").split("\n");
+  const text = lines.find((line) => line.startsWith(`**${system}.**`)) ?? "";
   expect(text.match(/(?<=`)[A-Z]+(?=`)/g)).toEqual(definite);
 });

@@ -51,12 +51,15 @@ const RELEASED_PATHS: Record<string, string> = {
 /** By its name in docs/internals, the folder whose README a released page has become. The package lacks these folders. */
 const INTERNALS: Record<string, string> = {
   backends: "cluster",
+  campaigns: "src/campaign",
   linux: "cluster/simulator/linux",
   raftkv: "systems/raftkv",
   reports: "reports",
   runs: "core/runner",
   search: "src/campaign",
+  services: "cluster",
   simulator: "cluster/simulator",
+  snapshots: "cluster/simulator",
 };
 
 const moved = Object.entries(RELEASED_PATHS).flatMap(([page, names]) =>

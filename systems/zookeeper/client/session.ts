@@ -1,6 +1,10 @@
 /**
  * A ZooKeeper session on one server, with the calls that the workloads need. Each request is sent at most once. It is
- * not a library's, because those reconnect and queue behind the caller's back: docs/databases/sql.md compares them.
+ * not a library's, because those reconnect and queue behind the caller's back. For example, `node-zookeeper-client`
+ * 1.1.3 queues requests across reconnects, and also lacks `sync`. `zookeeper` 7.3.0 needs a compiler to install.
+ *
+ * When the client resumes a session, it sends the last transaction id (zxid) that the session has seen. A server that
+ * is behind then closes the connection, instead of calling a session expired that it has never heard of.
  */
 import { KeeperError, SESSION_EXPIRED } from "./errors.ts";
 import { bool, int, long, type Reader, sized, text } from "./jute.ts";

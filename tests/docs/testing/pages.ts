@@ -25,7 +25,7 @@ export const pointers =
     reference/maelstrom reference/own-workloads reference/reports reference/server reference/stores
     reference/studies reference/suites start/comparison start/go
     internals/backends internals/linux internals/raftkv internals/reports internals/runs internals/search
-    internals/simulator`
+    internals/simulator internals/campaigns internals/services internals/snapshots`
     .split(/\s+/)
     .map((name) => `docs/${name}.md`);
 export const pages = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", ...docs];
