@@ -62,7 +62,7 @@ it("compares the replicas as the guide on stores does, also after the scripts of
 });
 
 it("runs the requests of the guide on YAML", async () => {
-  const admin = example("yaml-systems.md", /^yaml requests$/);
+  const admin = example("systems.md", /^yaml requests$/);
   await open()
     .write("plan.json", {
       script: [{ f: "write" }, { fault: "repair" }, { fault: "moveShard" }, { f: "read" }],
