@@ -244,6 +244,12 @@ export interface WorkloadSwarm {
    */
   readonly options?: { readonly [name: string]: readonly Json[] };
   /**
+   * Sets of options, of which each dense run of a store takes at most one. They must suit every client.
+   *
+   * @hidden
+   */
+  readonly mixes?: readonly { readonly [name: string]: Json }[];
+  /**
    * The workload's share of the first trials, relative to others; 1 by default. With 0 it runs only when it is named.
    */
   readonly weight?: number;

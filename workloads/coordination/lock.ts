@@ -29,6 +29,7 @@ const Options = z.strictObject({
     .default(0.1)
     .describe("share of a lease by which the nodes' clocks may run fast"),
   renewals: share.default(0.3).describe("share of the holds that are renewed, if the client can renew"),
+  manyRenewals: z.boolean().default(false).describe("makes 0.8 the default of `renewals`; hunts set this option"),
 });
 
 /** A client may wait for a lock that was lost, so a longer lease could outlast the probes. */
@@ -54,9 +55,10 @@ export const genericLock: WorkloadFactory<SystemConnection<LockClient>> = {
   client: "lock",
   // No method of a lock leaves it as it was.
   probe: (connection) => connection.probe(() => undefined),
-  swarm: { options: { holdMs: [20, 200, 1_000] } },
+  swarm: { options: { holdMs: [20, 200, 1_000] }, mixes: [{ manyRenewals: true }] },
   create({ options }) {
-    const { holdMs, clockDrift, renewals } = parseOptions("lock", Options, options);
+    const { holdMs, clockDrift, manyRenewals, ...asked } = parseOptions("lock", Options, options);
+    const renewals = manyRenewals && options.renewals === undefined ? 0.8 : asked.renewals;
     const lock: Lock = { leaseMs: null, uncertain: false, canRenew: false, holds: 0 };
     return overClient<HoldsSignature, LockClient>({
       name: "lock",

@@ -48,7 +48,17 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
   client: "register",
   standIns: registerStandIns,
   probe: (connection) => connection.probe((client) => client.read(FIRST_KEY)),
-  swarm: { options: { keys: [1, 3] } },
+  swarm: {
+    options: { keys: [1, 3] },
+    // A delete has the weight 1. The next write hides what a fault did to a key, unless writes are rare or the key is retired.
+    mixes: [
+      { read: 2, write: 1, cas: 0 },
+      { read: 6, write: 1, cas: 0, keys: 4 },
+      { read: 2, write: 1, cas: 0, keys: 8 },
+      { read: 1, write: 1, cas: 0, keys: 3, opsPerKey: 10 },
+      { keys: 2, opsPerKey: 15 },
+    ],
+  },
   create(run) {
     const { options, nodes } = run;
     const asked = parseOptions("register", Options, options);

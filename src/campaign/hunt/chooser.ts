@@ -8,6 +8,8 @@ import type { Chooser } from "./draw.ts";
 export interface Preferences {
   readonly faults: readonly Fault[];
   faultWeight(fault: Fault): number;
+  /** The share of the trials that have this fault, for the faults that are drawn one by one. */
+  chanceOf?(fault: Fault): number | undefined;
   choiceWeight(label: string, value: unknown): number;
   /** Whether a trial without faults is allowed. */
   readonly calm: boolean;
@@ -28,6 +30,8 @@ export interface Parent {
  * only without any.
  */
 const FAULT_COUNTS = { values: [0, 1, 2, 3, 4, 6], weights: [1, 1.2, 2.5, 3, 2, 1] };
+/** Beside the faults that are drawn one by one, those counts hold for so many other kinds, and shrink with fewer. */
+const MANY_FAULTS = 30;
 
 export class WeightedChooser implements Chooser {
   readonly choices: { [label: string]: Json } = {};
@@ -57,7 +61,7 @@ export class WeightedChooser implements Chooser {
   };
 
   faults(nodes: number): readonly Fault[] {
-    const { faults, faultWeight, calm, room } = this.#preferences;
+    const { faults, faultWeight, calm, room, chanceOf } = this.#preferences;
     const random = this.#random.fork("faults");
     const possible = faults.filter(({ leastNodes }) => leastNodes <= nodes);
     const named = (name: string | undefined): Fault[] => possible.filter((fault) => fault.name === name);
@@ -68,9 +72,19 @@ export class WeightedChooser implements Chooser {
         ? (counts[weightedIndex(FAULT_COUNTS.weights, random)] as number)
         : chosen.size + (random.chance(3 * this.#parent.change) ? 1 : 0);
     const { least = 0, most = Infinity } = room ?? {};
-    while (chosen.size < Math.min(possible.length, most, Math.max(wanted, least, calm ? 0 : 1))) {
-      const left = possible.filter((fault) => !chosen.has(fault));
-      chosen.add(left[weightedIndex(left.map(faultWeight), random)] as Fault);
+    const fill = (count: number, among: readonly Fault[]): void => {
+      while (chosen.size < Math.min(among.length, count)) {
+        const left = among.filter((fault) => !chosen.has(fault));
+        chosen.add(left[weightedIndex(left.map(faultWeight), random)] as Fault);
+      }
+    };
+    const count = Math.min(most, Math.max(wanted, least, calm ? 0 : 1));
+    if (chanceOf === undefined || this.#parent !== undefined || count === 0) fill(count, possible);
+    else {
+      const others = possible.filter((fault) => chanceOf(fault) === undefined);
+      fill(Math.floor(count * Math.min(1, others.length / MANY_FAULTS) + random.next()), others);
+      for (const fault of random.shuffle(possible)) if (random.chance(chanceOf(fault) ?? 0)) chosen.add(fault);
+      fill(1, possible);
     }
     // A fault that waits for an event needs one that causes it.
     for (const { provokedBy } of chosen) for (const cause of named(provokedBy)) chosen.add(cause);

@@ -47,6 +47,8 @@ export const Draft = z.object({
   /** The target of that fault, if it is to outlast a failover. */
   target: z.string().optional(),
   aim: Aim.optional(),
+  /** For a dense run that is not aimed: what `Aim` has under this name. */
+  failoverRatio: Aim.shape.failoverRatio.optional(),
   /** Only drafts of release 0.4.0 have it: the plan's `bootSeed`, and further `linuxPrograms`. */
   boot: z.object({ seed: Seed, linuxPrograms: z.array(z.string()).readonly().optional() }).optional(),
   /** Only drafts of release 0.3.0 have it: the run began after a clean restart of all nodes. */

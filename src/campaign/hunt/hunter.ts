@@ -7,6 +7,7 @@ import { nodeNames } from "../../../core/plan/services.ts";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
 import { Corpus } from "./corpus.ts";
 import { workOf } from "./cost.ts";
+import { FailoverEstimate, isStore } from "./dense.ts";
 import type { Draft } from "./draft.ts";
 import { Ledger } from "./ledger.ts";
 import { Scheduler } from "./scheduler.ts";
@@ -37,6 +38,7 @@ export class Hunter {
   recalled: Draft[];
   readonly corpus = new Corpus();
   readonly outlaster = new Outlaster();
+  readonly failover = new FailoverEstimate();
   readonly avoider = new Avoider();
   readonly scheduler: Scheduler;
   /** The trials that added features, each with the number of features after it. */
@@ -56,8 +58,8 @@ export class Hunter {
 
   constructor(space: Space, seed: number, memory: Memory = { failing: [], useful: [] }, sizer?: Sizer) {
     const { deterministic, system } = space;
-    const isCluster =
-      system.quorum === "majority" || (!system.services && system.swarm?.nodes?.every((count) => count > 1));
+    const sizes = isStore(space) ? space.nodes : system.swarm?.nodes;
+    const isCluster = system.quorum === "majority" || (!system.services && sizes?.every((count) => count > 1));
     this.sizer = deterministic && !simulatedBackend.runs(system) && !isCluster ? sizer : undefined;
     this.space = space;
     this.seed = seed;
@@ -111,6 +113,7 @@ export class Hunter {
     const discovered = seen && isOrdinary ? this.corpus.count(seen.features) : [];
     const wasted = !seen || (seen.validity === "invalid" && this.ledger.signatures.length === known);
     if (seen) this.outlaster.absorb(draft, seen, cost);
+    if (seen) this.failover.absorb(this.space, task.plan, seen);
     this.scheduler.absorb({ task, seen, isOrdinary, cost, wasted });
     if (!isOrdinary) return;
     const faults = this.space.faults.filter(({ name }) => draft.faults.includes(name));

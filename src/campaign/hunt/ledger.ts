@@ -125,7 +125,7 @@ export class Ledger {
       this.assertions = mergeAssertions([this.assertions, result.assertions]);
     tally.unsuccessful = unsuccessfulInAll([tally.unsuccessful, result.unsuccessful]);
     const scope = scopeOfTrial(result);
-    tally.scope = mergeScopes([tally.scope, task.draft.aim ? withoutDrawnSteps(scope) : scope]);
+    tally.scope = mergeScopes([tally.scope, (task.draft.aim ?? task.draft.failoverRatio) ? withoutDrawnSteps(scope) : scope]);
     this.operations += result.counts.operations;
     this.seconds += result.counts.virtualSeconds;
     if (result.validity === "unknown") tally.undecided = result.summary;

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
 import { SLOW_FAULTS } from "../../../core/cluster/waits.ts";
 import type { Fault } from "../../../core/fault.ts";
 import type { Json } from "../../../core/history/op.ts";
@@ -13,6 +14,7 @@ import { AnyJson, unchecked } from "../../../core/result/schemas.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { STALL } from "../../../core/runtime/stalls.ts";
+import { optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
@@ -65,6 +67,8 @@ export const WorkloadChoice = z
     /** Values to draw from, by option. */
     options: z.record(z.string(), z.array(AnyJson).readonly()).readonly(),
     fixed: unchecked<Options>(),
+    /** The sets of options that a dense run may draw. */
+    mixes: z.array(z.record(z.string(), AnyJson)).readonly().exactOptional(),
     /** Whether anything is checked after a service was restored from an older backup. */
     allowsForRollbacks: z.boolean().exactOptional(),
   })
@@ -138,7 +142,7 @@ export function spaceOf(input: PlanInput, registry: Registry): Space {
     place,
     deterministic,
     fixed: defined({ ...rest, system: system.name, place, nodes, duration, faultInterval }),
-    workloads: workloadsOf(input, system, registry, deterministic && simulatedBackend.runs(system)),
+    workloads: workloadsOf(input, system, registry, deterministic && simulatedBackend.runs(system)).map((each) => withOpenMixes(each, system, plan)),
     faults: [],
     namedFaults: input.faults !== undefined,
     nodes:
@@ -191,6 +195,7 @@ function workloadsOf(
     name: factory.name,
     weight: weightOf(factory) || 1,
     options: factory.swarm?.options ?? {},
+    mixes: factory.swarm?.mixes ?? [],
     allowsForRollbacks: clientOf(factory) === OWN_CLIENT,
     // The system's defaults may state a weaker guarantee, which holds for its other workloads too.
     fixed: {
@@ -198,6 +203,13 @@ function workloadsOf(
       ...(input.workloadOptions as Options),
     },
   }));
+}
+
+/** The options of a mix belong together, so a mix is left out if the user or the system sets any of them. */
+function withOpenMixes(workload: WorkloadChoice, system: SystemDefinition, plan: PlanInput): WorkloadChoice {
+  const { name, fixed, mixes = [] } = workload;
+  const set = { ...unlessThrown(() => system.workloadDefaults?.(name, optionsOf(system, plan))), ...fixed };
+  return { ...workload, mixes: mixes.filter((mix) => Object.keys(mix).every((option) => !(option in set))) };
 }
 
 /** The `options` that the workload has. */

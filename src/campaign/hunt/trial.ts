@@ -62,7 +62,7 @@ export const ObservationFields = z.object({
   hasFailedOver: z.boolean().exactOptional(),
   /** The system names no leader, but has shown one. */
   hasInferredLeader: z.boolean().exactOptional(),
-  /** On a real backend: how many leaders were elected after the first fault, and the median time of a failover. */
+  /** For a real or dense run: how many leaders were elected after the first fault, and the median time of a failover. */
   elections: z.number().exactOptional(),
   failoverSeconds: z.number().exactOptional(),
   cost: Cost.exactOptional(),
@@ -123,6 +123,7 @@ async function simulated(task: HuntTask, context: TrialContext): Promise<Observa
   const first = await runMetered(plan, { ...context, isEstimated }, allowance);
   const seen = {
     ...observe(draft.workload, first),
+    ...(draft.failoverRatio !== undefined && failoversIn(first)),
     ...(draft.target !== undefined && { hasFailedOver: hasFailedOver(first, draft.target) }),
   };
   if (!isNew(seen, known)) return seen;

@@ -12,8 +12,8 @@ import type { CaseEntry } from "../explore/explorer.ts";
 import { scriptsPerTrial } from "../explore/scripts/shares.ts";
 import { type CaseSource, explorerOf, type FinishedCase } from "../explore/source.ts";
 import { coverageLine } from "../explore/summary.ts";
+import { isTimingOpen } from "../hunt/dense.ts";
 import type { Space } from "../hunt/space.ts";
-import { mayAim } from "../hunt/strategies/aiming.ts";
 import { casesOfHunt, withoutScripts } from "../hunt/strategies/exploring.ts";
 import type { End } from "../scope.ts";
 import { sightedIn } from "../sighted.ts";
@@ -66,9 +66,9 @@ export class HuntScripts {
   }
 
   /** The hunt's first trial says that no script was drawn. The suite's scope drops that once one is. */
-  noted(trial: Trial): Trial {
-    if (mayAim(this.#space) && trial.scope !== undefined)
-      return { ...trial, scope: mergeScopes([withoutDrawnSteps(trial.scope)]) };
+  noted(given: Trial): Trial {
+    const isDrawn = isTimingOpen(this.#space) && given.scope !== undefined;
+    const trial = isDrawn ? { ...given, scope: mergeScopes([withoutDrawnSteps(given.scope)]) } : given;
     if (trial.seed !== this.#cell.seeds.first || trial.scope === undefined) return trial;
     const remedy = this.#cell.untilBudget
       ? "Give the suite more time, for example with `--budget 30m`."

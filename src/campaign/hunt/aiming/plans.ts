@@ -1,15 +1,11 @@
 /** Makes the plan of an aimed trial. The plan follows from the trial's draft, so that a later hunt can repeat the trial. */
-import { failoverOf } from "../../../../cluster/services/admin/nodes.ts";
-import { servicesOf } from "../../../../cluster/services/services.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
-import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { playedFaults } from "../../../../core/script/play.ts";
 import { optionsOf } from "../../../../core/system.ts";
-import { parsePlan } from "../../../../systems/plan.ts";
 import { durationFor } from "../../../search/dense/outages.ts";
-import { densePlan } from "../../../search/dense/plan.ts";
 import { type Parent, WeightedChooser } from "../chooser.ts";
+import { declaredFailover, expectedFailover, madeDense } from "../dense.ts";
 import type { Aim, Draft } from "../draft.ts";
 import { drawPlan } from "../draw.ts";
 import { applies, type Space, type WorkloadChoice, whyRefused } from "../space.ts";
@@ -25,8 +21,6 @@ const OUTAGES = { dense: 11, brief: 2 };
 const CALM = { least: 3, perWeight: 1.5 };
 /** Seconds. Even a store that fails over slowly gets several trials in a few minutes. */
 const LONGEST_LOAD = 25;
-/** The bounds on the seconds of a failover. A real backend cannot inject and heal faults much faster. */
-const FAILOVER = { least: 0.5, most: 75 };
 /** The choices that waste the least time. A client whose request hangs tests nothing, and a run ends by outwaiting its leases. */
 const PREFERRED: Preferred = { concurrency: [10, 20], "lease.maxTtl": [2, 5], "registry.maxTtl": [2] };
 type Preferred = { readonly [label: string]: readonly unknown[] };
@@ -39,11 +33,6 @@ const CLIMB = { steps: 30, change: 0.3 };
 /** The smallest cluster that can fail over, since each node costs real CPU time. */
 export function sizeOf({ nodes }: Space): number {
   return Math.min(...nodes.filter((count) => count > 2), Math.max(...nodes));
-}
-
-/** The seconds within which the system says that it fails over, with the options of this plan. */
-export function declaredFailover({ system }: Space, plan: PlanInput): number {
-  return failoverOf(servicesOf(system, parsePlan(plan))) / SECOND;
 }
 
 /** Draws the choices that the draft lacks. Undefined if no such plan can be run. */
@@ -74,8 +63,7 @@ export function aimedTrial(space: Space, draft: Draft, { weight }: Pick<Turn, "w
     draws.sort((a, b) => a.slowness - b.slowness);
   }
   for (const { plan: drawn, draft } of draws) {
-    const measured = aim.failoverRatio * declaredFailover(space, drawn);
-    const failover = Math.min(FAILOVER.most, Math.max(FAILOVER.least, measured));
+    const failover = expectedFailover(space, drawn, aim.failoverRatio);
     const own = script
       ? scripted(space, drawn, script, failover)
       : loaded(space, drawn, workload, aim, failover);
@@ -131,7 +119,7 @@ function scripted(
 }
 
 function loaded(
-  { fixed, faults }: Space,
+  space: Space,
   drawn: PlanInput,
   { weight }: WorkloadChoice,
   aim: Aim,
@@ -139,18 +127,9 @@ function loaded(
 ): PlanInput {
   const kind = aim.kind === "scripts" ? "dense" : aim.kind;
   const rate = RATES[kind][aim.turn % RATES[kind].length];
-  const seconds = (outages: number): number => durationFor(outages, failover, fixed.faultDuration);
+  const seconds = (outages: number): number => durationFor(outages, failover, space.fixed.faultDuration);
   const [least, wanted] =
     kind === "calm" ? [CALM.least, CALM.perWeight * weight] : [seconds(1), seconds(OUTAGES[kind])];
-  const duration = fixed.duration ?? Math.max(least, Math.min(wanted, LONGEST_LOAD));
-  const { faultInterval: _, maxOvertime: __, faults: names = [], ...plan } = drawn;
-  return densePlan(
-    { ...fixed, ...plan, duration, rate: fixed.rate ?? rate },
-    {
-      faults: names.flatMap((name) => faults.filter((each) => each.name === name)),
-      failover,
-      leader: aim.hasLeader ? "leader" : "leaders",
-      isRealTime: true,
-    },
-  );
+  const duration = Math.max(least, Math.min(wanted, LONGEST_LOAD));
+  return madeDense(space, drawn, { duration, rate }, { failover, leader: aim.hasLeader ? "leader" : "leaders" });
 }

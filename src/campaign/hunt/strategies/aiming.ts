@@ -3,11 +3,12 @@ import { unlessThrown } from "../../../../core/attempt.ts";
 import { SLOW_FAULTS } from "../../../../core/cluster/waits.ts";
 import type { Fault } from "../../../../core/fault.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
-import { median } from "../../../../core/statistics.ts";
 import { isOutage } from "../../../search/dense/outages.ts";
+import { isRequest } from "../../../search/dense/requests.ts";
 import { agendaOf, type Visit } from "../aiming/agenda.ts";
-import { aimedTrial, declaredFailover, sizeOf } from "../aiming/plans.ts";
+import { aimedTrial, sizeOf } from "../aiming/plans.ts";
 import { joinedScripts } from "../aiming/scripts.ts";
+import { type FailoverEstimate, isTimingOpen } from "../dense.ts";
 import { SEEDS } from "../draft.ts";
 import type { Hunter } from "../hunter.ts";
 import { applies, bootsRealClusters, type Space } from "../space.ts";
@@ -16,10 +17,6 @@ import type { Finished, Proposal, Strategy, Turn } from "./strategy.ts";
 
 /** Once every workload has had a trial, one turn in so many is left to the strategies that draw other sizes, rates and lengths. */
 const TURNS_PER_RANDOM = 4;
-/** Until a failover has been measured, it is taken for this share of the declared time, which is an upper bound. */
-const USUAL_RATIO = 0.75;
-/** The estimate doubles after each dense trial that had no election, but a store may never fail over. */
-const MOST_DOUBLINGS = 2;
 /** If more than this share of the trials is undecided, the store or the machine may be too slow for short timeouts. */
 const MOST_UNDECIDED = 1 / 4;
 /** The shares of the faults that find the most bugs. Every other fault has the share 1. */
@@ -36,10 +33,9 @@ const FAULT_SHARES: { readonly [fault: string]: number } = {
 
 /** Whether the system is a replicated store with a real cluster for each trial, whose user has not set the timing of faults. */
 export function mayAim(space: Space): boolean {
-  const { system, nodes, fixed } = space;
+  const { system, nodes } = space;
   const isReplicated = !system.services && 2 * nodes.filter((count) => count > 1).length > nodes.length;
-  const isTimed = (fixed.faultInterval ?? fixed.roundsPerBoot ?? fixed.faultSchedule) !== undefined;
-  return bootsRealClusters(space) && isReplicated && !isTimed;
+  return bootsRealClusters(space) && isReplicated && isTimingOpen(space);
 }
 
 export class Aiming implements Strategy {
@@ -51,17 +47,16 @@ export class Aiming implements Strategy {
   /** The workloads of the trials that have begun, and how many of those trials had each fault. */
   readonly #visited = new Set<string>();
   readonly #uses = new Map<string, number>();
-  /** For each trial that measured a failover, that time over the declared time. */
-  readonly #ratios: number[] = [];
-  #doublings = 0;
+  readonly #failover: FailoverEstimate;
   #hasProposed = false;
   /** Undefined until a trial has shown whether a leader can be inferred. */
   #hasLeader: boolean | undefined;
 
-  constructor({ space, recalled, ledger }: Hunter) {
+  constructor({ space, recalled, ledger, failover }: Hunter) {
     const { system, fixed, workloads } = space;
     this.#space = space;
     this.#ledger = ledger;
+    this.#failover = failover;
     this.#recalled = recalled.map(({ seed }) => seed);
     if (system.leads ?? system.logs?.events?.["become-leader"]) this.#hasLeader = true;
     // A script would ignore the user's `duration`, and makes several calls at once.
@@ -85,8 +80,7 @@ export class Aiming implements Strategy {
     let visit = this.#nextVisit();
     while (!random.chance(weight?.(workloadKey(visit.workload.name)) ?? 1)) visit = this.#nextVisit();
     const { workload, ...step } = visit;
-    const failoverRatio =
-      this.#ratios.length > 0 ? median(this.#ratios) : USUAL_RATIO * (1 << this.#doublings);
+    const failoverRatio = this.#failover.ratio;
     const isPatient = this.#ledger.trials.unknown > MOST_UNDECIDED * this.#ledger.total;
     const draft = {
       seed: random.below(SEEDS),
@@ -99,18 +93,15 @@ export class Aiming implements Strategy {
     return { trial: aimedTrial(this.#space, draft, turn) };
   }
 
-  absorb({ task: { draft, plan }, seen }: Finished): void {
+  absorb({ task: { draft }, seen }: Finished): void {
     if (draft.aim === undefined) return;
     // A resumed hunt goes on where its journal ends.
     if (!this.#hasProposed && !this.#recalled.includes(draft.seed)) this.#nextVisit();
     if (seen === undefined) return;
     if (seen.hasInferredLeader) this.#hasLeader ??= true;
     // A trial that waits in vain for a leader has no verdict.
-    const isLeaderSure = this.#space.system.leads !== undefined && this.#ratios.length > 0;
+    const isLeaderSure = this.#space.system.leads !== undefined && this.#failover.isMeasured;
     if (seen.summary.includes(NO_LEADER) && !isLeaderSure) this.#hasLeader = false;
-    if (seen.failoverSeconds) this.#ratios.push(seen.failoverSeconds / declaredFailover(this.#space, plan));
-    if (draft.aim.hasLeader && plan.faultSchedule !== undefined && seen.elections === 0)
-      this.#doublings = Math.min(MOST_DOUBLINGS, this.#doublings + 1);
   }
 
   #nextVisit(): Visit {
@@ -145,7 +136,7 @@ export class Aiming implements Strategy {
     const isOther = (fault: Fault): boolean =>
       !isOutage(fault) &&
       fault.name !== "clock" &&
-      (turn > 0 || space.namedFaults || fault.name === "transfer" || fault.needs.includes("requests"));
+      (turn > 0 || space.namedFaults || isRequest(fault));
     const others = next(1, isOther);
     const causes = apt.flatMap(({ name, provokedBy = [] }) => (others.includes(name) ? provokedBy : []));
     return [...new Set([...outages, ...clock, ...others, ...causes])];

@@ -1,16 +1,14 @@
-/** The trials of a system with leaders: which fault hits whom, and how long a failover takes. */
+/** The trials of services with leaders: which fault hits whom, and how long a failover takes. */
 
 import { WAITS } from "../../../../core/cluster/waits.ts";
 import type { ClusterEvent } from "../../../../core/cluster.ts";
 import { type FaultSpan, FOUND_LEADING, faultSpans } from "../../../../core/history/fault-spans.ts";
 import type { Run } from "../../../../core/runner/run.ts";
-import { isInferred } from "../../../../core/runner/store/leaders.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { median } from "../../../../core/statistics.ts";
 import { timelineOf } from "../../../../core/timeline/timeline.ts";
 import { leadersOf } from "../../../../reports/explain/leadership.ts";
 import type { SystemDefinition } from "../../../../systems/define.ts";
-import { builtins } from "../../../registry.ts";
 import type { Hunter } from "../hunter.ts";
 import type { Space } from "../space.ts";
 import { drawOutlasting, mayOutlast, type Outlasting } from "./outlasting.ts";
@@ -23,13 +21,12 @@ const FAULTS = ["partition", "power", "partition", "pause", "kill"];
 /** A failover is outlasted if it is over after this share of the fault. */
 const IN_TIME = 3 / 4;
 
-/** The targets for the leader of each service of programs. Built-in systems and stores have trials of their own. */
-function leadersIn({ system, fixed, nodes, replicas = {} }: Space, hasShownOne: boolean): string[] {
-  if (fixed.target !== undefined || builtins.systems.includes(system)) return [];
+/** The targets for the leader of each service of programs. */
+function leadersIn({ system, fixed, replicas = {} }: Space): string[] {
+  if (fixed.target !== undefined || system.services === undefined) return [];
   // If only a log shows promotions, the target may be a random node, but the fault is still long enough.
   const hasLeader = ({ program, leads, logs }: Partial<SystemDefinition>): boolean =>
-    hasShownOne || (program !== undefined && (leads ?? logs?.events?.["become-leader"]) !== undefined);
-  if (system.services === undefined) return hasLeader(system) && Math.min(...nodes) > 1 ? ["leaders"] : [];
+    program !== undefined && (leads ?? logs?.events?.["become-leader"]) !== undefined;
   return Object.entries(system.services).flatMap(([name, given]) => {
     const service = given as Partial<SystemDefinition>;
     const size = Math.min(...(replicas[name] ?? [fixed.services?.[name]?.replicas ?? 1]));
@@ -42,9 +39,9 @@ export function failovers(hunter: Hunter): Strategy {
   const { space, outlaster } = hunter;
   /** For each target and each length of a partition that was tried, whether one has outlasted the failover. */
   const outlasts = new Map<string, boolean>();
-  let [hasInferredLeader, taken] = [false, 0];
+  let taken = 0;
   const choose = (isPossible: (aimed: Outlasting) => boolean): Outlasting | undefined => {
-    const leaders = leadersIn(space, hasInferredLeader);
+    const leaders = leadersIn(space);
     const all = FAULTS.flatMap((fault) =>
       (fault === "power" ? leaders.slice(0, 1).map(() => "all") : leaders).map((target) => {
         const wait = LENGTHS.find((each) => outlasts.get(`${target} ${each}`) !== false);
@@ -61,7 +58,6 @@ export function failovers(hunter: Hunter): Strategy {
       ),
     }),
     absorb({ task: { draft }, seen }) {
-      hasInferredLeader ||= seen?.hasInferredLeader === true;
       const key = `${draft.target} ${draft.outlasts}`;
       if (seen && draft.target !== undefined && draft.faults[0] === "partition")
         outlasts.set(key, seen.hasFailedOver === true || outlasts.get(key) === true);
@@ -74,10 +70,9 @@ export function hasFailedOver(run: Run, target: string): boolean {
   const [span] = faultSpans(run.history);
   if (span === undefined) return false;
   const isConcerned = ({ node }: Pick<ClusterEvent, "node">): boolean =>
-    target === "leaders" || node.replace(/-\d+$/, ":leaders") === target;
+    node.replace(/-\d+$/, ":leaders") === target;
   const probes = run.trace.filter((event) => event.kind === FOUND_LEADING && isConcerned(event));
-  const trace = probes.length > 0 ? run.trace.filter((event) => !isInferred(event)) : run.trace;
-  const promotions = leadersOf({ ...run, trace }, run.history.end).filter(isConcerned);
+  const promotions = leadersOf(run, run.history.end).filter(isConcerned);
   return (
     promotions.some(({ from, isElected }) => isElected !== false && isInTime(span, from)) ||
     new Set(probes.map(({ node }) => node)).size > 1

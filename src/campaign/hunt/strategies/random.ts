@@ -1,15 +1,17 @@
-/** The ordinary trials: all that other strategies have left open is drawn by weight. */
+/** The ordinary trials: all that other strategies have left open is drawn by weight. Those of a store are dense. */
 
 import { SLOW_FAULTS } from "../../../../core/cluster/waits.ts";
 import type { Fault } from "../../../../core/fault.ts";
 import { FAULTS_PER_ROUND } from "../../../../core/runner/load.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { type Preferences, WeightedChooser } from "../chooser.ts";
+import { chanceOf, drawDense, isStore, isTimingOpen } from "../dense.ts";
 import { SEEDS, type Size } from "../draft.ts";
 import { drawPlan, loadOf, plainChooser } from "../draw.ts";
 import type { Hunter } from "../hunter.ts";
 import { sized } from "../size.ts";
 import { applies, type Space, whyRefused, withMembers } from "../space.ts";
+import { isSlow } from "../time.ts";
 import { choiceKey, faultKey } from "./avoiding.ts";
 import type { Strategy, Trial, Turn } from "./strategy.ts";
 
@@ -19,6 +21,8 @@ const CHANGE = 0.15;
 const LONGEST = 1 / 20;
 /** How many plans are drawn for one trial at most, since the system and the workload may refuse combinations. */
 const ATTEMPTS = 200;
+/** With these choices, the clients of a dense run spend much of their time waiting for nodes that are away. */
+const BLOCKING: { readonly [label: string]: readonly unknown[] } = { concurrency: [3, 5], timeout: [5], loss: [0.01, 0.05] };
 
 export const random = (hunter: Hunter): Strategy => ({
   propose: (turn) => ({ trial: drawTrial(hunter, turn) }),
@@ -48,11 +52,19 @@ export function drawTrial(hunter: Hunter, turn: Turn): Trial {
   );
   // A real cluster also has to boot and to recover.
   const fitting = space.deterministic ? Infinity : secondsLeft / 2;
+  const mayBeDense = isStore(space) && isTimingOpen(space) && size === undefined;
+  const failoverRatio = mayBeDense && (recalled ? recalled.failoverRatio : hunter.failover.ratio);
   const preferences: Preferences = {
+    ...(failoverRatio && {
+      chanceOf(fault: Fault) {
+        const chance = chanceOf(fault, apt);
+        return chance && chance * (weight?.(faultKey(fault.name)) ?? 1);
+      },
+    }),
     faults: apt.length === 0 && space.namedFaults ? space.faults : affordable.length > 0 ? affordable : apt,
     faultWeight: (fault) => faultWeight(hunter, turn, fault),
     // The length of runs follows its own schedule, since a long one meets any violation more often.
-    choiceWeight: (label, value) => (label === "duration" ? 1 : (weight?.(choiceKey(label, value)) ?? 1)),
+    choiceWeight: (label, value) => (label === "duration" ? 1 : (weight?.(choiceKey(label, value)) ?? 1)) * (failoverRatio && BLOCKING[label]?.includes(value) ? 1 / 4 : 1),
     calm: !space.namedFaults && ordinary.total >= space.workloads.length,
     longest: Math.min(fitting, Math.max(loadOf(space).short, ordinary.seconds * LONGEST)),
     waits,
@@ -64,11 +76,14 @@ export function drawTrial(hunter: Hunter, turn: Turn): Trial {
     let plan = drawPlan(space, workload, seed, chooser);
     if ("wait" in choices) plan = drawPlan(withMembers(space, Math.min), workload, seed, chooser);
     else if (size !== undefined) plan = sized(plan, size, space.fixed);
+    const dense = failoverRatio && plan.faults?.length && !isSlow(plan) ? { failoverRatio } : undefined;
+    // A recalled draft needs all the faults that were drawn, even those for which a schedule had no room.
+    const { faults = [] } = plan;
+    if (dense) plan = drawDense(space, plan, workload, dense.failoverRatio, chooser);
     const refusal = whyRefused(space, plan);
     if (refusal !== undefined && attempt === ATTEMPTS) throw new UsageError(refusal);
     if (refusal !== undefined) continue;
-    const { faults = [] } = plan;
-    const draft = { seed, workload: workload.name, faults, choices, ...(size && { size }) };
+    const draft = { seed, workload: workload.name, faults, choices, ...dense, ...(size && { size }) };
     return { plan, draft, ...(size?.rounds && sizer && { allowance: sizer.allowance(secondsLeft) }) };
   }
 }

@@ -1,0 +1,120 @@
+/** What a hunt decides about a store's dense runs: their faults, their operations, and the scale of their times. */
+import { failoverOf } from "../../../cluster/services/admin/nodes.ts";
+import { servicesOf } from "../../../cluster/services/services.ts";
+import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
+import type { Fault } from "../../../core/fault.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { median } from "../../../core/statistics.ts";
+import { parsePlan } from "../../../systems/plan.ts";
+import { durationFor, isOutage } from "../../search/dense/outages.ts";
+import { type DenseOptions, densePlan } from "../../search/dense/plan.ts";
+import { isRequest } from "../../search/dense/requests.ts";
+import type { Chooser } from "./draw.ts";
+import type { Space, WorkloadChoice } from "./space.ts";
+import type { Observation } from "./trial.ts";
+
+/** Until a failover has been measured, it is taken for this share of the declared time, which is an upper bound. */
+const USUAL_RATIO = 0.75;
+/** The estimate doubles after each run whose outages caused no election, but a store may never fail over. */
+const MOST_DOUBLINGS = 2;
+/** The estimate comes from so many of the latest runs. */
+const RECENT = 25;
+/** The bounds on the seconds of a failover. A real backend cannot inject and heal faults much faster. */
+const FAILOVER = { least: 0.5, most: 75 };
+/** A store has other timers than its election's, such as leases and grace periods. So some runs stretch all times. */
+const STRETCHES = { values: [0.4, 1, 3, 10], weights: [1, 5, 1.5, 0.4] };
+/** For how many outages the load of programs has room. Only the end of a run shows a stuck node, or checks every key. */
+const OUTAGES = { values: [6, 12, 24], weights: [1, 2, 1] };
+/** The share of the runs that have each kind of outage. */
+const CHANCES: { readonly [fault: string]: number } = { partition: 0.65, kill: 0.4, power: 0.3, pause: 0.35 };
+const CHANCE_OF_OTHER_OUTAGE = 0.1;
+/** A run has so many kinds of request on average, but each kind is missing from some runs. */
+const REQUESTS = { perRun: 1.3, mostChance: 0.8 };
+
+/** Whether the system stores data for built-in workloads or in replicas, unlike an application with its own operations. */
+export function isStore({ system, workloads }: Space): boolean {
+  const hasBuiltInClient = workloads.some(({ allowsForRollbacks: hasOwnClient }) => !hasOwnClient);
+  const isCluster = (system.quorum ?? system.leads ?? system.logs?.events?.["become-leader"]) !== undefined;
+  return system.services === undefined && (hasBuiltInClient || isCluster);
+}
+
+/** Whether the hunt may choose when faults start. An attached cluster may be in use, and is left more time to recover. */
+export function isTimingOpen({ fixed, place }: Space): boolean {
+  return (fixed.faultInterval ?? fixed.roundsPerBoot ?? fixed.faultSchedule) === undefined && place !== "attached";
+}
+
+/** The share of the dense runs that have this outage or request among `all`. Undefined for any other fault. */
+export function chanceOf(fault: Fault, all: readonly Fault[]): number | undefined {
+  if (isOutage(fault)) return CHANCES[fault.name] ?? CHANCE_OF_OTHER_OUTAGE;
+  const requests = all.filter((each) => isRequest(each) || each.name === "membership");
+  return requests.includes(fault) ? Math.min(REQUESTS.mostChance, REQUESTS.perRun / requests.length) : undefined;
+}
+
+/** Learns the time of a failover over the declared time. That ratio also holds for a run that draws other timeouts. */
+export class FailoverEstimate {
+  #ratios: readonly number[] = [];
+  #doublings = 0;
+
+  get isMeasured(): boolean {
+    return this.#ratios.length > 0;
+  }
+
+  get ratio(): number {
+    return this.isMeasured ? median(this.#ratios) : USUAL_RATIO * (1 << this.#doublings);
+  }
+
+  absorb(space: Space, plan: PlanInput, { failoverSeconds, elections, hasInferredLeader }: Observation): void {
+    const { leads, logs } = space.system;
+    if (failoverSeconds)
+      this.#ratios = [...this.#ratios, failoverSeconds / declaredFailover(space, plan)].slice(-RECENT);
+    const hasLeader = hasInferredLeader ?? leads ?? logs?.events?.["become-leader"];
+    if (hasLeader && elections === 0 && plan.faultSchedule?.some(({ target }) => target?.startsWith("leader")))
+      this.#doublings = Math.min(MOST_DOUBLINGS, this.#doublings + 1);
+  }
+}
+
+/** The seconds within which the system says that it fails over, with the options of this plan. */
+export function declaredFailover({ system }: Space, plan: PlanInput): number {
+  return failoverOf(servicesOf(system, parsePlan(plan))) / SECOND;
+}
+
+export function expectedFailover(space: Space, plan: PlanInput, ratio: number): number {
+  return Math.min(FAILOVER.most, Math.max(FAILOVER.least, ratio * declaredFailover(space, plan)));
+}
+
+/** Replaces the timing of a drawn plan. `load` stands in for what the user has not fixed. */
+export function madeDense(
+  space: Space,
+  drawn: PlanInput,
+  load: PlanInput,
+  options: Omit<DenseOptions, "faults">,
+): PlanInput {
+  const { rate: _, duration: __, faultInterval: ___, maxOvertime: ____, ...plan } = drawn;
+  const faults = (plan.faults ?? []).flatMap((name) => space.faults.filter((each) => each.name === name));
+  return densePlan({ ...load, ...space.fixed, ...plan }, { ...options, faults, isRealTime: !space.deterministic });
+}
+
+export function drawDense(
+  space: Space,
+  drawn: PlanInput,
+  { name, mixes = [] }: WorkloadChoice,
+  failoverRatio: number,
+  { pick }: Chooser,
+): PlanInput {
+  const mix = pick(`${name}: mix`, [{}, ...mixes]);
+  const plan = { ...drawn, workloadOptions: { ...drawn.workloadOptions, ...mix } } as PlanInput;
+  const failover = expectedFailover(space, plan, failoverRatio);
+  const { rate, duration = 0 } = drawn;
+  if (!space.deterministic) return madeDense(space, plan, { rate, duration }, { failover });
+  const stretch = pick("stretch", STRETCHES.values, STRETCHES.weights);
+  // A model's operations cost less than their checks, so it gets loads of every rate and length, and is checked once.
+  if (simulatedBackend.runs(space.system)) {
+    const fitting = Math.min(stretch * failover, Math.max(failover, duration / 4));
+    const load = { rate, duration: Math.max(duration, durationFor(1, failover)), failFast: false };
+    return madeDense(space, plan, load, { failover: fitting });
+  }
+  // Even an idle store sends heartbeats, so a stretched run has fewer outages.
+  const outages = pick("outages", OUTAGES.values, OUTAGES.weights) / Math.sqrt(stretch);
+  return madeDense(space, plan, {}, { failover: Math.min(FAILOVER.most, stretch * failover), outages });
+}
