@@ -7,6 +7,8 @@ import type { Chooser } from "./draw.ts";
 
 export interface Preferences {
   readonly faults: readonly Fault[];
+  /** The faults of the trial, if they are not to be drawn. */
+  readonly required?: readonly Fault[] | undefined;
   faultWeight(fault: Fault): number;
   /** The share of the trials that have this fault, for the faults that are drawn one by one. */
   chanceOf?(fault: Fault): number | undefined;
@@ -61,7 +63,7 @@ export class WeightedChooser implements Chooser {
   };
 
   faults(nodes: number): readonly Fault[] {
-    const { faults, faultWeight, calm, room, chanceOf } = this.#preferences;
+    const { faults, faultWeight, calm, room, chanceOf, required } = this.#preferences;
     const random = this.#random.fork("faults");
     const possible = faults.filter(({ leastNodes }) => leastNodes <= nodes);
     const named = (name: string | undefined): Fault[] => possible.filter((fault) => fault.name === name);
@@ -79,11 +81,14 @@ export class WeightedChooser implements Chooser {
       }
     };
     const count = Math.min(most, Math.max(wanted, least, calm ? 0 : 1));
-    if (chanceOf === undefined || this.#parent !== undefined || count === 0) fill(count, possible);
+    if (required)
+      for (const each of required.filter(({ leastNodes }) => leastNodes <= nodes)) chosen.add(each);
+    else if (chanceOf === undefined || this.#parent !== undefined || count === 0) fill(count, possible);
     else {
       const others = possible.filter((fault) => chanceOf(fault) === undefined);
       fill(Math.floor(count * Math.min(1, others.length / MANY_FAULTS) + random.next()), others);
-      for (const fault of random.shuffle(possible)) if (random.chance(chanceOf(fault) ?? 0)) chosen.add(fault);
+      for (const fault of random.shuffle(possible))
+        if (random.chance(chanceOf(fault) ?? 0)) chosen.add(fault);
       fill(1, possible);
     }
     // A fault that waits for an event needs one that causes it.

@@ -22,7 +22,11 @@ const LONGEST = 1 / 20;
 /** How many plans are drawn for one trial at most, since the system and the workload may refuse combinations. */
 const ATTEMPTS = 200;
 /** With these choices, the clients of a dense run spend much of their time waiting for nodes that are away. */
-const BLOCKING: { readonly [label: string]: readonly unknown[] } = { concurrency: [3, 5], timeout: [5], loss: [0.01, 0.05] };
+const BLOCKING: { readonly [label: string]: readonly unknown[] } = {
+  concurrency: [3, 5],
+  timeout: [5],
+  loss: [0.01, 0.05],
+};
 
 export const random = (hunter: Hunter): Strategy => ({
   propose: (turn) => ({ trial: drawTrial(hunter, turn) }),
@@ -37,7 +41,7 @@ export const mutations = ({ corpus }: Hunter): Strategy => ({
 });
 
 /** A recalled draft keeps its size, whatever it costs. Throws UsageError if no plan can be run. */
-export function drawTrial(hunter: Hunter, turn: Turn): Trial {
+export function drawTrial(hunter: Hunter, turn: Turn, required?: readonly Fault[]): Trial {
   const { space, ordinary } = hunter;
   const { workload, random, parent, secondsLeft, waits = [], weight } = turn;
   const recalled = parent?.change === 0 ? parent.draft : undefined;
@@ -64,14 +68,18 @@ export function drawTrial(hunter: Hunter, turn: Turn): Trial {
     faults: apt.length === 0 && space.namedFaults ? space.faults : affordable.length > 0 ? affordable : apt,
     faultWeight: (fault) => faultWeight(hunter, turn, fault),
     // The length of runs follows its own schedule, since a long one meets any violation more often.
-    choiceWeight: (label, value) => (label === "duration" ? 1 : (weight?.(choiceKey(label, value)) ?? 1)) * (failoverRatio && BLOCKING[label]?.includes(value) ? 1 / 4 : 1),
+    choiceWeight: (label, value) =>
+      (label === "duration" ? 1 : (weight?.(choiceKey(label, value)) ?? 1)) *
+      (failoverRatio && BLOCKING[label]?.includes(value) ? 1 / 4 : 1),
     calm: !space.namedFaults && ordinary.total >= space.workloads.length,
     longest: Math.min(fitting, Math.max(loadOf(space).short, ordinary.seconds * LONGEST)),
     waits,
     room: size && sizer && { least: rounds >> 1, most: FAULTS_PER_ROUND * rounds },
   };
   for (let attempt = 0; ; attempt++) {
-    const chooser = new WeightedChooser(preferences, random.fork(attempt), attempt < 3 ? parent : undefined);
+    // The required faults may rule each other out.
+    const wanted = attempt < ATTEMPTS / 10 ? { ...preferences, required } : preferences;
+    const chooser = new WeightedChooser(wanted, random.fork(attempt), attempt < 3 ? parent : undefined);
     const { choices } = chooser;
     let plan = drawPlan(space, workload, seed, chooser);
     if ("wait" in choices) plan = drawPlan(withMembers(space, Math.min), workload, seed, chooser);
