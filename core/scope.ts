@@ -119,8 +119,12 @@ function sumOf(known: Checked | undefined, more: Checked): Checked {
   return { ...sum, guarantees: [...new Set([...known.guarantees, ...(more.guarantees ?? [])])] };
 }
 
-function tellsMore({ detail = "", isRequired = false }: Omission, other: Omission): boolean {
-  const { detail: known = "", isRequired: wasRequired = false } = other;
+function tellsMore(
+  { detail = "", isRequired = false, isRoutine = false }: Omission,
+  other: Omission,
+): boolean {
+  const { detail: known = "", isRequired: wasRequired = false, isRoutine: wasRoutine = false } = other;
   if (isRequired !== wasRequired) return isRequired;
+  if (isRoutine !== wasRoutine) return wasRoutine;
   return detail !== known && mostTelling([known, detail]) !== known;
 }

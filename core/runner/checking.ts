@@ -17,6 +17,7 @@ import { unsuccessfulIn } from "../result/unsuccessful.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { mergeScopes, type Omission, requiredIn } from "../scope.ts";
+import { playOf } from "../script/play.ts";
 import { omittedSteps } from "../script/step-scope.ts";
 import { longestOutageIn } from "../timeline/summary.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
@@ -25,7 +26,13 @@ import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
 import type { OngoingRun } from "./ongoing-run.ts";
 import { overallVerdict } from "./overall-verdict.ts";
-import { scopeOfOperations, scopeOfRun, scopeOfUnsuccessful, scopeOfVerdicts } from "./run-scope.ts";
+import {
+  scopeOfOperations,
+  scopeOfRun,
+  scopeOfUnsuccessful,
+  scopeOfVerdicts,
+  withRoutineFailures,
+} from "./run-scope.ts";
 import type { RunStage } from "./stage.ts";
 import { withoutWrites } from "./stages/unwritten.ts";
 import { withoutExited, withoutStarved } from "./starvation.ts";
@@ -102,20 +109,22 @@ export function checkedRun(
     ...(store?.remarks ?? []),
     ...(workload.remarks?.(history) ?? []),
   ];
+  const scope = scopeOfRun({ verdicts, faults, standIns }, [
+    { notTried: ofSteps, notCompared: hasFailed ? [] : undecidedRecovery(run, history, verdicts) },
+    unwritten.omissions,
+    declared?.omissions,
+    store?.omissions(history),
+    scopeOfOperations(history),
+    scopeOfUnsuccessful(unsuccessful),
+    test.omissions,
+    stages.omissions?.(history),
+    workload.omissions?.(),
+    observed.omissions,
+  ]);
+  const play = playOf(plan);
   const result: RunResult = {
     ...overall,
-    scope: scopeOfRun({ verdicts, faults, standIns }, [
-      { notTried: ofSteps, notCompared: hasFailed ? [] : undecidedRecovery(run, history, verdicts) },
-      unwritten.omissions,
-      declared?.omissions,
-      store?.omissions(history),
-      scopeOfOperations(history),
-      scopeOfUnsuccessful(unsuccessful),
-      test.omissions,
-      stages.omissions?.(history),
-      workload.omissions?.(),
-      observed.omissions,
-    ]),
+    scope: play.kind === "load" && !play.schedule ? withRoutineFailures(scope, faults) : scope,
     verdicts,
     faults,
     ...(missedSteps.length > 0 && { missedSteps }),

@@ -8,6 +8,11 @@ import { mostTelling, type Unsuccessful } from "../result/unsuccessful.ts";
 import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../scope.ts";
 
+/** Precedes the name of a fault that took effect, but not each time. */
+export const SOME_INJECTIONS = "some injections of ";
+/** A fault that needed so many attempts for each injection has hardly been tested. */
+const TOO_MANY_ATTEMPTS = 10;
+
 /** The scope of a result of any release. An earlier one has stored only a part of it. */
 export function scopeOfResult(result: RunResult): Scope {
   const { scope, faults, unsuccessful } = result;
@@ -84,7 +89,7 @@ export function scopeOfFaults(
         return {
           checked: [{ ...fault, count: Math.max(1, injectionsOf(summary)), unit: "injections" }],
           notTried: summary.error
-            ? [{ what: `some injections of ${summary.fault}`, why: "they failed", detail: summary.error }]
+            ? [{ what: SOME_INJECTIONS + summary.fault, why: "they failed", detail: summary.error }]
             : [],
         };
       const vain = summary.unseen ? "overlapped no request" : "never took effect";
@@ -93,6 +98,22 @@ export function scopeOfFaults(
       return { notTried: [{ ...fault, why, ...(detail && { detail }) }] };
     }),
   );
+}
+
+/**
+ * For runs whose faults come at random moments, some of which do not suit them: there may be no leader to hit. Their failed
+ * injections are routine, except for those of `faults` that nearly always failed.
+ */
+export function withRoutineFailures(scope: Scope, faults: readonly FaultSummary[] = []): Scope {
+  const failing = faults
+    .filter((each) => each.starts + (each.failed ?? 0) >= TOO_MANY_ATTEMPTS * injectionsOf(each))
+    .map(({ fault }) => SOME_INJECTIONS + fault);
+  const notTried = scope.notTried.map((each) =>
+    each.what.startsWith(SOME_INJECTIONS) && !failing.includes(each.what)
+      ? { ...each, isRoutine: true }
+      : each,
+  );
+  return { ...scope, notTried };
 }
 
 /** Counts the operations that succeeded, and names the functions that never did. */

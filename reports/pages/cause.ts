@@ -10,13 +10,13 @@ import { likelihoodChart } from "./futures.ts";
 export async function causePanel({ result }: FinishedRun, scene: Scene): Promise<Panel | undefined> {
   const cause = result?.cause;
   if (cause === undefined) return undefined;
-  const { failure, futures, suspects } = cause;
+  const { futures, suspects } = cause;
   const caveat =
     cause.isOfAnotherRun && " This run may differ from it in seed and size, and may have another cause.";
   return panel(
     "cause",
     cause.isOfAnotherRun ? "Cause of the shrunk run" : "Cause",
-    html`<p class="muted">Found by running ${cause.isOfAnotherRun ? "the shrunk run" : "this run"} again with changes, and looking for ${shortened(failure.anomaly, 200)} (${failure.checker}).${caveat}${cause.foundAt && ` These experiments were made on ${cause.foundAt.slice(0, 10)}, by the campaign that shrank it.`}</p>
+    html`<p class="muted">Found by running ${cause.isOfAnotherRun ? "the shrunk run" : "this run"} again with changes, and looking for the same failure.${caveat}${cause.foundAt && ` These experiments were made on ${cause.foundAt.slice(0, 10)}, by the campaign that shrank it.`}</p>
 <h3>What it needs</h3><ul>${describeFaults(cause).map((sentence) => html`<li>${sentence}</li>`)}</ul>
 ${suspects && suspectLines(suspects)}${futures && (await likelihood(futures, scene))}`,
   );

@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, BrowserContextOptions, FrameLocator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { Server } from "../../src/etcd/differential/server.ts";
+import { sidesOf } from "../../src/etcd/differential/sides.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { builtins } from "../../src/registry.ts";
 import { startServer } from "../../src/serve/server.ts";
@@ -201,6 +203,8 @@ describe("every kind of page", () => {
     ["failure", "run --plan stale.json --seed 1"],
     ["comparison", "compare other/latest store/latest"],
     ["futures", "futures --budget 1s"],
+    ["check", "check other/latest store/latest"],
+    ["compat", "compat raftkv raftkv --trials 1 --duration 0.2s"],
     ["night", "suite night.json --seed 1 --jobs 1"],
     ["study", "tune study.json --seed 1 --jobs 1"],
     [
@@ -214,6 +218,16 @@ describe("every kind of page", () => {
     const { status, stderr } = await cli(`${line} --page ${name}.html`);
     expect(status, stderr).toBeLessThanOrEqual(2);
     await expectReadable(await open(`${name}.html`));
+  });
+
+  it("is readable in light and dark mode, and on a phone: preflight", async () => {
+    const server = await Server.start(sidesOf(["raftkv", "raftkv"], {})[0]);
+    onTestFinished(() => server.stop());
+    const { status, stderr } = await cli(
+      `preflight --endpoints ${server.host}:2379 --read-only --page preflight.html`,
+    );
+    expect(status, stderr).toBeLessThanOrEqual(2);
+    await expectReadable(await open("preflight.html"));
   });
 
   it.each(["/", "/findings/", "/runs/", "/hunts/", "/suites/", "/tunings/"])(

@@ -54,11 +54,11 @@ it("lists what happened in between, in the order of time", () => {
 
 it("draws the likelihood, and escapes what it quotes", async () => {
   const page = await renderFutures(
-    futures(moment(0, 1), moment(1, 2), moment(2, 19)),
+    { ...futures(moment(0, 1), moment(1, 2), moment(2, 19)), name: "Stale <read>" },
     run,
     "npx faultline run",
   );
-  expect(page).toContain("stale &lt;read&gt;");
+  expect(page).toContain("Stale &lt;read&gt;");
   expect(page).toContain("What happened from 1.000 s to 2.000 s");
   expect(page).toMatch(/<svg[^>]*>[\s\S]*percent of futures that fail/);
   expect(page).not.toMatch(/<read>|src=/);

@@ -26,8 +26,12 @@ const MOST_MARKS = 12;
 const QUESTION = "When did the failure become inevitable?";
 const LIKELIHOOD = "Futures that fail in the same way";
 
-export async function renderFutures(futures: Futures, run: FinishedRun, repeat: string): Promise<string> {
-  const { failure, moments } = futures;
+export async function renderFutures(
+  futures: Futures & { readonly name: string },
+  run: FinishedRun,
+  repeat: string,
+): Promise<string> {
+  const { name, moments } = futures;
   const { from, to } = rise(moments);
   const happenings = happened(run, from.at, to.at);
   const events = list({
@@ -58,7 +62,7 @@ export async function renderFutures(futures: Futures, run: FinishedRun, repeat: 
       tone: "invalid",
       question: QUESTION,
       headline: describeRise(moments),
-      origin: [`${failure.anomaly} (${failure.checker})`, `proved at ${time(futures.proved)}`],
+      origin: [name, `proved at ${time(futures.proved)}`],
       command: repeat,
     }),
     card(await likelihoodChart(futures), { title: LIKELIHOOD }),

@@ -1,5 +1,8 @@
 import { expect, it } from "vitest";
+import { scopeOfFaults, withRoutineFailures } from "../../core/runner/run-scope.ts";
 import type { Omission, Scope } from "../../core/scope.ts";
+import { mergeScopes } from "../../core/scope.ts";
+import { caveatsOf } from "./decisive.ts";
 import { scopeBox, scopeLink, scopeLists } from "./section.ts";
 import { fullLines } from "./words.ts";
 
@@ -35,4 +38,21 @@ it("opens a page with what prevents a pass, and only counts routine omissions", 
   expect(scopeLink({ notTried: [routine] })?.text).toContain("1 caveat");
   const notTried = [...large.notTried, { what: "kill", why: "it failed", isRequired: true }];
   expect(scopeBox({ ...large, notTried })?.text).toMatch(/kill \(it failed\).*field-0/);
+});
+
+it("names in one phrase the random faults that nearly always failed, and only counts the others", () => {
+  const faults = Object.entries({ transfer: 2, compact: 40, depose: 30 }).map(([fault, failed]) => ({
+    fault,
+    failed,
+    colour: "",
+    starts: 3,
+    bites: 3,
+    error: "no leader",
+  }));
+  const scripted = scopeOfFaults(faults);
+  const random = withRoutineFailures(scripted, faults);
+  expect(fullLines(caveatsOf(random).decisive).map(({ text }) => text)).toEqual([
+    "some injections of compact and depose (they failed; compact: no leader; depose: no leader).",
+  ]);
+  expect(caveatsOf(mergeScopes([random, scripted, random])).decisive.notTried).toHaveLength(3);
 });

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../core/history/group.ts";
 import type { RunResult } from "../../core/result.ts";
-import { scopeOfResult } from "../../core/runner/run-scope.ts";
+import { SOME_INJECTIONS, scopeOfResult } from "../../core/runner/run-scope.ts";
 import {
   type Checked,
   type Omission,
@@ -104,7 +104,9 @@ export function clause(group: Group, extent: Extent): string {
   const details = group
     .filter(({ detail }) => detail)
     .slice(0, extent.details)
-    .map(({ what, detail }) => (group.length === 1 ? `${detail}` : `${what}: ${detail}`));
+    .map(({ what, detail }) =>
+      group.length === 1 ? `${detail}` : `${what.replace(SOME_INJECTIONS, "")}: ${detail}`,
+    );
   const notes = [why, ...details].map((text) => abridged(text, extent.length));
   const names = group.map(({ what }) => what);
   return `${some(names, extent)} (${notes.join("; ")}).`;
@@ -130,6 +132,10 @@ function checkedClause(kind: Checked["kind"], all: readonly Checked[]): string {
 }
 
 export function some(names: readonly string[], extent: Extent): string {
+  if (names.length > 1 && names.every((name) => name.startsWith(SOME_INJECTIONS))) {
+    const faults = names.map((name) => name.slice(SOME_INJECTIONS.length));
+    return SOME_INJECTIONS + some(faults, extent);
+  }
   // "and 1 more" would save nothing.
   const shown = names.length > extent.names + 1 ? names.slice(0, extent.names) : names;
   const rest = shown.length < names.length ? [`${names.length - shown.length} more`] : [];

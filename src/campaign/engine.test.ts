@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import type { PlanInput } from "../../core/plan.ts";
 import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { builtins } from "../registry.ts";
 import { Gate } from "../run/gate/gate.ts";
@@ -9,7 +10,8 @@ import type { CampaignEvent, Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { WHOLE } from "../settings/shard.ts";
 import { conduct, type Engine, type Journal } from "./engine.ts";
-import { OutOfTime } from "./executor/executor.ts";
+import { OutOfTime, type TrialKind } from "./executor/executor.ts";
+import { openExecutor } from "./executor/open.ts";
 import { awaitTrial } from "./executor/patience.ts";
 import { hunts } from "./hunt/campaign.ts";
 import { observe } from "./hunt/trial.ts";
@@ -192,4 +194,19 @@ it("ends a hunt whose first trials all break", async () => {
     validity: "broken",
     broken: [{ summary: "out of order", trials: 3 }],
   });
+});
+
+it("cuts a run that is no longer needed, once it has booted, and goes on with other runs", async () => {
+  const executor = await openExecutor(session, { plans: [] }, "");
+  const causes: TrialKind<PlanInput, unknown[]> = {
+    name: "causes",
+    task: (plan) => plan,
+    async run(_, { cutoff }) {
+      const booting = cutoff?.cause;
+      cutoff?.onMilestone("recording");
+      return [booting, cutoff?.cause];
+    },
+  };
+  expect(await executor.run(causes, {}, undefined, AbortSignal.abort())).toEqual([null, "interruption"]);
+  expect(await executor.run(causes, {})).toEqual([null, null]);
 });

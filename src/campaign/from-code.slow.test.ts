@@ -158,7 +158,9 @@ it("refuses beforehand a goal that no run could measure", async () => {
 
 systemTest("runs a study, and merges its shards to the same figures", async () => {
   const study = { name: "t", question: "?", base: counter, vary: { rate: [5, 10] }, metrics: ["latency"] };
-  const { rated, scope } = await tune(study, { ...options("tune"), config, seeds: 2, first: 7 });
+  const { rated, scope, page = "" } = await tune(study, { ...options("tune"), config, seeds: 2, first: 7 });
+  const junit = readFileSync(join(page, "../junit.xml"), "utf8");
+  expect(junit.match(/classname="[^"]*configurations" time="(?!0\.000)/g)).toHaveLength(rated.length);
   expect(scope.notTried).toContainEqual(NEVER);
   expect(rated.map(({ readings }) => readings.map(({ seed }) => seed))).toEqual([
     [7, 8],

@@ -148,7 +148,7 @@ export async function merge<Settings, Entry, Outcome, Event>(
       replay: (ledger) => replay(entriesIn<Entry>(shard, kind, session), ledger),
       incomplete: () =>
         new UsageError(
-          `${shard.path}: trials.jsonl lacks trials; complete it with npx faultline ${kind.command} --resume ${quote(shard.path)}`,
+          `${shard.path}: trials.jsonl lacks runs; complete it with npx faultline ${kind.command} --resume ${quote(shard.path)}`,
         ),
     }),
   );

@@ -7,11 +7,15 @@ import type { Part } from "./lifecycle.ts";
 import type { Tally } from "./progress.ts";
 import { SPENT } from "./trial.ts";
 
-/** `trial` counts from 0. */
-export type Listed<Result> = { readonly trial: number; readonly result: Result } & Spent;
+/** `trial` counts from 0. `began` is in the campaign's `seconds`, and is missing before release 0.8. */
+export type Listed<Result> = {
+  readonly trial: number;
+  readonly result: Result;
+  readonly began?: number | undefined;
+} & Spent;
 
 export function listedEntry<Result>(result: z.ZodType<Result>): z.ZodType<Listed<Result>> {
-  return z.object({ trial: z.number().int().min(0), result, ...SPENT });
+  return z.object({ trial: z.number().int().min(0), result, began: z.number().optional(), ...SPENT });
 }
 
 export abstract class ListedTrials<Task, Result> {
@@ -56,9 +60,10 @@ export abstract class ListedTrials<Task, Result> {
     const trial = this.#next;
     if (trial >= this.count) return undefined;
     this.#next += this.shard.count;
+    const began = spent().seconds;
     return executor
       .run(this.kind, this.taskAt(trial))
-      .then((result) => record({ trial, result, ...spent() }));
+      .then((result) => record({ trial, result, began, ...spent() }));
   }
 
   /** Throws UsageError unless each shard has all of its trials. */

@@ -605,7 +605,7 @@ describe("a mistake", () => {
     [["run", "--store", "diary"], /diary: cannot be written .*--store/],
     [["run", "--store", "/proc/faultline"], /\/proc\/faultline: cannot be written/],
     [["sweep", "--store", "diary"], /diary: cannot be written/],
-    [["run", "--trials", "3"], /--trials: a run is one trial; use faultline sweep/],
+    [["run", "--trials", "3"], /--trials: this command makes one run; use faultline sweep/],
     [["sweep", "--seeds", "0"], /--seeds: 0 is not a whole number of at least 1/],
     [["sweep", "-n", "1", "-f", "kill,partition"], /fault partition needs at least 2 nodes/],
     [["check", "diary"], /diary: not a history: expected operations/],

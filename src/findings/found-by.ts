@@ -8,7 +8,7 @@ const count = z.int().min(0).default(0);
 
 export const FoundBy = z.strictObject({
   cases: count.describe("how many cases the search that found the bug ran"),
-  trials: count.describe("how many random trials that search ran"),
+  trials: count.describe("how many random runs that search made"),
   /** In a record, they have not passed the gate. */
   limits: z
     .record(z.string(), z.unknown())

@@ -4,15 +4,20 @@ import { cpuClock } from "../../cluster/cpu-time.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { Moment } from "../../core/result/cause.ts";
 import { type Futures, rise } from "../../core/result/futures.ts";
+import { nameOf } from "../../reports/explain/name.ts";
 import { type Happening, happened, renderFutures } from "../../reports/pages/futures.ts";
+import { signatureOf } from "../findings/violation.ts";
 import type { Project } from "../project/config.ts";
 import { explore } from "../search/shrink/futures.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import { writeWhole } from "../store/run-files.ts";
 import { repeatLine } from "./repeat-line.ts";
+import { storedStory } from "./run-report.ts";
 import { runInMemory } from "./stored-run.ts";
 
 export interface StoredFutures extends Futures {
+  /** The name that the failure has in the run's report, such as "Stale read". */
+  readonly name: string;
   /** The events of the interval in which the probability of failure rises most. */
   readonly happenings: readonly Happening[];
   readonly page: string;
@@ -34,7 +39,9 @@ export async function exploreAndStore(
   });
   const finished = directory.readMasked();
   const page = join(directory.path, "futures.html");
-  writeWhole(page, await renderFutures(futures, finished, repeatLine(plan, directory, project)));
+  const headline = storedStory(directory.path, project, {})?.headline;
+  const name = nameOf({ signature: signatureOf(futures.failure), headline });
+  writeWhole(page, await renderFutures({ ...futures, name }, finished, repeatLine(plan, directory, project)));
   const { from, to } = rise(futures.moments);
-  return { ...futures, happenings: happened(finished, from.at, to.at), page };
+  return { ...futures, name, happenings: happened(finished, from.at, to.at), page };
 }

@@ -17,8 +17,11 @@ export function outcomeInWords(
     const own = shownBy(scenario, run);
     const which = presence?.state === "there" ? `run ${presence.runs}` : "it";
     const signature = (own ?? violationsOf(run)[0])?.signature ?? summary;
-    const other = own ? "" : `, and not with ${scenario.anomalies.join(" or ")}`;
-    return withVariation(`${which} fails with the signature "${signature}"${other}`, variation);
+    // The headline names the bug. Its signature matters only as a value of the file's field `anomaly`.
+    const field = `anomaly: ${JSON.stringify(signature)}`;
+    const advice = scenario.anomalies.length === 0 ? `; to expect only this failure, set ${field}` : "";
+    const rest = own ? advice : ` with ${field}, and not with ${scenario.anomalies.join(" or ")}`;
+    return withVariation(`${which} fails${rest}`, variation);
   }
   if (form === "broken") return `the bug did not show in ${counted(presence?.runs ?? 1, "run")}`;
   return presence === undefined ? summary : passedInWords(presence);

@@ -47,9 +47,15 @@ export interface Executor {
   readonly machines: number;
   /**
    * Rejects on an internal error or a UsageError in the trial, or with ExecutorError. The real runs that the trial
-   * begins on this machine are noted under `key`, or else under a hash of their plans.
+   * begins on this machine are noted under `key`, or else under a hash of their plans. `unneeded` interrupts this
+   * trial alone, unless it runs on a queue.
    */
-  run<Task, Result>(kind: TrialKind<Task, Result>, task: Task, key?: string): Promise<Result>;
+  run<Task, Result>(
+    kind: TrialKind<Task, Result>,
+    task: Task,
+    key?: string,
+    unneeded?: AbortSignal,
+  ): Promise<Result>;
   /**
    * Calls `step` repeatedly, in as many concurrent lanes as keep all workers busy. A lane ends when its `step` returns
    * false. Resolves when all lanes have ended, and rejects as soon as one step does.
@@ -67,7 +73,7 @@ export class ExecutorError extends UsageError {}
 /** A budget or an interruption has ended a trial before it found a violation. The trial counts for nothing. */
 export class OutOfTime extends ExecutorError {
   constructor() {
-    super("the trial was cut short");
+    super("the run was cut short");
   }
 }
 

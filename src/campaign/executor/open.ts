@@ -103,7 +103,7 @@ export async function openExecutor(
   const keptMarks: string[] = [];
   const runtime = needs.isTimed ? "child_process" : "worker_threads";
   const pool = sources && workerPool(TRIAL_WORKER, lanes.count, runtime);
-  const run = (assignment: Assignment, kind: TrialKind, report: Line["report"]): Promise<Completion> => {
+  const run = (assignment: Assignment, kind: TrialKind, { cutoff, report }: Line): Promise<Completion> => {
     // A trial in this thread cannot be given up, since no other simulation may begin beside it.
     if (pool === undefined || sources === undefined)
       return awaitTrial(() => runTrial(assignment, [kind], project, { cutoff, report }), cutoff);
@@ -118,12 +118,16 @@ export async function openExecutor(
   };
   return {
     machines: 1,
-    async run(kind, task, key) {
+    async run(kind, task, key, unneeded) {
       const release = lanes.occupy();
+      const own = new Cutoff();
+      const listeners = [cutoff.onCut((cause) => own.cut(cause))];
       const suspects: string[] = [];
       const report: Line["report"] = (news) => {
         if (typeof news === "string") {
           if (news === "checking" && needs.overlaps) release();
+          // An interrupted boot would go on in the background, beside the next trial of its thread.
+          if (news === "recording") listeners.push(own.follow(unneeded));
         } else if ("begun" in news) begun?.add({ ...news.begun, key: key ?? news.begun.key });
         else if ("keptMark" in news) keptMarks.push(news.keptMark);
         else if ("warning" in news) warn(news.warning);
@@ -134,12 +138,14 @@ export async function openExecutor(
         }
       };
       const holdsReports = pool !== undefined && areReportsHeld();
-      const trial = run(
-        { kind: kind.name, task, store, holdsReports, failedBefore: begun?.failed },
-        kind,
+      const trial = run({ kind: kind.name, task, store, holdsReports, failedBefore: begun?.failed }, kind, {
+        cutoff: own,
         report,
-      );
-      const { result, kept } = await trial.finally(release);
+      });
+      const { result, kept } = await trial.finally(() => {
+        release();
+        for (const stopListening of listeners) stopListening();
+      });
       for (const { path, repeat } of holdsReports ? kept : []) {
         const directory = RunDirectory.find(path);
         if (directory !== undefined) await storeReport(directory, project, { command: repeat });

@@ -6,7 +6,7 @@ import { awaitTrial, GivenUp, PATIENCE_MS } from "./patience.ts";
 import { type Assignment, type Completion, type Line, type News, rethrow } from "./threads.ts";
 
 const UNCHECKED =
-  "a trial did not stop when it was cut short, so its history was not checked; look for an endless loop in the system or its client";
+  "a run did not stop when it was cut short, so its history was not checked; look for an endless loop in the system or its client";
 
 /** Passes the cut on to the thread, and waits for the trial's verdict. Rejects as `awaitTrial` does. */
 export async function runInPool(

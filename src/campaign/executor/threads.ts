@@ -84,7 +84,7 @@ export async function runTrial(
   { cutoff: shared, report }: Line = { cutoff: new Cutoff(), report() {} },
 ): Promise<Completion> {
   const kind = kinds.find((each) => each.name === name);
-  if (kind === undefined) throw new Error(`there is no kind of trial called ${name}`);
+  if (kind === undefined) throw new Error(`there is no kind of run called ${name}`);
   const kept: KeptRun[] = [];
   const cutoff = new Cutoff(report);
   const stopListening = shared.onCut((cause) => cutoff.cut(cause));
@@ -127,7 +127,8 @@ export async function runTrial(
       }
       const { earlier, ...options } = begin(plan);
       const run = earlier ?? (await runAndStore(plan, project, store, options));
-      if (isCutInVain(run.result))
+      // Nearly every budget ends during a run, and the campaign says by itself what is missing.
+      if (isCutInVain(run.result) && cutoff.cause !== "budget")
         report({
           warning: `a run was cut short without a violation, and does not count; report: ${run.report}`,
         });

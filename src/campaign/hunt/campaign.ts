@@ -1,5 +1,6 @@
 /** A hunt as a campaign. Each trial is drawn from the results before it, so its task is recorded when it is begun. */
 
+import { setMaxListeners } from "node:events";
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
@@ -57,7 +58,7 @@ const entryWith = (plan: z.ZodType<PlanInput>) =>
         z.union([
           CaseEntry,
           z.object({ space: StoredSpace }),
-          z.object({ abandoned: z.number(), ...SPENT }),
+          z.object({ abandoned: z.number(), isUnneeded: z.boolean().optional(), ...SPENT }),
           z.object({ trial: z.number(), result: HuntResult, ...SPENT }),
         ]),
       ),
@@ -133,7 +134,7 @@ class OpenTrials {
     else if ("abandoned" in entry) {
       const task = this.tasks.get(entry.abandoned);
       this.tasks.delete(entry.abandoned);
-      if (task !== undefined) this.#hunter?.ledger.cutWorkloads.add(task.draft.workload);
+      if (task !== undefined && !entry.isUnneeded) this.#hunter?.ledger.cutWorkloads.add(task.draft.workload);
     } else if ("result" in entry) {
       const task = this.tasks.get(entry.trial);
       this.tasks.delete(entry.trial);
@@ -161,6 +162,8 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   #interrupted: (readonly [number, HuntTask])[] = [];
   /** The real trials with a new violation, which are to run once more on a fresh cluster. */
   readonly #unconfirmed: HuntTask[] = [];
+  /** Aborted when a real hunt has the finding that ends it. Its other trials could take minutes more. */
+  readonly #found = new AbortController();
   #begun = 0;
 
   constructor(settings: HuntSettings, session: Session<HuntEvent>, space: Space, origin: Origin) {
@@ -175,6 +178,8 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     this.#scope = huntScope(settings, space, origin);
     this.endsAtFinding = !settings.keepGoing && !hasAccepted(this.#scope);
     this.#session = session;
+    // Each running trial listens.
+    setMaxListeners(0, this.#found.signal);
     this.#planned = trials && shareOf(trials, origin.shard);
     this.#corpus = corpus ? new StoredCorpus(space, session) : undefined;
     const memory = this.#corpus?.recall(origin.shard);
@@ -248,10 +253,11 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
 
   async #run(trial: number, task: HuntTask, engine: Engine<Entry>): Promise<void> {
     const { ledger } = this.hunter;
-    const result = await engine.executor.run(huntTrial, task).catch((error: unknown) => {
+    const unneeded = task.confirms ? undefined : this.#found.signal;
+    const result = await engine.executor.run(huntTrial, task, undefined, unneeded).catch((error: unknown) => {
       // A trial that was interrupted stays open, so that it runs again if the hunt is resumed.
-      if (error instanceof OutOfTime && engine.cutoff.cause === "budget")
-        engine.record({ abandoned: trial, ...engine.spent() });
+      if (error instanceof OutOfTime && (engine.cutoff.cause === "budget" || unneeded?.aborted))
+        engine.record({ abandoned: trial, isUnneeded: unneeded?.aborted, ...engine.spent() });
       if (error instanceof ExecutorError) throw error;
       return breakdown(error);
     });
@@ -263,6 +269,10 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     // The trials that were under way when the hunt found its violation do not prolong the hunt.
     if (isRerunDue && !(this.endsAtFinding && ledger.trials.invalid > 1))
       this.#unconfirmed.push({ ...task, known: ledger.signatures, confirms: [...new Set(signatures)] });
+    if (this.endsAtFinding && result.validity === "invalid" && !this.hunter.space.deterministic)
+      this.#found.abort();
+    // A queue can cut only all of its trials, so it has to wait for the rerun.
+    if (this.#session.queue && task.confirms && this.#found.signal.aborted) engine.cutoff.cut("interruption");
     const goesOn =
       isRerunDue ||
       !this.endsAtFinding ||

@@ -2,6 +2,7 @@
 import { relative } from "node:path";
 import { statsOf } from "../../../cluster/files.ts";
 import { unmetAssertions } from "../../../core/result/assertions/summary.ts";
+import { nameOf } from "../../../reports/explain/name.ts";
 import { capital, counted } from "../../../reports/html/format.ts";
 import { countTile, shareTile } from "../../../reports/html/frame.ts";
 import { shortened } from "../../../reports/html/html.ts";
@@ -55,8 +56,12 @@ const RERUNS = {
   undecided: "was tried again on a fresh cluster without a verdict, and the recorded violation still counts",
 };
 
+/** A finding has its name only once it is reviewed, so violations are named only where their reruns differ. */
 export function rerunLines({ reruns = [] }: HuntSummary): string[] {
-  return reruns.map(({ signature, outcome }) => `"${signature}" ${RERUNS[outcome]}`);
+  const [first] = reruns;
+  if (first && reruns.every(({ outcome }) => outcome === first.outcome))
+    return [`${reruns.length === 1 ? "the" : "each"} violation ${RERUNS[first.outcome]}`];
+  return reruns.map((each) => `"${nameOf(each)}" ${RERUNS[each.outcome]}`);
 }
 
 /** With a `project`, a broken trial has the line that repeats it. That is not masked, so it is for no file. */

@@ -1,4 +1,6 @@
 /** The scope of a hunt: that of its trials, and what it never drew or reached. */
+
+import { withRoutineFailures } from "../../../core/runner/run-scope.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
 import { cutShort, MORE_TIME, MORE_TRIALS, omitted, undecided, unmet, within } from "../scope.ts";
 import type { Hunter } from "./hunter.ts";
@@ -81,7 +83,8 @@ export function scopeOfHunt({ ledger, space }: Hunter, coverage: HuntCoverage, e
       ],
     },
   ]);
-  return ending === undefined ? { ...scope, notTried: scope.notTried.map(withMoreTrials) } : scope;
+  const notTried = ending === undefined ? scope.notTried.map(withMoreTrials) : scope.notTried;
+  return withRoutineFailures({ ...scope, notTried });
 }
 
 /** More time does not help a hunt that has run all of its trials. */

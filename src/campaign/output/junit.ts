@@ -28,7 +28,7 @@ export function renderJUnit(summary: Summary): string {
 ${cases.map((each) => testCase(`${subject}.${group}`, timeOf([each]), each))}</testsuite>
 `;
   });
-  const all = html`<testsuites name="${[title, ...overrides].join(" ")}"${attribute("time", seconds?.toFixed(3))}>\n${elements}</testsuites>\n`;
+  const all = html`<testsuites name="${[title, ...overrides].join(" ")}"${attribute("time", seconds?.toFixed(3) ?? (first ? undefined : timeOf(tests)))}>\n${elements}</testsuites>\n`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n${all.text}`;
 }
 

@@ -30,6 +30,7 @@ import {
   changeOf,
   increasesInWords,
   isExcessive,
+  mainObstacle,
   rangeInWords,
   whenInWords,
 } from "./trend-words.ts";
@@ -147,13 +148,13 @@ function totalsOf({ cells, trend }: SuiteSummary): Tile[] {
     },
     tile(runs, "run", runs > 0 && cells.some(({ tested }) => tested) ? where : ""),
     tile(operations, "operation", ""),
-    ...(faults === undefined ? [] : [tile(faults, "fault", " injected")]),
+    ...(faults === undefined ? [] : [tile(faults, "fault", " took effect")]),
   ];
   if (trend === undefined || trend.slowdowns.length > 0) return counts;
   const [compared, all] = [trend.compared.length, trend.compared.length + trend.uncompared.length];
   const [value, label] =
     compared === 0
-      ? ["Not checked", "for slowdowns"]
+      ? ["Not checked", `for slowdowns: ${mainObstacle(trend)}`]
       : [
           "No slowdown",
           compared < all ? `${compared} of ${all} timings compared` : "compared with earlier nights",

@@ -1,4 +1,6 @@
 /** The scope of a suite: that of its trials, cell by cell, and the cells and trials that did not run. */
+
+import { withRoutineFailures } from "../../../core/runner/run-scope.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
 import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet, within } from "../scope.ts";
@@ -59,7 +61,7 @@ export function nameOfTest(id: string): string {
 function withRoutineFaults(scope: Scope, { plan }: Cell): Scope {
   const marked = (each: Omission): Omission[] =>
     each.kind === "fault" && !plan.faults?.includes(each.what) ? routine([each]) : [each];
-  return { ...scope, notTried: scope.notTried.flatMap(marked) };
+  return withRoutineFailures({ ...scope, notTried: scope.notTried.flatMap(marked) });
 }
 
 /** Only the last round of a search counts, since it may have reached what earlier ones missed. */

@@ -34,7 +34,7 @@ export const Matrix = z.strictObject({
     .describe(
       "for each setting, by its path, the values that it takes; every combination is one test of the suite",
     ),
-  seeds: int(1, 1_000_000).default(1).describe("how many trials each test runs, each with a seed of its own"),
+  seeds: int(1, 1_000_000).default(1).describe("how many runs each test makes, each with a seed of its own"),
   untilBudget: z
     .boolean()
     .optional()
@@ -52,13 +52,11 @@ export const Matrix = z.strictObject({
   hunt: z
     .boolean()
     .optional()
-    .describe(
-      "each test is a hunt of `seeds` trials, which chooses every setting that the test does not give",
-    ),
+    .describe("each test is a hunt of `seeds` runs, which chooses every setting that the test does not give"),
   explore: z
     .boolean()
     .optional()
-    .describe("each trial explores the test's service, as `faultline explore --keep-going`"),
+    .describe("each seed explores the test's service, as `faultline explore --keep-going`"),
   scenarios: z
     .union(
       [z.string().min(1), z.array(z.string().min(1)).min(1), z.record(z.string(), settings)],

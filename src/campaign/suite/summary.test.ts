@@ -132,3 +132,14 @@ it("counts only the last outcome of a trial that was run again", () => {
   const trials = [trial("a", 0, { status: "broken" }), trial("a", 1), trial("a", 0)];
   expect(sum([cell("a")], trials)).toMatchObject({ state: "valid", done: 2, broken: [] });
 });
+
+it("counts as unfinished only the seeds that a test has not left to the budget", () => {
+  const missing = (untilBudget: boolean, trials: Trial[]) => {
+    const summary = sum([cell("a", untilBudget ? { untilBudget } : {})], trials);
+    const hasResume = JSON.stringify(summaryOfSuite(summary, "--resume").facts).includes("--resume");
+    return [hasResume, summary.scope?.notTried.map(({ what }) => what)];
+  };
+  expect(missing(true, [trial("a", 0)])).toEqual([false, []]);
+  expect(missing(false, [trial("a", 0)])).toEqual([true, ["1 further run"]]);
+  expect(missing(true, [])).toEqual([true, ["a"]]);
+});

@@ -189,7 +189,13 @@ export function summarize(
 ): SuiteSummary {
   const trials = canonical(cells, recorded);
   const byCell = groupBy(trials, ({ cell }) => cell);
-  const summaries = cells.map((cell) => summaryOf(cell, byCell.get(cell.id) ?? [], { tracked, shown }));
+  const summaries = cells.map((cell) => {
+    const own = byCell.get(cell.id) ?? [];
+    const summary = summaryOf(cell, own, { tracked, shown });
+    // A test that is to run until the budget ends has done so, however many of its seeds that has taken.
+    const isComplete = cell.untilBudget && !isInterrupted && !INCONCLUSIVE.includes(summary.state);
+    return isComplete && own.length > 0 ? { ...summary, planned: own.length } : summary;
+  });
   const merged = mergeBackends(tracked, [...shown.values()]);
   const isolation = isolationTable(cells, trials);
   return {

@@ -89,6 +89,21 @@ function figuresInCells(all: readonly CellFigure[]): string {
     .join(", and ");
 }
 
+const BRIEF_OBSTACLES: typeof OBSTACLES = {
+  "no earlier night": "no earlier night to compare with",
+  "before compareSince": "compareSince excludes earlier nights",
+  "same commit": "earlier nights had the same commit",
+  "same seeds": "earlier nights had the same seeds",
+  "other method": "earlier nights measured differently",
+  "too few runs": "too few runs so far",
+};
+
+/** In a few words, the most common reason why figures were not compared. */
+export function mainObstacle({ uncompared }: Trend): string | undefined {
+  const [most] = [...groupBy(uncompared, ({ why }) => why).values()].sort((a, b) => b.length - a.length);
+  return most && BRIEF_OBSTACLES[most[0].why];
+}
+
 /** Why these figures were not compared, and when they will be. */
 function obstaclesInWords(all: readonly Uncompared[]): string {
   const reasons = [...new Set(all.map((each) => OBSTACLES[each.why]))];

@@ -99,7 +99,7 @@ function problemOfTrials(night: CampaignFiles, done = 0): string | undefined {
     for (const trial of night.trials(Trial)) keys.add(keyOf(trial));
   });
   return (
-    problem ?? (keys.size < done ? `${path}: has only ${keys.size} of ${counted(done, "trial")}` : undefined)
+    problem ?? (keys.size < done ? `${path}: has only ${keys.size} of ${counted(done, "run")}` : undefined)
   );
 }
 

@@ -244,6 +244,8 @@ export class Tuning
   /** For each candidate, its number of seeds at the end of the current round, and at the end of the round before. */
   #seeds: readonly number[];
   #earlierSeeds: readonly number[] = [];
+  /** By the index of a candidate, the real time that its runs have taken. */
+  readonly #seconds: number[] = [];
   readonly #running = new Set<Promise<void>>();
 
   constructor(settings: TuneSettings, candidates: readonly Candidate[], session?: Session, shard?: Shard) {
@@ -327,6 +329,9 @@ export class Tuning
 
   override absorb(entry: Listed<Reading>): void {
     super.absorb(entry);
+    const { trial, seconds, began = seconds } = entry;
+    const candidate = trial % this.#candidates.length;
+    this.#seconds[candidate] = (this.#seconds[candidate] ?? 0) + seconds - began;
     if (
       entry.result.stored !== undefined &&
       this.isInvalid(entry.result) &&
@@ -408,6 +413,11 @@ export class Tuning
       (rated) => realCommand(this.#study, rated, this.#settings, project),
       this.#settings.skipped,
     );
-    return publish(TUNINGS, conclusion, this.#session, (each) => pageOfTuning(each, project));
+    const times = measured.map(({ setting, network }, i) => ({
+      setting,
+      network,
+      seconds: this.#seconds[i] ?? 0,
+    }));
+    return publish(TUNINGS, { ...conclusion, times }, this.#session, (each) => pageOfTuning(each, project));
   }
 }

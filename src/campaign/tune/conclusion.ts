@@ -59,6 +59,11 @@ const ConclusionFields = z.object({
     .readonly()
     .exactOptional(),
   scope: ScopeOrEmpty,
+  /** The real time that the runs of each configuration took together. Missing before release 0.8. */
+  times: z
+    .array(z.object({ setting: z.string(), network: z.string(), seconds: z.number() }).readonly())
+    .readonly()
+    .exactOptional(),
   /** The paths of index.html and summary.md in the store. */
   page: z.string().exactOptional(),
   markdown: z.string().exactOptional(),

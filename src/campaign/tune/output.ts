@@ -37,7 +37,9 @@ function headlineOf(stored: Conclusion): string {
  * must be within the limits. Without a goal, each configuration needs a run that was checked.
  */
 export function summaryOfTuning(conclusion: Conclusion): Summary {
-  const { study, rated, answer, scope, vacuous, confirmation } = conclusion;
+  const { study, rated, answer, scope, vacuous, confirmation, times } = conclusion;
+  const secondsOf = ({ setting, network }: Rated): number =>
+    times?.find((each) => each.setting === setting && each.network === network)?.seconds ?? 0;
   const isAnswered =
     !confirmation?.isIncomplete &&
     rated.every(({ incomplete }) => incomplete === undefined) &&
@@ -67,7 +69,7 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
     scope,
     tests: [
       ["campaign", [verdictTest("verdict", { verdict, exitCode, headline: answer })]],
-      ["configurations", rated.map(testOf)],
+      ["configurations", rated.map((each) => ({ ...testOf(each), seconds: secondsOf(each) }))],
     ],
   };
 }

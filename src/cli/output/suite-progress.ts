@@ -20,8 +20,8 @@ const LABELS: { readonly [state in CellEvent["state"]]: readonly [string, (text:
   "not run": ["skip", pc.dim],
 };
 const LABEL_WIDTH = 5;
-/** A longer name of a cell pushes its own text aside, and not that of all cells. */
-const MOST_NAME_WIDTH = 32;
+/** A cell with a longer name has its figures on a second line, so that they stay in their columns. */
+const MOST_NAME_WIDTH = 56;
 const MOST_TEXT = 200;
 const MOST_RUNNING = 6;
 
@@ -40,6 +40,8 @@ export class SuiteLines {
   finished({ id, state, text }: CellEvent): string {
     const [label, colour] = LABELS[state];
     const [name, said] = [printable(id), printable(abridged(text.split("\n", 1)[0] as string, MOST_TEXT))];
+    if (state === "valid" && widthOf(name) > MOST_NAME_WIDTH)
+      return `${this.#row(label, name, "").trimEnd().replace(label, colour(label))}\n${this.#row("", "", said)}`;
     return this.#row(label, name, said).replace(label, colour(label));
   }
 

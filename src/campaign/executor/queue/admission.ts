@@ -24,11 +24,11 @@ export class Admission {
   /** Returns the task, parsed by its kind's schema. Throws a UsageError that says why it is refused. */
   admit(name: string, data: unknown): unknown {
     const kind = this.#kinds.find((each) => each.name === name);
-    if (kind === undefined) throw new UsageError(`there is no kind of trial called ${name}`);
+    if (kind === undefined) throw new UsageError(`there is no kind of run called ${name}`);
     const plan = this.#gate
-      .schema("a trial", "start the worker with")
+      .schema("a run", "start the worker with")
       .superRefine((each) => this.#requireRunnable(each));
-    return parse(kind.task(plan), data, `a ${name} trial`);
+    return parse(kind.task(plan), data, `a ${name} run`);
   }
 
   /** Without this check, a machine that lacks a program or a privilege would fail every trial that it takes. */

@@ -192,7 +192,7 @@ export class Coordinator implements Executor {
     if (this.#refused === undefined) this.#without.redis = 0;
     this.#roster.update(offers, performance.now());
     for (const { name, refusal } of this.#roster.refusing)
-      this.#warnOnce(`worker ${name} refuses these trials: ${refusal}`);
+      this.#warnOnce(`worker ${name} refuses these runs: ${refusal}`);
     this.#lanes?.resize(this.#roster.window);
     if (count === 0) await this.#removeDead();
     if (count % POLLS_PER_CHECK === 0) await this.#addLost();
@@ -233,7 +233,7 @@ export class Coordinator implements Executor {
     this.#workersCpu += cpuSeconds;
     if ("error" in outcome) {
       if (outcome.refused) return trial?.reject(new UsageError(outcome.error));
-      if (trial !== undefined) this.#warnOnce(`internal error in a trial on worker ${worker}`);
+      if (trial !== undefined) this.#warnOnce(`internal error in a run on worker ${worker}`);
       trial?.reject(Object.assign(new Error(outcome.error), { stack: outcome.stack }));
       return;
     }
@@ -270,7 +270,7 @@ export class Coordinator implements Executor {
         without.workers,
         first === undefined
           ? `no worker is at ${shown}: start one with npx faultline worker --queue ${shown}`
-          : `no worker at ${shown} takes these trials: ${first.refusal}`,
+          : `no worker at ${shown} takes these runs: ${first.refusal}`,
       );
     }
   }

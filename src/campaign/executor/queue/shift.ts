@@ -120,7 +120,7 @@ export class Shift {
     const { redis } = this.#place.connection;
     const suspects = keyOf(this.#campaign, "suspects");
     if (isSuspect && (await redis.sadd(suspects, String(job.id))) === 0) {
-      const error = `the trial ended ${job.stalledCounter} workers, the last while it ran alone; it may crash them or exhaust their memory`;
+      const error = `the run ended ${job.stalledCounter} workers, the last while it ran alone; it may crash them or exhaust their memory`;
       await this.#reply(job, { error, stack: `Error: ${error}` });
       return true;
     }
@@ -144,7 +144,7 @@ export class Shift {
     const failed = completion.kept.find(({ isInvalid }) => isInvalid);
     if ((await this.#reply(job, { result: completion.result, parcels })) || failed === undefined) remove();
     else
-      this.#place.log(`a trial found a violation after its campaign had ended; the run is in ${failed.path}`);
+      this.#place.log(`a run found a violation after its campaign had ended; the run is in ${failed.path}`);
     return true;
   }
 }

@@ -140,7 +140,7 @@ export class QueueWorker {
     this.#log(
       refusal === undefined
         ? `working for ${coordinator}`
-        : `refusing the trials of ${coordinator}: ${refusal}`,
+        : `refusing the runs of ${coordinator}: ${refusal}`,
     );
   }
 
@@ -149,7 +149,7 @@ export class QueueWorker {
     if (member === undefined) return;
     if (member.refusal === undefined && member.shift?.refusal !== undefined) {
       member.refusal = member.shift.refusal;
-      this.#log(`refusing the trials of ${member.coordinator}: ${member.refusal}`);
+      this.#log(`refusing the runs of ${member.coordinator}: ${member.refusal}`);
     }
     const jobs = this.#isStopping ? 0 : this.#place.jobs;
     const offer: Offer = { name: this.name, jobs, refusal: member.refusal, beat: this.#beat++ };

@@ -59,7 +59,7 @@ const REPLACED = ["swarm", "bug"];
 const FOUND = 1;
 
 const EXAMPLES = `
-A hunt first runs short, systematic cases, and then random trials. Each trial is one run with a
+A hunt first runs short, systematic cases, and then makes random runs. Each such run has a
 random workload, cluster size and faults, among those that the system declares it survives. A flag
 such as --workload sets that choice for all trials, and --faults lists the faults to pick from.
 

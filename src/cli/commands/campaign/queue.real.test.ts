@@ -186,7 +186,7 @@ it("calls a trial broken that ends its thread, or one worker after the other", a
   worker(gated(), { DIE: "thread" }, "--lease", "1s");
   expect(await deadly.ended).toMatchObject({
     status: 255,
-    stdout: expect.stringMatching(/broken +m, seed 0: the trial ended \d workers/),
+    stdout: expect.stringMatching(/broken +m, seed 0: the run ended \d workers/),
   });
   expect(await coordinator(gated(suite), "suite", "s.yaml").ended).toMatchObject({
     status: 255,

@@ -53,9 +53,9 @@ export function futuresCommand(): Command {
     });
 }
 
-function print({ failure, proved, moments, happenings, page }: StoredFutures): void {
+function print({ name, proved, moments, happenings, page }: StoredFutures): void {
   stdout.write(
-    `Probability of ${pc.red(printable(`${failure.anomaly} (${failure.checker})`))}, seen at ${proved.toFixed(3)} s, if the run is reseeded at each moment\n`,
+    `Probability of ${pc.red(printable(`"${name}"`))}, seen at ${proved.toFixed(3)} s, if the run is reseeded at each moment\n`,
   );
   for (const moment of moments) {
     const [low, high] = bounds(moment).map((share) => Math.round(100 * share));

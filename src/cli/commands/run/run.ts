@@ -42,7 +42,10 @@ export function runCommand(): Command {
   addAttachOptions(addPlanOptions(addTrialOptions(command, OF_ONE_RUN)));
   return addPageOptions(addJsonOption(addVerboseOption(command)))
     .addOption(
-      refusedOption("--trials <count>", "a run is one trial; use faultline sweep --no-swarm --trials"),
+      refusedOption(
+        "--trials <count>",
+        "this command makes one run; use faultline sweep --no-swarm --trials",
+      ),
     )
     .addHelpText("after", EXAMPLES)
     .addOption(shrinkOption())

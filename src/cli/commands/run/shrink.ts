@@ -16,6 +16,7 @@ import { holdReports } from "../../../run/held-reports.ts";
 import { quote, storedRunLine } from "../../../run/repeat-line.ts";
 import { RERUN_BUDGET, rerunAndStore } from "../../../run/rerun.ts";
 import type { RunLocation } from "../../../run/run-report.ts";
+import { storedStory } from "../../../run/run-report.ts";
 import { type CrossChecked, crossCheck, isCrossCheckable } from "../../../run/shrinking/cross-check.ts";
 import {
   extent,
@@ -170,7 +171,10 @@ async function shrinkInSimulator(
     progress: (best, spent, limit) => status.update(() => shrinkingLine(best, spent, limit)),
     onShrunk(run) {
       status.clear();
-      printRun(run, `${counted(run.runs, "simulated run")}, ${run.cpuSeconds.toFixed(1)} CPU-seconds`);
+      printRun(
+        withNames(run, real.directory),
+        `${counted(run.runs, "simulated run")}, ${run.cpuSeconds.toFixed(1)} CPU-seconds`,
+      );
     },
   }).finally(() => status.clear());
   const { confirmed } = checked;
@@ -221,9 +225,20 @@ async function rerun(
       ),
   ).finally(() => status.clear());
   const effort = `${counted(found.runs, "run")}, ${found.seconds.toFixed(0)} seconds`;
-  if (found.shrunk !== undefined) printRun(found.shrunk, effort);
+  if (found.shrunk !== undefined) printRun(withNames(found.shrunk, directory), effort);
   else stdout.write(`${pc.yellow(pc.bold("Not shrunk"))}: it did not fail again in ${effort}\n`);
   return found.shrunk;
+}
+
+/** A real failure may show another symptom in each run, and its shrunk run then has to connect the two names. */
+function withNames<Shrunk extends StoredRun>(
+  shrunk: Shrunk,
+  original: RunDirectory | undefined,
+): Shrunk & Pick<ShrunkRun, "names"> {
+  const [before, after] = [original, shrunk.directory].map(
+    (each) => each && storedStory(each.path, project(), {})?.title,
+  );
+  return { ...shrunk, names: before && after && before !== after ? [before, after] : undefined };
 }
 
 /** A campaign explains the findings of a service at its end. Only `shrink` itself `offersMore` shrinking. */
