@@ -16,21 +16,30 @@ import type { Observation } from "./trial.ts";
 
 /** Until a failover has been measured, it is taken for this share of the declared time, which is an upper bound. */
 const USUAL_RATIO = 0.75;
-/** The estimate doubles after each run whose outages caused no election, but a store may never fail over. */
+/** The estimate doubles after each run until outages have caused an election, but a store may never fail over. */
 const MOST_DOUBLINGS = 2;
 /** The estimate comes from so many of the latest runs. */
 const RECENT = 25;
 /** The bounds on the seconds of a failover. A real backend cannot inject and heal faults much faster. */
 const FAILOVER = { least: 0.5, most: 75 };
 /** A store has other timers than its election's, such as leases and grace periods. So some runs stretch all times. */
-const STRETCHES = { values: [0.4, 1, 3, 10], weights: [1, 5, 1.5, 0.4] };
+const STRETCHES = { values: [0.4, 1, 3, 10], weights: [1, 5, 1.5, 0.2] };
 /** For how many outages the load of programs has room. Only the end of a run shows a stuck node, or checks every key. */
-const OUTAGES = { values: [6, 12, 24], weights: [1, 2, 1] };
+const OUTAGES = { values: [7, 12, 24], weights: [2, 2, 0.4] };
 /** The share of the runs that have each kind of outage. */
 const CHANCES: { readonly [fault: string]: number } = { partition: 0.65, kill: 0.4, power: 0.3, pause: 0.35 };
 const CHANCE_OF_OTHER_OUTAGE = 0.1;
 /** A run has so many kinds of request on average, but each kind is missing from some runs. */
 const REQUESTS = { perRun: 1.3, mostChance: 0.8 };
+/**
+ * The settings that dense runs draw less often. Few or patient clients mostly wait for nodes that are away, and a fast network
+ * has few messages in flight when a fault begins.
+ */
+const RARER: { readonly [label: string]: readonly unknown[] } = { concurrency: [3, 5], timeout: [5], loss: [0.01, 0.05], latency: [0.5, 1] };
+
+export function weightInDenseRuns(label: string, value: unknown): number {
+  return RARER[label]?.includes(value) ? 1 / 3 : 1;
+}
 
 /** Whether the system stores data for built-in workloads or in replicas, unlike an application with its own operations. */
 export function isStore({ system, workloads }: Space): boolean {
@@ -55,21 +64,32 @@ export function chanceOf(fault: Fault, all: readonly Fault[]): number | undefine
 export class FailoverEstimate {
   #ratios: readonly number[] = [];
   #doublings = 0;
+  #hasElected = false;
+  readonly #space: Space;
+
+  constructor(space: Space) {
+    this.#space = space;
+  }
 
   get isMeasured(): boolean {
     return this.#ratios.length > 0;
   }
 
   get ratio(): number {
-    return this.isMeasured ? median(this.#ratios) : USUAL_RATIO * (1 << this.#doublings);
+    const guess = USUAL_RATIO * (1 << this.#doublings);
+    if (!this.#space.deterministic) return this.isMeasured ? median(this.#ratios) : guess;
+    // A light load measures only its longer failovers well, and overlapping outages prolong them. So the estimate leans low.
+    return [guess, ...this.#ratios].sort((a, b) => a - b)[this.#ratios.length >> 1] as number;
   }
 
-  absorb(space: Space, plan: PlanInput, { failoverSeconds, elections, hasInferredLeader }: Observation): void {
+  absorb(plan: PlanInput, { failoverSeconds, elections, hasInferredLeader }: Observation): void {
+    const space = this.#space;
     const { leads, logs } = space.system;
     if (failoverSeconds)
       this.#ratios = [...this.#ratios, failoverSeconds / declaredFailover(space, plan)].slice(-RECENT);
     const hasLeader = hasInferredLeader ?? leads ?? logs?.events?.["become-leader"];
-    if (hasLeader && elections === 0 && plan.faultSchedule?.some(({ target }) => target?.startsWith("leader")))
+    this.#hasElected ||= Boolean(elections);
+    if (hasLeader && !this.#hasElected && elections === 0 && plan.faultSchedule?.some(({ target }) => target?.startsWith("leader")))
       this.#doublings = Math.min(MOST_DOUBLINGS, this.#doublings + 1);
   }
 }
@@ -115,6 +135,6 @@ export function drawDense(
     return madeDense(space, plan, load, { failover: fitting });
   }
   // Even an idle store sends heartbeats, so a stretched run has fewer outages.
-  const outages = pick("outages", OUTAGES.values, OUTAGES.weights) / Math.sqrt(stretch);
+  const outages = stretch > 1 ? Math.min(...OUTAGES.values) : pick("outages", OUTAGES.values, OUTAGES.weights) / Math.sqrt(stretch);
   return madeDense(space, plan, {}, { failover: Math.min(FAILOVER.most, stretch * failover), outages });
 }

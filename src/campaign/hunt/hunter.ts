@@ -38,7 +38,7 @@ export class Hunter {
   recalled: Draft[];
   readonly corpus = new Corpus();
   readonly outlaster = new Outlaster();
-  readonly failover = new FailoverEstimate();
+  readonly failover: FailoverEstimate;
   readonly avoider = new Avoider();
   readonly scheduler: Scheduler;
   /** The trials that added features, each with the number of features after it. */
@@ -63,6 +63,7 @@ export class Hunter {
     this.sizer = deterministic && !simulatedBackend.runs(system) && !isCluster ? sizer : undefined;
     this.space = space;
     this.seed = seed;
+    this.failover = new FailoverEstimate(space);
     const fits = ({ workload }: Draft): boolean => space.workloads.some(({ name }) => name === workload);
     this.recalled = memory.failing.filter(fits);
     for (const draft of memory.useful) this.corpus.add({ draft, discovered: [], cost: 1 });
@@ -113,7 +114,7 @@ export class Hunter {
     const discovered = seen && isOrdinary ? this.corpus.count(seen.features) : [];
     const wasted = !seen || (seen.validity === "invalid" && this.ledger.signatures.length === known);
     if (seen) this.outlaster.absorb(draft, seen, cost);
-    if (seen) this.failover.absorb(this.space, task.plan, seen);
+    if (seen) this.failover.absorb(task.plan, seen);
     this.scheduler.absorb({ task, seen, isOrdinary, cost, wasted });
     if (!isOrdinary) return;
     const faults = this.space.faults.filter(({ name }) => draft.faults.includes(name));

@@ -18,7 +18,7 @@ export interface DenseOptions extends Partial<Pick<Timing, "failover" | "leader"
 /** Seconds. It also suits a store without a leader, whose timeouts and retries are usually about as long. */
 const USUAL_FAILOVER = 1.5;
 /** Under a slow load, damage stays until it is read. A fast load has requests in flight at each fault. */
-const OPERATIONS_PER_FAILOVER = [8, 15, 15, 30];
+const OPERATIONS_PER_FAILOVER = [5, 8, 8, 16];
 /** So few operations would hardly ever overlap by chance. */
 const BURSTS = [1, 1, 2, 4];
 /** The mean time between the faults that are neither outages nor requests, in failovers. */
@@ -33,7 +33,7 @@ const MOST_ENTRIES = 10_000;
 export function densePlan(plan: PlanInput, options: DenseOptions): PlanInput {
   const {
     faults,
-    outages: room = 16,
+    outages: room = 12,
     leader = "leaders",
     isRealTime = false,
     failover: given = USUAL_FAILOVER,

@@ -5,7 +5,7 @@ import type { Fault } from "../../../../core/fault.ts";
 import { FAULTS_PER_ROUND } from "../../../../core/runner/load.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { type Preferences, WeightedChooser } from "../chooser.ts";
-import { chanceOf, drawDense, isStore, isTimingOpen } from "../dense.ts";
+import { chanceOf, drawDense, isStore, isTimingOpen, weightInDenseRuns } from "../dense.ts";
 import { SEEDS, type Size } from "../draft.ts";
 import { drawPlan, loadOf, plainChooser } from "../draw.ts";
 import type { Hunter } from "../hunter.ts";
@@ -21,12 +21,6 @@ const CHANGE = 0.15;
 const LONGEST = 1 / 20;
 /** How many plans are drawn for one trial at most, since the system and the workload may refuse combinations. */
 const ATTEMPTS = 200;
-/** With these choices, the clients of a dense run spend much of their time waiting for nodes that are away. */
-const BLOCKING: { readonly [label: string]: readonly unknown[] } = {
-  concurrency: [3, 5],
-  timeout: [5],
-  loss: [0.01, 0.05],
-};
 
 export const random = (hunter: Hunter): Strategy => ({
   propose: (turn) => ({ trial: drawTrial(hunter, turn) }),
@@ -70,7 +64,7 @@ export function drawTrial(hunter: Hunter, turn: Turn, required?: readonly Fault[
     // The length of runs follows its own schedule, since a long one meets any violation more often.
     choiceWeight: (label, value) =>
       (label === "duration" ? 1 : (weight?.(choiceKey(label, value)) ?? 1)) *
-      (failoverRatio && BLOCKING[label]?.includes(value) ? 1 / 4 : 1),
+      (failoverRatio ? weightInDenseRuns(label, value) : 1),
     calm: !space.namedFaults && ordinary.total >= space.workloads.length,
     longest: Math.min(fitting, Math.max(loadOf(space).short, ordinary.seconds * LONGEST)),
     waits,
