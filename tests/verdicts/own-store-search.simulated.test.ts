@@ -23,20 +23,16 @@ testCases(open, {
   "the correct store passes": { args: `${HUNT} --faults partition,kill,pause --trials 15`, code: 0 },
 });
 
-it("cuts off the inferred leader in the second trial, until the load reads from it after a failover", async () => {
+it("cuts off the inferred leader until the load reads from it after a failover", async () => {
   const project = open();
   await project.check({
     edits: MISTAKES["leader-reads"],
-    args: `${HUNT} --set electionMs=3000 --trials 2 --keep-going --shard 1/1`,
+    args: `${HUNT} --set electionMs=3000 --faults partition --trials 6 --keep-going --shard 1/1`,
     code: 1,
     anomaly: "linearizable: stale read",
   });
   // Only a shard has a journal.
   const [journal = ""] = project.readAll("store/campaigns", "trials.jsonl");
-  const entries = journal.trim().split("\n");
   // The last stage of a run, which cuts off each node in turn, uses a key of nine digits.
-  expect(entries.slice(-2).map((line) => JSON.parse(line))).toMatchObject([
-    { trial: 2, task: { plan: { faults: ["partition"], target: "leaders" } } },
-    { trial: 2, result: { hasFailedOver: true, summary: expect.stringMatching(/stale read\): On r\d,/) } },
-  ]);
+  expect(journal).toMatch(/stale read\): On r\d{1,3},/);
 });

@@ -86,7 +86,7 @@ export class WeightedChooser implements Chooser {
     else if (chanceOf === undefined || this.#parent !== undefined || count === 0) fill(count, possible);
     else {
       const others = possible.filter((fault) => chanceOf(fault) === undefined);
-      fill(Math.floor(count * Math.min(1, others.length / MANY_FAULTS) + random.next()), others);
+      fill(Math.floor(count * Math.min(1, Math.max(1 / 4, others.length / MANY_FAULTS)) + random.next()), others);
       for (const fault of random.shuffle(possible))
         if (random.chance(chanceOf(fault) ?? 0)) chosen.add(fault);
       fill(1, possible);

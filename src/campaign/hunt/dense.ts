@@ -7,7 +7,7 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { median } from "../../../core/statistics.ts";
 import { parsePlan } from "../../../systems/plan.ts";
-import { durationFor, isOutage } from "../../search/dense/outages.ts";
+import { isOutage } from "../../search/dense/outages.ts";
 import { type DenseOptions, densePlan } from "../../search/dense/plan.ts";
 import { isRequest } from "../../search/dense/requests.ts";
 import type { Chooser } from "./draw.ts";
@@ -29,13 +29,13 @@ const OUTAGES = { values: [7, 12, 24], weights: [2, 2, 0.4] };
 /** The share of the runs that have each kind of outage. */
 const CHANCES: { readonly [fault: string]: number } = { partition: 0.65, kill: 0.4, power: 0.3, pause: 0.35 };
 const CHANCE_OF_OTHER_OUTAGE = 0.1;
-/** A run has so many kinds of request on average, but each kind is missing from some runs. */
-const REQUESTS = { perRun: 1.3, mostChance: 0.8 };
-/**
- * The settings that dense runs draw less often. Few or patient clients mostly wait for nodes that are away, and a fast network
- * has few messages in flight when a fault begins.
- */
-const RARER: { readonly [label: string]: readonly unknown[] } = { concurrency: [3, 5], timeout: [5], loss: [0.01, 0.05], latency: [0.5, 1] };
+/** A run has so many kinds of request on average, and so many kinds of fault if the user has listed only a few. */
+const PER_RUN = { requests: 1.3, faults: 2 };
+const FEW_FAULTS = 8;
+/** Each fault is missing from some runs, since it may repair what another has broken. */
+const MOST_CHANCE = 0.8;
+/** A load of a given length lasts at least so many failovers, even if its outages are then too short for an election. */
+const LEAST_FAILOVERS = 6;
 
 export function weightInDenseRuns(label: string, value: unknown): number {
   return RARER[label]?.includes(value) ? 1 / 3 : 1;
@@ -53,11 +53,13 @@ export function isTimingOpen({ fixed, place }: Space): boolean {
   return (fixed.faultInterval ?? fixed.roundsPerBoot ?? fixed.faultSchedule) === undefined && place !== "attached";
 }
 
-/** The share of the dense runs that have this outage or request among `all`. Undefined for any other fault. */
+/** The share of the dense runs that have this fault among `all`. Undefined for a fault that is drawn by its weight. */
 export function chanceOf(fault: Fault, all: readonly Fault[]): number | undefined {
-  if (isOutage(fault)) return CHANCES[fault.name] ?? CHANCE_OF_OTHER_OUTAGE;
   const requests = all.filter((each) => isRequest(each) || each.name === "membership");
-  return requests.includes(fault) ? Math.min(REQUESTS.mostChance, REQUESTS.perRun / requests.length) : undefined;
+  const ofRequest = requests.includes(fault) ? PER_RUN.requests / requests.length : 0;
+  const usual = isOutage(fault) ? (CHANCES[fault.name] ?? CHANCE_OF_OTHER_OUTAGE) : ofRequest;
+  const least = all.length <= FEW_FAULTS ? PER_RUN.faults / all.length : 0;
+  return Math.min(MOST_CHANCE, Math.max(usual, least)) || undefined;
 }
 
 /** Learns the time of a failover over the declared time. That ratio also holds for a run that draws other timeouts. */
@@ -77,9 +79,8 @@ export class FailoverEstimate {
 
   get ratio(): number {
     const guess = USUAL_RATIO * (1 << this.#doublings);
-    if (!this.#space.deterministic) return this.isMeasured ? median(this.#ratios) : guess;
-    // A light load measures only its longer failovers well, and overlapping outages prolong them. So the estimate leans low.
-    return [guess, ...this.#ratios].sort((a, b) => a - b)[this.#ratios.length >> 1] as number;
+    // A light load with overlapping outages measures roughly, so the guess counts as one more measurement.
+    return median(this.#space.deterministic || !this.isMeasured ? [guess, ...this.#ratios] : this.#ratios);
   }
 
   absorb(plan: PlanInput, { failoverSeconds, elections, hasInferredLeader }: Observation): void {
@@ -124,17 +125,15 @@ export function drawDense(
 ): PlanInput {
   const mix = pick(`${name}: mix`, [{}, ...mixes]);
   const plan = { ...drawn, workloadOptions: { ...drawn.workloadOptions, ...mix } } as PlanInput;
-  const failover = expectedFailover(space, plan, failoverRatio);
-  const { rate, duration = 0 } = drawn;
-  if (!space.deterministic) return madeDense(space, plan, { rate, duration }, { failover });
-  const stretch = pick("stretch", STRETCHES.values, STRETCHES.weights);
+  // Nothing happens while a single node is away.
+  const usual = plan.nodes === 1 ? FAILOVER.least : expectedFailover(space, plan, failoverRatio);
+  const stretch = space.deterministic ? pick("stretch", STRETCHES.values, STRETCHES.weights) : 1;
   // A model's operations cost less than their checks, so it gets loads of every rate and length, and is checked once.
-  if (simulatedBackend.runs(space.system)) {
-    const fitting = Math.min(stretch * failover, Math.max(failover, duration / 4));
-    const load = { rate, duration: Math.max(duration, durationFor(1, failover)), failFast: false };
-    return madeDense(space, plan, load, { failover: fitting });
-  }
-  // Even an idle store sends heartbeats, so a stretched run has fewer outages.
-  const outages = stretch > 1 ? Math.min(...OUTAGES.values) : pick("outages", OUTAGES.values, OUTAGES.weights) / Math.sqrt(stretch);
-  return madeDense(space, plan, {}, { failover: Math.min(FAILOVER.most, stretch * failover), outages });
+  const isModel = space.deterministic && simulatedBackend.runs(space.system);
+  const { rate, duration } = drawn;
+  const load: PlanInput = isModel || !space.deterministic ? { rate, duration, failFast: !isModel } : {};
+  const room = (space.fixed.duration ?? load.duration ?? Infinity) / LEAST_FAILOVERS;
+  // Even an idle store sends heartbeats, so a stretched run has few outages.
+  const outages = stretch > 1 ? Math.min(...OUTAGES.values) : pick("outages", OUTAGES.values, OUTAGES.weights);
+  return madeDense(space, plan, load, { failover: Math.min(FAILOVER.most, room, stretch * usual), outages });
 }

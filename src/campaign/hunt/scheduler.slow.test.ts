@@ -61,14 +61,16 @@ it("lengthens the partitions of each leader until they outlast its failover", ()
   expect(new Set(trials)).toEqual(new Set([...ofDb, "partition store:leaders 8", "power all 8"]));
 });
 
-it.each([
-  ["whose log shows promotions", { logs: { events: { "become-leader": /promoted/ } } }, {}, false, 1],
-  ["that has shown a leader", {}, {}, true, 1],
-  ["that has shown none", { logs: { events: { snapshot: /saved/ } } }, {}, false, 0],
-  ["whose user has set a target", {}, { target: "one" }, true, 0],
-])("counts the trials that cut off the leader of a store %s", (_, more, input, hasInferredLeader, count) => {
-  const drafts = hunted({ ...api, ...more }, { nodes: 3, faults: ["partition"], ...input }, 2, () => ({
-    hasInferredLeader,
-  }));
-  expect(waitsIn(drafts)).toEqual(Array(count).fill("partition leaders 8"));
+const store = { ...api, quorum: "majority" };
+
+it("scales the dense runs of a store by its measured failover", () => {
+  const ratioAfter = (seen) => hunted(store, { nodes: 3, faults: ["partition"] }, 4, () => seen)[3].failoverRatio;
+  expect(ratioAfter({ elections: 0 })).toBe(0.75);
+  expect(ratioAfter({ elections: 0, hasInferredLeader: true })).toBe(3);
+  expect(ratioAfter({ elections: 2, failoverSeconds: 20 })).toBe(10);
+});
+
+it("draws no dense run for a service, or if the user has set the interval of faults", () => {
+  const drafts = [...hunted(service, {}, 2), ...hunted(store, { nodes: 3, faultInterval: 7 }, 2)];
+  expect(drafts.filter(({ failoverRatio }) => failoverRatio)).toEqual([]);
 });

@@ -26,6 +26,8 @@ const MARGIN = { before: 1.5, after: 0.5 };
 
 /** What the outages of one run are drawn from. */
 interface Style {
+  /** The first outage hits a healthy store, and so measures its failover, which may be longer than expected. */
+  readonly first: Range;
   readonly lengths: readonly Range[];
   readonly gaps: readonly Range[];
   /** The shares of the outages that hit the leader, and of those during which the next outage begins. */
@@ -37,6 +39,7 @@ interface Style {
 
 /** Waiting is what costs in real time, so nearly every outage should cause a failover and then end. */
 const REAL_TIME: Style = {
+  first: USUAL,
   lengths: [USUAL, USUAL, USUAL, USUAL, USUAL, USUAL, [0.1, 1.2], [2, 6]],
   gaps: [[0.1, 1]],
   atLeader: 0.8,
@@ -91,7 +94,7 @@ export function drawOutages(faults: readonly Fault[], timing: Timing, random: Ra
   while (faults.length > 0 && (outages.length === 0 || at + Math.max(failover, faultDuration) <= end)) {
     const round = outages.length;
     const { name, effect } = turns[round] ?? random.pick(turns);
-    const drawn = failover * within(round === 0 ? USUAL : random.pick(style.lengths), random);
+    const drawn = failover * within(round === 0 ? style.first : random.pick(style.lengths), random);
     const length = Math.min(maxFaultDuration, Math.max(faultDuration, rounded(Math.min(drawn, end - at))));
     const victim = round === 0 || random.chance(style.atLeader) ? leader : random.pick(style.targets);
     const target = timing.target === undefined ? victim : undefined;
@@ -114,6 +117,7 @@ export function drawOutages(faults: readonly Fault[], timing: Timing, random: Ra
 function drawStyle({ target, maxFaultDuration }: Timing, random: Random): Style {
   const isLimited = (target ?? maxFaultDuration) !== undefined;
   return {
+    first: [1.2, 4],
     lengths: LENGTHS,
     gaps: isLimited ? GAPS.slice(1) : GAPS,
     atLeader: random.pick([0.2, 0.4, 0.7]),
