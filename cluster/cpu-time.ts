@@ -12,6 +12,8 @@ const servers =
 setEnvironmentData(KEY, servers);
 export const realNow = performance.now.bind(performance);
 const schedule = { file: openSchedule(), text: Buffer.alloc(64) };
+/** Without this clock, `threadCpu` also counts the time that a thread waits. */
+export const HAS_THREAD_CLOCK = schedule.file !== undefined;
 let ownServers = 0;
 /**
  * What the programs of this thread have done: the characters of code that guests have loaded, and the system calls and

@@ -37,6 +37,7 @@ export const Breakdown = z
     signature: z.string().exactOptional(),
     /** Whether it is a usage error rather than an internal one. */
     refused: z.boolean(),
+    cpuSeconds: z.number().exactOptional(),
   })
   .readonly();
 export type Breakdown = z.infer<typeof Breakdown>;

@@ -39,6 +39,8 @@ export interface TrialKind<Task = unknown, Result = unknown> {
   task(plan: z.ZodType<PlanInput>): z.ZodType<Task>;
   /** Whether a worker runs only one such task at a time, whatever its number of jobs. */
   isSerial?(task: Task): boolean;
+  /** Whether its result is an object that gains the field `cpuSeconds`. */
+  readonly reportsCpu?: boolean;
   run(task: Task, context: TrialContext): Promise<Result>;
 }
 

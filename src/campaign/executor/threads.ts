@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
+import { HAS_THREAD_CLOCK } from "../../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { isCutInVain, isUnrecovered, unlessCutInVain } from "../../../core/result/cut-short.ts";
 import { failureOf } from "../../../core/result/failure.ts";
@@ -16,6 +17,7 @@ import type { RunDirectory } from "../../store/run-directory.ts";
 import type { Sighted } from "../sighted.ts";
 import { reopenRun } from "./abandoned-run.ts";
 import type { BegunRun } from "./begun-runs.ts";
+import { withCpuTime } from "./cpu-meter.ts";
 import type { TrialContext, TrialKind } from "./executor.ts";
 import { keepFailure } from "./kept-failure.ts";
 import type { RunNames } from "./moved-run.ts";
@@ -86,6 +88,7 @@ export async function runTrial(
   const kind = kinds.find((each) => each.name === name);
   if (kind === undefined) throw new Error(`there is no kind of run called ${name}`);
   const kept: KeptRun[] = [];
+  let { reportsCpu } = kind;
   const cutoff = new Cutoff(report);
   const stopListening = shared.onCut((cause) => cutoff.cut(cause));
   if (kind.isSerial?.(task)) report("holding");
@@ -109,6 +112,7 @@ export async function runTrial(
       .update(JSON.stringify(resolve(plan, project)))
       .digest("hex");
     const isReal = !isDeterministic({ place: placeIn(plan, project) });
+    reportsCpu &&= HAS_THREAD_CLOCK || !isReal;
     const onDirectory = ({ path }: RunDirectory): unknown => isReal && report({ begun: { key, path } });
     const before = failedBefore.find((each) => each.key === key);
     return { cutoff, onDirectory, earlier: before && reopenRun(before.path, project) };
@@ -147,6 +151,6 @@ export async function runTrial(
       return run && noted(run, plan);
     },
   };
-  const result = await kind.run(task, context).finally(stopListening);
-  return { result: JSON.stringify(result ?? null), kept };
+  const [result, cpuSeconds] = await withCpuTime(() => kind.run(task, context)).finally(stopListening);
+  return { result: JSON.stringify(reportsCpu ? { ...Object(result), cpuSeconds } : (result ?? null)), kept };
 }

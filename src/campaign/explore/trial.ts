@@ -93,6 +93,7 @@ const MARGIN_MS = 5_000;
 
 export const caseTrial: TrialKind<CaseTask, CaseResult> = {
   name: "case",
+  reportsCpu: true,
   task: (plan) =>
     z.object({
       plan,

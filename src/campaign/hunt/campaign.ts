@@ -87,7 +87,11 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
     const scope = huntScope(settings, space, originOfAll(shards));
     const trials = new OpenTrials(hunter);
     return {
-      absorb: (entry) => ("case" in entry ? countCase(hunter, entry.outcome, session) : trials.absorb(entry)),
+      absorb(entry) {
+        if (!("case" in entry)) return trials.absorb(entry);
+        countCase(hunter, entry.outcome, session);
+        hunter.ledger.account(entry.outcome, entry.strategy);
+      },
       // Only the first run of a finding is shown.
       runsOf(entry) {
         const result = "case" in entry ? entry.outcome : "result" in entry ? entry.result : undefined;
@@ -205,6 +209,7 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   absorb(entry: Entry): void {
     if ("begun" in entry || "case" in entry) this.#exploring.absorb(entry);
     else this.#open.absorb(entry);
+    if ("case" in entry) this.hunter.ledger.account(entry.outcome, entry.strategy);
     if (!("task" in entry)) return;
     this.#begun = Math.max(this.#begun, entry.trial);
     this.#seeds.add(entry.task.draft.seed);

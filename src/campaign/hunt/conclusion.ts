@@ -6,6 +6,7 @@ import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Spent } from "../engine.ts";
 import { publish } from "../output/files.ts";
 import { withPictures } from "../output/summary.ts";
+import { withFindings } from "./accounts.ts";
 import type { Hunter } from "./hunter.ts";
 import type { HuntOutcome } from "./outcome.ts";
 import { detailsOfHunt, HUNTS, summaryOfHunt } from "./output.ts";
@@ -54,7 +55,7 @@ export async function concludeHunt(
   const summary = summarize(hunter, ending());
   session.notify({ kind: "hunted", summary, cpuSeconds, isInterrupted: isInterrupted(session) });
   const { reason: _, ...rest } = summary;
-  const { pictures, findings, earlier } = await reviewFindings(
+  const { pictures, findings, earlier, shownBy } = await reviewFindings(
     hunter.ledger.sightings.all,
     {
       ...scope,
@@ -66,8 +67,12 @@ export async function concludeHunt(
   const fails = [...findings, ...earlier].some((finding) => finding.fails);
   const verdict = verdictOf(hunter, fails, ending());
   const reason = verdict.validity === "valid" ? whyUndecided(earlier) : undefined;
+  const found = [...hunter.ledger.finders].map(
+    ([trial, strategy]) => [strategy, shownBy.get(trial) ?? []] as const,
+  );
   const outcome = {
     ...rest,
+    ...(rest.accounts && { accounts: withFindings(rest.accounts, found) }),
     ...(reason === undefined ? verdict : { validity: "unknown" as const, reason }),
     started: scope.started,
     findings,

@@ -15,6 +15,7 @@ import { kindOf } from "../../findings/violation.ts";
 import type { ExploreCoverage } from "../explore/summary.ts";
 import { scopeOfTrial } from "../scope.ts";
 import { Breakdown } from "../trial.ts";
+import { Accountant, EXPLORING, RERUNS } from "./accounts.ts";
 import type { Draft } from "./draft.ts";
 import type { HuntResult, HuntTask, Observation } from "./trial.ts";
 
@@ -65,6 +66,9 @@ export class Ledger {
   readonly points = new Set<string>();
   readonly checkers = new Map<string, CheckerTally>();
   readonly sightings = new Sightings();
+  readonly accountant = new Accountant();
+  /** The strategy of each failing trial, by the trial's number. */
+  readonly finders = new Map<number, string>();
   readonly reruns: Rerun[] = [];
   assertions: readonly AssertionSummary[] = [];
   explored: ExploreCoverage | undefined;
@@ -111,6 +115,7 @@ export class Ledger {
       ? { ...given, validity: "unknown", summary: "it began at a snapshot" }
       : given;
     this.trials[result.validity]++;
+    this.account(result, task.confirms ? RERUNS : (task.strategy ?? "random"));
     for (const signature of task.confirms ?? [])
       this.reruns.push({ signature, outcome: outcomeOfRerun(signature, result) });
     const tally = this.tallyOf(task.draft.workload);
@@ -125,7 +130,10 @@ export class Ledger {
       this.assertions = mergeAssertions([this.assertions, result.assertions]);
     tally.unsuccessful = unsuccessfulInAll([tally.unsuccessful, result.unsuccessful]);
     const scope = scopeOfTrial(result);
-    tally.scope = mergeScopes([tally.scope, (task.draft.aim ?? task.draft.failoverRatio) ? withoutDrawnSteps(scope) : scope]);
+    tally.scope = mergeScopes([
+      tally.scope,
+      (task.draft.aim ?? task.draft.failoverRatio) ? withoutDrawnSteps(scope) : scope,
+    ]);
     this.operations += result.counts.operations;
     this.seconds += result.counts.virtualSeconds;
     if (result.validity === "unknown") tally.undecided = result.summary;
@@ -139,6 +147,13 @@ export class Ledger {
     this.sightings.add(this.total, task.draft.workload, task.plan, result);
     for (const signature of result.violations.map(kindOf))
       if (!this.#failing.has(signature)) this.#failing.set(signature, task.draft);
+  }
+
+  /** Enters a trial or a case in the accounts. If it has failed, it must be the last one that `trials` counts. */
+  account(result: HuntResult, strategy = EXPLORING): void {
+    this.accountant.count(strategy, result);
+    if (result.validity === "invalid" && !this.finders.has(this.total))
+      this.finders.set(this.total, strategy);
   }
 
   tallyOf(workload: string): WorkloadTally {

@@ -3,12 +3,13 @@ import { relative } from "node:path";
 import { statsOf } from "../../../cluster/files.ts";
 import { unmetAssertions } from "../../../core/result/assertions/summary.ts";
 import { nameOf } from "../../../reports/explain/name.ts";
-import { capital, counted } from "../../../reports/html/format.ts";
-import { countTile, shareTile } from "../../../reports/html/frame.ts";
+import { amount, capital, counted } from "../../../reports/html/format.ts";
+import { countTile } from "../../../reports/html/frame.ts";
 import { shortened } from "../../../reports/html/html.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
 import { growthFigure } from "../../../reports/summary/growth.ts";
 import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
+import { hardlyUsed, injectionTiles, USES_STYLE } from "../../../reports/summary/uses.ts";
 import { tallyOf } from "../../findings/words.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -30,6 +31,8 @@ import {
   type Text,
 } from "../output/summary.ts";
 import { figureLines } from "../output/terminal.ts";
+import { runsIn, totalOf } from "./accounts.ts";
+import { strategySection, titleOfStrategy, usesSection } from "./accounts-output.ts";
 import { HuntOutcome } from "./outcome.ts";
 import type { Covered, HuntCoverage, HuntSummary } from "./summary.ts";
 import { rangeOf } from "./unreached.ts";
@@ -43,7 +46,7 @@ export const HUNTS: Listing<HuntOutcome> = {
     verdict: hunt.validity,
     headline: tallyOf([...hunt.findings, ...hunt.earlier]) || "no finding",
     findings: [...hunt.findings, ...hunt.earlier],
-    extent: `${counted(trialsIn(hunt), "run")} (${hunt.place}), ${counted(hunt.coverage.features, "feature")}`,
+    extent: `${counted(runsIn(effortOf(hunt)), "run")} (${hunt.place}), ${counted(hunt.coverage.features, "feature")}`,
   }),
 };
 
@@ -66,11 +69,14 @@ export function rerunLines({ reruns = [] }: HuntSummary): string[] {
 
 /** With a `project`, a broken trial has the line that repeats it. That is not masked, so it is for no file. */
 export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?: Project): Summary {
-  const { system, place, seed, started, validity: verdict, broken, coverage, scope } = outcome;
+  const { system, place, seed, started, validity: verdict, broken, coverage, scope, accounts } = outcome;
+  const { runs, operations } = effortOf(outcome);
   const shown = outcome.findings.map((finding) => {
     const { firstTrial, explanation, summary, headline, shrunk } = finding;
+    const finder = accounts?.strategies.find(({ foundFirst }) => foundFirst.includes(finding.id));
+    const first = finder ? titleOfStrategy(finder.strategy).toLowerCase() : `run ${firstTrial}`;
     const notes = [
-      ...(explanation ? [] : [`first shown by run ${firstTrial}`]),
+      ...(explanation ? [] : [`first shown by ${first}`]),
       ...(isVerbose && !shrunk && summary !== headline ? [summary] : []),
     ];
     return { ...finding, notes };
@@ -85,7 +91,11 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
     project && `; repeat: ${repeatLine(plan, { path: "" }, project)}`,
   ]);
   const { workloads, faults, functions, points } = coverage;
-  const covered = Object.entries({ workloads, faults, functions, "coverage points": points })
+  const covered = Object.entries({
+    workloads,
+    ...(!accounts && { faults, functions }),
+    "coverage points": points,
+  })
     .filter(([, each]) => each.covered.length > 0)
     .map(([what, each]) => [span("strong", `${capital(what)}: `), each.covered.join(", ")]);
   const checks = checksOf(outcome);
@@ -97,18 +107,19 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
     headline,
     exitCode: exitCodeOf(verdict, broken),
     tiles: [
-      runsTile(outcome.trials),
-      countTile(outcome.explored?.cases ?? 0, "case", " explored"),
-      countTile(outcome.operations, "operation"),
-      faultsTile(scope),
-      shareTile(coverage.pairs.covered, coverage.pairs.of, "workload-fault pairs covered"),
+      runsTile(runs),
+      accounts ? undefined : countTile(outcome.explored?.cases ?? 0, "case", " explored"),
+      countTile(operations, "operation"),
+      ...(accounts ? injectionTiles(accounts.uses) : [faultsTile(scope)]),
     ],
+    style: USES_STYLE,
     facts: [...factsOfHunt(outcome, isVerbose), span("muted", `seed ${seed}`)],
     findings,
     sections: [
       errorSection(errors),
+      ...(accounts ? [strategySection(accounts), usesSection(accounts)] : []),
       ...checks.sections,
-      { title: "What was covered", from: "page", notes: covered, isFolded: true },
+      { title: "What was reached", from: "page", notes: covered, isFolded: true },
     ],
     scope,
     tests: [["hunt", [verdictTest("enough was checked", { verdict, headline, findings })]], ...checks.tests],
@@ -117,17 +128,19 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
 
 /** What is known before the findings are shrunk. */
 export function factsOfHunt(summary: HuntSummary, isVerbose: boolean, cpuSeconds?: number): Text[] {
-  const { trials, operations, seconds, coverage, explored } = summary;
+  const { coverage, explored } = summary;
+  const { runs, operations, seconds } = effortOf(summary);
   const cases = explored ? [coverageLine(explored)] : [];
-  if (explored && operations === 0 && trials.invalid > 0) return cases;
+  if (explored && summary.operations === 0 && runs.invalid > 0) return cases;
   const { features, lastGrowth } = coverage;
   const unit = isDeterministic(summary) ? "virtual seconds" : "seconds of runs";
-  const growth = `  ${counted(features, "feature")}, the last new one in run ${lastGrowth} of ${trialsIn(summary)}`;
+  const growth = `  ${counted(features, "feature")}, the last new one in ${explored ? "random " : ""}run ${lastGrowth} of ${runsIn({ runs: summary.trials })}`;
   return [
     ...cases,
-    `${counted(trialsIn(summary), "run")}: ${trials.valid} valid, ${trials.invalid} invalid, ${trials.unknown} unknown${trials.broken > 0 ? `, ${trials.broken} broken` : ""}`,
+    `${counted(runsIn({ runs }), "run")}${explored && summary.accounts ? " in all" : ""}: ${runs.valid} valid, ${runs.invalid} invalid, ${runs.unknown} unknown${runs.broken > 0 ? `, ${runs.broken} broken` : ""}`,
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}${cpuSeconds === undefined ? "" : `, ${cpuSeconds.toFixed(1)} CPU-seconds`}`,
     [span("strong", "covered:"), ` ${sharesOf(coverage).join(", ")}`],
+    ...rarityLine(summary),
     ...rerunLines(summary),
     ...(features > 0 && isVerbose ? [growth] : []),
   ];
@@ -135,18 +148,25 @@ export function factsOfHunt(summary: HuntSummary, isVerbose: boolean, cpuSeconds
 
 /** The figures of a hunt in which no run has failed, for a terminal. */
 export function figuresOfHunt(summary: HuntSummary): Text[] {
-  const { trials, operations, seconds, coverage } = summary;
+  const { coverage } = summary;
+  const { runs, operations, seconds } = effortOf(summary);
   const share = ({ covered, missed }: Covered): string | undefined =>
     covered.length + missed.length > 0 ? `${covered.length} of ${covered.length + missed.length}` : undefined;
-  return figureLines({
-    Runs: trialsIn(summary),
-    "Without a verdict": trials.unknown + trials.broken || undefined,
+  const figures = figureLines({
+    Runs: runsIn({ runs }),
+    "Without a verdict": runs.unknown + runs.broken || undefined,
     Operations: operations,
     [isDeterministic(summary) ? "Virtual time" : "Time"]: `${Math.round(seconds)} s`,
     Workloads: share(coverage.workloads),
     Faults: share(coverage.faults),
     "Coverage points": share(coverage.points),
   });
+  return [...figures, ...rarityLine(summary)];
+}
+
+function rarityLine({ accounts }: HuntSummary): Text[] {
+  const rare = accounts && hardlyUsed(accounts.uses);
+  return rare ? [[span("strong", "Hardly used:"), ` ${rare}.`]] : [];
 }
 
 /** The sections of its page that need more than its outcome. */
@@ -167,33 +187,33 @@ export async function detailsOfHunt(outcome: HuntOutcome, store: string, isPast 
     {
       title: "Growth of coverage",
       from: "page",
-      figure: await growthFigure(coverage, trialsIn(outcome)),
-      isFolded: outcome.validity === "invalid",
+      figure: await growthFigure(coverage, runsIn({ runs: outcome.trials })),
+      isFolded: true,
     },
     { ...historySection("Earlier hunts", HUNTS, past), isFolded: true },
   ];
 }
 
-function trialsIn({ trials }: { readonly trials: { readonly [verdict: string]: number } }): number {
-  return Object.values(trials).reduce((sum, count) => sum + count, 0);
+/** Every output takes a hunt's totals from here. Without accounts, they lack the cases that passed. */
+function effortOf({ accounts, trials, operations, seconds }: HuntSummary): ReturnType<typeof totalOf> {
+  return accounts ? totalOf(accounts.strategies) : { runs: trials, operations, seconds };
 }
 
-function verdictWords({
-  validity,
-  reason = "",
-  findings,
-  trials,
-  explored,
-  rounds = 0,
-}: HuntSummary): string {
+function verdictWords(summary: HuntSummary): string {
+  const { validity, reason = "", findings, trials, explored, accounts, rounds = 0 } = summary;
+  const { runs } = effortOf(summary);
   const other = findings.length > 0 ? "other " : "";
-  const checked = trials.valid + trials.invalid;
-  const cases = explored?.cases ? ` and ${counted(explored.cases, "explored case")}` : "";
+  const checked = runs.valid + runs.invalid;
+  const scripted = checked - trials.valid - trials.invalid;
+  const cases = explored?.cases && !accounts ? ` and ${counted(explored.cases, "explored case")}` : "";
+  const repeated = rounds > checked ? `, which ran the workload ${counted(rounds, "time")}` : "";
+  // The trials include the cases that failed.
+  const isSplit = scripted > 0 && runs.invalid === 0;
   return {
     invalid: "",
-    valid: `no ${other}violation in ${counted(checked, "run")}${rounds > checked ? `, which ran the workload ${counted(rounds, "time")}` : ""}${cases}`,
+    valid: `no ${other}violation in ${counted(checked, "run")}${isSplit ? `, ${amount(scripted)} of them scripted` : repeated}${cases}`,
     unknown: reason,
-    broken: `no ${other}violation was found, but ${counted(trials.broken, "run")} ended with an error`,
+    broken: `no ${other}violation was found, but ${counted(runs.broken, "run")} ended with an error`,
   }[validity];
 }
 

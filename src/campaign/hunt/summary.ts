@@ -9,6 +9,7 @@ import { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import { Finding } from "../../findings/finding.ts";
 import { ExploreCoverage } from "../explore/summary.ts";
 import { INTERRUPTED, whyIncomplete } from "../scope.ts";
+import { Accounts, unused, withUses } from "./accounts.ts";
 import { loadOf } from "./draw.ts";
 import type { Hunter } from "./hunter.ts";
 import { BrokenTrials, CheckerTally, Rerun } from "./ledger.ts";
@@ -80,6 +81,11 @@ export const HuntSummaryFields = z.object({
   checkers: z.array(z.object({ ...CheckerTally.shape, checker: z.string() }).readonly()).readonly(),
   assertions: z.array(AssertionSummary).readonly(),
   coverage: HuntCoverage,
+  /**
+   * The runs, CPU time and findings of each strategy, and how often each operation and fault was used. Unlike `trials`,
+   * they include all explored cases. Missing if a release before 0.8 made some of the runs.
+   */
+  accounts: Accounts.exactOptional(),
   /** The cases with which the hunt of a service began. Only those that failed are among its `trials`. */
   explored: ExploreCoverage.exactOptional(),
 });
@@ -101,12 +107,14 @@ export function summarize(hunter: Hunter, ending?: Ending): HuntSummary {
   const coverage = coverageOf(hunter);
   const { space, ledger, seed } = hunter;
   const { trials, operations, seconds, findings, broken, checkers, assertions } = ledger;
+  ledger.accountant.add(unused(space.faults));
+  const { accounts } = ledger.accountant;
   return {
     system: space.system.name,
     place: space.place,
     seed,
     ...verdictOf(hunter, trials.invalid > 0, ending),
-    scope: scopeOfHunt(hunter, coverage, ending),
+    scope: withUses(scopeOfHunt(hunter, coverage, ending), accounts),
     trials: { ...trials },
     rounds: ledger.rounds,
     operations,
@@ -119,6 +127,7 @@ export function summarize(hunter: Hunter, ending?: Ending): HuntSummary {
       .sort((a, b) => (a.checker < b.checker ? -1 : 1)),
     assertions,
     coverage,
+    ...(accounts && { accounts }),
     ...(ledger.explored && { explored: ledger.explored }),
   };
 }
@@ -183,6 +192,10 @@ function coverageOf({ space, ledger, corpus, growth, unreached }: Hunter): HuntC
       [...tally.successes].map(([f, count]) => [`${workload} ${f}`, count]),
     ),
   );
+  const injected = new Set([...effective, ...ledger.exploredFaults]);
+  for (const { kind, name, workload, count } of ledger.accountant.accounts?.uses ?? [])
+    if (kind === "operation") successes.set(`${workload} ${name}`, count);
+    else if (count > 0) injected.add(name);
   const { swarm, simulation } = space.system;
   const declared: NonNullable<SwarmHints["points"]> = space.deterministic
     ? (swarm?.points ?? simulation?.events ?? [])
@@ -194,7 +207,7 @@ function coverageOf({ space, ledger, corpus, growth, unreached }: Hunter): HuntC
     workloads: split(workloads, (name) => (ledger.workloads.get(name)?.checked ?? 0) > 0),
     faults: split(
       space.faults.map(({ name }) => name),
-      (name) => effective.includes(name) || ledger.exploredFaults.has(name),
+      (name) => injected.has(name),
     ),
     functions: split([...successes.keys()].sort(), (name) => successes.get(name) !== 0),
     points: split(

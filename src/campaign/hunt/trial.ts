@@ -51,6 +51,9 @@ export const ObservationFields = z.object({
     )
     .readonly()
     .exactOptional(),
+  /** Both are missing before release 0.8. The CPU time includes that of storing a failure. */
+  workload: z.string().exactOptional(),
+  cpuSeconds: z.number().exactOptional(),
   /** For each function, how often it succeeded. */
   successes: z.record(z.string(), z.number()).readonly(),
   points: z.array(z.string()).readonly(),
@@ -80,6 +83,7 @@ export type HuntResult = z.infer<typeof HuntResult>;
 
 export const huntTrial: TrialKind<HuntTask, HuntResult> = {
   name: "hunt",
+  reportsCpu: true,
   task: (plan) =>
     z.object({
       plan,
@@ -157,6 +161,7 @@ export function observe(
     successes.set(f, (successes.get(f) ?? 0) + (type === "ok" ? 1 : 0));
   return {
     ...resultOf(run),
+    workload,
     ...(rounds && { rounds }),
     ...(run.clocks && Object.values(run.clocks).flat().length > 0 && { clocks: run.clocks }),
     ...(run.trace.some(isInferred) && { hasInferredLeader: true }),

@@ -12,6 +12,7 @@ import type { CaseEntry } from "../explore/explorer.ts";
 import { scriptsPerTrial } from "../explore/scripts/shares.ts";
 import { type CaseSource, explorerOf, type FinishedCase } from "../explore/source.ts";
 import { coverageLine } from "../explore/summary.ts";
+import { Accountant, EXPLORING, unused } from "../hunt/accounts.ts";
 import { isTimingOpen } from "../hunt/dense.ts";
 import type { Space } from "../hunt/space.ts";
 import { casesOfHunt, withoutScripts } from "../hunt/strategies/exploring.ts";
@@ -36,6 +37,10 @@ export interface ExploredCell {
   soFar(): Trial;
 }
 
+interface OwnCase extends FinishedCase {
+  readonly strategy: string;
+}
+
 /** The cases of one trial: at most so many of the source's. */
 interface Share extends Pick<Trial, "search"> {
   readonly explorer: CaseSource;
@@ -52,6 +57,8 @@ export class HuntScripts {
   readonly #space: Space;
   readonly #cell: Cell;
   #share: Share | undefined;
+  /** The seed of the trial that lists the hunt's faults. */
+  #listing: number | undefined;
 
   constructor(space: Space, cell: Cell) {
     this.#space = space;
@@ -66,7 +73,8 @@ export class HuntScripts {
   }
 
   /** The hunt's first trial says that no script was drawn. The suite's scope drops that once one is. */
-  noted(given: Trial): Trial {
+  noted(recorded: Trial): Trial {
+    const given = this.#withFaults(recorded);
     const isDrawn = isTimingOpen(this.#space) && given.scope !== undefined;
     const trial = isDrawn ? { ...given, scope: mergeScopes([withoutDrawnSteps(given.scope)]) } : given;
     if (trial.seed !== this.#cell.seeds.first || trial.scope === undefined) return trial;
@@ -75,6 +83,12 @@ export class HuntScripts {
       : `Give the matrix ${this.#cell.matrix} more than ${HUNT_TURNS} seeds.`;
     const notTried = routine(withoutScripts(this.#space, remedy));
     return { ...trial, scope: mergeScopes([trial.scope, { notTried }]) };
+  }
+
+  /** One trial lists the faults that the hunt may draw, which the machine that merges shards could not tell. */
+  #withFaults(trial: Trial): Trial {
+    if (trial.strategy !== undefined) this.#listing ??= trial.seed;
+    return trial.seed === this.#listing ? { ...trial, accounts: unused(this.#space.faults) } : trial;
   }
 
   #begin(search: number): Share | undefined {
@@ -97,7 +111,8 @@ function trialOfCases(
   session: Session,
   engine: Engine<Trial>,
 ): ExploredCell {
-  const own: FinishedCase[] = [];
+  const own: OwnCase[] = [];
+  const accountant = new Accountant();
   const now = (): number => Math.round(1_000 * engine.spent().seconds);
   const began = now();
   const soFar = (): Trial => ({
@@ -105,13 +120,17 @@ function trialOfCases(
     seed,
     ...(search !== undefined && { search }),
     ...resultOf(explorer, own, cell, isInterrupted(session) ? "interruption" : "budget"),
+    ...(cell.hunt && accountant.accounts && { accounts: accountant.accounts }),
     began,
     elapsed: now(),
   });
   const record = (entry: CaseEntry): void => {
     const before = explorer.finished.length;
     const finished = explorer.absorb(entry);
-    own.push(...explorer.finished.slice(before));
+    if (!("case" in entry)) return;
+    const { strategy = EXPLORING, outcome } = entry;
+    accountant.count(strategy, outcome);
+    own.push(...explorer.finished.slice(before).map((each) => ({ ...each, strategy })));
     const sighted = finished && sightedIn(finished.result);
     if (sighted !== undefined) engine.sight?.(sighted);
   };
@@ -141,7 +160,7 @@ function trialOfCases(
 
 /** Runs the last valid case again and stores it, as an example of what the cell has tested. */
 async function keptCase(
-  finished: readonly FinishedCase[],
+  finished: readonly OwnCase[],
   { executor }: Engine<Trial>,
 ): Promise<Pick<Trial, "run" | "repeat">> {
   const last = runsOf(finished).findLast(({ validity }) => validity === "valid");
@@ -154,13 +173,15 @@ async function keptCase(
   return again && isKept(again) ? { run: again.run, repeat: again.repeat } : {};
 }
 
-function runsOf(finished: readonly FinishedCase[]) {
-  return finished.flatMap(({ plan, result }) => (result.validity === "broken" ? [] : { ...result, plan }));
+function runsOf(finished: readonly OwnCase[]) {
+  return finished.flatMap(({ plan, result, strategy }) =>
+    result.validity === "broken" ? [] : { ...result, plan, strategy },
+  );
 }
 
 function resultOf(
   explorer: CaseSource,
-  own: readonly FinishedCase[],
+  own: readonly OwnCase[],
   { hunt }: Cell,
   end: End,
 ): Omit<Trial, "cell" | "seed" | "elapsed"> {
@@ -183,7 +204,12 @@ function resultOf(
     summary: first?.summary ?? broken[0]?.summary ?? doubt ?? coverageLine(explorer.coverage()),
     ...(first && {
       failures,
-      seen: failing.map(({ violations, traits, plan }) => ({ violations, traits, plan: { ...plan } })),
+      seen: failing.map(({ violations, traits, plan, strategy }) => ({
+        violations,
+        traits,
+        plan: { ...plan },
+        ...(hunt && { strategy }),
+      })),
     }),
     ...(first?.stored && { run: first.stored.directory, repeat: first.stored.repeat }),
     runs: runs.length,

@@ -11,6 +11,7 @@ import { amount, lasting, listed } from "../../../reports/html/format.ts";
 import { describeUnavoidable } from "../../../reports/longest-outage.ts";
 import { byLatency, quantile, type Request } from "../tune/load/requests.ts";
 import { Measured } from "../tune/metrics.ts";
+import { accountsOf } from "./accounts.ts";
 import { WATCHED, type Watched } from "./suite.ts";
 import type { CellSummary } from "./summary.ts";
 import type { Attempt, Trial } from "./trial.ts";
@@ -119,7 +120,8 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
     operations: sumOf(made.map(({ operations }) => operations)),
     // Earlier releases counted only the starts of faults.
     faults: sumOf(
-      made.map(({ injections, faults }) => injections ?? sumOf(faults.map(({ starts }) => starts))),
+      accountsOf(trials)?.uses.map(({ kind, count }) => (kind === "operation" ? 0 : count)) ??
+        made.map(({ injections, faults }) => injections ?? sumOf(faults.map(({ starts }) => starts))),
     ),
     ...(worst && { longestOutage }),
     ...(unavoidableOutage > 0 && { unavoidableOutage }),

@@ -9,9 +9,11 @@ import { abridged } from "../../../reports/html/remedy.ts";
 import type { FigureHistory, NightTest, Slowdowns } from "../../../reports/night/night.ts";
 import { nightBody } from "../../../reports/night/page.ts";
 import { NIGHT_STYLE } from "../../../reports/night/style.ts";
+import { hardlyUsed, USES_STYLE, usesFigure } from "../../../reports/summary/uses.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import type { Kept } from "../../store/campaign-files.ts";
 import { commitName, shortHash } from "../../store/commit.ts";
+import { strategySection } from "../hunt/accounts-output.ts";
 import { historySection, PAGE } from "../output/files.ts";
 import { type Summary, span, type Text, toneOf } from "../output/summary.ts";
 import { plain } from "../output/terminal.ts";
@@ -90,11 +92,26 @@ export async function pageOfNight(
     tests,
     sections: [
       ...sections.filter(({ title }) => title !== TESTS),
+      ...suite.cells.flatMap(({ id, accounts }) =>
+        accounts
+          ? {
+              ...strategySection(accounts),
+              title: `How ${nameOfTest(id)} searched`,
+              figure: usesFigure(accounts.uses),
+              isFolded: true,
+            }
+          : [],
+      ),
       { ...historySection("Earlier nights", SUITES, earlier.slice(0, NIGHTS)), isFolded: true },
     ],
     scope,
   });
-  return { ...summary, body, style: NIGHT_STYLE, crumbs: [name, `night of ${minute(started)} UTC`] };
+  return {
+    ...summary,
+    body,
+    style: NIGHT_STYLE + USES_STYLE,
+    crumbs: [name, `night of ${minute(started)} UTC`],
+  };
 }
 
 /** The omissions without those that only repeat why a test is inconclusive. */
@@ -231,6 +248,7 @@ function detailsOf(
       figures?.unserved === undefined
         ? undefined
         : `${Number(figures.unserved.toPrecision(3))}% without success${counts.runs > 1 ? ", in an average run" : ""}`,
+    "Hardly used": cell.accounts && hardlyUsed(cell.accounts.uses),
     // A failover is measured only if clients saw its end, so the figure may rest on few of the faults.
     Failovers:
       figures?.failovers && `${figures.failovers < valid ? "only " : ""}${figures.failovers} measured`,

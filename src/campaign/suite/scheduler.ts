@@ -56,6 +56,8 @@ export interface Hands {
 }
 
 interface Outcome {
+  /** In a hunt, the strategy that drew the plan. */
+  readonly strategy?: string | undefined;
   readonly attempt: Attempt;
   readonly kept?: Kept;
   readonly failed?: Trial["failed"];
@@ -250,7 +252,7 @@ class TrialRunner {
       throw new Error(`in run ${planFlags(task.plan)}`, { cause: error });
     });
     hunter.absorb(task, outcome.attempt);
-    return { ...outcome, plan: task.plan };
+    return { ...outcome, plan: task.plan, strategy: task.strategy };
   }
 
   #record(cell: Cell, seed: number, began: number, outcome: Outcome): void {
@@ -284,11 +286,11 @@ class TrialRunner {
 function trialOf(
   cell: Cell,
   seed: number,
-  { attempt, kept, failed, retried, reruns = [], plan }: Outcome,
+  { attempt, kept, failed, retried, reruns = [], plan, strategy = "unrecorded" }: Outcome,
   elapsed: number,
 ): Trial {
   const { validity, summary, failures, counts, faults, figures, phenomena, scope, assertions } = attempt;
-  const { runs, injections } = attempt;
+  const { runs, injections, workload, cpuSeconds } = attempt;
   const [first] = failures;
   const seen = [attempt, ...reruns].flatMap(({ violations, traits, duration }) =>
     traits ? { violations, traits, ...(duration && { duration }) } : [],
@@ -299,6 +301,7 @@ function trialOf(
     status: validity,
     summary,
     ...(scope && { scope }),
+    ...(cell.hunt && workload && { strategy, workload, ...(cpuSeconds !== undefined && { cpuSeconds }) }),
     ...(assertions && { assertions }),
     ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
     ...(seen.length > 0 && { seen, ...(plan && { plan: { ...plan } }) }),

@@ -2,8 +2,10 @@
 
 import { withRoutineFailures } from "../../../core/runner/run-scope.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
+import { withUses } from "../hunt/accounts.ts";
 import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet, within } from "../scope.ts";
+import { accountsOf } from "./accounts.ts";
 import type { Cell } from "./suite.ts";
 import type { CellSummary } from "./summary.ts";
 import type { Trial } from "./trial.ts";
@@ -76,5 +78,6 @@ export function scopeOfCell(trials: readonly Trial[]): Scope {
   const hasDrawn = scope.checked.some(({ kind, what }) => kind === "case" && what === "drawn");
   // A suite that an earlier release has begun has the former name.
   const names = hasDrawn ? [DRAWN_SCRIPTS, "drawn scripts"] : [];
-  return { ...scope, notTried: scope.notTried.filter(({ what }) => !names.includes(what)) };
+  const notTried = scope.notTried.filter(({ what }) => !names.includes(what));
+  return withUses({ ...scope, notTried }, accountsOf(trials));
 }

@@ -11,8 +11,10 @@ import { areAccepted } from "../../findings/review.ts";
 import { isNamed, signatureOf } from "../../findings/violation.ts";
 import { variationIn } from "../../scenarios/words.ts";
 import { Commit } from "../../store/commit.ts";
+import { Accounts, withFindings } from "../hunt/accounts.ts";
 import { isMostlyUnknown } from "../hunt/summary.ts";
 import { whyIncomplete } from "../scope.ts";
+import { accountsOf } from "./accounts.ts";
 import { CellFigures } from "./figures.ts";
 import { IsolationRow, isolationTable } from "./isolation-table.ts";
 import { scopeOfSuite } from "./scope.ts";
@@ -69,6 +71,8 @@ const CellSummaryFields = z.object({
   /** What it has tested and measured. Missing in the summaries of earlier releases, and if it cannot run. */
   tested: Tested.exactOptional(),
   figures: CellFigures.exactOptional(),
+  /** For a hunt: what each strategy has cost and found, and what was used how often. Missing before release 0.8. */
+  accounts: Accounts.exactOptional(),
   /** The path of the report of one of its runs: a failing run if one is stored, and otherwise its first. */
   report: z.string().exactOptional(),
 });
@@ -315,6 +319,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
   const retried = trials.flatMap(({ seed, retried: retry }) => (retry ? { seed, ...retry } : []));
   const variation =
     cell.scenario && variationIn(trials.find(({ status }) => status === "invalid")?.summary ?? "");
+  const accounts = accountsOf(trials);
   return {
     id: cell.id,
     matrix: cell.matrix,
@@ -326,6 +331,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
     ...((trials.length === 0 || trials.some(({ began }) => began !== undefined)) && {
       elapsed: trials.reduce((sum, { elapsed, began = elapsed }) => sum + elapsed - began, 0),
     }),
+    ...(accounts && { accounts: withFindings(accounts, findersIn(trials, { tracked, shown })) }),
     toothless: ineffective,
     ...(incomplete !== undefined && { incomplete }),
     ...(undecided && { undecided }),
@@ -394,6 +400,21 @@ function byAnomaly(
       };
     })
     .sort((a, b) => Number(a.known) - Number(b.known) || b.trials - a.trials);
+}
+
+/** The strategy and the findings of each failing run of a hunt. */
+function findersIn(
+  trials: readonly Trial[],
+  { tracked, shown }: Reviewed,
+): Parameters<typeof withFindings>[1] {
+  return trials.flatMap((trial) =>
+    (trial.seen ?? []).map(({ strategy = trial.strategy, violations }) => {
+      const all = shown.get(keyOf(trial)) ?? [];
+      const own =
+        trial.search === undefined ? all : violations.flatMap(({ signature }) => causesOf(signature, all));
+      return [strategy, own.map((finding) => shownAs(finding, tracked))] as const;
+    }),
+  );
 }
 
 /** The trial's findings that have this signature. If none has it, the anomaly is a symptom of all of them. */

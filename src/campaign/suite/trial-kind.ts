@@ -25,6 +25,7 @@ export function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable
 
 export const suiteTrial: TrialKind<PlanInput, Attempt | Kept> = {
   name: "suite",
+  reportsCpu: true,
   task: (plan) => plan,
   async run(plan, context) {
     const run = await runMetered(plan, context);

@@ -9,6 +9,7 @@ import type { RunResult } from "../../../core/result.ts";
 import { FaultCount, RunResultFields } from "../../../core/result.ts";
 import { Seen } from "../../findings/sightings.ts";
 import { signatureOf } from "../../findings/violation.ts";
+import { Accounts } from "../hunt/accounts.ts";
 import type { Observation } from "../hunt/trial.ts";
 import { TalliesSchema } from "./phenomena.ts";
 
@@ -69,6 +70,12 @@ export const TrialFields = z.object({
   scope: ScopeSchema.exactOptional(),
   /** For a round of a hunt's scripts: the seed of their search. Its `scope` is that of all rounds so far. */
   search: z.number().exactOptional(),
+  /** For a single run of a hunt: its strategy, its workload and its CPU time. Missing before release 0.8. */
+  strategy: z.string().exactOptional(),
+  workload: z.string().exactOptional(),
+  cpuSeconds: z.number().exactOptional(),
+  /** For a round of a hunt's scripts: the accounts of that round. For a single run: the faults that the hunt may draw. */
+  accounts: Accounts.exactOptional(),
   /** The first of `failures`, and all that release 0.1.0 kept. */
   failure: Failure.exactOptional(),
   failures: z.array(Found).readonly().exactOptional(),
@@ -78,6 +85,8 @@ export const TrialFields = z.object({
       z
         .object({
           ...Seen.unwrap().shape,
+          /** In a round of a hunt's scripts, the strategy of the script. */
+          strategy: z.string().exactOptional(),
           /** The plan that a hunt drew, or the variation of a scenario, if it failed. It has not passed the gate. */
           plan: z.record(z.string(), z.unknown()).readonly().exactOptional(),
         })

@@ -19,7 +19,10 @@ export function suiteOutputs(store: string): Record<string, string> {
   const timeless = (file: string): string =>
     readFileSync(join(folder, night, file), "utf8")
       .replace(/\d{4}-\d\d-\d\d[-T ][\d:.]+Z?/g, "TIME")
-      .replace(/"elapsed": \d+|time="[\d.]+"|\b[\d.]+ (ms|s|min|seconds?|minutes?)\b/g, "DURATION");
+      .replace(
+        /"(elapsed|cpuSeconds)": [\d.]+|time="[\d.]+"|\b[\d.]+ (ms|s|min|seconds?|minutes?)\b/g,
+        "DURATION",
+      );
   return Object.fromEntries(
     ["summary.json", "junit.xml", "summary.md", "index.html"].map((file) => [file, timeless(file)]),
   );

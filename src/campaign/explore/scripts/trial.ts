@@ -66,6 +66,7 @@ export type ScriptResult = z.infer<typeof ScriptResult>;
 
 export const scriptTrial: TrialKind<ScriptTask, ScriptResult> = {
   name: "script",
+  reportsCpu: true,
   task: (plan) => z.object({ plan, known: z.array(z.string()), reached: z.array(z.string()).optional() }),
   run: (task, context) =>
     runScript(task, context).catch((error: unknown) => {

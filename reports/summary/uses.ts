@@ -1,0 +1,84 @@
+/** How often a search has used each fault, request and operation, so that five snapshots do not look like a thorough test. */
+import { amount, counted } from "../html/format.ts";
+import { countTile, type Tile } from "../html/frame.ts";
+import { type Html, html, shortened } from "../html/html.ts";
+
+interface Use {
+  readonly kind: keyof typeof KINDS;
+  readonly name: string;
+  readonly workload?: string;
+  readonly count: number;
+}
+
+const KINDS = {
+  request: ["Operator's requests", "took effect"],
+  fault: ["Faults", "took effect"],
+  operation: ["Operations", "succeeded"],
+} as const;
+
+/** Something that was used fewer times has met few of the other faults and operations. */
+const RARE = 20;
+/** How many entries of a kind a page shows without a click, and how many characters the names in a line may take. */
+const MOST = { entries: 36, characters: 56 };
+
+export const USES_STYLE = `
+.uses h3{margin:14px 0 4px;font-size:14px}.uses h3 span{font-weight:400;margin-left:6px}.uses p{margin:12px 0 0}
+.uses ul{columns:19rem;column-gap:36px;list-style:none;margin:0;padding:0}
+.uses li{display:grid;grid-template-columns:minmax(0,1fr) 4.5rem 5rem;gap:8px;align-items:center;margin:0;padding:1px 0;break-inside:avoid;overflow-wrap:anywhere}
+.uses li>:last-child{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}
+.uses i{height:8px;border-radius:2px;background:var(--muted);opacity:.55}.uses .rare{color:var(--unknown)}.uses .rare i{background:var(--unknown);opacity:1}`;
+
+/** The rarest first. An operation is named with its workload if there are several. */
+function ranked(uses: readonly Use[]): Use[] {
+  const isAmbiguous = new Set(uses.flatMap(({ workload }) => workload ?? [])).size > 1;
+  return uses
+    .map((use) => (isAmbiguous && use.workload ? { ...use, name: `${use.name} in ${use.workload}` } : use))
+    .sort((a, b) => a.count - b.count);
+}
+
+function countOf(kind: string, uses: readonly Use[]): number {
+  return uses.reduce((sum, use) => sum + (use.kind === kind ? use.count : 0), 0);
+}
+
+export function injectionTiles(uses: readonly Use[]): (Tile | undefined)[] {
+  return [
+    countTile(countOf("fault", uses), "fault", " took effect"),
+    countTile(countOf("request", uses), "operator's request", " took effect"),
+  ];
+}
+
+export function usesFigure(uses: readonly Use[]): Html | undefined {
+  if (uses.length === 0) return undefined;
+  const all = ranked(uses);
+  const groups = Object.entries(KINDS).map(([kind, [title, verb]]) => {
+    const own = all.filter((use) => use.kind === kind);
+    if (own.length === 0) return undefined;
+    // Requests and faults share a scale, since the reader compares them.
+    const most = all.findLast((use) => (use.kind === "operation") === (kind === "operation"))?.count ?? 0;
+    const entries = own.map((use) => entryOf(use, most));
+    const rest = entries.splice(MOST.entries);
+    const more = html`<details><summary>${rest.length} more</summary><ul>${rest}</ul></details>`;
+    return html`<h3>${title} <span class="muted">${amount(countOf(kind, uses))} ${verb}</span></h3><ul>${entries}</ul>${rest.length > 0 ? more : undefined}`;
+  });
+  return html`<div class="uses">${groups}<p class="muted">The counts cover all scripts and random runs that reached a verdict. Counts below ${RARE} are highlighted.</p></div>`;
+}
+
+function entryOf({ name, count }: Use, most: number): Html {
+  const width = count === 0 ? 0 : Math.max(2, Math.round((100 * count) / most));
+  const figure = count === 0 ? html`<b>never</b>` : `${count < RARE ? "only " : ""}${amount(count)}`;
+  return html`<li class="${count < RARE ? "rare" : ""}"><span>${name}</span><i style="width:${width}%"></i><span>${figure}</span></li>`;
+}
+
+/** "snapshot (5 times), compact (once) and 3 more", if anything was rare. The scope names what was never used, with the reason. */
+export function hardlyUsed(uses: readonly Use[]): string | undefined {
+  const rare = ranked(uses).filter(({ count }) => count > 0 && count < RARE);
+  const names = Object.keys(KINDS)
+    .flatMap((kind) => rare.filter((use) => use.kind === kind))
+    .map(
+      ({ name, count }) =>
+        `${shortened(name, MOST.characters)} (${count === 1 ? "once" : counted(count, "time")})`,
+    );
+  const shown = names.filter((_, i) => i === 0 || names.slice(0, i + 1).join("").length <= MOST.characters);
+  const rest = names.length - shown.length;
+  return names.length === 0 ? undefined : `${shown.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
+}
