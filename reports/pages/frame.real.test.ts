@@ -203,7 +203,7 @@ describe("every kind of page", () => {
     ["failure", "run --plan stale.json --seed 1"],
     ["comparison", "compare other/latest store/latest"],
     ["futures", "futures --budget 1s"],
-    ["check", "check other/latest store/latest"],
+    ["check", "check store/latest/history.jsonl --workload register"],
     ["compat", "compat raftkv raftkv --trials 1 --duration 0.2s"],
     ["night", "suite night.json --seed 1 --jobs 1"],
     ["study", "tune study.json --seed 1 --jobs 1"],

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { mergeScopes } from "../../../core/scope.ts";
-import { snapshot } from "../../../nemesis/consensus/admin.ts";
+import { faults } from "../../../nemesis/index.ts";
 import { hardlyUsed, usesFigure } from "../../../reports/summary/uses.ts";
 import { Accountant, runsIn, totalOf, unused, withFindings } from "./accounts.ts";
 
@@ -20,7 +20,7 @@ const run = fc.record({
 
 function accountsOf(runs) {
   const accountant = new Accountant();
-  accountant.add(unused([snapshot]));
+  accountant.add(unused(faults.filter(({ name }) => name === "snapshot")));
   for (const each of runs) accountant.count(each.strategy, each);
   return accountant.accounts;
 }
