@@ -20,11 +20,11 @@ describe("the Raft libraries from npm", () => {
   beforeAll(install);
 
   it.each([
-    ["liferaft", "lost element", "hunt --seed 1 --trials 10"],
+    ["liferaft", "Lost write", "hunt --seed 1 --trials 10"],
     // A hunt may meet its other bug first, whose runs take minutes.
     [
       "skiff",
-      "stale read",
+      "Stale read",
       "sweep --faults kill --nodes 3 --rate 10 --duration 10s --fault-interval 1 --first 1 --seeds 30",
     ],
   ])("%s is valid without faults, and a search finds a %s", async (system, anomaly, search) => {
