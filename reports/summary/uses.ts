@@ -19,14 +19,14 @@ const KINDS = {
 /** Something that was used fewer times has met few of the other faults and operations. */
 const RARE = 20;
 /** How many entries of a kind a page shows without a click, and how many characters the names in a line may take. */
-const MOST = { entries: 36, characters: 56 };
+const MOST = { entries: 48, characters: 56 };
 
 export const USES_STYLE = `
-.uses h3{margin:14px 0 4px;font-size:14px}.uses h3 span{font-weight:400;margin-left:6px}.uses p{margin:12px 0 0}
+.uses h3{margin:14px 0 4px;font-size:14px}.uses h3 span{font-weight:400;margin-left:6px}.uses p{margin:0 0 4px}.uses p.muted{margin:12px 0 0}
 .uses ul{columns:19rem;column-gap:36px;list-style:none;margin:0;padding:0}
-.uses li{display:grid;grid-template-columns:minmax(0,1fr) 4.5rem 5rem;gap:8px;align-items:center;margin:0;padding:1px 0;break-inside:avoid;overflow-wrap:anywhere}
-.uses li>:last-child{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}
-.uses i{height:8px;border-radius:2px;background:var(--muted);opacity:.55}.uses .rare{color:var(--unknown)}.uses .rare i{background:var(--unknown);opacity:1}`;
+.uses li{display:grid;grid-template-columns:minmax(0,1fr) 5rem 6rem;gap:8px;align-items:center;margin:0;padding:2px 0;border-bottom:1px solid var(--rule);break-inside:avoid;overflow-wrap:anywhere}
+.uses li>span+span{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}
+.uses i{height:8px;border-radius:2px;background:var(--muted);opacity:.55}`;
 
 /** The rarest first. An operation is named with its workload if there are several. */
 function ranked(uses: readonly Use[]): Use[] {
@@ -55,18 +55,20 @@ export function usesFigure(uses: readonly Use[]): Html | undefined {
     if (own.length === 0) return undefined;
     // Requests and faults share a scale, since the reader compares them.
     const most = all.findLast((use) => (use.kind === "operation") === (kind === "operation"))?.count ?? 0;
-    const entries = own.map((use) => entryOf(use, most));
+    const entries = own.filter(({ count }) => count > 0).map((use) => entryOf(use, most));
+    const unused = own.flatMap(({ name, count }) => (count === 0 ? name : [])).join(", ");
+    const never = unused && html`<p><b class="toned unknown">Never:</b> ${unused}</p>`;
     const rest = entries.splice(MOST.entries);
     const more = html`<details><summary>${rest.length} more</summary><ul>${rest}</ul></details>`;
-    return html`<h3>${title} <span class="muted">${amount(countOf(kind, uses))} ${verb}</span></h3><ul>${entries}</ul>${rest.length > 0 ? more : undefined}`;
+    return html`<h3>${title} <span class="muted">${amount(countOf(kind, uses))} ${verb}</span></h3>${never}<ul>${entries}</ul>${rest.length > 0 ? more : undefined}`;
   });
   return html`<div class="uses">${groups}<p class="muted">The counts cover all scripts and random runs that reached a verdict. Counts below ${RARE} are highlighted.</p></div>`;
 }
 
 function entryOf({ name, count }: Use, most: number): Html {
-  const width = count === 0 ? 0 : Math.max(2, Math.round((100 * count) / most));
-  const figure = count === 0 ? html`<b>never</b>` : `${count < RARE ? "only " : ""}${amount(count)}`;
-  return html`<li class="${count < RARE ? "rare" : ""}"><span>${name}</span><i style="width:${width}%"></i><span>${figure}</span></li>`;
+  const width = Math.max(2, Math.round((100 * count) / most));
+  const figure = count < RARE ? html`<b class="toned unknown">only ${count}</b>` : amount(count);
+  return html`<li><span>${name}</span><span>${figure}</span><i style="width:${width}%"></i></li>`;
 }
 
 /** "snapshot (5 times), compact (once) and 3 more", if anything was rare. The scope names what was never used, with the reason. */

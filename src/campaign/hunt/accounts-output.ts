@@ -52,6 +52,9 @@ export function strategySection({ strategies }: Accounts): Section {
   return {
     title: "Strategies",
     from: "markdown",
+    notes: total.cpuSeconds
+      ? [span("muted", "CPU time covers only the runs, without starting, compiling and shrinking.")]
+      : [],
     columns: ["How the runs were chosen", ...numeric(...Object.keys(figuresOf(total)))],
     rows: rows.length > 1 ? [...rows, [span("strong", "Total"), ...Object.values(figuresOf(total))]] : rows,
   };

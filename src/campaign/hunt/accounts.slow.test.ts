@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import type { Scope } from "../../../core/scope.ts";
+import { systemTest } from "../../../core/testing/thorough.ts";
 import { amount } from "../../../reports/html/format.ts";
 import { hunt, merge, suite } from "../from-code.ts";
 import { type Accounts, runsIn, totalOf } from "./accounts.ts";
@@ -93,4 +94,20 @@ it("agree with the figures of a night", async () => {
   const faults = sum(accounts.uses.filter(({ kind }) => kind !== "operation"));
   expect(figures).toMatchObject({ runs: runsIn(total), operations: total.operations, faults });
   expect(readFileSync(page, "utf8")).toContain("CPU time");
+});
+
+it("include the scripts of a store, also after a merge", async () => {
+  const input = { system: "raftkv", bug: "follower-reads-locally", workload: "register", nodes: 3, seed: 1 };
+  const { accounts, scope, findings, trials } = await hunt(input, {
+    ...options("store"),
+    trials: 100,
+    shard: "1/1",
+  });
+  expectBalanced(accounts, scope, findings);
+  const journal = readFileSync(join(directoryOf("store"), "trials.jsonl"), "utf8");
+  expect(journal).toContain('"strategy":"listed-scripts"');
+  const total = totalOf(accounts.strategies);
+  expect(journal.match(/"(outcome|result)":\{/g)).toHaveLength(runsIn(total));
+  expect(total.runs.invalid).toBe(trials.invalid);
+  expect((await merged("store")).accounts).toEqual(accounts);
 });

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { mergeScopes } from "../../../core/scope.ts";
 import { faults } from "../../../nemesis/index.ts";
 import { hardlyUsed, usesFigure } from "../../../reports/summary/uses.ts";
-import { Accountant, runsIn, totalOf, unused, withFindings } from "./accounts.ts";
+import { Accountant, runsIn, totalOf, unused, withFindings, withUses } from "./accounts.ts";
 
 const used = fc.record({
   kind: fc.constantFrom("fault", "operation"),
@@ -71,5 +71,11 @@ it("points out what was rare or unused, and keeps names as text", () => {
   }));
   expect(hardlyUsed(uses)).toBe("snapshot (5 times)");
   expect(hardlyUsed(uses.slice(0, 1))).toBeUndefined();
-  expect(usesFigure(uses).text).toMatch(/&lt;move&gt;.*never.*snapshot.*only 5.*partition.*>223/);
+  expect(usesFigure(uses).text).toMatch(/Never.*&lt;move&gt;.*snapshot.*only 5.*partition.*>223/);
+});
+
+it("does not call a request untested that only random runs have made", () => {
+  const notTried = ["a snapshot on request", "a transfer of leadership"].map((what) => ({ what, why: "" }));
+  const uses = ["transfer", "snapshot"].map((name, count) => ({ kind: "request", name, count }));
+  expect(withUses(mergeScopes([{ notTried }]), { strategies: [], uses }).notTried).toEqual([notTried[1]]);
 });

@@ -7,6 +7,7 @@ import type { Fault } from "../../../core/fault.ts";
 import { byName } from "../../../core/result/schemas.ts";
 import { type Checked, mergeScopes, type Scope } from "../../../core/scope.ts";
 import { isRequest } from "../../search/dense/requests.ts";
+import { REQUESTS } from "../explore/scripts/drawn/reached.ts";
 import type { HuntResult, Observation } from "./trial.ts";
 
 const VERDICTS = ["valid", "invalid", "unknown", "broken"] as const;
@@ -170,5 +171,10 @@ export function withUses(scope: Scope, accounts: Accounts | undefined): Scope {
       kind === "operation" ? { kind, what, count } : { kind: "fault", what, count, unit: "injections" },
   );
   const others = scope.checked.filter(({ kind }) => kind !== "operation" && kind !== "fault");
-  return mergeScopes([{ ...scope, checked: [...others, ...used] }]);
+  // A random run may have made a request that no script got to.
+  const made: string[] = Object.entries(REQUESTS).flatMap(([fault, words]) =>
+    used.some(({ kind, what, count }) => kind === "fault" && what === fault && count > 0) ? words : [],
+  );
+  const notTried = scope.notTried.filter(({ what }) => !made.includes(what));
+  return mergeScopes([{ ...scope, notTried, checked: [...others, ...used] }]);
 }

@@ -158,9 +158,10 @@ function whyTooShort({ space, ledger }: Hunter, budget: number | undefined): str
   const load = space.deterministic ? 0 : (space.fixed.duration ?? loadOf(space).short);
   const needed = MARGIN * enough * Math.max(load, Math.max(budget, STARTING) / Math.max(1, rounds));
   const flag = `--budget ${needed <= 50 ? `${10 * Math.ceil(needed / 10)}s` : `${Math.ceil(needed / 60)}m`}`;
+  const kind = ledger.explored ? "random" : "test";
   return total === 0
-    ? `the time ran out before the first run had finished; try ${flag} or more`
-    : `the time ran out after ${rounds} of the ${enough} checked test runs that a verdict needs; use ${flag}`;
+    ? `the time ran out before the first ${ledger.explored ? "random " : ""}run had finished; try ${flag} or more`
+    : `the time ran out after ${rounds} of the ${enough} checked ${kind} runs that a verdict needs; use ${flag}`;
 }
 
 function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCoverage): string | undefined {

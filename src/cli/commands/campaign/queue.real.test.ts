@@ -165,6 +165,7 @@ it("resumes a hunt with the very trials that were open, and survives a Redis tha
   ask("flushall");
   writeFileSync(join(there, "go"), "");
   expect((await resumed.ended).stdout).toMatch(/^ +Runs .*\n +8 /m);
+  expect(journalIn(here).filter(({ result }) => result?.cpuSeconds > 0)).toHaveLength(8);
   const numbers = (field: string) =>
     journalIn(here)
       .filter((line) => line[field])

@@ -18,6 +18,13 @@ interface Missing extends Omission {
   readonly moves: readonly MoveKind[];
 }
 
+/** What a scope calls each of these faults, if the scripts lack it. */
+export const REQUESTS = {
+  snapshot: "a snapshot on request",
+  membership: "a change of members",
+  transfer: "a transfer of leadership",
+} as const;
+
 const RESTORED = "snapshot-restored";
 /** The position of the write with which each drawn script opens. */
 const FIRST_WRITE = 1;
@@ -164,22 +171,22 @@ export class Reached {
     const all = [...this.situations.values()];
     const never = (what: string, ...moves: MoveKind[]): Missing => ({
       what,
-      why: "this never happened in any run",
+      why: "no script got to this",
       remedy: MORE_TIME,
       moves,
     });
-    const request = (what: string, fault: string, move: MoveKind): Missing[] => {
+    const request = (fault: keyof typeof REQUESTS, move: MoveKind): Missing[] => {
       if (!faults.includes(fault) || this.#faults.get(fault)) return [];
       const refused = {
         why: "no such request succeeded",
         remedy: `Run \`npx faultline run --faults ${fault}\` to see the error.`,
       };
-      return [{ ...never(what, move), ...(this.#faults.has(fault) && refused) }];
+      return [{ ...never(REQUESTS[fault], move), ...(this.#faults.has(fault) && refused) }];
     };
     const missing = [
-      ...request("a snapshot on request", "snapshot", "snapshot"),
-      ...request("a change of members", "membership", "members"),
-      ...request("a transfer of leadership", "transfer", "transfer"),
+      ...request("snapshot", "snapshot"),
+      ...request("membership", "members"),
+      ...request("transfer", "transfer"),
     ];
     const snapshots = all.filter((each) => isSnapshotEvent(each) || this.#ofSnapshots.has(kindOf(each)));
     if (snapshots.length === 0 && !faults.includes("snapshot"))
