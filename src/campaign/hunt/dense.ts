@@ -25,9 +25,11 @@ const FAILOVER = { least: 0.5, most: 75 };
 /** A store has other timers than its election's, such as leases and grace periods. So some runs stretch all times. */
 const STRETCHES = { values: [0.4, 1, 3, 10], weights: [1, 5, 1.5, 0.2] };
 /** For how many outages the load of programs has room. Only the end of a run shows a stuck node, or checks every key. */
-const OUTAGES = { values: [7, 12, 24], weights: [2, 2, 0.4] };
+const OUTAGES = { values: [7, 12, 30], weights: [2, 2, 0.5] };
+/** The longest of those loads waits until the hunt allows runs of so many seconds. */
+const LONG_HUNT = 60;
 /** The share of the runs that have each kind of outage. */
-const CHANCES: { readonly [fault: string]: number } = { partition: 0.65, kill: 0.4, power: 0.3, pause: 0.35 };
+const CHANCES: { readonly [fault: string]: number } = { partition: 0.7, kill: 0.4, power: 0.3, pause: 0.35 };
 const CHANCE_OF_OTHER_OUTAGE = 0.1;
 /** A run has so many kinds of request on average, and so many kinds of fault if the user has listed only a few. */
 const PER_RUN = { requests: 1.3, faults: 2 };
@@ -121,7 +123,7 @@ export function drawDense(
   drawn: PlanInput,
   { name, mixes = [] }: WorkloadChoice,
   failoverRatio: number,
-  { pick }: Chooser,
+  { pick, longest }: Chooser,
 ): PlanInput {
   const mix = pick(`${name}: mix`, [{}, ...mixes]);
   const plan = { ...drawn, workloadOptions: { ...drawn.workloadOptions, ...mix } } as PlanInput;
@@ -133,7 +135,8 @@ export function drawDense(
   const { rate, duration } = drawn;
   const load: PlanInput = isModel || !space.deterministic ? { rate, duration, failFast: !isModel } : {};
   const room = (space.fixed.duration ?? load.duration ?? Infinity) / LEAST_FAILOVERS;
+  const weights = OUTAGES.weights.map((weight, i) => (i < 2 || longest >= LONG_HUNT ? weight : 0));
   // Even an idle store sends heartbeats, so a stretched run has few outages.
-  const outages = stretch > 1 ? Math.min(...OUTAGES.values) : pick("outages", OUTAGES.values, OUTAGES.weights);
+  const outages = stretch > 1 ? Math.min(...OUTAGES.values) : pick("outages", OUTAGES.values, weights);
   return madeDense(space, plan, load, { failover: Math.min(FAILOVER.most, room, stretch * usual), outages });
 }

@@ -10,7 +10,7 @@ import { type Range, rounded, type Timing, within } from "./outages.ts";
  * leave something for the next one to do. A request that needs a quorum, or that stops service, holds up the other faults.
  */
 const PERIODS: { readonly [ability in Ability]?: Range } = {
-  requests: [0.1, 2],
+  requests: [0.2, 2],
   snapshots: [0.2, 3],
   admin: [1, 4],
   maintenance: [2, 6],

@@ -56,8 +56,8 @@ export function drawTrial(hunter: Hunter, turn: Turn, required?: readonly Fault[
     ...(failoverRatio && {
       chanceOf(fault: Fault) {
         const chance = chanceOf(fault, apt);
-        const isTried = [...ordinary.workloads.values()].some(({ faults }) => faults.has(fault.name));
-        return chance && (isTried ? 1 : 1.5) * chance * (weight?.(faultKey(fault.name)) ?? 1);
+        const isTried = ordinary.workloads.get(workload.name)?.faults.has(fault.name);
+        return chance && (isTried ? 1 : 1.25) * chance * (weight?.(faultKey(fault.name)) ?? 1);
       },
     }),
     faults: apt.length === 0 && space.namedFaults ? space.faults : affordable.length > 0 ? affordable : apt,
