@@ -51,10 +51,20 @@ export interface FaultSummary extends Readonly<z.infer<typeof FaultSummaryFields
 export const FaultSummary: z.ZodType<FaultSummary> = FaultSummaryFields;
 
 /** The part of a summary that campaigns store and send, under the keys that every version reads. */
-export const FaultCount = FaultSummaryFields.pick({ fault: true, starts: true, bites: true }).readonly();
+export const FaultCount = FaultSummaryFields.pick({
+  fault: true,
+  starts: true,
+  effective: true,
+  bites: true,
+}).readonly();
 export type FaultCount = z.infer<typeof FaultCount>;
 
-export const faultCountOf = ({ fault, starts, bites }: FaultCount): FaultCount => ({ fault, starts, bites });
+export const faultCountOf = ({ fault, starts, effective, bites }: FaultCount): FaultCount => ({
+  fault,
+  starts,
+  ...(effective !== undefined && { effective }),
+  bites,
+});
 
 /** How often a fault took effect, in a result of any version. */
 export const hitsOf = ({ bites }: FaultCount): number => bites;

@@ -4,7 +4,6 @@ import type { TrialKind } from "./executor/executor.ts";
 import { scriptTrial } from "./explore/scripts/trial.ts";
 import { caseTrial } from "./explore/trial.ts";
 import { huntTrial } from "./hunt/trial.ts";
-import { passTrial } from "./recheck/pass-trial.ts";
 import { realScenarioTrial, scenarioTrial } from "./suite/scenario-trial.ts";
 import { keptSuiteTrial, realSuiteTrial, suiteTrial } from "./suite/trial-kind.ts";
 import { sweepTrial } from "./sweep/trial.ts";
@@ -21,5 +20,4 @@ export const trialKinds: readonly TrialKind[] = [
   caseTrial,
   scriptTrial,
   tuneTrial,
-  passTrial,
 ];

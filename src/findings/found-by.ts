@@ -1,4 +1,4 @@
-/** What a finding remembers of the search that found it. The hunt that tests its fix is as long, and has the same limits. */
+/** What a finding remembers of the search that found it. The hunt that tests its fix has the same limits. */
 import { z } from "zod";
 import { isObject } from "../../core/history/json.ts";
 import type { PlanInput } from "../../core/plan.ts";

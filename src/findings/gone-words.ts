@@ -5,7 +5,7 @@ import type { Answer, HuntEvidence } from "./gone.ts";
 import { ASSUMED_SHARE } from "./reproducer.ts";
 
 /** How many faults, and how many other violations, are named. */
-const MOST_NAMED = { faults: 8, violations: 3 };
+const MOST_NAMED = { faults: 5, violations: 3 };
 
 /** Of a script that has passed often enough, or that no longer applies. */
 export function passesSentence({ counted: passes, rate, explored }: Answer): string {
@@ -34,7 +34,8 @@ export function huntSentences(answer: Answer): string[] {
     return ["The steps that an earlier repro found in its hunt still break the same guarantee.", ...others];
   if (foundIn !== undefined && hunt !== undefined)
     return [
-      `The steps that showed the bug passed ${counted(passes, "run")}, but a hunt broke the same guarantee after ${sizeOf(hunt)}.`,
+      `The steps that showed the bug passed ${counted(passes, "run")}, but a hunt broke the same guarantee within ${counted(hunt.cases + hunt.trials, "run")}.`,
+      "Either the fix is partial, or this is another bug that no finding records.",
       ...(isKept ? ["The next repro tries these new steps first."] : []),
       ...others,
     ];
@@ -46,34 +47,47 @@ export function huntSentences(answer: Answer): string[] {
   ];
 }
 
-function ofCleanHunt(hunt: HuntEvidence, isGone: boolean): string[] {
-  const { cases, trials, valid, invalid, workload, faults, untriedFaults, hasNamedFaults, cutShort } = hunt;
-  const undecided = cases + trials - valid - invalid;
-  const rest = faults.length - MOST_NAMED.faults;
-  const named = rest > 1 ? [...faults.slice(0, MOST_NAMED.faults), `${rest} more`] : faults;
+function ofCleanHunt(hunt: HuntEvidence, isPass: boolean): string[] {
+  const { cases, trials, passed, injections, untriedFaults, hasNamedFaults, cutShort, seconds } = hunt;
+  const uncounted = cases + trials - passed.cases - passed.trials;
+  const sizes = [
+    ...(passed.trials > 0 ? [counted(passed.trials, "random run")] : []),
+    ...(passed.cases > 0 ? [counted(passed.cases, "scripted run")] : []),
+  ];
+  if (sizes.length === 0) return [];
+  const where = hunt.isOnlySimulated ? " in the simulator" : "";
+  const gaps = [
+    ...(untriedFaults.length > 0 ? [`Not tested: ${listed(untriedFaults)}.`] : []),
+    ...(uncounted > 0
+      ? [
+          `Not counted: ${counted(uncounted, "run")} in which no fault took effect, or whose verdict was not valid.`,
+        ]
+      : []),
+  ];
+  const longer = `--budget ${Math.max(30, Math.ceil((3 * seconds) / 60))}m`;
+  const remedy = cutShort
+    ? `${cutShort.by} ended the hunt early; raise it to search for longer.`
+    : `To search for longer, use ${longer}.`;
   return [
-    `A hunt of ${sizeOf(hunt)} with the workload ${workload} did not break the same guarantee${isGone ? " either" : ""}.`,
-    [
-      faults.length === 0 ? "No fault took effect in that hunt." : `The hunt injected ${listed(named)}.`,
-      ...(untriedFaults.length > 0 ? [`It did not test ${listed(untriedFaults)}.`] : []),
-      ...(undecided > 0 ? [`${counted(undecided, "run")} had no verdict.`] : []),
-    ].join(" "),
+    `${listed(sizes)}${where} did not break the same guarantee${isPass ? " either" : ""}.`,
+    faultsSentence(injections),
+    ...gaps,
     ...(hasNamedFaults
       ? [
           "The hunt used only the faults that you named. To try more, list the faults that the system survives in its swarm.faults.",
         ]
       : []),
-    ...(cutShort
-      ? [
-          `${cutShort.by} ended the hunt early, so it may have missed a partial fix. A whole hunt has up to ${cutShort.wholeRuns} runs.`,
-        ]
-      : []),
+    ...(isPass ? [`A partial fix can pass this check. ${remedy}`] : []),
   ];
 }
 
-function sizeOf({ cases, trials }: HuntEvidence): string {
-  const parts = [cases > 0 && counted(cases, "case"), trials > 0 && counted(trials, "random run")];
-  return parts.filter(Boolean).join(" and ") || "no run";
+function faultsSentence(injections: HuntEvidence["injections"]): string {
+  const all = Object.entries(injections).sort(([, a], [, b]) => b - a);
+  if (all.length === 0) return "No fault took effect in those runs.";
+  const total = (some: typeof all): number => some.reduce((sum, [, count]) => sum + count, 0);
+  const named = all.slice(0, MOST_NAMED.faults).map(([fault, count]) => `${fault} x${count}`);
+  const rest = total(all.slice(MOST_NAMED.faults));
+  return `${counted(total(all), "fault")} took effect: ${listed(rest > 0 ? [...named, `${rest} more`] : named)}.`;
 }
 
 function otherSentences({ otherViolations = [], newFailure }: Answer): string[] {

@@ -10,7 +10,7 @@ import { hunt } from "../campaign/from-code.ts";
 import { rechecking } from "../campaign/recheck/rechecking.ts";
 import { projectOf } from "../project/config.ts";
 import { Gate } from "../run/gate/gate.ts";
-import { exitCodeOf, isGone } from "./gone.ts";
+import { type Allowance, exitCodeOf, isGone } from "./gone.ts";
 import { huntSentences } from "./gone-words.ts";
 import { questionOf } from "./question.ts";
 import { recheck } from "./recheck.ts";
@@ -83,7 +83,7 @@ async function found(swarm: object = BOTH) {
     const project = projectOf(configOf(code), "config", { attachments: [], isConfirmed: false });
     const session = { project, gate: new Gate(project), store, rechecking, shrinkBudget: 0, notify() {} };
     const terms = { given: { system: "journal" }, source: record.id, isHunted: true };
-    const script = (most: number | undefined) => recheck(record, { ...terms, trials: most }, session);
+    const script = (limits: Allowance) => recheck(record, { ...terms, ...limits }, session);
     return isGone(
       whyNoHunt ?? questionOf(record, terms, false, session),
       script,
@@ -154,20 +154,23 @@ describe("after the full fix", () => {
     const { record, ask } = await found();
     const { state, runs, hunt: ran } = await ask("right");
     expect(record.foundBy?.trials).toBeLessThan(10);
-    expect([state, runs + (ran?.trials ?? 0), ran?.cutShort?.by]).toEqual(["gone", TRIALS, "--trials"]);
+    expect([state, runs + (ran?.trials ?? 0) + (ran?.cases ?? 0), ran?.cutShort?.by]).toEqual([
+      "gone",
+      TRIALS,
+      "--trials",
+    ]);
     expect(await ask("right", runs)).toMatchObject({
       state: "unknown",
       why: expect.stringContaining("hunt"),
     });
   });
 
-  it("a hunt that is cut short before a declared fault cannot tell", async () => {
+  it("a hunt that is cut short names the declared faults that it has not tested", async () => {
     const { ask } = await found({
       faults: ["kill", "power", "pause", "clock", "disk-slow", "stop", "disk-full", "reset", "long-pause"],
     });
     expect(await ask("right", 11)).toMatchObject({
-      state: "unknown",
-      why: expect.stringMatching(/before it injected/),
+      hunt: { faults: ["kill"], untriedFaults: expect.arrayContaining(["power"]), passed: { trials: 1 } },
     });
   });
 });

@@ -1,30 +1,32 @@
 /**
- * The rule by which `repro` says that a bug is gone. Findings, saved scenarios and stored runs all come here.
+ * The rule by which `repro` says that a bug is not reproduced, which is the state "gone". Findings, saved scenarios and
+ * stored runs all come here.
  *
- * First the bug's own script has to pass as often as its rate needs, which presence.ts decides. A partial fix gets that
- * far too. So a hunt follows, under the same workload and with all faults that the system is meant to survive. The bug is
- * there if the hunt breaks the same guarantee in any way, and gone if it does not. Nights and `bisect` stop after the
- * script, and so only say that it passes.
+ * The bug's own script has to pass as often as its rate needs, which presence.ts decides. A partial fix gets that far too.
+ * So after a few passes, a hunt searches around the bug. The bug is there if the hunt breaks the same guarantee in any way.
+ * Nights and `bisect` run only the script, and so only say that it passes.
  *
  * A fix may also replace the bug with another, such as lost writes with a node that cannot start. So any violation that
  * these runs meet fails the command, unless an open or accepted finding explains it.
  */
+import { cpuClock } from "../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import type { Spent } from "../campaign/engine.ts";
 import type { Searched } from "../campaign/recheck/search.ts";
 import { isDeterministic } from "../registry.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory, type StoredRun } from "../run/stored-run.ts";
+import { RunDirectory } from "../store/run-directory.ts";
 import { Attribution, type Other } from "./attribution.ts";
-import { FLOOR, shareOfHunt, usualRunsFor } from "./hunt-length.ts";
 import { LaterScripts } from "./later-scripts.ts";
 import { isEqual } from "./pattern.ts";
 import { NO_PLAN } from "./presence.ts";
 import { huntedPlanOf, type Question } from "./question.ts";
-import { operationsOf, type Rechecked } from "./recheck.ts";
+import type { Rechecked } from "./recheck.ts";
 import { settingsOf, withSettings } from "./settings.ts";
 import { type Sighting, seenIn, sightingsOf } from "./sightings.ts";
 import { Simulator } from "./simulator.ts";
@@ -35,13 +37,15 @@ export interface Allowance {
   /** The seconds that are left of `--budget`. */
   readonly secondsLeft?: (() => number) | undefined;
   readonly seed?: number | undefined;
-  /** The hunts of this command that met no violation. Scenarios with the same settings share them. */
-  readonly cleanHunts?: Map<string, HuntEvidence>;
+  /** How many bugs the command hunts for, and how many of them are left, including this bug. They share the time. */
+  readonly bugs?: { readonly all: number; readonly left: number };
 }
 
 /** What a hunt has run. */
 export interface HuntEvidence extends Omit<Searched, "failing"> {
   readonly workload: string;
+  /** Set if the bug was found on real nodes, and the hunt ran in the simulator. */
+  readonly isOnlySimulated?: true;
   /** Set if a limit of the user ended it early. A whole hunt has up to `wholeRuns` cases and trials. */
   readonly cutShort?: { readonly by: "--trials" | "--budget"; readonly wholeRuns: number } | undefined;
 }
@@ -50,7 +54,7 @@ export interface Answer extends Rechecked {
   readonly hunt?: HuntEvidence | undefined;
   /** Why no hunt ran. If the state is "gone" all the same, only the script has passed. */
   readonly whyNoHunt?: string | undefined;
-  /** The smallest run of what this hunt has found, and whether its script is kept for the next time. */
+  /** The smallest run of what this hunt has found, or its real run, and whether its script is kept for the next time. */
   readonly shrunk?: StoredRun | undefined;
   readonly isKept?: boolean;
   /** The violations that were met on the way, and that are not this bug. */
@@ -67,12 +71,23 @@ interface OtherViolation {
   readonly report?: string | undefined;
 }
 
-/** Runs the bug's own script, at most `trials` times. */
-type Script = (trials: number | undefined) => Promise<Rechecked>;
+/** Runs the bug's own script within these limits. */
+type Script = (limits: Pick<Allowance, "trials" | "secondsLeft">) => Promise<Rechecked>;
 
 const SEEDS = 1_000_000_000;
-/** CPU-seconds for shrinking what the hunt has found. */
-const SHRINKING = 45;
+/** CPU-seconds for the passes of the script that come before the hunt, and for shrinking what the hunt has found. */
+const FIRST_PASSES = 10;
+const SHRINKING = 20;
+/** About so many passes come first, whatever they cost. Most scripts need no more, or have by then shown that they no longer fit. */
+const FEW_RUNS = 12;
+/** Unless the user sets a limit, a hunt ends after so many runs, CPU-seconds, or seconds on real nodes. */
+const USUAL = { runs: 1_000, cpuSeconds: 90, realSeconds: 180 };
+/** However costly a run is, a hunt makes so many. */
+const LEAST_RUNS = { simulated: 20, real: 3 };
+/** The least part of the usual hunt that one of many bugs gets. */
+const LEAST_PART = 1 / 6;
+/** The CPU-seconds in which each further thread loads the project and compiles its hot code. */
+const WARM_UP = 5;
 /** A hunt in which a smaller share of the runs was valid has shown too little. */
 const LEAST_VALID = 1 / 4;
 
@@ -88,7 +103,7 @@ export async function isGone(
     const inquiry = new Inquiry(question, allowance, session);
     return inquiry.conclude(await inquiry.answer(script));
   }
-  const own = { ...(await script(allowance.trials)), whyNoHunt: question };
+  const own = { ...(await script(allowance)), whyNoHunt: question };
   const [first] = own.otherSightings ?? [];
   if (first === undefined) return own;
   const attribution = new Attribution({ id, signatures: [], plan: first.plans[0] }, first.given, session);
@@ -105,23 +120,33 @@ async function withOthers(answer: Answer, others: readonly Other[], session: Ses
   const otherViolations: OtherViolation[] = [];
   for (const { sighting, finding } of others) {
     const { violation, stored, plans } = sighting;
-    const isShown = finding === undefined && isDeterministic(plans[0]);
-    const run = isShown ? (stored ?? (await new Simulator(session, 0).store(plans[0]))) : undefined;
+    const isMissing = (finding ?? stored) === undefined && isDeterministic(plans[0]);
+    const run = isMissing ? await new Simulator(session, 0).store(plans[0]) : stored;
     otherViolations.push({
       signature: violation.signature,
       summary: violation.summary,
       finding,
-      report: run?.report,
+      report: finding === undefined ? run?.report : undefined,
     });
   }
   const position = others.findIndex(isNew);
   if (answer.state === "there" || position < 0) return { ...answer, otherViolations };
+  const { sighting } = others[position] as Other;
   return {
     ...unknown(answer, "a new failure was found"),
     otherViolations,
     newFailure: otherViolations[position],
-    failing: others[position]?.sighting.plans[0],
+    failing: sighting.plans[0],
+    shrunk: realRunOf(sighting),
   };
+}
+
+/** A real run cannot be made again, so the run that the hunt has stored is shown. */
+function realRunOf({ plans: [plan], stored }: Sighting): StoredRun | undefined {
+  if (isDeterministic(plan) || stored === undefined) return undefined;
+  const directory = RunDirectory.open(stored.directory);
+  const { result, ...run } = directory.read();
+  return result && { ...run, result, directory, report: stored.report, repeat: stored.repeat };
 }
 
 function isNew({ finding }: Other): boolean {
@@ -155,29 +180,49 @@ class Inquiry {
     const earlier = await this.#later.test(this.#hunted, this.#attribution, mayRun);
     if (earlier.sighting !== undefined)
       return { ...there({ ...NO_PLAN, runs: earlier.runs }, earlier.sighting), foundIn: "an earlier hunt" };
-    const { trials } = this.#allowance;
-    const own = await script(trials && trials - earlier.runs);
+    const { trials, secondsLeft = () => Infinity } = this.#allowance;
+    // A rare bug needs many passes, and the hunt does not wait for them. A count of runs must not depend on the machine.
+    const mayWait = trials === undefined && isDeterministic(this.#question.plan);
+    const spent = cpuClock();
+    let [asked, isPostponed] = [0, false];
+    const own = await this.#play(script, {
+      trials: trials && trials - earlier.runs,
+      secondsLeft() {
+        isPostponed ||= mayWait && ++asked > FEW_RUNS && spent() > FIRST_PASSES;
+        return isPostponed ? 0 : secondsLeft();
+      },
+    });
     this.#runs = earlier.runs + own.runs;
     if (own.state === "there" || own.runs === 0) return own;
-    const renamed = await this.#attribution.firstCounting(own.otherSightings ?? []);
-    if (renamed !== undefined) return there(own, renamed);
     if (isInterrupted(this.#session)) return unknown(own, "its runs were interrupted");
     this.#hasFailedBefore = this.#attribution.others.some(isNew);
     const limit = this.#limitAfter(0);
     if (limit !== undefined) return unknown(own, `${limit} left no room for a hunt; raise it`);
-    return this.#afterHunt(own).catch((error: unknown) => {
-      if (!(error instanceof UsageError)) throw error;
-      const why = `no hunt can run in the simulator: ${reasonOf(error)}`;
-      // A system that was tested on a real backend need not run in the simulator.
-      return this.#question.plan.place === "simulated" ? unknown(own, why) : { ...own, whyNoHunt: why };
-    });
+    return this.#afterHunt(own, isPostponed && own.state === "unknown" ? script : undefined).catch(
+      (error: unknown) => {
+        if (!(error instanceof UsageError)) throw error;
+        const why = `no hunt can run on the backend ${this.#hunted.place}: ${reasonOf(error)}`;
+        // A system that was tested on a real backend need not run in the simulator.
+        return this.#question.plan.place === "simulated"
+          ? { ...own, state: "unknown", why }
+          : { ...own, whyNoHunt: why };
+      },
+    );
+  }
+
+  /** The script may also break the bug's guarantee under another name. */
+  async #play(script: Script, limits: Parameters<Script>[0]): Promise<Answer> {
+    const own = await script(limits);
+    const renamed =
+      own.state === "there" ? undefined : await this.#attribution.firstCounting(own.otherSightings ?? []);
+    return renamed === undefined ? own : there(own, renamed);
   }
 
   /** Keeps the plan of a new failure, since the next hunt may miss it. No finding is recorded that could excuse it. */
   async conclude(own: Answer): Promise<Answer> {
     const answer = await withOthers(own, this.#attribution.others, this.#session);
     const { newFailure, failing, hunt } = answer;
-    return newFailure && failing && hunt && !this.#hasFailedBefore
+    return newFailure && failing && isDeterministic(failing) && hunt && !this.#hasFailedBefore
       ? { ...answer, isKept: this.#later.keep(failing, this.#hunted) }
       : answer;
   }
@@ -188,21 +233,16 @@ class Inquiry {
     return this.#runs + runs >= trials ? "--trials" : secondsLeft() <= 0 ? "--budget" : undefined;
   }
 
-  async #afterHunt(own: Rechecked): Promise<Answer> {
-    const { hunt, failing } = await this.#hunt(own.isMoot === true);
-    if (failing !== undefined) return { ...(await this.#shrink(own, failing)), hunt, foundIn: "this hunt" };
-    if (isInterrupted(this.#session)) return { ...unknown(own, "the hunt was interrupted"), hunt };
-    const runs = hunt.cases + hunt.trials;
-    if (hunt.valid === 0 || hunt.valid < LEAST_VALID * runs) {
-      const why = hunt.cutShort && runs === 0 ? `raise ${hunt.cutShort.by}` : hunt.lastProblem;
-      return { ...unknown(own, `too few runs of the hunt were valid${why ? `: ${why}` : ""}`), hunt };
-    }
-    if (hunt.cutShort && hunt.faults.length === 0 && this.#question.plan.faults.length > 0)
-      return { ...unknown(own, `${hunt.cutShort.by} ended the hunt before its first fault; raise it`), hunt };
-    if (hunt.cutShort && hunt.untriedFaults.length > 0 && runs < FLOOR.least) {
-      const why = `${hunt.cutShort.by} ended the hunt before it injected ${hunt.untriedFaults.join(", ")}; raise it`;
-      return { ...unknown(own, why), hunt };
-    }
+  /** A script that is `postponed` makes all its passes after the hunt. */
+  async #afterHunt(first: Rechecked, postponed: Script | undefined): Promise<Answer> {
+    const { hunt, failing } = await this.#hunt(first.isMoot === true, postponed !== undefined);
+    if (failing !== undefined) return { ...(await this.#shrink(first, failing)), hunt, foundIn: "this hunt" };
+    if (isInterrupted(this.#session))
+      return { ...first, state: "unknown", why: "the hunt was interrupted", hunt };
+    const own = postponed ? await this.#play(postponed, this.#allowance) : first;
+    if (own.state === "there") return own;
+    const lack = lackOf(hunt);
+    if (lack !== undefined) return { ...unknown(own, lack), hunt };
     // A fix may remove the very call that a script aims at. The listed cases then stand in for the script.
     const { exploredCase, scriptSteps } = this.#question.plan;
     const isListed = (exploredCase ?? scriptSteps) !== undefined && hunt.doubt === undefined;
@@ -211,47 +251,51 @@ class Inquiry {
     return { ...own, hunt };
   }
 
-  /** With `needsAllCases`, the listed cases may take all of the hunt. Rejects with UsageError. */
-  async #hunt(needsAllCases: boolean): Promise<{ hunt: HuntEvidence; failing?: Sighting | undefined }> {
-    const { plan, foundBy } = this.#question;
-    const { trials = Infinity, secondsLeft, seed = 0, cleanHunts } = this.#allowance;
-    const { jobs, rechecking } = this.#session;
-    const [input, wholeRuns] = [this.#hunted, usualRunsFor(foundBy)];
-    const needed = plan.faults.filter((fault) => input.faults?.includes(fault));
-    const key = JSON.stringify([input, needed, wholeRuns]);
-    const shared = needsAllCases ? undefined : cleanHunts?.get(key);
-    if (shared !== undefined) return { hunt: shared };
-    const budget = secondsLeft?.();
-    const { failing, ...searched } = await asTask("hunting for other ways to break the same guarantee", () =>
-      rechecking.search(
-        {
-          input,
-          needed,
-          seed: hashLabel(seed, "the hunt after a fix") % SEEDS,
-          budget,
-          plannedRuns: Math.min(wholeRuns, trials - this.#runs),
-          leastCases: needsAllCases ? Infinity : foundBy.cases,
-          operations: needsAllCases ? operationsOf(plan) : undefined,
-          progressAfter: (effort) =>
-            Math.max(
-              shareOfHunt(effort, foundBy, jobs),
-              effort.runs / (trials - this.#runs),
-              budget === undefined ? 0 : 1 - (secondsLeft?.() ?? 0) / budget,
-            ),
-          firstWanted: (sightings) => this.#attribution.firstCounting(sightings),
-        },
-        this.#session,
-      ),
+  /** With `needsAllCases`, the listed cases come first. Rejects with UsageError. */
+  async #hunt(
+    needsAllCases: boolean,
+    leavesTime: boolean,
+  ): Promise<{ hunt: HuntEvidence; failing?: Sighting | undefined }> {
+    const { plan, key } = this.#question;
+    const { trials, secondsLeft, seed = 0, bugs = { all: 1, left: 1 } } = this.#allowance;
+    const { jobs = 1, rechecking } = this.#session;
+    const input = this.#hunted;
+    const part = needsAllCases ? 2 : Math.max(LEAST_PART, 1 / bugs.all);
+    const wholeRuns = Math.ceil(part * USUAL.runs);
+    const isWhole = ({ runs, seconds, cpuSeconds }: Spent & { readonly runs: number }): boolean =>
+      isDeterministic(input)
+        ? runs >= wholeRuns ||
+          (runs >= LEAST_RUNS.simulated && cpuSeconds >= part * USUAL.cpuSeconds + WARM_UP * (jobs - 1))
+        : runs >= LEAST_RUNS.real && seconds >= part * USUAL.realSeconds;
+    const budget = secondsLeft && secondsLeft() / (bugs.left + Number(leavesTime));
+    const { failing, ...searched } = await asTask(
+      "searching for other ways to break the same guarantee",
+      () =>
+        rechecking.search(
+          {
+            input,
+            plan,
+            seed: hashLabel(seed, key) % SEEDS,
+            budget,
+            cases: needsAllCases ? "first" : undefined,
+            isOver: (effort) =>
+              (trials ?? budget) === undefined
+                ? isWhole(effort)
+                : this.#limitAfter(effort.runs) !== undefined,
+            firstWanted: (sightings) => this.#attribution.firstCounting(sightings),
+          },
+          this.#session,
+        ),
     );
     const runs = searched.cases + searched.trials;
-    const isWhole = failing !== undefined || shareOfHunt({ ...searched, runs }, foundBy, jobs) >= 1;
-    const by = isWhole ? undefined : this.#limitAfter(runs);
+    const limit = searched.seconds >= (budget ?? Infinity) ? "--budget" : this.#limitAfter(runs);
+    const by = failing !== undefined || isWhole({ ...searched, runs }) ? undefined : limit;
     const hunt = { ...searched, workload: plan.workload, cutShort: by && { by, wholeRuns } };
-    if (isWhole && searched.invalid === 0 && !needsAllCases) cleanHunts?.set(key, hunt);
-    return { hunt, failing };
+    return { hunt: input.place === plan.place ? hunt : { ...hunt, isOnlySimulated: true }, failing };
   }
 
   async #shrink(own: Rechecked, failing: Sighting): Promise<Answer> {
+    if (!isDeterministic(this.#hunted)) return { ...there(own, failing), shrunk: realRunOf(failing) };
     const { shrinkBudget = SHRINKING } = this.#session;
     const seconds = Math.floor(Math.min(shrinkBudget, this.#allowance.secondsLeft?.() ?? Infinity));
     const simulator = new Simulator(this.#session, Math.max(0, seconds));
@@ -273,6 +317,25 @@ class Inquiry {
     const sightings = sightingsOf(seenIn(await runInMemory(plan, this.#session.project)), plan);
     return sightings.some((each) => !this.#attribution.isForeign(each)) ? { plan } : undefined;
   }
+}
+
+/** Why a hunt without the bug has tested too little, if so. */
+function lackOf({
+  cases,
+  trials,
+  valid,
+  passed,
+  ownFaults,
+  faults,
+  cutShort,
+  lastProblem,
+}: HuntEvidence): string | undefined {
+  if (valid < LEAST_VALID * (cases + trials)) return `too few runs of the hunt were valid: ${lastProblem}`;
+  const missing = ownFaults.filter((fault) => !faults.includes(fault));
+  const hasTested = passed.cases + passed.trials > 0;
+  if (cutShort && (missing.length > 0 || !hasTested))
+    return `${cutShort.by} ended the hunt before it had tested ${missing.join(", ") || "anything"}; raise it`;
+  return hasTested ? undefined : `no run of the hunt tested anything: ${lastProblem}`;
 }
 
 function there(own: Rechecked, sighting: Sighting): Answer {

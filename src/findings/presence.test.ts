@@ -72,19 +72,6 @@ it("cannot tell if its plan cannot be run, or a limit comes first", async () => 
   });
 });
 
-it.each([9, 99])(
-  "gives the same answer if its passes are made elsewhere, and seed %d fails",
-  async (failing) => {
-    const outcome = ({ seed }) => (seed === failing ? "bug" : seed === 4 ? "vacuous" : "pass");
-    const passing = async ({ length, at }) =>
-      [...Array(length).keys()].find((i) => outcome(at(i)) !== "pass") ?? length;
-    const own = [];
-    const shared = labOf((plan) => own.push(plan.seed) && outcome(plan), { passing });
-    expect(await presenceOf([often], shared)).toEqual(await presenceOf([often], labOf(outcome)));
-    expect(own.filter((seed) => seed !== failing)).toEqual([0, 4]);
-  },
-);
-
 it("blames no limit if none of its runs could count", async () => {
   let runs = 0;
   const lab = labOf(() => "vacuous", { limit: () => (++runs > 2 ? "enough" : undefined) });

@@ -14,19 +14,11 @@ import { otherAims } from "./aims.ts";
 import { passesNeeded, Rate, type Reproducer, type StoredReproducer } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";
 
-/** Plans in the order in which they are run. */
-export interface Series {
-  readonly length: number;
-  at(position: number): PlanInput;
-}
-
 export interface Lab {
   /** Rejects with UsageError if the plan cannot be run. */
   run(plan: PlanInput): Promise<Run>;
   /** Whether the run shows the bug. */
   shows(run: Run, plan: PlanInput): boolean;
-  /** Runs plans elsewhere, and resolves to how many of the first have passed. It may leave all of them to `run`. */
-  passing?(plans: Series): Promise<number>;
   /** Why no further run may start, if so. */
   limit?(): string | undefined;
   /** The variation that follows the plan itself, so that the passes of several campaigns have different seeds. */
@@ -117,19 +109,9 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
   for (let i = 0; passes + fresh < needed || fresh === 0; i++) {
     const limit = lab.limit?.();
     if (limit !== undefined) return answer("unknown", { why: (fresh === 0 && why) || limit });
-    const at = (ahead: number): PlanInput =>
-      variationOf(
-        bases[(i + ahead) % bases.length] ?? plan,
-        i && i + ahead + (lab.first ?? 0),
-        lab.keepsTimings,
-      );
-    const length = i > 0 && aims.length === 0 ? Math.max(0, needed - passes - fresh) : 0;
-    const passed = (await lab.passing?.({ length, at })) ?? 0;
-    if (passed > 0) {
-      [runs, fresh, i] = [runs + passed, fresh + passed, i + passed - 1];
-      continue;
-    }
-    const varied = aims.shift() ?? at(0);
+    const varied =
+      aims.shift() ??
+      variationOf(bases[i % bases.length] ?? plan, i && i + (lab.first ?? 0), lab.keepsTimings);
     const outcome = await attempt(varied, lab);
     if (outcome instanceof UsageError)
       return answer("unknown", { why: lab.limit?.() ?? `its plan cannot be run: ${reasonOf(outcome)}` });
@@ -172,7 +154,7 @@ function attempt(plan: PlanInput, lab: Lab): Promise<Run | UsageError> {
 }
 
 /** Undefined if the run is valid, its faults took effect, and its conditions held. */
-export function whyNoPass({ result, history }: Run, signatures: readonly string[] = []): string | undefined {
+function whyNoPass({ result, history }: Run, signatures: readonly string[] = []): string | undefined {
   if (result.validity === "invalid") return `its run now fails in another way: ${result.summary}`;
   const unmet = unmetIn(history);
   if (unmet !== undefined) return `its script does not reach the situation: ${unmet.lack}`;

@@ -1,10 +1,11 @@
 /** The question whether a bug is gone, in the same form for a finding, a saved scenario and a stored run. */
 
+import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { settingsOf } from "../../core/plan/hints.ts";
 import { merged } from "../../core/plan/layers.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Project } from "../project/config.ts";
-import { systemOf } from "../registry.ts";
+import { isDeterministic, lookUp, systemOf } from "../registry.ts";
 import type { Session } from "../run/session.ts";
 import { assumedFor, type FoundBy, limitsOf } from "./found-by.ts";
 import { readPlan, type Terms } from "./recheck.ts";
@@ -62,5 +63,22 @@ export function huntedPlanOf({ plan, given, foundBy }: Question, project: Projec
   const drawn = Object.entries(changed).filter(([option]) => option in declared);
   const own = drawn.length > 0 ? { [system]: Object.fromEntries(drawn) } : {};
   const stated = merged(merged<PlanInput>(own, limitsOf(foundBy.limits)), limitsOf(given));
-  return { ...stated, system, workload, ...(client && { client }), ...(bug && { bug }), place: "simulated" };
+  return {
+    ...stated,
+    system,
+    workload,
+    ...(client && { client }),
+    ...(bug && { bug }),
+    ...backendFor(plan, project),
+  };
+}
+
+/** The simulator makes far more runs, so only a system that it may be unable to run is hunted on the bug's real backend. */
+function backendFor(plan: Plan, project: Project): PlanInput {
+  const [system, simulator] = [systemOf(plan, project), lookUp("backend", "simulated", project.backends)];
+  const canSimulate =
+    simulatedBackend.runs(system) || (simulator.runs(system) && simulator.isOptional?.(system) !== true);
+  if (isDeterministic(plan) || canSimulate) return { place: "simulated" };
+  const settings: unknown = Object(plan)[plan.place];
+  return { place: plan.place, ...(settings !== undefined && { [plan.place]: settings }) };
 }

@@ -1,7 +1,6 @@
 /** Runs the stored scripts of a finding. Nights and `bisect` ask only here, and `repro` adds the hunt of gone.ts. */
 
 import { cpuClock } from "../../cluster/cpu-time.ts";
-import { Case } from "../../core/plan/case.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import { isCutInVain } from "../../core/result/cut-short.ts";
 import type { Run } from "../../core/runner/run.ts";
@@ -9,7 +8,6 @@ import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { withTiming } from "../../core/script/play.ts";
 import { withPlayableSchedule } from "../../core/script/schedule.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { Cores } from "../campaign/recheck/cores.ts";
 import { isDeterministic } from "../registry.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { CpuBudget } from "../run/cpu-budget.ts";
@@ -18,7 +16,7 @@ import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { whyUnchecked } from "./changed-checks.ts";
 import { explains, isSubset, type Pattern } from "./pattern.ts";
-import { type Lab, NO_PLAN, type Presence, presenceAfter, presenceOf, type Series } from "./presence.ts";
+import { type Lab, NO_PLAN, type Presence, presenceAfter, presenceOf } from "./presence.ts";
 import type { FindingRecord } from "./records.ts";
 import type { Reproducer, StoredReproducer } from "./reproducer.ts";
 import { settingsOf, withSettings } from "./settings.ts";
@@ -74,8 +72,6 @@ export async function recheck(record: FindingRecord, terms: Terms, session: Sess
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     presence = { ...presence, why: lab.limit() ?? `its plan cannot be run: ${reasonOf(error)}` };
-  } finally {
-    await lab.cores.close();
   }
   const { runs, otherSightings, shown } = lab;
   return { ...presence, runs, otherSightings, ...(presence.state === "there" && shown) };
@@ -122,16 +118,10 @@ async function decide(shrunk: Plan, reproducers: readonly Reproducer[], lab: Fin
     : presence;
 }
 
-/** The operations that meet the fault of an explored case. */
-export function operationsOf({ exploredCase }: PlanInput): string[] | undefined {
-  return exploredCase && Case.parse(exploredCase).during.map(({ f }) => f);
-}
-
 class FindingLab implements Lab {
   readonly first: number;
   readonly signatures: readonly string[];
   readonly keepsTimings: boolean;
-  readonly cores: Cores;
   readonly otherSightings: Sighting[] = [];
   runs = 0;
   shown: Pick<Rechecked, "sighting" | "run" | "failing"> | undefined;
@@ -145,7 +135,6 @@ class FindingLab implements Lab {
     this.first = VARIATIONS * (((terms.seed ?? record.misses) % SEEDS) + 1);
     this.signatures = record.patterns.map(({ signature }) => signature);
     this.keepsTimings = reproducersIn(record).some((each) => each.keepsTimings);
-    this.cores = new session.rechecking.Cores(session, this.signatures);
     this.#record = record;
     this.#terms = terms;
     this.#session = session;
@@ -172,20 +161,12 @@ class FindingLab implements Lab {
     const run = await this.#budget.spend(async (signal) => {
       const cutoff = new Cutoff();
       cutoff.follow(signal);
-      const made = await (this.#terms.run?.(plan) ??
-        this.cores.timed(() => runInMemory(plan, project, undefined, { cutoff })));
+      const made = await (this.#terms.run?.(plan) ?? runInMemory(plan, project, undefined, { cutoff }));
       if (isCutInVain(made.result)) signal.throwIfAborted();
       return made;
     });
     this.runs++;
     return run;
-  }
-
-  async passing({ length, at }: Series): Promise<number> {
-    const allowed = Math.min(length, (this.#terms.trials ?? Infinity) - this.runs);
-    const passed = await this.cores.passing({ length: allowed, at }, () => this.limit() !== undefined);
-    this.runs += passed;
-    return passed;
   }
 
   shows(run: Run, plan: PlanInput): boolean {
@@ -212,12 +193,11 @@ class FindingLab implements Lab {
       {
         input: { ...input, workload, ...(isOfStore && { faults }) },
         seed,
-        hasOnlyCases: true,
-        leastCases: Infinity,
-        operations: operationsOf(shrunk),
-        progressAfter: ({ runs }) => {
+        plan: shrunk,
+        cases: "only",
+        isOver: ({ runs }) => {
           this.runs = before + runs;
-          return this.limit() === undefined ? 0 : 1;
+          return this.limit() !== undefined;
         },
         firstWanted: async (all) =>
           this.#ownAmong(all.map((each) => ({ ...each, given, settings: settingsOf(given, each.plans[0]) }))),

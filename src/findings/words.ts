@@ -18,7 +18,7 @@ const MOST_FILES = 5;
 
 export const LABELS = ["regressed", "new", "ongoing", "accepted", "known", "passing", "unconfirmed"] as const;
 
-/** A search has only run the script of a finding whose state is "gone". That word is left to `repro`, which also hunts. */
+/** A search has only run the script of a finding whose state is "gone". So the finding is only called passing. */
 export function labelOf({ state, accepted, known, regressed }: Labelled): (typeof LABELS)[number] {
   if (state === "gone") return "passing";
   if (state === "unconfirmed") return state;

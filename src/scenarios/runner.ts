@@ -12,7 +12,7 @@ import type { FormName, Scenario } from "./scenario.ts";
 
 type Checked = Pick<Run, "result" | "history">;
 
-interface Trials<R> extends Pick<Lab, "passing"> {
+interface Trials<R> {
   /** Runs a plan. It gets the number of earlier runs. */
   run(plan: PlanInput, earlier: number): Promise<R>;
   /** The most runs. */
@@ -70,10 +70,9 @@ type Found<R> = Omit<Required<Outcome<R>>, "code">;
 /** Keeps runs within their limits. The first run is always made, since an outcome needs one. */
 function counting<R extends Run>({
   run,
-  passing,
   most = Infinity,
   secondsLeft = () => Infinity,
-}: Trials<R>): Pick<Lab, "limit" | "passing"> & { run(plan: PlanInput): Promise<R> } {
+}: Trials<R>): Pick<Lab, "limit"> & { run(plan: PlanInput): Promise<R> } {
   let runs = 0;
   return {
     limit() {
@@ -85,11 +84,6 @@ function counting<R extends Run>({
           : undefined;
     },
     run: (plan) => run(plan, runs++),
-    async passing({ length, at }) {
-      const passed = (await passing?.({ length: Math.min(length, most - runs), at })) ?? 0;
-      runs += passed;
-      return passed;
-    },
   };
 }
 

@@ -103,7 +103,7 @@ it("a failed run is gone only after a hunt", async () => {
   expect(await json(project, "repro latest --set bug=none --trials 76 --jobs 1")).toMatchObject({
     code: 0,
     presence: "gone",
-    hunt: { cases: 10 },
+    hunt: { ownFaults: ["partition"], cutShort: { by: "--trials" } },
   });
 });
 
@@ -210,27 +210,4 @@ it("a lost write is shown on the script's own key and read", async () => {
   );
   expect(screen).toContain("kill on all nodes");
   expect(screen).not.toContain("recovery is tested");
-});
-
-it("repro gives the same answer with worker threads, which make some of its runs", async () => {
-  const found = { anomaly: "linearizable: stale read", failed: "2 of 5" };
-  const project = open().write("saved.json", { ...found, system: "raftkv", nodes: 3, script: DEPOSED });
-  // Runs seem so costly that threads pay for their start.
-  project.write(
-    "slow.cjs",
-    `let user = 0;
-    const { isMainThread } = require("worker_threads"), { appendFileSync } = require("fs");
-    process.cpuUsage = () => ({ user, system: 0 });
-    require("diagnostics_channel").subscribe("faultline:counts", ({ kind }) => {
-      if (kind === "run") isMainThread ? (user += 2e6) : appendFileSync("elsewhere", ".");
-    });`,
-  );
-  const answerOf = async (jobs) => {
-    const node = [process.execPath, "--require", project.path("slow.cjs")];
-    const { out } = await project.run({ args: `repro saved.json --jobs ${jobs} --no-hunt --json`, node });
-    const [{ presence, runs, counted }] = JSON.parse(out).forms;
-    return { presence, runs, counted };
-  };
-  expect(await answerOf(2)).toEqual({ ...(await answerOf(1)), presence: "gone" });
-  expect(project.read("elsewhere").length).toBeGreaterThan(3);
 });

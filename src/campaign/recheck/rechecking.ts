@@ -1,10 +1,8 @@
-import { Cores } from "./cores.ts";
 import { search } from "./search.ts";
 
 /** What the recheck of a finding needs of campaigns. It comes with the session, since campaigns import findings. */
 export interface Rechecking {
-  readonly Cores: typeof Cores;
   readonly search: typeof search;
 }
 
-export const rechecking: Rechecking = { Cores, search };
+export const rechecking: Rechecking = { search };

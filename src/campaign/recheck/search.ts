@@ -1,71 +1,75 @@
 /**
- * The search that tests a fix. It begins with the listed cases of `explore`, and goes on as an ordinary hunt. The caller
- * decides how long it lasts and which violation ends it. It writes no record of a finding, and leaves the corpus alone.
+ * The search that tests a fix. Three kinds of run take turns: dense random runs with the bug's own faults, variations of its
+ * script, and the cases of `explore`. The caller decides how long the search lasts and which violation ends it. The search
+ * writes no record of a finding, and leaves the corpus alone.
  */
-import type { PlanInput } from "../../../core/plan.ts";
-import { hitsOf } from "../../../core/result.ts";
+import type { Plan, PlanInput } from "../../../core/plan.ts";
+import { hitsOf, injectionsOf } from "../../../core/result.ts";
+import { type Random, seededRandom } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import type { Effort } from "../../findings/hunt-length.ts";
-import { type Sighting, Sightings } from "../../findings/sightings.ts";
+import { type Sighting, sightingsOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
-import type { Registry } from "../../registry.ts";
 import type { Session } from "../../run/session.ts";
-import { WHOLE } from "../../settings/shard.ts";
 import { type Campaign, conduct, type Engine, type Spent } from "../engine.ts";
-import { type CaseEntry, Explorer } from "../explore/explorer.ts";
-import { type CaseSource, caseSourceOf } from "../explore/source.ts";
-import { Hunt } from "../hunt/campaign.ts";
+import { ExecutorError } from "../executor/executor.ts";
+import { planOfFinding, scriptTrial } from "../explore/scripts/trial.ts";
+import { workOf } from "../hunt/cost.ts";
 import { type Space, spaceOf } from "../hunt/space.ts";
-import type { HuntResult } from "../hunt/trial.ts";
-import type { Tally } from "../progress.ts";
-import { Interrupted } from "../progress.ts";
+import { type HuntResult, huntTrial, type Observation } from "../hunt/trial.ts";
+import { Interrupted, type Tally } from "../progress.ts";
+import { type Breakdown, breakdown } from "../trial.ts";
+import { NearCases } from "./near-cases.ts";
+import { RandomRuns, spaceAround } from "./random-runs.ts";
+import { variedScript } from "./varied-scripts.ts";
 
 interface SearchRequest {
   /** What all plans have in common. Its `faults` are those that the user has named, if any. */
   readonly input: PlanInput;
-  /** Those of the named faults that the bug needs. */
-  readonly needed?: readonly string[];
+  /** The plan that showed the bug. */
+  readonly plan: Plan;
   readonly seed: number;
   /** In seconds. Running trials are given up after it. */
   readonly budget?: number | undefined;
-  /** The most runs that are expected, for the display of progress. */
-  readonly plannedRuns?: number;
-  /** The listed cases get half of the search, or this many runs if that is more. */
-  readonly leastCases: number;
-  /** If set, only the listed cases of a service that have these operations run. */
-  readonly operations?: readonly string[] | undefined;
-  /** If set, the search ends with the listed cases, which then have only the faults of `input`. */
-  readonly hasOnlyCases?: boolean;
-  /** How far the search is, counting the runs that have begun. No further run begins at 1. */
-  progressAfter(effort: Effort): number;
-  /** Gets each new sighting once, and resolves to the one that ends the search. Two calls never overlap. */
+  /** Set if the cases near the bug stand in for its script. With "only", they have just the faults of `input`. */
+  readonly cases?: "first" | "only" | undefined;
+  /** Gets the number of runs that have begun. */
+  isOver(effort: Spent & { readonly runs: number }): boolean;
+  /** Gets the sightings of each run, and resolves to the one that ends the search. Two calls never overlap. */
   firstWanted(sightings: readonly Sighting[]): Promise<Sighting | undefined>;
 }
 
-export interface Searched {
-  /** The finished runs, by their kind and by their verdict. The others had no verdict. */
+export interface Searched extends Spent {
+  /** The finished runs, by their kind and by their verdict. The others had no verdict. Varied scripts count as cases. */
   readonly cases: number;
   readonly trials: number;
   readonly valid: number;
   readonly invalid: number;
-  readonly cpuSeconds: number;
-  /** The faults that took effect in a valid run. */
+  /** The valid runs that have tested something. Only they count towards a pass. */
+  readonly passed: { readonly cases: number; readonly trials: number };
+  /** The faults that took effect in those runs, and how often each did. */
   readonly faults: readonly string[];
-  /** The faults that the system lists in `swarm.faults`, or that the user has named, and that took effect in no valid run. */
+  readonly injections: { readonly [fault: string]: number };
+  /** The faults of the bug itself that the search could inject. */
+  readonly ownFaults: readonly string[];
+  /** Of those, of `swarm.faults` and of the faults that the user has named: the faults that never took effect. */
   readonly untriedFaults: readonly string[];
   /** True if only the named faults were drawn, because the system does not declare which faults it survives. */
   readonly hasNamedFaults: boolean;
-  /** The summary of the last run that was not valid. */
+  /** Why the last run that did not count tested nothing. */
   readonly lastProblem?: string | undefined;
   /** Why the listed cases alone do not rule a bug out, if so. */
   readonly doubt?: string | undefined;
   readonly failing?: Sighting | undefined;
 }
 
-type HuntEntry = Parameters<Hunt["absorb"]>[0];
+/** The kinds get equal shares of the work. A kind that has no further run leaves its share to the others. */
+const KINDS = ["random", "varied", "listed"] as const;
+type Kind = (typeof KINDS)[number];
+/** If this many runs at the start all break, the others would too. */
+const HOPELESS = 5;
 
 /** After an interruption, it resolves to what it has found so far. Rejects with UsageError if no plan can be run. */
-export function search(request: SearchRequest, given: Session): Promise<Searched> {
+export async function search(request: SearchRequest, given: Session): Promise<Searched> {
   const session = { ...given, queue: undefined, confirm: async () => {} };
   return conduct(new Search(request, session), session).catch((error: unknown) => {
     if (error instanceof Interrupted && error.outcome !== undefined) return error.outcome as Searched;
@@ -73,152 +77,148 @@ export function search(request: SearchRequest, given: Session): Promise<Searched
   });
 }
 
-/**
- * The faults of the search are all that the system is meant to survive.
- *
- * If the system declares its faults, those that the user named were only a focus. Of the named faults, the search then
- * adds only those that the bug needs, since the user has called the failure under them a bug. If the system declares
- * nothing, the named faults are all that anybody has said it survives, so they are a limit.
- */
-function spaceFor({ input, needed = [], hasOnlyCases }: SearchRequest, project: Registry): Space {
-  const { faults: named, ...open } = input;
-  if (named === undefined) return spaceOf(open, project);
-  const narrow = spaceOf(input, project);
-  const { swarm, defaults } = narrow.system;
-  if (hasOnlyCases || (swarm?.faults ?? swarm?.allFaultsExcept ?? defaults?.faults) === undefined)
-    return narrow;
-  const space = spaceOf(open, project);
-  const added = narrow.faults.filter(
-    ({ name }) => needed.includes(name) && space.faults.every((fault) => fault.name !== name),
-  );
-  return { ...space, faults: [...space.faults, ...added] };
-}
-
-class Search implements Campaign<HuntEntry, Searched> {
+class Search implements Campaign<never, Searched> {
   readonly plans: readonly PlanInput[];
   readonly budget: number | undefined;
   readonly #request: SearchRequest;
   readonly #space: Space;
-  readonly #cases: CaseSource | undefined;
-  readonly #hunt: Hunt | undefined;
-  readonly #ofCases = new Sightings();
-  readonly #reviewed = new Set<Sighting>();
+  readonly #random: Random;
+  readonly #randomRuns: RandomRuns;
+  readonly #cases: NearCases;
+  /** For each kind that has further runs, its work so far, and its runs that are under way. */
+  readonly #accounts = new Map<Kind, { charged: number; running: number }>();
   readonly #counts = { cases: 0, trials: 0, valid: 0, invalid: 0, unknown: 0, broken: 0 };
-  readonly #faults = new Set<string>();
+  readonly #passed = { cases: 0, trials: 0 };
+  readonly #injections = new Map<string, number>();
+  /** The kinds of violation for which a run is stored. A real run cannot be made again, so each that fails is stored. */
+  readonly #known = new Set<string>();
+  readonly #served = new Set<string>();
+  readonly #unreviewed: Sighting[] = [];
   #begun = 0;
-  #areCasesOver = false;
+  #work = 1;
   #lastProblem: string | undefined;
   #refusal: string | undefined;
   #failing: Sighting | undefined;
   #review: Promise<void> = Promise.resolve();
 
-  constructor(request: SearchRequest, session: Session) {
-    const { input, seed, budget, hasOnlyCases } = request;
+  constructor(request: SearchRequest, { project }: Session) {
+    const { input, plan, seed, budget, cases } = request;
     this.plans = [input];
     this.budget = budget;
     this.#request = request;
-    this.#space = spaceFor(request, session.project);
-    // The listed cases have races, and those of a service hit any of its programs.
-    const isNarrowed = input.concurrency === 1 || (input.target !== undefined && this.#space.system.services);
-    this.#cases = isNarrowed && !hasOnlyCases ? undefined : caseSourceOf(this.#space, seed);
-    // The hunt repeats some listed scripts, so it gets another seed.
-    const settings = {
-      input,
-      seed: seed + 1,
-      trials: Number.MAX_SAFE_INTEGER,
-      keepGoing: true,
-      corpus: false,
-    };
-    // Only the hunt's own conclusion would need the time of its start.
-    const origin = { started: "", shard: WHOLE };
-    this.#hunt = hasOnlyCases
-      ? undefined
-      : new Hunt(settings, { ...session, notify() {} }, this.#space, origin);
+    this.#space = cases === "only" ? spaceOf(input, project) : spaceAround(plan, input, project);
+    this.#random = seededRandom(seed);
+    this.#randomRuns = new RandomRuns(plan, this.#space, seed);
+    this.#cases = new NearCases(plan, this.#space, seed, cases === "only");
+    for (const kind of KINDS)
+      if (cases !== "only" || kind === "listed") this.#accounts.set(kind, { charged: 0, running: 0 });
   }
 
   get tally(): Tally {
     const { cases, trials, invalid, broken } = this.#counts;
-    return { done: cases + trials, planned: this.#request.plannedRuns, invalid, broken };
+    return { done: cases + trials, planned: undefined, invalid, broken };
   }
 
-  start(engine: Engine<HuntEntry>): void {
-    this.#hunt?.start(engine);
-    // The hunt of a service would open with the same cases once more.
-    if (this.#cases instanceof Explorer) this.#hunt?.hunter.scheduler.strategies.delete("exploring");
-  }
-
-  next(engine: Engine<HuntEntry>): Promise<void> | undefined {
-    const progress = this.#request.progressAfter({
-      runs: this.#begun,
-      cpuSeconds: engine.spent().cpuSeconds,
+  next(engine: Engine<never>): Promise<void> | undefined {
+    const { done, broken } = this.tally;
+    if (this.#failing !== undefined || (broken === done && done >= HOPELESS)) return undefined;
+    if (this.#request.isOver({ ...engine.spent(), runs: this.#begun })) return undefined;
+    const areCasesDue = this.#request.cases !== undefined && this.#cases.doubt !== undefined;
+    const turns = [...this.#accounts].map(([kind, account]) => {
+      const charge = account.charged + (account.running * this.#work) / (done + 1);
+      return { kind, account, order: kind === "listed" && areCasesDue ? -1 : charge };
     });
-    if (this.#failing !== undefined || progress >= 1) return undefined;
-    const mayList = progress < 1 / 2 || this.#begun < this.#request.leastCases;
-    const running = (mayList ? this.#nextCase(engine) : undefined) ?? this.#hunt?.next(engine);
-    return running?.then(() => this.#reviewSightings());
+    for (const { kind, account } of turns.sort((a, b) => a.order - b.order)) {
+      const running = this.#begin(kind, engine);
+      if (running === undefined) this.#accounts.delete(kind);
+      else {
+        account.running++;
+        return running.finally(() => account.running--).then(() => this.#reviewSightings());
+      }
+    }
+    return undefined;
   }
 
-  absorb(entry: HuntEntry): void {
-    this.#count(entry);
-    this.#hunt?.absorb(entry);
-  }
+  /** The search has no journal. */
+  absorb(): void {}
 
-  async conclude({ cpuSeconds }: Spent): Promise<Searched> {
+  async conclude(spent: Spent): Promise<Searched> {
     const { cases, trials, valid, invalid, broken } = this.#counts;
     if (this.#refusal !== undefined && broken === cases + trials) throw new UsageError(this.#refusal);
     const { faults, namedFaults, system } = this.#space;
-    const listed = namedFaults || system.swarm?.faults !== undefined ? faults : [];
+    const ownFaults = this.#randomRuns.ownFaults.map(({ name }) => name);
+    const listed = namedFaults || system.swarm?.faults ? faults.map(({ name }) => name) : ownFaults;
     return {
-      ...{ cases, trials, valid, invalid, cpuSeconds },
-      faults: [...this.#faults].sort(),
-      untriedFaults: listed.flatMap(({ name }) => (this.#faults.has(name) ? [] : name)),
-      hasNamedFaults: this.#space.namedFaults,
+      ...{ cases, trials, valid, invalid, ...spent, ownFaults },
+      passed: this.#passed,
+      faults: [...this.#injections.keys()].sort(),
+      injections: Object.fromEntries(this.#injections),
+      untriedFaults: listed.filter((name) => !this.#injections.has(name)),
+      hasNamedFaults: namedFaults,
       lastProblem: this.#lastProblem,
-      doubt: this.#cases ? this.#cases.doubt() : "the system has no listed cases",
+      doubt: this.#cases.doubt,
       failing: this.#failing,
     };
   }
 
-  #nextCase(engine: Engine<HuntEntry>): Promise<void> | undefined {
-    const [cases, { operations }] = [this.#cases, this.#request];
-    if (cases === undefined || this.#areCasesOver) return undefined;
-    if (cases instanceof Explorer && operations !== undefined)
-      for (const [number, { event, f }] of cases.open)
-        if (event !== undefined && !operations.includes(f)) cases.open.delete(number);
-    const record = (entry: CaseEntry): void => {
-      this.#count(entry);
-      const { job, plan, result } = cases.absorb(entry) ?? {};
-      if (job && plan && result?.validity === "invalid")
-        this.#ofCases.add(this.tally.done, job.subject.workload, plan, result);
-    };
-    const known = this.#ofCases.all.map(({ violation }) => kindOf(violation));
-    // A store has no doubt left once its listed scripts have run. Its drawn scripts are left to the hunt.
-    const isDone = cases.finished.length > 0 && cases.doubt() === undefined;
-    const running = isDone ? undefined : cases.next({ ...engine, record }, known);
-    this.#areCasesOver = running === undefined;
-    return running;
+  #begin(kind: Kind, engine: Engine<never>): Promise<void> | undefined {
+    const known = [...this.#known];
+    if (kind === "listed")
+      return this.#cases.next(engine, known, {
+        onBegin: () => this.#begun++,
+        onEnd: ({ plan, result }) => this.#finish(kind, plan, result),
+      });
+    if (kind === "varied") {
+      const plan = variedScript(this.#request.plan, this.#space, this.#served, this.#random);
+      if (plan === undefined) return undefined;
+      this.#begun++;
+      const running = engine.executor.run(scriptTrial, { plan, known }).catch(asBreakdown);
+      return running.then((result) => this.#finish(kind, planOfFinding(plan, result), result));
+    }
+    const task = { ...this.#randomRuns.next(engine.remaining(), this.#cases.essentialNodes), known };
+    this.#begun++;
+    const running = engine.executor.run(huntTrial, task).catch(asBreakdown);
+    return running.then((result) => this.#finish(kind, this.#randomRuns.absorb(task, result), result));
   }
 
-  #count(entry: HuntEntry): void {
-    if ("begun" in entry || "task" in entry) this.#begun++;
-    else if ("case" in entry) this.#finish("cases", entry.outcome);
-    else if ("result" in entry) this.#finish("trials", entry.result);
-  }
-
-  #finish(kind: "cases" | "trials", result: HuntResult): void {
-    this.#counts[kind]++;
+  #finish(kind: Kind, plan: PlanInput, result: HuntResult): void {
+    const group = kind === "random" ? "trials" : "cases";
+    this.#counts[group]++;
     this.#counts[result.validity]++;
+    const work = result.validity === "broken" ? this.#work / this.tally.done : workOf(result.counts);
+    const account = this.#accounts.get(kind);
+    this.#work += work;
+    if (account) account.charged += work;
     if (result.validity !== "valid") this.#lastProblem = result.summary;
-    else for (const each of result.faults) if (hitsOf(each) > 0) this.#faults.add(each.fault);
-    if (result.validity === "broken" && result.refused) this.#refusal ??= result.summary;
+    if (result.validity === "broken") {
+      if (result.refused) this.#refusal ??= result.summary;
+    } else if (result.validity === "invalid") {
+      this.#unreviewed.push(...sightingsOf(result, plan).map((each) => ({ ...each, stored: result.stored })));
+      if (this.#space.deterministic) for (const each of result.violations) this.#known.add(kindOf(each));
+    } else if (result.validity === "valid") this.#countPass(group, result);
+  }
+
+  #countPass(group: keyof Searched["passed"], { faults, successes }: Observation): void {
+    for (const [f, count] of Object.entries(successes)) if (count > 0) this.#served.add(f);
+    const hits = faults.filter((each) => hitsOf(each) > 0 && injectionsOf(each) > 0);
+    for (const each of hits)
+      this.#injections.set(each.fault, (this.#injections.get(each.fault) ?? 0) + injectionsOf(each));
+    // A run in which no fault took effect says something only about a bug that needs none.
+    const needsFault = this.#request.plan.faults.length > 0 && this.#space.faults.length > 0;
+    if (hits.length === 0 && needsFault) this.#lastProblem ??= "no fault took effect";
+    else this.#passed[group]++;
   }
 
   #reviewSightings(): Promise<void> {
     this.#review = this.#review.then(async () => {
-      const all = [...this.#ofCases.all, ...(this.#hunt?.hunter.ledger.sightings.all ?? [])];
-      const fresh = all.filter((each) => !this.#reviewed.has(each) && this.#reviewed.add(each));
+      const fresh = this.#unreviewed.splice(0);
       if (fresh.length > 0) this.#failing ??= await this.#request.firstWanted(fresh);
     });
     return this.#review;
   }
+}
+
+function asBreakdown(error: unknown): Breakdown {
+  if (error instanceof ExecutorError) throw error;
+  return breakdown(error);
 }

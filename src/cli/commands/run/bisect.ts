@@ -64,7 +64,10 @@ export function bisectCommand(): Command {
     .option("--good <revision>", "a commit that should lack it (default: that of the night before)")
     .option("--bad <revision>", "a commit that has it (default: that of its first night, or HEAD)")
     .option("--build <command>", "builds each commit (default: the system's build, or npm run build)")
-    .option("--jobs <count>", "worker threads for many simulated runs (default: one per core)")
+    .option(
+      "--jobs <count>",
+      "worker threads for the cases that replace an outdated script (default: one per core)",
+    )
     .option("--timeout <time>", "the limit for each build and each test of a commit", "2h");
   return addJsonOption(addTrialOptions(command, { seed: "", trials: "at most, for each commit", set: "" }))
     .addOption(systemOption())

@@ -1,4 +1,4 @@
-/** `faultline repro F-3fa9c1`: whether a finding is there in the working tree, or gone. */
+/** `faultline repro F-3fa9c1`: whether a finding can be reproduced in the working tree. */
 
 import type { Command } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
@@ -6,7 +6,7 @@ import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import type { Block } from "../../../campaign/output/half-screen.ts";
 import { raisedLimitOf } from "../../../findings/changed-checks.ts";
-import { type Answer, exitCodeOf, isGone } from "../../../findings/gone.ts";
+import { type Allowance, type Answer, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import { huntJson } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { type Question, questionOf } from "../../../findings/question.ts";
@@ -87,12 +87,12 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   const status = new Status();
   const session = reproSession(command, status);
   const question = questionFor(located, command);
-  const script = async (most: number | undefined): Promise<Rechecked> => {
+  const script = async (limits: Allowance): Promise<Rechecked> => {
     const terms = {
       ...located,
-      trials: most,
+      trials: limits.trials,
       seed: allowance.seed ?? 0,
-      secondsLeft: allowance.secondsLeft,
+      secondsLeft: limits.secondsLeft,
       isHunted: typeof question !== "string",
       onRun: (runs: number) => status.update(() => `${record.id}  ${counted(runs, "run")}`),
       ...(isDeterministic({ place }) ? !trials && { cpuSeconds: MOST_CPU_SECONDS } : { run: keep }),

@@ -1,7 +1,6 @@
 /** What `faultline repro` needs to ask whether a bug is gone, be it that of a finding, a saved scenario or a run. */
 
 import type { Command } from "commander";
-import { simulatedBackend } from "../../../../cluster/simulator/backend.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import { counted } from "../../../../reports/html/format.ts";
@@ -16,7 +15,7 @@ import { settingsIn } from "../../../findings/settings.ts";
 import { passesInWords, rateInWords } from "../../../findings/words.ts";
 import { jobsOf, timeBudget } from "../../../flags/limits.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
-import { isDeterministic, lookUp, systemOf } from "../../../registry.ts";
+import { isDeterministic } from "../../../registry.ts";
 import { resolve } from "../../../run/resolve.ts";
 import type { CampaignEvent, Session } from "../../../run/session.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
@@ -45,8 +44,8 @@ export function reproSession(command: Command, status = new Status()): Session {
     if (event.kind === "stopped" || event.kind === "shrunk") status.clear();
     else if (event.kind === "shrinking")
       status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget), "shrinking");
-    else if (event.kind === "progress" && event.planned !== undefined) {
-      const runs = `${event.done} of at most ${counted(event.planned, "run")}`;
+    else if (event.kind === "progress") {
+      const runs = counted(event.done, "run");
       status.update(
         (takeTask) => `${takeTask() ?? "hunting"}  ${runs}  ${Math.round(event.seconds)} s`,
         "hunting",
@@ -70,19 +69,15 @@ export function allowanceOf(command: Command): Allowance {
   const { first: seed, seeds: trials } = rangeOf(command);
   const [{ budget }, began] = [timeBudget(command.opts()), Date.now()];
   const secondsLeft = budget === undefined ? undefined : () => budget - (Date.now() - began) / 1_000;
-  return { seed, trials, secondsLeft, cleanHunts: new Map() };
+  return { seed, trials, secondsLeft };
 }
 
 /** Why no hunt follows the passes of this plan, if so. The bug was found on the backend `foundOn`. */
 export function whyNoHunt(plan: PlanInput, foundOn: string, command: Command): string | undefined {
   if (command.opts<GoneFlags>().hunt === false) return "--no-hunt was given";
   if (isDeterministic(plan)) return undefined;
-  const [system, simulator] = [systemOf(plan, project()), lookUp("backend", "simulated", project().backends)];
-  const canSimulate =
-    simulatedBackend.runs(system) || (simulator.runs(system) && simulator.isOptional?.(system) !== true);
-  return plan.place === foundOn && foundOn !== "attached" && canSimulate
-    ? undefined
-    : `a hunt needs the simulator, and these runs were on the backend ${plan.place}`;
+  if (plan.place === "attached") return "a hunt would inject further faults into the attached cluster";
+  return plan.place === foundOn ? undefined : `the bug was found on the backend ${foundOn}`;
 }
 
 /** The question of a scenario or a run, whose plan is trusted. `name` tells it from others in the store. */
@@ -106,10 +101,10 @@ export function questionOfPlan(
   };
 }
 
-/** A bug is GONE only after a hunt. Without one, its script PASSES. */
+/** A bug is NOT REPRODUCED only after a hunt. Without one, its script PASSES. */
 export function labelOf({ state, hunt, newFailure }: Answer): ReturnType<typeof span> {
   if (newFailure !== undefined) return span("invalid", "NEW FAILURE");
-  if (state === "gone") return span("valid", hunt === undefined ? "PASSES" : "GONE");
+  if (state === "gone") return span("valid", hunt === undefined ? "PASSES" : "NOT REPRODUCED");
   return state === "there" ? span("invalid", "THERE") : span("unknown", "CANNOT TELL");
 }
 

@@ -8,8 +8,7 @@ import { failureOf } from "../../../../core/result/failure.ts";
 import { exitCode } from "../../../../core/result.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { Cores } from "../../../campaign/recheck/cores.ts";
-import { exitCodeOf, isGone } from "../../../findings/gone.ts";
+import { type Allowance, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import { huntJson } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import type { Rechecked } from "../../../findings/recheck.ts";
@@ -127,23 +126,20 @@ function failureIn(path: string): Failed | undefined {
 /** Says whether the bug of a run is gone, and sets the exit code. Resolves to what `--json` has of that. */
 async function testFix(given: PlanInput, { summary, signatures }: Failed, command: Command): Promise<object> {
   const [status, allowance, plan] = [new Status(), allowanceOf(command), resolve(given, project())];
-  const { secondsLeft = () => Infinity } = allowance;
   const session = reproSession(command, status);
-  const cores = new Cores(session, signatures);
-  const script = async (most: number | undefined): Promise<Rechecked> => {
+  const script = async ({ trials: most, secondsLeft }: Allowance): Promise<Rechecked> => {
     const { presence } = await runRegression(
       plan,
       { anomalies: signatures },
       {
         run(each, earlier) {
           status.update(() => `with other seeds: ${counted(earlier, "run")}`);
-          return cores.timed(() => executeInMemory(each, session.store));
+          return executeInMemory(each, session.store);
         },
         most,
         secondsLeft,
-        passing: (plans) => cores.passing(plans, () => secondsLeft() <= 0),
       },
-    ).finally(() => cores.close());
+    );
     return presence;
   };
   // A stored plan spells out every default, and a hunt draws what nobody has set.

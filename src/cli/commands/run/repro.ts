@@ -9,7 +9,6 @@ import type { Run } from "../../../../core/runner/run.ts";
 import { mergeScopes } from "../../../../core/scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { Cores } from "../../../campaign/recheck/cores.ts";
 import { type Allowance, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import type { Presence } from "../../../findings/presence.ts";
 import type { Question } from "../../../findings/question.ts";
@@ -94,14 +93,14 @@ Examples:
   npx faultline repro split-brain     show split brain, and then the same test with its fix
   npx faultline repro latest          repeat the newest run
   npx faultline repro report.html     repeat the run in a report that somebody sent you
-  npx faultline repro F-3fa9c1        is this finding still THERE in your code, or GONE?
+  npx faultline repro F-3fa9c1        test whether this finding is still in your code
   npx faultline repro F-3fa9c1 --save scenarios/stale-read.yaml
   npx faultline repro scenarios       run every scenario file in the folder scenarios
 
-A bug is GONE if the steps that showed it now pass, and a hunt of about two CPU-minutes finds no
-other way to break the same guarantee, and no new failure.
-Exit codes: 0 all went as expected, or the bug is gone; 1 an unexpected violation, or the bug is
-still there; 2 Faultline cannot tell, or a scenario's bug did not show. Repeating a stored run
+A bug is NOT REPRODUCED if the steps that showed it pass, and a hunt of about 90 CPU-seconds with
+its faults finds no violation. A partial fix can pass that check; --budget 30m searches for longer.
+Exit codes: 0 all went as expected, or the bug is not reproduced; 1 an unexpected violation, or the
+bug is there; 2 Faultline cannot tell, or a scenario's bug did not show. Repeating a stored run
 exits as that run would.`;
 
 export function reproCommand(): Command {
@@ -110,7 +109,7 @@ export function reproCommand(): Command {
     trials: {
       help: "make at most this many runs (default: as many as the answer needs; a built-in scenario gets 1 attempt, or 3 on real clusters)",
     },
-    budget: { help: "stop after this time, including the hunt that follows a fix" },
+    budget: { help: "test a fix for this long, or until the bug shows" },
     set: "",
     place: "",
   });
@@ -130,7 +129,7 @@ export function reproCommand(): Command {
     )
     .option("--save <file>", "save the finding or run as a scenario file, to keep it as a regression test")
     .option("--no-hunt", "only repeat the steps that showed the bug; this can miss a partial fix")
-    .option("--jobs <count>", "worker threads for many simulated runs (default: one per core)")
+    .option("--jobs <count>", "worker threads for the hunt (default: one per core)")
     .addOption(systemOption())
     .addOption(allowOption())
     .addOption(storeOption())
@@ -196,9 +195,10 @@ async function reproduce(name: string, command: Command): Promise<number> {
     );
     if (!isFolder) printFitted([{ lines: heading }]);
     const shown: Shown[] = [];
+    const bugs = { all: all.length, left: all.length - results.length };
     try {
       for (const { form, plan } of plans)
-        shown.push(await runAndKeep(scenario, form, plan, allowance, command));
+        shown.push(await runAndKeep(scenario, form, plan, { ...allowance, bugs }, command));
     } catch (error) {
       // An interruption must not hide that an earlier scenario has failed.
       if (results.some(({ code }) => code === 1)) printFolder(results);
@@ -278,30 +278,20 @@ async function runAndKeep(
   const storesAll = scenario.isDemonstration || !isDeterministic(plan);
   const status = new Status();
   const session = reproSession(command, status);
-  const cores = new Cores(session, scenario.anomalies);
-  const { trials, secondsLeft = () => Infinity } = allowance;
-  const limit = scenario.isDemonstration ? attemptsOf(plan, trials) : undefined;
+  const limit = scenario.isDemonstration ? attemptsOf(plan, allowance.trials) : undefined;
   const attempts: Attempt[] = [];
   const run = async (each: PlanInput, earlier: number): Promise<Run> => {
     const attempt = (): string => attemptLine(scenario, form, earlier + 1, limit, attempts.at(-1));
     if (isDeterministic(plan)) status.update(attempt);
     else stderr.write(`${attempt()}\n`);
-    if (!storesAll) return cores.timed(() => executeInMemory(each, store));
+    if (!storesAll) return executeInMemory(each, store);
     const stored = await execute(each, store);
     attempts.push({ number: earlier + 1, run: stored, code: departure(scenario, form, stored) });
     return stored;
   };
   let own: Outcome<Run> | undefined;
-  const script = async (most: number | undefined): Promise<Outcome<Run>> => {
-    own = await runForm(scenario, form, plan, {
-      run,
-      most,
-      secondsLeft,
-      passing: (plans) => cores.passing(plans, () => secondsLeft() <= 0),
-    }).finally(() => {
-      status.clear();
-      return cores.close();
-    });
+  const script = async ({ trials: most, secondsLeft }: Allowance): Promise<Outcome<Run>> => {
+    own = await runForm(scenario, form, plan, { run, most, secondsLeft }).finally(() => status.clear());
     return own;
   };
   const shownOf = async (outcome: Outcome<Run>): Promise<Shown> => ({
@@ -311,8 +301,8 @@ async function runAndKeep(
     run: storesAll ? (outcome.run as StoredRun) : await executeAgain(outcome.plan, store),
   });
   const question = form === "right" && !scenario.isDemonstration && questionFor(scenario, plan, command);
-  if (!question || question === OWN_TIMINGS) return shownOf(await script(trials));
-  const passes = async (most: number | undefined) => (await script(most)).presence as Presence;
+  if (!question || question === OWN_TIMINGS) return shownOf(await script(allowance));
+  const passes = async (limits: Allowance) => (await script(limits)).presence as Presence;
   const answer = await isGone(question, passes, allowance, session).finally(() => status.clear());
   const code = exitCodeOf(answer);
   if (own !== undefined && (answer.foundIn ?? answer.newFailure) === undefined)
