@@ -96,7 +96,7 @@ it("agree with the figures of a night", async () => {
   expect(readFileSync(page, "utf8")).toContain("CPU time");
 });
 
-it("include the scripts of a store, also after a merge", async () => {
+systemTest("include the scripts of a store, also after a merge", async () => {
   const input = { system: "raftkv", bug: "follower-reads-locally", workload: "register", nodes: 3, seed: 1 };
   const { accounts, scope, findings, trials } = await hunt(input, {
     ...options("store"),
