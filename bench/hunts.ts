@@ -1,13 +1,16 @@
 /**
- * How much blind hunts simulate until their first finding, with a strategy left out or with another build:
+ * Which strategy, listed script or move finds each planted bug, how soon, and what happens without it:
  *
- *   npm run bench -- hunts [PATTERN] [--without NAME,NAME] [--against CHECKOUT] [--seeds 1] [--budget 60]
+ *   npm run bench -- hunts [PATTERN] [--seeds 1,2] [--budget 60] [--without NAME,NAME] [--against CHECKOUT] [--verbose]
  *
- * PATTERN selects among the mistakes of `MISTAKES`. A NAME is `stalls`, or a strategy of src/campaign/hunt/scheduler.ts.
- * Each hunt has `--budget` CPU-seconds. Each build has one warm process, which runs a plan only once, and neither stores
- * nor shrinks. CHECKOUT must be built. The gateway needs Debian's libraries for Go, as in gateway.ts.
+ * PATTERN selects among the bugs of store-mistakes/catalogue.ts. Each hunt has `--budget` CPU-seconds. `--without` repeats
+ * each hunt without a strategy, a listed script or a move, named as in the output. The name `strategy` stands for the
+ * strategy that found the bug, and `script` for its listed script or each of its moves. `--verbose` prints every run.
+ *
+ * Each build has one warm process, which runs a plan only once, and neither stores nor shrinks. CHECKOUT must be built.
+ * The gateway needs Debian's libraries for Go, as in gateway.ts.
  */
-import { execFileSync, fork } from "node:child_process";
+import { fork } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,27 +24,9 @@ import { hashLabel } from "../core/runtime/random.ts";
 import type { Engine } from "../src/campaign/engine.ts";
 import type { TrialContext, TrialKind } from "../src/campaign/executor/executor.ts";
 import type { Hunt } from "../src/campaign/hunt/campaign.ts";
-import { SHARES } from "../src/campaign/hunt/scheduler.ts";
 import type { HuntTask } from "../src/campaign/hunt/trial.ts";
 import type { Project } from "../src/project/config.ts";
-import { buildGo } from "../src/project/testing/languages.ts";
-import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
-import { edit, FIX, MISTAKES as GATEWAY, REPLICAS } from "../tests/verdicts/testing/gateway.ts";
-import { type Edit, plant, MISTAKES as SIMPLE } from "../tests/verdicts/testing/styled.ts";
-import { type BeyondRaftMistake, beyondRaft } from "./store-mistakes/beyond-raft.ts";
-import { beyondRaftHeldOut } from "./store-mistakes/beyond-raft-held-out.ts";
-import { heldOut } from "./store-mistakes/held-out.ts";
-import { mutantsOf } from "./store-mistakes/mutants.ts";
-import { races } from "./store-mistakes/races.ts";
-import { type ReportedMistake, reported } from "./store-mistakes/reported.ts";
-
-interface Mistake {
-  readonly name: string;
-  readonly input: object;
-  /** The project, and what makes a copy of it ready. */
-  readonly folder?: string;
-  readonly prepare?: () => void;
-}
+import { BUGS, type Bug } from "./store-mistakes/catalogue.ts";
 
 /** What a run or a whole hunt took. A hunt counts its cases as runs. */
 interface Took {
@@ -51,94 +36,16 @@ interface Took {
   isFound: boolean;
   /** Whether any operation has succeeded. */
   hasServed: boolean;
+  /** The strategy of a hunt's last run, followed by its listed script or its moves. Release 0.7.0 names none. */
+  origin?: readonly string[];
 }
 
 const root = resolve();
-const VERDICTS = "tests/verdicts/testdata";
-
-const inFolder = (folder: string, name: string, system: string, options: object = {}): Mistake => ({
-  name,
-  folder,
-  input: { system, [system]: options },
-});
-
 /** A store that serves nothing in so many runs never passes, and is hunted no further. */
 const MOST_DEAD_RUNS = 2;
 
-const STYLED = `${VERDICTS}/styled`;
-
-type Planted = Pick<ReportedMistake, "edits" | "nodes"> & {
-  readonly system: string;
-  readonly options?: object;
-};
-
-const styled = (name: string, { system, options = {}, nodes, edits }: Planted): Mistake => ({
-  name,
-  folder: STYLED,
-  input: { system, [system]: options, ...(nodes && { nodes }) },
-  prepare: () => plant(".", edits),
-});
-
-const beyond = (group: string, { name, system, nodes, edits }: BeyondRaftMistake): Mistake => ({
-  name: `${group}/${name}`,
-  folder: `${VERDICTS}/beyond-raft`,
-  input: { system, ...(nodes && { nodes }) },
-  prepare: () => plant(".", edits),
-});
-
-const edited = (name: string, folder: string, system: string, edits: readonly Edit[]): Mistake => ({
-  name,
-  folder: `${VERDICTS}/${folder}`,
-  input: { system },
-  prepare() {
-    plant(".", edits);
-    if (existsSync("go.mod")) buildGo(".", "server");
-  },
-});
-
-const MISTAKES: readonly Mistake[] = [
-  ...plantedBugs.map(({ name: bug }) => ({ name: `planted/${bug}`, input: { bug } })),
-  // Like most users' systems, these have one workload.
-  ...plantedBugs.map(({ name: bug, workload }) => ({ name: `workload/${bug}`, input: { bug, workload } })),
-  ...["simulated", "guest"].map((kind) =>
-    inFolder(`examples/starter-${kind}`, `starter/${kind}`, "quorum", { bug: true }),
-  ),
-  ...["liferaft", "skiff"].map((system) => ({
-    ...inFolder("examples/npm-raft", `npm-raft/${system}`, system),
-    prepare: () => execFileSync("npm", ["install", "--ignore-scripts", "--prefix", "."]),
-  })),
-  ...(["leader-reads", "no-election", "never-rejoins"] as const).map((name) =>
-    styled(`styled/${name}`, { system: "programs", edits: SIMPLE[name] }),
-  ),
-  ...reported.map((mistake) => styled(`reported/${mistake.name}`, mistake)),
-  ...heldOut.map((mistake) => styled(`held-out/${mistake.name}`, mistake)),
-  ...beyondRaft.map((mistake) => beyond("beyond", mistake)),
-  ...beyondRaftHeldOut.map((mistake) => beyond("beyond-held-out", mistake)),
-  ...races.map(({ name, folder, system, groundwork, mistake }) =>
-    edited(`races/${name}`, folder, system, [...groundwork, ...mistake]),
-  ),
-  // This store has no mistake, so any finding is a false alarm.
-  edited("correct/go-store", "go-store", "go-store", []),
-  ...mutantsOf(STYLED, ["src/raft.mjs", "src/storage.mjs"], 60).map(({ name, edit }, i) =>
-    styled(`mutant/${i + 1} ${name}`, { system: "operated-raft", edits: [edit] }),
-  ),
-  ...["watch", "lock", "registration"].map((bug) =>
-    inFolder("examples/etcd-service", `billing/${bug}`, "billing", { bug }),
-  ),
-  ...["quiet-errors", "new-address", "http-error", "calendar", "two-readings", "split", "half-reply"].map(
-    (system) => inFolder(`${VERDICTS}/missed`, `service/${system}`, system),
-  ),
-  ...Object.entries(GATEWAY).map(([name, { edits }]) => ({
-    name: `gateway/${name}`,
-    input: {},
-    folder: "examples/gateway",
-    prepare() {
-      execFileSync(process.execPath, [join(root, "dist/src/cli/main.js"), "init"]);
-      edit(".", [...REPLICAS, ...FIX, ...edits]);
-      buildGo(".", "faultline-app");
-    },
-  })),
-];
+/** What a hunt gets in place of the result of a script that is left out. */
+const SKIPPED = { validity: "broken", summary: "left out", refused: false };
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -147,20 +54,21 @@ const { values, positionals } = parseArgs({
     against: { type: "string" },
     // The build that hunts, in the process that `--against` starts.
     build: { type: "string" },
-    seeds: { type: "string", default: "1" },
+    seeds: { type: "string", default: "1,2" },
+    verbose: { type: "boolean" },
     budget: { type: "string", default: "60" },
   },
 });
 const budget = Number(values.budget);
 const without = values.without?.split(",") ?? [];
-for (const name of without)
-  if (name !== "stalls" && !(name in SHARES)) throw new Error(`there is no strategy ${name}`);
+/** The CPU-seconds and the finds of each strategy, listed script and move, in the hunts that leave nothing out. */
+const accounts = new Map<string, { cpuSeconds: number; found: number }>();
 const home = mkdtempSync(join(tmpdir(), "faultline-bench-"));
 
 /** Returns a function that hunts in the project of the working directory, with the modules of a build. */
 async function hunterOf(
   build: string,
-  input: object,
+  { input, define, isBlackBox }: Bug,
 ): Promise<(seed: number, leftOut?: string) => Promise<Took>> {
   const load = (file: string) => import(pathToFileURL(join(build, "dist/src", `${file}.js`)).href);
   const campaign = await load("campaign/hunt/campaign");
@@ -168,7 +76,11 @@ async function hunterOf(
   const { findConfig, loadProject } = await load("project/load");
   const configFile = findConfig(resolve());
   const systemFile = configFile === undefined && existsSync("system.ts") ? resolve("system.ts") : undefined;
-  const project: Project = await loadProject({ configFile, systemFile });
+  const project: Project = define
+    ? (await load("project/config")).projectOf({ systems: [define()] }, "bench")
+    : await loadProject({ configFile, systemFile });
+  const { simulation } = await load("../systems/raftkv/simulated/simulation");
+  const { attach } = simulation;
   const results = new Map<string, Took & { readonly result?: unknown }>();
 
   /** A trial asks for its run to be kept once it has a finding, and is ended there. */
@@ -176,13 +88,17 @@ async function hunterOf(
     const [cpu, ending] = [cpuClock(), new Cutoff()];
     let failed: RunResult | undefined;
     const keep: TrialContext["keep"] = (_, run) => {
-      failed = run?.result;
+      // Release 0.7.0 passes the result in place of the run, and takes a signal in place of the cutoff.
+      failed = run?.result ?? (run as RunResult | undefined);
       ending.cut("interruption");
       throw ending.signal.reason;
     };
+    const context = { project, cutoff: ending, signal: ending.signal, keep, keepIf: async () => undefined };
+    if (isBlackBox) simulation.attach = (cluster: unknown) => ({ ...attach(cluster), verdicts: () => [] });
     const result = await kind
-      .run(task, { project, cutoff: ending, keep, keepIf: async () => undefined })
+      .run(task, context)
       .catch((error: unknown) => ending.signal.aborted || Promise.reject(error));
+    simulation.attach = attach;
     const { counts } = failed ?? (result as Partial<RunResult>);
     return {
       runs: 1,
@@ -198,18 +114,21 @@ async function hunterOf(
     const took: Took = { runs: 0, events: 0, cpuSeconds: 0, isFound: false, hasServed: false };
     const settings = { input: { system: project.systems[0]?.name, ...input }, seed, budget };
     const session = { project, store: join(home, "store"), notify() {} };
-    const space = { ...spaceOf(settings.input, project), ...(leftOut === "stalls" && { mayStall: false }) };
+    const space = spaceOf(settings.input, project);
     const hunt: Hunt = new campaign.Hunt(settings, session, space, {
       started: "",
       shard: { index: 1, count: 1 },
     });
     async function run(kind: TrialKind, task: Pick<HuntTask, "plan">): Promise<unknown> {
+      const { origin = [] } = took;
+      if (leftOut !== undefined && origin.includes(leftOut)) return SKIPPED;
       const key = JSON.stringify(task.plan);
       const played = results.get(key) ?? (await play(kind, task));
       results.set(key, played);
       for (const count of ["runs", "events", "cpuSeconds"] as const) took[count] += played[count];
       took.isFound = played.isFound;
       took.hasServed ||= played.hasServed;
+      if (leftOut === undefined) account({ ...played, origin });
       if (played.isFound) throw new Error("found");
       return JSON.parse(JSON.stringify(played.result));
     }
@@ -217,10 +136,16 @@ async function hunterOf(
       executor: { machines: 1, run },
       spent: () => ({ seconds: took.cpuSeconds, cpuSeconds: took.cpuSeconds }),
       remaining: () => budget - took.cpuSeconds,
-      record: (entry) => hunt.absorb(entry),
+      record(entry) {
+        if ("task" in entry) took.origin = entry.task.strategy ? [entry.task.strategy] : [];
+        else if ("begun" in entry) took.origin = entry.origin ?? ["exploring"];
+        hunt.absorb(entry);
+      },
     } as Engine<Parameters<Hunt["absorb"]>[0]>;
     hunt.start(engine);
-    if (leftOut !== undefined) hunt.hunter.scheduler.strategies.delete(leftOut);
+    // Random runs fill all turns that are left over, so they cannot be deleted, but can be said to have had their share.
+    if (leftOut === "random") hunt.hunter.cost = Infinity;
+    else if (leftOut !== undefined) hunt.hunter.scheduler.strategies.delete(leftOut);
     while (!took.isFound && took.cpuSeconds < budget && (took.hasServed || took.runs < MOST_DEAD_RUNS))
       await (hunt.next(engine) ??
         Promise.reject(new Error(JSON.stringify([...results.values()].at(-1)?.result))));
@@ -228,10 +153,25 @@ async function hunterOf(
   };
 }
 
-/** A hunt that has missed counts with its events so far. If those are fewer than the other's, the two are a tie. */
+function account({ origin = [], cpuSeconds, events, isFound }: Took): void {
+  if (values.verbose)
+    console.log(`    ${cpuSeconds.toFixed(2)} CPU-s, ${events} events: ${origin.join(", ")}`);
+  for (const name of origin) {
+    const before = accounts.get(name) ?? { cpuSeconds: 0, found: 0 };
+    accounts.set(name, { cpuSeconds: before.cpuSeconds + cpuSeconds, found: before.found + Number(isFound) });
+  }
+}
+
+/** What `--without` leaves out after this hunt. */
+function leftOutAfter({ isFound, origin = [] }: Took): string[] {
+  const finder = isFound ? origin : [];
+  return without.flatMap((name) => ({ strategy: finder.slice(0, 1), script: finder.slice(1) })[name] ?? name);
+}
+
+/** A hunt that has missed counts with its time so far. If that is less than the other's, the two are a tie. */
 function logRatio([own, other]: readonly [Took, Took]): number {
-  const cheaper = own.events < other.events ? own : other;
-  return cheaper.isFound ? Math.log(other.events / own.events) : 0;
+  const cheaper = own.cpuSeconds < other.cpuSeconds ? own : other;
+  return cheaper.isFound ? Math.log(other.cpuSeconds / own.cpuSeconds) : 0;
 }
 
 /** The ratio is a geometric mean. */
@@ -246,12 +186,13 @@ function compare(pairs: readonly (readonly [own: Took, other: Took])[]): string 
   return [
     `found ${found(1)} against ${found(0)} of ${pairs.length}, in ${cpu(1)} against ${cpu(0)} CPU-s`,
     `${logs.filter((each) => each < 0).length} sooner, ${logs.filter((each) => each > 0).length} later`,
-    `${ratio} times the events (${low} to ${high} within two standard errors)`,
+    `${ratio} times the CPU time${logs.length > 1 ? ` (${low} to ${high} within two standard errors)` : ""}`,
   ].join("; ");
 }
 
-function describe({ runs, events, cpuSeconds, isFound, hasServed }: Took): string {
-  return `${isFound ? "found" : hasServed ? "MISSED" : "never served"} in ${runs} runs, ${events} events, ${cpuSeconds.toFixed(1)} CPU-s`;
+function describe({ runs, events, cpuSeconds, isFound, hasServed, origin = [] }: Took): string {
+  const finder = isFound && origin.length > 0 ? `, by ${origin.join(", ")}` : "";
+  return `${isFound ? "found" : hasServed ? "MISSED" : "never served"} in ${runs} runs, ${events} events, ${cpuSeconds.toFixed(1)} CPU-s${finder}`;
 }
 
 try {
@@ -259,21 +200,22 @@ try {
   symlinkSync(join(root, "node_modules"), join(home, "node_modules"));
   const hunts: Took[] = [];
   const variants = new Map<string, [Took, Took][]>();
-  for (const { name, input, folder, prepare } of MISTAKES) {
+  for (const bug of BUGS) {
+    const { name, folder, prepare } = bug;
     if (!new RegExp(positionals[0] ?? "").test(name)) continue;
     const copy = mkdtempSync(join(home, "project-"));
-    if (folder !== undefined) cpSync(join(root, folder), copy, { recursive: true });
+    if (folder !== undefined) cpSync(resolve(root, folder), copy, { recursive: true });
     chmodSync(copy, 0o755);
     process.chdir(copy);
     prepare?.();
-    const hunt = await hunterOf(resolve(root, values.build ?? "."), input);
+    const hunt = await hunterOf(resolve(root, values.build ?? "."), bug);
     for (const given of values.seeds.split(",")) {
       // With one seed for all mistakes, their hunts would begin with the same plans, and be no independent samples.
       const seed = hashLabel(Number(given), name);
       const own = await hunt(seed);
       console.log(`${name}, seed ${seed}: ${describe(own)}`);
       hunts.push(own);
-      for (const leftOut of without) {
+      for (const leftOut of leftOutAfter(own)) {
         const [variant, other] = [`without ${leftOut}`, await hunt(seed, leftOut)];
         variants.set(variant, [...(variants.get(variant) ?? []), [own, other]]);
         if (other.events !== own.events) console.log(`  ${variant}: ${describe(other)}`);
@@ -281,6 +223,12 @@ try {
     }
   }
   if (values.build !== undefined) process.send?.(hunts);
+  else {
+    console.log("found  CPU-s  strategy, listed script or move");
+    for (const [name, { found, cpuSeconds }] of [...accounts].sort(([, a], [, b]) => b.found - a.found))
+      console.log(`${String(found).padStart(5)} ${cpuSeconds.toFixed(1).padStart(6)}  ${name}`);
+  }
+  console.log(`peak memory: ${process.resourceUsage().maxRSS >> 10} MB`);
   if (values.against !== undefined) {
     // Two builds in one process cannot both run Linux programs.
     console.log(`${values.against}:`);

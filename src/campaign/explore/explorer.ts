@@ -28,7 +28,14 @@ import { BARE, CaseResult, caseTrial, Waits } from "./trial.ts";
  * which the digest shows.
  */
 export const CaseEntry = z.union([
-  z.object({ begun: z.int(), digest: z.string().optional() }).readonly(),
+  z
+    .object({
+      begun: z.int(),
+      digest: z.string().optional(),
+      /** For a store: the strategy of the script, followed by the name of the listed script or by its moves. */
+      origin: z.array(z.string()).readonly().optional(),
+    })
+    .readonly(),
   z
     .object({
       case: z.int(),

@@ -39,6 +39,8 @@ export interface Pending {
   /** Undefined for a run that only finds out which cases there are. */
   readonly event?: Kind;
   readonly rank: number;
+  /** The name of a listed script, or the moves of a drawn script, by which bench/hunts.ts measures what each finds. */
+  readonly names?: readonly string[];
   readonly steps: readonly Step[];
   /** Set if the steps have been translated already. */
   readonly isTranslated?: boolean;
@@ -119,8 +121,13 @@ export class StoreCases {
     for (const request of requests) {
       const own = { event: "request", rank: rankOf() } as const;
       for (const operation of operations.single ? [undefined, ...operations.further] : [])
-        this.#add({ ...own, steps: writer.ofRequest(request, operation) });
-      this.#add({ ...own, steps: writer.ofRequestUnderLoad(request), settings: DENSE_LOAD });
+        this.#add({ ...own, names: ["request"], steps: writer.ofRequest(request, operation) });
+      this.#add({
+        ...own,
+        names: ["request under load"],
+        steps: writer.ofRequestUnderLoad(request),
+        settings: DENSE_LOAD,
+      });
     }
   }
 
@@ -139,11 +146,10 @@ export class StoreCases {
     // Reads of followers that fail without any fault would hide what these scripts look for.
     const sides = style.readsFollowers ? ["leader", ...(isOwed ? [] : sidesOfSplits(nodeNames(nodes)))] : [];
     const writers = isOwed && hasLeader ? [] : nodeNames(nodes);
-    const outnumbered = [
-      ...sides.flatMap((side) => writer.ofFirstRequests(side)),
-      ...(style.readsFollowers ? writers.map((node) => writer.withLoneWriter(node)) : []),
-    ];
-    for (const steps of outnumbered) this.#add({ event: "one round", rank: RANKS.crashPoint, steps });
+    for (const side of sides)
+      this.#addNamed("first requests", RANKS.crashPoint, writer.ofFirstRequests(side));
+    for (const node of style.readsFollowers ? writers : [])
+      this.#addNamed("lone writer", RANKS.crashPoint, [writer.withLoneWriter(node)]);
     for (const round of variedRounds(nodes)) this.#addRound(round, rankOf(round));
     for (const operation of [undefined, ...operations.further]) {
       for (const round of operation === undefined ? [] : plainRounds(nodes).filter(isTelling))
@@ -157,14 +163,12 @@ export class StoreCases {
       for (const round of roundsOfNode(node)) this.#addRound(round, RANKS.crashPoint);
     const hasMajority = failsOver && nodes > 2;
     if (hasMajority && hasLeader) {
-      this.#add({ event: "one round", rank: RANKS.telling, steps: writer.withoutMajority() });
-      for (const steps of writer.ofElections()) this.#add({ event: "election", rank: RANKS.telling, steps });
+      this.#addNamed("no majority", RANKS.telling, [writer.withoutMajority()]);
+      this.#addNamed("lost winner", RANKS.telling, writer.ofElections(), "election");
     }
-    const rare = [
-      ...(style.readsFollowers ? [writer.withOneStaleNode()] : []),
-      ...(hasMajority && !hasLeader ? [1, nodes - 1].map((size) => writer.withoutSecondPhase(size)) : []),
-    ];
-    for (const steps of rare) this.#add({ event: "one round", rank: RANKS.crashPoint, steps });
+    if (style.readsFollowers) this.#addNamed("one stale node", RANKS.crashPoint, [writer.withOneStaleNode()]);
+    for (const size of hasMajority && !hasLeader ? [1, nodes - 1] : [])
+      this.#addNamed("no second phase", RANKS.crashPoint, [writer.withoutSecondPhase(size)]);
     const occasions = hasMajority
       ? OCCASIONS.filter((each) => hasLeader || each !== "election")
       : ["write" as const];
@@ -173,6 +177,7 @@ export class StoreCases {
         for (const point of crashPointsAt(withEffect(calls)))
           this.#add({
             event: "crash point",
+            names: [`crash point in ${typeof occasion === "string" ? occasion : "request"}`],
             rank: point.power && point.nth === 1 ? RANKS.crashPoint : RANKS.varied,
             steps: writer.atCrashPoint(occasion, point),
           });
@@ -181,11 +186,22 @@ export class StoreCases {
     }
   }
 
+  #addNamed(name: string, rank: number, scripts: readonly Step[][], event: Kind = "one round"): void {
+    for (const steps of scripts) this.#add({ event, names: [name], rank, steps });
+  }
+
   #addRound(round: Round, rank: number): void {
     const steps = new ScriptWriter(this.#subject.style).ofRound(round);
     const settings = round.variation === "slow disks" && { settings: SLOW_DISKS };
-    this.#add({ event: "one round", rank, round, steps, ...settings });
+    this.#add({ event: "one round", names: [nameOf(round)], rank, round, steps, ...settings });
   }
+}
+
+function nameOf({ fault, target, lasts, variation, keepsLeader, operation, request }: Round): string {
+  const hit = `${fault === "kill" && !lasts ? "restart" : fault} ${target.replace(",", " and ")}`;
+  return [hit, variation, keepsLeader && "same leader", operation, request && "request"]
+    .filter(Boolean)
+    .join(" + ");
 }
 
 function crashPointsAt(calls: readonly { name: string; target: string; count: number }[]): CrashPoint[] {

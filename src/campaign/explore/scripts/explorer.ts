@@ -129,10 +129,11 @@ export class ScriptExplorer implements CaseSource {
   next(engine: Engine<CaseEntry>, known: readonly string[]): Promise<void> | undefined {
     const best = this.#likeliest();
     if (best === undefined) return this.#running.size > 0 ? Promise.race(this.#running.values()) : undefined;
-    const [number, { plan, rank, event }] = best;
+    const [number, { plan, rank, event, names = [] }] = best;
+    const strategy = strategyOf({ rank });
     const measures = event === "long" || event === "recovery";
     const reached = rank !== RANKS.drawn ? undefined : measures ? [] : this.drawn.known;
-    engine.record({ begun: number, digest: digestOf(plan) });
+    engine.record({ begun: number, digest: digestOf(plan), origin: [strategy, ...names] });
     const began = engine.spent().seconds;
     const running = engine.executor
       .run(scriptTrial, { plan, known, reached })
@@ -142,7 +143,7 @@ export class ScriptExplorer implements CaseSource {
       })
       .then((outcome) => {
         this.quickest = Math.min(this.quickest, engine.spent().seconds - began);
-        engine.record({ case: number, strategy: strategyOf({ rank }), outcome, ...engine.spent() });
+        engine.record({ case: number, strategy, outcome, ...engine.spent() });
       })
       .finally(() => this.#running.delete(number));
     this.#running.set(number, running);

@@ -22,6 +22,6 @@ export class Repeats {
     if (last < 0 || !random.chance(SHARE)) return undefined;
     const [{ rank, settings, steps }] = this.#due.splice(last, 1) as [Job];
     const reseeded = { ...settings, seed: random.below(SEEDS) };
-    return { event: "drawn", rank, settings: reseeded, steps, isTranslated: true };
+    return { event: "drawn", names: ["repeat"], rank, settings: reseeded, steps, isTranslated: true };
   }
 }

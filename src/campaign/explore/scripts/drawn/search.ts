@@ -150,7 +150,12 @@ export class DrawnSearch {
     if (script === undefined) return undefined;
     // The thresholds hold only for the settings with which they were measured.
     const options = this.#options({ faults: [] }, (_, [first]) => first as never);
-    return { ...script, rank: RANKS.drawn, settings: { seed: random.below(SEEDS), ...options } };
+    return {
+      ...script,
+      names: [script.event ?? ""],
+      rank: RANKS.drawn,
+      settings: { seed: random.below(SEEDS), ...options },
+    };
   }
 
   #aimed(subject: Subject, store: Knowledge, random: Random): Pending | undefined {
@@ -179,7 +184,7 @@ export class DrawnSearch {
     for (const { situation } of twins) this.#aims.delete(keyOf(situation));
     const { rank, settings = {}, steps } = aim.script;
     const aimed = aimedAt(steps, aim.situation, store, random);
-    return { rank, settings, event: "aimed", steps: aimed, isTranslated: true };
+    return { rank, settings, event: "aimed", names: ["aimed"], steps: aimed, isTranslated: true };
   }
 
   #fresh(subject: Subject, store: Knowledge, random: Random): Pending {
@@ -215,7 +220,7 @@ export class DrawnSearch {
       ...(random.chance(0.2) && { disk: { syncMs: random.pick([5, 20]) } }),
       ...this.#options({ faults }, (_, values) => random.pick(values)),
     };
-    return { event: "drawn", rank: RANKS.drawn, steps, settings };
+    return { event: "drawn", names: [...new Set(kinds)], rank: RANKS.drawn, steps, settings };
   }
 
   /** The system's own settings, as a hunt draws them. */
