@@ -29,8 +29,7 @@ export interface CaseSource {
   /** The seconds that the quickest run took. */
   readonly quickest: number;
   readonly seesWatches: boolean;
-  /** For a store: whether its likeliest scripts have run, and how many more will be drawn. */
-  readonly isPastOpening?: boolean;
+  /** For a store: how many more scripts will be drawn. */
   readonly undrawn?: number;
   /** For a store that serves without some of its nodes: those that it cannot do without. */
   readonly essentialNodes?: readonly string[];

@@ -8,7 +8,7 @@ it("the branches of a stored draft are repeated, unless an earlier future replac
   const space = spaceOf({ workload: "set", duration: 3, rate: 5, nodes: 3, faults: [] }, builtins);
   const { plan: plain, draft } = new Hunter(space, 1).next();
   const branches = [{ at: 2, seed: 7 }];
-  const { plan } = new Hunter(space, 2, { failing: [{ ...draft, branches }], useful: [] }).next();
+  const { plan } = new Hunter(space, 2, { failing: [{ ...draft, branches }] }).next();
   expect(plan).toEqual({ ...plain, branches });
   const hash = async (input) => (await runInMemory(input, builtins)).result.traceHash;
   expect(await hash(plan)).not.toBe(await hash(plain));

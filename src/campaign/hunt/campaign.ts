@@ -187,7 +187,7 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     this.#planned = trials && shareOf(trials, origin.shard);
     this.#corpus = corpus ? new StoredCorpus(space, session) : undefined;
     const memory = this.#corpus?.recall(origin.shard);
-    this.#recalled = memory === undefined ? 0 : memory.failing.length + memory.useful.length;
+    this.#recalled = memory?.failing.length ?? 0;
     this.hunter = new Hunter(space, seedOf(settings, origin), memory, new Sizer());
     this.#open = new OpenTrials(this.hunter);
     this.#exploring = new Exploring(this.hunter, origin.shard.count);

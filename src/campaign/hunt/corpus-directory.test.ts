@@ -20,7 +20,6 @@ it("keeps the drafts of two hunts, each once, and apart from other backends", ()
   expect(a?.read().failing.toSorted((x, y) => x.seed - y.seed)).toEqual([2, 3, 4].map(draft));
   expect(new CorpusDirectory(home, "kv", "processes").read()).toEqual({
     failing: [],
-    useful: [],
     damaged: [],
   });
 });
@@ -33,7 +32,7 @@ it("skips and removes a damaged file, and leaves those of other releases alone",
   writeFileSync(earlier, JSON.stringify({ version: 1, failing: false, draft: draft(3) }));
   writeFileSync(damaged, '{"version":1,"dra');
   writeFileSync(later, '{"version":2}');
-  expect(corpus.read()).toEqual({ failing: [draft(1)], useful: [draft(3)], damaged: [damaged] });
+  expect(corpus.read()).toEqual({ failing: [draft(1)], damaged: [damaged] });
   corpus.write([]);
   expect(files.map((file) => existsSync(file))).toEqual([false, true, true]);
 });

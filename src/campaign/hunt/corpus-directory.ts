@@ -37,9 +37,8 @@ export class CorpusDirectory {
   /** The newest first, and the files that were skipped as damaged. Files of a later release are left alone. */
   read(): Memory & { readonly damaged: readonly string[] } {
     const { entries, damaged } = this.#list();
-    const drafts = (failing: boolean): Draft[] =>
-      entries.filter((entry) => entry.failing === failing).map(({ draft }) => draft);
-    return { failing: drafts(true), useful: drafts(false), damaged };
+    // Releases up to 0.5.0 also kept drafts that passed, which are not worth repeating.
+    return { failing: entries.flatMap(({ failing, draft }) => (failing ? draft : [])), damaged };
   }
 
   /** Adds drafts that have failed, and removes the oldest and the damaged. Throws if it cannot be written. */

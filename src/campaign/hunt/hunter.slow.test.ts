@@ -8,6 +8,7 @@ import { projectOf } from "../../project/config.ts";
 import { builtins, workloadsFor } from "../../registry.ts";
 import { resolveNames } from "../../run/assemble.ts";
 import { resolve } from "../../run/resolve.ts";
+import { mutations } from "../sweep/mutations.ts";
 import { Hunter, type Memory } from "./hunter.ts";
 import { Sizer } from "./size.ts";
 import { spaceOf, UNDECLARED } from "./space.ts";
@@ -50,7 +51,7 @@ function play(
 }
 const share = (plans: PlanInput[], has: (plan: PlanInput) => boolean | undefined) =>
   plans.filter(has).length / plans.length;
-const memoryOf = ({ ledger }: Hunter): Memory => ({ failing: ledger.failingDrafts, useful: [] });
+const memoryOf = ({ ledger }: Hunter): Memory => ({ failing: ledger.failingDrafts });
 const isBuffered = (plan: PlanInput) => Object(plan).tiny.buffered;
 
 describe("the space of the built-in store", () => {
@@ -118,13 +119,15 @@ describe("a hunter", () => {
     expect(share(plans.slice(100), ({ duration = 0 }) => duration >= 40)).toBeGreaterThan(0);
   });
 
-  it("varies the passed drafts of an earlier release", () => {
-    const { draft } = new Hunter(spaceFor(), 1).next();
-    const plans = (useful) =>
-      play(new Hunter(spaceFor(), 2, { failing: [], useful }), 30, () => ({ features: [] }));
-    const isAlike = ({ workload, faults }) =>
-      workload === draft.workload && String(faults) === String(draft.faults);
-    expect(share(plans([draft]), isAlike)).toBeGreaterThan(share(plans([]), isAlike));
+  it("varies the draft that has reached a new feature, if a sweep is guided", () => {
+    const alike = (isGuided) => {
+      const hunter = new Hunter(spaceFor({}, { workload: "set" }), 1);
+      if (isGuided) hunter.scheduler.strategies.set("random", mutations(hunter));
+      const [first, ...rest] = play(hunter, 60, () => ({ features: [1] }));
+      const settingsOf = ({ faults, network }) => JSON.stringify([faults, network]);
+      return share(rest, (plan) => settingsOf(plan) === settingsOf(first));
+    };
+    expect(alike(true)).toBeGreaterThan(alike(false));
   });
 
   it("moves away from the option that leads to a known violation", () => {
@@ -157,7 +160,7 @@ describe("a hunter", () => {
       faults: ["lying-sync", "gone", "kill"],
       choices: { nodes: 9, "tiny: option buffered": "x" },
     };
-    const stale: Memory = { failing: [{ ...draft, workload: "gone" }, draft], useful: [] };
+    const stale: Memory = { failing: [{ ...draft, workload: "gone" }, draft] };
     expect(new Hunter(spaceFor(), 2, stale).next().plan).toMatchObject({
       seed: 7,
       nodes: 1,
@@ -242,7 +245,7 @@ describe("the size of trials", () => {
 
   it("repeats a failure of release 0.4.0 with the seed of its boot", () => {
     const { plan, draft } = new Hunter(space, 1).next();
-    const memory = { failing: [{ ...draft, boot: { seed: 7 } }], useful: [] };
+    const memory = { failing: [{ ...draft, boot: { seed: 7 } }] };
     expect(new Hunter(space, 2, memory).next().plan).toEqual({ ...plan, bootSeed: 7 });
   });
 });

@@ -5,7 +5,7 @@
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import { nodeNames } from "../../../core/plan/services.ts";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
-import { Corpus } from "./corpus.ts";
+import { Shares } from "../shares.ts";
 import { workOf } from "./cost.ts";
 import { FailoverEstimate, isStore } from "./dense.ts";
 import type { Draft } from "./draft.ts";
@@ -14,6 +14,7 @@ import { Scheduler } from "./scheduler.ts";
 import type { Sizer } from "./size.ts";
 import type { Space, WorkloadChoice } from "./space.ts";
 import { Avoider, workloadKey } from "./strategies/avoiding.ts";
+import { longWaits } from "./strategies/long-waits.ts";
 import { Outlaster } from "./strategies/outlasting.ts";
 import { asRun, type HuntResult, type HuntTask, type Observation } from "./trial.ts";
 import { type Unreached, unreachedInBoth } from "./unreached.ts";
@@ -22,8 +23,6 @@ import { type Unreached, unreachedInBoth } from "./unreached.ts";
 export interface Memory {
   /** Drafts that showed a violation: they are repeated first. */
   readonly failing: readonly Draft[];
-  /** Drafts that passed, which releases up to 0.5.0 kept too: they are varied until the hunt has better ones. */
-  readonly useful: readonly Draft[];
 }
 
 export class Hunter {
@@ -36,7 +35,8 @@ export class Hunter {
   readonly sizer: Sizer | undefined;
   /** The drafts of earlier hunts that are still to be repeated. */
   recalled: Draft[];
-  readonly corpus = new Corpus();
+  /** For each feature, how many trials have had it. */
+  readonly features = new Map<number, number>();
   readonly outlaster = new Outlaster();
   readonly failover: FailoverEstimate;
   readonly avoider = new Avoider();
@@ -47,26 +47,27 @@ export class Hunter {
   unreached: Unreached = {};
   /** The nodes that the scripts have shown a store to need. Its trials do not expect service without them. */
   essentialNodes: readonly string[] = [];
-  /** For each workload, what its finished trials were charged, and how many are in progress. */
-  readonly #spent = new Map<string, number>();
-  readonly #running = new Map<string, number>();
+  readonly #longWaits = longWaits(this.outlaster);
+  readonly #workloads = new Shares((workload: string) => this.#share(workload));
+  /** The workloads of the ordinary trials in progress. */
+  readonly #running: string[] = [];
   /** The work of the ordinary trials so far. */
   cost = 0;
   #issued = 0;
   /** How many of the issued trials are not ordinary. */
   #outlasting = 0;
 
-  constructor(space: Space, seed: number, memory: Memory = { failing: [], useful: [] }, sizer?: Sizer) {
+  constructor(space: Space, seed: number, memory: Memory = { failing: [] }, sizer?: Sizer) {
     const { deterministic, system } = space;
     const sizes = isStore(space) ? space.nodes : system.swarm?.nodes;
-    const isCluster = system.quorum === "majority" || (!system.services && sizes?.every((count) => count > 1));
+    const isCluster =
+      system.quorum === "majority" || (!system.services && sizes?.every((count) => count > 1));
     this.sizer = deterministic && !simulatedBackend.runs(system) && !isCluster ? sizer : undefined;
     this.space = space;
     this.seed = seed;
     this.failover = new FailoverEstimate(space);
     const fits = ({ workload }: Draft): boolean => space.workloads.some(({ name }) => name === workload);
     this.recalled = memory.failing.filter(fits);
-    for (const draft of memory.useful) this.corpus.add({ draft, discovered: [], cost: 1 });
     this.scheduler = new Scheduler(this);
   }
 
@@ -89,11 +90,18 @@ export class Hunter {
     const ordinary = number - this.#outlasting;
     const random = seededRandom(this.seed).fork("hunt").fork(ordinary);
     const due = this.#mostNeglected(random);
-    const trial = this.scheduler.next({ number, random, workload: due, secondsLeft: seconds });
+    const trial = this.scheduler.next({
+      number,
+      random,
+      workload: due,
+      secondsLeft: seconds,
+      waits: this.#longWaits.affordable(),
+      weight: (key) => this.avoider.weightOf(key),
+    });
     if (trial instanceof Promise) return trial;
     this.#issued = number;
     const { workload, outlasts } = trial.draft;
-    if (outlasts === undefined) this.#running.set(workload, (this.#running.get(workload) ?? 0) + 1);
+    if (outlasts === undefined) this.#running.push(workload);
     else this.#outlasting++;
     const essentialNodes = nodeNames(trial.plan.nodes ?? 0).filter((node) =>
       this.essentialNodes.includes(node),
@@ -111,21 +119,26 @@ export class Hunter {
     this.ledger.absorb(seen ? asRun(task, seen) : task, result);
     if (isOrdinary) this.ordinary.absorb(task, result);
     const cost = seen ? this.costOf(seen) : this.#meanCost();
-    const discovered = seen && isOrdinary ? this.corpus.count(seen.features) : [];
+    if (seen && isOrdinary) this.#count(seen.features);
     const wasted = !seen || (seen.validity === "invalid" && this.ledger.signatures.length === known);
     if (seen) this.outlaster.absorb(draft, seen, cost);
     if (seen) this.failover.absorb(task.plan, seen);
-    this.scheduler.absorb({ task, seen, isOrdinary, cost, wasted });
+    for (const each of [this.avoider, this.#longWaits, this.scheduler])
+      each.absorb({ task, seen, isOrdinary, cost, wasted });
     if (!isOrdinary) return;
     const faults = this.space.faults.filter(({ name }) => draft.faults.includes(name));
     if (seen?.cost) this.sizer?.absorb(seen.cost, seen.counts.operations, faults);
-    this.#spent.set(workload, (this.#spent.get(workload) ?? 0) + cost / this.#share(workload));
-    this.#running.set(workload, Math.max(0, (this.#running.get(workload) ?? 0) - 1));
+    this.#workloads.charge(workload, cost);
+    if (this.#running.includes(workload)) this.#running.splice(this.#running.indexOf(workload), 1);
     this.cost += cost;
     if (seen?.unreached) this.unreached = unreachedInBoth(this.unreached, seen.unreached);
-    if (discovered.length === 0) return;
-    this.growth.push({ trial: this.ledger.total, features: this.corpus.features });
-    if (result.validity !== "invalid") this.corpus.add({ draft, discovered, cost });
+  }
+
+  #count(reached: readonly number[]): void {
+    const { features } = this;
+    const before = features.size;
+    for (const feature of reached) features.set(feature, (features.get(feature) ?? 0) + 1);
+    if (features.size > before) this.growth.push({ trial: this.ledger.total, features: features.size });
   }
 
   /** Stands in for CPU time in the simulator, so that the same seed gives the same hunt on every machine. */
@@ -142,12 +155,12 @@ export class Hunter {
     return weight * this.avoider.weightOf(workloadKey(workload));
   }
 
-  /** Stride scheduling: a trial is charged its cost over the workload's share, and the least charged goes next. */
   #mostNeglected(random: Random): WorkloadChoice {
-    const charged = ({ name }: WorkloadChoice): number =>
-      (this.#spent.get(name) ?? 0) + ((this.#running.get(name) ?? 0) * this.#meanCost()) / this.#share(name);
-    return random
-      .shuffle(this.space.workloads)
-      .sort((a, b) => charged(a) - charged(b) || b.weight - a.weight)[0] as WorkloadChoice;
+    const choices = random.shuffle(this.space.workloads).sort((a, b) => b.weight - a.weight);
+    const due = this.#workloads.next(
+      choices.map(({ name }) => name),
+      this.#running,
+    );
+    return choices.find(({ name }) => name === due) as WorkloadChoice;
   }
 }

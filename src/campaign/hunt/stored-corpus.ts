@@ -21,9 +21,9 @@ export class StoredCorpus {
     const { path } = this.#directory;
     const isOwn = ({ seed }: { readonly seed: number }): boolean => seed % count === index - 1;
     try {
-      const { failing, useful, damaged } = this.#directory.read();
+      const { failing, damaged } = this.#directory.read();
       if (damaged.length > 0) this.#warn(`${path}: skipped ${counted(damaged.length, "damaged file")}`);
-      return { failing: failing.filter(isOwn), useful: useful.filter(isOwn) };
+      return { failing: failing.filter(isOwn) };
     } catch (error) {
       this.#warn(`${path}: cannot be read (${reasonOf(error)}); the hunt starts without a corpus`);
       return undefined;

@@ -182,7 +182,7 @@ function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCovera
   return undefined;
 }
 
-function coverageOf({ space, ledger, corpus, growth, unreached }: Hunter): HuntCoverage {
+function coverageOf({ space, ledger, features, growth, unreached }: Hunter): HuntCoverage {
   const tallies = [...ledger.workloads];
   const workloads = space.workloads.map(({ name }) => name);
   const effective = tallies.flatMap(([, { faults }]) =>
@@ -231,7 +231,7 @@ function coverageOf({ space, ledger, corpus, growth, unreached }: Hunter): HuntC
       checked === 0 && reason !== undefined ? [{ workload, reason }] : [],
     ),
     leftOut: space.leftOut,
-    features: corpus.features,
+    features: features.size,
     lastGrowth: growth.at(-1)?.trial ?? 0,
     unreachedLines: linesOf(unreached),
     growth: growth.filter(

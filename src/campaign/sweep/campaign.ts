@@ -20,6 +20,7 @@ import { type CampaignKind, type Origin, originOfAll } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import { type Sighted, sightedIn } from "../sighted.ts";
 import { concludeSweep, type SweepEvent, type SweepSummary, type Tried } from "./conclusion.ts";
+import { mutations } from "./mutations.ts";
 import { planPairs, RUNS_PER_PAIR } from "./pairs.ts";
 import { Attempt, sweepTrial } from "./trial.ts";
 
@@ -178,6 +179,7 @@ class Sweep implements Campaign<Entry, SweepSummary | undefined> {
       guided && !input.script
         ? new Hunter(spaceOf({ ...input, workload, duration }, session.project), first)
         : undefined;
+    this.#hunter?.scheduler.strategies.set("random", mutations(this.#hunter));
     this.#end = first + count;
   }
 

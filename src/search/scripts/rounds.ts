@@ -13,14 +13,13 @@ interface Hit {
 export interface Round extends Hit {
   /**
    * What differs from the usual round, which has one write. An idle round has no reads either, since a read may add an
-   * entry to the log. The nodes that it takes away are then as up to date as the others, and can win an election.
+   * entry to the log. The nodes that it takes away are then as up to date as the others, and can win an election. A long
+   * round outlasts the usual timeouts, and its ending begins by cutting off another follower in place of the leader.
    */
-  readonly variation?: "no write" | "idle" | "long" | "slow disks" | "clock back" | "clock forward";
-  /** Whether the ending begins by cutting off another follower, and not the leader. */
-  readonly keepsLeader?: boolean;
+  readonly variation?: "idle" | "long" | "slow disks" | "clock back" | "clock forward";
   /** A function such as `delete` that the round calls in place of its write. */
   readonly operation?: string | undefined;
-  /** An operator's own request, which is made while the fault lasts, or just before a restart. */
+  /** An operator's request, which is made while the fault lasts, or just before a restart. */
   readonly request?: string | undefined;
 }
 
@@ -71,14 +70,10 @@ export function strandsLeader({ fault, target, lasts }: Hit): boolean {
 }
 
 /** Whether it says the most among the rounds like it: a partition leaves a node running, and a power loss is a kill too. */
-export function isTelling({ fault, target, lasts, variation, keepsLeader }: Round): boolean {
-  if (variation === undefined && !keepsLeader) return lasts || fault === "power" || target === "all";
+export function isTelling({ fault, target, lasts, variation }: Round): boolean {
+  if (variation === undefined) return lasts || fault === "power" || target === "all";
   if (variation === "idle") return target === CUT_LINK;
-  return fault === "partition" && target !== CUT_LINK && variation === (keepsLeader ? "long" : "clock back");
-}
-
-export function isWithoutWrite({ variation }: Round): boolean {
-  return variation === "no write" || variation === "idle";
+  return fault === "partition" && (variation === "long" || variation === "clock back");
 }
 
 export function variedRounds(nodes: number): Round[] {
@@ -90,14 +85,7 @@ export function variedRounds(nodes: number): Round[] {
     ...varied("clock back", strandsLeader),
     ...varied("clock forward", strandsLeader),
     ...varied("slow disks", ({ fault }) => fault === "power"),
-    ...varied("no write", ({ lasts }) => lasts),
-    ...varied("long", ({ lasts }) => lasts),
-    ...hits
-      .filter(({ lasts }) => lasts)
-      .flatMap((hit) => [
-        { ...hit, keepsLeader: true },
-        { ...hit, keepsLeader: true, variation: "long" } as const,
-      ]),
+    ...varied("long", ({ fault, target }) => fault === "partition" && target !== CUT_LINK),
   ];
 }
 
@@ -109,7 +97,6 @@ export function contains(own: Round, other: Round): boolean {
     own.lasts === other.lasts &&
     own.operation === other.operation &&
     own.request === other.request &&
-    (!other.keepsLeader || own.keepsLeader === true) &&
-    (other.variation === undefined ? !isWithoutWrite(own) : own.variation === other.variation)
+    (other.variation === undefined ? own.variation !== "idle" : own.variation === other.variation)
   );
 }

@@ -6,7 +6,7 @@ import type { SystemCall } from "../../../core/cluster.ts";
 import { nodeNames } from "../../../core/plan/services.ts";
 import type { Step } from "../../../core/script/steps.ts";
 import { withoutRoles } from "./roles.ts";
-import { isWithoutWrite, type Round, strandsLeader } from "./rounds.ts";
+import { type Round, strandsLeader } from "./rounds.ts";
 
 export interface Style {
   readonly nodes: number;
@@ -101,10 +101,10 @@ export class ScriptWriter {
 
   /** The fault comes right after an acknowledged write, of whose commit the followers have yet to hear. */
   ofRound(round: Round): Step[] {
-    const { operation, request, lasts, keepsLeader } = round;
+    const { operation, request, lasts, variation } = round;
     const injection = injectionOf(round, FIRST_FAULT);
     const active = injection.flatMap(({ as }) => as ?? []);
-    const hasWrite = !isWithoutWrite(round);
+    const hasWrite = variation !== "idle";
     const stranded = strandsLeader(round) && hasWrite ? [strandedWrites(FIRST_FAULT)] : [];
     const requested = request === undefined ? [] : requestOf(request, "rest");
     const before = [
@@ -121,7 +121,12 @@ export class ScriptWriter {
     ];
     // A later write to the same key would hide that a deleted key has returned.
     const write = operation === undefined ? WRITE : { ...WRITE, key: STRANDED_KEY };
-    return this.#script(steps, { active, keepsLeader, writes: [hasWrite, true], write });
+    return this.#script(steps, {
+      active,
+      keepsLeader: variation === "long",
+      writes: [hasWrite, true],
+      write,
+    });
   }
 
   /**
@@ -373,7 +378,8 @@ export class ScriptWriter {
     return [
       { until: "readable" },
       this.#read("all"),
-      ...(variation === "no write" ? [] : [write, this.#read("all")]),
+      write,
+      this.#read("all"),
       ...(variation === "long" ? [{ wait: OUTAGE_SECONDS }, write, this.#read("all")] : []),
     ];
   }

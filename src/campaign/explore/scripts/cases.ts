@@ -64,7 +64,7 @@ export interface Subject {
   readonly workload: string;
   style: Style;
   operations: Operations;
-  /** The faults that its scripts may inject, and those among them that are an operator's own requests. */
+  /** The faults that its scripts may inject, and those among them that are an operator's requests. */
   readonly faults: readonly string[];
   readonly requests: readonly string[];
   /** Whether the first cases have shown the style. */
@@ -78,6 +78,11 @@ const MOST_NTH = 2;
 const SLOW_DISKS: PlanInput = { disk: { syncMs: 50 } };
 /** A load with which rare functions occur within a second, and many calls are under way at once. */
 const DENSE_LOAD: PlanInput = { rate: 50, concurrency: 9 };
+
+/** The script that shows which functions the client has. */
+export function surveyOf(style: Style): Pick<Pending, "steps" | "settings"> {
+  return { steps: new ScriptWriter(style).survey(), settings: DENSE_LOAD };
+}
 
 export class StoreCases {
   readonly #subject: Subject;
@@ -103,7 +108,7 @@ export class StoreCases {
       if (single !== undefined || validity === "valid") next();
     };
     const first = { event: "no fault", rank: RANKS.first } as const;
-    const survey = { ...first, steps: writer.survey(), settings: DENSE_LOAD, learn: surveyed };
+    const survey = { ...first, ...surveyOf(subject.style), learn: surveyed };
     const learn: Pending["learn"] = ({ validity, lack }) => {
       const { hasLeader, readsFollowers } = subject.style;
       if (validity === "invalid" && hasLeader && readsFollowers) again({ readsFollowers: false });
@@ -113,13 +118,17 @@ export class StoreCases {
     this.#add(subject.operations.single ? { ...first, steps: writer.calm(), learn } : survey);
   }
 
-  /** The rounds with one plain fault, and the operator's own requests. */
-  addPlain(rankOf: (round?: Round) => number): void {
+  /** The rounds with one plain fault, and the operator's requests. */
+  addPlain(rank: number): void {
+    for (const round of plainRounds(this.#subject.style.nodes)) this.#addRound(round, rank);
+    this.#addRequests(rank);
+  }
+
+  #addRequests(rank: number): void {
     const { style, operations, requests } = this.#subject;
     const writer = new ScriptWriter(style);
-    for (const round of plainRounds(style.nodes)) this.#addRound(round, rankOf(round));
     for (const request of requests) {
-      const own = { event: "request", rank: rankOf() } as const;
+      const own = { event: "request", rank } as const;
       for (const operation of operations.single ? [undefined, ...operations.further] : [])
         this.#add({ ...own, names: ["request"], steps: writer.ofRequest(request, operation) });
       this.#add({
@@ -136,13 +145,13 @@ export class StoreCases {
     const { style, operations, requests } = this.#subject;
     const { nodes, hasLeader, failsOver } = style;
     const writer = new ScriptWriter(style);
-    const rankOf = (round?: Round): number => (round && !isTelling(round) ? RANKS.varied : RANKS.telling);
+    const rankOf = (round: Round): number => (isTelling(round) ? RANKS.telling : RANKS.varied);
     // Most mistakes of an operation or a request show when a node has missed it, or when all nodes restart.
     const rankBeside = (round: Round): number =>
       isTelling(round) && ROUNDS_OF_REQUESTS.some((each) => contains(round, each))
         ? RANKS.telling
         : RANKS.crashPoint;
-    this.addPlain(rankOf);
+    for (const round of plainRounds(nodes)) this.#addRound(round, rankOf(round));
     // Reads of followers that fail without any fault would hide what these scripts look for.
     const sides = style.readsFollowers ? ["leader", ...(isOwed ? [] : sidesOfSplits(nodeNames(nodes)))] : [];
     const writers = isOwed && hasLeader ? [] : nodeNames(nodes);
@@ -151,6 +160,12 @@ export class StoreCases {
     for (const node of style.readsFollowers ? writers : [])
       this.#addNamed("lone writer", RANKS.crashPoint, [writer.withLoneWriter(node)]);
     for (const round of variedRounds(nodes)) this.#addRound(round, rankOf(round));
+    const hasMajority = failsOver && nodes > 2;
+    if (hasMajority && hasLeader) {
+      this.#addNamed("no majority", RANKS.telling, [writer.withoutMajority()]);
+      this.#addNamed("lost winner", RANKS.telling, writer.ofElections(), "election");
+    }
+    this.#addRequests(RANKS.telling);
     for (const operation of [undefined, ...operations.further]) {
       for (const round of operation === undefined ? [] : plainRounds(nodes).filter(isTelling))
         this.#addRound({ ...round, operation }, rankBeside(round));
@@ -161,11 +176,6 @@ export class StoreCases {
     // Without a leader, the plain rounds have named the first two nodes.
     for (const node of !isOwed || !hasLeader ? nodeNames(nodes).slice(hasLeader ? 0 : 2) : [])
       for (const round of roundsOfNode(node)) this.#addRound(round, RANKS.crashPoint);
-    const hasMajority = failsOver && nodes > 2;
-    if (hasMajority && hasLeader) {
-      this.#addNamed("no majority", RANKS.telling, [writer.withoutMajority()]);
-      this.#addNamed("lost winner", RANKS.telling, writer.ofElections(), "election");
-    }
     if (style.readsFollowers) this.#addNamed("one stale node", RANKS.crashPoint, [writer.withOneStaleNode()]);
     for (const size of hasMajority && !hasLeader ? [1, nodes - 1] : [])
       this.#addNamed("no second phase", RANKS.crashPoint, [writer.withoutSecondPhase(size)]);
@@ -197,11 +207,9 @@ export class StoreCases {
   }
 }
 
-function nameOf({ fault, target, lasts, variation, keepsLeader, operation, request }: Round): string {
+function nameOf({ fault, target, lasts, variation, operation, request }: Round): string {
   const hit = `${fault === "kill" && !lasts ? "restart" : fault} ${target.replace(",", " and ")}`;
-  return [hit, variation, keepsLeader && "same leader", operation, request && "request"]
-    .filter(Boolean)
-    .join(" + ");
+  return [hit, variation, operation, request && "request"].filter(Boolean).join(" + ");
 }
 
 function crashPointsAt(calls: readonly { name: string; target: string; count: number }[]): CrashPoint[] {

@@ -1,6 +1,7 @@
 /** Which scripts a store gets, and what their results make of its verdict. No script is run. */
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../../../core/plan.ts";
+import { seededRandom } from "../../../../core/runtime/random.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
 import { whyBeyondLimits } from "../../../../core/script/limits.ts";
 import type { Step } from "../../../../core/script/steps.ts";
@@ -8,7 +9,10 @@ import { builtins } from "../../../registry.ts";
 import type { Engine } from "../../engine.ts";
 import { spaceOf, whyRefused } from "../../hunt/space.ts";
 import type { CaseEntry } from "../explorer.ts";
+import { RANKS } from "./cases.ts";
 import { type FinishedScript, ScriptExplorer } from "./explorer.ts";
+import { ScriptOrder } from "./order.ts";
+import { unrunByHunt } from "./scope.ts";
 
 const PASS = {
   validity: "valid",
@@ -76,14 +80,14 @@ it("passes with the size up to which everything was tried", async () => {
   expect([all.doubt(), all.coverage().rounds, all.coverage().events["crash point"]]).toEqual([
     undefined,
     1,
-    12,
+    20,
   ]);
 });
 
 it("does not count a script whose fault found nothing to hit", async () => {
   const explorer = await explored((steps) => ({ isHit: steps.every(({ fault }) => fault !== "restart") }));
   expect(explorer.coverage().events["crash point"]).toBeUndefined();
-  expect(omissions(explorer)).toContain("12 cases: a fault that was meant to happen had no effect");
+  expect(omissions(explorer)).toContain("20 cases: a fault that was meant to happen had no effect");
 });
 
 it("is unknown if a script is", async () => {
@@ -99,8 +103,8 @@ it("leaves out the scripts that contain a failing round", async () => {
   );
   expect(
     explorer.finished.filter(({ job, result }) => job.round && result.validity === "invalid"),
-  ).toHaveLength(2);
-  expect(explorer.superseded.length).toBeGreaterThan(3);
+  ).toHaveLength(1);
+  expect(explorer.superseded.map(({ round }) => round.variation)).toEqual(["clock back", "clock forward"]);
 });
 
 it("names nodes if no leader is known", async () => {
@@ -109,7 +113,7 @@ it("names nodes if no leader is known", async () => {
   );
   expect(stepsOf(explorer).filter(({ target = "" }) => /leader|follower/.test(target))).toEqual([]);
   expect(explorer.doubt()).toBeUndefined();
-  expect(explorer.coverage().events["crash point"]).toBe(8);
+  expect(explorer.coverage().events["crash point"]).toBe(16);
 });
 
 it.each([
@@ -175,17 +179,69 @@ it("calls a further function in its scripts only if the random load has shown th
   expect(kinds).toEqual(expect.arrayContaining(["one round", "drawn"]));
 });
 
-it("spreads a hunt over the workloads, after the likeliest scripts of the first", async () => {
-  const all = spaceOf({ system: "raftkv" }, builtins);
-  const workloads = all.workloads.filter(({ name }) => ["append", "register", "watch"].includes(name));
-  const names = (await explored(undefined, 200, { ...all, workloads }, true)).all.map(
-    ({ plan }) => plan.workload,
+it("runs the whole opening and draws as many scripts in a short hunt, whatever further workloads a store has", async () => {
+  const wide = spaceOf({ system: "raftkv", faults: ["partition", "kill", "power", "pause"] }, builtins);
+  const hunted = (others: string[]) => {
+    const workloads = wide.workloads.filter(({ name }) => ["register", ...others].includes(name));
+    // Each further workload needs at most two runs that show the functions of its client.
+    return explored(undefined, 60 + 2 * others.length, { ...wide, workloads }, true);
+  };
+  const jobsOf = ({ all }, rank) => all.flatMap(({ job }) => (job.rank === rank ? job : []));
+  const openingOf = (hunt) => new Set(jobsOf(hunt, RANKS.telling).map(({ key }) => key));
+  const alone = await hunted([]);
+  expect([...alone.open.values()].filter(({ rank }) => rank <= RANKS.telling)).toEqual([]);
+  for (const count of [1, 2, 3, 4, 5]) {
+    const others = seededRandom(count).shuffle(["set", "counter", "append", "watch", "lock"]).slice(0, count);
+    const hunt = await hunted(others);
+    const drawn = jobsOf(hunt, RANKS.drawn);
+    expect(openingOf(hunt)).toEqual(openingOf(alone));
+    expect(drawn.length).toBeGreaterThanOrEqual(jobsOf(alone, RANKS.drawn).length);
+    expect(drawn.filter(({ plan }) => plan.workload === "register").length).toBeGreaterThan(drawn.length / 2);
+    expect(new Set(drawn.map(({ plan }) => plan.workload))).toEqual(new Set(["register", ...others]));
+    expect(unrunByHunt(hunt).at(-1).what).toMatch(/repetitions .* under other workloads/);
+  }
+  expect(unrunByHunt(alone)).toMatchObject([{ what: `at least ${alone.open.size - 1} small test cases` }]);
+});
+
+it("deals the opening out to the workloads that have single calls", () => {
+  const subjects = ["register", "set"].map((workload) => ({
+    workload,
+    style: {},
+    operations: { single: {} },
+  }));
+  const order = new ScriptOrder(subjects as never, {} as never, true);
+  const keys = [..."abcde"];
+  const waiting = new Set(
+    subjects.flatMap((subject) => keys.map((key) => ({ subject, key, rank: RANKS.telling }))),
   );
-  expect(new Set(names.slice(0, 15))).toEqual(new Set(["register"]));
-  const shares = ["register", "watch", "append"].map(
-    (each) => names.filter((name) => name === each).length / 200,
+  const jobs = keys.map(() => {
+    const job = order.next([...waiting] as never);
+    waiting.delete(job);
+    order.begin(job);
+    order.end(job, 1);
+    return job;
+  });
+  expect(jobs.map(({ key }) => key)).toEqual(keys);
+  expect(jobs.filter(({ subject }) => subject.workload === "set")).toHaveLength(2);
+});
+
+it("lists the scripts for requests with built-in names too", async () => {
+  const { all } = await explored(undefined, 60);
+  const requested = all.flatMap(({ job, plan }) => (job.event === "request" ? plan.faults : []));
+  expect(requested).toEqual(expect.arrayContaining(["snapshot", "compact"]));
+  const compacting = all.filter(({ plan }) => plan.faults.includes("compact"));
+  expect(compacting.flatMap(({ plan }) => whyRefused(space, plan) ?? [])).toEqual([]);
+});
+
+it("calls a function only under the options that leave it to the client", async () => {
+  const own = { ...space, system: { ...space.system, swarm: { options: { preVote: [true, false] } } } };
+  const outcomeOf = (_, { raftkv }) => ({ successes: raftkv?.preVote === false ? {} : { cas: 3 } });
+  const { all } = await explored(outcomeOf, 200, own, true);
+  const optionsOf = (scripts) => new Set(scripts.map(({ plan }) => plan.raftkv?.preVote));
+  expect(optionsOf(all.filter(({ job }) => job.event === "drawn"))).toContain(false);
+  expect(optionsOf(all.filter(({ job }) => job.steps.some(({ f }) => f === "cas")))).toEqual(
+    new Set([undefined, true]),
   );
-  expect(shares).toEqual([0.4, 0.3, 0.3].map((share) => expect.closeTo(share, 1)));
 });
 
 it("reads only from the leader if followers fail without a fault", async () => {

@@ -21,6 +21,7 @@ import type { CaseSource } from "../source.ts";
 import type { ExploreCoverage } from "../summary.ts";
 import { type Pending, RANKS, StoreCases, type Subject, strategyOf } from "./cases.ts";
 import { DrawnSearch } from "./drawn/search.ts";
+import { ScriptOrder } from "./order.ts";
 import { effectsOf, planOf, stepsOf, subjectOf } from "./plans.ts";
 import {
   coverageOfScripts,
@@ -30,7 +31,6 @@ import {
   scopeOfRuns,
   scopeOfScripts,
 } from "./scope.ts";
-import { hasFewWorkloads, shareOfWorkload } from "./shares.ts";
 import { StallSearch, type Store } from "./stall-search.ts";
 import { Tolerance } from "./tolerance.ts";
 import { planOfFinding, type ScriptResult, scriptTrial } from "./trial.ts";
@@ -38,6 +38,8 @@ import { planOfFinding, type ScriptResult, scriptTrial } from "./trial.ts";
 export interface Job extends Pending {
   readonly subject: Subject;
   readonly plan: PlanInput;
+  /** For a listed script: what its copies for other workloads have in common. */
+  readonly key?: string | undefined;
   /** Whether the journal has begun this very script. Another release may number its cases otherwise. */
   isBegun?: boolean;
 }
@@ -50,10 +52,9 @@ export interface FinishedScript {
 
 /** The workloads that come first. An exploration of a store with many workloads takes only these. */
 const USUAL_WORKLOADS = ["register", "watch"];
+const FEW_WORKLOADS = 6;
 /** How many scripts an exploration draws. A hunt draws as long as it lasts. */
 const MOST_DRAWN = 300;
-/** After a hunt's opening, one in so many of a workload's scripts is a listed one. */
-const TURNS_PER_LISTED = 5;
 /** A workload gets no further drawn scripts once so many in a row were beyond the plan's limits. */
 const MOST_EXCLUDED = 50;
 
@@ -69,13 +70,12 @@ export class ScriptExplorer implements CaseSource {
   quickest = Number.POSITIVE_INFINITY;
   readonly drawn: DrawnSearch;
   readonly tolerance: Tolerance;
+  readonly order: ScriptOrder;
   /** What the drawn scripts that passed have checked. A long hunt could not keep each of them whole. */
   scopeOfPasses: Scope = mergeScopes([]);
   readonly #isHunt: boolean;
   /** The scripts of the first one show the store's style, and the others begin after them. */
   readonly #subjects: readonly Subject[];
-  /** For each workload, how many of its scripts have begun, and the work of those that have ended. */
-  readonly #accounts = new Map<Subject, { begun: number; work: number }>();
   readonly #stalls = new Map<Subject, StallSearch>();
   readonly #undrawable = new Set<Subject>();
   readonly #failing: Job[] = [];
@@ -97,7 +97,7 @@ export class ScriptExplorer implements CaseSource {
     const names = nodes < 2 ? [] : workloadsToTry(space, isHunt);
     this.#subjects = names.flatMap((workload) => unlessThrown(() => subjectOf(workload, style, space)) ?? []);
     this.workloads = this.#subjects.map(({ workload }) => workload);
-    for (const subject of this.#subjects) this.#accounts.set(subject, { begun: 0, work: 0 });
+    this.order = new ScriptOrder(this.#subjects, this.tolerance, isHunt);
     for (const request of failsOver ? ["membership", "transfer"] : []) this.#allows(request);
     for (const subject of this.#subjects.slice(0, isHunt ? undefined : 1)) this.#prepareStalls(subject);
     const [first] = this.#subjects;
@@ -114,12 +114,6 @@ export class ScriptExplorer implements CaseSource {
     return this.tolerance.needsAll ? [] : this.tolerance.essentialNodes;
   }
 
-  get isPastOpening(): boolean {
-    const isOfOpening = ({ subject, rank }: Job): boolean =>
-      subject === this.#subjects[0] && rank <= RANKS.telling;
-    return this.drawn.count > 0 && ![...this.open.values()].some(isOfOpening);
-  }
-
   /** How many scripts an exploration has yet to draw. */
   get undrawn(): number {
     const canDraw = this.#subjects.some((subject) => this.#canDraw(subject));
@@ -127,7 +121,9 @@ export class ScriptExplorer implements CaseSource {
   }
 
   next(engine: Engine<CaseEntry>, known: readonly string[]): Promise<void> | undefined {
-    const best = this.#likeliest();
+    const waiting = [...this.open].filter(([number]) => !this.#running.has(number));
+    const due = this.order.next(waiting.map(([, job]) => job));
+    const best = waiting.find(([, job]) => job === due);
     if (best === undefined) return this.#running.size > 0 ? Promise.race(this.#running.values()) : undefined;
     const [number, { plan, rank, event, names = [] }] = best;
     const strategy = strategyOf({ rank });
@@ -154,7 +150,7 @@ export class ScriptExplorer implements CaseSource {
     const job = this.open.get("begun" in entry ? entry.begun : entry.case);
     if (job !== undefined && "begun" in entry) {
       job.isBegun = entry.digest === digestOf(job.plan);
-      if (job.rank !== RANKS.stall) this.#accountOf(job.subject).begun++;
+      if (job.isBegun) this.order.begin(job);
       this.#draw();
     }
     if ("begun" in entry || job?.isBegun !== true) return undefined;
@@ -162,10 +158,10 @@ export class ScriptExplorer implements CaseSource {
     const result = entry.outcome as ScriptResult;
     const finished = { job, plan: planOfFinding(job.plan, result), result };
     this.finished.push(this.#kept(finished));
+    this.order.end(job, result.validity === "broken" ? undefined : workOf(result.counts));
     if (result.validity !== "broken") {
-      this.#accountOf(job.subject).work += workOf(result.counts);
       this.drawn.absorb(job, result);
-      this.#stalls.get(job.subject)?.absorb(job, result, this.isPastOpening ? workOf(result.counts) : 0);
+      this.#stalls.get(job.subject)?.absorb(job, result);
       job.learn?.(result);
     }
     if (result.validity === "invalid" && job.round) this.#failing.push(job);
@@ -217,43 +213,12 @@ export class ScriptExplorer implements CaseSource {
         subject.isStyled = true;
         // An exploration has to run all that it lists, so its further workloads get the other scripts only by drawing.
         if (subject === first || this.#isHunt) cases.addAll(this.tolerance.isOwed);
-        else cases.addPlain(() => RANKS.varied);
+        else cases.addPlain(RANKS.varied);
       };
       subject.style = first.style;
       if (subject === first) list();
       else cases.begin(list);
     }
-  }
-
-  /**
-   * An exploration goes by rank. A hunt first chooses a workload, which is the first one during its opening, and then the
-   * one that has had the least of its share.
-   */
-  #likeliest(): readonly [number, Job] | undefined {
-    const waiting = [...this.open].filter(([number]) => !this.#running.has(number));
-    const accounts = [...this.#accounts.values()];
-    const mean = accounts.reduce((sum, { work }) => sum + work, 1) / (this.finished.length + 1);
-    const chargeOf = (subject: Subject): number =>
-      (this.#accountOf(subject).work + mean) /
-      shareOfWorkload(this.#subjects.indexOf(subject), this.#subjects.length);
-    const isOpening = !this.isPastOpening;
-    const orderOf = ({ subject, rank }: Job): readonly [number, number] => {
-      if (!this.#isHunt) return [rank, chargeOf(subject)];
-      if (rank === RANKS.stall)
-        return [chargeOf(subject), this.#stalls.get(subject)?.isDue ? RANKS.telling + 0.25 : RANKS.drawn + 1];
-      const prefersDrawn = this.#accountOf(subject).begun % TURNS_PER_LISTED !== 0;
-      const own = prefersDrawn && rank === RANKS.drawn ? RANKS.telling + 0.5 : rank;
-      return [
-        isOpening && subject === this.#subjects[0] && rank <= RANKS.telling ? 0 : chargeOf(subject),
-        own,
-      ];
-    };
-    const ordered = waiting.map((entry) => ({ entry, order: orderOf(entry[1]) }));
-    return ordered.sort(({ order: a }, { order: b }) => a[0] - b[0] || a[1] - b[1])[0]?.entry;
-  }
-
-  #accountOf(subject: Subject): { begun: number; work: number } {
-    return this.#accounts.get(subject) as { begun: number; work: number };
   }
 
   #canDraw(subject: Subject): boolean {
@@ -283,7 +248,8 @@ export class ScriptExplorer implements CaseSource {
     const store = (): Store => ({
       ...subject.style,
       faults: subject.faults.filter((fault) => fault !== "membership" || canRejoin),
-      requests: subject.requests,
+      // Snapshots have scenarios of their own.
+      requests: subject.requests.filter((request) => request !== "snapshot"),
       further: subject.operations.further,
       essentialNodes: this.essentialNodes,
       writesPerSnapshot: this.drawn.reached.writesPerSnapshot,
@@ -343,7 +309,9 @@ export class ScriptExplorer implements CaseSource {
       );
       return false;
     }
-    this.open.set(this.#count++, { ...pending, subject, plan });
+    const isListed = given.rank > RANKS.first && given.rank < RANKS.stall;
+    const key = isListed ? JSON.stringify([given.steps, given.settings]) : undefined;
+    this.open.set(this.#count++, { ...pending, subject, plan, key });
     return true;
   }
 
@@ -362,7 +330,7 @@ function workloadsToTry({ workloads }: Space, isHunt: boolean): string[] {
   const names = workloads.map(({ name }) => name);
   const usual = USUAL_WORKLOADS.filter((name) => names.includes(name));
   const all = [...new Set([...usual, ...names])];
-  return isHunt || hasFewWorkloads(all.length) ? all : all.slice(0, Math.max(1, usual.length));
+  return isHunt || all.length <= FEW_WORKLOADS ? all : all.slice(0, Math.max(1, usual.length));
 }
 
 /** Whether a script has the round of one that failed. */

@@ -7,6 +7,7 @@ import type { Step } from "../../../../core/script/steps.ts";
 import { builtins } from "../../../registry.ts";
 import { testOf } from "../../../run/assemble.ts";
 import { resolveAll } from "../../../run/resolve.ts";
+import { isRequest } from "../../../search/dense/requests.ts";
 import { LOAD_RATE, operationsOf, underWorkload } from "../../../search/scripts/operations.ts";
 import type { Style } from "../../../search/scripts/writer.ts";
 import { applies, type Space } from "../../hunt/space.ts";
@@ -29,7 +30,8 @@ export function subjectOf(workload: string, style: Style, space: Space): Subject
     style,
     operations: operationsOf(testOf(resolved).workload, builtins.workloads.includes(resolved.workload)),
     faults: space.mayStall && names.includes("pause") ? [...names, STALL] : names,
-    requests: faults.flatMap(({ name, needs }) => (needs.includes("requests") ? name : [])),
+    // A transfer is a change of leader, which the scripts time by themselves.
+    requests: faults.flatMap((fault) => (isRequest(fault) && fault.name !== "transfer" ? fault.name : [])),
     isStyled: false,
   };
 }
@@ -38,7 +40,7 @@ export function subjectOf(workload: string, style: Style, space: Space): Subject
 export function stepsOf(
   { steps, isTranslated }: Pick<Pending, "steps" | "isTranslated">,
   subject: Subject,
-  { fixed }: Space,
+  { fixed, faults }: Space,
 ): Step[] {
   if (isTranslated) return [...steps];
   const { maxFaultDuration: most } = fixed;
@@ -47,7 +49,11 @@ export function stepsOf(
     most === undefined || step.fault === undefined || step.fault === "restart"
       ? step
       : { ...step, duration: Math.min(most, step.duration ?? most) };
-  return underWorkload(steps.map(limited), subject.operations, subject.style.hasLeader);
+  // The built-in compaction concerns the whole cluster, so it takes no target.
+  const isOfCluster = ({ fault }: Step): boolean =>
+    fault === "compact" && faults.some(({ name, needs }) => name === fault && !needs.includes("requests"));
+  const possible = steps.map((step): Step => (isOfCluster(step) ? { ...step, target: undefined } : step));
+  return underWorkload(possible.map(limited), subject.operations, subject.style.hasLeader);
 }
 
 /** The faults that a user has to allow for these steps. A crash at a call counts as a kill or a power loss. */

@@ -16,6 +16,7 @@ import {
   amount,
   cutShort,
   type End,
+  MORE_TIME,
   ONLY_SMALL_CASES,
   omitted,
   RUN_A_HUNT,
@@ -107,6 +108,23 @@ export function ruledOutBy(
       why: "the first cases showed that the store needs every node named here",
     }),
   ];
+}
+
+/** The listed scripts that a hunt has not run. Some are listed only once others have run, so the counts are lower bounds. */
+export function unrunByHunt({ open, order }: ScriptExplorer): Omission[] {
+  const left = [...open.values()].filter(({ rank }) => rank < RANKS.stall);
+  const unrun = new Set(left.filter((job) => job.isBegun || !order.isCopy(job)).map((job) => job.key ?? job));
+  const cases = [
+    ...amount(unrun.size, "small test case"),
+    ...amount(left.length - unrun.size, "repetition").map(
+      (copies) => `${copies} of small test cases under other workloads`,
+    ),
+  ];
+  return omitted(
+    cases.map((each) => `at least ${each}`),
+    "the hunt ended before it got to them",
+    MORE_TIME,
+  );
 }
 
 export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {

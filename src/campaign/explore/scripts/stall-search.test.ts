@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { fields } from "../../../../core/history/fault-spans.ts";
 import type { SeenPoint } from "../../../../core/runtime/stalls.ts";
 import { Step } from "../../../../core/script/steps.ts";
-import { type Pending, RANKS } from "./cases.ts";
+import type { Pending } from "./cases.ts";
 import { inOrder, keyOfPoint } from "./stall-order.ts";
 import { StallSearch, type Store } from "./stall-search.ts";
 import type { ScriptObservation } from "./trial.ts";
@@ -115,23 +115,7 @@ it("tries no point of a script that does not pass by itself", () => {
   ]);
 });
 
-it("takes a third of the work of a hunt's scripts", () => {
-  const search = new StallSearch(() => STORE, 1, true);
-  const ranks = Array.from({ length: 90 }, () => {
-    const rank = search.isDue ? RANKS.stall : RANKS.drawn;
-    search.absorb({ rank, steps: [] }, {} as ScriptObservation, 1);
-    return rank;
-  });
-  expect(ranks.filter((rank) => rank === RANKS.stall).length).toBeCloseTo(30, -0.5);
-});
-
-it("charges more for a script that repeats a point than for the first script at a point", () => {
+it("marks the scripts that repeat a point, for which a hunt is charged more", () => {
   const cases = searched(STORE, true).all.filter(({ event }) => event);
-  const isDueAfter = (script: Pending) => {
-    const search = new StallSearch(() => STORE, 1, true);
-    search.absorb({ rank: RANKS.drawn, steps: [] }, {} as ScriptObservation, 3);
-    search.absorb(script, {} as ScriptObservation, 1);
-    return search.isDue;
-  };
-  expect([cases[0], cases.at(-1)].map(isDueAfter)).toEqual([true, false]);
+  expect([cases[0], cases.at(-1)].map(({ repeatsPoint }) => repeatsPoint)).toEqual([undefined, true]);
 });

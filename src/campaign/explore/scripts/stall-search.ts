@@ -9,17 +9,15 @@ import { SEEDS } from "./plans.ts";
 import { inOrder, isOnDisk, keyOfPoint } from "./stall-order.ts";
 import type { ScriptObservation } from "./trial.ts";
 
-/** The part of the work of a hunt's scripts that holds threads, once its opening is over. */
-const SHARE = 1 / 3;
 /** How many such scripts an exploration runs, since it has to run all that it lists. */
 const MOST_EXPLORED = 24;
 /** The turns by which each scenario begins later than the one before, and by which a point waits for each penalty. */
 const TURNS = { scenario: 0.5, penalty: 3 };
 /**
  * A point is tried again, at a later arrival and with the other ending. That happens after so many times its first turn,
- * and so many further turns. Such a repetition seldom shows anything new, so its work counts several times in the share.
+ * and so many further turns.
  */
-const SECOND_PASS = { times: 3, further: 20, charge: 3 };
+const SECOND_PASS = { times: 3, further: 20 };
 /** A load with which many calls are under way at once. */
 const LOAD: PlanInput = { rate: 60, concurrency: 9 };
 const FAILOVER_SECONDS = { least: 0.5, usual: 2, most: 8 };
@@ -41,7 +39,6 @@ export class StallSearch {
   readonly #unlisted = new Set<string>();
   /** The points of the scenarios without a disturbance of their own. */
   readonly #ordinary = new Set<string>();
-  readonly #work = { own: 0, all: 0 };
   /** The points that are listed, and have no result. */
   #untried = 0;
   #count = 0;
@@ -54,15 +51,8 @@ export class StallSearch {
     this.#isHunt = isHunt;
   }
 
-  /** Whether these scripts have had less than their share of a hunt. */
-  get isDue(): boolean {
-    return this.#work.own <= SHARE * this.#work.all;
-  }
-
-  /** Gets every script of its workload. `work` is 0 for those of a hunt's opening. */
-  absorb({ rank, round, repeatsPoint }: Pending, { failovers = [] }: ScriptObservation, work: number): void {
-    this.#work.all += work;
-    if (rank === RANKS.stall) this.#work.own += work * (repeatsPoint ? SECOND_PASS.charge : 1);
+  /** Gets every script of its workload. */
+  absorb({ round }: Pending, { failovers = [] }: ScriptObservation): void {
     if (round && failovers.length > 0)
       this.#slowestFailover = Math.max(this.#slowestFailover ?? 0, ...failovers);
   }

@@ -45,7 +45,7 @@ it("goes on after its journal, with outages that outlast the measured failover",
 it("repeats the plans of stored drafts", () => {
   const some = tasks.slice(0, 12);
   const failing = some.map(({ draft }) => Draft.parse(JSON.parse(JSON.stringify(draft))));
-  const again = take(new Hunter(space, 2, { failing, useful: [] }), some.length);
+  const again = take(new Hunter(space, 2, { failing }), some.length);
   expect(again.map(({ plan }) => plan)).toEqual(some.map(({ plan }) => plan));
 });
 

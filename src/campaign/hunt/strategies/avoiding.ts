@@ -2,7 +2,7 @@
  * Steers a hunt away from a violation that it knows, which would otherwise end every trial before the next bug shows.
  * Each choice of a trial (its workload, each fault, each value of a setting) loses weight if the trial only repeated one.
  */
-import type { Finished, Proposal, Strategy } from "./strategy.ts";
+import type { Finished } from "./strategy.ts";
 
 /** The decay of a choice's record with each of its trials. */
 const MEMORY = 0.95;
@@ -13,12 +13,8 @@ export const workloadKey = (name: string): string => `workload ${name}`;
 export const faultKey = (name: string): string => `fault ${name}`;
 export const choiceKey = (label: string, value: unknown): string => `${label}=${JSON.stringify(value)}`;
 
-export class Avoider implements Strategy {
+export class Avoider {
   readonly #records = new Map<string, { readonly trials: number; readonly wasted: number }>();
-
-  propose(): Proposal {
-    return { weight: (key) => this.weightOf(key) };
-  }
 
   absorb({ task, isOrdinary, wasted }: Finished): void {
     if (!isOrdinary) return;

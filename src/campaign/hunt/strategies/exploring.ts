@@ -1,5 +1,5 @@
 /**
- * Opens a hunt with the small cases of `faultline explore`. A store's drawn scripts then take turns with the trials. Cases
+ * Opens a hunt with the small cases of `faultline explore`. A store's scripts then take turns with the random runs. Cases
  * run on the engine, and have entries of their own.
  */
 
@@ -8,7 +8,8 @@ import { mergeScopes, type Omission } from "../../../../core/scope.ts";
 import { kindOf } from "../../../findings/violation.ts";
 import type { Engine } from "../../engine.ts";
 import { CaseEntry } from "../../explore/explorer.ts";
-import { scriptsPerTrial } from "../../explore/scripts/shares.ts";
+import { ScriptExplorer } from "../../explore/scripts/explorer.ts";
+import { unrunByHunt } from "../../explore/scripts/scope.ts";
 import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
 import { amount, MORE_TIME, omitted } from "../../scope.ts";
 import type { Hunter } from "../hunter.ts";
@@ -24,6 +25,18 @@ export { CaseEntry };
 const LEAST = { runs: 10, trials: 100 };
 /** At most so many trials of a program with watches come before exploring. */
 const OPENING = 4;
+
+/**
+ * The work of a store's scripts for each unit of work of its random runs. Most scripts aim at elections and logs.
+ * The bugs of an API as wide as etcd's lie mostly in single features, which the random runs of its workloads reach sooner.
+ */
+const SCRIPTS = { ofConsensusGroup: 4, ofOtherStore: 1, ofWideApi: 1 / 4 };
+const WORKLOADS_OF_WIDE_API = 16;
+
+export function scriptsPerTrial(workloads: number, isConsensusGroup = true): number {
+  const usual = isConsensusGroup ? SCRIPTS.ofConsensusGroup : SCRIPTS.ofOtherStore;
+  return workloads >= WORKLOADS_OF_WIDE_API ? SCRIPTS.ofWideApi : usual;
+}
 
 /** Undefined if there are none, or if they would go beyond what the settings allow. */
 export function casesOfHunt(space: Space, seed: number): CaseSource | undefined {
@@ -81,8 +94,12 @@ export class Exploring {
     const later = this.#later;
     const known = (): string[] => ledger.sightings.all.map(({ violation }) => kindOf(violation));
     let began = 0;
+    const scripts = explorer instanceof ScriptExplorer ? explorer : undefined;
     const isBehind = (): boolean =>
-      this.#cost <= scriptsPerTrial(this.#hunter.space.workloads.length) * this.#hunter.cost;
+      scripts !== undefined &&
+      this.#cost <=
+        scriptsPerTrial(this.#hunter.space.workloads.length, scripts.order.isConsensusGroup) *
+          this.#hunter.cost;
     return {
       applies(turn) {
         const hasWatchesDue = turn.number <= OPENING && scheduler.strategies.get("watches")?.applies?.(turn);
@@ -98,9 +115,9 @@ export class Exploring {
         if (explorer === undefined || done >= most) return undefined;
         // The first run also fills caches, so it does not show what a case costs.
         const isAffordable = done <= 1 || explorer.quickest * LEAST.runs <= work * budget;
-        const isOpening = !explorer.isPastOpening && engine.spent().seconds < began + work * budget;
-        const takesTurns = explorer.isPastOpening !== undefined;
-        if (!(isOpening && isAffordable) && !(takesTurns && isBehind())) return undefined;
+        const isOpening =
+          scripts?.order.hasHeadStart !== false && engine.spent().seconds < began + work * budget;
+        if (!(isOpening && isAffordable) && !isBehind()) return undefined;
         return { trial: explorer.next(engine, known()) };
       },
     };
@@ -134,11 +151,14 @@ export class Exploring {
     );
     if (sources.length === 0) return;
     const open = sources.reduce(
-      (sum, each) => sum + Math.max(0, each.open.size - Number(each.isPastOpening === true)),
+      (sum, each) => sum + (each instanceof ScriptExplorer ? 0 : each.open.size),
       0,
     );
     const left = amount(open, "small test case").map((cases) => `at least ${cases}`);
-    const notTried = omitted(left, "the hunt ended before it got to them", MORE_TIME);
+    const notTried = [
+      ...omitted(left, "the hunt ended before it got to them", MORE_TIME),
+      ...sources.flatMap((each) => (each instanceof ScriptExplorer ? unrunByHunt(each) : [])),
+    ];
     ledger.explored = sources[0]?.coverage();
     ledger.exploredScope = mergeScopes([...sources.map((each) => each.scopeOfCases()), { notTried }]);
   }

@@ -1,9 +1,13 @@
 /** Allows the faults that need many long waits, once the hunt can afford them. */
-import type { Hunter } from "../hunter.ts";
-import { isSlow, LONG_WAITS, SLOW } from "../time.ts";
-import type { Strategy } from "./strategy.ts";
 
-export function longWaits({ outlaster }: Hunter): Strategy {
+import { isSlow, LONG_WAITS, SLOW } from "../time.ts";
+import type { Outlaster } from "./outlasting.ts";
+import type { Finished } from "./strategy.ts";
+
+/** The share of a hunt's work that such trials may take. */
+const SHARE = 1 / 4;
+
+export function longWaits(outlaster: Outlaster): { affordable(): number[]; absorb(trial: Finished): void } {
   const { timers, leases } = outlaster.clocks;
   const tried = new Set<unknown>();
   let credit = 0;
@@ -12,10 +16,10 @@ export function longWaits({ outlaster }: Hunter): Strategy {
   const affords = (wait: number): boolean =>
     SLOW.waits * wait * outlaster.eventsPerSecond <= credit / (tried.has(wait) ? 2 : 1);
   return {
-    propose: () => ({ waits: LONG_WAITS.filter(isKnown).filter(affords) }),
-    absorb({ task, seen, isOrdinary, cost }, work) {
+    affordable: () => LONG_WAITS.filter(isKnown).filter(affords),
+    absorb({ task, seen, isOrdinary, cost }) {
       tried.add(task.draft.choices.wait);
-      if (seen && isOrdinary) credit += (work - Number(isSlow(task.plan))) * cost;
+      if (seen && isOrdinary) credit += (SHARE - Number(isSlow(task.plan))) * cost;
     },
   };
 }

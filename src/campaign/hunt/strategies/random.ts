@@ -1,4 +1,4 @@
-/** The ordinary trials: all that other strategies have left open is drawn by weight. Those of a store are dense. */
+/** The ordinary trials: their settings are drawn by weight. Those of a store are dense. */
 
 import { SLOW_FAULTS } from "../../../../core/cluster/waits.ts";
 import type { Fault } from "../../../../core/fault.ts";
@@ -15,8 +15,6 @@ import { isSlow } from "../time.ts";
 import { choiceKey, faultKey } from "./avoiding.ts";
 import type { Strategy, Trial, Turn } from "./strategy.ts";
 
-/** The share of its parent's choices that a mutation draws again. */
-const CHANGE = 0.15;
 /** No run is longer than this share of all runs before it together. */
 const LONGEST = 1 / 20;
 /** How many plans are drawn for one trial at most, since the system and the workload may refuse combinations. */
@@ -24,14 +22,6 @@ const ATTEMPTS = 200;
 
 export const random = (hunter: Hunter): Strategy => ({
   propose: (turn) => ({ trial: drawTrial(hunter, turn) }),
-});
-
-/** Varies a draft that has reached rare features. */
-export const mutations = ({ corpus }: Hunter): Strategy => ({
-  propose({ workload, random }) {
-    const draft = corpus.parent(workload.name, random);
-    return draft && { parent: { draft, change: CHANGE } };
-  },
 });
 
 /** A recalled draft keeps its size, whatever it costs. Throws UsageError if no plan can be run. */

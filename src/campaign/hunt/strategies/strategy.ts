@@ -1,4 +1,4 @@
-/** A strategy is a source of a hunt's trials. It proposes a whole trial, or a part that later strategies complete. */
+/** A strategy is a source of a hunt's trials. */
 import type { Random } from "../../../../core/runtime/random.ts";
 import type { Parent } from "../chooser.ts";
 import type { WorkloadChoice } from "../space.ts";
@@ -10,22 +10,24 @@ export interface Strategy {
   /** `work` is its share in the scheduler's table. */
   propose(turn: Turn, work: number): Proposal | undefined;
   /** Gets the trials of all strategies. */
-  absorb?(trial: Finished, work: number): void;
+  absorb?(trial: Finished): void;
 }
 
 export type Trial = Omit<HuntTask, "known">;
 
 export interface Proposal {
-  /** It ends the turn. A promise stands for a case that is running, and records its own result. */
+  /** A promise stands for a case that is running, and records its own result. */
   readonly trial?: Trial | Promise<void> | undefined;
+}
+
+/** What a strategy knows about the next trial. */
+export interface Turn {
+  /** An earlier draft to repeat or to vary. */
   readonly parent?: Parent | undefined;
   /** The seconds that a slow trial can afford between two bursts. */
   readonly waits?: readonly number[];
+  /** Less than 1 for a choice that keeps leading to a known violation. */
   readonly weight?: (key: string) => number;
-}
-
-/** The next trial, with what has been proposed for it so far. */
-export interface Turn extends Proposal {
   /** Its number among all trials. */
   readonly number: number;
   readonly random: Random;

@@ -306,7 +306,8 @@ export const MOVES = {
     },
   },
   requests: {
-    weight: (store) => (store.requests.length > 0 ? 12 : 0),
+    // In a Raft group, the moves of its protocol find more.
+    weight: (store) => (store.requests.length === 0 ? 0 : store.hasLeader && store.isSymmetric ? 3 : 12),
     chances: { before: 0.5, early: 0.2, late: 0.7, back: 0.6 },
     make(sketch) {
       for (let left = sketch.pick(1, 1, 2, 3); left > 0; left--) makeRequest(sketch);

@@ -6,8 +6,9 @@ import { type Random, seededRandom } from "../../../../../core/runtime/random.ts
 import type { Omission } from "../../../../../core/scope.ts";
 import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
 import { drawOptions } from "../../../../../systems/swarm.ts";
+import { builtins } from "../../../../registry.ts";
 import type { Space } from "../../../hunt/space.ts";
-import { type Pending, RANKS, type Subject } from "../cases.ts";
+import { type Pending, RANKS, type Subject, surveyOf } from "../cases.ts";
 import type { Job } from "../explorer.ts";
 import { SEEDS } from "../plans.ts";
 import type { Tolerance } from "../tolerance.ts";
@@ -38,6 +39,8 @@ const FAILOVER_SECONDS = { least: 0.2, usual: 1.5, most: 8 };
 /** How long a random load runs before and after a script's faults. A lock is renewed only once it has been held for long. */
 const SECONDS_OF_SESSIONS = [0.1, 0.1, 3, 8];
 const OPERATIONS_PER_FAILOVER = 100;
+/** A system may have very many sets of options, so at most one in so many scripts only shows the functions of a client. */
+const SCRIPTS_PER_SURVEY = 8;
 
 /** A situation, with a script that reaches it. */
 interface Aim {
@@ -57,6 +60,8 @@ export class DrawnSearch {
   /** How often each situation, and each kind of act, has been aimed at. */
   readonly #tries = new Map<string, number>();
   readonly #pairs = new Pairs();
+  /** For each workload and set of options that has been surveyed, how often each function succeeded. */
+  readonly #surveys = new Map<string, ScriptObservation["successes"]>();
   readonly #failovers: number[] = [];
   readonly #allowance = new Allowance();
   readonly #recoveries: Recoveries;
@@ -218,9 +223,37 @@ export class DrawnSearch {
       seed: random.below(SEEDS),
       ...(steps.some(({ load }) => load) && { rate, concurrency: 4 * nodes }),
       ...(random.chance(0.2) && { disk: { syncMs: random.pick([5, 20]) } }),
-      ...this.#options({ faults }, (_, values) => random.pick(values)),
     };
-    return { event: "drawn", names: [...new Set(kinds)], rank: RANKS.drawn, steps, settings };
+    const script: Pending = {
+      event: "drawn",
+      names: [...new Set(kinds)],
+      rank: RANKS.drawn,
+      steps,
+      settings,
+    };
+    const options = this.#options({ faults }, (_, values) => random.pick(values));
+    return this.#withOptions(script, options, subject, operation);
+  }
+
+  /**
+   * An option may take the `operation` away from the client. So the script gets the options only if a survey has shown the
+   * operation under them, and otherwise keeps the defaults. That survey may take the place of the script.
+   */
+  #withOptions(
+    script: Pending,
+    options: PlanInput,
+    { workload, style }: Subject,
+    operation?: string,
+  ): Pending {
+    const key = JSON.stringify([workload, options]);
+    const isClientFixed = Object.keys(options).length === 0 || builtins.systems.includes(this.#space.system);
+    if (operation === undefined || isClientFixed || this.#surveys.get(key)?.[operation])
+      return { ...script, settings: { ...script.settings, ...options } };
+    if (this.#surveys.has(key) || this.#surveys.size * SCRIPTS_PER_SURVEY > this.count) return script;
+    this.#surveys.set(key, {});
+    const { steps, settings } = surveyOf(style);
+    const learn: Pending["learn"] = ({ successes }) => void this.#surveys.set(key, successes);
+    return { rank: RANKS.drawn, steps, settings: { ...settings, ...options }, learn };
   }
 
   /** The system's own settings, as a hunt draws them. */
