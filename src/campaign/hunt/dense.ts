@@ -38,6 +38,16 @@ const FEW_FAULTS = 8;
 const MOST_CHANCE = 0.8;
 /** A load of a given length lasts at least so many failovers, even if its outages are then too short for an election. */
 const LEAST_FAILOVERS = 6;
+/**
+ * With these choices, the clients spend much of their time waiting for nodes that are away, or the network has few
+ * messages in flight when a fault begins.
+ */
+const RARER: { readonly [label: string]: readonly unknown[] } = {
+  concurrency: [3, 5],
+  timeout: [5],
+  loss: [0.01, 0.05],
+  latency: [0.5, 1],
+};
 
 export function weightInDenseRuns(label: string, value: unknown): number {
   return RARER[label]?.includes(value) ? 1 / 3 : 1;
