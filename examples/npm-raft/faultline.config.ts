@@ -1,4 +1,4 @@
-/** Two Raft libraries from npm. docs/evidence/etcd-bugs.md says how to hunt their bugs. */
+/** Two Raft libraries from npm. README.md says how to hunt their bugs. */
 import { fileURLToPath } from "node:url";
 import {
   type ClientContext,

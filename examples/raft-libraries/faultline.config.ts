@@ -1,5 +1,5 @@
 /**
- * Two Raft libraries from Debian, unchanged, each under a small key-value server. docs/evidence/etcd-bugs.md says how
+ * Two Raft libraries from Debian, unchanged, each under a small key-value server. README.md says how
  * to run them. Both servers take these requests, and respond with 503 only if a request has had no effect:
  *
  *   POST /kv/KEY, POST /kv/KEY/VALUE         reads or writes a key, through the log

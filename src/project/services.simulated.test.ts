@@ -144,7 +144,7 @@ describe("the bugs of libraries from npm", () => {
   const { cli, install } = folder("examples/library-bugs");
   beforeAll(install);
 
-  // The fault and the load are named to save time; docs/evidence/etcd-bugs.md has the blind hunts.
+  // The fault and the load are named to save time; examples/library-bugs/README.md has the blind hunts.
   it.each([
     ["postgres-js", "reset", "-d 3s --rate 20 --fault-interval 0.5s", "the accounts sum to 0"],
     ["drizzle", "lost-reply", "-d 3s --rate 10 --fault-interval 0.5s", "no recovery"],

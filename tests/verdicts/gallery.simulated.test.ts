@@ -28,7 +28,7 @@ describe.skipIf(GALLERY_SERVERS === undefined)("the gallery", () => {
   });
 
   it("loses messages in NATS as its page says, unless it syncs them", () => {
-    const page = read("docs/evidence/etcd-bugs.md");
+    const page = read("examples/gallery/README.md");
     const command = blocks(page, /^sh gallery$/)[0]
       .body.trim()
       .split("npx faultline ")[1];

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { read } from "../docs/testing/pages.ts";
 import { galleryIn, showing } from "./testing/gallery.ts";
 
-const page = read("docs/evidence/etcd-bugs.md");
+const page = read("examples/gallery/README.md");
 
 it.each(Object.entries(galleryIn("examples/gallery")))(
   "%s has its command, source and version",

@@ -2,7 +2,7 @@
 import { read } from "../docs/testing/pages.ts";
 import { testKubernetes } from "./testing/kubernetes.ts";
 
-const [restart, watch, controller] = read("docs/evidence/etcd-bugs.md").match(/run --system \.\/kube.*/g);
+const [restart, watch, controller] = read("examples/gallery/README.md").match(/run --system \.\/kube.*/g);
 
 testKubernetes({
   "a restarted controller goes back in time": {
