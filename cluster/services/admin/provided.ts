@@ -9,7 +9,7 @@ type Definition = Pick<RealSystem, "admin" | "logs" | "clientEvents" | "services
 const GROUPS: readonly string[] = ["members", "quota", "backup"];
 
 /** The operations that each ability needs. */
-const NEEDS: readonly (readonly [Ability, readonly (keyof AdminOperations)[]])[] = [
+export const NEEDS: readonly (readonly [Ability, readonly (keyof AdminOperations)[]])[] = [
   ["admin", ["compact"]],
   ["backups", ["backup", "members", "progress"]],
   ["keys", ["keys"]],

@@ -1,4 +1,7 @@
 /** The faults, and the scenarios. */
+import { REQUESTS } from "../../../../cluster/attached/operator.ts";
+import { NEEDS } from "../../../../cluster/services/admin/provided.ts";
+import { withImplied } from "../../../../core/cluster/abilities.ts";
 import { withSetting } from "../../../../core/plan.ts";
 import { withoutMembers } from "../../../../nemesis/disk/storage.ts";
 import { faults } from "../../../../nemesis/index.ts";
@@ -25,12 +28,30 @@ export const faultParts = (): Parts => ({
         codes(fieldsOfFault(name)),
       ]),
   ),
+  abilities: adminAbilities(),
   triggers: table(
     ["Fault", "Waits for"],
     faults.flatMap(({ name, awaits }) => (awaits === undefined ? [] : [[code(name), codes(awaits)]])),
   ),
   scenarios: paragraphs(...scenarios.map(section)),
 });
+
+/** The abilities that some fault needs, and that a definition provides under `admin`. */
+function adminAbilities(): string {
+  const fields = (names: readonly string[]) => names.map((name) => code(`admin.${name}`)).join(" and ");
+  return table(
+    ["Ability", "If Faultline starts the cluster", "On an attached cluster"],
+    [...new Set(NEEDS.map(([ability]) => ability))]
+      .filter((ability) => faults.some(({ needs }) => needs.includes(ability)))
+      .map((ability) => [
+        code(ability),
+        NEEDS.filter(([provided]) => withImplied([provided]).has(ability))
+          .map(([, names]) => fields(names))
+          .join(" or "),
+        fields(REQUESTS.get(ability) ?? []) || "not available",
+      ]),
+  );
+}
 
 function section(named: NamedScenario): string {
   const { name, alias, summary } = named;
