@@ -150,7 +150,7 @@ export function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
 
 export function whenInWords({ between, atWidest, isCumulative }: Slowdown): Text {
   return [
-    isCumulative ? "since the baseline, through all changes " : undefined,
+    isCumulative ? "the total of all changes " : undefined,
     atWidest && "most likely ",
     rangeInWords(between),
     atWidest && [" (at the widest, ", rangeInWords(atWidest), ")"],

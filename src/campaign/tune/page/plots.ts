@@ -136,7 +136,8 @@ function timeline(curve: "servedAroundFault" | "latencyAroundFault", all: readon
   }
   // The burst in which a queue is worked off would flatten everything else.
   const most = 2 * Math.max(...all.map(({ load }) => load?.rate ?? 0)) || undefined;
-  const caption = "A dip is an outage. A peak is the backlog, and is cut at twice the offered load.";
+  const caption =
+    "Averaged over the runs. A dip is an outage, and a peak is the backlog (cut at twice the load).";
   const y = { title: "requests a second", scale: "linear", most } as const;
   return [{ ...shared, title: `requests served ${around}`, caption, y }];
 }
