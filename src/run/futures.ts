@@ -6,7 +6,6 @@ import type { Moment } from "../../core/result/cause.ts";
 import { type Futures, rise } from "../../core/result/futures.ts";
 import { nameOf } from "../../reports/explain/name.ts";
 import { type Happening, happened, renderFutures } from "../../reports/pages/futures.ts";
-import { signatureOf } from "../findings/violation.ts";
 import type { Project } from "../project/config.ts";
 import { explore } from "../search/shrink/futures.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
@@ -40,7 +39,8 @@ export async function exploreAndStore(
   const finished = directory.readMasked();
   const page = join(directory.path, "futures.html");
   const headline = storedStory(directory.path, project, {})?.headline;
-  const name = nameOf({ signature: signatureOf(futures.failure), headline });
+  const { checker, anomaly } = futures.failure;
+  const name = nameOf({ signature: `${checker}: ${anomaly}`, headline });
   writeWhole(page, await renderFutures({ ...futures, name }, finished, repeatLine(plan, directory, project)));
   const { from, to } = rise(futures.moments);
   return { ...futures, name, happenings: happened(finished, from.at, to.at), page };
