@@ -121,7 +121,11 @@ async function hunterOf(
     });
     async function run(kind: TrialKind, task: Pick<HuntTask, "plan">): Promise<unknown> {
       const { origin = [] } = took;
-      if (leftOut !== undefined && origin.includes(leftOut)) return SKIPPED;
+      // The listed scripts without a name show the store's style and calls, which other scripts need.
+      const isLeftOut = origin.includes(leftOut ?? "") && origin.join() !== "listed-scripts";
+      // The hunt has nothing else left to run.
+      if (isLeftOut && leftOut === "random") took.cpuSeconds = budget;
+      if (isLeftOut) return SKIPPED;
       const key = JSON.stringify(task.plan);
       const played = results.get(key) ?? (await play(kind, task));
       results.set(key, played);

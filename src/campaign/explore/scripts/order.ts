@@ -83,7 +83,9 @@ export class ScriptOrder {
     this.#running.delete(job);
     if (!this.hasHeadStart || queue !== "opening")
       this.#queues.charge(queue, work && work * (job.repeatsPoint ? REPEATED_STALL : 1));
-    this.#workloadsOf(queue).charge(job.subject, work);
+    // All workloads build on the style that the first one has shown.
+    if (job.rank > RANKS.first || job.subject !== this.#subjects[0])
+      this.#workloadsOf(queue).charge(job.subject, work);
     if (job.rank > RANKS.first) this.#ended++;
   }
 

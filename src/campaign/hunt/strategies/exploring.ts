@@ -12,6 +12,7 @@ import { ScriptExplorer } from "../../explore/scripts/explorer.ts";
 import { unrunByHunt } from "../../explore/scripts/scope.ts";
 import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
 import { amount, MORE_TIME, omitted } from "../../scope.ts";
+import { workOf } from "../cost.ts";
 import type { Hunter } from "../hunter.ts";
 import type { Space } from "../space.ts";
 import type { Observation } from "../trial.ts";
@@ -21,7 +22,7 @@ import type { Strategy } from "./strategy.ts";
 
 export { CaseEntry };
 
-/** Exploring would not get far in a share of the budget that allows fewer runs, or in a hunt of fewer trials. */
+/** Exploring a service would not get far in a share of the budget that allows fewer runs, nor any exploring in fewer trials. */
 const LEAST = { runs: 10, trials: 100 };
 /** At most so many trials of a program with watches come before exploring. */
 const OPENING = 4;
@@ -116,8 +117,8 @@ export class Exploring {
         // The first run also fills caches, so it does not show what a case costs.
         const isAffordable = done <= 1 || explorer.quickest * LEAST.runs <= work * budget;
         const isOpening =
-          scripts?.order.hasHeadStart !== false && engine.spent().seconds < began + work * budget;
-        if (!(isOpening && isAffordable) && !isBehind()) return undefined;
+          (scripts?.order.hasHeadStart ?? isAffordable) && engine.spent().seconds < began + work * budget;
+        if (!isOpening && !isBehind()) return undefined;
         return { trial: explorer.next(engine, known()) };
       },
     };
@@ -126,7 +127,9 @@ export class Exploring {
   /** Only a case that fails counts as a trial, since the others are too small to say what a trial says. */
   absorb(entry: CaseEntry): void {
     const { job, plan, result } = (isLater(entry) ? this.#later : this.#explorer)?.absorb(entry) ?? {};
-    if (result && result.validity !== "broken" && !isLater(entry)) this.#cost += this.#hunter.costOf(result);
+    // Scripts that cannot be run must not keep the turn forever.
+    if (result && !isLater(entry))
+      this.#cost += workOf(result.validity === "broken" ? { events: 0, operations: 0 } : result.counts);
     if (result && result.validity !== "broken") this.#cover(result);
     this.#hunter.essentialNodes = this.#explorer?.essentialNodes ?? [];
     if (!job || !plan || result?.validity !== "invalid") return;
