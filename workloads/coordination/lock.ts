@@ -29,7 +29,10 @@ const Options = z.strictObject({
     .default(0.1)
     .describe("share of a lease by which the nodes' clocks may run fast"),
   renewals: share.default(0.3).describe("share of the holds that are renewed, if the client can renew"),
-  manyRenewals: z.boolean().default(false).describe("makes 0.8 the default of `renewals`; hunts set this option"),
+  manyRenewals: z
+    .boolean()
+    .default(false)
+    .describe("makes 0.8 the default of `renewals`; hunts set this option"),
 });
 
 /** A client may wait for a lock that was lost, so a longer lease could outlast the probes. */

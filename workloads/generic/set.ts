@@ -29,7 +29,10 @@ export const setOptions = {
 const Options = z.strictObject({
   ...setOptions,
   deletes: share.default(0.1).describe("share of the operations that delete an element, if the client can"),
-  manyDeletes: z.boolean().default(false).describe("makes 0.3 the default of `deletes`; hunts set this option"),
+  manyDeletes: z
+    .boolean()
+    .default(false)
+    .describe("makes 0.3 the default of `deletes`; hunts set this option"),
   ...consistencyOptions,
   ...repeatOptions,
 });
@@ -52,7 +55,10 @@ export const genericSet: WorkloadFactory<SystemConnection<SetClient>> = {
   summary: "adds unique elements, reads them all: nothing acknowledged may be lost",
   client: "set",
   probe: (connection) => connection.probe((client) => client.read()),
-  swarm: { options: { reads: [0.1, 0.3] }, mixes: [{ manyDeletes: true }, { manyDeletes: true, reads: 0.5 }] },
+  swarm: {
+    options: { reads: [0.1, 0.3] },
+    mixes: [{ manyDeletes: true }, { manyDeletes: true, reads: 0.5 }],
+  },
   create(run) {
     const options = parseOptions("set", Options, run.options);
     const { reads, consistency, settleMs, manyDeletes } = options;

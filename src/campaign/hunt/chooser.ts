@@ -33,7 +33,7 @@ export interface Parent {
  */
 const FAULT_COUNTS = { values: [0, 1, 2, 3, 4, 6], weights: [1, 1.2, 2.5, 3, 2, 1] };
 /** Beside the faults that are drawn one by one, those counts hold for so many other kinds, and shrink with fewer. */
-const MANY_FAULTS = 30;
+const MANY_FAULTS = 50;
 
 export class WeightedChooser implements Chooser {
   readonly choices: { [label: string]: Json } = {};
@@ -86,7 +86,10 @@ export class WeightedChooser implements Chooser {
     else if (chanceOf === undefined || this.#parent !== undefined || count === 0) fill(count, possible);
     else {
       const others = possible.filter((fault) => chanceOf(fault) === undefined);
-      fill(Math.floor(count * Math.min(1, Math.max(1 / 4, others.length / MANY_FAULTS)) + random.next()), others);
+      fill(
+        Math.floor(count * Math.min(1, Math.max(1 / 4, others.length / MANY_FAULTS)) + random.next()),
+        others,
+      );
       for (const fault of random.shuffle(possible))
         if (random.chance(chanceOf(fault) ?? 0)) chosen.add(fault);
       fill(1, possible);

@@ -34,6 +34,8 @@ const CHANCE_OF_OTHER_OUTAGE = 0.1;
 /** A run has so many kinds of request on average, and so many kinds of fault if the user has listed only a few. */
 const PER_RUN = { requests: 1.3, faults: 2 };
 const FEW_FAULTS = 8;
+/** Among more faults than this, the chances fall, since a store that has too many at once serves nothing. */
+const CROWDED = 24;
 /** Each fault is missing from some runs, since it may repair what another has broken. */
 const MOST_CHANCE = 0.8;
 /** A load of a given length lasts at least so many failovers, even if its outages are then too short for an election. */
@@ -49,8 +51,12 @@ const RARER: { readonly [label: string]: readonly unknown[] } = {
   latency: [0.5, 1],
 };
 
-export function weightInDenseRuns(label: string, value: unknown): number {
-  return RARER[label]?.includes(value) ? 1 / 3 : 1;
+function isModel({ deterministic, system }: Space): boolean {
+  return deterministic && simulatedBackend.runs(system);
+}
+
+export function weightInDenseRuns(space: Space, label: string, value: unknown): number {
+  return !isModel(space) && RARER[label]?.includes(value) ? 1 / 3 : 1;
 }
 
 /** Whether the system stores data for built-in workloads or in replicas, unlike an application with its own operations. */
@@ -62,7 +68,9 @@ export function isStore({ system, workloads }: Space): boolean {
 
 /** Whether the hunt may choose when faults start. An attached cluster may be in use, and is left more time to recover. */
 export function isTimingOpen({ fixed, place }: Space): boolean {
-  return (fixed.faultInterval ?? fixed.roundsPerBoot ?? fixed.faultSchedule) === undefined && place !== "attached";
+  return (
+    (fixed.faultInterval ?? fixed.roundsPerBoot ?? fixed.faultSchedule) === undefined && place !== "attached"
+  );
 }
 
 /** The share of the dense runs that have this fault among `all`. Undefined for a fault that is drawn by its weight. */
@@ -71,7 +79,7 @@ export function chanceOf(fault: Fault, all: readonly Fault[]): number | undefine
   const ofRequest = requests.includes(fault) ? PER_RUN.requests / requests.length : 0;
   const usual = isOutage(fault) ? (CHANCES[fault.name] ?? CHANCE_OF_OTHER_OUTAGE) : ofRequest;
   const least = all.length <= FEW_FAULTS ? PER_RUN.faults / all.length : 0;
-  return Math.min(MOST_CHANCE, Math.max(usual, least)) || undefined;
+  return Math.min(MOST_CHANCE, Math.max(usual * Math.min(1, CROWDED / all.length), least)) || undefined;
 }
 
 /** Learns the time of a failover over the declared time. That ratio also holds for a run that draws other timeouts. */
@@ -100,9 +108,15 @@ export class FailoverEstimate {
     const { leads, logs } = space.system;
     if (failoverSeconds)
       this.#ratios = [...this.#ratios, failoverSeconds / declaredFailover(space, plan)].slice(-RECENT);
-    const hasLeader = hasInferredLeader ?? leads ?? logs?.events?.["become-leader"];
+    // A model need not show its elections.
+    const hasLeader = !isModel(space) && (hasInferredLeader ?? leads ?? logs?.events?.["become-leader"]);
     this.#hasElected ||= Boolean(elections);
-    if (hasLeader && !this.#hasElected && elections === 0 && plan.faultSchedule?.some(({ target }) => target?.startsWith("leader")))
+    if (
+      hasLeader &&
+      !this.#hasElected &&
+      elections === 0 &&
+      plan.faultSchedule?.some(({ target }) => target?.startsWith("leader"))
+    )
       this.#doublings = Math.min(MOST_DOUBLINGS, this.#doublings + 1);
   }
 }
@@ -125,7 +139,10 @@ export function madeDense(
 ): PlanInput {
   const { rate: _, duration: __, faultInterval: ___, maxOvertime: ____, ...plan } = drawn;
   const faults = (plan.faults ?? []).flatMap((name) => space.faults.filter((each) => each.name === name));
-  return densePlan({ ...load, ...space.fixed, ...plan }, { ...options, faults, isRealTime: !space.deterministic });
+  return densePlan(
+    { ...load, ...space.fixed, ...plan },
+    { ...options, faults, isRealTime: !space.deterministic },
+  );
 }
 
 export function drawDense(
@@ -141,9 +158,9 @@ export function drawDense(
   const usual = plan.nodes === 1 ? FAILOVER.least : expectedFailover(space, plan, failoverRatio);
   const stretch = space.deterministic ? pick("stretch", STRETCHES.values, STRETCHES.weights) : 1;
   // A model's operations cost less than their checks, so it gets loads of every rate and length, and is checked once.
-  const isModel = space.deterministic && simulatedBackend.runs(space.system);
   const { rate, duration } = drawn;
-  const load: PlanInput = isModel || !space.deterministic ? { rate, duration, failFast: !isModel } : {};
+  const load: PlanInput =
+    isModel(space) || !space.deterministic ? { rate, duration, failFast: !isModel(space) } : {};
   const room = (space.fixed.duration ?? load.duration ?? Infinity) / LEAST_FAILOVERS;
   const weights = OUTAGES.weights.map((weight, i) => (i < 2 || longest >= LONG_HUNT ? weight : 0));
   // Even an idle store sends heartbeats, so a stretched run has few outages.

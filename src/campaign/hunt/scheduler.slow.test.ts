@@ -64,7 +64,8 @@ it("lengthens the partitions of each leader until they outlast its failover", ()
 const store = { ...api, quorum: "majority" };
 
 it("scales the dense runs of a store by its measured failover", () => {
-  const ratioAfter = (seen) => hunted(store, { nodes: 3, faults: ["partition"] }, 4, () => seen)[3].failoverRatio;
+  const ratioAfter = (seen) =>
+    hunted(store, { nodes: 3, faults: ["partition"] }, 4, () => seen)[3].failoverRatio;
   expect(ratioAfter({ elections: 0 })).toBe(0.75);
   expect(ratioAfter({ elections: 0, hasInferredLeader: true })).toBe(3);
   expect(ratioAfter({ elections: 2, failoverSeconds: 20 })).toBe(10);

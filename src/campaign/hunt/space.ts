@@ -142,7 +142,9 @@ export function spaceOf(input: PlanInput, registry: Registry): Space {
     place,
     deterministic,
     fixed: defined({ ...rest, system: system.name, place, nodes, duration, faultInterval }),
-    workloads: workloadsOf(input, system, registry, deterministic && simulatedBackend.runs(system)).map((each) => withOpenMixes(each, system, plan)),
+    workloads: workloadsOf(input, system, registry, deterministic && simulatedBackend.runs(system)).map(
+      (each) => withOpenMixes(each, system, plan),
+    ),
     faults: [],
     namedFaults: input.faults !== undefined,
     nodes:

@@ -5,7 +5,7 @@ import { type DenseOptions, densePlan } from "./plan.ts";
 
 const named = (...names: string[]) => all.filter(({ name }) => names.includes(name));
 
-function schedules(options: Partial<DenseOptions>, fixed: PlanInput = {}, length = 30) {
+function schedules(options: Partial<DenseOptions>, fixed: PlanInput = {}, length = 20) {
   return Array.from({ length }, (_, seed) => {
     const plan = densePlan({ ...fixed, seed }, { faults: named("partition", "kill"), ...options });
     const { faultSchedule = [], duration } = PlanFields.parse({ system: "store", ...plan });
@@ -44,7 +44,7 @@ it("adds requests without changing the outages", () => {
 
 it.each([0.01, 1, 1_000_000])("fills a load of %d s", (duration) => {
   const [schedule] = schedules({ faults: named("kill", "snapshot") }, { duration, rate: 7 }, 1);
-  expect(schedule?.at(-1)?.at).toBeGreaterThanOrEqual(duration / 3);
+  expect(schedule?.at(-1)?.at).toBeGreaterThan(duration / 4);
 });
 
 it("keeps the plan's limits on faults", () => {

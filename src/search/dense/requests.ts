@@ -12,9 +12,9 @@ import { type Range, rounded, type Timing, within } from "./outages.ts";
 const PERIODS: { readonly [ability in Ability]?: Range } = {
   requests: [0.2, 2],
   snapshots: [0.2, 3],
-  admin: [1, 4],
+  admin: [0.5, 3],
   maintenance: [2, 6],
-  transfers: [2, 6],
+  transfers: [1, 4],
 };
 /** Seconds. The nemesis waits for a moment after each request, and a real request takes longer. */
 const SHORTEST_PERIOD = { simulated: 0.15, real: 0.5 };
@@ -42,8 +42,16 @@ export function drawRequests(
   const times = outages
     .filter(() => fault.needs.includes("requests") && random.chance(INTERRUPTING))
     .map(({ at }) => Math.max(0, at - 0.001));
-  for (let at = Math.min(period, duration / 2); rounded(at) < duration; at += random.exponential(period))
-    times.push(at);
+  const mayHang = !fault.needs.includes("requests") && !fault.needs.includes("snapshots");
+  const mayLackQuorum = (time: number): boolean =>
+    outages.some(
+      ({ at, duration = 0, target }) =>
+        target !== "one" && target !== "minority" && at <= time && time < at + duration,
+    );
+  // The first request meets a healthy store.
+  const first = Math.min(period, 0.6 * (outages[0]?.at ?? duration));
+  for (let at = first; rounded(at) < duration; at += random.exponential(period))
+    if (!mayHang || !mayLackQuorum(at)) times.push(at);
   // Nodes that take their snapshots at different times have logs that begin at different entries.
   const isOfOneNode = fault.needs.includes("snapshots") && target === undefined && random.chance(0.5);
   return times.map((at) => ({

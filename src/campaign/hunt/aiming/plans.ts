@@ -131,5 +131,10 @@ function loaded(
   const [least, wanted] =
     kind === "calm" ? [CALM.least, CALM.perWeight * weight] : [seconds(1), seconds(OUTAGES[kind])];
   const duration = Math.max(least, Math.min(wanted, LONGEST_LOAD));
-  return madeDense(space, drawn, { duration, rate }, { failover, leader: aim.hasLeader ? "leader" : "leaders" });
+  return madeDense(
+    space,
+    drawn,
+    { duration, rate },
+    { failover, leader: aim.hasLeader ? "leader" : "leaders" },
+  );
 }

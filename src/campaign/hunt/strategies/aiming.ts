@@ -134,9 +134,7 @@ export class Aiming implements Strategy {
     const clock = turn % 2 === 0 || outages.length === 0 ? next(1, ({ name }) => name === "clock") : [];
     // Most other faults keep the store from serving, so they wait until each main workload has had a trial without them.
     const isOther = (fault: Fault): boolean =>
-      !isOutage(fault) &&
-      fault.name !== "clock" &&
-      (turn > 0 || space.namedFaults || isRequest(fault));
+      !isOutage(fault) && fault.name !== "clock" && (turn > 0 || space.namedFaults || isRequest(fault));
     const others = next(1, isOther);
     const causes = apt.flatMap(({ name, provokedBy = [] }) => (others.includes(name) ? provokedBy : []));
     return [...new Set([...outages, ...clock, ...others, ...causes])];

@@ -55,7 +55,7 @@ export function drawTrial(hunter: Hunter, turn: Turn, required?: readonly Fault[
     // The length of runs follows its own schedule, since a long one meets any violation more often.
     choiceWeight: (label, value) =>
       (label === "duration" ? 1 : (weight?.(choiceKey(label, value)) ?? 1)) *
-      (failoverRatio ? weightInDenseRuns(label, value) : 1),
+      (failoverRatio ? weightInDenseRuns(space, label, value) : 1),
     calm: !space.namedFaults && ordinary.total >= space.workloads.length,
     longest: Math.min(fitting, Math.max(loadOf(space).short, ordinary.seconds * LONGEST)),
     waits,
