@@ -40,7 +40,7 @@ export function systemWith(
   if (named === undefined && (has(raftkv) || !system.bugs?.length)) return raftkv;
   if (system.bugs?.length) return system;
   throw new UsageError(
-    `system ${system.name} has no planted bugs; list them in its bugs (see docs/evidence/performance.md)`,
+    `system ${system.name} has no planted bugs; list them in its bugs (see docs/reference/planted-bugs.md)`,
   );
 }
 
