@@ -1,14 +1,15 @@
 /** Turns a short script at fixed times into one by roles, which holds with other seeds and builds. */
 import { effectOf, type Fault, takesShape } from "../../../core/fault.ts";
 import { faultCall, spanKey } from "../../../core/history/fault-call.ts";
-import { type FaultSpan, faultSpans, fields } from "../../../core/history/fault-spans.ts";
+import { type FaultSpan, faultSpans, fields, strings } from "../../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { CONCLUDE, type Plan, type ScriptedCall } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { operationsOf } from "../../../core/script/recorded.ts";
 import type { Step } from "../../../core/script/steps.ts";
 import { lastStageFault } from "./ending.ts";
-import { callsOf, type Found, SEEDS, type Shrinking, type ShrinkOptions } from "./shrinking.ts";
+import { provingCalls } from "./relevance.ts";
+import { callsOf, type Found, SEEDS, type Shrinking, type ShrinkOptions, TOLERABLE } from "./shrinking.ts";
 import { playing } from "./small-scripts.ts";
 
 type LeaderAt = (time: Nanos) => NodeId | undefined;
@@ -21,13 +22,14 @@ const LEAST_WAIT = 0.05;
 /** A script by roles that fails as the best one does, with at least two of a few seeds. */
 export async function castInRoles(shrinking: Shrinking): Promise<Found | undefined> {
   const { best, options } = shrinking;
-  if (options.leadersIn === undefined || best.plan.services !== undefined || callsOf(best.plan) > MOST_CALLS)
+  if (options.leadersIn === undefined || best.plan.script === undefined || best.plan.services !== undefined)
     return undefined;
   shrinking.allowed = 1;
   shrinking.renewPatience();
   for (const plan of castingsOf(best, options.leadersIn(best.run), options.faults ?? [])) {
+    if ((plan.scriptSteps ?? []).filter(({ wait }) => wait === undefined).length > MOST_CALLS) continue;
     let first: Found | undefined;
-    for (let i = 0; i < SEEDS; i++) {
+    for (let i = 0; i < (first ? SEEDS : SEEDS - 1); i++) {
       const found = await shrinking.fail({ ...plan, seed: plan.seed + i }, [best.failure]);
       if (found?.failure !== best.failure) continue;
       if (first !== undefined) return first;
@@ -66,20 +68,27 @@ class Casting {
   /** The names of the nodes that faults have hit alone, and of the active spans by their keys. */
   readonly #nodes = new Map<NodeId, string>();
   readonly #spans = new Map<string, string>();
+  /** The positions of the calls since the last fault or operation of the witness, by their functions and keys. */
+  readonly #repeatable = new Map<string, number>();
   readonly #size: number;
   readonly #faults: readonly Fault[];
 
   /** Without `leaderAt`, each fault keeps its value. */
-  constructor({ plan, run }: Found, faults: readonly Fault[], leaderAt?: LeaderAt) {
+  constructor(found: Found, faults: readonly Fault[], leaderAt?: LeaderAt) {
+    const { plan, run } = found;
     this.#faults = faults;
     this.#leaderAt = leaderAt;
     this.#size = plan.nodes;
     const [operations, spans] = [operationsOf(plan, run.history), faultSpans(run.history)];
+    const proof = provingCalls(found);
     let before = run.result.phases.load ?? 0;
     for (const [i, call] of (plan.script ?? []).entries()) {
       const { verb, fault } = faultCall(call.f);
       const span = call.thread === undefined && verb === "start" ? spans.shift() : undefined;
       const time = operations[i]?.invokeTime ?? span?.from ?? call.at * SECOND;
+      const isSpare = call.thread !== undefined && callsOf(plan) > TOLERABLE && !proof.includes(call);
+      if (!isSpare) this.#repeatable.clear();
+      else if (this.#repeats(call)) continue;
       const wait = Number(((time - before) / SECOND).toPrecision(2));
       if (wait >= LEAST_WAIT) this.steps.push({ wait });
       before = Math.max(before, operations[i]?.type === "ok" ? operations[i].completeTime : time);
@@ -88,7 +97,17 @@ class Casting {
       else if (verb === "heal")
         this.steps.push({ heal: this.#spans.get(spanKey(fault, call.value)) ?? "all" });
       else if (call.f === CONCLUDE) break;
+      if (isSpare) this.#repeatable.set(`${call.f} ${call.key}`, this.steps.length - 1);
     }
+  }
+
+  /** Counts a call towards an earlier step that does the same, if there is one. Such a step draws its values. */
+  #repeats({ f, key }: ScriptedCall): boolean {
+    const position = this.#repeatable.get(`${f} ${key}`);
+    if (position === undefined) return false;
+    const { value: _, times = 1, ...step } = this.steps[position] as Step;
+    this.steps[position] = { ...step, times: times + 1 };
+    return true;
   }
 
   #call({ f, key, value }: ScriptedCall, node: NodeId | undefined, time: Nanos): void {
@@ -106,7 +125,9 @@ class Casting {
     const { span: _, ...whole } = fields(given);
     const { round: _round, shape: _shape, target: aim, after: _after, ...rest } = whole;
     const isCut = takesShape(effectOf(fault, this.#faults));
-    const victims = !this.#leaderAt ? [] : isCut ? isolatedBy(span) : aim ? span.nodes : [];
+    const { instant, victim = null } = fields(span.did);
+    const hit = instant === true ? [...span.nodes, ...strings([victim])] : span.nodes;
+    const victims = !this.#leaderAt ? [] : isCut ? isolatedBy(span) : aim ? hit : [];
     const roles = victims.map((node) => this.#roleOf(node, from));
     const target =
       victims.length === this.#size
@@ -123,7 +144,7 @@ class Casting {
       as,
     });
     this.#spans.set(spanKey(fault, given), as);
-    if (victims.length === 1) this.#nodes.set(victims[0] as NodeId, as);
+    if (victims.length === 1 && instant !== true) this.#nodes.set(victims[0] as NodeId, as);
   }
 
   #roleOf(node: NodeId, time: Nanos): string {

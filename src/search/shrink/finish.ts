@@ -10,7 +10,8 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { LINGER, operationsOf, scripted } from "../../../core/script/recorded.ts";
 import { isRandom, makeConcrete } from "./concrete.ts";
 import { focus } from "./focus.ts";
-import { exceedsProof, reduce, toScript } from "./reduce.ts";
+import { reduce, toScript } from "./reduce.ts";
+import { exceedsProof } from "./relevance.ts";
 import { callsOf, SEEDS, type Shrinking, THINNED, TOLERABLE } from "./shrinking.ts";
 
 /** After this share of the whole budget, times are no longer rounded. */
@@ -26,28 +27,37 @@ const ROUNDING = [0.1, 0.01, 0.001];
  * Simplifies a script as far as possible. An anomaly that clients saw is kept, unless the original run had none and
  * the script is still long. The script is one that the user has `given`, one that earlier stages have `reduced`, or else `raw`.
  */
-export async function finish(shrinking: Shrinking, state: "given" | "reduced" | "raw"): Promise<void> {
-  shrinking.allowed = THINNED;
+export async function minimize(
+  shrinking: Shrinking,
+  state: "given" | "reduced" | "raw",
+  allowed = THINNED,
+): Promise<void> {
+  shrinking.allowed = allowed;
   if (shrinking.plan.script === undefined) await toScript(shrinking);
   shrinking.needsSymptom =
     hasSymptom(shrinking.best.run.result) && (state === "given" || callsOf(shrinking.plan) <= TOLERABLE);
-  if (shrinking.options.costly === true) await focus(shrinking);
+  if (shrinking.options.costly === true && state === "given") await focus(shrinking, shrinking.best);
   if (isRandom(shrinking.best)) {
     await reduce(shrinking, WHILE_RANDOM);
-    shrinking.allowed = THINNED;
+    shrinking.allowed = allowed;
     await makeConcrete(shrinking);
   }
-  await reduce(shrinking, THINNED, state === "reduced" ? "own" : "many");
+  await reduce(shrinking, allowed, state === "reduced" ? "own" : "many");
   await idleToEnd(shrinking);
-  while (await substitute(shrinking)) await reduce(shrinking, THINNED, "own");
+  while (await substitute(shrinking)) await reduce(shrinking, allowed, "own");
   shrinking.isCutShort = shrinking.isOver;
+}
+
+/** Gives a script that stays at fixed times its triggers and round times. */
+export async function finish(shrinking: Shrinking): Promise<void> {
+  shrinking.allowed = THINNED;
   await thinHeals(shrinking);
   shrinking.allowed = SETTLED;
   await trigger(shrinking);
   await settle(shrinking);
   // Each run of services boots them all, and new times seldom make a call unnecessary.
   if (shrinking.plan.services === undefined)
-    await reduce(shrinking, SETTLED, exceedsProof(shrinking) ? "many" : "own");
+    await reduce(shrinking, SETTLED, exceedsProof(shrinking.best) ? "many" : "own");
   await untangle(shrinking);
   await resetOptions(shrinking);
 }
@@ -72,7 +82,7 @@ async function idleToEnd(shrinking: Shrinking): Promise<void> {
   const { script = [] } = plan;
   if ([undefined, IDLE].includes(script.at(-1)?.f) || isSeen(failure.checker)) return;
   const idle = { at: run.history.end / SECOND + LINGER, f: IDLE, value: null };
-  if (await shrinking.acceptSeeds([...script, idle], 1)) await reduce(shrinking, THINNED);
+  if (await shrinking.acceptSeeds([...script, idle], 1)) await reduce(shrinking, shrinking.allowed);
 }
 
 /**

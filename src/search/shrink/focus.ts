@@ -1,6 +1,6 @@
 /**
- * A first stage where runs are costly: most failures need one fault, and the operations that it hits. The run up to a
- * given time repeats exactly, so a bisection finds the last fault that is needed. That fault is then tried alone.
+ * The first stage where runs are costly. Some faults must hit one moment of an operation, and miss that moment once any
+ * earlier call is removed. So beside removing calls, this stage aims such a fault anew in scripts of a few calls.
  */
 import { faultCall } from "../../../core/history/fault-call.ts";
 import { type Fields, fields } from "../../../core/history/fault-spans.ts";
@@ -8,11 +8,12 @@ import type { ScriptedCall } from "../../../core/plan.ts";
 import { proofOf } from "../../../core/result/failure.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { joined, operationsOf, scripted, type Unit, unitsOf } from "../../../core/script/recorded.ts";
-import { ddmin } from "./ddmin.ts";
-import { callsOf, type Found, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
+import { pinned } from "./replay.ts";
+import { callsOf, type Found, type Shrinking, TOLERABLE } from "./shrinking.ts";
+import { sift } from "./sift.ts";
 
-/** Seconds before and after the span of a fault from which operations are kept. */
-const NEAR = 0.5;
+/** The share of the budget after which a run that has not become smaller is scripted as a whole. */
+const SIFTED = 0.85;
 /** How many operations are kept on each side of the moment at which a fault hit. */
 const CLOSEST = 2;
 /** With fewer operations before it, a fault that counts requests or calls has to hit an earlier one. */
@@ -28,50 +29,22 @@ interface Parts {
   readonly ending: readonly ScriptedCall[];
 }
 
-/**
- * Tries a few small scripts before any long one: the witness with the operations that overlap it, and close-ups of the
- * last fault before it. `found` has the script of a run that was not scripted. Returns whether one fails.
- */
-export async function guess(shrinking: Shrinking, found: Found): Promise<boolean> {
-  if (callsOf(found.plan) <= TOLERABLE) return false;
-  const { plan, run, failure } = found;
-  const { spans, operations, ending } = partsOf(found);
-  const became = operationsOf(plan, run.history);
-  const proof = proofOf(run, failure).filter((op) => became.includes(op));
-  const overlapping = (plan.script ?? []).filter((call, i) => {
-    const { invokeTime = Infinity, completeTime = 0 } = became[i] ?? {};
-    return (
-      operations.includes(call) &&
-      proof.some((op) => op.invokeTime <= completeTime && invokeTime <= op.completeTime)
-    );
-  });
-  const end = proof.length === 0 ? Infinity : Math.max(...proof.map(({ completeTime }) => completeTime));
-  const last = spans.findLast(([start]) => (start?.at ?? 0) * SECOND <= end);
-  const race = proof.length === 0 ? [] : [joined([overlapping.slice(-TOLERABLE), ending])];
-  for (const script of [...(last ? closeUps(found, last) : []), ...race])
-    if (await shrinking.accept(scripted(plan, script))) return true;
-  return false;
-}
-
-export async function focus(shrinking: Shrinking): Promise<void> {
-  if (callsOf(shrinking.plan) <= TOLERABLE) return;
-  await dropLaterOperations(shrinking);
-  await dropLaterFaults(shrinking);
-  const { spans, operations, ending } = partsOf(shrinking.best);
-  const last = spans.at(-1);
-  if (last === undefined) return;
-  for (const script of closeUps(shrinking.best, last)) if (await shrinking.acceptSeeds(script, 1)) return;
-  const fails = (kept: readonly Unit[], seeds = 1): Promise<boolean> => {
-    const hit = operations.filter(({ at }) => kept.some((span) => isNear(at, span)));
-    return shrinking.acceptSeeds(joined([...kept, hit, ending]), seeds);
+/** `found` has the script of the best run, which need not have been run as a script. */
+export async function focus(shrinking: Shrinking, found: Found): Promise<void> {
+  const { allowed } = shrinking;
+  const tryEach = async (from: Found, scriptsOf: (from: Found) => ScriptedCall[][]): Promise<void> => {
+    for (const script of callsOf(from.plan) > TOLERABLE ? scriptsOf(from) : [])
+      if (await shrinking.accept(scripted(from.plan, script))) return;
   };
-  // A fault that is not aimed hits the right moment with some seeds only.
-  if (await fails([last], SEEDS)) return;
-  const swept = sweep(shrinking.best);
-  for (const script of swept) if (await shrinking.acceptSeeds(script, 1)) return;
-  if (swept.length > 0) shrinking.renewPatience();
-  // A race needs operations far from any fault. If all spans together do not fail, no subset is worth a run.
-  if (spans.length > 1 && (await fails(spans, 2))) await ddmin(spans, fails);
+  const first = shrinking.best;
+  const latest = (): Found => (shrinking.best === first ? found : shrinking.best);
+  await tryEach(found, closeUps);
+  shrinking.allowed = allowed - (allowed - shrinking.spent()) * (1 - SIFTED);
+  await sift(shrinking, { ...latest(), plan: scripted(latest().plan, pinned(latest())) });
+  shrinking.allowed = allowed;
+  shrinking.renewPatience();
+  if (shrinking.best === first && first.plan.script === undefined) await shrinking.accept(found.plan);
+  await tryEach(latest(), (from) => [...closeUps(from), ...sweep(from)]);
 }
 
 function partsOf({ plan, run, failure }: Found): Parts {
@@ -85,32 +58,15 @@ function partsOf({ plan, run, failure }: Found): Parts {
   return { spans, operations, ending: joined([...faults.filter((unit) => !spans.includes(unit)), witness]) };
 }
 
-/** Takes out the operations after the last one of the witness. They are there if the final reads show the failure. */
-async function dropLaterOperations(shrinking: Shrinking): Promise<void> {
-  const { spans, operations, ending } = partsOf(shrinking.best);
-  const last = ending.findLast(({ thread }) => thread !== undefined);
-  const earlier = operations.filter(({ at }) => last === undefined || at <= last.at);
-  if (earlier.length < operations.length) await shrinking.acceptSeeds(joined([...spans, earlier, ending]), 1);
-}
-
-/** Takes out the faults after the last one that is needed, and the operations after its span. */
-async function dropLaterFaults(shrinking: Shrinking): Promise<void> {
-  const { spans, operations, ending } = partsOf(shrinking.best);
-  let passes = 0;
-  let fails = spans.length;
-  while (fails - passes > 1) {
-    const middle = (passes + fails) >> 1;
-    const kept = spans.slice(0, middle);
-    const until = Math.max(...kept.map(endOf));
-    const earlier = operations.filter(({ at }) => at <= until);
-    if (await shrinking.acceptSeeds(joined([...kept, earlier, ending]), 1)) fails = middle;
-    else passes = middle;
-  }
-}
-
-/** Scripts of one fault and the few operations around the moment at which it hit, each aimed in another way. */
-function closeUps(found: Found, span: Unit): ScriptedCall[][] {
-  const { operations, ending } = partsOf(found);
+/** Scripts of the last fault and the few operations around the moment at which it hit, each aimed in another way. */
+function closeUps(found: Found): ScriptedCall[][] {
+  const { spans, operations, ending } = partsOf(found);
+  const became = operationsOf(found.plan, found.run.history);
+  const ends = proofOf(found.run, found.failure).flatMap((op) =>
+    became.includes(op) ? op.completeTime : [],
+  );
+  const span = spans.findLast(([call]) => ends.length === 0 || (call?.at ?? 0) * SECOND <= Math.max(...ends));
+  if (span === undefined) return [];
   const [start, ...heal] = span as [ScriptedCall, ...ScriptedCall[]];
   const outcome = outcomeOf(found, start);
   const before = operations.filter(({ at }) => at <= outcome.at).slice(-CLOSEST);
@@ -185,12 +141,4 @@ function aimsOf(value: Fields, { afterSystemCall }: Fields): readonly Fields[] {
   const named = node && name && target !== undefined && { target: node, afterSystemCall: { name, target } };
   if (!named && value.nth === undefined) return [value];
   return EARLY_HITS.map((nth) => ({ ...value, ...named, nth: [nth] }));
-}
-
-function endOf([, heal]: Unit): number {
-  return (heal?.at ?? Infinity) + NEAR;
-}
-
-function isNear(at: number, span: Unit): boolean {
-  return at >= (span[0]?.at ?? 0) - NEAR && at <= endOf(span);
 }

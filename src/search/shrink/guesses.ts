@@ -6,8 +6,6 @@ import { lastStageFault } from "./ending.ts";
 import type { Found, Shrinking } from "./shrinking.ts";
 import { failoverScripts, longScripts, type StoreStyle, smallScripts } from "./small-scripts.ts";
 
-/** The share of the budget after which no guess is tried. */
-const GUESSED = 0.6;
 /** How many seeds each guess gets, unless runs are costly. */
 const CHEAP_SEEDS = 3;
 /** How many costly guesses are tried after one has failed under another name. */
@@ -48,9 +46,10 @@ export function guessesFor(plan: Plan, given: StoreStyle, run?: Run): Plan[] {
  * The first guess that shows a failure of the given run. One broken rule does not stand for another here, since a guess
  * has nothing else in common with that run. A guess with another name is returned only if no further one keeps the name.
  */
-export async function firstFailingGuess(shrinking: Shrinking): Promise<Found | undefined> {
+export async function firstFailingGuess(shrinking: Shrinking, allowed: number): Promise<Found | undefined> {
   const { best, all, options } = shrinking;
-  shrinking.allowed = GUESSED;
+  shrinking.allowed = allowed;
+  shrinking.renewPatience();
   const wanted = all.filter(({ checker }) => isSeen(checker) || !isSeen(best.failure.checker));
   if (lastStageFault(best.run) && best.failure.anomaly === NO_FAILOVER.anomaly) wanted.push(NO_FAILOVER);
   const seeds = options.costly === true ? 1 : CHEAP_SEEDS;

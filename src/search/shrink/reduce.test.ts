@@ -19,6 +19,7 @@ it("does not spend a budget of 30 costly runs on seeds for a script without its 
         validity,
         counts: { events: 1 },
         nodeEnds: [],
+        phases: {},
         verdicts: [{ checker: "set", validity, anomalies }],
       },
     };

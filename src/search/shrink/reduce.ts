@@ -1,9 +1,8 @@
 /** Turns a failing run into a script, and removes every call and setting that the failure does not need. */
 import { fields } from "../../../core/history/fault-spans.ts";
-import type { Operation } from "../../../core/history/history.ts";
 import { IDLE } from "../../../core/history/op.ts";
 import { CONCLUDE, type ScriptedCall } from "../../../core/plan.ts";
-import { crashOf, isSeen, lastWitness, proofOf } from "../../../core/result/failure.ts";
+import { crashOf, lastWitness } from "../../../core/result/failure.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import {
   joined,
@@ -17,17 +16,17 @@ import {
   unitsOf,
 } from "../../../core/script/recorded.ts";
 import { ddmin } from "./ddmin.ts";
-import { guess } from "./focus.ts";
-import { callsOf, type Found, READABLE, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
+import { shownAt } from "./ending.ts";
+import { focus } from "./focus.ts";
+import { provingCalls } from "./relevance.ts";
+import { callsOf, type Found, READABLE, SEEDS, type Shrinking } from "./shrinking.ts";
+import { sift } from "./sift.ts";
 import { variations } from "./variations.ts";
 
 /** How many seeds a step may try if it would remove everything. Smaller steps get fewer. */
 const WORTH = 40;
 /** The same in a readable script, where little is left to gain. */
 const WORTH_IF_READABLE = 20;
-const WORTH_IF_COSTLY = 2;
-/** The share of the budget that the seeds of one step may take, where runs are costly. */
-const STEP_SHARE = 1 / 20;
 
 /** Whether a step is tried only with the seed of the best run, or with others too. */
 type Seeds = "own" | "many";
@@ -35,59 +34,36 @@ type Kind = "faults" | "operations";
 
 /** Replaces a plan that draws its operations by a script of them, up to the failure. */
 export async function toScript(shrinking: Shrinking): Promise<void> {
-  if (await toLastRound(shrinking)) return;
   const { plan, run, failure } = shrinking.best;
   const witness = lastWitness(run.result, failure);
   if (shrinking.options.costly === true) {
     const script = untilFailure(shrinking.best);
-    const whole = script && scripted(plan, script);
-    if (whole && ((await guess(shrinking, { plan: whole, run, failure })) || (await shrinking.accept(whole))))
-      return;
+    await focus(shrinking, { plan: scripted(plan, script), run, failure });
+    if (shrinking.plan.script !== undefined) return;
   }
-  for (const end of witness === undefined ? [Infinity] : [witness, Infinity]) {
-    const script = scriptOf(run.history, plan.concurrency, end);
-    if (!(await shrinking.accept(scripted(plan, script)))) continue;
-    // It ends with its proof, so a bisection would gain little.
-    if (end === witness && shrinking.options.costly === true) return;
-    break;
-  }
+  for (const end of witness === undefined ? [Infinity] : [witness, Infinity])
+    if (await shrinking.accept(scripted(plan, scriptOf(run.history, plan.concurrency, end)))) break;
   await cut(shrinking);
   await shrinking.acceptAny(portable(shrinking.plan, shrinking.best.run.history, shrinking.hints), SEEDS);
 }
 
-/** The rounds before the last have passed, so the failure may need nothing of them. */
-async function toLastRound(shrinking: Shrinking): Promise<boolean> {
-  const { plan, run } = shrinking.best;
-  const { load = 0, round, recovery = run.history.end } = run.result.phases;
-  if (round === undefined) return false;
-  const calls = scriptOf(run.history, plan.concurrency, Infinity).filter(
-    ({ at }) => at >= round / SECOND && at < recovery / SECOND,
-  );
-  const script = [...calls, { at: recovery / SECOND, f: CONCLUDE, value: null }];
-  const moved = script.map((call) => ({ ...call, at: call.at - round / SECOND + load / SECOND }));
-  return shrinking.acceptAny(scripted(plan, moved), WORTH_IF_COSTLY);
-}
-
 /**
- * The calls of a run up to its failure, if the time of that is known. If the final reads show it, they are left to the
+ * The calls of a run up to its failure. If the final reads show it, they are left to the
  * workload. As scripted calls they would cost a run each to remove, and would not adapt to a smaller run.
  */
-function untilFailure({ plan, run, failure }: Found): readonly ScriptedCall[] | undefined {
+function untilFailure({ plan, run, failure }: Found): readonly ScriptedCall[] {
   const { history, result } = run;
   const { recovery = Infinity } = result.phases;
   const before = (end: number): readonly ScriptedCall[] => scriptOf(history, plan.concurrency, end);
   const firstFrom = (from: number): number =>
     history.events.find(({ time, type }) => time >= from && type === "invoke")?.index ?? Infinity;
   const crash = crashOf(result, failure);
-  if (crash !== undefined && crash.time < recovery)
-    return [
-      ...before(firstFrom(crash.time)),
-      { at: Math.max(0, crash.time / SECOND) + LINGER, f: IDLE, value: null },
-    ];
-  const witness = crash === undefined ? lastWitness(result, failure) : Infinity;
-  if (witness === undefined) return undefined;
+  const witness = crash === undefined ? lastWitness(result, failure) : undefined;
+  const shown = crash?.time ?? shownAt(run, failure);
+  if (witness === undefined && shown < recovery)
+    return [...before(firstFrom(shown)), { at: Math.max(0, shown / SECOND) + LINGER, f: IDLE, value: null }];
   const end = firstFrom(recovery);
-  if (witness < end) return before(witness);
+  if (witness !== undefined && witness < end) return before(witness);
   return [...before(end), { at: recovery / SECOND, f: CONCLUDE, value: null }];
 }
 
@@ -161,9 +137,9 @@ async function simplify(shrinking: Shrinking, seeds: number): Promise<boolean> {
  * run's own seed, so other seeds are spent only on those that stay.
  */
 export async function thin(shrinking: Shrinking, least: number, seeds: Seeds = "many"): Promise<void> {
-  const isCheap = shrinking.options.costly !== true;
+  if (shrinking.options.costly === true) return sift(shrinking);
   if (seeds === "own") await keepProof(shrinking);
-  else if (isCheap) await thin(shrinking, least, "own");
+  else await thin(shrinking, least, "own");
   for (let before = Infinity; callsOf(shrinking.plan) < before; ) {
     before = callsOf(shrinking.plan);
     for (const kind of ["faults", "operations"] as const) await thinUnits(shrinking, kind, least, seeds);
@@ -173,7 +149,7 @@ export async function thin(shrinking: Shrinking, least: number, seeds: Seeds = "
 /** Tries the faults with only the operations that prove the anomaly, which are often enough. */
 async function keepProof(shrinking: Shrinking): Promise<void> {
   const { script = [] } = shrinking.plan;
-  const proof = provingCalls(shrinking);
+  const proof = provingCalls(shrinking.best);
   const kept = script.filter((call) => call.thread === undefined || proof.includes(call));
   if (proof.length > 0 && kept.length < script.length)
     await shrinking.acceptSpaced(scripted(shrinking.plan, kept));
@@ -193,34 +169,13 @@ async function thinUnits(shrinking: Shrinking, kind: Kind, least: number, seeds:
   let left = units[kind].length;
   const fails = async (part: readonly Unit[]) => {
     // A proof may get shorter, but no seed lets a single operation contradict itself.
-    const fewest = kind === "operations" ? Math.min(2, provingCalls(shrinking).length) : 0;
+    const fewest = kind === "operations" ? Math.min(2, provingCalls(shrinking.best).length) : 0;
     const isOnce = seeds === "own" || part.length < fewest;
-    const tries = isOnce ? 1 : Math.ceil((worthOf(shrinking) * (left - part.length)) / left);
+    const worth = callsOf(shrinking.plan) <= READABLE ? WORTH_IF_READABLE : WORTH;
+    const tries = isOnce ? 1 : Math.ceil((worth * (left - part.length)) / left);
     if (shrinking.isOver || !(await shrinking.acceptSeeds(joined([...rest, ...part]), tries))) return false;
     left = part.length;
     return true;
   };
   await ddmin(units[kind], fails, least);
-}
-
-/** The calls that prove an anomaly which clients saw. Where runs are costly, `focus` has made use of them already. */
-function provingCalls({ best: { plan, run, failure }, options }: Shrinking): ScriptedCall[] {
-  if (options.costly === true || !isSeen(failure.checker)) return [];
-  const proof = new Set<Operation | undefined>(proofOf(run, failure));
-  const operations = operationsOf(plan, run.history);
-  return (plan.script ?? []).filter((_, i) => proof.has(operations[i]));
-}
-
-/** Whether the script has operations besides those that prove its anomaly. */
-export function exceedsProof(shrinking: Shrinking): boolean {
-  const proof = provingCalls(shrinking);
-  const { script = [] } = shrinking.plan;
-  return proof.length > 0 && script.some((call) => call.thread !== undefined && !proof.includes(call));
-}
-
-/** A script of few calls runs quickly, unless each run has to boot services. */
-function worthOf({ plan, options, lastCost }: Shrinking): number {
-  if (options.costly !== true) return callsOf(plan) <= READABLE ? WORTH_IF_READABLE : WORTH;
-  if (callsOf(plan) > TOLERABLE || plan.services !== undefined) return WORTH_IF_COSTLY;
-  return Math.max(WORTH_IF_COSTLY, Math.min(WORTH, STEP_SHARE / lastCost));
 }

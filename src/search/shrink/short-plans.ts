@@ -61,7 +61,10 @@ function withFewClients(plan: Plan): Plan {
   return { ...slowed(calmNetwork(plan) ?? plan), concurrency, faults: [] };
 }
 
-function slowed(plan: Plan): Plan {
+/** A short run would get only the beginning of a drawn schedule, with every seed, so it draws its own faults. */
+function slowed(given: Plan): Plan {
+  const { faultSchedule, ...unscheduled } = given;
+  const plan = faultSchedule?.every(({ optional }) => optional) ? unscheduled : given;
   const { nodes, rate, syncMs } = SLOW;
   return {
     ...withFewerNodes(plan, nodes),

@@ -4,6 +4,7 @@
  * roles. Every step is a run that was seen to fail with one of the signatures that the first run had.
  */
 
+import { faultSpans } from "../../../core/history/fault-spans.ts";
 import { EXPECTATIONS } from "../../../core/history/step-calls.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { type Failure, failuresOf, LIVENESS, shows } from "../../../core/result/failure.ts";
@@ -12,13 +13,27 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { thinSteps } from "./by-roles.ts";
 import { castInRoles } from "./casting.ts";
 import { endingFault } from "./ending.ts";
-import { finish } from "./finish.ts";
+import { finish, minimize } from "./finish.ts";
 import { firstFailingGuess } from "./guesses.ts";
 import { Rounds } from "./rounds.ts";
-import { callsOf, type Found, READABLE, Shrinking, type ShrinkOptions, TOLERABLE } from "./shrinking.ts";
+import {
+  callsOf,
+  type Found,
+  READABLE,
+  Shrinking,
+  type ShrinkOptions,
+  THINNED,
+  TOLERABLE,
+} from "./shrinking.ts";
 import { sizeOfSteps } from "./steps.ts";
 
 export type { ShrinkOptions };
+
+/**
+ * The shares of the budget after which the guesses end, and after which a costly script is given roles. A run with many
+ * faults has often needed several, which no guess has, so its remaining guesses come last.
+ */
+const SHARES = { guesses: 0.6, ifDense: 0.1, timed: 0.75 };
 
 /** The result of {@link shrink}. */
 export interface Shrunk {
@@ -78,28 +93,52 @@ async function search(shrinking: Shrinking): Promise<Plan | undefined> {
     await thinSteps(shrinking);
     return shrinking.plan;
   }
-  const isCheap = options.costly !== true;
+  return options.costly === true ? searchCostly(shrinking) : searchCheap(shrinking);
+}
+
+async function searchCheap(shrinking: Shrinking): Promise<Plan | undefined> {
+  const { plan } = shrinking;
   if (plan.script === undefined) {
     const rounds = new Rounds(shrinking);
-    const guess = await firstFailingGuess(shrinking);
-    if (guess && isCheap && shrinking.isRenamed(guess)) {
+    const guess = await firstFailingGuess(shrinking, SHARES.guesses);
+    if (guess && shrinking.isRenamed(guess)) {
       await rounds.search(1);
       if (callsOf(shrinking.plan) > TOLERABLE) return thinned(shrinking, guess);
     } else {
       // A finding is identified by the faults that it needs, so a short run without any is better than a guess with one.
-      if (guess && !(isCheap && guess.plan.faults.length > 0 && (await rounds.failsWithoutFaults())))
+      if (guess && !(guess.plan.faults.length > 0 && (await rounds.failsWithoutFaults())))
         return thinned(shrinking, guess);
-      if (isCheap) await rounds.search();
+      await rounds.search();
     }
   }
-  const isReduced = isCheap && callsOf(shrinking.plan) <= READABLE;
-  await shrinking.controlled(() => finish(shrinking, plan.script ? "given" : isReduced ? "reduced" : "raw"));
+  const state = plan.script ? "given" : callsOf(shrinking.plan) <= READABLE ? "reduced" : "raw";
+  await shrinking.controlled(() => minimize(shrinking, state).then(() => finish(shrinking)));
   const timed = shrinking.best;
   const cast = await castInRoles(shrinking);
   const byRoles = cast && (await thinned(shrinking, cast));
   // Cheap runs get contrasts, which need fixed times. The calls of a register have few details to contrast.
-  if (isCheap && (plan.script !== undefined || plan.workload !== "register")) shrinking.best = timed;
+  if (plan.script !== undefined || plan.workload !== "register") shrinking.best = timed;
   return byRoles;
+}
+
+async function searchCostly(shrinking: Shrinking): Promise<Plan | undefined> {
+  const { plan, run } = shrinking.best;
+  const isDense = faultSpans(run.history).length > TOLERABLE;
+  const guess =
+    !plan.script && (await firstFailingGuess(shrinking, isDense ? SHARES.ifDense : SHARES.guesses));
+  if (guess) return thinned(shrinking, guess);
+  const mayCast = shrinking.options.leadersIn !== undefined && plan.services === undefined;
+  await minimize(shrinking, plan.script ? "given" : "raw", mayCast ? SHARES.timed : THINNED);
+  const timed = shrinking.best;
+  let cast = await castInRoles(shrinking);
+  if (!plan.script && callsOf(timed.plan) > TOLERABLE) cast ??= await firstFailingGuess(shrinking, THINNED);
+  const byRoles = cast && (await thinned(shrinking, cast));
+  const { length = Infinity } = byRoles?.scriptSteps ?? {};
+  if (byRoles && length <= Math.max(TOLERABLE, callsOf(timed.plan))) return byRoles;
+  shrinking.best = timed;
+  if (mayCast) shrinking.renewPatience();
+  await finish(shrinking);
+  return undefined;
 }
 
 async function thinned(shrinking: Shrinking, byRoles: Found): Promise<Plan> {

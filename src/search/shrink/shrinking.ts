@@ -102,8 +102,6 @@ export class Shrinking {
   isCutShort = false;
   /** The share of the budget that the longest run took. No run starts with less than that left. */
   #costliest = 0;
-  /** The share of the budget that the last run took. */
-  lastCost: number;
   /** How many runs had been made at the last gain. */
   #gainedAt = 0;
   /** Whether the run without the planted bug is left to the end of a stage. */
@@ -133,7 +131,6 @@ export class Shrinking {
     this.#original = first;
     this.spent = options.spent;
     this.runs = new KnownRuns((plan) => this.#timed(plan), first);
-    this.lastCost = options.spent();
     this.#needsWitness = hasWitness(first.run.result) && isSeen(first.failure.checker);
     this.#name = LIVENESS.has(first.failure.checker) ? undefined : options.nameOf?.(first.plan, first.run);
     this.#needsLoss =
@@ -252,8 +249,7 @@ export class Shrinking {
   async #timed(plan: Plan): Promise<Run> {
     const before = this.options.spent();
     const run = await this.options.run(plan);
-    this.lastCost = this.options.spent() - before;
-    this.#costliest = Math.max(this.#costliest, this.lastCost);
+    this.#costliest = Math.max(this.#costliest, this.options.spent() - before);
     return run;
   }
 }
