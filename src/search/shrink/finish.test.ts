@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseHistory } from "../../../core/history/notation.ts";
 import { parsePlan } from "../../../systems/plan.ts";
-import { finish } from "./finish.ts";
+import { finish, minimize } from "./finish.ts";
 import { Shrinking } from "./shrinking.ts";
 
 it("keeps a heal that the next start of its fault would make unseen, and removes the last", async () => {
@@ -17,6 +17,7 @@ it("keeps a heal that the next start of its fault would make unseen, and removes
   };
   const first = { plan, failure, run: await run(plan) };
   const shrinking = new Shrinking({ run, spent: () => 0 }, [failure], first);
-  await finish(shrinking, "given");
+  await minimize(shrinking, "given");
+  await finish(shrinking);
   expect(shrinking.plan.script.map(({ f }) => f)).toEqual(calls.slice(0, 3));
 });

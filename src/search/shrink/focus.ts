@@ -40,7 +40,9 @@ export async function focus(shrinking: Shrinking, found: Found): Promise<void> {
   const latest = (): Found => (shrinking.best === first ? found : shrinking.best);
   await tryEach(found, closeUps);
   shrinking.allowed = allowed - (allowed - shrinking.spent()) * (1 - SIFTED);
-  await sift(shrinking, { ...latest(), plan: scripted(latest().plan, pinned(latest())) });
+  // Where a service needs luck, a better aim helps more than another timing.
+  const attempts = found.plan.services === undefined ? undefined : 1;
+  await sift(shrinking, { ...latest(), plan: scripted(latest().plan, pinned(latest())) }, attempts);
   shrinking.allowed = allowed;
   shrinking.renewPatience();
   if (shrinking.best === first && first.plan.script === undefined) await shrinking.accept(found.plan);

@@ -14,8 +14,11 @@ import { operationsOf, type Unit, unitsOf } from "../../../core/script/recorded.
 import { spansOf } from "./replay.ts";
 import type { Found } from "./shrinking.ts";
 
-/** How many calls of one kind a failure is expected to need. A `related` operation shares a value with the witness. */
-const EXPECTED = { witness: 3, fault: 1, related: 0.6, sameKey: 0.3, otherKey: 0.05 };
+/**
+ * How many calls of one kind a failure is expected to need. A `related` operation shares a value with the witness, and a
+ * `racing` operation overlaps an operation of the witness.
+ */
+const EXPECTED = { witness: 3, fault: 1, related: 0.6, racing: 0.4, sameKey: 0.3, otherKey: 0.05 };
 /** The factor for a call that has probably changed nothing, such as a read or a refused request. */
 const INERT = 0.1;
 /** The nearness of a call between two operations of the witness is at least this, and one after the witness has this. */
@@ -34,8 +37,12 @@ export function relevanceOf(found: Found): Map<Unit, number> {
   const moments = proof.flatMap((op) => [op.invokeTime, op.type === "ok" ? op.completeTime : op.invokeTime]);
   const times = [...moments.map((time) => Math.min(end, time / SECOND)), ...(proof.length < 2 ? [end] : [])];
   const values = new Set(proof.flatMap(({ input }) => leavesOf(input)));
+  const result = proof.at(-1)?.output ?? null;
   const tieOf = (op: Operation): keyof typeof EXPECTED => {
     if (proof.includes(op)) return "witness";
+    if (result !== null && leavesOf(op.input).includes(result)) return "related";
+    if (proof.some((own) => own.invokeTime <= op.completeTime && op.invokeTime <= own.completeTime))
+      return "racing";
     if (proof.every(({ key }) => key !== undefined && key !== op.key)) return "otherKey";
     return leavesOf(op.input).some((value) => values.has(value)) ? "related" : "sameKey";
   };
@@ -45,7 +52,8 @@ export function relevanceOf(found: Found): Map<Unit, number> {
     const [op, span] = [became.get(call), spans.get(call)];
     const tie = op ? tieOf(op) : "fault";
     if (tie === "witness") return { unit, kind: tie, expected: EXPECTED[tie], nearness: 1 };
-    const isInert = op ? op.type === "fail" || op.f === "read" : span?.refused !== undefined;
+    const isLoneRead = call.f === "read" && tie !== "racing";
+    const isInert = op ? op.type === "fail" || isLoneRead : span?.refused !== undefined;
     const until = op?.completeTime ?? span?.until ?? 0;
     return {
       unit,
@@ -67,7 +75,8 @@ export function relevanceOf(found: Found): Map<Unit, number> {
 function nearnessOf(from: number, until: number, times: readonly number[]): number {
   if (from > Math.max(...times)) return NEARNESS.after;
   const distance = Math.min(...times.map((time) => Math.max(0, from - time, time - Math.max(from, until))));
-  return Math.max((1 + distance / REACH) ** -2, from > Math.min(...times) ? NEARNESS.between : 0);
+  const linear = REACH / (REACH + distance);
+  return Math.max(linear * linear, from > Math.min(...times) ? NEARNESS.between : 0);
 }
 
 function leavesOf(value: Json): Json[] {

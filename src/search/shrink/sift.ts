@@ -1,6 +1,6 @@
 /**
  * Removes calls where runs are costly, by probabilistic delta debugging (Wang et al., ESEC/FSE 2021). Each run lacks the
- * calls that are least likely to be needed, as many as leave it an even chance to fail. If it passes, those calls become
+ * calls that are least likely to be needed, as many as leave it a fair chance to fail. If it passes, those calls become
  * likelier. So the first runs have little more than the witness and the faults around it, and are cheap.
  */
 import type { Plan, ScriptedCall } from "../../../core/plan.ts";
@@ -11,8 +11,8 @@ import { exceedsProof, relevanceOf } from "./relevance.ts";
 import { hastened, mayNameVictims, spansOf, swapped } from "./replay.ts";
 import { callsOf, type Found, type Shrinking, TOLERABLE } from "./shrinking.ts";
 
-/** The least probability with which a run is expected to fail. A long script risks more, until a run passes. */
-const ODDS = { even: 0.45, bold: 0.2 };
+/** The least probability with which a run is expected to fail. A long script risks less with each pass in a row. */
+const ODDS = { short: 0.45, long: [0.2, 0.45, 0.45, 0.6], last: 0.7 };
 /** The probability that a script fails if it has all that it needs, although its timing has changed. */
 const RELIABILITY = 0.9;
 /** After so many passes in a row, a long script is taken to need luck, and the next attempt begins. That has more patience. */
@@ -26,9 +26,9 @@ const NUDGE = { script: 0.3, call: 0.004 };
 const RESEEDED = 0.25;
 
 /** Shrinks the script of `found`, which need not have been run as a script. Each attempt has another timing. */
-export async function sift(shrinking: Shrinking, found = shrinking.best): Promise<void> {
+export async function sift(shrinking: Shrinking, found = shrinking.best, attempts = ATTEMPTS): Promise<void> {
   const sieve = new Sieve(shrinking, found);
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  for (let attempt = 0; attempt < attempts; attempt++) {
     await sieve.attempt(attempt);
     if (!sieve.isLong && (attempt > 0 || !exceedsProof(shrinking.best))) break;
     // The same anomaly under another name is better than a run that nobody can take in.
@@ -55,7 +55,8 @@ class Sieve {
   async attempt(attempt: number): Promise<void> {
     this.#lacked = [];
     for (let passes = 0; !this.#shrinking.isOver && (passes < PATIENCE * (attempt + 1) || !this.isLong); ) {
-      const gone = new Set(this.#leastLikely(passes === 0 && this.isLong ? ODDS.bold : ODDS.even).flat());
+      const odds = this.isLong ? (ODDS.long[passes] ?? ODDS.last) : ODDS.short;
+      const gone = new Set(this.#leastLikely(odds).flat());
       if (gone.size === 0) return;
       passes = (await this.#failsWithout(gone, attempt, passes % 3 < 2 && this.isLong)) ? 0 : passes + 1;
       if (passes > 0) this.#lacked.push(gone);
