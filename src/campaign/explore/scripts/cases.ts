@@ -53,7 +53,7 @@ export interface Pending {
 
 export const RANKS = { first: 0, telling: 1, crashPoint: 2, varied: 3, stall: 4, drawn: 5 };
 
-export type ScriptStrategy = "listed-scripts" | "drawn-scripts" | "stalls";
+type ScriptStrategy = "listed-scripts" | "drawn-scripts" | "stalls";
 
 export function strategyOf({ rank }: Pick<Pending, "rank">): ScriptStrategy {
   return rank === RANKS.drawn ? "drawn-scripts" : rank === RANKS.stall ? "stalls" : "listed-scripts";

@@ -56,7 +56,10 @@ export class ScriptOrder {
   }
 
   next(waiting: readonly Job[]): Job | undefined {
-    const ranked = waiting.toSorted((a, b) => this.#rankOf(a) - this.#rankOf(b));
+    const ranked = waiting
+      .map((job) => ({ job, rank: this.#rankOf(job) }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ job }) => job);
     const [best] = ranked;
     if (best === undefined) return undefined;
     const queues = [...new Set(ranked.map((job) => this.#queueOf(job)))];
