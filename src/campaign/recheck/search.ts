@@ -5,7 +5,7 @@
  */
 import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { hitsOf, injectionsOf } from "../../../core/result.ts";
-import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import { seededRandom } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { type Sighting, sightingsOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
@@ -20,7 +20,7 @@ import { Interrupted, type Tally } from "../progress.ts";
 import { type Breakdown, breakdown } from "../trial.ts";
 import { NearCases } from "./near-cases.ts";
 import { RandomRuns, spaceAround } from "./random-runs.ts";
-import { variedScript } from "./varied-scripts.ts";
+import { variedScripts } from "./varied-scripts.ts";
 
 interface SearchRequest {
   /** What all plans have in common. Its `faults` are those that the user has named, if any. */
@@ -82,7 +82,7 @@ class Search implements Campaign<never, Searched> {
   readonly budget: number | undefined;
   readonly #request: SearchRequest;
   readonly #space: Space;
-  readonly #random: Random;
+  readonly #varied: Iterator<PlanInput, undefined>;
   readonly #randomRuns: RandomRuns;
   readonly #cases: NearCases;
   /** For each kind that has further runs, its work so far, and its runs that are under way. */
@@ -107,7 +107,7 @@ class Search implements Campaign<never, Searched> {
     this.budget = budget;
     this.#request = request;
     this.#space = cases === "only" ? spaceOf(input, project) : spaceAround(plan, input, project);
-    this.#random = seededRandom(seed);
+    this.#varied = variedScripts(plan, this.#space, this.#served, seededRandom(seed));
     this.#randomRuns = new RandomRuns(plan, this.#space, seed);
     this.#cases = new NearCases(plan, this.#space, seed, cases === "only");
     for (const kind of KINDS)
@@ -169,7 +169,7 @@ class Search implements Campaign<never, Searched> {
         onEnd: ({ plan, result }) => this.#finish(kind, plan, result),
       });
     if (kind === "varied") {
-      const plan = variedScript(this.#request.plan, this.#space, this.#served, this.#random);
+      const plan = this.#varied.next().value;
       if (plan === undefined) return undefined;
       this.#begun++;
       const running = engine.executor.run(scriptTrial, { plan, known }).catch(asBreakdown);

@@ -6,7 +6,7 @@ import type { Step } from "../../../core/script/steps.ts";
 import { builtins } from "../../registry.ts";
 import { resolve } from "../../run/resolve.ts";
 import { spaceOf } from "../hunt/space.ts";
-import { variedScript } from "./varied-scripts.ts";
+import { variedScripts } from "./varied-scripts.ts";
 
 const script = [
   { f: "write", value: 1 },
@@ -19,15 +19,17 @@ function variations(limits: PlanInput): Step[][] {
   const { faults = ["partition", "kill"], ...rest } = limits;
   const plan = resolve({ ...given, ...rest, script }, builtins);
   const [space, random] = [spaceOf({ ...given, ...rest, faults }, builtins), seededRandom(1)];
-  const all = Array.from({ length: 30 }, () => variedScript(plan, space, new Set(["delete"]), random));
+  const varied = variedScripts(plan, space, new Set(), random);
+  const all = Array.from({ length: 30 }, () => varied.next().value);
   return all.flatMap((each) => (each ? [each.script as Step[]] : []));
 }
 
 it("hits other victims and adds faults, but expects no result and repeats no value", () => {
   const all = variations({});
-  expect(new Set(all.flat().flatMap(({ target }) => target ?? [])).size).toBeGreaterThan(2);
+  for (const target of ["follower", "all", "leader,n3"])
+    expect(all.map(([, fault]) => fault)).toContainEqual({ ...script[1], target });
   expect(all.some((steps) => steps.filter(({ fault }) => fault).length > 1)).toBe(true);
-  expect(new Set(all.flat().flatMap(({ f }) => f ?? []))).toEqual(new Set(["write", "read", "delete"]));
+  expect(new Set(all.flat().flatMap(({ f }) => f ?? []))).toEqual(new Set(["write", "read"]));
   expect(all.flat().filter((step) => "expect" in step || "value" in step)).toEqual([]);
 });
 

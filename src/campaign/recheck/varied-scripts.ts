@@ -1,6 +1,7 @@
 /**
  * Varies the script of a store's bug. A random run seldom meets five steps in their order, but what a partial fix leaves is
  * usually a change or two away from those steps: another victim, a longer outage, another write, or one more fault.
+ * The single changes are few, so all of them run. They take turns with random combinations of changes.
  */
 import { settingsOf } from "../../../core/plan/hints.ts";
 import { merged } from "../../../core/plan/layers.ts";
@@ -35,6 +36,8 @@ type Change = (steps: readonly Step[], choices: Choices) => readonly Step[];
 const OUTAGE_WAIT = 8;
 /** Seconds that outlast the usual election timeouts and leases. */
 const FAILOVER_WAIT = 5;
+/** Seconds that also outlast the usual retries and grace periods. */
+const LONG_WAIT = 35;
 /** After so many draws in a row that cannot run, the plan's limits leave nothing to vary. */
 const ATTEMPTS = 30;
 const HEAL: Step = { heal: "all" };
@@ -105,18 +108,21 @@ const CHANGES: readonly (readonly [Change, number])[] = [
 ];
 
 /**
- * Undefined if the plan has no script by roles, or if no change of that script is sure to be survivable. `served` are the
- * functions that have succeeded in some run, since a client need not have all functions of its workload.
+ * Yields nothing if the plan has no script by roles, or if no change of that script is sure to be survivable. `served` are
+ * the functions that have succeeded in some run so far, since a client need not have all functions of its workload.
  */
-export function variedScript(
+export function* variedScripts(
   plan: Plan,
   space: Space,
   served: ReadonlySet<string>,
   random: Random,
-): PlanInput | undefined {
-  const { scriptSteps, future: _, ...settings } = plan;
-  const { fixed, system, faults } = space;
-  if (scriptSteps === undefined || !mayVary(plan, space)) return undefined;
+): Generator<PlanInput, undefined> {
+  const { scriptSteps, future: _, ...shrunk } = plan;
+  const { fixed, system, faults, workloads } = space;
+  // The shrinker drops the settings and the nodes that the bug does not need, but a changed script may need them.
+  const settings = merged<PlanInput>(shrunk, { ...fixed, workloadOptions: workloads[0]?.fixed ?? {} });
+  const size = space.nodes.toSorted((a, b) => a - b).find((each) => each >= plan.nodes) ?? plan.nodes;
+  if (scriptSteps === undefined || !mayVary(scriptSteps, settings, space)) return undefined;
   const resolved = resolveAll(plan, space.registry);
   const operations = operationsOf(testOf(resolved).workload, builtins.workloads.includes(resolved.workload));
   const original = scriptSteps.map((step) => unpinned(step, operations));
@@ -127,19 +133,19 @@ export function variedScript(
   // Options that the system has drawn for some faults may be unsafe under others.
   const keepsFaults = system.swarm?.draw !== undefined && optionsOf(plan) !== optionsOf(usual);
   const allowed = faults.filter(({ name }) => !keepsFaults || effectsOf(scriptSteps).includes(name));
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const nodes = random.chance(0.2) ? random.pick(space.nodes) : plan.nodes;
-    const choices = {
-      random,
-      operations: { ...operations, further: operations.further.filter((f) => served.has(f)) },
-      outages: allowed.filter(isOutage).map(({ name }) => name),
-      requests: allowed.filter(isRequest).map(({ name }) => name),
-      targets: targetsFor(scriptSteps, nodes, random),
-    };
-    let steps: readonly Step[] = original;
-    for (const [change, share] of CHANGES) if (random.chance(share)) steps = change(steps, choices);
-    if (steps === original) continue;
-    steps = [...steps, ...ending(choices)];
+  const choicesFor = (nodes: number): Choices => ({
+    random,
+    operations: { ...operations, further: operations.further.filter((f) => served.has(f)) },
+    outages: allowed.filter(isOutage).map(({ name }) => name),
+    requests: allowed.filter(isRequest).map(({ name }) => name),
+    targets: targetsFor(scriptSteps, nodes),
+  });
+  const singles = random.shuffle(singleChanges(original, choicesFor(size)));
+  for (let turn = 0, refused = 0; refused++ < ATTEMPTS; turn++) {
+    const single = turn % 3 === 2 ? undefined : singles.pop();
+    const nodes = single === undefined && random.chance(0.2) ? random.pick(space.nodes) : size;
+    const choices = choicesFor(nodes);
+    const steps = [...(single ?? combinedChanges(original, choices)), ...ending(choices)];
     const varied = merged<PlanInput>(settings, {
       nodes,
       seed: random.below(SEEDS),
@@ -147,21 +153,48 @@ export function variedScript(
       rate: fixed.rate ?? (scriptSteps.some(({ load }) => load) ? plan.rate : LOAD_RATE),
       outageWait: plan.outageWait ?? OUTAGE_WAIT,
       faults: [...new Set(steps.flatMap(({ fault }) => fault ?? []))],
-      script: [...steps],
+      script: steps,
     });
-    if ((whyBeyondLimits(steps, { ...fixed, nodes }) ?? whyRefused(space, varied)) === undefined)
-      return varied;
+    if ((whyBeyondLimits(steps, { ...fixed, nodes }) ?? whyRefused(space, varied)) !== undefined) continue;
+    refused = 0;
+    yield varied;
   }
   return undefined;
 }
 
+/** Each outage gets each other victim and kind, and a long wait or a restart follows each step. */
+function singleChanges(steps: readonly Step[], { outages, targets }: Choices): Step[][] {
+  const crash = ["power", "kill"].find((fault) => outages.includes(fault));
+  return steps.flatMap((step, position) => {
+    const { value: _, ...plain } = step;
+    const others = [
+      ...targets.flatMap((target) => (target === step.target ? [] : { ...step, target })),
+      ...outages.flatMap((fault) => (fault === step.fault ? [] : { ...plain, fault })),
+    ];
+    const target = steps.slice(0, position + 1).findLast(({ as }) => as)?.as ?? "all";
+    const longer = step.duration === undefined ? step : { ...step, duration: step.duration + LONG_WAIT };
+    return [
+      ...(outages.includes(step.fault ?? "") ? others.map((other) => [other]) : []),
+      [longer, { wait: LONG_WAIT }],
+      ...(crash ? [[step, { fault: crash, target, duration: 0 }, { wait: 1 }]] : []),
+    ].map((changed) => steps.toSpliced(position, 1, ...changed));
+  });
+}
+
+function combinedChanges(original: readonly Step[], choices: Choices): readonly Step[] {
+  return CHANGES.reduce(
+    (steps, [change, share]) => (choices.random.chance(share) ? change(steps, choices) : steps),
+    original,
+  );
+}
+
 /** A longer outage may rightly exceed a bound in seconds, and a fault that destroys data may be survivable only once. */
-function mayVary({ availability, scriptSteps = [] }: Plan, space: Space): boolean {
+function mayVary(steps: readonly Step[], { availability }: PlanInput, space: Space): boolean {
   const { deterministic, system, faults, mayStall } = space;
   const isSurvived = (fault: string): boolean =>
     (fault === "stall" && mayStall) || faults.some(({ name, destructive }) => name === fault && !destructive);
-  const isBounded = (availability.outage ?? availability.recovery) !== undefined;
-  return deterministic && !system.services && !isBounded && effectsOf(scriptSteps).every(isSurvived);
+  const isBounded = (availability?.outage ?? availability?.recovery) !== undefined;
+  return deterministic && !system.services && !isBounded && effectsOf(steps).every(isSurvived);
 }
 
 /** After a change, a call may rightly have another result, and a written value must still be unique. */
@@ -171,12 +204,15 @@ function unpinned({ expect: _, ...step }: Step, { single, further }: Operations)
 }
 
 /** A script that names no role may be that of a store without a leader. */
-function targetsFor(steps: readonly Step[], nodes: number, random: Random): string[] {
+function targetsFor(steps: readonly Step[], nodes: number): string[] {
   const hasRoles = steps.some(({ target, on, until }) => /leader|follower/.test([target, on, until].join()));
-  const some = [1, 1, 2, Math.max(1, nodes - 1)].map((count) =>
-    random.shuffle(nodeNames(nodes)).slice(0, count).join(),
-  );
-  return [...some, "all", ...(hasRoles ? ["leader", "follower", "followers", "leader,follower"] : [])];
+  const names = nodeNames(nodes);
+  if (hasRoles) return ["leader", "follower", "followers", "all", ...names.map((node) => `leader,${node}`)];
+  return [
+    ...names,
+    "all",
+    ...names.flatMap((node, i) => names.slice(i + 1).map((other) => `${node},${other}`)),
+  ];
 }
 
 /** Damage may show only after a failover, or once a damaged node has to serve. */
@@ -185,7 +221,7 @@ function ending({ random, operations: { single }, outages, targets }: Choices): 
   const later = [{ wait: FAILOVER_WAIT }, ...read];
   if (outages.length === 0) return read;
   const outage = { fault: random.pick(outages), target: random.pick(targets) };
-  return [...read, ...random.pick([[], later, [HEAL, { wait: 2 }, outage, ...later]])];
+  return [...read, ...random.pick([later, later, [HEAL, { wait: 2 }, outage, ...later]])];
 }
 
 function writes(steps: readonly Step[], names: readonly string[], { random, operations }: Choices): Step[] {
