@@ -1,5 +1,5 @@
 /**
- * Bugs that a short hunt finds, each with three partial fixes and a full one. They measure whether `repro` says GONE too
+ * Bugs that a short hunt finds, each with three partial fixes and a full one. They measure whether `repro` passes a fix too
  * early. They are model-written, without knowledge of its rule. blind-fixes-proofs.yaml shows how each partial fix still fails.
  */
 import type { Edit } from "../../tests/verdicts/testing/styled.ts";
