@@ -3,6 +3,8 @@
 import { dirname } from "node:path";
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
+import { mergeScopes } from "../../../core/scope.ts";
+import { withoutDrawnSteps } from "../../../core/script/step-scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { hasAccepted, type Scope, scopeOf } from "../../findings/review.ts";
 import { isDeterministic, type Registry } from "../../registry.ts";
@@ -212,7 +214,8 @@ class Sweep implements Campaign<Entry, SweepSummary | undefined> {
 
   absorb({ input, result, draft, observed }: Entry): void {
     if (draft && observed) this.#hunter?.absorb({ plan: input, draft, known: [] }, observed);
-    this.#tried.set(result.seed, { ...result, input });
+    const scope = draft?.failoverRatio && result.scope && mergeScopes([withoutDrawnSteps(result.scope)]);
+    this.#tried.set(result.seed, { ...result, ...(scope ? { scope } : {}), input });
     if (result.validity === "invalid") this.#invalid++;
     if (!this.#settings.stopsAt.includes(result.validity)) return;
     const index = this.#pairs?.findIndex((run) => run.input.seed === result.seed);
