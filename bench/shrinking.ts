@@ -52,7 +52,7 @@ const SEEDS: { readonly [bug: string]: number } = {
 };
 /** Each mistake with the workload and the faults of its dense runs, and the first seed that is tried. */
 const DENSE: readonly (readonly [mistake: string, workload: string, faults: string, seed: number])[] = [
-  ["ids-stay-behind", "counter", "partition,kill,moveShard", 2],
+  ["ids-stay-behind", "counter", "partition,kill,moveShard", 3],
   ["scan-skips-moving-shard", "set", "partition,pause,moveShard", 2],
   ["takes-shard-back", "register", "partition,pause,moveShard", 2],
   ["replay-undoes-cleanup", "set", "kill,partition,moveShard", 2],

@@ -40,6 +40,24 @@ it.each([1, 2, 3, 4])("finds the needed calls for the cost of a few whole runs (
   expect(cost).toBeLessThan(6 * script.length);
 });
 
+it("adds the final reads if only they give the failure its name", async () => {
+  const script = Array.from({ length: 20 }, (_, at) => ({ at, thread: 0, f: "add", value: at }));
+  const run = async (plan) => {
+    const name = plan.script.at(-1)?.f === "conclude" ? "stale read" : "lost element";
+    const validity = plan.script.some(({ value }) => value === 19) ? "invalid" : "valid";
+    const verdicts = [{ checker: "set", validity, anomalies: [{ name, guarantee: "g", witness: [] }] }];
+    return {
+      history: new History([]),
+      result: { counts: { events: 1 }, nodeEnds: [], phases: {}, verdicts },
+    };
+  };
+  const [plan, failure] = [parsePlan({ script }), { checker: "set", anomaly: "stale read" }];
+  const first = { plan, failure, run: await run(plan) };
+  const shrinking = new Shrinking({ run, spent: () => 0, costly: true }, [failure], first);
+  await sift(shrinking);
+  expect(shrinking.plan.script.map(({ f }) => f)).toEqual(["add", "conclude"]);
+});
+
 const OUTAGE = [
   { at: 40, f: "start-partition", value: { shape: "n1|n2,n3" } },
   { at: 50, f: "heal-partition", value: null },

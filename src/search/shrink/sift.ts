@@ -3,7 +3,7 @@
  * calls that are least likely to be needed, as many as leave it a fair chance to fail. If it passes, those calls become
  * likelier. So the first runs have little more than the witness and the faults around it, and are cheap.
  */
-import type { Plan, ScriptedCall } from "../../../core/plan.ts";
+import { CONCLUDE, concludes, type Plan, type ScriptedCall } from "../../../core/plan.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { scripted, type Unit } from "../../../core/script/recorded.ts";
@@ -88,13 +88,26 @@ class Sieve {
     const { plan, run } = this.#found;
     const kept = (plan.script ?? []).filter((call) => !gone.has(call));
     const ready = (run.result.phases.load ?? 0) / SECOND;
+    const fails = (script: readonly ScriptedCall[]): Promise<boolean> => {
+      const smaller = scripted(plan, isHasty ? hastened(script, ready, PAUSE) : script);
+      return this.#accept(attempt === 0 ? smaller : varied(smaller, attempt));
+    };
+    // The nodes of a store with shards cannot stand in for each other, even if one of them seems to lead.
     const led = this.#underFirstLeader(kept);
-    const smaller = scripted(plan, isHasty ? hastened(led, ready, PAUSE) : led);
-    if (!(await this.#shrinking.accept(attempt === 0 ? smaller : varied(smaller, attempt)))) return false;
+    if (!(await fails(kept)) && (led === kept || !(await fails(led)))) return false;
     this.#found = this.#shrinking.best;
     for (const calls of this.#lacked)
       for (const [i, call] of kept.entries()) if (calls.delete(call)) calls.add(this.#found.plan.script?.[i]);
     return true;
+  }
+
+  /** Only later reads tell a stale read from a lost write. So a script that fails in another way gets the final reads. */
+  async #accept(plan: Plan): Promise<boolean> {
+    const [shrinking, { script = [] }] = [this.#shrinking, plan];
+    if (await shrinking.accept(plan)) return true;
+    if (!this.isLong || shrinking.isOver || concludes(script)) return false;
+    if ((await shrinking.runs.failing(plan)) === undefined) return false;
+    return shrinking.accept(scripted(plan, [...script, { at: plan.duration, f: CONCLUDE, value: null }]));
   }
 
   /** Without the earlier faults, the first leader still leads, and so has to play the part of its successor. */
