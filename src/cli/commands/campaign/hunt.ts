@@ -82,7 +82,7 @@ export function huntCommand(): Command {
     )
     .option("--keep-going", "do not stop at the first bug")
     .option("--jobs <count>", "how many runs are made at once (default: one per core; more on real clusters)")
-    .option("--no-corpus", "do not start from the promising runs of earlier hunts, and do not save new ones");
+    .option("--no-corpus", "do not start from the failing runs of earlier hunts, and do not save new ones");
   addTrialOptions(command, {
     seed: "default: random, or 0 if aimed at a bug",
     trials: `default: no limit, or ${AIMED_SEEDS} if aimed at a bug`,
