@@ -51,8 +51,8 @@ export class Assignment {
   readonly conflicts: (Point | Task)[] = [];
   /** By revision, in order. */
   readonly gaps: readonly Task[];
-  /** Where each write is. */
-  readonly placed = new Map<EtcdRecord, Task>();
+  /** Where each write is. A write that leaves keeps its key, since V8 is slow at a key that is often deleted and added. */
+  readonly placed = new Map<EtcdRecord, Task | undefined>();
   readonly #gaps: Gaps;
   /** By rank, in order; the first of each stands before the history. */
   readonly #landmarks: readonly (readonly Point[])[];
@@ -91,7 +91,7 @@ export class Assignment {
 
   /** Gives a gap another write, one that is nowhere else, or none. Costs are up to date after `settle`. */
   assign(gap: Task, write: EtcdRecord | undefined): void {
-    if (gap.write !== undefined) this.placed.delete(gap.write);
+    if (gap.write !== undefined) this.placed.set(gap.write, undefined);
     this.#detach(gap);
     gap.write = write;
     if (write !== undefined) {

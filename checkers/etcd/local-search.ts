@@ -72,7 +72,9 @@ export class LocalSearch {
 
   /** By revision. */
   get guess(): ReadonlyMap<number, EtcdRecord> {
-    return new Map([...this.#assignment.placed].map(([write, { revision }]) => [revision, write]));
+    return new Map(
+      this.#assignment.gaps.flatMap(({ revision, write }) => (write ? [[revision, write]] : [])),
+    );
   }
 
   /** Goes on until everything fits, or `patience` moves in a row for each conflict have brought nothing. */
