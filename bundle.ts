@@ -6,6 +6,8 @@ import { CHUNKED_PROGRAMS, STANDALONE_PROGRAMS } from "./cluster/installation.ts
 import manifest from "./package.json" with { type: "json" };
 import { frameScript, packScript, pageScript } from "./reports/html/script.ts";
 import { INPUTS, inputsOf, recordInputs } from "./src/store/stale-build.ts";
+import { bundleDeferredLibraries, deferredLibraries, withoutLocales } from "./tools/deferred-libraries.ts";
+import { largeChunks } from "./tools/large-chunks.ts";
 import { writeLicences } from "./tools/licences.ts";
 import { exportedDeclarations, writePackingRules } from "./tools/packing-rules.ts";
 import { restoreSchemaComments } from "./tools/schema-comments.ts";
@@ -23,17 +25,20 @@ const bundled = {
   },
 } satisfies BuildOptions;
 
-/** Libraries of many small modules that most commands or the server load. */
+/** Libraries that most commands or the server load, and that Node is slow to find and link. */
 const INLINED = [
   "@bufbuild/protobuf",
-  "csv-parse",
+  "commander",
+  "import-meta-resolve",
   "jose",
+  "picocolors",
   "pino",
   "prom-client",
-  "tar-fs",
+  "set-cookie-parser",
+  "shlex",
+  "sorted-btree",
   "vega",
   "vega-lite",
-  "yaml",
   "zod",
 ];
 
@@ -56,7 +61,7 @@ async function bundlePackage(): Promise<Metafile> {
   const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
   const { metafile } = await build({
     ...bundled,
-    plugins: [builtScript()],
+    plugins: [builtScript(), deferredLibraries, largeChunks],
     entryPoints: CHUNKED_PROGRAMS.map((path) => `${path}.ts`),
     external: libraries.filter((name) => !INLINED.includes(name)),
     splitting: true,
@@ -92,10 +97,11 @@ function bundleStandalonePrograms(): Metafile {
 }
 
 /** What the backend `ssh` sends to each host: the agent, and the programs that it starts, at their usual paths. */
-function bundleAgent(): Metafile {
+async function bundleAgent(): Promise<Metafile> {
   rmSync("dist/agent", { recursive: true, force: true });
-  return buildSync({
+  const { metafile } = await build({
     ...bundled,
+    plugins: [withoutLocales],
     entryPoints: [
       "cluster/ssh/agent/main.ts",
       "cluster/processes/reaper.ts",
@@ -107,7 +113,8 @@ function bundleAgent(): Metafile {
     outbase: ".",
     outdir: "dist/agent",
     chunkNames: "bundle/[name]-[hash]",
-  }).metafile;
+  });
+  return metafile;
 }
 
 async function bundleServer(): Promise<Metafile> {
@@ -115,7 +122,7 @@ async function bundleServer(): Promise<Metafile> {
   const { metafile } = await build({
     ...bundled,
     entryPoints,
-    plugins,
+    plugins: [...plugins, withoutLocales],
     minifySyntax: true,
     legalComments: "none",
     outfile: "dist/faultline-kv.mjs",
@@ -140,7 +147,13 @@ async function bundleServer(): Promise<Metafile> {
 const inputs = inputsOf(".");
 rmSync(INPUTS, { force: true });
 writeFileSync("dist/code-hashes.json", JSON.stringify(hashesOfSource(".")));
-writeLicences([await bundlePackage(), bundleStandalonePrograms(), bundleAgent(), await bundleServer()]);
+writeLicences([
+  await bundlePackage(),
+  ...bundleDeferredLibraries(),
+  bundleStandalonePrograms(),
+  await bundleAgent(),
+  await bundleServer(),
+]);
 for (const file of exportedDeclarations()) restoreSchemaComments(`dist/${file}`);
 writePackingRules();
 recordInputs(".", inputs);

@@ -12,7 +12,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { mayRunNode } from "../real/clock/preloaded.ts";
 import { RunResources } from "../real/host/resources.ts";
 import { MACHINE } from "../real/machines.ts";
-import { bootCluster, requireReal } from "../real/stage.ts";
+import { requireReal } from "../real/require-real.ts";
 import { abilitiesOf } from "../services/admin/abilities.ts";
 import { eventsOf, undeclared } from "../services/admin/provided.ts";
 import { launchOf } from "../services/launch.ts";
@@ -23,7 +23,6 @@ import { reasonOf, statusOf } from "./daemon/engine.ts";
 import { survey } from "./daemon/survey.ts";
 import type { ContainerSystem } from "./definition.ts";
 import { commandsOfNodes, isLaidOutLocally, layoutOf, sampleSpec, serviceOf } from "./layout.ts";
-import { DockerMachines } from "./machines.ts";
 import type { Layout } from "./service.ts";
 
 /** What its places have in common, whatever the system. */
@@ -91,6 +90,8 @@ async function boot<Api>(
   watching: Watching,
   needs: ReadonlySet<Ability>,
 ): Promise<Stage<Api>> {
+  const { bootCluster } = await import("../real/stage.ts");
+  const { DockerMachines } = await import("./machines.ts");
   const layout = examine(system, plan);
   const daemon = requireDaemon(await survey());
   const resources = new RunResources(REAPER);

@@ -14,7 +14,7 @@ import { mayRunNode } from "../real/clock/preloaded.ts";
 import { RunResources } from "../real/host/resources.ts";
 import type { Machines } from "../real/machines.ts";
 import { MACHINE } from "../real/machines.ts";
-import { bootCluster, requireReal } from "../real/stage.ts";
+import { requireReal } from "../real/require-real.ts";
 import { diskSettings } from "../real/storage/disk-settings.ts";
 import { mountDisks } from "../real/storage/storage.ts";
 import { abilitiesOf } from "../services/admin/abilities.ts";
@@ -25,7 +25,6 @@ import { definitionsOf, portsOf, serviceAt, servicesOf } from "../services/servi
 import { checkVersions, NO_UPGRADE } from "../services/versions.ts";
 import { machineLacks } from "./abilities.ts";
 import { loopback } from "./loopback.ts";
-import { processMachines } from "./machines.ts";
 import { lacksNamespaces, Namespaces } from "./namespaces.ts";
 import { checkLaunch } from "./programs.ts";
 
@@ -59,6 +58,7 @@ export const processBackend: Backend<RealSystem> = {
       },
       lacks,
       async boot(plan, watching, needs = new Set()) {
+        const { bootCluster } = await import("../real/stage.ts");
         const proxied = check(system, plan);
         const resources = new RunResources(REAPER);
         const machines = await machinesFor(plan, system, resources, needs, proxied).catch(async (error) => {
@@ -88,6 +88,7 @@ async function machinesFor(
   needs: ReadonlySet<Ability>,
   proxied: boolean,
 ): Promise<Machines> {
+  const { processMachines } = await import("./machines.ts");
   const nodes = nodesOf(plan);
   const disks = await mountDisks(diskSettings(plan, system, needs), nodes, resources);
   const ports = portsOf(servicesOf(system, plan));

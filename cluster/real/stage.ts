@@ -8,12 +8,10 @@ import type { Usage } from "../../core/cluster/usage.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Observed, Stage } from "../../core/place.ts";
-import { type Plan, PlanFields, reseedsOf } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { altered, type Omission, remarksIn } from "../../core/scope.ts";
 import type { ClientContext } from "../../core/system.ts";
-import { UsageError } from "../../core/usage-error.ts";
 import { isDiskFull, tolerateFullDisk } from "../full-disk.ts";
 import { RealCluster } from "./cluster.ts";
 import { noteStarvation } from "./host/starvation.ts";
@@ -31,21 +29,6 @@ const NARROWER_LINK: Omission = {
   remedy: "Lower the limit, or use a less busy machine.",
   isRequired: true,
 };
-
-/** Throws UsageError if a plan asks for what only the simulator can guarantee. */
-export function requireReal(plan: Plan): void {
-  const simulated = PlanFields.parse({ system: plan.system });
-  if (reseedsOf(plan).length > 0)
-    throw new UsageError(
-      `${plan.future ? "future" : "branches"}: only a simulated run can be reseeded; backend ${plan.place} has real nodes`,
-    );
-  for (const group of ["network", "disk", "processor"] as const)
-    for (const [name, value] of Object.entries(plan[group]))
-      if (value !== (simulated[group] as { readonly [name: string]: unknown })[name])
-        throw new UsageError(
-          `${group}.${name} describes simulated machines; backend ${plan.place} has real ones: leave it out`,
-        );
-}
 
 export interface BootOptions<Api> extends Omit<NodesOptions, "runtime" | "logs"> {
   readonly connect: (context: ClientContext) => Api;

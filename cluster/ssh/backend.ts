@@ -15,13 +15,12 @@ import { NO_CPU_LIMITS } from "../limits.ts";
 import { processBackend, sampleLaunches } from "../processes/backend.ts";
 import { RunResources } from "../real/host/resources.ts";
 import { MACHINE } from "../real/machines.ts";
-import { bootCluster } from "../real/stage.ts";
 import { abilitiesOf } from "../services/admin/abilities.ts";
 import { eventsOf, undeclared } from "../services/admin/provided.ts";
 import type { RealSystem } from "../services/program.ts";
 import { NO_UPGRADE } from "../services/versions.ts";
-import { type Host, openHosts } from "./hosts.ts";
-import { RemoteMachines } from "./machines.ts";
+import type { Host } from "./hosts.ts";
+import type { RemoteMachines } from "./machines.ts";
 import { commandFor, hostsOf } from "./transport.ts";
 
 const REAPER = "cluster/processes/reaper";
@@ -61,6 +60,9 @@ export const sshBackend: Backend<RealSystem> = {
       lacks: (ability) =>
         ability === "upgrades" ? NO_UPGRADE : ability === "cpus" ? NO_CPU_LIMITS : undeclared(ability),
       async boot(plan, watching, needs = new Set()) {
+        const { bootCluster } = await import("../real/stage.ts");
+        const { openHosts } = await import("./hosts.ts");
+        const { RemoteMachines } = await import("./machines.ts");
         const hosts = await asTask("connecting to the hosts", () =>
           openHosts(hostsOf(plan.ssh).slice(0, nodesOf(plan).length), plan.ssh ?? {}),
         );

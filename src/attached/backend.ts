@@ -6,7 +6,7 @@ import { layoutOf, sized } from "../../cluster/attached/layout.ts";
 import { abilitiesOf, adminOf } from "../../cluster/attached/operator.ts";
 import { Redactor } from "../../cluster/attached/secrets.ts";
 import { attachStage } from "../../cluster/attached/stage.ts";
-import { requireReal } from "../../cluster/real/stage.ts";
+import { requireReal } from "../../cluster/real/require-real.ts";
 import type { Backend } from "../../core/backend.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { SwarmHints } from "../../core/plan/hints.ts";

@@ -3,7 +3,7 @@
 import { type Checker, type Divisible, isDivisible, type PartialCheck } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import { closePool, workerPool } from "../campaign/executor/pool.ts";
-import type { SettleTask } from "./check-worker.ts";
+import type { SettleTask } from "./settle-task.ts";
 import type { CheckRequest } from "./request.ts";
 import { type CheckerSource, checkersOf } from "./source.ts";
 

@@ -1,13 +1,15 @@
 #!/usr/bin/env node
+/** The command line. */
+import { enableCompileCache } from "../../cluster/compile-cache.ts";
 import { warnIfStale } from "../store/stale-build.ts";
 import { allowCtrlCThread } from "./ctrl-c-thread.ts";
 import { runProgram } from "./entry.ts";
 import { exitNow } from "./exit.ts";
-/** The command line. */
 import { startProgress } from "./output/status.ts";
 import { wrapLinesOf } from "./output/wrap.ts";
 import { printsData, programFor, titleOf } from "./program.ts";
 
+enableCompileCache();
 const words = process.argv.slice(2);
 wrapLinesOf(process.stderr);
 if (!printsData(words)) wrapLinesOf(process.stdout);

@@ -5,7 +5,6 @@ import { join, relative } from "node:path";
 import { code } from "../../cluster/installation.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
-import { maelstromCommand } from "../../systems/maelstrom/system.ts";
 import type { Attaching } from "../attached/backend.ts";
 import { builtins, lookUp } from "../registry.ts";
 import { exampleAdvice } from "../store/settings-file.ts";
@@ -106,7 +105,10 @@ async function projectIn(sources: Sources, imported: Import): Promise<Project> {
 }
 
 async function loadSystem(given: string, imported: Import): Promise<SystemDefinition> {
-  if (given.startsWith(MAELSTROM_PREFIX)) return maelstromCommand(given.slice(MAELSTROM_PREFIX.length));
+  if (given.startsWith(MAELSTROM_PREFIX)) {
+    const { maelstromCommand } = await import("../../systems/maelstrom/system.ts");
+    return maelstromCommand(given.slice(MAELSTROM_PREFIX.length));
+  }
   if (given.startsWith(BUILTIN_PREFIX))
     return lookUp("built-in system", given.slice(BUILTIN_PREFIX.length), builtins.systems);
   const file = ENDINGS.map((ending) => given + ending).find((path) =>

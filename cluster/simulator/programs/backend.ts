@@ -91,6 +91,7 @@ function guestPlace<Api>(system: System, connect: (context: ClientContext) => Ap
     },
     async boot(plan, watching, needs) {
       // Loaded late: most runs have no guests.
+      await import("../libraries.ts");
       const { guestSystem } = await import("./system.ts");
       const { host, services } = await guestSystem(system, plan, watching, needs);
       return simulatedPlace(host, connect, () => services).boot(plan, watching, needs);

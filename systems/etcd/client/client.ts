@@ -123,6 +123,8 @@ export class EtcdClient implements ServerApi {
 
   /** `address` is "host:port". Nothing is sent yet. */
   constructor(address: string, { timeout, password, user, tls, isSimulated }: EtcdClientOptions) {
+    // The package loads grpc-js at its first use, which must not count towards the latency of a request.
+    void grpc.Client;
     this.#timeout = timeout;
     this.#password = password;
     this.#user = user;
