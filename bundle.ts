@@ -69,6 +69,7 @@ async function bundlePackage(): Promise<Metafile> {
     outdir: "dist",
     chunkNames: "bundle/[name]-[hash]",
   });
+  minifyCharts(metafile);
   buildSupervisor();
   chmodSync("dist/src/cli/main.js", 0o755);
   buildSync({
@@ -78,6 +79,24 @@ async function bundlePackage(): Promise<Metafile> {
     outfile: "dist/assert.cjs",
   });
   return metafile;
+}
+
+/** Vega's chunks are large, and have none of Faultline's code, whose names stack traces need. */
+function minifyCharts({ outputs }: Metafile): void {
+  const entryPoints = Object.entries(outputs).flatMap(([file, { inputs }]) => {
+    const paths = Object.keys(inputs);
+    const isVega = paths.some((path) => path.includes("node_modules/vega"));
+    return isVega && paths.every((path) => path.includes("node_modules/")) ? file : [];
+  });
+  buildSync({
+    ...common,
+    entryPoints,
+    format: "esm",
+    minify: true,
+    lineLimit: 500,
+    outdir: "dist/bundle",
+    allowOverwrite: true,
+  });
 }
 
 function bundleStandalonePrograms(): Metafile {
@@ -118,11 +137,11 @@ async function bundleAgent(): Promise<Metafile> {
 }
 
 async function bundleServer(): Promise<Metafile> {
-  const [entryPoints, plugins] = [["src/cli/kv-main.ts"], [builtScript()]];
+  const [entryPoints, plugins] = [["src/cli/kv-main.ts"], [builtScript(), withoutLocales]];
   const { metafile } = await build({
     ...bundled,
     entryPoints,
-    plugins: [...plugins, withoutLocales],
+    plugins,
     minifySyntax: true,
     legalComments: "none",
     outfile: "dist/faultline-kv.mjs",

@@ -75,6 +75,8 @@ export function bundleDeferredLibraries(): Metafile[] {
         stdin: { contents: libraries.map(reexporting).join("\n"), resolveDir: "." },
         bundle: true,
         metafile: true,
+        minifyWhitespace: true,
+        lineLimit: 500,
         platform: "node",
         target: "node20",
         outfile: `dist/bundle/${file}`,
