@@ -10,7 +10,8 @@ import { cacheDirectory } from "./cache-directory.ts";
  * the variable NODE_COMPILE_CACHE would also reach the programs under test.
  */
 export function enableCompileCache(): void {
-  if (module.enableCompileCache === undefined || process.env.NODE_DISABLE_COMPILE_CACHE) return;
+  const enable: ((directory: string) => unknown) | undefined = Reflect.get(module, "enableCompileCache");
+  if (enable === undefined || process.env.NODE_DISABLE_COMPILE_CACHE) return;
   const directory = unlessThrown(cacheDirectory);
-  if (directory !== undefined) module.enableCompileCache(join(directory, "node-compile-cache"));
+  if (directory !== undefined) enable(join(directory, "node-compile-cache"));
 }
