@@ -57,7 +57,7 @@ const DENSE: readonly (readonly [mistake: string, workload: string, faults: stri
   ["takes-shard-back", "register", "partition,pause,moveShard", 2],
   ["replay-undoes-cleanup", "set", "kill,partition,moveShard", 2],
   ["purges-without-a-replica", "set", "partition,kill,repair", 2],
-  ["transfer-merges", "register", "kill,partition,pause", 3],
+  ["transfer-merges", "register", "kill,partition,pause", 8],
   ["promotes-stale-replica", "counter", "kill,partition,pause", 2],
   ["leader-reads", "register", "partition,pause,snapshot", 2],
   ["unsynced-snapshot", "register", "power,partition,snapshot", 2],
