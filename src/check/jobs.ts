@@ -3,8 +3,8 @@
 import { type Checker, type Divisible, isDivisible, type PartialCheck } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import { closePool, workerPool } from "../campaign/executor/pool.ts";
-import type { SettleTask } from "./settle-task.ts";
 import type { CheckRequest } from "./request.ts";
+import type { SettleTask } from "./settle-task.ts";
 import { type CheckerSource, checkersOf } from "./source.ts";
 
 /** How many steps are taken before threads are started. That is some tenths of a second. */
