@@ -42,7 +42,6 @@ matrices:
       place: simulated
       workload: register
       duration: 20
-      faultInterval: 3
       faults: [partition, kill, pause, membership, transfer]
     untilBudget: true
     required: false # if this machine cannot simulate Linux programs, the suite skips it and says so
