@@ -4,6 +4,7 @@ import { lineOfFlags } from "../../../run/repeat-line.ts";
 import type { Session } from "../../../run/session.ts";
 import { type Summary, sectionsOf } from "../../output/summary.ts";
 import { type Conclusion, upgraded } from "../conclusion.ts";
+import { axesOf } from "../labels.ts";
 import { summaryOfTuning } from "../output.ts";
 import { overviewOf } from "./overview.ts";
 import { plotsOf } from "./plots.ts";
@@ -15,7 +16,9 @@ export async function pageOfTuning(stored: Conclusion, project: Session["project
   const conclusion = upgraded(stored);
   const { study, scope, vacuous } = conclusion;
   const [summary, overview] = [summaryOfTuning(conclusion), overviewOf(conclusion)];
-  const drawn = vacuous ? [] : overview.groups.map((group) => plotsOf(study, group));
+  // One setting without an effect leaves the others worth plotting.
+  const hasEffect = !vacuous || axesOf(study).some((path) => !vacuous.settings.includes(path));
+  const drawn = hasEffect ? overview.groups.map((group) => plotsOf(study, group)) : [];
   const page = await studyPage({
     ...overview,
     tone: summary.verdict === "invalid" ? "invalid" : summary.exitCode === 0 ? undefined : "unknown",
