@@ -10,7 +10,7 @@ import { MAIN } from "../src/cli/testing/main.ts";
 
 const { EMULATORS = "" } = process.env;
 /** Lines of progress, which only a slow run prints, and a warning with a path. */
-const INCIDENTAL = /^register +seed|stale build/;
+const INCIDENTAL = /^progress: |^register +seed|stale build/;
 /** The two builds of Node have different versions of OpenSSL, and a guest accepts short keys only if its host does. */
 const OF_SHORT_KEYS = /^.* with 1,024 bits: .*$/gm;
 let cwd = "";

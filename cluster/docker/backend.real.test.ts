@@ -100,7 +100,10 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     // With a version here, `init` does not pack Faultline.
     fs.writeFileSync(join(starter.home, "package.json"), '{ "devDependencies": { "faultline": "^0.4.0" } }');
     expect(await starter.cli(init)).toMatchObject({ status: 0 });
-    expect(await starter.cli(failing)).toMatchObject({ status: 1, stdout: expect.stringMatching(/lost/) });
+    expect(await starter.cli(failing)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining("Lost write"),
+    });
   });
 
   it("the compose example is valid for a tester without /proc and with one loopback address", () => {

@@ -70,7 +70,7 @@ test("a command that is not imitated", 0, /Not tested.*RUN sed/, {
 test("an override that is not named", 0, /Not tested.*compose\.override\.yaml/, { files: OVERRIDE });
 test("an override", 1, LOST, { files: OVERRIDE, compose: { override: "compose.override.yaml" } });
 
-test("a redirect to a published port", 0, /\b(\d+) operations.* \1 succeeded/, {
+test("a redirect to a published port", 0, /Seed +Operations +Succeeded .*\n +1 +(\d+) +\1 /, {
   files: {
     "compose.yaml": `services:
   one: { build: ., ports: ["127.0.0.1:7001:7000"] }

@@ -6,6 +6,7 @@ import { installed } from "./testing/package.ts";
 import { ANOMALY, INVALID, KIOSK, NIGHT, TUNING, VALID } from "./testing/stored.ts";
 
 const { open } = installed();
+const HEADLINE = /^INVALID {2}Revision gap: /m;
 
 describe("a run directory", () => {
   it("is replayed", async () => {
@@ -25,7 +26,7 @@ describe("a run directory", () => {
   it("has a plan that runs again, with the same planted bug", async () => {
     const { call } = open("0.1.0");
     const again = await call(`run -c store/${INVALID}/plan.json --shrink-budget 0`);
-    expect(again).toMatchObject({ status: 1, stdout: expect.stringContaining(ANOMALY) });
+    expect(again).toMatchObject({ status: 1, stdout: expect.stringMatching(HEADLINE) });
   });
 });
 
@@ -39,7 +40,7 @@ describe("a suite directory", () => {
       expect.objectContaining({ signature: `etcd: ${ANOMALY}`, since, suites: 2 }),
     );
     const { stdout } = await call(`compare store/${NIGHT} store/suites/nightly/${next}`);
-    expect(stdout).toContain(`etcd: ${ANOMALY}`);
+    expect(stdout).toMatch(/F-\w+ \(Revision gap\)/);
   });
 
   it("is resumed, and keeps the trials that were over", async () => {
@@ -88,7 +89,7 @@ describe("what a hunt left", () => {
     renameSync(join(path, "report.html"), join(path, RUN, "report.html"));
     expect((await call(`replay ${RUN}/report.html`)).stdout).toMatch(/^(IDENTICAL|DIFFERENT) /);
     const again = await call(`run -c ${RUN}/report.html --shrink-budget 0`);
-    expect(again).toMatchObject({ status: 1, stdout: expect.stringContaining(ANOMALY) });
+    expect(again).toMatchObject({ status: 1, stdout: expect.stringMatching(HEADLINE) });
     expect(json("store/latest/plan.json")).toMatchObject(json(`${RUN}/plan.json`));
   });
 });

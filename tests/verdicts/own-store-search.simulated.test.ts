@@ -12,7 +12,7 @@ testCases(open, {
     args: `${HUNT} --set electionMs=3000 --trials 15`,
     code: 1,
     anomaly: "linearizable: stale read",
-    omits: ["no recovery"],
+    omits: ["no recovery", "Liveness violation"],
   },
   "no leader is elected after a restart": {
     edits: MISTAKES["no-election"],

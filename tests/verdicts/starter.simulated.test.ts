@@ -26,19 +26,18 @@ it.each([
   expect(JSON.parse(out).findings.map(({ signature }) => signature)).toContain(anomaly);
 });
 
-it("a failover has one outage however soon the load ends, and its tick leads to a report of it", async () => {
+it("a failover has one outage however soon the load ends, and its row leads to a report of it", async () => {
   const project = open();
   const { result } = await project.check({
     args: "tune late.yaml --jobs 1",
     code: 0,
-    prints: ["network 10ms"],
+    prints: ["10 ms round trip"],
   });
   const [short, long] = result.rated.map(({ readings }) => readings.map(({ samples }) => samples.outage));
   // The requests are due at slightly different times.
   expect(short).toEqual(long.map(({ value }) => ({ value: expect.closeTo(value, 0.5) })));
   const page = project.read(result.page).replaceAll("&#39;", "'").replaceAll("&quot;", '"');
-  const [, anchor] = /href="#([^"]+)"><title>seed 1:/.exec(page);
-  const [, args] = new RegExp(`id="${anchor}".*?<code>npx faultline (.*?)</code>`).exec(page);
+  const [, args] = /data-title="Seed"[^>]*>1<.*?<code>npx faultline (.*?)<\/code>/.exec(page);
   await project.check({ args, code: 0 });
   const [, shown] = /Every injection.*?>([\d.]+) s<\/td><td[^>]*>[^<]*<\/td><\/tr>/s.exec(
     project.read("store/latest/report.html"),

@@ -58,7 +58,7 @@ it("gives its summary when it is interrupted", async () => {
     if (isFirst && out.includes("found after")) child.kill("SIGINT");
   });
   expect(await once(child, "close")).toEqual([130, null]);
-  expect(out).toMatch(/blind to its bug.*trials?: .*INVALID.*F-\w+ new: .*is it fixed: npx faultline repro/s);
+  expect(out).toMatch(/blind to its bug.*runs?: .*INVALID.*F-\w+ new: .*is it fixed: npx faultline repro/s);
   expect(readdirSync(join(home, "cut/corpus/raftkv/simulated"))).not.toEqual([]);
 });
 

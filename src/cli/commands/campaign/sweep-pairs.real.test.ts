@@ -55,6 +55,6 @@ it("takes the faults of regions, and makes every run although their seeds have g
   const regions = ["--set", "regions.nodes=us,us,eu,eu,ap", "--set", "regions.roundTripMs=200"];
   const faults = "region-outage,region-partition,membership,delay";
   const { status, stdout } = await pairs(...regions, "--faults", faults, "--seeds", "2");
-  expect(stdout).toMatch(/^12 seeds: .* 0 invalid/);
+  expect(stdout).toMatch(/^VALID {2}no violation in .*\n +Runs .*\n +12 /);
   expect(status).toBe(0);
 });
