@@ -1,11 +1,13 @@
 /**
  * Which strategy, listed script or move finds each planted bug, how soon, and what happens without it:
  *
- *   npm run bench -- hunts [PATTERN] [--seeds 1,2] [--budget 60] [--without NAME,NAME] [--against CHECKOUT] [--verbose]
+ *   npm run bench -- hunts [PATTERN] [--seeds 1,2] [--budget 60] [--without NAME,NAME] [--only STRATEGY]
+ *     [--against CHECKOUT] [--verbose]
  *
  * PATTERN selects among the bugs of store-mistakes/catalogue.ts. Each hunt has `--budget` CPU-seconds. `--without` repeats
  * each hunt without a strategy, a listed script or a move, named as in the output. The name `strategy` stands for the
- * strategy that found the bug, and `script` for its listed script or each of its moves. `--verbose` prints every run.
+ * strategy that found the bug, and `script` for its listed script or each of its moves. `--only` gives the whole
+ * budget to one strategy. `--verbose` prints every run.
  *
  * Each build has one warm process, which runs a plan only once, and neither stores nor shrinks. CHECKOUT must be built.
  * The gateway needs Debian's libraries for Go, as in gateway.ts.
@@ -51,6 +53,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     without: { type: "string" },
+    only: { type: "string" },
     against: { type: "string" },
     // The build that hunts, in the process that `--against` starts.
     build: { type: "string" },
@@ -121,10 +124,11 @@ async function hunterOf(
     });
     async function run(kind: TrialKind, task: Pick<HuntTask, "plan">): Promise<unknown> {
       const { origin = [] } = took;
+      const isUnwanted = origin.includes(leftOut ?? "") || (values.only ?? origin[0]) !== origin[0];
       // The listed scripts without a name show the store's style and calls, which other scripts need.
-      const isLeftOut = origin.includes(leftOut ?? "") && origin.join() !== "listed-scripts";
+      const isLeftOut = isUnwanted && origin.join() !== "listed-scripts";
       // The hunt has nothing else left to run.
-      if (isLeftOut && leftOut === "random") took.cpuSeconds = budget;
+      if (isLeftOut && origin[0] === "random") took.cpuSeconds = budget;
       if (isLeftOut) return SKIPPED;
       const key = JSON.stringify(task.plan);
       const played = results.get(key) ?? (await play(kind, task));
@@ -148,8 +152,8 @@ async function hunterOf(
     } as Engine<Parameters<Hunt["absorb"]>[0]>;
     hunt.start(engine);
     // Random runs fill all turns that are left over, so they cannot be deleted, but can be said to have had their share.
-    if (leftOut === "random") hunt.hunter.cost = Infinity;
-    else if (leftOut !== undefined) hunt.hunter.scheduler.strategies.delete(leftOut);
+    if (leftOut === "random" || (values.only ?? "random") !== "random") hunt.hunter.cost = Infinity;
+    if (leftOut !== undefined && leftOut !== "random") hunt.hunter.scheduler.strategies.delete(leftOut);
     while (!took.isFound && took.cpuSeconds < budget && (took.hasServed || took.runs < MOST_DEAD_RUNS))
       await (hunt.next(engine) ??
         Promise.reject(new Error(JSON.stringify([...results.values()].at(-1)?.result))));

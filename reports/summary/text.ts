@@ -14,8 +14,6 @@ export interface Span {
   readonly detail?: string | undefined;
   /** A file of the store, to which the page links. */
   readonly path?: string | undefined;
-  /** The id under which the page can link to it. */
-  readonly anchor?: string | undefined;
   /** A small picture that only the page adds. */
   readonly figure?: Html | undefined;
   /** Whether a new line begins before it, in a table of the page or of Markdown. */
@@ -36,7 +34,7 @@ export function spansOf(text: Text): readonly Span[] {
 export type LinkTo = (path: string) => string | undefined;
 
 export function inline(content: Text, linkTo: LinkTo): Content {
-  return spansOf(content).map(({ text, look, detail, path, anchor, figure, isBreak }) => {
+  return spansOf(content).map(({ text, look, detail, path, figure, isBreak }) => {
     const marks = {
       strong: html`<b>${text}</b>`,
       code: html`<code>${text}</code>`,
@@ -47,7 +45,6 @@ export function inline(content: Text, linkTo: LinkTo): Content {
     const link = path && linkTo(path);
     return [
       isBreak ? html`<br>` : undefined,
-      anchor && html`<span id="${anchor}"></span>`,
       link ? html`<a href="${link}">${shown}</a>` : shown,
       detail && html` <span class="muted">${detail}</span>`,
       figure,

@@ -26,7 +26,7 @@ async function run(script: readonly object[], { hasRace = true } = {}) {
 
 it("finds a read that fills the cache with an overwritten value, in the same way each time", async () => {
   const [first, second] = [await run(SCRIPT), await run(SCRIPT)];
-  expect([first.code, first.out]).toEqual([1, expect.stringMatching(/stale/i)]);
+  expect([first.code, first.out]).toEqual([1, expect.stringContaining("write of 2 to x is gone")]);
   expect(first.history).toContain('"source":"server.mjs:14"');
   expect(second.history).toBe(first.history);
 });

@@ -108,6 +108,6 @@ it("the guide's Vitest file has a test for each scenario", () => {
   const { stdout } = spawnSync(process.execPath, words, { cwd: project.path(), encoding: "utf8" });
   expect(JSON.parse(stdout).testResults[0].assertionResults).toMatchObject([
     { title: "scenarios/stale-read.yaml", status: "passed" },
-    { status: "failed", failureMessages: [expect.stringMatching(/linearizable: stale read[\s\S]*report: /)] },
+    { status: "failed", failureMessages: [expect.stringMatching(/Stale read[\s\S]*report: /)] },
   ]);
 });
