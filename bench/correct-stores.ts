@@ -3,8 +3,8 @@
  *
  *   npm run bench -- correct-stores [PATTERN] [RUNS] [SEED]
  *
- * PATTERN selects among `STORES`, and each store gets RUNS dense runs. It prints the plan of each run that is not valid. A
- * run is vacuous here if none of its faults took effect.
+ * PATTERN selects among `STORES`, and each store gets RUNS dense runs. The four variants of the Raft store share theirs.
+ * It prints the plan of each run that is not valid. A run is vacuous here if none of its faults took effect.
  */
 import { cpuClock } from "../cluster/cpu-time.ts";
 import { hitsOf } from "../core/result.ts";
@@ -33,7 +33,8 @@ for (const [folder, system, style = {}] of STORES) {
   const hunter = new Hunter(spaceOf({ system, [system]: style }, project), hashLabel(Number(seed), system));
   const counts = { dense: 0, valid: 0, vacuous: 0, unknown: 0, invalid: 0 };
   const spent = cpuClock();
-  while (counts.dense < Number(runs)) {
+  const variants = folder === "styled" ? STORES.filter(([each]) => each === folder).length : 1;
+  while (counts.dense < Number(runs) / variants) {
     const task = hunter.next();
     const run = await runInMemory(task.plan, project);
     hunter.absorb(task, { ...observe(task.draft.workload, run), ...failoversIn(run) });

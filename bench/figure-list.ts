@@ -44,7 +44,7 @@ export const FIGURES: Record<string, Figure> = {
       const count = (verdict: string): string[] => all(output, new RegExp(`"${verdict}":(\\d+).*CPU-s$`), 7);
       const undecided = [...count("unknown"), ...count("vacuous")];
       const runs = sum([...count("valid"), ...count("invalid"), ...undecided]);
-      return `Of ${runs} random runs on seven correct stores, ${sum(count("invalid"))} report a violation, and ${sum(undecided)} end without a verdict.`;
+      return `Of ${runs} random runs on four correct stores, ${sum(count("invalid"))} report a violation, and ${sum(undecided)} end without a verdict.`;
     },
   },
   "partial-fixes": {
@@ -82,6 +82,15 @@ export const FIGURES: Record<string, Figure> = {
     answer(output) {
       const seconds = all(output, /valid' *│ *'([\d.]+)'/).map(Number);
       return `Of twelve histories with repeated values and timeouts, ${seconds.length} are decided, in at most ${Math.max(...seconds)} CPU-seconds each.`;
+    },
+  },
+  porcupine: {
+    question: "Is the checker faster than Porcupine?",
+    command: "npm run bench -- linearizable points",
+    answer(output) {
+      const wins = Number(first(output, /Porcupine's first: (\d+) of 14/));
+      const slowest = Math.max(...all(output, /^ +([\d.]+) s, later/, 14).map(Number));
+      return `Porcupine is faster on ${14 - wins} of 14 histories, and Faultline on the other ${wins}. Faultline needs at most ${slowest.toFixed(1)} CPU-seconds for each.`;
     },
   },
 };

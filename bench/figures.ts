@@ -37,9 +37,9 @@ if (names.some((name) => !Object.hasOwn(FIGURES, name))) {
 }
 const commit = execFileSync("git", ["rev-parse", "--short", "HEAD"], { encoding: "utf8" }).trim();
 const machine = `${availableParallelism()} cores of ${cpus()[0]?.model}, with Node ${process.versions.node}`;
-for (const [name, { question, command, answer }] of Object.entries(FIGURES)) {
+for (const [name, { command, answer }] of Object.entries(FIGURES)) {
   if (names.length > 0 && !names.includes(name)) continue;
-  const figure = { question, answer: answer(await outputOf(command)), command, version, commit, machine };
+  const figure = { answer: answer(await outputOf(command)), command, version, commit, machine };
   const stored = { ...JSON.parse(readFileSync(FILE, "utf8")), [name]: figure };
   const ordered = Object.fromEntries(Object.keys(FIGURES).map((each) => [each, stored[each]]));
   writeFileSync(FILE, `${JSON.stringify(ordered, undefined, 2)}\n`);

@@ -1,5 +1,5 @@
 /**
- * The figures of docs/evidence/performance.md, with the register of cluster/simulator/node/testdata: `npm run bench -- guests FIGURE [SEEDS]`.
+ * What Node programs cost in the simulator, with the register of cluster/simulator/node/testdata: `npm run bench -- guests FIGURE [SEEDS]`.
  * Figures: share (of the simulator in the CPU time), restart, memory, repeat (in another process), clean (all faults).
  * `express [SEEDS] [--against CHECKOUT]` compares builds on bench/express, after `npm install --prefix bench/express`.
  */

@@ -5,7 +5,7 @@
  *
  * It finds each mistake with `hunt`, and asks `repro` about each of its fixes. `repro` has to exit with 1 after a partial
  * fix, and with 0 after a full fix. PATTERN chooses among the names "MISTAKE: FIX". The names that begin with "blind/"
- * belong to fixes whose author did not know how `repro` searches.
+ * or "unseen/" belong to fixes whose author did not know how `repro` searches. `repro` is tuned on the former.
  *
  * CHECKOUT is an earlier build, which is measured too. Both builds get the finding of the earlier build, unless only this
  * build finds the mistake. FOLDER keeps the findings for the next time.
@@ -18,8 +18,9 @@ import { median } from "../core/statistics.ts";
 import { SUBJECTS, type Subject } from "../tests/verdicts/testing/partial-fixes.ts";
 import { copiedFolder, scratchFolder } from "./copied-project.ts";
 import { blindFixes, type FixedBug } from "./store-mistakes/blind-fixes.ts";
+import { unseenFixes } from "./store-mistakes/unseen-fixes.ts";
 
-const FIXED_BUGS: readonly FixedBug[] = [...blindFixes];
+const FIXED_BUGS: readonly FixedBug[] = Object.entries({ blind: blindFixes, unseen: unseenFixes }).flatMap(([group, bugs]) => bugs.map((bug) => ({ ...bug, name: `${group}/${bug.name}` })));
 const HUNT = "hunt --plan hunted.json --seed 1 --trials 400 --shrink-budget 60".split(" ");
 
 const end = process.argv.includes("--") ? process.argv.indexOf("--") : Infinity;
@@ -37,7 +38,7 @@ function subjectOf({ name, folder, system, workload, edits, fixes }: FixedBug): 
       fixes.flatMap((fix) => (fix.isFull === isFull ? [[fix.name, [...edits, ...fix.edits]]] : [])),
     );
   return {
-    name: `blind/${name}`,
+    name,
     folder,
     plan: { system, workload },
     mistake: edits,

@@ -1,6 +1,8 @@
 /**
  * Compares the linearizability checker with Porcupine on the same history files. PORCUPINE is the path of the
  * compiled program of bench/porcupine. Without that variable, only our checker is measured.
+ *
+ * That program splits a history by key, and leaves out reads with an unknown outcome, which would only slow Porcupine down.
  */
 import { execFileSync } from "node:child_process";
 import { resolve } from "node:path";

@@ -16,6 +16,8 @@ import { blindFixes } from "./store-mistakes/blind-fixes.ts";
 import { heldOut } from "./store-mistakes/held-out.ts";
 import { races } from "./store-mistakes/races.ts";
 import { reported } from "./store-mistakes/reported.ts";
+import { unseen } from "./store-mistakes/unseen.ts";
+import { unseenFixes } from "./store-mistakes/unseen-fixes.ts";
 
 interface Proof {
   readonly name: string;
@@ -35,6 +37,7 @@ const scripts = {
 };
 const plans = {
   ...read<PlanInput>("races-proofs"),
+  ...read<PlanInput>("unseen-proofs"),
   ...read<PlanInput>("beyond-raft-proofs"),
   ...read<PlanInput>("beyond-raft-held-out-proofs"),
 };
@@ -55,6 +58,15 @@ const proofs: readonly Proof[] = [
         plan: { system, ...(nodes && { nodes }), ...plans[name] },
       })),
   ),
+  ...unseen.flatMap(({ name, folder, system, options = {}, nodes, edits }) => {
+    const partial = unseenFixes.find((bug) => bug.name === name)?.fixes.filter(({ isFull }) => !isFull) ?? [];
+    return [{ key: name, more: [] }, ...partial.map((fix) => ({ key: `${name}/${fix.name}`, more: fix.edits }))].map(({ key, more }) => ({
+      name: `unseen/${key}`,
+      folder,
+      edits: [...edits, ...more],
+      plan: { system, [system]: options, ...(nodes && { nodes }), ...plans[key] },
+    }));
+  }),
   ...races.map(({ name, folder, system, groundwork, mistake, delay }) => ({
     name: `races/${name}`,
     folder,

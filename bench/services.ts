@@ -1,5 +1,5 @@
 /**
- * The figures of docs/evidence/performance.md, with examples/starter-service: `npm run bench -- services FIGURE [SEEDS]`.
+ * What an application and its databases cost in the simulator, with examples/starter-service: `npm run bench -- services FIGURE [SEEDS]`.
  * Figures: speed, idle, start, trials (an hour, simulated and as processes), repeat (in another process).
  * CPU time includes the servers'.
  */

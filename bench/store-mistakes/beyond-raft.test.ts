@@ -6,10 +6,12 @@ import { type Edit, plant } from "../../tests/verdicts/testing/styled.ts";
 import { beyondRaft } from "./beyond-raft.ts";
 import { beyondRaftHeldOut } from "./beyond-raft-held-out.ts";
 import { blindFixes } from "./blind-fixes.ts";
+import { unseen } from "./unseen.ts";
+import { unseenFixes } from "./unseen-fixes.ts";
 
 const variants: readonly (readonly Edit[])[] = [
-  ...[...beyondRaft, ...beyondRaftHeldOut].map(({ edits }) => edits),
-  ...blindFixes.flatMap(({ edits, fixes }) => fixes.map((fix) => [...edits, ...fix.edits])),
+  ...[...beyondRaft, ...beyondRaftHeldOut, ...unseen.filter(({ folder }) => folder === "beyond-raft")].map(({ edits }) => edits),
+  ...[...blindFixes, ...unseenFixes].flatMap(({ edits, fixes }) => fixes.map((fix) => [...edits, ...fix.edits])),
 ];
 
 // The cases have numbers, so that the output does not name a held-out mistake.

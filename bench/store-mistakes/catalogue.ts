@@ -15,6 +15,7 @@ import { mistakes } from "./mistakes.ts";
 import { mutantsOf } from "./mutants.ts";
 import { races } from "./races.ts";
 import { reported } from "./reported.ts";
+import { unseen } from "./unseen.ts";
 
 export interface Bug {
   readonly name: string;
@@ -95,6 +96,7 @@ export const BUGS: readonly Bug[] = [
   ...planted("held-out", heldOut),
   ...planted("beyond", beyondRaft, "beyond-raft"),
   ...planted("beyond-held-out", beyondRaftHeldOut, "beyond-raft"),
+  ...planted("unseen", unseen),
   ...planted(
     "races",
     races.map(({ name, folder, system, groundwork, mistake }) => ({

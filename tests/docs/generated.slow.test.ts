@@ -11,6 +11,7 @@ import { checkerParts, meaningOf, sourceOf } from "./testing/parts/checkers.ts";
 import { commandParts } from "./testing/parts/commands.ts";
 import { faultParts } from "./testing/parts/faults.ts";
 import { fieldParts } from "./testing/parts/fields.ts";
+import { figureParts } from "./testing/parts/figures.ts";
 import { kernelParts } from "./testing/parts/kernel.ts";
 import { storeParts } from "./testing/parts/store.ts";
 import { workloadParts } from "./testing/parts/workloads.ts";
@@ -25,6 +26,7 @@ const parts = {
   ...commandParts(),
   ...faultParts(),
   ...fieldParts(),
+  ...figureParts(),
   ...kernelParts(),
   ...storeParts(),
   ...workloadParts(),

@@ -1,0 +1,25 @@
+/** The figures that bench/figures.ts has measured. */
+import { FIGURES } from "../../../../bench/figure-list.ts";
+import { read } from "../pages.ts";
+import { code, type Parts, table } from "./markdown.ts";
+
+const HEADLINES = ["unseen-bugs", "known-bugs", "false-alarms", "simulator"];
+
+export function figureParts(): Parts {
+  const measured: Record<string, Record<"answer" | "command" | "version" | "machine", string>> = JSON.parse(
+    read("docs/evidence/figures.json"),
+  );
+  const figures = Object.entries(measured).map(([name, figure]) => ({ ...FIGURES[name], ...figure, name }));
+  const setups = new Set(figures.map(({ version, machine }) => `Faultline ${version} on ${machine}`));
+  return {
+    "figures:machine": `The figures were measured with ${[...setups].join(", and with ")}.`,
+    figures: table(
+      ["Question", "Result", "Command"],
+      figures.map(({ question, answer, command }) => [question, answer, code(command)]),
+    ),
+    "figures:headlines": table(
+      ["Question", "Result"],
+      figures.filter(({ name }) => HEADLINES.includes(name)).map(({ question, answer }) => [question, answer]),
+    ),
+  };
+}
