@@ -20,7 +20,9 @@ import { copiedFolder, scratchFolder } from "./copied-project.ts";
 import { blindFixes, type FixedBug } from "./store-mistakes/blind-fixes.ts";
 import { unseenFixes } from "./store-mistakes/unseen-fixes.ts";
 
-const FIXED_BUGS: readonly FixedBug[] = Object.entries({ blind: blindFixes, unseen: unseenFixes }).flatMap(([group, bugs]) => bugs.map((bug) => ({ ...bug, name: `${group}/${bug.name}` })));
+const FIXED_BUGS: readonly FixedBug[] = Object.entries({ blind: blindFixes, unseen: unseenFixes }).flatMap(
+  ([group, bugs]) => bugs.map((bug) => ({ ...bug, name: `${group}/${bug.name}` })),
+);
 const HUNT = "hunt --plan hunted.json --seed 1 --trials 400 --shrink-budget 60".split(" ");
 
 const end = process.argv.includes("--") ? process.argv.indexOf("--") : Infinity;

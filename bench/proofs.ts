@@ -60,7 +60,10 @@ const proofs: readonly Proof[] = [
   ),
   ...unseen.flatMap(({ name, folder, system, options = {}, nodes, edits }) => {
     const partial = unseenFixes.find((bug) => bug.name === name)?.fixes.filter(({ isFull }) => !isFull) ?? [];
-    return [{ key: name, more: [] }, ...partial.map((fix) => ({ key: `${name}/${fix.name}`, more: fix.edits }))].map(({ key, more }) => ({
+    return [
+      { key: name, more: [] },
+      ...partial.map((fix) => ({ key: `${name}/${fix.name}`, more: fix.edits })),
+    ].map(({ key, more }) => ({
       name: `unseen/${key}`,
       folder,
       edits: [...edits, ...more],

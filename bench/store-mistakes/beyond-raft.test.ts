@@ -10,8 +10,12 @@ import { unseen } from "./unseen.ts";
 import { unseenFixes } from "./unseen-fixes.ts";
 
 const variants: readonly (readonly Edit[])[] = [
-  ...[...beyondRaft, ...beyondRaftHeldOut, ...unseen.filter(({ folder }) => folder === "beyond-raft")].map(({ edits }) => edits),
-  ...[...blindFixes, ...unseenFixes].flatMap(({ edits, fixes }) => fixes.map((fix) => [...edits, ...fix.edits])),
+  ...[...beyondRaft, ...beyondRaftHeldOut, ...unseen.filter(({ folder }) => folder === "beyond-raft")].map(
+    ({ edits }) => edits,
+  ),
+  ...[...blindFixes, ...unseenFixes].flatMap(({ edits, fixes }) =>
+    fixes.map((fix) => [...edits, ...fix.edits]),
+  ),
 ];
 
 // The cases have numbers, so that the output does not name a held-out mistake.

@@ -15,7 +15,7 @@ const STORE: Knowledge = {
   ...{ nodes: 3, hasLeader: true, failsOver: true, readsFollowers: true, hasEnding: true },
   ...{ calls: [], callsOfSnapshots: [], usualSync: undefined, events: ["become-leader"] },
   faults: ["partition", "kill", "pause", "loss", "delay"],
-  ...{ requests: [], callsOfRequests: [], usualCalls: [{ name: "send", target: "n1" }], isSymmetric: true },
+  ...{ requests: [], callsOfRequests: [], isSymmetric: true },
   failoverSeconds: 1.3,
   writesPerSnapshot: undefined,
   joins: "never",

@@ -9,7 +9,7 @@ import type { Job } from "./explorer.ts";
 import type { Tolerance } from "./tolerance.ts";
 
 /** The opening consists of the listed scripts that find the most bugs. */
-const SHARES = { opening: 5, "drawn-scripts": 5, stalls: 3, "listed-scripts": 1 };
+const SHARES = { opening: 3, "drawn-scripts": 5, stalls: 4, "listed-scripts": 1 };
 type Queue = keyof typeof SHARES;
 
 /**

@@ -31,7 +31,7 @@ const OPENING = 4;
  * The work of a store's scripts for each unit of work of its random runs. Most scripts aim at elections and logs.
  * The bugs of an API as wide as etcd's lie mostly in single features, which the random runs of its workloads reach sooner.
  */
-const SCRIPTS = { ofConsensusGroup: 4, ofOtherStore: 1, ofWideApi: 1 / 4 };
+const SCRIPTS = { ofConsensusGroup: 5, ofOtherStore: 1 / 2, ofWideApi: 1 / 4 };
 const WORKLOADS_OF_WIDE_API = 16;
 
 export function scriptsPerTrial(workloads: number, isConsensusGroup = true): number {

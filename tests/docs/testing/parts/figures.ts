@@ -19,7 +19,9 @@ export function figureParts(): Parts {
     ),
     "figures:headlines": table(
       ["Question", "Result"],
-      figures.filter(({ name }) => HEADLINES.includes(name)).map(({ question, answer }) => [question, answer]),
+      figures
+        .filter(({ name }) => HEADLINES.includes(name))
+        .map(({ question, answer }) => [question, answer]),
     ),
   };
 }

@@ -103,11 +103,6 @@ function nearLag(sketch: Sketch): number | undefined {
   return writesOn(sketch.pick("below", "at", "above", "above"), lag);
 }
 
-/** The calls by which a node sends something to its peers in ordinary work. */
-function sendings({ usualCalls }: Knowledge): Knowledge["calls"] {
-  return usualCalls.filter(({ name }) => name === "request" || name === "send");
-}
-
 /** Makes one of an operator's own requests, which may meet clients, slow links, a crash or a partition. */
 function makeRequest(sketch: Sketch): void {
   const { requests, calls, callsOfRequests } = sketch.store;
@@ -122,7 +117,7 @@ function makeRequest(sketch: Sketch): void {
   );
   const crashes = trouble === "crash at a call" && calls.length > 0 && sketch.fault("kill", "power");
   const as = sketch.name("crash");
-  const isBusy = !sketch.isLoading && sketch.chance(0.4);
+  const isBusy = sketch.chance(0.4);
   if (isBusy) sketch.add({ load: true }, { wait: sketch.seconds(0.05, 0.2) });
   if (sketch.chance(0.3)) slowLinks(sketch, sketch.seconds(0.5, 1));
   if (crashes) {
@@ -222,35 +217,6 @@ export const MOVES = {
       if (sketch.chance(0.5)) sketch.add({ wait: sketch.seconds(0.1, 1) });
     },
   },
-  crash: {
-    weight: (store) => (store.calls.length > 0 ? withAny(1, "kill", "power")(store) : 0),
-    chances: { before: 0.4, early: 0.4, late: 0.4, back: 0.6 },
-    make(sketch, moment) {
-      const nth = sketch.pick(1, 1, 2);
-      sketch.add(sketch.crashAt(sketch.pick(...sketch.store.calls), someone(sketch, moment), { nth }));
-      if (moment !== "early") sketch.write();
-    },
-  },
-  // A write that reaches only some replicas. No later write to its key makes them agree, so the store has to.
-  interruption: {
-    weight: (store) =>
-      // In a Raft group, the listed crash points do this.
-      !(store.hasLeader && store.isSymmetric) && sendings(store).length > 0
-        ? withAny(4, "kill", "power")(store)
-        : 0,
-    chances: { before: 0.9 },
-    make(sketch) {
-      const [{ hasLeader, nodes }, as] = [sketch.store, sketch.name("crash")];
-      const writer = hasLeader ? sketch.name("writer") : `n${sketch.random.between(1, nodes)}`;
-      const more = { nth: sketch.random.between(1, nodes - 1), downMs: sketch.milliseconds(0.1, 4) };
-      sketch.write(1, KEYS.interrupted);
-      if (hasLeader) sketch.add({ until: "leader", as: writer });
-      sketch.add({ ...sketch.crashAt(sketch.pick(...sendings(sketch.store)), writer, more), as });
-      sketch.write(1, KEYS.interrupted, writer);
-      sketch.read();
-      sketch.add({ heal: as }, { wait: sketch.seconds(0.2, 2) });
-    },
-  },
   disk: {
     weight: withAny(2, "disk-slow", "disk-error"),
     chances: { before: 0.3, early: 0.2, late: 0.7, back: 0.4 },
@@ -313,6 +279,7 @@ export const MOVES = {
       for (let left = sketch.pick(1, 1, 2, 3); left > 0; left--) makeRequest(sketch);
     },
   },
+  // `explore` has no dense runs, and would otherwise skew clocks only during a partition or a pause.
   clock: {
     weight: withAny(0.5, "clock"),
     chances: { before: 0.3, early: 0.8 },
@@ -322,15 +289,6 @@ export const MOVES = {
         byMs: sketch.pick(1_000, 5_000, 20_000),
       };
       sketch.add({ fault: "clock", target: someone(sketch, moment), value, duration: sketch.seconds(2, 4) });
-    },
-  },
-  outage: {
-    weight: withAny(1.5, "partition", "kill", "pause"),
-    chances: { early: 0.4, late: 0.6 },
-    make(sketch, moment) {
-      const [fault, duration] = [sketch.fault("partition", "kill", "pause"), sketch.seconds(1, 4)];
-      if (sketch.chance(0.5)) sketch.add({ fault, target: someone(sketch, moment), duration });
-      sketch.add({ wait: duration });
     },
   },
   restart: {
@@ -373,21 +331,6 @@ export const MOVES = {
       if (sketch.chance(0.6)) sketch.add({ wait: sketch.seconds(0.3, 0.3) });
       sketch.write(sketch.pick(1, 2));
       if (sketch.chance(0.75)) sketch.straggler = name;
-    },
-  },
-  clients: {
-    // Without a leader to put operations in order, concurrent clients find more.
-    weight: (store) => (store.hasLeader ? 1.5 : 4),
-    chances: { before: 0.7, late: 0.5 },
-    make(sketch) {
-      // On slow links, each read meets writes that have reached only some replicas.
-      if (!sketch.store.hasLeader && sketch.chance(0.6)) slowLinks(sketch, sketch.seconds(1, 2));
-      sketch.add({ load: true });
-      if (sketch.allows("loss") && sketch.chance(0.7))
-        for (const among of [10, 40]) hitMessages(sketch, "all", among);
-      // It goes on until after the next fault or heal, which then meets calls under way.
-      sketch.add({ wait: sketch.seconds(0.1, 0.8) });
-      sketch.isLoading = true;
     },
   },
 } satisfies { readonly [kind: string]: Move };

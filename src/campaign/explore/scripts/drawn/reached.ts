@@ -149,10 +149,6 @@ export class Reached {
     return this.calls.filter((call) => this.#ofSnapshots.has(kindOf(call)));
   }
 
-  get usualCalls(): Knowledge["calls"] {
-    return this.calls.filter((call) => this.#usual.has(kindOf(call)));
-  }
-
   get callsOfRequests(): Knowledge["calls"] {
     return this.calls.filter((call) => this.#ofRequests.has(kindOf(call)));
   }

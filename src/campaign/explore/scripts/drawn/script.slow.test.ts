@@ -15,7 +15,6 @@ const STORE: Knowledge = {
   ...{
     requests: ["snapshot"],
     callsOfRequests: [],
-    usualCalls: [{ name: "send", target: "n1" }],
     isSymmetric: true,
   },
   failoverSeconds: 1.5,

@@ -165,7 +165,6 @@ function opening(store: Knowledge, random: Random): Sketch {
 function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
   if (sketch.away === undefined) makeMoves(sketch, kinds, "before");
   addFault(sketch, kinds);
-  sketch.endLoad();
   const [position, { stranded }] = [sketch.steps.length, sketch];
   const side = stranded && sketch.chance(0.8) && sketch.pick<Side>("below", "at", "above", "above");
   if (side) sketch.write(1, KEYS.stranded, stranded);
@@ -184,10 +183,9 @@ function addRound(sketch: Sketch, kinds: readonly MoveKind[]): void {
   const times = side ? strandedWrites(side, servedWritesIn(sketch.steps.slice(position))) : 1;
   if (times > 1) sketch.steps[position] = { ...sketch.steps[position], times };
   // Otherwise the next fault comes at the instant of the heal, and the stalest node is needed at once.
-  if (sketch.change === undefined && !sketch.isLoading && (sketch.straggler || sketch.chance(0.45))) return;
+  if (sketch.change === undefined && (sketch.straggler || sketch.chance(0.45))) return;
   const former = sketch.away?.hasLed ? sketch.away.first : undefined;
   sketch.bringBack();
-  sketch.endLoad();
   makeMoves(sketch, kinds, "back");
   sketch.add({ wait: sketch.seconds(0.2, 1.5) });
   // A node that leads again may still have something of its last term.

@@ -1,4 +1,4 @@
-/** Chooses the next drawn script: a recovery, one that aims at a rare situation or repeats one, or a new one. */
+/** Chooses the next drawn script: a recovery, one that aims at a rare situation, or a new one. */
 import { LOG_LINE } from "../../../../../core/cluster/activity.ts";
 import { settingsOf } from "../../../../../core/plan/hints.ts";
 import { NetworkOptions, type PlanInput } from "../../../../../core/plan.ts";
@@ -15,10 +15,8 @@ import type { Tolerance } from "../tolerance.ts";
 import type { ScriptObservation } from "../trial.ts";
 import { aimedAt, canAim } from "./aim.ts";
 import { MOVE_KINDS, MOVES, type MoveKind } from "./moves.ts";
-import { Pairs } from "./pairs.ts";
 import { Reached } from "./reached.ts";
 import { Recoveries } from "./recoveries.ts";
-import { Repeats } from "./repeats.ts";
 import { drawScript } from "./script.ts";
 import { EVENT, isOfRecovery, isOnFile, keyOf, type Situation } from "./situations.ts";
 import { Allowance, costlyWritesIn } from "./sizes.ts";
@@ -29,8 +27,6 @@ import type { Knowledge } from "./sketch.ts";
  * of call on a file has never been one.
  */
 const AIMED_SHARE = { usual: 0.12, recovery: 0.2, untried: 0.4 };
-/** A situation is rare if none of so many scripts has reached it. */
-const SCRIPTS_BEFORE_RARE = 20;
 /** The share of the new scripts whose moves lead to a missing situation. */
 const STEERED_SHARE = 0.2;
 /** The limit on remembered situations, since a store may name its files or routes anew forever. */
@@ -59,13 +55,11 @@ export class DrawnSearch {
   readonly #aims = new Map<string, Aim>();
   /** How often each situation, and each kind of act, has been aimed at. */
   readonly #tries = new Map<string, number>();
-  readonly #pairs = new Pairs();
   /** For each workload and set of options that has been surveyed, how often each function succeeded. */
   readonly #surveys = new Map<string, ScriptObservation["successes"]>();
   readonly #failovers: number[] = [];
   readonly #allowance = new Allowance();
   readonly #recoveries: Recoveries;
-  readonly #repeats = new Repeats();
 
   constructor(space: Space, seed: number, isEndless: boolean) {
     this.#space = space;
@@ -86,17 +80,12 @@ export class DrawnSearch {
     const situations = (result.situations ?? []).filter(
       (each) => !isFull || this.reached.situations.has(keyOf(each)),
     );
-    this.#pairs.absorb(script.subject, result);
     this.#allowance.operations += result.counts.operations;
     if (script.round) this.#failovers.push(...(result.failovers ?? []));
     if (result.acts === undefined) return;
     const isRepeatable = result.validity === "valid" && script.event !== "aimed";
     const telling = situations.filter(({ name }) => name !== LOG_LINE);
-    const isRare =
-      this.reached.scripts >= SCRIPTS_BEFORE_RARE &&
-      telling.some((each) => !this.reached.situations.has(keyOf(each)));
     const cost = costlyWritesIn(script.steps);
-    if (isRare && isRepeatable && cost === 0) this.#repeats.add(script);
     this.reached.absorb(script.steps, { ...result, situations }, script.subject.requests);
     for (const situation of telling) {
       const key = keyOf(situation);
@@ -115,7 +104,6 @@ export class DrawnSearch {
     const next =
       this.#recovery(subject, store, random.fork("recovery")) ??
       this.#aimed(subject, store, random) ??
-      this.#repeats.next(subject, random.fork("repeat")) ??
       this.#fresh(subject, store, random);
     if (next.event !== "long") this.#allowance.spend(next.steps);
     return next;
@@ -126,14 +114,13 @@ export class DrawnSearch {
   }
 
   #knowledge({ style, faults, requests }: Subject, isSymmetric = true): Knowledge {
-    const { calls, callsOfSnapshots, callsOfRequests, usualCalls, usualSync, events, writesPerSnapshot } =
-      this.reached;
+    const { calls, callsOfSnapshots, callsOfRequests, usualSync, events, writesPerSnapshot } = this.reached;
     const { admin } = this.#space.system;
     const { least, usual, most } = FAILOVER_SECONDS;
     const median = this.#failovers.toSorted((a, b) => a - b)[this.#failovers.length >> 1] ?? usual;
     return {
       ...style,
-      ...{ calls, callsOfSnapshots, callsOfRequests, usualCalls, usualSync, events, writesPerSnapshot },
+      ...{ calls, callsOfSnapshots, callsOfRequests, usualSync, events, writesPerSnapshot },
       ...{ faults, requests, isSymmetric },
       lagForSnapshot: this.reached.lagForSnapshot,
       failoverSeconds: Math.min(most, Math.max(least, median)),
@@ -196,15 +183,13 @@ export class DrawnSearch {
     const weightOf = (kind: MoveKind): number => MOVES[kind].weight(store);
     const missing = this.reached.missing(store);
     const steered = missing.length > 0 && random.chance(STEERED_SHARE) ? random.pick(missing).moves : [];
-    const injectable = store.faults.filter((fault) => movesWith(fault, store).length > 0);
-    const pairing = random.fork("pair");
-    const { operation, fault } = this.#pairs.next(subject, injectable, pairing);
-    const paired = fault === undefined ? [] : [pairing.pick(movesWith(fault, store))];
-    const kinds = [...new Set([...steered, ...paired])].filter((kind) => weightOf(kind) > 0);
-    for (let more = random.pick([1, 2, 2, 3, 3]) - kinds.length; more > 0; more--)
-      kinds.push(
-        weighted(random, MOVE_KINDS, (kind) => (kinds.includes(kind) ? 0 : weightOf(kind))) ?? "clients",
-      );
+    // Scripts have the usual write as often as two of the other operations.
+    const operation = random.fork("operation").pick([undefined, undefined, ...subject.operations.further]);
+    const kinds = steered.filter((kind) => weightOf(kind) > 0);
+    for (let more = random.pick([1, 2, 2, 3, 3]) - kinds.length; more > 0; more--) {
+      const drawn = weighted(random, MOVE_KINDS, (kind) => (kinds.includes(kind) ? 0 : weightOf(kind)));
+      if (drawn !== undefined) kinds.push(drawn);
+    }
     // A snapshot has to carry the members too, which is where many changes go wrong.
     if (kinds.includes("members") && weightOf("snapshot") > 1 && random.chance(0.3)) kinds.push("snapshot");
     const larger = this.#space.nodes.filter((size) => size > store.nodes && size <= 5);
@@ -273,17 +258,6 @@ function isSameAct(one: Aim, other: Aim): boolean {
   const placeOf = ({ situation }: Aim): string =>
     [kindOf(situation), situation.step, situation.nodes, situation.nth].join();
   return one.script === other.script && placeOf(one) === placeOf(other);
-}
-
-/** The kinds of move that inject a fault: those that the store would allow with this fault, but not without any. */
-function movesWith(fault: string, store: Knowledge): MoveKind[] {
-  const weightWith = (kind: MoveKind, faults: readonly string[]): number =>
-    MOVES[kind].weight({
-      ...store,
-      faults,
-      requests: store.requests.filter((each) => faults.includes(each)),
-    });
-  return MOVE_KINDS.filter((kind) => weightWith(kind, [fault]) > weightWith(kind, []));
 }
 
 /** Undefined if no item has any weight. */

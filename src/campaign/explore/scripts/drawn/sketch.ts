@@ -24,8 +24,6 @@ export interface Knowledge extends Style {
   readonly calls: readonly Omit<SystemCall, "node">[];
   /** Those of the calls that come with snapshots, and the sync that comes with each entry or vote. */
   readonly callsOfSnapshots: Knowledge["calls"];
-  /** Those of the calls that come with the first election and the first write. */
-  readonly usualCalls: Knowledge["calls"];
   /** Those of the calls that come with an operator's own requests. */
   readonly callsOfRequests: Knowledge["calls"];
   readonly usualSync: Omit<SystemCall, "node"> | undefined;
@@ -50,7 +48,6 @@ export const KEYS = {
   first: "r1000",
   stranded: "r1001",
   bulk: "r1002",
-  interrupted: "r1005",
   rounds: ["r1003", "r1004"],
 } as const;
 
@@ -71,7 +68,6 @@ export class Sketch {
   /** The name of a delay that ends just before the next nodes are taken away. */
   straggler: string | undefined;
   key: string = KEYS.first;
-  isLoading = false;
   #names = 0;
 
   constructor(store: Knowledge, random: Random) {
@@ -178,11 +174,6 @@ export class Sketch {
   release(): void {
     if (this.straggler !== undefined) this.add({ heal: this.straggler }, { wait: this.seconds(0.005, 0.02) });
     this.straggler = undefined;
-  }
-
-  endLoad(): void {
-    if (this.isLoading) this.add({ wait: this.seconds(0.1, 0.4) }, { load: false });
-    this.isLoading = false;
   }
 
   bringBack(): void {
