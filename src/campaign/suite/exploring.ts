@@ -91,13 +91,12 @@ export class HuntScripts {
   }
 
   #begin(search: number): Share | undefined {
-    const { system, workloads } = this.#space;
-    const explorer = system.services ? undefined : casesOfHunt(this.#space, search);
+    const explorer = this.#space.system.services ? undefined : casesOfHunt(this.#space, search);
     return (
       explorer && {
         explorer,
         search,
-        most: HUNT_TURNS * Math.max(1, scriptsPerTrial(workloads.length)),
+        most: HUNT_TURNS * Math.max(1, scriptsPerTrial(this.#space, explorer)),
       }
     );
   }

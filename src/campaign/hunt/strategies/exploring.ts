@@ -34,9 +34,10 @@ const OPENING = 4;
 const SCRIPTS = { ofConsensusGroup: 5, ofOtherStore: 1 / 2, ofWideApi: 1 / 4 };
 const WORKLOADS_OF_WIDE_API = 16;
 
-export function scriptsPerTrial(workloads: number, isConsensusGroup = true): number {
+export function scriptsPerTrial({ workloads }: Space, scripts: CaseSource): number {
+  const isConsensusGroup = scripts instanceof ScriptExplorer && scripts.order.isConsensusGroup;
   const usual = isConsensusGroup ? SCRIPTS.ofConsensusGroup : SCRIPTS.ofOtherStore;
-  return workloads >= WORKLOADS_OF_WIDE_API ? SCRIPTS.ofWideApi : usual;
+  return workloads.length >= WORKLOADS_OF_WIDE_API ? SCRIPTS.ofWideApi : usual;
 }
 
 /** Undefined if there are none, or if they would go beyond what the settings allow. */
@@ -97,10 +98,7 @@ export class Exploring {
     let began = 0;
     const scripts = explorer instanceof ScriptExplorer ? explorer : undefined;
     const isBehind = (): boolean =>
-      scripts !== undefined &&
-      this.#cost <=
-        scriptsPerTrial(this.#hunter.space.workloads.length, scripts.order.isConsensusGroup) *
-          this.#hunter.cost;
+      scripts !== undefined && this.#cost <= scriptsPerTrial(this.#hunter.space, scripts) * this.#hunter.cost;
     return {
       applies(turn) {
         const hasWatchesDue = turn.number <= OPENING && scheduler.strategies.get("watches")?.applies?.(turn);
