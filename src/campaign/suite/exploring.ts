@@ -43,12 +43,12 @@ interface OwnCase extends FinishedCase {
 /** The cases of one trial: at most so many of the source's. */
 interface Share extends Pick<Trial, "search"> {
   readonly explorer: CaseSource;
-  readonly most: number;
+  most(): number;
 }
 
 export function exploreCell(cell: Cell, seed: number, session: Session, engine: Engine<Trial>): ExploredCell {
   const explorer = explorerOf({ ...cell.plan, seed }, session.project);
-  return trialOfCases({ explorer, most: Infinity }, cell, seed, session, engine);
+  return trialOfCases({ explorer, most: () => Infinity }, cell, seed, session, engine);
 }
 
 /** The scripts of a store's hunt. One search goes on from round to round, with all that it has learnt. */
@@ -96,7 +96,7 @@ export class HuntScripts {
       explorer && {
         explorer,
         search,
-        most: HUNT_TURNS * Math.max(1, scriptsPerTrial(this.#space, explorer)),
+        most: () => HUNT_TURNS * Math.max(1, scriptsPerTrial(this.#space, explorer)),
       }
     );
   }
@@ -134,7 +134,12 @@ function trialOfCases(
   };
   const explore = async (): Promise<void> => {
     try {
-      while (explorer.open.size > 0 && own.length < most && engine.remaining() > 0 && !isInterrupted(session))
+      while (
+        explorer.open.size > 0 &&
+        own.length < most() &&
+        engine.remaining() > 0 &&
+        !isInterrupted(session)
+      )
         await explorer.next(
           { ...engine, record },
           runsOf(own).flatMap(({ violations }) => violations.map(kindOf)),

@@ -36,7 +36,9 @@ export function shrinkHintsOf(resolved: Resolved, failed?: Run): Omit<ShrinkOpti
     hasLeader,
     failsOver: system.quorum !== "all",
     operations: unlessThrown(() => operationsOf(testOf(resolved).workload, isOfStore)),
-    requests: ownRequestsOf(system),
+    requests: [
+      ...new Set([...ownRequestsOf(system), ...plan.faults.filter((fault) => fault === "snapshot")]),
+    ],
   };
   return {
     system,

@@ -4,7 +4,13 @@ import { type Failure, isSeen } from "../../../core/result/failure.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { lastStageFault } from "./ending.ts";
 import type { Found, Shrinking } from "./shrinking.ts";
-import { failoverScripts, longScripts, type StoreStyle, smallScripts } from "./small-scripts.ts";
+import {
+  failoverScripts,
+  longScripts,
+  requestScripts,
+  type StoreStyle,
+  smallScripts,
+} from "./small-scripts.ts";
 
 /** How many seeds each guess gets, unless runs are costly. */
 const CHEAP_SEEDS = 3;
@@ -29,6 +35,7 @@ export function guessesFor(plan: Plan, given: StoreStyle, run?: Run): Plan[] {
     const isLong = writes >= LONG_WRITES.least && writes <= LONG_WRITES.most;
     return [
       ...smallScripts(plan, style),
+      ...requestScripts(plan, style),
       ...failoverScripts(plan, style),
       ...(isLong ? longScripts(plan, writes, style) : []),
     ];

@@ -6,7 +6,7 @@ import { whyBeyondLimits } from "../../../core/script/limits.ts";
 import { scripted } from "../../../core/script/recorded.ts";
 import type { Step } from "../../../core/script/steps.ts";
 import { type Operations, underWorkload } from "../scripts/operations.ts";
-import { isTelling, plainRounds, type Round } from "../scripts/rounds.ts";
+import { isTelling, plainRounds, ROUNDS_OF_REQUESTS, type Round } from "../scripts/rounds.ts";
 import { ScriptWriter } from "../scripts/writer.ts";
 
 /** What is known of a store and its workload. */
@@ -16,7 +16,7 @@ export interface StoreStyle {
   readonly failsOver: boolean;
   /** Undefined if the plan cannot be assembled. */
   readonly operations: Operations | undefined;
-  /** The operator's own requests. */
+  /** The operator's requests that a script may make. */
   readonly requests: readonly string[];
 }
 
@@ -35,7 +35,18 @@ export function smallScripts(plan: Plan, style: StoreStyle): Plan[] {
   return plansOf(scripts, plan, style);
 }
 
-/** The same faults, each followed by two failovers. The nodes that were hit then belong to a bare majority. */
+/** An operator's request while a node is away, or just before all nodes restart. */
+export function requestScripts(plan: Plan, style: StoreStyle): Plan[] {
+  const writer = writerOf(plan, style, false);
+  const scripts = [undefined, ...(style.operations?.further ?? [])].flatMap((operation) =>
+    style.requests.flatMap((request) =>
+      ROUNDS_OF_REQUESTS.map((round) => writer.ofRound({ ...round, operation, request })),
+    ),
+  );
+  return plansOf(scripts, plan, style);
+}
+
+/** The faults of the small scripts, each followed by two failovers. The nodes that were hit then belong to a bare majority. */
 export function failoverScripts(plan: Plan, style: StoreStyle): Plan[] {
   if (plan.nodes < 3 || !style.failsOver) return [];
   const writer = writerOf(plan, style);
@@ -64,14 +75,14 @@ function rounds(): Round[] {
     .sort((a, b) => PREFERRED.indexOf(a.fault) - PREFERRED.indexOf(b.fault));
 }
 
-function writerOf(plan: Plan, { hasLeader, failsOver }: StoreStyle): ScriptWriter {
+function writerOf(plan: Plan, { hasLeader, failsOver }: StoreStyle, hasEnding = true): ScriptWriter {
   const { nodes } = withFewerNodes(plan, 3);
   return new ScriptWriter({
     nodes,
     hasLeader,
     failsOver: failsOver && nodes > 2,
     readsFollowers: true,
-    hasEnding: true,
+    hasEnding,
   });
 }
 

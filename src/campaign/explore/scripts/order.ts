@@ -41,9 +41,11 @@ export class ScriptOrder {
     this.#isHunt = isHunt;
   }
 
-  /** Whether the store has shown a leader, and must serve with any majority. */
+  /** Whether the store has shown a leader, and either must serve with any majority or has served without each node. */
   get isConsensusGroup(): boolean {
-    return this.#subjects[0]?.style.hasLeader === true && this.#tolerance.isOwed;
+    const { hasLeader = false, failsOver = false } = this.#subjects[0]?.style ?? {};
+    const { isOwed, essentialNodes } = this.#tolerance;
+    return hasLeader && (isOwed || (failsOver && essentialNodes.length === 0));
   }
 
   get hasHeadStart(): boolean {
