@@ -162,7 +162,7 @@ const SCREEN = `(() => {
     misplaced: misplaced.map(([text]) => text),
     numbers: [...svg.querySelectorAll(".step")].map((each) => each.textContent),
     steps: [...document.querySelectorAll(".steps li")].map((each) => each.dataset.step),
-    repeat: document.getElementById("repeat").getBoundingClientRect().bottom,
+    repeat: document.querySelector("#verdict .command").getBoundingClientRect().bottom,
     width: document.documentElement.scrollWidth,
   };
 })()`;

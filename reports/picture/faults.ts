@@ -73,7 +73,7 @@ export function undrawnLine(spans: readonly FaultSpan[], areMore: boolean): Html
     .map((name) => [name, names.filter((each) => each === name).length] as const)
     .map(([name, times]) => (times > 1 ? `${name} ×${times}` : name));
   const which = kinds.length === 0 || kinds.length > MOST_KINDS ? "" : `: ${kinds.join(", ")}`;
-  return html`<p class="undrawn" title="${kinds.join(", ")}">${counted(spans.length, areMore ? "more fault" : "fault")} in force${which}</p>`;
+  return html`<p class="undrawn" title="${kinds.join(", ")}">${counted(spans.length, areMore ? "more fault" : "fault")} in this period${which}</p>`;
 }
 
 /** While only a quorum is healed, the other nodes are cut off from it, which is a partition like any other. */

@@ -96,6 +96,13 @@ async function found(swarm: object = BOTH) {
 }
 
 describe("after a partial fix", () => {
+  it("the hunt begins with the run that first showed the bug", async () => {
+    const { record, ask } = await found();
+    record.plans.push({ ...LOAD, workload: "set", faults: ["power"], seed: 77 });
+    const answer = await ask("unsynced");
+    expect(answer).toMatchObject({ state: "there", failing: { seed: 77 }, hunt: { trials: 1, cases: 0 } });
+  });
+
   it("the bug is there by another declared fault, and the new script comes first from then on", async () => {
     const { record, find, ask } = await found();
     expect(record.foundBy).toMatchObject({

@@ -256,7 +256,7 @@ class Inquiry {
     needsAllCases: boolean,
     leavesTime: boolean,
   ): Promise<{ hunt: HuntEvidence; failing?: Sighting | undefined }> {
-    const { plan, key } = this.#question;
+    const { plan, original, key } = this.#question;
     const { trials, secondsLeft, seed = 0, bugs = { all: 1, left: 1 } } = this.#allowance;
     const { jobs = 1, rechecking } = this.#session;
     const input = this.#hunted;
@@ -275,6 +275,7 @@ class Inquiry {
           {
             input,
             plan,
+            original,
             seed: hashLabel(seed, key) % SEEDS,
             budget,
             cases: needsAllCases ? "first" : undefined,
@@ -329,7 +330,10 @@ function lackOf({
   faults,
   cutShort,
   lastProblem,
+  unserved,
 }: HuntEvidence): string | undefined {
+  if (unserved?.length)
+    return `the bug's steps call ${unserved.join(", ")}, which never succeeded in the hunt`;
   if (valid < LEAST_VALID * (cases + trials)) return `too few runs of the hunt were valid: ${lastProblem}`;
   const missing = ownFaults.filter((fault) => !faults.includes(fault));
   const hasTested = passed.cases + passed.trials > 0;

@@ -55,6 +55,19 @@ it.each([
   expect(await presenceOf([often, rare], lab)).toMatchObject({ state: "gone", position: 1 });
 });
 
+it.each([
+  ["DELETE /kv/x: 404", "unknown"],
+  ["DELETE /kv/x: 503", "gone"],
+])("a script whose only delete gets %s is %s", async (error, state) => {
+  const call = { process: 0, f: "delete", value: null };
+  const history = new History([
+    { ...call, index: 0, time: 0, type: "invoke" },
+    { ...call, index: 1, time: 1, type: "fail", error },
+  ]);
+  const lab = labOf(undefined, { run: async () => ({ result: RESULTS.pass, history }) });
+  expect(await presenceOf([often], lab)).toMatchObject({ state });
+});
+
 it("cannot tell if its plan cannot be run, or a limit comes first", async () => {
   const refusing = labOf(() => {
     throw new UsageError("n1 did not start");

@@ -4,8 +4,10 @@
  */
 
 import { z } from "zod";
+import type { Operation } from "../../core/history/history.ts";
 import { unmetIn } from "../../core/history/unmet.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import { classify, namesDefect } from "../../core/result/error-kinds.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { RAFT_INVARIANTS, RULES } from "../../protocols/raft/breaches.ts";
@@ -59,6 +61,10 @@ export interface Presence extends Evidence {
 
 /** A reproducer decides nothing once so many runs did not count, beyond three for each that did. */
 const MOST_IN_VAIN = 8;
+/** The functions of the built-in workloads that change data without a condition. */
+const CHANGES = ["write", "delete", "add", "append"];
+/** Not Found and Not Implemented. */
+const UNSUPPORTED = [404, 501];
 
 export const NO_PLAN: Presence = {
   state: "unknown",
@@ -73,7 +79,9 @@ export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): 
   for (const [position, reproducer] of reproducers.entries()) {
     const presence = { ...(await presenceBy(reproducer, lab)), position };
     runs += presence.runs;
-    if (presence.state !== "unknown" || lab.limit?.() !== undefined) return { ...presence, runs };
+    if (presence.state !== "unknown") return { ...presence, runs };
+    // Why the best reproducer decided nothing says more than a limit that has left the next one no pass.
+    if (lab.limit?.() !== undefined) return { ...((presence.counted === 0 && first) || presence), runs };
     first ??= presence;
   }
   return { ...(first ?? NO_PLAN), runs };
@@ -99,6 +107,10 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
   let bases = [plan];
   /** Why the latest run was no pass. If none has counted, that says more than a limit. */
   let why: string | undefined;
+  const whyLimited = (): string | undefined => {
+    const limit = lab.limit?.();
+    return limit && ((fresh === 0 && why) || limit);
+  };
   const answer = (
     state: Presence["state"],
     rest: Pick<Presence, "why" | "failing" | "isMoot"> = {},
@@ -107,14 +119,14 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
     ...rest,
   });
   for (let i = 0; passes + fresh < needed || fresh === 0; i++) {
-    const limit = lab.limit?.();
-    if (limit !== undefined) return answer("unknown", { why: (fresh === 0 && why) || limit });
+    const limit = whyLimited();
+    if (limit !== undefined) return answer("unknown", { why: limit });
     const varied =
       aims.shift() ??
       variationOf(bases[i % bases.length] ?? plan, i && i + (lab.first ?? 0), lab.keepsTimings);
     const outcome = await attempt(varied, lab);
     if (outcome instanceof UsageError)
-      return answer("unknown", { why: lab.limit?.() ?? `its plan cannot be run: ${reasonOf(outcome)}` });
+      return answer("unknown", { why: whyLimited() ?? `its plan cannot be run: ${reasonOf(outcome)}` });
     runs++;
     if (lab.shows(outcome, varied)) return answer("there", { failing: varied });
     if (i === 0) {
@@ -124,7 +136,7 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
       needed += all.length;
       if (outcome.result.vacuous && all.length > 0) bases = all;
     }
-    why = whyNoPass(outcome, lab.signatures);
+    why = whyNoPass(outcome, varied, lab.signatures);
     if (why === undefined) fresh++;
     else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh)
       return answer("unknown", { why, isMoot: missesMoment(outcome) });
@@ -141,7 +153,7 @@ export async function rateOf(plan: PlanInput, lab: Lab, enough: number, most: nu
     if (outcome instanceof UsageError) break;
     const isFailed = lab.shows(outcome, varied);
     if (isFailed) rate.failed++;
-    if (isFailed || whyNoPass(outcome) === undefined) rate.runs++;
+    if (isFailed || whyNoPass(outcome, varied) === undefined) rate.runs++;
   }
   return rate;
 }
@@ -154,11 +166,17 @@ function attempt(plan: PlanInput, lab: Lab): Promise<Run | UsageError> {
 }
 
 /** Undefined if the run is valid, its faults took effect, and its conditions held. */
-function whyNoPass({ result, history }: Run, signatures: readonly string[] = []): string | undefined {
+function whyNoPass(
+  { result, history }: Run,
+  plan: PlanInput,
+  signatures: readonly string[] = [],
+): string | undefined {
   if (result.validity === "invalid") return `its run now fails in another way: ${result.summary}`;
   const unmet = unmetIn(history);
   if (unmet !== undefined) return `its script does not reach the situation: ${unmet.lack}`;
   if (result.validity === "unknown") return `its run gives no verdict: ${result.summary}`;
+  const lost = plan.services === undefined ? unsupportedChange(history) : undefined;
+  if (lost !== undefined) return `no ${lost.f} of its script succeeds any more: ${lost.error}`;
   if (signatures.length > 0 && signatures.every((each) => isUnchecked(each, result)))
     return "the messages of its runs cannot be checked for the rule that it broke";
   if (!result.vacuous) return undefined;
@@ -166,6 +184,14 @@ function whyNoPass({ result, history }: Run, signatures: readonly string[] = [])
   return result.faults.some(({ starts }) => starts > 0)
     ? "a fault that its run injects has no effect any more"
     : "none of its plan's faults starts; if it needs none, give it faults: []";
+}
+
+/** A change of data that the system no longer offers. Any other refusal may be the fix, as when a deposed leader refuses a write. */
+function unsupportedChange(history: Run["history"]): Operation | undefined {
+  return CHANGES.map((f) => history.byFunction(f))
+    .filter((calls) => calls.every(({ type }) => type !== "ok"))
+    .flat()
+    .find((call) => UNSUPPORTED.includes(classify(call, false).status ?? 0) || namesDefect(call.error ?? ""));
 }
 
 function missesMoment({ result, history }: Run): boolean {

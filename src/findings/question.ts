@@ -1,6 +1,7 @@
 /** The question whether a bug is gone, in the same form for a finding, a saved scenario and a stored run. */
 
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
+import { unlessThrown } from "../../core/attempt.ts";
 import { settingsOf } from "../../core/plan/hints.ts";
 import { merged } from "../../core/plan/layers.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
@@ -21,6 +22,8 @@ export interface Question {
   readonly signatures: readonly string[];
   /** The bug's own script, with today's settings. */
   readonly plan: Plan;
+  /** The run that first showed the bug, if it was shrunk. */
+  readonly original?: Plan | undefined;
   /** The settings and limits that the user gives today. They override those of `foundBy`. */
   readonly given: PlanInput;
   /** Its limits have passed the gate. */
@@ -45,6 +48,8 @@ export function questionOf(
     key: id,
     signatures: patterns.map(({ signature }) => signature),
     plan,
+    // Today's definition may rule out a setting that only the longer run has.
+    original: plans.length > 1 ? unlessThrown(() => readPlan(plans.at(-1), terms, session)) : undefined,
     given: terms.given,
     foundBy: { ...length, limits: { ...parse(session.gate.schema(terms.source), stated, terms.source) } },
   };

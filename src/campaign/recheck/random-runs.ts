@@ -23,6 +23,8 @@ import { asRun, type HuntResult, type HuntTask } from "../hunt/trial.ts";
 const CHANCES = { outage: 0.8, request: 0.6, other: 0.4 };
 /** A plan with more faults was not shrunk, so each run takes only about so many of them. */
 const MOST_OWN = 3;
+/** In seconds. A longer original run would take the whole search. */
+const LONGEST_ORIGINAL = 600;
 
 /**
  * The faults of the search are all that the system is meant to survive.
@@ -60,8 +62,11 @@ export class RandomRuns {
   /** The other faults. The fault that has waited longest for its turn comes first. */
   #waiting: readonly Fault[];
   #number = 0;
+  /** The run that first showed the bug, until it has been repeated. */
+  #original: Plan | undefined;
 
-  constructor(plan: Plan, space: Space, seed: number) {
+  constructor(plan: Plan, space: Space, seed: number, original?: Plan) {
+    this.#original = original && mayRepeat(original, space) ? original : undefined;
     this.ownFaults = ownAmong(space.faults, plan);
     this.#hunter = new Hunter(space, seed, undefined, new Sizer());
     this.#random = seededRandom(seed).fork("random runs");
@@ -77,7 +82,16 @@ export class RandomRuns {
 
   /** The store need not serve without its `essential` nodes. Throws UsageError if no plan can be run. */
   next(secondsLeft: number, essential: readonly string[]): Trial {
-    const hunter = this.#hunter;
+    const [hunter, original] = [this.#hunter, this.#original];
+    this.#original = undefined;
+    if (original !== undefined) {
+      const { seed, workload, faults } = original;
+      return {
+        plan: original,
+        draft: { seed, workload, faults, choices: {} },
+        isEstimated: secondsLeft === Infinity,
+      };
+    }
     const number = ++this.#number;
     const random = this.#random.fork(number);
     // Without a budget, no plan may depend on the speed of the machine.
@@ -107,6 +121,12 @@ export class RandomRuns {
     this.#waiting = [...this.#waiting.filter((each) => !more.includes(each)), ...more];
     return [...ownFaults.filter(() => random.chance(MOST_OWN / ownFaults.length)), ...more];
   }
+}
+
+function mayRepeat(plan: Plan, { deterministic, place, faults }: Space): boolean {
+  const isSurvived = plan.faults.every((fault) => faults.some(({ name }) => name === fault));
+  const isShortLoad = playOf(plan).kind === "load" && plan.duration <= LONGEST_ORIGINAL;
+  return deterministic && plan.place === place && isShortLoad && isSurvived;
 }
 
 function kindOf(fault: Fault): keyof typeof CHANCES {

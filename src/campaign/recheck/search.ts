@@ -14,6 +14,7 @@ import { type Campaign, conduct, type Engine, type Spent } from "../engine.ts";
 import { ExecutorError } from "../executor/executor.ts";
 import { planOfFinding, scriptTrial } from "../explore/scripts/trial.ts";
 import { workOf } from "../hunt/cost.ts";
+import { isStore } from "../hunt/dense.ts";
 import { type Space, spaceOf } from "../hunt/space.ts";
 import { type HuntResult, huntTrial, type Observation } from "../hunt/trial.ts";
 import { Interrupted, type Tally } from "../progress.ts";
@@ -27,6 +28,8 @@ interface SearchRequest {
   readonly input: PlanInput;
   /** The plan that showed the bug. */
   readonly plan: Plan;
+  /** That plan before it was shrunk. It may meet the bug in several ways, of which a partial fix removes only one. */
+  readonly original?: Plan | undefined;
   readonly seed: number;
   /** In seconds. Running trials are given up after it. */
   readonly budget?: number | undefined;
@@ -53,6 +56,8 @@ export interface Searched extends Spent {
   readonly ownFaults: readonly string[];
   /** Of those, of `swarm.faults` and of the faults that the user has named: the faults that never took effect. */
   readonly untriedFaults: readonly string[];
+  /** The functions of the bug's script that several runs have called, and that never succeeded. */
+  readonly unserved?: readonly string[];
   /** True if only the named faults were drawn, because the system does not declare which faults it survives. */
   readonly hasNamedFaults: boolean;
   /** Why the last run that did not count tested nothing. */
@@ -94,6 +99,8 @@ class Search implements Campaign<never, Searched> {
   readonly #known = new Set<string>();
   readonly #served = new Set<string>();
   readonly #unreviewed: Sighting[] = [];
+  /** For each function, the runs in which it was called in vain. */
+  readonly #inVain = new Map<string, number>();
   #begun = 0;
   #work = 1;
   #lastProblem: string | undefined;
@@ -102,13 +109,13 @@ class Search implements Campaign<never, Searched> {
   #review: Promise<void> = Promise.resolve();
 
   constructor(request: SearchRequest, { project }: Session) {
-    const { input, plan, seed, budget, cases } = request;
+    const { input, plan, original, seed, budget, cases } = request;
     this.plans = [input];
     this.budget = budget;
     this.#request = request;
     this.#space = cases === "only" ? spaceOf(input, project) : spaceAround(plan, input, project);
     this.#varied = variedScripts(plan, this.#space, this.#served, seededRandom(seed));
-    this.#randomRuns = new RandomRuns(plan, this.#space, seed);
+    this.#randomRuns = new RandomRuns(plan, this.#space, seed, original);
     this.#cases = new NearCases(plan, this.#space, seed, cases === "only");
     for (const kind of KINDS)
       if (cases !== "only" || kind === "listed") this.#accounts.set(kind, { charged: 0, running: 0 });
@@ -148,7 +155,12 @@ class Search implements Campaign<never, Searched> {
     const { faults, namedFaults, system } = this.#space;
     const ownFaults = this.#randomRuns.ownFaults.map(({ name }) => name);
     const listed = namedFaults || system.swarm?.faults ? faults.map(({ name }) => name) : ownFaults;
+    const { scriptSteps, script = [] } = this.#request.plan;
+    // The fix of a service may well be to refuse a request.
+    const steps = isStore(this.#space) ? (scriptSteps ?? script) : [];
+    const called = new Set(steps.flatMap(({ f }) => f ?? []));
     return {
+      unserved: [...called].filter((f) => (this.#inVain.get(f) ?? 0) > 1 && !this.#served.has(f)),
       ...{ cases, trials, valid, invalid, ...spent, ownFaults },
       passed: this.#passed,
       faults: [...this.#injections.keys()].sort(),
@@ -189,6 +201,7 @@ class Search implements Campaign<never, Searched> {
     const account = this.#accounts.get(kind);
     this.#work += work;
     if (account) account.charged += work;
+    if (result.validity !== "broken") this.#countCalls(result);
     if (result.validity !== "valid") this.#lastProblem = result.summary;
     if (result.validity === "broken") {
       if (result.refused) this.#refusal ??= result.summary;
@@ -198,8 +211,13 @@ class Search implements Campaign<never, Searched> {
     } else if (result.validity === "valid") this.#countPass(group, result);
   }
 
-  #countPass(group: keyof Searched["passed"], { faults, successes }: Observation): void {
-    for (const [f, count] of Object.entries(successes)) if (count > 0) this.#served.add(f);
+  #countCalls({ successes }: Observation): void {
+    for (const [f, count] of Object.entries(successes))
+      if (count > 0) this.#served.add(f);
+      else this.#inVain.set(f, (this.#inVain.get(f) ?? 0) + 1);
+  }
+
+  #countPass(group: keyof Searched["passed"], { faults }: Observation): void {
     const hits = faults.filter((each) => hitsOf(each) > 0 && injectionsOf(each) > 0);
     for (const each of hits)
       this.#injections.set(each.fault, (this.#injections.get(each.fault) ?? 0) + injectionsOf(each));

@@ -23,6 +23,10 @@ it("guesses only the faults of the failing plan, the plainest first", () => {
   expect(faultsOf({ faults: ["power", "partition"] })).toEqual(["", "partition", "power", "power+partition"]);
 });
 
+it("guesses that a snapshot does not survive a power loss", () => {
+  expect(faultsOf({ faults: ["power", "snapshot"] })).toContain("snapshot+power");
+});
+
 it("hits no node that the plan spares, and has no guess for another workload", () => {
   const targetsOf = (target) => [
     ...new Set(

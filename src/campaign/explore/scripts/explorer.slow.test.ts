@@ -151,7 +151,9 @@ it.each([
   ["only as a part of a majority", ["n1,leader", "n2,leader", "n3,leader", "n4,leader"], undefined],
 ])("learns which nodes a store needs %s", async (_, outages, essentialNodes) => {
   const outcomeOf = (steps) => ({ outages: Number(outages.includes(awayIn(steps))), longestWait: 4 });
-  const { plan } = (await explored(outcomeOf, 30, undeclared)).all.at(-1);
+  const { all, order } = await explored(outcomeOf, 30, undeclared);
+  const { plan } = all.at(-1);
+  expect(order.isConsensusGroup).toBe(essentialNodes === undefined);
   expect([plan.essentialNodes, plan.outageWait]).toEqual([essentialNodes, 12]);
 });
 
