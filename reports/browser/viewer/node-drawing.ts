@@ -46,7 +46,7 @@ export function drawStates(sheet: Sheet): void {
   for (const { top, height, bars, levels } of hosts) {
     if (!isDetailed) box(sheet, "muted", 0.05, view.labels, top + 2, view.width, height - 4);
     const first = top + height / 2 + (isDetailed ? 9 : ((1 - levels) * barHeight) / 2);
-    for (const { id, text, from, until = Infinity, level } of bars) {
+    for (const [i, { id, text, from, until = Infinity, level }] of bars.entries()) {
       if (from > view.from + view.span || until < view.from) continue;
       const { kind, colour } = rowOf(model, id) as Row;
       const [[left, wide], y] = [extentBetween(view, from, until), first + level * (high + 1)];
@@ -56,7 +56,13 @@ export function drawStates(sheet: Sheet): void {
         box(sheet, "focus", 1, left - 2, y - high / 2 - 2, wide + 3, high + 4);
       box(sheet, "panel", 1, left, y - high / 2, wide - 1, high);
       box(sheet, own, alpha, left, y - high / 2, Math.max(2, wide - 1), high);
-      if (!isDetailed)
+      // The name of a short fault stands beside its bar, if it fits in before the node's next bar.
+      const needed = 7 * text.length + 6;
+      const next = bars[i + 1];
+      const free = Math.min(view.width, next?.level === level ? view.x(next.from) : Infinity);
+      if (!isDetailed && kind === "fault" && wide < needed && left + wide + needed < free)
+        writeWithin(sheet, "ink", text, left + wide, free, y);
+      else if (!isDetailed)
         writeWithin(sheet, "ink", text, left, drawReplaced(sheet, id, y, high) ?? left + wide, y);
       sheet.spots.push({ id, x1: left, y1: y, x2: left + wide, y2: y, reach: high / 2 });
     }
