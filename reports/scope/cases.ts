@@ -1,7 +1,7 @@
 /** What a reader calls the kinds of script with which a store is explored. The keys are stored, so they never change. */
 export const SCRIPT_WORDS = {
   "no fault": ["run without faults", "runs without faults"],
-  failover: ["failover", "failovers"],
+  failover: ["failover test", "failover tests"],
   "one round": ["simple outage", "simple outages"],
   request: ["admin request", "admin requests"],
   election: ["fault during an election", "faults during elections"],

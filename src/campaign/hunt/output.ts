@@ -267,7 +267,7 @@ function checksOf({ checkers, assertions }: HuntSummary) {
     [
       "guarantees",
       guarantees,
-      ["Checker", ...numeric("Runs that kept it", "Violated it", "Undecided", "Items checked")],
+      ["Checker", ...numeric("Random runs that kept it", "Violated it", "Undecided", "Items checked")],
     ],
     ["assertions", asserted, ["Assertion", "Kind", ...numeric("Times true", "Times false")]],
   ] as const;
