@@ -148,7 +148,9 @@ export function concernedIn(incident: Incident<Recording>): readonly NodeId[] {
   const leaders = scene.leaderships.filter(({ from, until }) => from <= window.until && until >= window.from);
   const { node, nodes } = factsOf(incident);
   const seen = [...incident.witness, { node }, ...leaders].flatMap((each) => each.node ?? []);
-  return [...seen, ...strings(nodes), ...named];
+  // Without a leader, the nodes that a store needs are those to which the others may forward.
+  const needed = scene.leaderships.length === 0 ? (run.plan?.essentialNodes ?? []) : [];
+  return [...seen, ...strings(nodes), ...named, ...needed];
 }
 
 export function faultSteps(incident: Incident<Recording>, { inWindow, likeliest }: Suspects): Row[] {
