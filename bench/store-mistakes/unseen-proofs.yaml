@@ -26,7 +26,12 @@ old-data-under-new-index:
     - { fault: snapshot, target: follower, as: victim, duration: 0 }
     - { f: write, key: x, value: 2 }
     - { wait: 1 }
-    - { fault: restart, target: victim, value: { afterSystemCall: { name: write, target: data.tmp } }, optional: true }
+    - {
+        fault: restart,
+        target: victim,
+        value: { afterSystemCall: { name: write, target: data.tmp } },
+        optional: true,
+      }
     - { fault: snapshot, target: victim, optional: true }
     - { wait: 2 }
     - { heal: all }
@@ -142,19 +147,35 @@ appends-after-torn-record:
   seed: 2 # Whether a power loss tears the record depends on the seed.
   script:
     - { f: write, key: x, times: 6 } # The next record crosses byte 512 of the journal.
-    - { fault: restart, target: n1, value: { afterSystemCall: { name: write, target: journal }, power: true } }
+    - {
+        fault: restart,
+        target: n1,
+        value: { afterSystemCall: { name: write, target: journal }, power: true },
+      }
     - { f: write, key: x, on: n1 }
     - { heal: all }
     - { wait: 1 }
-    - { fault: restart, target: n1, value: { afterSystemCall: { name: write, target: journal }, power: true } }
+    - {
+        fault: restart,
+        target: n1,
+        value: { afterSystemCall: { name: write, target: journal }, power: true },
+      }
     - { f: write, key: x, on: n1 }
     - { heal: all }
     - { wait: 1 }
-    - { fault: restart, target: n1, value: { afterSystemCall: { name: write, target: journal }, power: true } }
+    - {
+        fault: restart,
+        target: n1,
+        value: { afterSystemCall: { name: write, target: journal }, power: true },
+      }
     - { f: write, key: x, on: n1 }
     - { heal: all }
     - { wait: 1 }
-    - { fault: restart, target: n1, value: { afterSystemCall: { name: write, target: journal }, power: true } }
+    - {
+        fault: restart,
+        target: n1,
+        value: { afterSystemCall: { name: write, target: journal }, power: true },
+      }
     - { f: write, key: x, on: n1 }
     - { heal: all }
     - { wait: 1 }
