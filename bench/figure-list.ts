@@ -1,5 +1,4 @@
 /** The figures of the manual: a question, the command that measures it, and how the answer follows from the output. */
-import { median } from "../core/statistics.ts";
 
 interface Figure {
   readonly question: string;
@@ -28,7 +27,7 @@ export const FIGURES: Record<string, Figure> = {
         .filter((line) => line.startsWith("found"))
         .map((line) => Number(first(line, /([\d.]+) CPU-s/)))
         .filter((each) => each <= 120);
-      return `Hunts of two CPU-minutes find ${seconds.length} of 10 such bugs in four styles of store, in a median of ${median(seconds).toFixed(0)} CPU-seconds.`;
+      return `Hunts of two CPU-minutes find ${seconds.length} of 10 such bugs in four styles of store, after ${Math.min(...seconds).toFixed(0)} to ${Math.max(...seconds).toFixed(0)} CPU-seconds.`;
     },
   },
   "known-bugs": {
@@ -44,7 +43,7 @@ export const FIGURES: Record<string, Figure> = {
       const count = (verdict: string): string[] => all(output, new RegExp(`"${verdict}":(\\d+).*CPU-s$`), 7);
       const undecided = [...count("unknown"), ...count("vacuous")];
       const runs = sum([...count("valid"), ...count("invalid"), ...undecided]);
-      return `Of ${runs} random runs on four correct stores, ${sum(count("invalid"))} report a violation, and ${sum(undecided)} end without a verdict.`;
+      return `Of ${runs} random runs on four correct stores, ${sum(count("invalid"))} reported a violation, and ${sum(undecided)} ended without a verdict.`;
     },
   },
   "partial-fixes": {

@@ -61,7 +61,8 @@ it("a night draws scripts, and its pass says what they never reached", async () 
     duration: 1,
     rate: 10,
     faults: ["kill", "transfer"],
-    raftkv: { snapshotEvery: 1e6 },
+    // Entries and bytes can each make a snapshot due.
+    raftkv: { snapshotEvery: 1e6, catchUpBytes: 2 ** 24 },
   };
   const project = open().write("night.json", {
     name: "night",

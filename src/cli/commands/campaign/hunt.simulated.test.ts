@@ -84,9 +84,7 @@ it("scores a planted bug blind", async () => {
     await call("zoo --blind follower-reads-locally --control 0 --jobs 1 --limit 600 --require 100"),
   ).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(
-      /1 of 1 bugs \(100 %\) found blind.*hunt follower-reads-locally .*--blind --seed/s,
-    ),
+    stdout: expect.stringMatching(/1 of 1 bugs found blind.*hunt follower-reads-locally .*--blind --seed/s),
   });
 });
 
