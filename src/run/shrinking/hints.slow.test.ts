@@ -48,6 +48,19 @@ it("shrinks a random trial to a script by roles, without its needless settings",
   expect((await play({ ...plan, bug: "" })).result.validity).toBe("valid");
 });
 
+it("keeps the read of an old value, although an old revision takes fewer calls", async () => {
+  const script = [
+    { at: 3, f: "start-partition", value: { shape: "isolate-leader" } },
+    ...[0, 1].map((thread) => ({ at: 7, thread, f: "write", key: "x", value: thread })),
+    ...["y", "x"].flatMap((key, i) =>
+      [3, 4, 5].map((thread) => ({ at: 8 + i, thread, f: "read", key, value: null })),
+    ),
+  ];
+  const { plan } = await shrunk({ ...DEPOSED, faults: ["partition"], script });
+  const { verdicts } = (await play(plan)).result;
+  expect(verdicts).toContainEqual(expect.objectContaining({ checker: "linearizable", validity: "invalid" }));
+});
+
 it("gives roles to a script at fixed times", async () => {
   const script = [
     { at: 3, f: "start-partition", value: { shape: "isolate-leader" } },

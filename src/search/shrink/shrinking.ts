@@ -156,6 +156,9 @@ export class Shrinking {
 
   isRenamed({ plan, run }: Found): boolean {
     if (this.#name === undefined || run === this.#original.run) return false;
+    // A read of an old value says more than a response with an old revision, although both have this name.
+    const hasOldValue = ({ result }: Run): boolean => anomaliesOf(result, "linearizable").length > 0;
+    if (this.#name === "Stale read" && hasOldValue(this.#original.run) && !hasOldValue(run)) return true;
     return this.options.nameOf?.(plan, run) !== this.#name;
   }
 
