@@ -9,7 +9,11 @@ export function figureParts(): Parts {
   const measured: Record<string, Record<"answer" | "command" | "version" | "machine", string>> = JSON.parse(
     read("docs/evidence/figures.json"),
   );
-  const figures = Object.entries(measured).map(([name, figure]) => ({ ...FIGURES[name], ...figure, name }));
+  const figures = Object.entries(measured).map(([name, figure]) => ({
+    ...figure,
+    name,
+    question: FIGURES[name]?.question ?? name,
+  }));
   const setups = new Set(figures.map(({ version, machine }) => `Faultline ${version} on ${machine}`));
   return {
     "figures:machine": `The figures were measured with ${[...setups].join(", and with ")}.`,

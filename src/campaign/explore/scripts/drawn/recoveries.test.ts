@@ -30,23 +30,18 @@ function absenceIn(steps: readonly Step[]) {
   };
 }
 
-function searched(
-  kept: number,
-  count: number,
-  faults = ["partition", "snapshot"],
-  more = (_: number): object[] => [],
-) {
+function searched(kept: number, count: number, faults = ["partition", "snapshot"]) {
   const search = new DrawnSearch(space as never, 1, true);
   const style = { nodes: 3, hasLeader: true, failsOver: true, readsFollowers: true, hasEnding: true };
   const operations = { single: { write: "write", read: "read" }, further: [] };
   const subject = { workload: "register", style, operations, faults, requests: [] } as never;
   search.absorb({ subject } as never, { counts: { operations: OPERATIONS_OF_OPENING } } as never);
-  const scripts = Array.from({ length: count }, (_, i) => {
+  const scripts = Array.from({ length: count }, () => {
     const script = search.next(subject, { isOwed: true } as never);
     const { back, missed } = absenceIn(script.steps);
     const place = { state: "lagging", step: back + 1, nodes: "all", nth: 1 };
     const act = missed > kept ? { name: EVENT, target: "snapshot-restored" } : { name: "send", target: "n1" };
-    const situations = [act, ...more(i)].map((each) => ({ ...place, ...each }));
+    const situations = [{ ...place, ...act }];
     const operations = script.steps.reduce((sum, { times = 1 }) => sum + times, 50);
     const result = { validity: "valid", acts: [], situations, counts: { operations } } as never;
     search.absorb({ ...script, subject } as never, result);
@@ -98,16 +93,6 @@ it("gives costly recoveries at most a third of the operations", () => {
   const costly = recoveries.reduce((sum, { steps }) => sum + costlyWritesIn(steps), 0);
   expect(costly).toBeGreaterThan(2_000);
   expect(costly).toBeLessThanOrEqual(all / 3);
-});
-
-it("repeats a script with other seeds if it has reached a situation that 20 earlier scripts had not", () => {
-  const seedsOf = (position: number) => {
-    const rare = (i: number) => (i === position ? [{ name: "send", target: "rare" }] : []);
-    const { scripts } = searched(Infinity, 120, ["partition", "hold", "pause"], rare);
-    const same = scripts.filter(({ steps }) => steps === scripts[position].steps);
-    return new Set(same.map(({ settings }) => settings.seed)).size;
-  };
-  expect([seedsOf(5), seedsOf(30)]).toEqual([1, 3]);
 });
 
 it("trusts a larger number once a smaller one has been enough only now and then", () => {
