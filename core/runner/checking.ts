@@ -34,11 +34,11 @@ import {
   withRoutineFailures,
 } from "./run-scope.ts";
 import type { RunStage } from "./stage.ts";
-import { withoutWrites } from "./stages/unwritten.ts";
+import { WRITES, withoutWrites } from "./stages/unwritten.ts";
 import { withoutExited, withoutStarved } from "./starvation.ts";
 
 const ONLY_READS: Verdict = {
-  checker: "writes",
+  checker: WRITES,
   validity: "unknown",
   reason: "the workload only reads; add an operation that writes, or remove needsWrites",
   checked: 0,

@@ -17,6 +17,9 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Omission } from "../../../core/scope.ts";
 import type { Link } from "./link.ts";
 
+/** Precedes the names of two nodes that were slowed. */
+export const FULL_SPEED = "full speed between ";
+
 const DELAY: Nanos = 25 * MILLISECOND;
 /** A conversation only repeats once so many messages in a row, in both directions, were sent before. */
 const STREAK = 16;
@@ -91,7 +94,7 @@ export class Brake {
   omissions(): Omission[] {
     const why = `the simulator delayed each by ${DELAY / MILLISECOND} ms to save CPU time`;
     return [...this.#slowed].map((pair) => ({
-      what: `full speed between ${pair}`,
+      what: FULL_SPEED + pair,
       why: `while messages only repeated, ${why}`,
       remark: `While the messages between ${pair} only repeated, ${why}.`,
     }));

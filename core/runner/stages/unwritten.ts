@@ -16,6 +16,8 @@ import { formOf } from "../../script/functions.ts";
 import type { Test } from "../interfaces.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 
+/** The name of a verdict that a run has only if it wrote nothing. */
+export const WRITES = "writes";
 const UNWRITTEN = "no write was acknowledged during the load";
 
 /** Undefined for a function that the workload does not describe. */
@@ -47,7 +49,7 @@ export function withoutWrites(
   const reason = `${UNWRITTEN}, so a loss of data could not show; raise the rate or the duration`;
   return {
     omissions,
-    verdict: { checker: "writes", validity: "unknown", reason, checked: 0, anomalies: [] },
+    verdict: { checker: WRITES, validity: "unknown", reason, checked: 0, anomalies: [] },
   };
 }
 

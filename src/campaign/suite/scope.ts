@@ -1,6 +1,8 @@
 /** The scope of a suite: that of its trials, cell by cell, and the cells and trials that did not run. */
 
+import { FULL_SPEED } from "../../../cluster/simulator/network/brake.ts";
 import { withRoutineFailures } from "../../../core/runner/run-scope.ts";
+import { WRITES } from "../../../core/runner/stages/unwritten.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
 import { withUses } from "../hunt/accounts.ts";
 import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
@@ -25,7 +27,7 @@ export function scopeOfSuite(
   const reason = open && `in ${nameOfTest(open.cell)}, ${open.summary.split("\n", 1)[0]}`;
   const ofTrials = [...byCell].map(([id, own]): [string, Scope] => {
     const hunt = hunts.find((cell) => cell.id === id);
-    const scope = hunt ? withRoutineFaults(scopeOfCell(own), hunt) : scopeOfCell(own);
+    const scope = hunt ? withRoutineMishaps(scopeOfCell(own), hunt) : scopeOfCell(own);
     return [
       nameOfTest(id),
       cells.length > 1 ? within(nameOfTest(id), scope, ["checker", "operation", "fault"]) : scope,
@@ -59,11 +61,22 @@ export function nameOfTest(id: string): string {
   return `the test "${id}"`;
 }
 
-/** Of the faults that a hunt draws by itself, some find nothing to hit on every night. */
-function withRoutineFaults(scope: Scope, { plan }: Cell): Scope {
-  const marked = (each: Omission): Omission[] =>
-    each.kind === "fault" && !plan.faults?.includes(each.what) ? routine([each]) : [each];
-  return withRoutineFailures({ ...scope, notTried: scope.notTried.flatMap(marked) });
+/**
+ * On every night, a few of a hunt's runs find nothing to hit with a fault that the hunt drew by itself, acknowledge no
+ * write, or are slowed by the simulator. If no run acknowledges a write, the omission of that operation says so.
+ */
+function withRoutineMishaps(scope: Scope, { plan }: Cell): Scope {
+  const isMishap = ({ kind, what }: Omission): boolean =>
+    (kind === "fault" && !plan.faults?.includes(what)) ||
+    (kind === "checker" && what === WRITES) ||
+    what.startsWith(FULL_SPEED);
+  const marked = (all: readonly Omission[]): Omission[] =>
+    all.flatMap((each) => (isMishap(each) ? routine([each]) : each));
+  return withRoutineFailures({
+    ...scope,
+    notCompared: marked(scope.notCompared),
+    notTried: marked(scope.notTried),
+  });
 }
 
 /** Only the last round of a search counts, since it may have reached what earlier ones missed. */

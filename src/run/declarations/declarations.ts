@@ -108,8 +108,8 @@ export class Declarations {
       const hint = suggestion(method, ADMIN_HOOKS);
       if (hint.endsWith("?") && !ADMIN_HOOKS.includes(method))
         return {
-          what: `admin.${method}`,
-          why: "Faultline does not know this name, and treats it as a request of your own",
+          what: `the hook admin.${method}`,
+          why: "no hook has this name, so Faultline treats the function as a request of your own",
           detail: hint,
         };
       const why = "this request in admin is not among the faults";

@@ -180,7 +180,7 @@ export class ScriptExplorer implements CaseSource {
     const unstalled = StallSearch.notTried([...this.#stalls.values()], this.#isHunt);
     return mergeScopes([
       { notTried: [...ruledOutBy(this, this.#space.system), ...missing, ...unstalled] },
-      scopeOfRuns(this.finished),
+      scopeOfRuns(this.finished, this.#isHunt),
       this.scopeOfPasses,
     ]);
   }

@@ -27,6 +27,9 @@ import { type ExploreCoverage, leftOutOf } from "../summary.ts";
 import { KINDS, type Kind, RANKS } from "./cases.ts";
 import type { FinishedScript, ScriptExplorer } from "./explorer.ts";
 
+/** A hunt draws cases that ask for more than a store owes. They are routine while so many are checked for each of them. */
+const CHECKED_PER_WASTED = 5;
+
 function inWords(kind: keyof typeof SCRIPT_WORDS, count: number): string {
   return `${count} ${nameOfCases(kind, count)}`;
 }
@@ -54,7 +57,7 @@ function undecidedAmong(finished: readonly FinishedScript[]): FinishedScript[] {
   });
 }
 
-export function scopeOfRuns(finished: readonly FinishedScript[]): Scope {
+export function scopeOfRuns(finished: readonly FinishedScript[], isHunt: boolean): Scope {
   const checked = finished.filter(isChecked);
   const open = undecidedAmong(finished);
   const unknown = open.filter(({ result }) => result.validity === "unknown");
@@ -64,12 +67,19 @@ export function scopeOfRuns(finished: readonly FinishedScript[]): Scope {
   const cases = [...groupBy(checked, ({ job }) => job.event ?? "")].map(
     ([what, { length }]): Checked => ({ kind: "case", what, count: length }),
   );
+  const areFew = isHunt && CHECKED_PER_WASTED * (unknown.length + vain.length) <= checked.length;
+  const wasted = (omissions: Omission[]): Omission[] => (areFew ? routine(omissions) : omissions);
   return mergeScopes([
-    { checked: cases },
     {
-      notCompared: undecided("case", unknown.length, open.length - unknown.length, open[0]?.result.summary),
+      checked: cases,
+      notCompared: [
+        ...wasted(undecided("case", unknown.length, 0, unknown[0]?.result.summary)),
+        ...undecided("case", 0, open.length - unknown.length),
+      ],
+      notTried: wasted(
+        omitted(amount(vain.length, "case"), "a fault that was meant to happen had no effect"),
+      ),
     },
-    { notTried: omitted(amount(vain.length, "case"), "a fault that was meant to happen had no effect") },
     {
       notCompared: finished.flatMap(({ result }) =>
         result.validity === "unknown" ? requiredIn(result.scope) : [],
