@@ -5,6 +5,7 @@ import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import type { Fault } from "../../../core/fault.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import type { Omission } from "../../../core/scope.ts";
 import { median } from "../../../core/statistics.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { isOutage } from "../../search/dense/outages.ts";
@@ -71,6 +72,18 @@ export function isTimingOpen({ fixed, place }: Space): boolean {
   return (
     (fixed.faultInterval ?? fixed.roundsPerBoot ?? fixed.faultSchedule) === undefined && place !== "attached"
   );
+}
+
+/** A hunt in a suite easily inherits a `faultInterval` that was meant for the other tests. */
+export function withoutDenseRuns(space: Space): Omission[] {
+  if (!isStore(space) || space.fixed.faultInterval === undefined || space.place === "attached") return [];
+  return [
+    {
+      what: "a hunt's own timing of faults",
+      why: "faultInterval fixes that timing, so the hunt may miss bugs",
+      remedy: "Set `faultInterval` only in the matrices that do not hunt.",
+    },
+  ];
 }
 
 /** The share of the dense runs that have this fault among `all`. Undefined for a fault that is drawn by its weight. */

@@ -53,3 +53,11 @@ it("says what no round has reached", async () => {
 it("says so if it ends before its first round of scripts", async () => {
   expect((await night()).missing).toEqual([DRAWN_SCRIPTS]);
 });
+
+it("says that a faultInterval takes the dense runs away", () => {
+  const scripts = new HuntScripts(spaceOf({ system: "raftkv", faultInterval: 2 }, builtins), cell);
+  const { scope } = scripts.noted({ cell: cell.id, seed: 0, status: "valid", scope: PASS.scope, faults: [] });
+  expect(scope.notTried.filter(({ isRoutine }) => !isRoutine)).toMatchObject([
+    { remedy: expect.stringContaining("faultInterval") },
+  ]);
+});

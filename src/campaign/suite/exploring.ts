@@ -12,7 +12,7 @@ import type { CaseEntry } from "../explore/explorer.ts";
 import { type CaseSource, explorerOf, type FinishedCase } from "../explore/source.ts";
 import { coverageLine } from "../explore/summary.ts";
 import { Accountant, EXPLORING, unused } from "../hunt/accounts.ts";
-import { isTimingOpen } from "../hunt/dense.ts";
+import { isTimingOpen, withoutDenseRuns } from "../hunt/dense.ts";
 import type { Space } from "../hunt/space.ts";
 import { casesOfHunt, scriptsPerTrial, withoutScripts } from "../hunt/strategies/exploring.ts";
 import type { End } from "../scope.ts";
@@ -80,7 +80,7 @@ export class HuntScripts {
     const remedy = this.#cell.untilBudget
       ? "Give the suite more time, for example with `--budget 30m`."
       : `Give the matrix ${this.#cell.matrix} more than ${HUNT_TURNS} seeds.`;
-    const notTried = routine(withoutScripts(this.#space, remedy));
+    const notTried = [...withoutDenseRuns(this.#space), ...routine(withoutScripts(this.#space, remedy))];
     return { ...trial, scope: mergeScopes([trial.scope, { notTried }]) };
   }
 
