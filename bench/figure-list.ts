@@ -43,7 +43,7 @@ export const FIGURES: Record<string, Figure> = {
       const count = (verdict: string): string[] => all(output, new RegExp(`"${verdict}":(\\d+).*CPU-s$`), 7);
       const undecided = [...count("unknown"), ...count("vacuous")];
       const runs = sum([...count("valid"), ...count("invalid"), ...undecided]);
-      return `Of ${runs} random runs on four correct stores, ${sum(count("invalid"))} reported a violation, and ${sum(undecided)} ended without a verdict.`;
+      return `Of ${runs} random runs on four correct stores, ${sum(count("invalid"))} reported a violation, and ${sum(undecided)} stayed inconclusive.`;
     },
   },
   "partial-fixes": {
@@ -79,7 +79,8 @@ export const FIGURES: Record<string, Figure> = {
     question: "How fast is a hard history checked?",
     command: "npm run bench -- classic --histories 0",
     answer(output) {
-      const seconds = all(output, /valid' *│ *'([\d.]+)'/).map(Number);
+      // A row may go on with the verdict and the time of Porcupine.
+      const seconds = all(output, /^│[\d. │]+'(?:in)?valid' *│ *'([\d.]+)'/).map(Number);
       return `Of twelve histories with repeated values and timeouts, ${seconds.length} are decided, in at most ${Math.max(...seconds)} CPU-seconds each.`;
     },
   },
