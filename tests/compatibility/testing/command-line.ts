@@ -9,8 +9,12 @@ import { onTestFinished } from "vitest";
 import { V8_FLAGS } from "../../../src/cli/testing/main.ts";
 
 const MAIN = fileURLToPath(new URL("../../../dist/src/cli/main.js", import.meta.url));
-const { GITHUB_STEP_SUMMARY: _, ...inherited } = process.env;
-const env = { ...inherited, NO_COLOR: "1" };
+
+/** It is read for each command, since a test may have set variables after its imports. */
+function environment(): NodeJS.ProcessEnv {
+  const { GITHUB_STEP_SUMMARY: _, ...inherited } = process.env;
+  return { ...inherited, NO_COLOR: "1" };
+}
 
 export interface Ended {
   readonly status: number;
@@ -28,7 +32,7 @@ export function faultline(
     execFile(
       process.execPath,
       [...V8_FLAGS, main, ...words],
-      { cwd, env: { ...env, ...added } },
+      { cwd, env: { ...environment(), ...added } },
       (error, stdout, stderr) =>
         resolve({ status: error === null ? 0 : Number(error.code ?? -1), stdout, stderr }),
     ),
@@ -37,6 +41,7 @@ export function faultline(
 
 /** A server that ends with the test. */
 export function started(words: readonly string[], cwd: string, main = MAIN): ChildProcess {
+  const env = environment();
   const child = spawn(process.execPath, [main, ...words], { cwd, env, stdio: ["ignore", "pipe", "ignore"] });
   const ended = once(child, "exit");
   onTestFinished(async () => {
