@@ -24,7 +24,7 @@ describe("the Raft libraries from npm", () => {
     // A hunt may meet its other bug first, whose runs take minutes.
     [
       "skiff",
-      "Stale read",
+      "Lost write",
       "sweep --faults kill --nodes 3 --rate 10 --duration 10s --fault-interval 1 --first 1 --seeds 30",
     ],
   ])("%s is valid without faults, and a search finds a %s", async (system, anomaly, search) => {

@@ -28,7 +28,7 @@ testCases(open, {
     anomaly: "minority: no failover",
     prints: [/No failover.*20 s/],
   },
-  "a driver with pings drops it": fixed("silent-member", "minority"),
+  "a driver with pings drops it": fixed("silent-member", "service by a majority"),
 });
 
 it("a watch stays on a member without a leader, unless it requires one", async () => {
@@ -49,7 +49,7 @@ it("a watch stays on a member without a leader, unless it requires one", async (
     anomaly: "minority: no catch-up",
     prints: [/No catch-up.*20 s/],
   });
-  await project.check(fixed("aimed", "minority"));
+  await project.check(fixed("aimed", "service by a majority"));
 });
 
 it("shows the effects of both leaders right after the end of the lease", async () => {

@@ -204,7 +204,7 @@ it("a lost write is shown on the script's own key and read", async () => {
   });
   const { tracked } = await json(project, "suite night.json --jobs 1 --seed 1");
   expect(tracked[0].headline).toMatch(/^Lost write: .* to (x|r0) is gone/);
-  expect(tracked[0].script.at(-1)).toMatch(/f: read.*# returned null/);
+  expect(tracked[0].script.findLast((line) => !line.startsWith("#"))).toMatch(/f: read.*# returned null/);
   const [screen] = readFileSync(resolve(project.path(), tracked[0].shrunk.report), "utf8").split(
     "</section>",
   );

@@ -40,7 +40,8 @@ async function run({ home, cli, latest }: Folder, script: readonly object[], fla
 it("finds a read that fills the cache with an overwritten value, and repeats its trace", async () => {
   const first = await run(racy, SCRIPT);
   const { traceHash } = first.result();
-  expect([first.status, first.out]).toEqual([1, expect.stringMatching(/stale/i)]);
+  // The cache keeps the old value to the end, so clients never see the second write.
+  expect([first.status, first.out]).toEqual([1, expect.stringMatching(/Lost write: .* of 2 /)]);
   const sentence = /thread stood still for 2\.\d s before close in main\.read, main\.go:27/;
   expect(first.out).toMatch(sentence);
   expect(racy.latest("report.html")).toMatch(sentence);
