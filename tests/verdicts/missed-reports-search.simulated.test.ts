@@ -32,8 +32,9 @@ it("a fault that is proven to be needed is no suspect", async () => {
   const project = open();
   await project.check({ args: `${HUNT} --system crash --trials 8`, ...CRASH });
   const page = project.read("store/latest/report.html");
-  expect(page).toContain("Needs reset");
-  expect(page.replace(/<[^>\n]*>/g, "")).not.toMatch(/reset on database-1 *\(suspect\)/);
+  // The failure shrinks to a reset at one call, which is the fault lost-request.
+  expect(page).toContain("Needs lost-request");
+  expect(page.replace(/<[^>\n]*>/g, "")).toMatch(/lost-request on database-1 *\(needed\)/);
 });
 
 it("the line that logs an error is no suspect, and the error is on the first screen", async () => {
