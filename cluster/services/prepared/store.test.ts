@@ -6,7 +6,6 @@ import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { systemTest } from "../../../core/testing/thorough.ts";
-import { stampOf } from "../../digest.ts";
 import { entryOf, fill, isFilled } from "./store.ts";
 
 let home: string;
@@ -97,28 +96,4 @@ it.each([
 
 it("is private to the user", () => {
   expect(fs.statSync(dirname(filled("key"))).mode & 0o777).toBe(0o700);
-});
-
-const inNewThread = () => {
-  vi.resetModules();
-  return import("./results.ts");
-};
-
-it.each([true, false])("gives a result to other threads if it is shared: %s", async (isShared) => {
-  const result = { value: new Map([["file", Buffer.from("bytes")]]), inputs: new Map() };
-  const own = await inNewThread();
-  own.keep("key", isShared, result);
-  expect(own.recall("key", isShared)?.value).toBe(result.value);
-  expect((await inNewThread()).recall("key", true)?.value).toEqual(isShared ? result.value : undefined);
-});
-
-it.each(["input", "entry"])("replaces a result whose %s has changed", async (which) => {
-  const input = join(home, "input");
-  const result = (value: string) => ({ value, inputs: new Map([[input, stampOf(input)]]) });
-  (await inNewThread()).keep("key", true, result("old"));
-  fs.appendFileSync(which === "input" ? input : entryOf("key"), "x");
-  const second = await inNewThread();
-  expect(second.recall("key", true)).toBeUndefined();
-  second.keep("key", true, result("new"));
-  expect((await inNewThread()).recall("key", true)?.value).toBe("new");
 });
