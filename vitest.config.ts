@@ -18,7 +18,7 @@ const SLOW_PATCHING = ["cluster/simulator/node/**/*.slow.test.ts", "src/project/
 /** Tests that replace modules, which works only for the modules that Vitest has transformed. */
 const MOCKING = [
   "cluster/privileges.test.ts",
-  "cluster/services/prepared/store.test.ts",
+  "cluster/services/prepared/results.test.ts",
   "core/runner/memory.test.ts",
   "core/runtime/crc32.test.ts",
   "core/runtime/heap.test.ts",
