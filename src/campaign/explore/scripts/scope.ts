@@ -27,7 +27,7 @@ import { type ExploreCoverage, leftOutOf } from "../summary.ts";
 import { KINDS, type Kind, RANKS } from "./cases.ts";
 import type { FinishedScript, ScriptExplorer } from "./explorer.ts";
 
-/** A hunt draws cases that ask for more than a store owes. They are routine while so many are checked for each of them. */
+/** A wasted case has no verdict, or a fault without effect. A hunt only counts wasted cases if it has checked this many times as many cases. */
 const CHECKED_PER_WASTED = 5;
 
 function inWords(kind: keyof typeof SCRIPT_WORDS, count: number): string {
