@@ -1,5 +1,5 @@
-/** The nights with figures and the stalls of 0.7.0 work with the packed package. */
-import { writeFileSync } from "node:fs";
+/** The nights with figures of 0.7.0 and 0.8.0, and the stalls of 0.7.0, work with the packed package. */
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { expectPages, installed } from "./testing/package.ts";
@@ -53,6 +53,47 @@ describe("four consecutive nights", () => {
     const { call } = project();
     expect(await call("tune tuning.yaml --jobs 1 --json new.json")).toMatchObject({ status: 0 });
     expect(await call("compare store/tunings/rates/2027-01-02-090523 new.json")).toMatchObject({ status: 0 });
+  });
+});
+
+describe("the nights of 0.8.0", () => {
+  const [FIRST, LAST] = ["094155", "094200"].map((time) => `store/suites/nightly/2027-01-03-${time}`);
+  const project = () => open("0.8.0/projects/nights");
+
+  it("hand on their baseline, which shows a slowdown after its first night is deleted", async () => {
+    const { path, call, json } = project();
+    rmSync(join(path, FIRST), { recursive: true });
+    writeFileSync(join(path, "code.mjs"), "export const [delayMs, forgets] = [30, false];");
+    const { status, stdout } = await call("suite --jobs 1 --seed 3000 --json");
+    const { trend, page } = JSON.parse(stdout);
+    expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
+    // A young baseline also takes in the new night, after the two stored ones.
+    expect(json(page.replace("index.html", "baselines.json")).baselines).toMatchObject(
+      json(`${LAST}/baselines.json`).baselines.map(({ figure, samples: [first, last] }) => ({
+        figure,
+        samples: [first, last, expect.anything()],
+      })),
+    );
+    expect(status).toBe(1);
+  });
+
+  it("have a comparison with a commit beside them, which is served with its figures", async () => {
+    const comparison = "comparisons/nightly/2027-01-03-094212";
+    await expectPages(await project().serve(), [
+      ["/comparisons/", comparison],
+      [`/runs/${comparison}/index.html`, "05c166d", "13.1 ms", "33.1 ms"],
+    ]);
+  });
+
+  it("have a study beside them that chose its seeds, and is compared with a slower one", async () => {
+    const { path, call, json } = project();
+    writeFileSync(join(path, "code.mjs"), "export const [delayMs, forgets] = [30, false];");
+    expect(await call("tune tuning.yaml --jobs 1 --json new.json")).toMatchObject({ status: 0 });
+    expect(json("new.json").study).toMatchObject({ addsSeeds: true });
+    expect(await call("compare store/tunings/rates/2027-01-03-094210 new.json")).toMatchObject({
+      status: 1,
+      stdout: expect.stringMatching(/^WORSE.*11\.4 ms/s),
+    });
   });
 });
 

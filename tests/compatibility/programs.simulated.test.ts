@@ -93,3 +93,13 @@ describe("a program of 0.7.0", () => {
     expect(await call("tune tuning.yaml --trials 2 --set rate=10 --jobs 1")).toMatchObject({ status: 0 });
   });
 });
+
+it("a program of 0.8.0 has its arguments accepted", () => {
+  const loaded = open("0.8.0/programs").evaluate(`await load("./arguments.ts").then(
+    ({ plan, ownEtcd, texts }) => [plan, ownEtcd.name, texts.name])`);
+  expect(loaded).toMatchObject([
+    { initialKeys: 5, clientFailover: true, maxOvertime: 0, scriptTiming: "exact" },
+    "own-etcd",
+    "texts",
+  ]);
+});

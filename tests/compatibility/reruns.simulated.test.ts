@@ -3,7 +3,7 @@ import { readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { installed } from "./testing/package.ts";
-import { ANOMALY, INVALID, KIOSK, NIGHT, TUNING, VALID } from "./testing/stored.ts";
+import { ANOMALY, DENSE, INVALID, KIOSK, LARGE, NIGHT, TUNING, VALID } from "./testing/stored.ts";
 
 const { open } = installed();
 const HEADLINE = /^INVALID {2}Revision gap: /m;
@@ -138,6 +138,36 @@ describe("what the campaigns of 0.4.0 left", () => {
     expect(scope.checked).toContainEqual({ kind: "operation", what: "label", count: 38 });
     expect(status).toBe(0);
   });
+});
+
+describe("the dense run of 0.8.0", () => {
+  const dense = () => open("0.8.0/projects/dense");
+
+  it("fails repro of its finding", async () => {
+    expect(await dense().call(`repro ${DENSE.finding} --trials 1 --jobs 1`)).toMatchObject({
+      status: 1,
+      stdout: expect.stringMatching(/^THERE /),
+    });
+  });
+
+  it("has a schedule that fails again, and passes with the fix", async () => {
+    const { path, call, json } = dense();
+    const line = `run --plan ${DENSE.run}/plan.json --shrink-budget 0`;
+    expect(await call(line)).toMatchObject({ status: 1, stdout: expect.stringMatching(/lost write/i) });
+    expect(json("store/latest/plan.json")).toMatchObject(json(`${DENSE.run}/plan.json`));
+    writeFileSync(join(path, "code.mjs"), "export const isFixed = true;");
+    expect(await call(line)).toMatchObject({ status: 0 });
+  });
+});
+
+it("the large values and the limits of 0.8.0 give the same plan, and both faults take effect", async () => {
+  const { call, json } = open("0.8.0/projects/large");
+  expect(await call("run --plan plan.yaml")).toMatchObject({ status: 0 });
+  expect(json("store/latest/plan.json")).toMatchObject(json(`${LARGE}/plan.json`));
+  expect(json("store/latest/result.json").faults).toMatchObject([
+    { fault: "bandwidth", starts: 1 },
+    { fault: "cpu-slow", starts: 1 },
+  ]);
 });
 
 it.each([

@@ -1,17 +1,21 @@
 /** What earlier releases stored opens whole with the packed package. reruns.simulated.test.ts has the costly uses of it. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { expectPages, installed } from "./testing/package.ts";
 import {
   ANOMALY,
+  CROSS_CHECKED,
+  DENSE,
   DRAWN,
   EXPECTED,
   EXPLORED,
   INVALID,
   KIOSK,
   KV,
+  LARGE,
   NIGHT,
   TUNING,
   VALID,
@@ -37,6 +41,7 @@ describe("a run directory", () => {
     ["0.4.0/projects/kiosk", "store/labels/2026-12-30-103912-seed0", 1, "the label is empty", "cbb66fc"],
     ["0.5.0/projects/kv", KV.run, 1, /stale read/i, "appendEntries"],
     ["0.6.0/projects/scripts", EXPECTED.unmet, 1, /unexpected result/i, "expects 7"],
+    ["0.8.0/projects/large", LARGE, 0, /initial-data: .*keys checked: 5/, "cpu-slow"],
   ] as const)("of %s, %s, is checked and reported", async (folder, run, status, printed, reported) => {
     const { call, text } = open(folder);
     expect(await call(`check ${run} --verbose`)).toMatchObject({
@@ -89,6 +94,32 @@ it("a hunt of 0.6.0 is merged, with the finding of its drawn script", async () =
     findings: [{ id: DRAWN.finding, plan: { scriptSteps: findings[0].plan.script } }],
   });
   expect(status).toBe(1);
+});
+
+it("a hunt of 0.8.0 is merged, with its accounts and the schedule of its dense run", async () => {
+  const { call, json } = open("0.8.0/projects/dense");
+  const { accounts, findings } = json(`store/${DENSE.hunt}/summary.json`);
+  const { status, stdout } = await call("merge store --store merged --shrink-budget 0 --json");
+  expect(JSON.parse(stdout)).toMatchObject({
+    accounts: {
+      strategies: [{ strategy: "random", runs: { invalid: 1 }, operations: 91 }],
+      uses: accounts.uses,
+    },
+    findings: [{ plan: { faultSchedule: findings[0].plan.faultSchedule } }],
+  });
+  expect(status).toBe(1);
+});
+
+it("a real failure of 0.8.0 is served with its use of memory and its related runs", async () => {
+  const { original, simulated, confirmed } = CROSS_CHECKED;
+  const origin = await open("0.8.0/projects/real").serve();
+  await expectPages(origin, [
+    [`/runs/${original}/report.html`, "confirmed on processes", simulated, confirmed],
+    ["/suites/real/2027-01-03-094323/", "F-45fb5a", "confirmed on processes"],
+  ]);
+  const report = await (await fetch(`${origin}/runs/${original}/report.html`)).text();
+  const plotted = inflateRawSync(Buffer.from(/id="viewer-data">([^<]*)/.exec(report)![1]!, "base64"));
+  expect(String(plotted)).toContain('"Memory"');
 });
 
 it.each(EXPLORED)("the findings of $release are accepted from their records", async ({ release, ids }) => {

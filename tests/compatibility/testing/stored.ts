@@ -53,3 +53,20 @@ export const EXPECTED = {
   met: "store/register/2027-01-01-140632-seed1",
   unmet: "store/register/2027-01-01-140635-seed2",
 } as const;
+
+/** In `projects/dense` of 0.8.0: a hunt whose first dense run failed. */
+export const DENSE = {
+  finding: "F-25b3b0",
+  run: "store/register/2027-01-03-094246-seed364915858",
+  hunt: "hunts/diary/2027-01-03-094244",
+} as const;
+
+/** In `projects/large` of 0.8.0: a run with large values, initial data and limited resources. */
+export const LARGE = "store/register/2027-01-03-094320-seed1";
+
+/** In `projects/real` of 0.8.0: a failure on processes, its shrunk run in the simulator, and the real run that confirmed it. */
+export const CROSS_CHECKED = {
+  original: "counter/2027-01-03-094323-seed1",
+  simulated: "counter/2027-01-03-094341-seed1",
+  confirmed: "counter/2027-01-03-094344-seed3",
+} as const;

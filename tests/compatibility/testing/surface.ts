@@ -18,7 +18,17 @@ export interface Surface {
 }
 
 /** The folders of testdata/. */
-export const releases = ["0.1.0", "0.1.0-e5c02b10", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"];
+export const releases = [
+  "0.1.0",
+  "0.1.0-e5c02b10",
+  "0.2.0",
+  "0.3.0",
+  "0.4.0",
+  "0.5.0",
+  "0.6.0",
+  "0.7.0",
+  "0.8.0",
+];
 
 export const surfaces: readonly Surface[] = releases.map((release) =>
   JSON.parse(readFileSync(new URL(`../testdata/${release}/surface.json`, import.meta.url), "utf8")),

@@ -1,0 +1,1 @@
+export const [delayMs, forgets] = [10, false];

@@ -1,0 +1,3 @@
+name: nightly
+maxSlowdown: { latency: 20 }
+matrices: [{ name: load, seeds: 12 }]

@@ -1,0 +1,12 @@
+import { fileURLToPath } from "node:url";
+import { defineSystem } from "faultline";
+
+const tally = defineSystem({
+  name: "tally",
+  defaults: { nodes: 1, workload: "counter", faults: ["kill"] },
+  program: () => ({ command: ["node", fileURLToPath(new URL("server.mjs", import.meta.url))] }),
+  ports: [8080],
+  clients: { counter: ({ http }) => ({ add: (amount) => http.post(`/${amount}`), read: () => http.get("/") }) },
+});
+
+export default { systems: [tally] };
