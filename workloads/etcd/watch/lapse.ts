@@ -1,4 +1,5 @@
 /** Holds streams, tokens and old revisions until the server ends them. The simulator has no server around its nodes. */
+
 import { z } from "zod";
 import {
   compactionBound,
@@ -12,6 +13,7 @@ import { stagger, timeLimit } from "../../../core/generator/timing.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import { routine } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { untyped, type WorkloadFactory, type WorkloadOptions } from "../../../core/workload.ts";
 import { PLAIN_READ } from "../../functions.ts";
@@ -117,7 +119,9 @@ export const lapseWorkload: WorkloadFactory<ServerApi> = {
       generator,
       quiet: timeLimit(others.length === 0 ? 0 : calmFor(settings), stagger(PACE, generator)),
       omissions: () => ({
-        notCompared: [{ what: "the final state", why: "this workload writes only to advance the revision" }],
+        notCompared: routine([
+          { what: "the final state of the workload lapse", why: "it writes only to advance the revision" },
+        ]),
       }),
       checkers: [lapse(settings)],
       setup: async (api) => (checks.includes("token") ? enableAuthentication(api) : undefined),
