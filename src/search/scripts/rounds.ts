@@ -1,53 +1,50 @@
 /**
- * The one list of small scripts, which the search runs first and the shrinker tries in place of a failing run. Each has
- * one round: it injects a fault, and then lets clients work. `writer.ts` turns a round into steps.
+ * The list of small scripts that the search runs first. Each has one round: it injects a fault, and then lets clients work.
+ * `writer.ts` turns a round into steps. src/campaign/README.md names the bug for which each round is on the list.
  */
 
-/** What a round injects. One that lasts takes its nodes away, and the others end at once. */
-interface Hit {
+export interface Round {
   readonly fault: "partition" | "pause" | "kill" | "power";
   readonly target: string;
+  /** A fault that lasts takes its nodes away, and any other fault ends at once. */
   readonly lasts: boolean;
-}
-
-export interface Round extends Hit {
-  /**
-   * What differs from the usual round, which has one write. An idle round has no reads either, since a read may add an
-   * entry to the log. The nodes that it takes away are then as up to date as the others, and can win an election. A long
-   * round outlasts the usual timeouts, and its ending begins by cutting off another follower in place of the leader.
-   */
-  readonly variation?: "idle" | "long" | "slow disks" | "clock back" | "clock forward";
+  /** Whether the clock of the target jumps back too, which keeps a leader within a lease that has expired for the others. */
+  readonly setsClockBack?: boolean;
   /** A function such as `delete` that the round calls in place of its write. */
   readonly operation?: string | undefined;
   /** An operator's request, which is made while the fault lasts, or just before a restart. */
   readonly request?: string | undefined;
 }
 
-const lasting = (fault: Hit["fault"], target: string): Hit => ({ fault, target, lasts: true });
-const restarts = (targets: readonly string[]): Hit[] =>
-  targets.flatMap((target) => (["power", "kill"] as const).map((fault) => ({ fault, target, lasts: false })));
+export const outage = (fault: Round["fault"], target: string): Round => ({ fault, target, lasts: true });
+export const restart = (fault: "power" | "kill", target: string): Round => ({ fault, target, lasts: false });
 
-/** A cut link takes a node from the leader, but not from the others. */
-const CUT_LINK = "follower|leader";
+export const LEADER_CUT_OFF = outage("partition", "leader");
+export const LEADER_WITH_OLD_CLOCK: Round = { ...LEADER_CUT_OFF, setsClockBack: true };
+
 /** The number of splits doubles with each node, so any further nodes stay with the first. */
 const MOST_SPLIT_NODES = 5;
 
-export function plainRounds(nodes: number): Round[] {
+/** A power loss is a kill too, so a kill only stands in for a power loss that the `faults` do not allow. */
+function restartOfAll(faults: readonly string[]): Round {
+  return restart(faults.includes("kill") && !faults.includes("power") ? "kill" : "power", "all");
+}
+
+export function plainRounds(nodes: number, faults: readonly string[]): Round[] {
   return [
-    lasting("partition", "leader"),
-    lasting("kill", "leader"),
-    lasting("pause", "leader"),
-    lasting("partition", "follower"),
-    lasting("kill", "follower"),
-    ...(nodes > 2 ? [lasting("partition", CUT_LINK)] : []),
-    ...(nodes > 4 ? [lasting("partition", "leader,follower")] : []),
-    ...restarts(["all", "followers", "leader", "follower"]),
+    LEADER_CUT_OFF,
+    outage("kill", "leader"),
+    outage("pause", "leader"),
+    outage("partition", "follower"),
+    outage("kill", "follower"),
+    ...(nodes > 4 ? [outage("partition", "leader,follower")] : []),
+    restartOfAll(faults),
   ];
 }
 
 /** The rounds that hit one named node, for a store whose nodes have different tasks. */
 export function roundsOfNode(node: string): Round[] {
-  return [lasting("partition", node), lasting("kill", node), { fault: "power", target: node, lasts: false }];
+  return [outage("partition", node), outage("kill", node), restart("power", node)];
 }
 
 /**
@@ -61,35 +58,17 @@ export function sidesOfSplits(nodes: readonly string[]): string[] {
     .map((side) => side.join());
 }
 
-/** The rounds in which a node misses something, or all nodes have only their disks. Requests are tried in these. */
-export const ROUNDS_OF_REQUESTS: readonly Round[] = [lasting("partition", "follower"), ...restarts(["all"])];
+/** Most mistakes of a request or an operation show when a node has missed it, or when all nodes have only their disks. */
+export function roundsOfRequests(faults: readonly string[]): Round[] {
+  return [outage("partition", "follower"), restartOfAll(faults)];
+}
 
 /** Whether the node that it takes away may go on believing that it leads. */
-export function strandsLeader({ fault, target, lasts }: Hit): boolean {
+export function strandsLeader({ fault, target, lasts }: Round): boolean {
   return lasts && fault !== "kill" && target.startsWith("leader");
 }
 
-/** Whether it says the most among the rounds like it: a partition leaves a node running, and a power loss is a kill too. */
-export function isTelling({ fault, target, lasts, variation }: Round): boolean {
-  if (variation === undefined) return lasts || fault === "power" || target === "all";
-  if (variation === "idle") return target === CUT_LINK;
-  return fault === "partition" && (variation === "long" || variation === "clock back");
-}
-
-export function variedRounds(nodes: number): Round[] {
-  const hits = plainRounds(nodes);
-  const varied = (variation: NonNullable<Round["variation"]>, suits: (hit: Hit) => boolean): Round[] =>
-    hits.filter(suits).map((hit) => ({ ...hit, variation }));
-  return [
-    ...varied("idle", ({ fault }) => fault === "partition"),
-    ...varied("clock back", strandsLeader),
-    ...varied("clock forward", strandsLeader),
-    ...varied("slow disks", ({ fault }) => fault === "power"),
-    ...varied("long", ({ fault, target }) => fault === "partition" && target !== CUT_LINK),
-  ];
-}
-
-/** Whether a round is the other one, or a variation that does all that it does. */
+/** Whether a round does all that the other round does. */
 export function contains(own: Round, other: Round): boolean {
   return (
     own.fault === other.fault &&
@@ -97,6 +76,6 @@ export function contains(own: Round, other: Round): boolean {
     own.lasts === other.lasts &&
     own.operation === other.operation &&
     own.request === other.request &&
-    (other.variation === undefined ? own.variation !== "idle" : own.variation === other.variation)
+    (own.setsClockBack === true || other.setsClockBack !== true)
   );
 }

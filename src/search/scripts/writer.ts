@@ -3,7 +3,6 @@
  * and `operations.ts` translates them for other workloads.
  */
 import type { SystemCall } from "../../../core/cluster.ts";
-import { nodeNames } from "../../../core/plan/services.ts";
 import type { Step } from "../../../core/script/steps.ts";
 import { withoutRoles } from "./roles.ts";
 import { type Round, strandsLeader } from "./rounds.ts";
@@ -40,7 +39,6 @@ export interface CrashPoint extends Omit<SystemCall, "node"> {
 interface Ending {
   /** The names of the faults that last until then. */
   readonly active?: readonly string[];
-  readonly keepsLeader?: boolean | undefined;
   /** For each turn, whether a write comes right before it. */
   readonly writes?: readonly boolean[];
   /** The write that it makes. */
@@ -101,11 +99,10 @@ export class ScriptWriter {
 
   /** The fault comes right after an acknowledged write, of whose commit the followers have yet to hear. */
   ofRound(round: Round): Step[] {
-    const { operation, request, lasts, variation } = round;
+    const { operation, request, lasts } = round;
     const injection = injectionOf(round, FIRST_FAULT);
     const active = injection.flatMap(({ as }) => as ?? []);
-    const hasWrite = variation !== "idle";
-    const stranded = strandsLeader(round) && hasWrite ? [strandedWrites(FIRST_FAULT)] : [];
+    const stranded = strandsLeader(round) ? [strandedWrites(FIRST_FAULT)] : [];
     const requested = request === undefined ? [] : requestOf(request, "rest");
     const before = [
       ...(request === undefined ? [] : SPREAD),
@@ -116,17 +113,12 @@ export class ScriptWriter {
       ...before,
       ...injection,
       ...stranded,
-      ...this.#activity(round),
+      ...this.#activity(operation),
       ...(lasts ? requested : []),
     ];
     // A later write to the same key would hide that a deleted key has returned.
     const write = operation === undefined ? WRITE : { ...WRITE, key: STRANDED_KEY };
-    return this.#script(steps, {
-      active,
-      keepsLeader: variation === "long",
-      writes: [hasWrite, true],
-      write,
-    });
+    return this.#script(steps, { active, write });
   }
 
   /**
@@ -178,13 +170,6 @@ export class ScriptWriter {
     return this.#cast([WRITE, ...SPREAD, ...call, ...requestOf(request), read, ...call, WRITE, read]);
   }
 
-  /** The same request several times, while the random load meets it. */
-  ofRequestUnderLoad(request: string): Step[] {
-    const requests = [1, 2, 3].flatMap((): Step[] => [{ fault: request, duration: 0 }, { wait: 0.5 }]);
-    const load: Step[] = [{ load: true }, { wait: 0.3 }, ...requests, { load: false }];
-    return this.#cast([this.#settled, WRITE, ...load, this.#read("all")]);
-  }
-
   /** No majority is left for a while. The old leader then comes back first, with the writes that it has stranded. */
   withoutMajority(): Step[] {
     const steps: Step[] = [
@@ -193,7 +178,7 @@ export class ScriptWriter {
       strandedWrites("old"),
       { wait: OUTAGE_SECONDS },
       { heal: "old" },
-      ...this.#activity({}),
+      ...this.#activity(),
     ];
     return this.#script(steps, { active: ["others"] });
   }
@@ -209,25 +194,6 @@ export class ScriptWriter {
       [...opening, { ...WRITE, on: "away" }, quiet, this.#read("all")],
       [...opening, quiet, WRITE, this.#read("all")],
     ].map((steps) => this.#cast(steps));
-  }
-
-  /** One node gets a write while all others are down. The others then come back without that node. */
-  withLoneWriter(node: string): Step[] {
-    const others = nodeNames(this.#style.nodes).filter((each) => each !== node);
-    return [
-      ...[
-        this.#settled,
-        WRITE,
-        { fault: "kill", target: others.join(), as: "others" },
-        { ...WRITE, on: node },
-      ],
-      ...[
-        { fault: "kill", target: node },
-        { heal: "others" },
-        { wait: OUTAGE_SECONDS },
-        { f: "read", on: "others" },
-      ],
-    ];
   }
 
   /** A node that has missed a write comes back while all others are down, and gets a read and a write. */
@@ -335,7 +301,7 @@ export class ScriptWriter {
             { heal: "old" },
             ...restart,
             strandedWrites("winner"),
-            ...this.#activity({}),
+            ...this.#activity(),
           ],
           { active: ["away"] },
         ),
@@ -348,14 +314,10 @@ export class ScriptWriter {
   }
 
   #script(body: readonly Step[], given: Ending = {}): Step[] {
-    const { active = [], keepsLeader, writes = [true, true], write = WRITE } = given;
+    const { active = [], writes = [true, true], write = WRITE } = given;
     const ending = TURNS.slice(0, writes.length).flatMap((name, i): Step[] => [
       ...(writes[i] ? [write] : []),
-      {
-        fault: "partition",
-        target: this.#minority(keepsLeader && i === 0 ? "follower" : "leader"),
-        as: name,
-      },
+      { fault: "partition", target: this.#minority("leader"), as: name },
       ...(i === 0 ? active : TURNS.slice(0, 1)).map((heal) => ({ heal })),
       { until: "readable" },
       this.#read("rest"),
@@ -372,16 +334,8 @@ export class ScriptWriter {
   }
 
   /** A successor is awaited by reads, since a write would hide a stale state. */
-  #activity({ variation, operation = "write" }: Pick<Round, "variation" | "operation">): Step[] {
-    if (variation === "idle") return [{ wait: OUTAGE_SECONDS }];
-    const write = { f: operation };
-    return [
-      { until: "readable" },
-      this.#read("all"),
-      write,
-      this.#read("all"),
-      ...(variation === "long" ? [{ wait: OUTAGE_SECONDS }, write, this.#read("all")] : []),
-    ];
+  #activity(operation = "write"): Step[] {
+    return [{ until: "readable" }, this.#read("all"), { f: operation }, this.#read("all")];
   }
 
   #read(on: "all" | "rest"): Step {
@@ -398,19 +352,14 @@ function requestOf(request: string, target?: string): Step[] {
   return [{ fault: request, ...(target && { target }), duration: 0 }, { wait: REQUEST_SECONDS }];
 }
 
-function injectionOf({ fault, target, lasts, variation }: Round, name: string): Step[] {
-  const jump = (kind: string, nodes: string): Step => ({
+function injectionOf({ fault, target, lasts, setsClockBack }: Round, name: string): Step[] {
+  const jump: Step = {
     fault: "clock",
-    target: nodes,
-    value: { kind, byMs: JUMP_MS },
+    target: name,
+    value: { kind: "jump-back", byMs: JUMP_MS },
     as: "jump",
-  });
-  return [
-    { fault, target, ...(lasts ? { as: name } : { duration: 0 }) },
-    // Either keeps the leader within a lease that the others take for expired.
-    ...(variation === "clock back" ? [jump("jump-back", name)] : []),
-    ...(variation === "clock forward" ? [jump("jump-forward", "rest")] : []),
-  ];
+  };
+  return [{ fault, target, ...(lasts ? { as: name } : { duration: 0 }) }, ...(setsClockBack ? [jump] : [])];
 }
 
 function strandedWrites(on: string): Step {

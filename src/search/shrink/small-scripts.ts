@@ -1,4 +1,4 @@
-/** The small scripts of the search as plans, which the shrinker tries in place of a failing run. */
+/** Small scripts as plans, which the shrinker tries in place of a failing run. */
 
 import { withFewerNodes } from "../../../core/plan/regions.ts";
 import { CONCLUDE, type Plan } from "../../../core/plan.ts";
@@ -6,7 +6,7 @@ import { whyBeyondLimits } from "../../../core/script/limits.ts";
 import { scripted } from "../../../core/script/recorded.ts";
 import type { Step } from "../../../core/script/steps.ts";
 import { type Operations, underWorkload } from "../scripts/operations.ts";
-import { isTelling, plainRounds, ROUNDS_OF_REQUESTS, type Round } from "../scripts/rounds.ts";
+import { outage, type Round, restart } from "../scripts/rounds.ts";
 import { ScriptWriter } from "../scripts/writer.ts";
 
 /** What is known of a store and its workload. */
@@ -20,8 +20,19 @@ export interface StoreStyle {
   readonly requests: readonly string[];
 }
 
-/** The faults in the order in which the shrinker prefers them. A reader understands a kill most easily. */
-const PREFERRED = ["kill", "partition", "pause", "power"];
+/**
+ * The rounds in the order in which the shrinker prefers them. A reader understands a kill most easily. The search lists
+ * fewer, since it only has to show a bug, while a finding should hit no more nodes and links than its bug needs.
+ */
+const ROUNDS: readonly Round[] = [
+  outage("kill", "leader"),
+  outage("kill", "follower"),
+  restart("kill", "all"),
+  ...["leader", "follower", "follower|leader"].map((target) => outage("partition", target)),
+  outage("pause", "leader"),
+  ...["all", "followers", "leader", "follower"].map((target) => restart("power", target)),
+];
+const ROUNDS_OF_REQUESTS = [outage("partition", "follower"), restart("power", "all"), restart("kill", "all")];
 
 /** The scripts with at most one of the plan's faults, on three nodes with its settings. The first has no fault. */
 export function smallScripts(plan: Plan, style: StoreStyle): Plan[] {
@@ -29,7 +40,7 @@ export function smallScripts(plan: Plan, style: StoreStyle): Plan[] {
   const operations = [undefined, ...(style.operations?.further ?? [])];
   const scripts = operations.flatMap((operation): Step[][] => [
     [{ f: "write" }, ...(operation === undefined ? [] : [{ f: operation }]), { f: "read", on: "all" }],
-    ...rounds().flatMap((round) => writer.briefly({ ...round, operation })),
+    ...ROUNDS.flatMap((round) => writer.briefly({ ...round, operation })),
     ...style.requests.map((request) => writer.ofRequest(request, operation)),
   ]);
   return plansOf(scripts, plan, style);
@@ -51,7 +62,7 @@ export function failoverScripts(plan: Plan, style: StoreStyle): Plan[] {
   if (plan.nodes < 3 || !style.failsOver) return [];
   const writer = writerOf(plan, style);
   return plansOf(
-    rounds().map((round) => writer.ofRound(round)),
+    ROUNDS.map((round) => writer.ofRound(round)),
     plan,
     style,
   );
@@ -61,18 +72,12 @@ export function failoverScripts(plan: Plan, style: StoreStyle): Plan[] {
 export function longScripts(plan: Plan, writes: number, style: StoreStyle): Plan[] {
   const writer = writerOf(plan, style);
   const canLag = plan.nodes > 2 && style.failsOver;
-  const suitable = rounds().filter(({ target, lasts }) => !lasts || (target === "follower" && canLag));
+  const suitable = ROUNDS.filter(({ target, lasts }) => !lasts || (target === "follower" && canLag));
   return plansOf(
     suitable.map((round) => writer.withManyWrites(round, writes)),
     plan,
     style,
   );
-}
-
-function rounds(): Round[] {
-  return plainRounds(3)
-    .filter(isTelling)
-    .sort((a, b) => PREFERRED.indexOf(a.fault) - PREFERRED.indexOf(b.fault));
 }
 
 function writerOf(plan: Plan, { hasLeader, failsOver }: StoreStyle, hasEnding = true): ScriptWriter {

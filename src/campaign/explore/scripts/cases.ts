@@ -6,14 +6,12 @@ import { NO_LEADER } from "../../../../core/script/cast.ts";
 import type { Step } from "../../../../core/script/steps.ts";
 import type { Operations } from "../../../search/scripts/operations.ts";
 import {
-  contains,
-  isTelling,
+  LEADER_WITH_OLD_CLOCK,
   plainRounds,
-  ROUNDS_OF_REQUESTS,
   type Round,
   roundsOfNode,
+  roundsOfRequests,
   sidesOfSplits,
-  variedRounds,
 } from "../../../search/scripts/rounds.ts";
 import { type CrashPoint, type Occasion, ScriptWriter, type Style } from "../../../search/scripts/writer.ts";
 import { type ScriptObservation, withEffect } from "./trial.ts";
@@ -74,8 +72,6 @@ export interface Subject {
 const OCCASIONS: readonly Occasion[] = ["follower's write", "leader's write", "election"];
 /** The most calls of one kind at which a node crashes on one occasion. A leader sends each message to two followers. */
 const MOST_NTH = 2;
-/** Long enough for a write to be acknowledged while a sync that nothing waits for is still under way. */
-const SLOW_DISKS: PlanInput = { disk: { syncMs: 50 } };
 /** A load with which rare functions occur within a second, and many calls are under way at once. */
 const DENSE_LOAD: PlanInput = { rate: 50, concurrency: 9 };
 
@@ -120,59 +116,45 @@ export class StoreCases {
 
   /** The rounds with one plain fault, and the operator's requests. */
   addPlain(rank: number): void {
-    for (const round of plainRounds(this.#subject.style.nodes)) this.#addRound(round, rank);
+    const { style, faults } = this.#subject;
+    for (const round of plainRounds(style.nodes, faults)) this.#addRound(round, rank);
     this.#addRequests(rank);
   }
 
   #addRequests(rank: number): void {
     const { style, operations, requests } = this.#subject;
     const writer = new ScriptWriter(style);
-    for (const request of requests) {
-      const own = { event: "request", rank } as const;
-      for (const operation of operations.single ? [undefined, ...operations.further] : [])
-        this.#add({ ...own, names: ["request"], steps: writer.ofRequest(request, operation) });
-      this.#add({
-        ...own,
-        names: ["request under load"],
-        steps: writer.ofRequestUnderLoad(request),
-        settings: DENSE_LOAD,
-      });
-    }
+    for (const request of requests)
+      for (const operation of operations.single ? [undefined, ...operations.further] : [undefined])
+        this.#add({
+          event: "request",
+          rank,
+          names: ["request"],
+          steps: writer.ofRequest(request, operation),
+        });
   }
 
   /** Unless the store `isOwed` service by any majority, its nodes may have different tasks, and scripts name each. */
   addAll(isOwed: boolean): void {
-    const { style, operations, requests } = this.#subject;
+    const { style, operations, faults, requests } = this.#subject;
     const { nodes, hasLeader, failsOver } = style;
     const writer = new ScriptWriter(style);
-    const rankOf = (round: Round): number => (isTelling(round) ? RANKS.telling : RANKS.varied);
-    // Most mistakes of an operation or a request show when a node has missed it, or when all nodes restart.
-    const rankBeside = (round: Round): number =>
-      isTelling(round) && ROUNDS_OF_REQUESTS.some((each) => contains(round, each))
-        ? RANKS.telling
-        : RANKS.crashPoint;
-    for (const round of plainRounds(nodes)) this.#addRound(round, rankOf(round));
+    for (const round of [...plainRounds(nodes, faults), LEADER_WITH_OLD_CLOCK])
+      this.#addRound(round, RANKS.telling);
     // Reads of followers that fail without any fault would hide what these scripts look for.
     const sides = style.readsFollowers ? ["leader", ...(isOwed ? [] : sidesOfSplits(nodeNames(nodes)))] : [];
-    const writers = isOwed && hasLeader ? [] : nodeNames(nodes);
     for (const side of sides)
       this.#addNamed("first requests", RANKS.crashPoint, writer.ofFirstRequests(side));
-    for (const node of style.readsFollowers ? writers : [])
-      this.#addNamed("lone writer", RANKS.crashPoint, [writer.withLoneWriter(node)]);
-    for (const round of variedRounds(nodes)) this.#addRound(round, rankOf(round));
     const hasMajority = failsOver && nodes > 2;
     if (hasMajority && hasLeader) {
       this.#addNamed("no majority", RANKS.telling, [writer.withoutMajority()]);
       this.#addNamed("lost winner", RANKS.telling, writer.ofElections(), "election");
     }
     this.#addRequests(RANKS.telling);
-    for (const operation of [undefined, ...operations.further]) {
-      for (const round of operation === undefined ? [] : plainRounds(nodes).filter(isTelling))
-        this.#addRound({ ...round, operation }, rankBeside(round));
-      for (const request of requests)
-        for (const round of ROUNDS_OF_REQUESTS)
-          this.#addRound({ ...round, operation, request }, rankBeside(round));
-    }
+    for (const operation of [undefined, ...operations.further])
+      for (const request of operation === undefined ? requests : [undefined, ...requests])
+        for (const round of roundsOfRequests(faults))
+          this.#addRound({ ...round, operation, request }, RANKS.telling);
     // Without a leader, the plain rounds have named the first two nodes.
     for (const node of !isOwed || !hasLeader ? nodeNames(nodes).slice(hasLeader ? 0 : 2) : [])
       for (const round of roundsOfNode(node)) this.#addRound(round, RANKS.crashPoint);
@@ -202,14 +184,13 @@ export class StoreCases {
 
   #addRound(round: Round, rank: number): void {
     const steps = new ScriptWriter(this.#subject.style).ofRound(round);
-    const settings = round.variation === "slow disks" && { settings: SLOW_DISKS };
-    this.#add({ event: "one round", names: [nameOf(round)], rank, round, steps, ...settings });
+    this.#add({ event: "one round", names: [nameOf(round)], rank, round, steps });
   }
 }
 
-function nameOf({ fault, target, lasts, variation, operation, request }: Round): string {
+function nameOf({ fault, target, lasts, setsClockBack, operation, request }: Round): string {
   const hit = `${fault === "kill" && !lasts ? "restart" : fault} ${target.replace(",", " and ")}`;
-  return [hit, variation, operation, request && "request"].filter(Boolean).join(" + ");
+  return [hit, setsClockBack && "clock back", operation, request && "request"].filter(Boolean).join(" + ");
 }
 
 function crashPointsAt(calls: readonly { name: string; target: string; count: number }[]): CrashPoint[] {

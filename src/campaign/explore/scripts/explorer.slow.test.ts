@@ -99,12 +99,14 @@ it("is unknown if a script is", async () => {
 
 it("leaves out the scripts that contain a failing round", async () => {
   const explorer = await explored((steps) =>
-    steps.some(({ fault }) => fault === "pause") ? { validity: "invalid" } : {},
+    steps.some(({ fault, target, as }) => `${fault} ${target} ${as}` === "partition leader first")
+      ? { validity: "invalid" }
+      : {},
   );
-  expect(
-    explorer.finished.filter(({ job, result }) => job.round && result.validity === "invalid"),
-  ).toHaveLength(1);
-  expect(explorer.superseded.map(({ round }) => round.variation)).toEqual(["clock back", "clock forward"]);
+  expect(explorer.superseded.map(({ names }) => names.join())).toEqual([
+    "partition leader",
+    "partition leader + clock back",
+  ]);
 });
 
 it("names nodes if no leader is known", async () => {
@@ -262,6 +264,18 @@ it("has only the faults that were named", async () => {
   );
   expect(new Set(stepsOf(explorer).flatMap(({ fault }) => fault ?? []))).toEqual(new Set(["kill"]));
   expect(omissions(explorer)).toContainEqual(expect.stringMatching(/^partition: /));
+});
+
+it.each([
+  [["kill", "power"], "power all"],
+  [["kill"], "restart all"],
+])("restarts all nodes in one listed script under the faults %j", async (faults, name) => {
+  const { all } = await explored(
+    undefined,
+    30,
+    spaceOf({ ...space.fixed, workload: "register", faults }, builtins),
+  );
+  expect(all.flatMap(({ job }) => (job.round?.target === "all" ? job.names : []))).toEqual([name]);
 });
 
 it("draws faults and requests beside the load of another workload", async () => {

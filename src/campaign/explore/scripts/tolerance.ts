@@ -11,7 +11,7 @@ import { nodeNames } from "../../../../core/plan/services.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Step } from "../../../../core/script/steps.ts";
 import type { SystemDefinition } from "../../../../systems/define.ts";
-import { plainRounds, type Round } from "../../../search/scripts/rounds.ts";
+import { LEADER_CUT_OFF } from "../../../search/scripts/rounds.ts";
 import { ScriptWriter, type Style } from "../../../search/scripts/writer.ts";
 import { type Pending, RANKS, type Subject } from "./cases.ts";
 import type { ScriptObservation } from "./trial.ts";
@@ -71,7 +71,7 @@ export class Tolerance {
     });
     // The plainest round comes before the ending alone, since a failure of that round repeats on any backend.
     if (subject.style.failsOver && (this.isOwed || hasLeader)) {
-      const round = plainRounds(nodes)[0] as Round;
+      const round = LEADER_CUT_OFF;
       const failsOver = this.#hasServed(yield { ...patient(writer.ofRound(round)), round });
       restyle({ failsOver });
       // That failure is a finding already, and would hide any other in the scripts that follow.

@@ -8,12 +8,11 @@
 import { whyBeyondLimits } from "../../../../core/script/limits.ts";
 import type { Step } from "../../../../core/script/steps.ts";
 import {
-  isTelling,
+  LEADER_WITH_OLD_CLOCK,
   plainRounds,
-  ROUNDS_OF_REQUESTS,
   type Round,
   roundsOfNode,
-  variedRounds,
+  roundsOfRequests,
 } from "../../../search/scripts/rounds.ts";
 import { ScriptWriter } from "../../../search/scripts/writer.ts";
 import { effectsOf, stepsOf, subjectOf } from "../../explore/scripts/plans.ts";
@@ -30,26 +29,21 @@ export function joinedScripts(space: Space, workload: string, nodes: number, has
   const subject = subjectOf(workload, style, space);
   if (subject.operations.single === undefined) return [];
   const writer = new ScriptWriter(style);
-  const listed = [...plainRounds(nodes), ...variedRounds(nodes)].filter(
-    ({ variation }) => variation !== "slow disks",
-  );
+  const { faults, requests } = subject;
   const rounds: Round[] = [
-    ...listed.filter(isTelling),
+    ...plainRounds(nodes, faults),
+    LEADER_WITH_OLD_CLOCK,
     ...(hasLeader ? [] : roundsOfNode(`n${nodes}`)),
-    ...subject.requests.flatMap((request) => ROUNDS_OF_REQUESTS.map((round) => ({ ...round, request }))),
+    ...requests.flatMap((request) => roundsOfRequests(faults).map((round) => ({ ...round, request }))),
   ];
   const hasElections = failsOver && hasLeader;
-  const likeliest = [
+  const allowed = [
     ...rounds.map((round) => writer.ofRound(round)),
     ...(hasElections ? [writer.withoutMajority()] : []),
-  ];
-  const others = [
     writer.withOneStaleNode(),
-    ...listed.filter((round) => !isTelling(round)).map((round) => writer.ofRound(round)),
-  ];
-  const allowed = [...likeliest, ...others]
+  ]
     .map((steps) => stepsOf({ steps }, subject, space))
-    .filter((steps) => effectsOf(steps).every((fault) => subject.faults.includes(fault)))
+    .filter((steps) => effectsOf(steps).every((fault) => faults.includes(fault)))
     .filter((steps) => whyBeyondLimits(steps, { ...fixed, nodes }) === undefined);
   return Array.from({ length: Math.ceil(allowed.length / SCRIPTS_PER_BOOT) }, (_, boot) =>
     allowed
