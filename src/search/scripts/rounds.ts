@@ -22,9 +22,6 @@ export const restart = (fault: "power" | "kill", target: string): Round => ({ fa
 export const LEADER_CUT_OFF = outage("partition", "leader");
 export const LEADER_WITH_OLD_CLOCK: Round = { ...LEADER_CUT_OFF, setsClockBack: true };
 
-/** The number of splits doubles with each node, so any further nodes stay with the first. */
-const MOST_SPLIT_NODES = 5;
-
 /** A power loss is a kill too, so a kill only stands in for a power loss that the `faults` do not allow. */
 function restartOfAll(faults: readonly string[]): Round {
   return restart(faults.includes("kill") && !faults.includes("power") ? "kill" : "power", "all");
@@ -45,17 +42,6 @@ export function plainRounds(nodes: number, faults: readonly string[]): Round[] {
 /** The rounds that hit one named node, for a store whose nodes have different tasks. */
 export function roundsOfNode(node: string): Round[] {
   return [outage("partition", node), outage("kill", node), restart("power", node)];
-}
-
-/**
- * One side of each way to split the nodes into two sides of at least two nodes. In a store with a controller, it matters
- * on which side that node is.
- */
-export function sidesOfSplits(nodes: readonly string[]): string[] {
-  const [, ...others] = nodes.slice(0, MOST_SPLIT_NODES);
-  return Array.from({ length: 1 << others.length }, (_, bits) => others.filter((_, i) => bits & (1 << i)))
-    .filter(({ length }) => length > 1 && length < nodes.length - 1)
-    .map((side) => side.join());
 }
 
 /** Most mistakes of a request or an operation show when a node has missed it, or when all nodes have only their disks. */

@@ -3,6 +3,7 @@
  * and `operations.ts` translates them for other workloads.
  */
 import type { SystemCall } from "../../../core/cluster.ts";
+import { nodeNames } from "../../../core/plan/services.ts";
 import type { Step } from "../../../core/script/steps.ts";
 import { withoutRoles } from "./roles.ts";
 import { type Round, strandsLeader } from "./rounds.ts";
@@ -183,17 +184,23 @@ export class ScriptWriter {
     return this.#script(steps, { active: ["others"] });
   }
 
-  /**
-   * A node that is cut off may notice that at its first request, and refuse all others. So in these two scripts no probe
-   * reaches the target. Its first request is a write at once, or a read after the others have had time to go on.
-   */
-  ofFirstRequests(target: string): Step[][] {
-    const opening: Step[] = [this.#settled, WRITE, { fault: "partition", target, as: "away" }];
-    const quiet: Step = { wait: OUTAGE_SECONDS };
+  /** One node gets a write while all others are down. The others then come back without that node. */
+  withLoneWriter(node: string): Step[] {
+    const others = nodeNames(this.#style.nodes).filter((each) => each !== node);
     return [
-      [...opening, { ...WRITE, on: "away" }, quiet, this.#read("all")],
-      [...opening, quiet, WRITE, this.#read("all")],
-    ].map((steps) => this.#cast(steps));
+      ...[
+        this.#settled,
+        WRITE,
+        { fault: "kill", target: others.join(), as: "others" },
+        { ...WRITE, on: node },
+      ],
+      ...[
+        { fault: "kill", target: node },
+        { heal: "others" },
+        { wait: OUTAGE_SECONDS },
+        { f: "read", on: "others" },
+      ],
+    ];
   }
 
   /** A node that has missed a write comes back while all others are down, and gets a read and a write. */

@@ -11,7 +11,6 @@ import {
   type Round,
   roundsOfNode,
   roundsOfRequests,
-  sidesOfSplits,
 } from "../../../search/scripts/rounds.ts";
 import { type CrashPoint, type Occasion, ScriptWriter, type Style } from "../../../search/scripts/writer.ts";
 import { type ScriptObservation, withEffect } from "./trial.ts";
@@ -142,9 +141,9 @@ export class StoreCases {
     for (const round of [...plainRounds(nodes, faults), LEADER_WITH_OLD_CLOCK])
       this.#addRound(round, RANKS.telling);
     // Reads of followers that fail without any fault would hide what these scripts look for.
-    const sides = style.readsFollowers ? ["leader", ...(isOwed ? [] : sidesOfSplits(nodeNames(nodes)))] : [];
-    for (const side of sides)
-      this.#addNamed("first requests", RANKS.crashPoint, writer.ofFirstRequests(side));
+    const writers = isOwed && hasLeader ? [] : nodeNames(nodes);
+    for (const node of style.readsFollowers ? writers : [])
+      this.#addNamed("lone writer", RANKS.crashPoint, [writer.withLoneWriter(node)]);
     const hasMajority = failsOver && nodes > 2;
     if (hasMajority && hasLeader) {
       this.#addNamed("no majority", RANKS.telling, [writer.withoutMajority()]);
