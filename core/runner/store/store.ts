@@ -200,8 +200,8 @@ export class Store {
     if (refusal === undefined || !(this.leaders.followersRefuse || this.#hasWaited)) return [];
     const { status } = classify(refusal, false);
     const remedy = status
-      ? `If a refused write is never applied, add \`{ fail: [${status}] }\` to the request.`
-      : "If a refused write is never applied, let the client `throw new DefiniteError()`.";
+      ? `If a refused write is never applied, add \`{ fail: [${status}] }\` to the request of \`${refusal.f}\`.`
+      : `If a refused write is never applied, let the client's \`${refusal.f}\` throw a \`DefiniteError\`.`;
     return [{ what: "refused writes", why: "Faultline assumes that they may still take effect", remedy }];
   }
 }

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
+import { requiredIn } from "../../../../core/scope.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
 import { whyBeyondLimits } from "../../../../core/script/limits.ts";
 import type { Step } from "../../../../core/script/steps.ts";
@@ -264,6 +265,19 @@ it("has only the faults that were named", async () => {
   );
   expect(new Set(stepsOf(explorer).flatMap(({ fault }) => fault ?? []))).toEqual(new Set(["kill"]));
   expect(omissions(explorer)).toContainEqual(expect.stringMatching(/^partition: /));
+  expect(omissions(explorer)).toContainEqual(expect.stringMatching(/^power: /));
+  expect(omissions(explorer)).toContainEqual(expect.stringMatching(/crashes.*need the fault partition$/));
+});
+
+it.each([
+  [["kill"], []],
+  [["kill", "disk-full"], ["disk-full"]],
+])("requires of the named faults %j those that no case has injected", async (faults, required) => {
+  const scope = { ...PASS.scope, checked: [{ kind: "fault", what: "kill", count: 1 }] };
+  const own = spaceOf({ system: "raftkv", workload: "register", faults }, builtins);
+  const explorer = await explored(() => ({ scope }), 40, own);
+  expect(explorer.doubt()).toBeUndefined();
+  expect(requiredIn(explorer.scope("budget")).map(({ what }) => what)).toEqual(required);
 });
 
 it.each([

@@ -98,7 +98,8 @@ export class ScriptExplorer implements CaseSource {
     this.#subjects = names.flatMap((workload) => unlessThrown(() => subjectOf(workload, style, space)) ?? []);
     this.workloads = this.#subjects.map(({ workload }) => workload);
     this.order = new ScriptOrder(this.#subjects, this.tolerance, isHunt);
-    for (const request of failsOver ? ["membership", "transfer"] : []) this.#allows(request);
+    // No script is even written for these faults unless they are allowed, so their absence has to be noted here.
+    for (const fault of [...(failsOver ? ["membership", "transfer"] : []), "power"]) this.#allows(fault);
     for (const subject of this.#subjects.slice(0, isHunt ? undefined : 1)) this.#prepareStalls(subject);
     const [first] = this.#subjects;
     if (first === undefined) return;
@@ -112,6 +113,11 @@ export class ScriptExplorer implements CaseSource {
 
   get essentialNodes(): readonly string[] {
     return this.tolerance.needsAll ? [] : this.tolerance.essentialNodes;
+  }
+
+  /** The faults that the user has asked for by name. */
+  get namedFaults(): readonly string[] {
+    return this.#space.namedFaults ? this.#space.faults.map(({ name }) => name) : [];
   }
 
   /** How many scripts an exploration has yet to draw. */

@@ -137,6 +137,27 @@ export function unrunByHunt({ open, order }: ScriptExplorer): Omission[] {
   );
 }
 
+const UNPARTITIONED: Omission = {
+  what: "the failovers that end each script, and crashes during a failover or beside a lagging node",
+  why: "they need the fault partition",
+};
+const UNENDED: Omission = {
+  what: "serving without a minority",
+  why: "a script that only cuts a minority off did not pass, or its partition had no effect",
+};
+
+/** As in a hunt, a pass needs each fault that the user has named. A scope drops the faults that some case has checked. */
+function uninjected(explorer: ScriptExplorer, end: End): Omission[] {
+  const wouldPass = end !== "finding" && explorer.doubt() === undefined;
+  return explorer.namedFaults.map((what) => ({
+    kind: "fault",
+    what,
+    why: "no checked case injected this fault",
+    remedy: "Test it with `npx faultline hunt`, or take it out of `--faults`.",
+    ...(wouldPass && { isRequired: true }),
+  }));
+}
+
 export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
   const { open, superseded, style, undrawn } = explorer;
   const left = [
@@ -155,16 +176,16 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
       why: "the store stopped serving when a minority of its nodes was away",
       remedy: 'If it should keep serving, declare `quorum: "majority"`.',
     }),
-    ...unless(style.hasEnding || !style.failsOver, {
-      what: "serving without a minority",
-      why: "this check fails even without other faults, or no partition took effect",
-    }),
+    ...(style.hasEnding || !style.failsOver
+      ? []
+      : [explorer.spared.has("partition") ? UNPARTITIONED : UNENDED]),
     ...unless(style.readsFollowers, {
       what: "reads of followers under faults",
       why: "these reads fail even without faults",
     }),
   ];
   const beyond = [
+    ...uninjected(explorer, end),
     ...explorer.sparedOmissions(),
     ...routine(
       omitted(["more random fault sequences", "long runs under random load"], ONLY_SMALL_CASES, RUN_A_HUNT),

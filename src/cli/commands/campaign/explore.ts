@@ -33,7 +33,7 @@ of message and sync. It then draws scripts with several faults, snapshots and ch
 Examples:
   npx faultline explore                           the project's system, until the first finding
   npx faultline explore --keep-going --budget 1h
-  npx faultline explore --faults none             only races
+  npx faultline explore --faults none             only the races of a service
 
 Exit codes: 0 no violation, 1 a finding that is not accepted, 2 too little was checked.`;
 
