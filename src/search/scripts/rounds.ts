@@ -27,14 +27,13 @@ function restartOfAll(faults: readonly string[]): Round {
   return restart(faults.includes("kill") && !faults.includes("power") ? "kill" : "power", "all");
 }
 
-export function plainRounds(nodes: number, faults: readonly string[]): Round[] {
+export function plainRounds(faults: readonly string[]): Round[] {
   return [
     LEADER_CUT_OFF,
     outage("kill", "leader"),
     outage("pause", "leader"),
     outage("partition", "follower"),
     outage("kill", "follower"),
-    ...(nodes > 4 ? [outage("partition", "leader,follower")] : []),
     restartOfAll(faults),
   ];
 }
@@ -51,7 +50,7 @@ export function roundsOfRequests(faults: readonly string[]): Round[] {
 
 /** Whether the node that it takes away may go on believing that it leads. */
 export function strandsLeader({ fault, target, lasts }: Round): boolean {
-  return lasts && fault !== "kill" && target.startsWith("leader");
+  return lasts && fault !== "kill" && target === "leader";
 }
 
 /** Whether a round does all that the other round does. */

@@ -115,8 +115,7 @@ export class StoreCases {
 
   /** The rounds with one plain fault, and the operator's requests. */
   addPlain(rank: number): void {
-    const { style, faults } = this.#subject;
-    for (const round of plainRounds(style.nodes, faults)) this.#addRound(round, rank);
+    for (const round of plainRounds(this.#subject.faults)) this.#addRound(round, rank);
     this.#addRequests(rank);
   }
 
@@ -138,8 +137,7 @@ export class StoreCases {
     const { style, operations, faults, requests } = this.#subject;
     const { nodes, hasLeader, failsOver } = style;
     const writer = new ScriptWriter(style);
-    for (const round of [...plainRounds(nodes, faults), LEADER_WITH_OLD_CLOCK])
-      this.#addRound(round, RANKS.telling);
+    for (const round of [...plainRounds(faults), LEADER_WITH_OLD_CLOCK]) this.#addRound(round, RANKS.telling);
     // Reads of followers that fail without any fault would hide what these scripts look for.
     const writers = isOwed && hasLeader ? [] : nodeNames(nodes);
     for (const node of style.readsFollowers ? writers : [])
@@ -188,7 +186,7 @@ export class StoreCases {
 }
 
 function nameOf({ fault, target, lasts, setsClockBack, operation, request }: Round): string {
-  const hit = `${fault === "kill" && !lasts ? "restart" : fault} ${target.replace(",", " and ")}`;
+  const hit = `${fault === "kill" && !lasts ? "restart" : fault} ${target}`;
   return [hit, setsClockBack && "clock back", operation, request && "request"].filter(Boolean).join(" + ");
 }
 

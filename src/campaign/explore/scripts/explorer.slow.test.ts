@@ -9,6 +9,7 @@ import type { Step } from "../../../../core/script/steps.ts";
 import { builtins } from "../../../registry.ts";
 import type { Engine } from "../../engine.ts";
 import { spaceOf, whyRefused } from "../../hunt/space.ts";
+import { MORE_TIME, MORE_TRIALS } from "../../scope.ts";
 import type { CaseEntry } from "../explorer.ts";
 import { RANKS } from "./cases.ts";
 import { type FinishedScript, ScriptExplorer } from "./explorer.ts";
@@ -267,6 +268,20 @@ it("has only the faults that were named", async () => {
   expect(omissions(explorer)).toContainEqual(expect.stringMatching(/^partition: /));
   expect(omissions(explorer)).toContainEqual(expect.stringMatching(/^power: /));
   expect(omissions(explorer)).toContainEqual(expect.stringMatching(/crashes.*need the fault partition$/));
+});
+
+it("holds messages in a script if the user has named that fault", async () => {
+  const own = spaceOf({ system: "raftkv", workload: "register", faults: ["hold"] }, builtins);
+  const explorer = await explored(() => ({}), 40, own);
+  expect(stepsOf(explorer)).toContainEqual(expect.objectContaining({ fault: "hold" }));
+});
+
+it("advises more trials, and not more time, once the trials have run out", async () => {
+  const explorer = await explored(() => ({}), 40);
+  const advice = (end) => explorer.scope(end).notTried.filter(({ why }) => why === "no script got to this");
+  expect(advice("budget")).toContainEqual(expect.objectContaining({ remedy: MORE_TIME }));
+  expect(advice("trials")).toContainEqual(expect.objectContaining({ remedy: MORE_TRIALS }));
+  expect(advice("trials")).not.toContainEqual(expect.objectContaining({ remedy: MORE_TIME }));
 });
 
 it.each([

@@ -17,6 +17,7 @@ import {
   cutShort,
   type End,
   MORE_TIME,
+  MORE_TRIALS,
   ONLY_SMALL_CASES,
   omitted,
   RUN_A_HUNT,
@@ -191,7 +192,12 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
       omitted(["more random fault sequences", "long runs under random load"], ONLY_SMALL_CASES, RUN_A_HUNT),
     ),
   ];
-  return mergeScopes([{ notTried }, explorer.scopeOfCases(), { notTried: beyond }]);
+  const scope = mergeScopes([{ notTried }, explorer.scopeOfCases(), { notTried: beyond }]);
+  if (end !== "trials") return scope;
+  // More time does not help an exploration that has run all of its trials.
+  const withMoreTrials = (each: Omission): Omission =>
+    each.remedy === MORE_TIME ? { ...each, remedy: MORE_TRIALS } : each;
+  return { ...scope, notTried: scope.notTried.map(withMoreTrials) };
 }
 
 export function coverageOfScripts(

@@ -31,7 +31,7 @@ export function joinedScripts(space: Space, workload: string, nodes: number, has
   const writer = new ScriptWriter(style);
   const { faults, requests } = subject;
   const rounds: Round[] = [
-    ...plainRounds(nodes, faults),
+    ...plainRounds(faults),
     LEADER_WITH_OLD_CLOCK,
     ...(hasLeader ? [] : roundsOfNode(`n${nodes}`)),
     ...requests.flatMap((request) => roundsOfRequests(faults).map((round) => ({ ...round, request }))),

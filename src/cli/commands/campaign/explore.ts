@@ -27,8 +27,8 @@ Of a service, it learns the calls of each operation, and tries at each: a lost r
 late reply, an error, a killed or paused caller, and another operation in between. Each case must
 agree with some serial run without faults.
 
-Of a replicated store, it tries each fault on its leader and its followers, and a crash at each kind
-of message and sync. It then draws scripts with several faults, snapshots and changes of members.
+Of a replicated store, it takes the leader or a follower away, restarts all nodes, and crashes nodes
+at messages and syncs. It then draws scripts with several faults, snapshots and changes of members.
 
 Examples:
   npx faultline explore                           the project's system, until the first finding

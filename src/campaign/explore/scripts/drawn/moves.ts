@@ -39,14 +39,6 @@ function remove(sketch: Sketch, target: string): void {
   sketch.write();
 }
 
-/** Loses or delays a few of the next requests or replies, so that they are sent again or overtaken. */
-function hitMessages(sketch: Sketch, target: string, among: number): void {
-  const nth = [...new Set([1, 2, 3].map(() => sketch.random.between(1, among)))];
-  const delay = sketch.chance(0.7) ? { delayMs: sketch.milliseconds(0.1, 2) } : {};
-  const value = { at: sketch.pick("request", "reply"), nth, ...delay };
-  sketch.add({ fault: "loss", target, value, duration: sketch.seconds(2, 3) });
-}
-
 /** Stretches the steps of a protocol, so that those of different nodes interleave. Returns the delay in milliseconds. */
 function slowLinks(sketch: Sketch, duration: number): number {
   const delayMs = sketch.milliseconds(0.005, 0.04);
@@ -204,17 +196,14 @@ export const MOVES = {
       }
     },
   },
-  messages: {
-    weight: withAny(1.5, "loss", "hold"),
+  // `explore` passes only once it has injected each fault that the user has named.
+  hold: {
+    weight: (store) => (store.namedFaults?.includes("hold") ? withAny(1.5, "hold")(store) : 0),
     chances: { before: 0.4, early: 0.4, late: 0.5, back: 0.4 },
     make(sketch, moment) {
       const target = sketch.pick("all", someone(sketch, moment));
-      if (sketch.fault("loss", "loss", "hold") === "loss") hitMessages(sketch, target, sketch.pick(1, 3, 8));
-      else sketch.add({ fault: "hold", target, value: { oneWay: true }, duration: sketch.seconds(0.2, 3) });
-      if (moment === "early") return;
-      if (sketch.chance(0.6)) sketch.add({ wait: sketch.seconds(0.1, 0.5) });
-      sketch.write(sketch.pick(1, 2));
-      if (sketch.chance(0.5)) sketch.add({ wait: sketch.seconds(0.1, 1) });
+      sketch.add({ fault: "hold", target, value: { oneWay: true }, duration: sketch.seconds(0.2, 3) });
+      if (moment !== "early") sketch.write();
     },
   },
   disk: {

@@ -122,6 +122,7 @@ export class DrawnSearch {
       ...style,
       ...{ calls, callsOfSnapshots, callsOfRequests, usualSync, events, writesPerSnapshot },
       ...{ faults, requests, isSymmetric },
+      namedFaults: this.#space.namedFaults ? faults : [],
       lagForSnapshot: this.reached.lagForSnapshot,
       failoverSeconds: Math.min(most, Math.max(least, median)),
       joins:

@@ -10,6 +10,8 @@ import type { Threshold } from "./sizes.ts";
 /** What a search knows of a store when it draws a script. */
 export interface Knowledge extends Style {
   readonly faults: readonly string[];
+  /** Those of the faults that the user has asked for by name. */
+  readonly namedFaults?: readonly string[];
   /** Those of the faults that are an operator's own requests. */
   readonly requests: readonly string[];
   /** Whether all nodes that do not lead have the same task, as far as the definition says. */
