@@ -39,6 +39,7 @@ it("the night has a part in containers", async () => {
   expect([status, output]).toEqual([0, expect.stringMatching(/all 2 tests passed/)]);
 });
 
+// This file runs alone, since on busy cores a cluster with an election timeout of half a second may not keep its leader.
 it("the tuning runs in containers, and its page links to each run", async () => {
   const line = `${containerLine("tune")} --trials 2 --json=tuning.json`;
   const { status, output } = await outsider(line, home).ended;
