@@ -10,7 +10,7 @@ import type { Threshold } from "./sizes.ts";
 /** What a search knows of a store when it draws a script. */
 export interface Knowledge extends Style {
   readonly faults: readonly string[];
-  /** Those of the faults that the user has asked for by name. */
+  /** The faults that the user has asked for by name. */
   readonly namedFaults?: readonly string[];
   /** Those of the faults that are an operator's own requests. */
   readonly requests: readonly string[];
