@@ -22,6 +22,14 @@ export const INTERRUPTED = "interrupted before the end";
 export const MORE_TIME = "Allow more time with a larger `--budget`.";
 export const MORE_TRIALS = "Allow more runs with a larger `--trials`.";
 
+/** The scope of a campaign that has run all of its trials, so that more time would not help. */
+export function withMoreTrials(scope: Scope): Scope {
+  const notTried = scope.notTried.map((each) =>
+    each.remedy === MORE_TIME ? { ...each, remedy: MORE_TRIALS } : each,
+  );
+  return { ...scope, notTried };
+}
+
 /** The reason and the remedy for whatever `explore` leaves to a hunt. */
 export const ONLY_SMALL_CASES = "explore runs only a fixed set of small cases";
 export const RUN_A_HUNT = "Run `npx faultline hunt` to search further.";

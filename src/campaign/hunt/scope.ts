@@ -2,7 +2,7 @@
 
 import { withRoutineFailures } from "../../../core/runner/run-scope.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
-import { cutShort, MORE_TIME, MORE_TRIALS, omitted, undecided, unmet, within } from "../scope.ts";
+import { cutShort, MORE_TIME, omitted, undecided, unmet, within, withMoreTrials } from "../scope.ts";
 import type { Hunter } from "./hunter.ts";
 import { hasOwnSystem, isAskedFor, reasonInWords, UNDECLARED } from "./space.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
@@ -11,7 +11,8 @@ import { unreachedWords } from "./unreached.ts";
 
 const UNDRAWN = { why: "no checked run injected these faults", remedy: MORE_TIME };
 /** A hunt in shards draws no scripts, however long it runs. */
-const FOR_SCRIPTS = "Use a larger `--budget` without `--shard`, or run `npx faultline explore`.";
+const forScripts = (ending: Ending): string =>
+  `Use a larger \`${ending === undefined ? "--trials" : "--budget"}\` without \`--shard\`, or run \`npx faultline explore\`.`;
 
 export function scopeOfHunt({ ledger, space }: Hunter, coverage: HuntCoverage, ending: Ending): Scope {
   const { workloads, faults, points, leftOut, unreachedLines } = coverage;
@@ -72,7 +73,7 @@ export function scopeOfHunt({ ledger, space }: Hunter, coverage: HuntCoverage, e
             unreachedWords(unreachedLines),
             `no ${space.system.services && ledger.explored ? "random " : ""}run reached this code`,
           ),
-          ...(ledger.explored?.events.drawn ? [] : withoutScripts(space, FOR_SCRIPTS)),
+          ...(ledger.explored?.events.drawn ? [] : withoutScripts(space, forScripts(ending))),
         ]),
         ...(hasOwnSystem(space) ? unreached : routine(unreached)),
         ...leftOut.flatMap(({ kind, name, reason }) => {
@@ -83,16 +84,7 @@ export function scopeOfHunt({ ledger, space }: Hunter, coverage: HuntCoverage, e
       ],
     },
   ]);
-  const notTried = ending === undefined ? scope.notTried.map(withMoreTrials) : scope.notTried;
-  return withRoutineFailures({ ...scope, notTried });
-}
-
-/** More time does not help a hunt that has run all of its trials. */
-function withMoreTrials(omission: Omission): Omission {
-  if (omission.remedy === MORE_TIME) return { ...omission, remedy: MORE_TRIALS };
-  return omission.remedy === FOR_SCRIPTS
-    ? { ...omission, remedy: FOR_SCRIPTS.replace("--budget", "--trials") }
-    : omission;
+  return withRoutineFailures(ending === undefined ? withMoreTrials(scope) : scope);
 }
 
 /** A single run recommends a hunt for what it cannot compare. */

@@ -17,12 +17,12 @@ import {
   cutShort,
   type End,
   MORE_TIME,
-  MORE_TRIALS,
   ONLY_SMALL_CASES,
   omitted,
   RUN_A_HUNT,
   scopeOfTrial,
   undecided,
+  withMoreTrials,
 } from "../../scope.ts";
 import { type ExploreCoverage, leftOutOf } from "../summary.ts";
 import { KINDS, type Kind, RANKS } from "./cases.ts";
@@ -193,11 +193,7 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
     ),
   ];
   const scope = mergeScopes([{ notTried }, explorer.scopeOfCases(), { notTried: beyond }]);
-  if (end !== "trials") return scope;
-  // More time does not help an exploration that has run all of its trials.
-  const withMoreTrials = (each: Omission): Omission =>
-    each.remedy === MORE_TIME ? { ...each, remedy: MORE_TRIALS } : each;
-  return { ...scope, notTried: scope.notTried.map(withMoreTrials) };
+  return end === "trials" ? withMoreTrials(scope) : scope;
 }
 
 export function coverageOfScripts(
