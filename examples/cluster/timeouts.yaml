@@ -9,8 +9,8 @@ base: # what all configurations share; --place docker runs them in containers
   nodes: 3
   rate: 20 # requests per second
   faultSchedule:
-    - { at: 1s, fault: pause, target: leaders, duration: 1s } # a stall, which needs no election
-    - { at: 4s, fault: kill, target: leaders } # a crash, which needs one election
+    - { at: 1s, fault: pause, target: leader, duration: 1s } # a stall, which needs no election
+    - { at: 4s, fault: kill, target: leader } # a crash, which needs one election
   duration: 6 # seconds
 vary: # one configuration for each value
   raftkv.electionTicks: [5, 15, 40]
