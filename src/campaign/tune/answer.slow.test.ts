@@ -177,3 +177,11 @@ it("withdraws a choice that real nodes rule out", () => {
   expect(text).toContain("a=1 is best in the study, but is ruled out on docker");
   expect(text).not.toContain("To apply");
 });
+
+it.each([{ goal }, {}])("exits with 2 if every configuration is ruled out, with %j", (fields) => {
+  const exitCode = (latencies, more?) =>
+    summaryOfTuning(concluded({ ...fields, limits, vary: { a: [1, 2] } }, latencies, more)).exitCode;
+  expect(exitCode([50, 300])).toBe(0);
+  expect(exitCode([200, 300])).toBe(2);
+  expect(exitCode([50, 60], { validity: "invalid", headline: "Lost write" })).toBe(2);
+});

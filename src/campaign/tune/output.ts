@@ -34,7 +34,7 @@ function headlineOf(stored: Conclusion): string {
 
 /**
  * A study fails if it was interrupted or is vacuous, or if a configuration is incomplete. With a goal, some configuration
- * must be within the limits. Without a goal, each configuration needs a run that was checked.
+ * must be within the limits. Without a goal, each configuration needs a run that was checked, and not all may be ruled out.
  */
 export function summaryOfTuning(conclusion: Conclusion): Summary {
   const { study, rated, answer, scope, vacuous, confirmation, times } = conclusion;
@@ -43,7 +43,9 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
   const isAnswered =
     !confirmation?.isIncomplete &&
     rated.every(({ incomplete }) => incomplete === undefined) &&
-    (study.goal === undefined ? !rated.some(isUnchecked) : rated.some(({ standing }) => standing === "best"));
+    (study.goal === undefined
+      ? !rated.some(isUnchecked) && rated.some(({ standing }) => standing !== "bad")
+      : rated.some(({ standing }) => standing === "best"));
   const isWhole = !wasInterrupted(conclusion);
   const hasFailed = rated.some((each) => each.readings.some(isLateViolation));
   const exitCode = hasFailed ? 1 : isAnswered && isWhole && vacuous === undefined ? 0 : 2;
