@@ -16,7 +16,7 @@ import { BANDWIDTH, CPU_SHARE, DATA_SIZE, VALUE_SIZE } from "./plan/quantities.t
 import { RegionOptions } from "./plan/regions.ts";
 import { MALFUNCTIONS } from "./result/error-kinds.ts";
 import { isCondition, Step, valueOfFault } from "./script/steps.ts";
-import { UsageError } from "./usage-error.ts";
+import { UnknownName, UsageError } from "./usage-error.ts";
 
 const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;
 
@@ -318,8 +318,7 @@ export const PlanFields = z.strictObject({
     .describe(
       "how requests are spaced. With `random`, the default, the gaps vary, and the rate drops while all clients are busy. With `steady`, which studies use, requests are due at even intervals, and wait in a queue while all clients are busy. Values",
     ),
-  clientFailover: z
-    .boolean()
+  clientFailover: inert(z.boolean())
     .optional()
     .describe(
       "whether a request of a steady load is attempted again at another node if its own node is down or hangs. Studies turn this on; `false` pins each client to its node",
@@ -509,7 +508,11 @@ export function parse<T>(schema: z.ZodType<T>, value: unknown, source: string): 
     const where = issue.path.map(String).join(".");
     if (!problems.has(where)) problems.set(where, problemAt(where, schema, issue));
   }
-  throw new UsageError(`${source}: ${[...problems.values()].join("; ")}`);
+  const message = `${source}: ${[...problems.values()].join("; ")}`;
+  const isMisspelt = parsed.error.issues.some(({ code }) =>
+    ["unrecognized_keys", "invalid_value"].includes(code),
+  );
+  throw isMisspelt ? new UnknownName(message) : new UsageError(message);
 }
 
 function problemAt(where: string, schema: z.ZodType, issue: z.core.$ZodIssue): string {

@@ -8,3 +8,6 @@
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
+
+/** The input names a field or a choice that does not exist, so every machine would refuse it. */
+export class UnknownName extends UsageError {}

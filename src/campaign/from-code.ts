@@ -18,7 +18,7 @@ import { type Merged, mergeShards, type OwnEvent } from "./merge.ts";
 import { rechecking } from "./recheck/rechecking.ts";
 import { runSuite } from "./suite/campaign.ts";
 import type { SuiteOutcome } from "./suite/conclusion.ts";
-import { idleInSuite } from "./suite/idle.ts";
+import { checkOptionalTests, idleInSuite } from "./suite/idle.ts";
 import { type SuiteChoices, suiteOf } from "./suite/named.ts";
 import { overrideFlags } from "./suite/series.ts";
 import type { Suite, SuiteInput } from "./suite/suite.ts";
@@ -170,6 +170,7 @@ export async function suite(given: string | SuiteInput, options: SuiteOptions = 
   const named = typeof given === "string" ? given : undefined;
   const fresh = (): Suite => {
     const chosen = suiteOf(given, options, session.project);
+    checkOptionalTests(chosen, session.project);
     for (const message of idleInSuite(chosen, session.project)) session.notify({ kind: "warning", message });
     return chosen;
   };

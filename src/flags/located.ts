@@ -7,10 +7,11 @@ import { suiteOf } from "../campaign/suite/named.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
 import { asId, recordOf, requireRecord } from "../findings/accept.ts";
 import { ACCEPTED, readAccepted } from "../findings/accepted.ts";
+import { limitsOf } from "../findings/found-by.ts";
 import { withQuote } from "../findings/pattern.ts";
 import type { Terms } from "../findings/recheck.ts";
 import { type FindingRecord, FindingRecords } from "../findings/records.ts";
-import { settingsOf } from "../findings/settings.ts";
+import { settingsIn, settingsOf } from "../findings/settings.ts";
 import { systemOf } from "../registry.ts";
 import { withOverrides } from "../settings/spellings.ts";
 import { overridesOf, suiteWith } from "./overrides.ts";
@@ -36,8 +37,21 @@ export function locate(name: string, store: string, set: readonly string[], cont
   const { place: _, ...stated } = { ...(ofSuite ?? seen), system };
   // A record is data, and so is a suite file that may have come with it.
   context.gate.require([ofSuite && !isOwn(record.suite?.file ?? "", store) ? stated : seen], source);
-  const given = withOverrides(stated, overridesOf({ set }, system, context));
+  const overrides = overridesOf({ set }, system, context);
+  const given = withOverrides(stated, overrides);
+  for (const warning of unappliedIn(withOverrides({}, overrides), record)) context.warn(warning);
   return { record, source, given, suite: ofSuite && record.suite?.file };
+}
+
+/** A warning for each field of `--set` that the finding's script does not take. It takes only what says what is tested. */
+function unappliedIn(set: PlanInput, { id }: FindingRecord): string[] {
+  const taken = ["bug", "place", ...Object.keys(settingsIn(set))];
+  return Object.keys(set)
+    .filter((field) => !taken.includes(field))
+    .map((field) => {
+      const hunt = field in limitsOf(set) ? "; only the hunt of repro uses your value" : "";
+      return `--set ${field} has no effect on the script of ${id}, which keeps its own ${field}${hunt}`;
+    });
 }
 
 function isOwn(file: string, store: string): boolean {

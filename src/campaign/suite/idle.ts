@@ -1,7 +1,9 @@
-/** The settings of a suite that have no effect. */
+/** The settings of a suite that have no effect, and the tests that could never run. */
 import type { Settings } from "../../../core/plan/layers.ts";
+import { UnknownName, UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
 import { idleSettings, type Layer, layerIn, layerOfSet } from "../../run/idle-settings.ts";
+import { requireRunnable } from "../../run/resolve.ts";
 import { statedIn } from "../../scenarios/stated.ts";
 import { cellsOf, choicesIn, type Matrix, type Suite } from "./suite.ts";
 
@@ -27,4 +29,20 @@ export function idleInSuite(
     isSearched: hunt ?? explore,
   }));
   return idleSettings(plans, registry);
+}
+
+/**
+ * Throws UsageError if a test with `required: false` has a misspelt name, since every machine would skip that test. Only
+ * the suite that the user gives is checked: the old side of a comparison may lack a name that the new side has, and a
+ * stored suite has to stay resumable.
+ */
+export function checkOptionalTests(suite: Suite, registry: Registry): void {
+  const matrices = suite.matrices.filter(({ required }) => !required);
+  for (const { id, plan } of cellsOf({ ...suite, matrices }, () => {}))
+    try {
+      requireRunnable(plan, registry);
+    } catch (error) {
+      if (error instanceof UnknownName) throw new UsageError(`${suite.name}, ${id}: ${error.message}`);
+      if (!(error instanceof UsageError)) throw error;
+    }
 }

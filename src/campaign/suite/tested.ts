@@ -8,6 +8,7 @@ import { counted, listed } from "../../../reports/html/format.ts";
 import { guaranteesOf } from "../../../reports/scope/guarantees.ts";
 import { settingsOf } from "../../findings/settings.ts";
 import { type Registry, systemOf } from "../../registry.ts";
+import { idleSettings, layerOfSet } from "../../run/idle-settings.ts";
 import { resolve } from "../../run/resolve.ts";
 import { digestOfSettings, isMeasured } from "./readings.ts";
 import { scopeOfCell } from "./scope.ts";
@@ -57,7 +58,7 @@ export function testedBy(
     place,
     workload: whole.workload,
     nodes: whole.services === undefined ? whole.nodes : undefined,
-    target: typeof written.target === "string" ? written.target : undefined,
+    target: effectiveTarget(cell, written, project),
     timeout: whole.timeout,
     settings: settingsOf({ ...written, place }),
     digest: digestOfSettings(written, system, place),
@@ -65,6 +66,17 @@ export function testedBy(
     checkers: namesOf("checker"),
     guarantees: guaranteesOf({ checked }),
   };
+}
+
+/** The target that the suite names, unless faults of the cell ignore it. */
+function effectiveTarget(
+  { plan, hunt, explore }: Cell,
+  { target }: PlanInput,
+  project: Registry,
+): string | undefined {
+  if (typeof target !== "string") return undefined;
+  const stated = { plan, layers: [layerOfSet({ target })], isSearched: hunt ?? explore };
+  return idleSettings([stated], project).length === 0 ? target : undefined;
 }
 
 /** Earlier releases stored only the names of the checkers. */

@@ -7,6 +7,7 @@ import { mergeScopes, type Scope } from "../../../core/scope.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { answerFor, vacuousAnswer, warningOf } from "./answer/answer.ts";
 import { ineffectiveSettings } from "./effect.ts";
+import { overriddenNetworks } from "./idle.ts";
 import { Skipped } from "./impossible.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
 import { type Measurement, Rated, rate, violationIn, withLimitsChecked } from "./rating.ts";
@@ -109,7 +110,10 @@ export function conclude(
     ineffective?.length && freeSizes(rated).length === 0 ? ONLY_COMPUTING : whyBeyondSimulator(study, rated);
   const command = reason && realCommand(rated);
   const readings = measured.flatMap((each) => each.readings);
-  const remarks = remarksOn(study, rated, readings);
+  const remarks = [
+    ...overriddenNetworks(study).map((each) => `The setting ${each}.`),
+    ...remarksOn(study, rated, readings),
+  ];
   const { verdict, notes } = vacuousAnswer(study, ineffective ?? [], rated);
   const answers = ineffective
     ? [verdict, ...notes]

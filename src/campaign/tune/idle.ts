@@ -28,7 +28,7 @@ export function idleInStudy(
 }
 
 /** The results would stand under the name of a network that no run had. A study that names no network gets `lan`. */
-function overriddenNetworks(study: Study): string[] {
+export function overriddenNetworks(study: Study): string[] {
   if (study.networks.join() === "lan") return [];
   const base = layered([study.base]);
   return networksOf(study)

@@ -7,6 +7,7 @@ import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { withServices } from "../../../cluster/services/settings.ts";
 import { inert } from "../../../core/plan/inert.ts";
+import { PlanFields } from "../../../core/plan.ts";
 import { defineSystem } from "../../../systems/define.ts";
 import { postgres } from "../../../systems/postgres/service.ts";
 import { redis } from "../../../systems/redis/service.ts";
@@ -71,6 +72,12 @@ describe("the gate", () => {
     { script: [{ at: 0, thread: 0, f: "write", key: "k", value: "./text" }], network: { codec: true } },
   ])("admits %j", (plan) => {
     expect(gate.admit(plan, "data")).toBe(plan);
+  });
+
+  it("admits every switch of a plan, such as those that a study sets", () => {
+    const switches = Object.entries(PlanFields.shape).filter(([, schema]) => schema.safeParse(true).success);
+    expect(switches.map(([field]) => field)).toContain("clientFailover");
+    expect(gate.flagsFor(switches.flatMap(([field]) => [{ [field]: true }, { [field]: false }]))).toEqual([]);
   });
 
   it("admits what a swarm draws for the built-in store, and every built-in system as it is by default", () => {

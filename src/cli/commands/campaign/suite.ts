@@ -9,7 +9,7 @@ import { AS_SIDE } from "../../../against/side.ts";
 import { builtinSuites } from "../../../campaign/suite/builtin.ts";
 import { runSuite } from "../../../campaign/suite/campaign.ts";
 import type { SuiteOutcome } from "../../../campaign/suite/conclusion.ts";
-import { idleInSuite } from "../../../campaign/suite/idle.ts";
+import { checkOptionalTests, idleInSuite } from "../../../campaign/suite/idle.ts";
 import { isSuiteFile, suiteOf } from "../../../campaign/suite/named.ts";
 import { summaryOfSuite } from "../../../campaign/suite/output.ts";
 import { overrideFlags } from "../../../campaign/suite/series.ts";
@@ -136,6 +136,7 @@ function chosenSuite(name: string, command: Command, isQuiet = false): Suite {
     flags,
     context(),
   );
+  if (!isQuiet && !(AS_SIDE in env)) checkOptionalTests(suite, project());
   const setIn = ({ base }: Matrix): Suite["base"] =>
     overridesOf({ set: flags.set }, base.system ?? suite.base.system, context());
   for (const warning of isQuiet ? [] : idleInSuite(suite, project(), setIn)) warn(warning);

@@ -181,9 +181,14 @@ function blocksOf(
     gone: [`keep it as a test: ${line(`repro ${id} --save scenarios/${id}.yaml`)}`],
     unknown: newFailure ? [`report: ${shown?.report}`, `repeat: ${shown?.repeat}`] : [],
   };
+  const nodes = reproducersIn(record)[0]?.plan.nodes;
+  const kept =
+    typeof nodes === "number" && nodes !== (given.nodes ?? nodes)
+      ? `, but the script keeps its ${counted(nodes, "node")}`
+      : "";
   const origin =
     suite !== undefined
-      ? [`these runs had the settings of ${suite}`]
+      ? [`these runs had the settings of ${suite}${kept}`]
       : settings.length > 0
         ? [`the bug was seen with ${settings.join(", ")}; if your fix changes a setting, give it with --set`]
         : [];
