@@ -185,3 +185,13 @@ it.each([{ goal }, {}])("exits with 2 if every configuration is ruled out, with 
   expect(exitCode([200, 300])).toBe(2);
   expect(exitCode([50, 60], { validity: "invalid", headline: "Lost write" })).toBe(2);
 });
+
+it.each([
+  ["valid", 0],
+  ["invalid", 1],
+])("after a confirmation whose runs are %s, exits with %i", (validity, exitCode) => {
+  const fields = { goal, vary: { a: [1, 2] } };
+  const { rated } = concluded(fields, [50, 90], { validity });
+  const confirmation = { place: "processes", answer: "", rated };
+  expect(summaryOfTuning({ ...concluded(fields, [50, 90]), confirmation }).exitCode).toBe(exitCode);
+});

@@ -47,7 +47,8 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
       ? !rated.some(isUnchecked) && rated.some(({ standing }) => standing !== "bad")
       : rated.some(({ standing }) => standing === "best"));
   const isWhole = !wasInterrupted(conclusion);
-  const hasFailed = rated.some((each) => each.readings.some(isLateViolation));
+  const hasFailed =
+    rated.some((each) => each.readings.some(isLateViolation)) || confirmation?.rated.some(violationIn);
   const exitCode = hasFailed ? 1 : isAnswered && isWhole && vacuous === undefined ? 0 : 2;
   const isLimitOpen = asksForLimits(study) && rated.some(({ keepsLimits }) => keepsLimits === undefined);
   const verdict = exitCode === 0 && !rated.some(isOpen) && !isLimitOpen ? "valid" : "unknown";
@@ -55,7 +56,7 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
   return {
     title: `study ${study.name}`,
     subject: study.name,
-    verdict: rated.some(violationIn) || confirmation?.rated.some(violationIn) ? "invalid" : verdict,
+    verdict: hasFailed || rated.some(violationIn) ? "invalid" : verdict,
     label: vacuous ? "vacuous" : "",
     question: study.question,
     headline,
