@@ -144,6 +144,15 @@ describe("two suites", () => {
     expect(named(compare(a, b), "set: lost")?.standing).toBe(standing);
   });
 
+  it("notice a renamed test that fails for an open finding", () => {
+    const renamed = { ...suite(0), cells: [cell("new", "invalid", 100, 0), cell("two", "valid", 1_000, 0)] };
+    expect(compare(suite(0), renamed).worse).toBe(true);
+    expect(named(compare(suite(9), renamed), "new")).toMatchObject({
+      standing: "other",
+      doubt: expect.any(String),
+    });
+  });
+
   it("have tests for a person, and cells in JSON", () => {
     const fewer = { ...suite(30), cells: suite(30).cells.slice(0, 1) };
     const compared = { ...compare(suite(0), fewer), scope: scopeOfBoth("cell", ["one"], ["one"]) };

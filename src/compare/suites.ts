@@ -30,7 +30,7 @@ const ALONE = "Exercised by one alone";
 const SHOWN_TITLES: { readonly [title: string]: string } = {
   [STATES]: "Tests whose state differs or is open",
   [FINDINGS]: "Findings, % of the runs of their tests",
-  [CLIENTS]: "What clients saw, with the same seeds",
+  [CLIENTS]: "What clients saw",
 };
 
 /** The states in which a test says nothing about its side. */
@@ -133,14 +133,20 @@ function stateOf(
       needs: mayPass ? [{ test: id, reason: "precision", weight: 1 }] : [],
     };
   }
+  // A night also fails a test for a slowdown, or for the script of an open finding.
+  const failsWithoutRun = state === "invalid" && cell.invalid === 0;
+  if (was === undefined && failsWithoutRun) {
+    const mayBeOld = a.summary.cells.some((each) => each.state === "invalid");
+    const why = `the test "${id}" fails in ${sides.b}, and ${sides.a} has no test of that name`;
+    return { row: mayBeOld ? { ...row, standing: "other", doubt: why } : { ...row, standing: "worse" } };
+  }
   if (was === undefined || was.state === state) return {};
   const hasBug = ({ summary }: ComparedSuite, wanted: Difference["standing"]): boolean =>
     summary.findings.some(
       ({ signature, cells }) =>
         cells.includes(id) && bugs.some(({ name, standing }) => name === signature && standing === wanted),
     );
-  // A night also fails a test for a slowdown, or for the script of an open finding.
-  const isWorse = state === "invalid" && (cell.invalid === 0 || hasBug(b, "worse"));
+  const isWorse = failsWithoutRun || (state === "invalid" && hasBug(b, "worse"));
   return {
     row: {
       ...row,
