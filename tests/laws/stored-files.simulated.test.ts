@@ -222,6 +222,7 @@ describe("a store whose bug is fixed", () => {
   it.each([
     ["newest", "summary.json", false],
     ["newest", "readings.json", true],
+    ["newest", "baselines.json", true],
     ["oldest", "suite.json", false],
     ["killed", "suite.json", false],
   ])("passes no night while the %s night lacks %s", async (place, file, isWrong) => {

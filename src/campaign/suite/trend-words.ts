@@ -59,7 +59,9 @@ export function trendFacts({ compared, uncompared, slowdowns }: Trend, started: 
   if (slowdowns.length > 0)
     return [...causesIn(slowdowns).map(causeInWords), ...(isExcessive(slowdowns) ? [remedy] : [])];
   const rest = uncompared.length === 0 ? "" : `; ${uncompared.length} more cannot be compared yet`;
-  return compared.length === 0 ? [] : [`no slowdown in ${counted(compared.length, "figure")}${rest}`];
+  return compared.length === 0
+    ? []
+    : [`no slowdown detected in ${counted(compared.length, "figure")}${rest}`];
 }
 
 /** What was compared with earlier nights, and why the rest was not. */
@@ -150,7 +152,7 @@ export function causeInWords(all: readonly [Slowdown, ...Slowdown[]]): Text {
 
 export function whenInWords({ between, atWidest, isCumulative }: Slowdown): Text {
   return [
-    isCumulative ? "the total of all changes " : undefined,
+    isCumulative ? "through all changes " : undefined,
     atWidest && "most likely ",
     rangeInWords(between),
     atWidest && [" (at the widest, ", rangeInWords(atWidest), ")"],

@@ -220,3 +220,14 @@ it("each figure of each test keeps its baseline, whatever the nights in between 
   });
   fc.assert(property, { numRuns: 30 });
 });
+
+it.each([
+  [1, []],
+  [4, ["failover"]],
+])("after a single run that takes %i times as long, leaves the limits on %j open", (factor, unchecked) => {
+  const nights = history(1)
+    .slice(0, 11)
+    .map((night) => ({ ...night, cells: night.cells.slice(0, 1) }));
+  nights[10].cells[0].figures = { failover: [[100, 1.3 * factor]] };
+  expect(trendsOf(nights, { failover: 20 }).at(-1)).toMatchObject({ slowdowns: [], unchecked });
+});

@@ -158,12 +158,15 @@ export function trendOf(
   const found = telling.flatMap((each) => risesIn(each, level).map((rise) => ({ ...rise, series: each })));
   const steps = byCause(found).flatMap((group) => group.map((each) => slowdownOf(each, group, names)));
   const totals = telling.flatMap((each) => totalOf(each, steps, level) ?? []);
+  const isSlower = ({ cell, figure }: Series): boolean =>
+    [...steps, ...totals].some((each) => each.cell === cell.id && each.figure === figure);
+  const decided = telling.filter((each) => isSlower(each) || !looksOverLimit(each));
   return {
     nights: Math.max(0, names.length - 1),
     ...(names.length > 1 && { since: names[0] }),
-    compared: telling.map(({ cell, figure }) => ({ cell: cell.id, figure })),
+    compared: decided.map(({ cell, figure }) => ({ cell: cell.id, figure })),
     uncompared: series
-      .filter((each) => !telling.includes(each))
+      .filter((each) => !decided.includes(each))
       .map((each) => ({
         cell: each.cell.id,
         figure: each.figure,
@@ -172,7 +175,7 @@ export function trendOf(
         ...(each.cell.isReal && { isReal: true }),
       })),
     unchecked: WATCHED.filter(
-      (figure) => maxSlowdown[figure] !== undefined && telling.every((each) => each.figure !== figure),
+      (figure) => maxSlowdown[figure] !== undefined && decided.every((each) => each.figure !== figure),
     ),
     slowdowns: [
       ...totals.filter(({ exceeds }) => exceeds),
@@ -180,6 +183,13 @@ export function trendOf(
       ...totals.filter(({ exceeds }) => !exceeds),
     ].sort((a, b) => WATCHED.indexOf(a.figure) - WATCHED.indexOf(b.figure)),
   };
+}
+
+/** Whether all of tonight's runs exceed the limit. They may be too few to prove a slowdown, but the limit does not count as kept. */
+function looksOverLimit({ limit, baseline, nights }: Series): boolean {
+  if (limit === undefined || baseline.length === 0) return false;
+  const bound = medianOf(baseline.flatMap(({ readings }) => readings)) * (1 + limit / 100);
+  return (nights.at(-1) ?? []).every(([, value]) => value > bound);
 }
 
 /** A series for each figure of each cell that the last night has measured. */

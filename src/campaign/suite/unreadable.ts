@@ -73,6 +73,7 @@ export function problemOfNight(night: CampaignFiles, readsAll = false): string |
     ...(summary === undefined && hasPage && wasFinished(night) ? [SUITES] : []),
     ...(summary === undefined && night.has(TRIALS) ? [BEGUN] : []),
     ...(summary?.trend ? [BEGUN, READINGS] : []),
+    ...(summary && hadBaselines(summary) ? [BASELINES] : []),
   ];
   const missing = needed.find(({ file }) => !night.has(file));
   if (missing !== undefined) return `${join(night.path, missing.file)}: is missing`;
@@ -82,6 +83,11 @@ export function problemOfNight(night: CampaignFiles, readsAll = false): string |
     problemOf(night.path, () => night.has(TRIALS) && SuiteDirectory.open(night.path)) ??
     problemOfTrials(night)
   );
+}
+
+/** Release 0.7 stored neither methods nor baselines. A night that could not read an earlier night stores no baselines either. */
+function hadBaselines({ trend, methods, unreadable = [] }: SuiteSummary): boolean {
+  return trend !== undefined && methods !== undefined && unreadable.every(({ kind }) => kind !== "night");
 }
 
 /** For a night with a page. Releases 0.4 and 0.5 marked an interrupted night only by the command on its page. */
