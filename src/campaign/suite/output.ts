@@ -170,7 +170,7 @@ export function caveatsOfNight(
   const flags: Caveat = [
     "the suite ran with ",
     span("code", overrides.join(" ")),
-    ", so it is compared only with such nights, and tracks only their open findings",
+    ", so it is compared only with such nights",
   ];
   return [
     ...(unbuilt ? [unbuiltFact(unbuilt)] : []),
