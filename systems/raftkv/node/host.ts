@@ -120,8 +120,9 @@ export class Host {
     }
   }
 
-  proposeAsLeader(command: Command, done: ProposalDone<Applied>): void {
-    this.#proposeAsLeader({ kind: "normal" }, encodeCommand(command), done as ProposalDone<Outcome>);
+  proposeAsLeader(command: Command, done: ProposalDone<Applied>): boolean {
+    const body = encodeCommand(command);
+    return this.#proposeAsLeader({ kind: "normal" }, body, done as ProposalDone<Outcome>) === "proposed";
   }
 
   proposeChange(plan: MemberChange, done: ProposalDone<MembersChanged>): Proposed {

@@ -20,8 +20,8 @@ export interface LeaseHost {
   readonly store: Store;
   /** Through whoever leads. */
   propose(command: Command, done: ProposalDone<Applied>): void;
-  /** Only if this member leads; else nothing happens. */
-  proposeAsLeader(command: Command, done: ProposalDone<Applied>): void;
+  /** Only if this member leads; else nothing happens. Returns whether the log has taken the command. */
+  proposeAsLeader(command: Command, done: ProposalDone<Applied>): boolean;
   linearizable(ready: ReadReady): void;
   /** A grant or a keepalive has given the lease its full life. */
   renewed(id: LeaseId): void;
@@ -52,6 +52,8 @@ export class LeaseKeeper {
   #primary = false;
   /** Keepalives of leases that are due: what becomes of them is up to the log. */
   readonly #undecided = new Map<LeaseId, Reply<"lease-keep-alive">[]>();
+  /** Due leases whose revocation the log has refused, as it does while too much is uncommitted. Each tick tries again. */
+  readonly #refused = new Set<LeaseId>();
   /** For the planted bug: every lease ever granted. */
   readonly #granted = new Map<LeaseId, number>();
 
@@ -108,10 +110,11 @@ export class LeaseKeeper {
   tick(): void {
     if (!this.#primary) return;
     const now = this.#now();
+    for (const id of this.#refused) if (!this.#revoke(id)) break;
     for (const id of this.#lessor.due(now)) {
       this.counts.expired++;
       this.#host.trace("lease-expired", { lease: id });
-      this.#propose({ kind: "lease-revoke", id }, ignore);
+      this.#revoke(id);
     }
     if (this.#options.checkpoints) this.#checkpoint(now, ignore);
   }
@@ -175,7 +178,16 @@ export class LeaseKeeper {
     });
   }
 
+  /** Returns whether the log has taken the revocation. */
+  #revoke(id: LeaseId): boolean {
+    const isTaken = this.#propose({ kind: "lease-revoke", id }, ignore);
+    if (isTaken) this.#refused.delete(id);
+    else this.#refused.add(id);
+    return isTaken;
+  }
+
   #revoked(id: LeaseId): void {
+    this.#refused.delete(id);
     this.#lessor.revoked(id);
     const waiting = this.#undecided.get(id);
     if (waiting === undefined) return;
@@ -185,6 +197,7 @@ export class LeaseKeeper {
 
   /** Whoever leads now decides. */
   #abandon(): void {
+    this.#refused.clear();
     const waiting = [...this.#undecided.values()].flat();
     this.#undecided.clear();
     for (const reply of waiting) reply(ErrNotLeader);
@@ -198,10 +211,11 @@ export class LeaseKeeper {
     return true;
   }
 
-  #propose(command: Command, done: ProposalDone<Applied>): void {
+  #propose(command: Command, done: ProposalDone<Applied>): boolean {
     const own: Command = { ...command, caller: "member" };
-    if (this.#options.bug === "deposed-leader-revokes") this.#host.propose(own, done);
-    else this.#host.proposeAsLeader(own, done);
+    if (this.#options.bug !== "deposed-leader-revokes") return this.#host.proposeAsLeader(own, done);
+    this.#host.propose(own, done);
+    return true;
   }
 
   #now(): Nanos {

@@ -28,6 +28,17 @@ describe("leases", () => {
     expect(await bed.done(api.request({ kind: "lease-time-to-live", id }))).toMatchObject({ ttl: -1 });
   });
 
+  it("expire soon even if the log cannot take all their revocations at once", async () => {
+    const bed = new Testbed(3, 41, { maxUncommittedBytes: 256 });
+    await bed.elect();
+    const api = bed.api(bed.leader());
+    for (let i = 0; i < 30; i++) await bed.done(api.request({ kind: "lease-grant", id: "0", ttl: 5 }));
+    const start = bed.world.now;
+    await bed.until(() => bed.node(bed.leader()).store.leaseIds().length === 0);
+    expect(bed.traces.map(({ kind }) => kind)).toContain("proposal-dropped");
+    expect(bed.world.now - start).toBeLessThan(7 * SECOND);
+  });
+
   it("live on while they are kept alive, through any member and past a new leader", async () => {
     const bed = new Testbed(3, 42);
     await bed.elect();
