@@ -222,12 +222,17 @@ it("each figure of each test keeps its baseline, whatever the nights in between 
 });
 
 it.each([
-  [1, []],
-  [4, ["failover"]],
-])("after a single run that takes %i times as long, leaves the limits on %j open", (factor, unchecked) => {
-  const nights = history(1)
-    .slice(0, 11)
-    .map((night) => ({ ...night, cells: night.cells.slice(0, 1) }));
-  nights[10].cells[0].figures = { failover: [[100, 1.3 * factor]] };
-  expect(trendsOf(nights, { failover: 20 }).at(-1)).toMatchObject({ slowdowns: [], unchecked });
-});
+  [1, 1, []],
+  [4, 1, ["failover"]],
+  [1, 3, []],
+  [4, 3, ["failover"]],
+])(
+  "after a single run that takes %i times as long in one of %i tests, leaves the limits on %j open",
+  (factor, tests, unchecked) => {
+    const nights = history(1)
+      .slice(0, 11)
+      .map((night) => ({ ...night, cells: night.cells.slice(0, tests) }));
+    nights[10].cells[0].figures = { failover: [[100, 1.3 * factor]] };
+    expect(trendsOf(nights, { failover: 20 }).at(-1)).toMatchObject({ slowdowns: [], unchecked });
+  },
+);

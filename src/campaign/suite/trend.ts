@@ -96,7 +96,7 @@ const TrendFields = z.object({
   /** The figures that had enough runs to show a slowdown, and the other figures that tonight has measured. */
   compared: z.array(CellFigure).readonly(),
   uncompared: z.array(Uncompared).readonly(),
-  /** The figures that have a `maxSlowdown`, but were compared in no cell. */
+  /** The figures that have a `maxSlowdown`, but were compared in no cell, or not in a cell whose runs exceed that limit. */
   unchecked: z.array(z.enum(WATCHED)).readonly(),
   slowdowns: z.array(Slowdown).readonly(),
   /** Only in the results of release 0.7: large increases that were not significant. */
@@ -161,22 +161,22 @@ export function trendOf(
   const isSlower = ({ cell, figure }: Series): boolean =>
     [...steps, ...totals].some((each) => each.cell === cell.id && each.figure === figure);
   const decided = telling.filter((each) => isSlower(each) || !looksOverLimit(each));
+  const undecided = series.filter((each) => !decided.includes(each));
+  const isChecked = (figure: Watched): boolean =>
+    decided.some((each) => each.figure === figure) &&
+    !undecided.some((each) => each.figure === figure && looksOverLimit(each));
   return {
     nights: Math.max(0, names.length - 1),
     ...(names.length > 1 && { since: names[0] }),
     compared: decided.map(({ cell, figure }) => ({ cell: cell.id, figure })),
-    uncompared: series
-      .filter((each) => !decided.includes(each))
-      .map((each) => ({
-        cell: each.cell.id,
-        figure: each.figure,
-        why: obstacleTo(each, nights),
-        moreNights: nightsUntilTelling(each, level, NIGHTS),
-        ...(each.cell.isReal && { isReal: true }),
-      })),
-    unchecked: WATCHED.filter(
-      (figure) => maxSlowdown[figure] !== undefined && decided.every((each) => each.figure !== figure),
-    ),
+    uncompared: undecided.map((each) => ({
+      cell: each.cell.id,
+      figure: each.figure,
+      why: obstacleTo(each, nights),
+      moreNights: nightsUntilTelling(each, level, NIGHTS),
+      ...(each.cell.isReal && { isReal: true }),
+    })),
+    unchecked: WATCHED.filter((figure) => maxSlowdown[figure] !== undefined && !isChecked(figure)),
     slowdowns: [
       ...totals.filter(({ exceeds }) => exceeds),
       ...steps,
