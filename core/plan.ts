@@ -16,7 +16,7 @@ import { BANDWIDTH, CPU_SHARE, DATA_SIZE, VALUE_SIZE } from "./plan/quantities.t
 import { RegionOptions } from "./plan/regions.ts";
 import { MALFUNCTIONS } from "./result/error-kinds.ts";
 import { isCondition, Step, valueOfFault } from "./script/steps.ts";
-import { UnknownName, UsageError } from "./usage-error.ts";
+import { InvalidSetting, UsageError } from "./usage-error.ts";
 
 const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;
 
@@ -509,10 +509,11 @@ export function parse<T>(schema: z.ZodType<T>, value: unknown, source: string): 
     if (!problems.has(where)) problems.set(where, problemAt(where, schema, issue));
   }
   const message = `${source}: ${[...problems.values()].join("; ")}`;
-  const isMisspelt = parsed.error.issues.some(({ code }) =>
-    ["unrecognized_keys", "invalid_value"].includes(code),
+  // A custom check may look at the machine, and a missing value may come from a variable that is not set here.
+  const isWrongEverywhere = parsed.error.issues.some(
+    ({ code, input }) => code !== "custom" && (input ?? "") !== "",
   );
-  throw isMisspelt ? new UnknownName(message) : new UsageError(message);
+  throw isWrongEverywhere ? new InvalidSetting(message) : new UsageError(message);
 }
 
 function problemAt(where: string, schema: z.ZodType, issue: z.core.$ZodIssue): string {

@@ -9,5 +9,5 @@ export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
-/** The input names a field or a choice that does not exist, so every machine would refuse it. */
-export class UnknownName extends UsageError {}
+/** A setting has an unknown name or an impossible value, so every machine would refuse it. */
+export class InvalidSetting extends UsageError {}

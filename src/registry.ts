@@ -5,7 +5,7 @@ import type { Backend } from "../core/backend.ts";
 import type { Checker } from "../core/checker.ts";
 import type { Fault } from "../core/fault.ts";
 import { type Plan, suggestion } from "../core/plan.ts";
-import { UnknownName, UsageError } from "../core/usage-error.ts";
+import { InvalidSetting, UsageError } from "../core/usage-error.ts";
 import type { WorkloadFactory } from "../core/workload.ts";
 import { faults } from "../nemesis/index.ts";
 import type { Explainer } from "../reports/explain/explainer.ts";
@@ -83,7 +83,7 @@ export function lookUp<T extends { readonly name: string }>(
   const found = items.find((item) => item.name === name);
   if (found !== undefined) return found;
   const names = [...new Set(items.map((item) => item.name))];
-  throw new UnknownName(
+  throw new InvalidSetting(
     `${kind} ${name === "" ? "without a name" : name} is unknown; ${suggestion(name, names)}`,
   );
 }
@@ -110,7 +110,7 @@ export function systemOf(
   const remedy = hint.endsWith("?")
     ? ""
     : ". Register yours in faultline.config.ts, or name its file: --system ./FILE";
-  throw new UnknownName(`system ${system} is unknown; ${hint}${remedy}`);
+  throw new InvalidSetting(`system ${system} is unknown; ${hint}${remedy}`);
 }
 
 /** Only a loaded system has an explainer. A stored run of any other system gets the generic report. */

@@ -20,6 +20,8 @@ it.each([
   [{ target: "ledaers" }, "ledaers"],
   [{ bug: "vote-thrice" }, "vote-thrice"],
   [{ workloadOptions: { kyes: 2 } }, "kyes"],
+  [{ workloadOptions: { keys: -1 } }, "keys"],
+  [{ raftkv: { preVote: "often" } }, "preVote"],
 ])("refuses an optional test with %j", async (own, word) => {
   write("s.json", { name: "s", base, matrices: [{ name: "a" }, { name: "b", required: false, base: own }] });
   expect(await call("suite s.json --jobs 1")).toMatchObject({

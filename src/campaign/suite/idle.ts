@@ -1,6 +1,6 @@
 /** The settings of a suite that have no effect, and the tests that could never run. */
 import type { Settings } from "../../../core/plan/layers.ts";
-import { UnknownName, UsageError } from "../../../core/usage-error.ts";
+import { InvalidSetting, UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
 import { idleSettings, type Layer, layerIn, layerOfSet } from "../../run/idle-settings.ts";
 import { requireRunnable } from "../../run/resolve.ts";
@@ -32,7 +32,7 @@ export function idleInSuite(
 }
 
 /**
- * Throws UsageError if a test with `required: false` has a misspelt name, since every machine would skip that test. Only
+ * Throws UsageError if a test with `required: false` has an invalid setting, since every machine would skip that test. Only
  * the suite that the user gives is checked: the old side of a comparison may lack a name that the new side has, and a
  * stored suite has to stay resumable.
  */
@@ -42,7 +42,7 @@ export function checkOptionalTests(suite: Suite, registry: Registry): void {
     try {
       requireRunnable(plan, registry);
     } catch (error) {
-      if (error instanceof UnknownName) throw new UsageError(`${suite.name}, ${id}: ${error.message}`);
+      if (error instanceof InvalidSetting) throw new UsageError(`${suite.name}, ${id}: ${error.message}`);
       if (!(error instanceof UsageError)) throw error;
     }
 }
