@@ -114,7 +114,9 @@ function triedIn({ summary }: ComparedSuite, tests: readonly string[]): number {
   return sumOf(summary.cells.filter(({ id }) => tests.includes(id)).map(trialsOf));
 }
 
-function percent({ times, tries }: Rate): Interval {
+/** A side that has run none of the finding's tests has no rate. */
+function percent({ times, tries }: Rate): Interval | "" {
+  if (tries === 0) return "";
   const { value, low, high } = likelihood(times, tries);
   return { value: 100 * value, low: 100 * low, high: 100 * high };
 }

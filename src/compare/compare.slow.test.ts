@@ -153,6 +153,13 @@ describe("two suites", () => {
     });
   });
 
+  it("do not show a finding as gone when its test was removed", () => {
+    const compared = compare(suite(9), { ...suite(0), cells: suite(0).cells.slice(1) });
+    expect(named(compared, "set: lost")).toMatchObject({ a: { value: 9 }, b: "", standing: "same" });
+    const shown = summaryOfComparison({ ...compared, scope: scopeOfBoth("cell", ["one", "two"], ["two"]) });
+    expect(JSON.stringify(shown)).not.toContain("-100%");
+  });
+
   it("have tests for a person, and cells in JSON", () => {
     const fewer = { ...suite(30), cells: suite(30).cells.slice(0, 1) };
     const compared = { ...compare(suite(0), fewer), scope: scopeOfBoth("cell", ["one"], ["one"]) };
