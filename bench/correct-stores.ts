@@ -10,9 +10,8 @@ import { cpuClock } from "../cluster/cpu-time.ts";
 import { hitsOf } from "../core/result.ts";
 import { hashLabel } from "../core/runtime/random.ts";
 import { Hunter } from "../src/campaign/hunt/hunter.ts";
-import { spaceOf } from "../src/campaign/hunt/space.ts";
-import { failoversIn } from "../src/campaign/hunt/strategies/failovers.ts";
-import { observe } from "../src/campaign/hunt/trial.ts";
+import { failoversIn, observe } from "../src/campaign/observation/observation.ts";
+import { spaceOf } from "../src/campaign/space/space.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
 import { copiedProject } from "./copied-project.ts";
 

@@ -13,7 +13,7 @@ import type { TrialKind } from "../src/campaign/executor/executor.ts";
 import type { CaseEntry } from "../src/campaign/explore/explorer.ts";
 import { RANKS } from "../src/campaign/explore/scripts/cases.ts";
 import { ScriptExplorer } from "../src/campaign/explore/scripts/explorer.ts";
-import { spaceOf } from "../src/campaign/hunt/space.ts";
+import { spaceOf } from "../src/campaign/space/space.ts";
 import { STYLES } from "../tests/verdicts/testing/styled.ts";
 import { copiedProject } from "./copied-project.ts";
 

@@ -75,7 +75,8 @@ async function hunterOf(
 ): Promise<(seed: number, leftOut?: string) => Promise<Took>> {
   const load = (file: string) => import(pathToFileURL(join(build, "dist/src", `${file}.js`)).href);
   const campaign = await load("campaign/hunt/campaign");
-  const { spaceOf } = await load("campaign/hunt/space");
+  // Release 0.8.0 has that module in another folder.
+  const { spaceOf } = await load("campaign/space/space").catch(() => load("campaign/hunt/space"));
   const { findConfig, loadProject } = await load("project/load");
   const configFile = findConfig(resolve());
   const systemFile = configFile === undefined && existsSync("system.ts") ? resolve("system.ts") : undefined;

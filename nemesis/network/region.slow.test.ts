@@ -5,7 +5,7 @@ import type { PlanInput } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { spaceOf } from "../../src/campaign/hunt/space.ts";
+import { spaceOf } from "../../src/campaign/space/space.ts";
 import { builtins } from "../../src/registry.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { FaultTable } from "../../src/run/fault-table.ts";

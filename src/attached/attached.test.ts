@@ -11,7 +11,7 @@ import { postgres } from "../../systems/postgres/service.ts";
 import type { KvApi, KvRequest } from "../../workloads/etcd/client/api.ts";
 import { withinNamespace } from "../../workloads/etcd/client/namespace.ts";
 import { inNamespace } from "../../workloads/namespace.ts";
-import { spaceOf } from "../campaign/hunt/space.ts";
+import { spaceOf } from "../campaign/space/space.ts";
 import { intentions } from "../flags/intentions.ts";
 import { projectOf } from "../project/config.ts";
 import { builtins, systemOf, workloadsFor } from "../registry.ts";

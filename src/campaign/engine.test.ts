@@ -14,7 +14,7 @@ import { OutOfTime, type TrialKind } from "./executor/executor.ts";
 import { openExecutor } from "./executor/open.ts";
 import { awaitTrial } from "./executor/patience.ts";
 import { hunts } from "./hunt/campaign.ts";
-import { observe } from "./hunt/trial.ts";
+import { observe } from "./observation/observation.ts";
 import { Interrupted } from "./progress.ts";
 import { rechecking } from "./recheck/rechecking.ts";
 import { suiteTrial } from "./suite/trial-kind.ts";

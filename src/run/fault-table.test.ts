@@ -5,7 +5,7 @@ import { run } from "../../core/runner/run.ts";
 import { mergeScopes } from "../../core/scope.ts";
 import { goOn, spanFault } from "../../nemesis/spans.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { spaceOf } from "../campaign/hunt/space.ts";
+import { spaceOf } from "../campaign/space/space.ts";
 import { supportOf } from "../doctor/examine.ts";
 import { builtins } from "../registry.ts";
 import { assemble, resolveNames, testOf } from "./assemble.ts";

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { defineSystem, defineWorkload, explore, runPlan, uniqueId } from "../../index.ts";
 import { builtins } from "../../registry.ts";
-import { spaceOf } from "../hunt/space.ts";
+import { spaceOf } from "../space/space.ts";
 import { Explorer } from "./explorer.ts";
 
 const FILE = fileURLToPath(new URL("testdata/outside.mjs", import.meta.url));

@@ -8,7 +8,8 @@ import { byName } from "../../../core/result/schemas.ts";
 import { type Checked, mergeScopes, type Scope } from "../../../core/scope.ts";
 import { isRequest } from "../../search/dense/requests.ts";
 import { REQUESTS } from "../explore/scripts/drawn/reached.ts";
-import type { HuntResult, Observation } from "./trial.ts";
+import type { Observation } from "../observation/observation.ts";
+import type { HuntResult } from "./trial.ts";
 
 const VERDICTS = ["valid", "invalid", "unknown", "broken"] as const;
 

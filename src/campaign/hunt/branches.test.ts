@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { builtins } from "../../registry.ts";
 import { runInMemory } from "../../run/stored-run.ts";
+import { spaceOf } from "../space/space.ts";
 import { Hunter } from "./hunter.ts";
-import { spaceOf } from "./space.ts";
 
 it("the branches of a stored draft are repeated, unless an earlier future replaces them", async () => {
   const space = spaceOf({ workload: "set", duration: 3, rate: 5, nodes: 3, faults: [] }, builtins);

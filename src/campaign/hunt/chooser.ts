@@ -2,8 +2,8 @@
 import type { Fault } from "../../../core/fault.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
+import type { Chooser } from "../space/draw.ts";
 import type { Draft } from "./draft.ts";
-import type { Chooser } from "./draw.ts";
 
 export interface Preferences {
   readonly faults: readonly Fault[];

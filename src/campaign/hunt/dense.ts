@@ -11,9 +11,9 @@ import { parsePlan } from "../../../systems/plan.ts";
 import { isOutage } from "../../search/dense/outages.ts";
 import { type DenseOptions, densePlan } from "../../search/dense/plan.ts";
 import { isRequest } from "../../search/dense/requests.ts";
-import type { Chooser } from "./draw.ts";
-import type { Space, WorkloadChoice } from "./space.ts";
-import type { Observation } from "./trial.ts";
+import type { Observation } from "../observation/observation.ts";
+import type { Chooser } from "../space/draw.ts";
+import type { Space, WorkloadChoice } from "../space/space.ts";
 
 /** Until a failover has been measured, it is taken for this share of the declared time, which is an upper bound. */
 const USUAL_RATIO = 0.75;

@@ -8,13 +8,14 @@ import { projectOf } from "../../project/config.ts";
 import { builtins, workloadsFor } from "../../registry.ts";
 import { resolveNames } from "../../run/assemble.ts";
 import { resolve } from "../../run/resolve.ts";
+import type { Observation } from "../observation/observation.ts";
+import { spaceOf, UNDECLARED } from "../space/space.ts";
 import { mutations } from "../sweep/mutations.ts";
 import { Hunter, type Memory } from "./hunter.ts";
 import { Sizer } from "./size.ts";
-import { spaceOf, UNDECLARED } from "./space.ts";
 import { summarize } from "./summary.ts";
 import { tiny } from "./testing/tiny.ts";
-import type { HuntTask, Observation } from "./trial.ts";
+import type { HuntTask } from "./trial.ts";
 
 const spaceFor = (system: object = {}, input: PlanInput = {}) =>
   spaceOf(input, projectOf({ systems: [{ ...tiny, ...system } as SystemDefinition] }, "config"));

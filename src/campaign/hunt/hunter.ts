@@ -5,19 +5,20 @@
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import { nodeNames } from "../../../core/plan/services.ts";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import { workOf } from "../observation/cost.ts";
+import type { Observation } from "../observation/observation.ts";
+import { type Unreached, unreachedInBoth } from "../observation/unreached.ts";
 import { Shares } from "../shares.ts";
-import { workOf } from "./cost.ts";
+import type { Space, WorkloadChoice } from "../space/space.ts";
 import { FailoverEstimate, isStore } from "./dense.ts";
 import type { Draft } from "./draft.ts";
 import { Ledger } from "./ledger.ts";
 import { Scheduler } from "./scheduler.ts";
 import type { Sizer } from "./size.ts";
-import type { Space, WorkloadChoice } from "./space.ts";
 import { Avoider, workloadKey } from "./strategies/avoiding.ts";
 import { longWaits } from "./strategies/long-waits.ts";
 import { Outlaster } from "./strategies/outlasting.ts";
-import { asRun, type HuntResult, type HuntTask, type Observation } from "./trial.ts";
-import { type Unreached, unreachedInBoth } from "./unreached.ts";
+import { asRun, type HuntResult, type HuntTask } from "./trial.ts";
 
 /** What earlier hunts kept. */
 export interface Memory {

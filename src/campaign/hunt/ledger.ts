@@ -13,11 +13,12 @@ import { type Finding, findingOf } from "../../findings/finding.ts";
 import { Sightings, trialsOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
 import type { ExploreCoverage } from "../explore/summary.ts";
+import type { Observation } from "../observation/observation.ts";
 import { scopeOfTrial } from "../scope.ts";
 import { Breakdown } from "../trial.ts";
 import { Accountant, EXPLORING, RERUNS } from "./accounts.ts";
 import type { Draft } from "./draft.ts";
-import type { HuntResult, HuntTask, Observation } from "./trial.ts";
+import type { HuntResult, HuntTask } from "./trial.ts";
 
 const BrokenTrialsFields = z.object({
   ...Breakdown.unwrap().pick({ summary: true, refused: true }).shape,

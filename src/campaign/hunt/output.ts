@@ -18,6 +18,7 @@ import { LIMITS } from "../../settings/limits.ts";
 import { CampaignFiles, keptIn } from "../../store/campaign-files.ts";
 import { readPart } from "../../store/run-files.ts";
 import { coverageLine } from "../explore/summary.ts";
+import { rangeOf } from "../observation/unreached.ts";
 import { historySection, type Listing } from "../output/files.ts";
 import { verdictTest } from "../output/junit.ts";
 import {
@@ -35,7 +36,6 @@ import { runsIn, totalOf } from "./accounts.ts";
 import { strategySection, titleOfStrategy, usesSection } from "./accounts-output.ts";
 import { HuntOutcome } from "./outcome.ts";
 import type { Covered, HuntCoverage, HuntSummary } from "./summary.ts";
-import { rangeOf } from "./unreached.ts";
 
 export const HUNTS: Listing<HuntOutcome> = {
   folder: "hunts",

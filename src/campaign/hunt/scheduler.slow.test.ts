@@ -4,8 +4,8 @@ import { defineSystem } from "../../../systems/define.ts";
 import { etcd } from "../../../systems/etcd/service.ts";
 import { defineWorkload } from "../../../workloads/defined/define.ts";
 import { projectOf } from "../../project/config.ts";
+import { spaceOf } from "../space/space.ts";
 import { Hunter } from "./hunter.ts";
-import { spaceOf } from "./space.ts";
 
 const api = { ports: [80], program: () => ({ command: ["node", "-e", "0"] }) };
 const led = { ...api, replicas: 3, leads: async () => true };

@@ -2,12 +2,12 @@
 
 import { withRoutineFailures } from "../../../core/runner/run-scope.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
+import { unreachedWords } from "../observation/unreached.ts";
 import { cutShort, MORE_TIME, omitted, undecided, unmet, within, withMoreTrials } from "../scope.ts";
+import { hasOwnSystem, isAskedFor, reasonInWords, UNDECLARED } from "../space/space.ts";
 import type { Hunter } from "./hunter.ts";
-import { hasOwnSystem, isAskedFor, reasonInWords, UNDECLARED } from "./space.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
 import type { Ending, HuntCoverage } from "./summary.ts";
-import { unreachedWords } from "./unreached.ts";
 
 const UNDRAWN = { why: "no checked run injected these faults", remedy: MORE_TIME };
 /** A hunt in shards draws no scripts, however long it runs. */

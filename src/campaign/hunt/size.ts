@@ -7,7 +7,7 @@ import type { Fault } from "../../../core/fault.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { median } from "../../../core/statistics.ts";
-import type { Allowance, Cost } from "./cost.ts";
+import type { Allowance, Cost } from "../observation/cost.ts";
 import type { Size } from "./draft.ts";
 
 /** The operations of the first trials, and the fewest of any round. */

@@ -3,9 +3,9 @@ import { counted } from "../../../reports/html/format.ts";
 import { reasonOf } from "../../run/best-effort.ts";
 import type { Session } from "../../run/session.ts";
 import { WHOLE } from "../../settings/shard.ts";
+import type { Space } from "../space/space.ts";
 import { CorpusDirectory } from "./corpus-directory.ts";
 import type { Hunter, Memory } from "./hunter.ts";
-import type { Space } from "./space.ts";
 
 export class StoredCorpus {
   readonly #directory: CorpusDirectory;

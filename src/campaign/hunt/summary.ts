@@ -8,14 +8,14 @@ import { DEFINITION } from "../../../core/runner/interfaces.ts";
 import { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import { Finding } from "../../findings/finding.ts";
 import { ExploreCoverage } from "../explore/summary.ts";
+import { linesOf, UnreachedLines } from "../observation/unreached.ts";
 import { INTERRUPTED, whyIncomplete } from "../scope.ts";
+import { loadOf } from "../space/draw.ts";
+import { applies, LeftOut } from "../space/space.ts";
 import { Accounts, unused, withUses } from "./accounts.ts";
-import { loadOf } from "./draw.ts";
 import type { Hunter } from "./hunter.ts";
 import { BrokenTrials, CheckerTally, Rerun } from "./ledger.ts";
 import { scopeOfHunt } from "./scope.ts";
-import { applies, LeftOut } from "./space.ts";
-import { linesOf, UnreachedLines } from "./unreached.ts";
 
 const CoveredFields = z.object({
   covered: z.array(z.string()).readonly(),

@@ -1,23 +1,17 @@
 /** One trial of a hunt: a plan in, JSON out. It keeps no state, so any thread or machine can run it. */
 
 import { z } from "zod";
-import { Clocks } from "../../../core/cluster/waits.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { numberOr, ValiditySchema } from "../../../core/result/schemas.ts";
-import { RunResultFields } from "../../../core/result.ts";
-import type { Run } from "../../../core/runner/run.ts";
-import { isInferred } from "../../../core/runner/store/leaders.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
-import { Breakdown, breakdown, resultOf, TrialResultFields } from "../trial.ts";
-import { type Allowance, Cost, runMetered } from "./cost.ts";
+import { type Allowance, runMetered } from "../observation/cost.ts";
+import { failoversIn, Observation, observe } from "../observation/observation.ts";
+import { Breakdown, breakdown } from "../trial.ts";
 import { Draft } from "./draft.ts";
-import { featuresOf } from "./features.ts";
-import { failoversIn, hasFailedOver } from "./strategies/failovers.ts";
-import { Unreached, unreachedOf } from "./unreached.ts";
+import { hasFailedOver } from "./strategies/failovers.ts";
 
 export interface HuntTask {
   readonly plan: PlanInput;
@@ -33,50 +27,6 @@ export interface HuntTask {
   /** The signatures of the violations that the same plan has shown on another real cluster. */
   readonly confirms?: readonly string[] | undefined;
 }
-
-export const ObservationFields = z.object({
-  ...TrialResultFields.shape,
-  ...RunResultFields.pick({ rounds: true }).shape,
-  /** Missing in the journals of earlier releases. */
-  verdicts: z
-    .array(
-      z
-        .object({
-          checker: z.string(),
-          validity: ValiditySchema,
-          /** How many items were checked. With 0, the verdict cannot be valid. */
-          checked: numberOr(0).default(0),
-        })
-        .readonly(),
-    )
-    .readonly()
-    .exactOptional(),
-  /** Both are missing before release 0.8. The CPU time includes that of storing a failure. */
-  workload: z.string().exactOptional(),
-  cpuSeconds: z.number().exactOptional(),
-  /** For each function, how often it succeeded. */
-  successes: z.record(z.string(), z.number()).readonly(),
-  points: z.array(z.string()).readonly(),
-  features: z.array(z.number()).readonly(),
-  /** The code of guests that did not run. */
-  unreached: Unreached.exactOptional(),
-  clocks: Clocks.exactOptional(),
-  /** Another node took over while a leader was cut off. */
-  hasFailedOver: z.boolean().exactOptional(),
-  /** The system names no leader, but has shown one. */
-  hasInferredLeader: z.boolean().exactOptional(),
-  /** For a real or dense run: how many leaders were elected after the first fault, and the median time of a failover. */
-  elections: z.number().exactOptional(),
-  failoverSeconds: z.number().exactOptional(),
-  cost: Cost.exactOptional(),
-  /** Only in journals of release 0.3.0: "used" if it began at a copy of the nodes' files. */
-  snapshot: z.unknown().exactOptional(),
-  /** Only in journals of release 0.4.0: "used" if it began at a snapshot of the running system. */
-  branching: z.unknown().exactOptional(),
-});
-/** What a hunt learns from a run. */
-export interface Observation extends Readonly<z.infer<typeof ObservationFields>> {}
-export const Observation: z.ZodType<Observation> = ObservationFields;
 
 export const HuntResult = z.union([Observation, Breakdown]);
 export type HuntResult = z.infer<typeof HuntResult>;
@@ -148,31 +98,6 @@ async function real({ plan, draft, known }: HuntTask, context: TrialContext): Pr
     return isNew(seen[0] as Observation, known);
   });
   return { ...(seen[0] as Observation), ...(kept && { stored: locationOf(kept) }) };
-}
-
-export function observe(
-  workload: string,
-  run: Run & { readonly cost?: Cost },
-  log?: Iterable<string>,
-): Observation {
-  const { reached, rounds } = run.result;
-  const successes = new Map<string, number>();
-  for (const { f, type } of run.history.client)
-    successes.set(f, (successes.get(f) ?? 0) + (type === "ok" ? 1 : 0));
-  return {
-    ...resultOf(run),
-    workload,
-    ...(rounds && { rounds }),
-    ...(run.clocks && Object.values(run.clocks).flat().length > 0 && { clocks: run.clocks }),
-    ...(run.trace.some(isInferred) && { hasInferredLeader: true }),
-    ...(run.result.counts.events === 0 && failoversIn(run)),
-    ...(run.cost && { cost: run.cost }),
-    verdicts: run.result.verdicts.map(({ checker, validity, checked }) => ({ checker, validity, checked })),
-    successes: Object.fromEntries(successes),
-    points: Object.keys(reached),
-    features: featuresOf(workload, run, log),
-    ...(run.coverage && { unreached: unreachedOf(run.coverage) }),
-  };
 }
 
 function isNew({ violations }: Pick<Observation, "violations">, known: readonly string[]): boolean {

@@ -4,7 +4,7 @@ import type { Plan } from "../../../core/plan.ts";
 import type { Engine } from "../engine.ts";
 import { type CaseEntry, Explorer, type Job } from "../explore/explorer.ts";
 import { type CaseSource, caseSourceOf, type FinishedCase } from "../explore/source.ts";
-import type { Space } from "../hunt/space.ts";
+import type { Space } from "../space/space.ts";
 
 interface Listener {
   onBegin(): void;

@@ -13,11 +13,11 @@ import { isRequest } from "../../search/dense/requests.ts";
 import { effectsOf } from "../explore/scripts/plans.ts";
 import { Hunter } from "../hunt/hunter.ts";
 import { Sizer } from "../hunt/size.ts";
-import { applies, type Space, spaceOf, type WorkloadChoice } from "../hunt/space.ts";
 import { drawTrial } from "../hunt/strategies/random.ts";
 import type { Trial } from "../hunt/strategies/strategy.ts";
-import { isSlow } from "../hunt/time.ts";
 import { asRun, type HuntResult, type HuntTask } from "../hunt/trial.ts";
+import { applies, type Space, spaceOf, type WorkloadChoice } from "../space/space.ts";
+import { isSlow } from "../space/time.ts";
 
 /** The shares of the runs that get one more outage, one more request of an operator, and one more fault of another kind. */
 const CHANCES = { outage: 0.8, request: 0.6, other: 0.4 };

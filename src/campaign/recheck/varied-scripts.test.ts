@@ -5,7 +5,7 @@ import { secondsOfFault } from "../../../core/script/limits.ts";
 import type { Step } from "../../../core/script/steps.ts";
 import { builtins } from "../../registry.ts";
 import { resolve } from "../../run/resolve.ts";
-import { spaceOf } from "../hunt/space.ts";
+import { spaceOf } from "../space/space.ts";
 import { variedScripts } from "./varied-scripts.ts";
 
 const script = [

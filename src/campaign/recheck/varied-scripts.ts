@@ -18,7 +18,7 @@ import { isRequest } from "../../search/dense/requests.ts";
 import { LOAD_RATE, type Operations, operationsOf } from "../../search/scripts/operations.ts";
 import { effectsOf } from "../explore/scripts/plans.ts";
 import { SEEDS } from "../hunt/draft.ts";
-import { type Space, whyRefused } from "../hunt/space.ts";
+import { type Space, whyRefused } from "../space/space.ts";
 
 /** What a change draws from. */
 interface Choices {

@@ -24,7 +24,6 @@ import { type News, runTrial } from "../executor/threads.ts";
 import { explorerOf } from "../explore/source.ts";
 import { Hunter } from "../hunt/hunter.ts";
 import { Sizer } from "../hunt/size.ts";
-import { spaceOf } from "../hunt/space.ts";
 import { StoredCorpus } from "../hunt/stored-corpus.ts";
 import {
   createDirectory,
@@ -38,6 +37,7 @@ import {
 import { withMeasuredLoad } from "../measured-load.ts";
 import type { Progress, Tally } from "../progress.ts";
 import type { Sighted } from "../sighted.ts";
+import { spaceOf } from "../space/space.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { type ExploredCell, exploreCell, HuntScripts } from "./exploring.ts";

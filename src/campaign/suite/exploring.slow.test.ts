@@ -2,8 +2,8 @@
 
 import { expect, it } from "vitest";
 import { builtins } from "../../registry.ts";
-import { spaceOf } from "../hunt/space.ts";
 import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
+import { spaceOf } from "../space/space.ts";
 import { HuntScripts } from "./exploring.ts";
 import { scopeOfSuite } from "./scope.ts";
 

@@ -13,10 +13,10 @@ import { type CaseSource, explorerOf, type FinishedCase } from "../explore/sourc
 import { coverageLine } from "../explore/summary.ts";
 import { Accountant, EXPLORING, unused } from "../hunt/accounts.ts";
 import { isTimingOpen, withoutDenseRuns } from "../hunt/dense.ts";
-import type { Space } from "../hunt/space.ts";
 import { casesOfHunt, scriptsPerTrial, withoutScripts } from "../hunt/strategies/exploring.ts";
 import type { End } from "../scope.ts";
 import { sightedIn } from "../sighted.ts";
+import type { Space } from "../space/space.ts";
 import { sumOf } from "./figures.ts";
 import { type Cell, isFirstTrial } from "./suite.ts";
 import { distinct, isKept, keyOf, type Trial } from "./trial.ts";

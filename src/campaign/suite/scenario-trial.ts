@@ -8,7 +8,7 @@ import { Rate } from "../../findings/reproducer.ts";
 import { type Repetition, runRegression } from "../../scenarios/runner.ts";
 import { passedInWords, withVariation } from "../../scenarios/words.ts";
 import type { TrialKind } from "../executor/executor.ts";
-import { runMetered } from "../hunt/cost.ts";
+import { runMetered } from "../observation/cost.ts";
 import { sumOf } from "./figures.ts";
 import type { Attempt, Kept } from "./trial.ts";
 import { attemptOf, keptOf } from "./trial-kind.ts";

@@ -7,8 +7,8 @@ import type { Run } from "../../../core/runner/run.ts";
 import { violationsOf } from "../../findings/violation.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
 import type { TrialKind } from "../executor/executor.ts";
-import { runMetered } from "../hunt/cost.ts";
-import { observe } from "../hunt/trial.ts";
+import { runMetered } from "../observation/cost.ts";
+import { observe } from "../observation/observation.ts";
 import { figuresOfRun, sumOf } from "./figures.ts";
 import { type Attempt, distinct, type Kept } from "./trial.ts";
 

@@ -10,7 +10,7 @@ import { FaultCount, RunResultFields } from "../../../core/result.ts";
 import { Seen } from "../../findings/sightings.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import { Accounts } from "../hunt/accounts.ts";
-import type { Observation } from "../hunt/trial.ts";
+import type { Observation } from "../observation/observation.ts";
 import { TalliesSchema } from "./phenomena.ts";
 
 /** A violation by its checker and anomaly alone, as a matrix lists it under `known`. */

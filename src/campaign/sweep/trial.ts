@@ -10,7 +10,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { Seen } from "../../findings/sightings.ts";
 import { RunSummary, runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
-import { Observation, observe } from "../hunt/trial.ts";
+import { Observation, observe } from "../observation/observation.ts";
 import { checkersSaying, resultOf, TrialResultFields } from "../trial.ts";
 
 const sweepTask = (plan: z.ZodType<PlanInput>) =>

@@ -10,7 +10,7 @@ import { resolveAll } from "../../../run/resolve.ts";
 import { isRequest } from "../../../search/dense/requests.ts";
 import { LOAD_RATE, operationsOf, underWorkload } from "../../../search/scripts/operations.ts";
 import type { Style } from "../../../search/scripts/writer.ts";
-import { applies, type Space } from "../../hunt/space.ts";
+import { applies, type Space } from "../../space/space.ts";
 import type { Pending, Subject } from "./cases.ts";
 import type { Tolerance } from "./tolerance.ts";
 

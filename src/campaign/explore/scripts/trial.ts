@@ -21,8 +21,8 @@ import { kindOf } from "../../../findings/violation.ts";
 import { notRepeated } from "../../../run/repeatability.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../../executor/executor.ts";
-import { ObservationFields, observe } from "../../hunt/trial.ts";
-import { unreachedOf } from "../../hunt/unreached.ts";
+import { ObservationFields, observe } from "../../observation/observation.ts";
+import { unreachedOf } from "../../observation/unreached.ts";
 import { Breakdown, breakdown } from "../../trial.ts";
 import { type Act, EVENT, keyOf, Situation, situationsOf, timesOfSteps } from "./drawn/situations.ts";
 

@@ -4,8 +4,9 @@
  * The main workloads come first, and get the scripts and the long dense trials. Between those, a tour visits every other
  * workload briefly, since many bugs need no fault or a single fault.
  */
+
+import type { WorkloadChoice } from "../../space/space.ts";
 import type { Aim } from "../draft.ts";
-import type { WorkloadChoice } from "../space.ts";
 
 export interface Visit extends Pick<Aim, "kind" | "turn"> {
   readonly workload: WorkloadChoice;

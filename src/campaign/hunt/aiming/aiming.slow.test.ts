@@ -3,11 +3,12 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { whyBeyondLimits } from "../../../../core/script/limits.ts";
 import { builtins } from "../../../registry.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
+import { observe } from "../../observation/observation.ts";
+import { type Space, spaceOf } from "../../space/space.ts";
 import { Draft } from "../draft.ts";
 import { Hunter } from "../hunter.ts";
-import { type Space, spaceOf } from "../space.ts";
 import { summarize } from "../summary.ts";
-import { type HuntTask, observe } from "../trial.ts";
+import type { HuntTask } from "../trial.ts";
 
 /** The hunt chooses plans as on a real backend, and the simulator plays them. */
 function asIfReal(input: PlanInput = {}): Space {

@@ -16,7 +16,7 @@ import {
 } from "../../../search/scripts/rounds.ts";
 import { ScriptWriter } from "../../../search/scripts/writer.ts";
 import { effectsOf, stepsOf, subjectOf } from "../../explore/scripts/plans.ts";
-import type { Space } from "../space.ts";
+import type { Space } from "../../space/space.ts";
 
 /** More scripts would save little of a boot's cost, and would make a failing run longer. */
 const SCRIPTS_PER_BOOT = 3;

@@ -5,13 +5,13 @@ import type { Fault } from "../../../../core/fault.ts";
 import { NO_LEADER } from "../../../../core/script/cast.ts";
 import { isOutage } from "../../../search/dense/outages.ts";
 import { isRequest } from "../../../search/dense/requests.ts";
+import { applies, bootsRealClusters, type Space } from "../../space/space.ts";
 import { agendaOf, type Visit } from "../aiming/agenda.ts";
 import { aimedTrial, sizeOf } from "../aiming/plans.ts";
 import { joinedScripts } from "../aiming/scripts.ts";
 import { type FailoverEstimate, isTimingOpen } from "../dense.ts";
 import { SEEDS } from "../draft.ts";
 import type { Hunter } from "../hunter.ts";
-import { applies, bootsRealClusters, type Space } from "../space.ts";
 import { faultKey, workloadKey } from "./avoiding.ts";
 import type { Finished, Proposal, Strategy, Turn } from "./strategy.ts";
 

@@ -11,12 +11,12 @@ import { CaseEntry } from "../../explore/explorer.ts";
 import { ScriptExplorer } from "../../explore/scripts/explorer.ts";
 import { unrunByHunt } from "../../explore/scripts/scope.ts";
 import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
+import { workOf } from "../../observation/cost.ts";
+import type { Observation } from "../../observation/observation.ts";
+import { unreachedInBoth } from "../../observation/unreached.ts";
 import { amount, MORE_TIME, omitted } from "../../scope.ts";
-import { workOf } from "../cost.ts";
+import type { Space } from "../../space/space.ts";
 import type { Hunter } from "../hunter.ts";
-import type { Space } from "../space.ts";
-import type { Observation } from "../trial.ts";
-import { unreachedInBoth } from "../unreached.ts";
 import { isLater, LaterCases } from "./later-cases.ts";
 import type { Strategy } from "./strategy.ts";
 

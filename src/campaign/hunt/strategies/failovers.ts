@@ -4,13 +4,10 @@ import { WAITS } from "../../../../core/cluster/waits.ts";
 import type { ClusterEvent } from "../../../../core/cluster.ts";
 import { type FaultSpan, FOUND_LEADING, faultSpans } from "../../../../core/history/fault-spans.ts";
 import type { Run } from "../../../../core/runner/run.ts";
-import { SECOND } from "../../../../core/runtime/runtime.ts";
-import { median } from "../../../../core/statistics.ts";
-import { timelineOf } from "../../../../core/timeline/timeline.ts";
 import { leadersOf } from "../../../../reports/explain/leadership.ts";
 import type { SystemDefinition } from "../../../../systems/define.ts";
+import type { Space } from "../../space/space.ts";
 import type { Hunter } from "../hunter.ts";
-import type { Space } from "../space.ts";
 import { drawOutlasting, mayOutlast, type Outlasting } from "./outlasting.ts";
 import type { Strategy } from "./strategy.ts";
 
@@ -77,16 +74,6 @@ export function hasFailedOver(run: Run, target: string): boolean {
     promotions.some(({ from, isElected }) => isElected !== false && isInTime(span, from)) ||
     new Set(probes.map(({ node }) => node)).size > 1
   );
-}
-
-/** How many leaders were elected after the run's first fault, and the median time of the failovers that its clients measured. */
-export function failoversIn(run: Run): { elections: number; failoverSeconds?: number } {
-  const timeline = timelineOf(run.history);
-  const elections = leadersOf(run, run.history.end)
-    .map(({ from }) => from)
-    .filter((time) => time > (timeline.faults[0]?.from ?? Infinity));
-  const lengths = timeline.failovers(elections).map(({ length }) => length / SECOND);
-  return { elections: elections.length, ...(lengths.length > 0 && { failoverSeconds: median(lengths) }) };
 }
 
 function isInTime({ from, until }: FaultSpan, time: number): boolean {

@@ -1,6 +1,6 @@
 /** Allows the faults that need many long waits, once the hunt can afford them. */
 
-import { isSlow, LONG_WAITS, SLOW } from "../time.ts";
+import { isSlow, LONG_WAITS, SLOW } from "../../space/time.ts";
 import type { Outlaster } from "./outlasting.ts";
 import type { Finished } from "./strategy.ts";
 

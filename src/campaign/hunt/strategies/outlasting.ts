@@ -5,12 +5,12 @@ import type { Fault } from "../../../../core/fault.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
 import { namesLeaders } from "../../../../nemesis/network/partition.ts";
+import type { Observation } from "../../observation/observation.ts";
+import { drawPlan } from "../../space/draw.ts";
+import { applies, type Space, whyRefused, withMembers } from "../../space/space.ts";
 import { WeightedChooser } from "../chooser.ts";
 import { type Draft, SEEDS } from "../draft.ts";
-import { drawPlan } from "../draw.ts";
 import type { Hunter } from "../hunter.ts";
-import { applies, type Space, whyRefused, withMembers } from "../space.ts";
-import type { Observation } from "../trial.ts";
 import type { Trial, Turn } from "./strategy.ts";
 
 export interface Outlasting {

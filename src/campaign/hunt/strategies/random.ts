@@ -4,14 +4,14 @@ import { SLOW_FAULTS } from "../../../../core/cluster/waits.ts";
 import type { Fault } from "../../../../core/fault.ts";
 import { FAULTS_PER_ROUND } from "../../../../core/runner/load.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
+import { drawPlan, loadOf, plainChooser } from "../../space/draw.ts";
+import { applies, type Space, whyRefused, withMembers } from "../../space/space.ts";
+import { isSlow } from "../../space/time.ts";
 import { type Preferences, WeightedChooser } from "../chooser.ts";
 import { chanceOf, drawDense, isStore, isTimingOpen, weightInDenseRuns } from "../dense.ts";
 import { SEEDS, type Size } from "../draft.ts";
-import { drawPlan, loadOf, plainChooser } from "../draw.ts";
 import type { Hunter } from "../hunter.ts";
 import { sized } from "../size.ts";
-import { applies, type Space, whyRefused, withMembers } from "../space.ts";
-import { isSlow } from "../time.ts";
 import { choiceKey, faultKey } from "./avoiding.ts";
 import type { Strategy, Trial, Turn } from "./strategy.ts";
 

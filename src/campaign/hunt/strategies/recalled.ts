@@ -1,9 +1,9 @@
 /** Repeats the drafts that failed in earlier hunts. */
 import { resolve } from "../../../run/resolve.ts";
+import { type Space, whyRefused } from "../../space/space.ts";
 import { aimedTrial } from "../aiming/plans.ts";
 import type { Draft } from "../draft.ts";
 import type { Hunter } from "../hunter.ts";
-import { type Space, whyRefused } from "../space.ts";
 import { restarted } from "../trial.ts";
 import { mayAim } from "./aiming.ts";
 import { drawOutlasting } from "./outlasting.ts";

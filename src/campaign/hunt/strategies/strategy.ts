@@ -1,8 +1,9 @@
 /** A strategy is a source of a hunt's trials. */
 import type { Random } from "../../../../core/runtime/random.ts";
+import type { Observation } from "../../observation/observation.ts";
+import type { WorkloadChoice } from "../../space/space.ts";
 import type { Parent } from "../chooser.ts";
-import type { WorkloadChoice } from "../space.ts";
-import type { HuntTask, Observation } from "../trial.ts";
+import type { HuntTask } from "../trial.ts";
 
 export interface Strategy {
   /** Without it, the strategy applies in each of its turns. */

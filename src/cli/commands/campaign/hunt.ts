@@ -5,7 +5,7 @@ import { Command, Option } from "commander";
 import pc from "picocolors";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { AIMED_SEEDS, aimedAt } from "../../../campaign/hunt/aimed.ts";
+import { AIMED_SEEDS, aimedAt } from "../../../campaign/aimed-hunt.ts";
 import { type HuntSettings, hunts } from "../../../campaign/hunt/campaign.ts";
 import type { HuntEvent, HuntOutcome } from "../../../campaign/hunt/conclusion.ts";
 import { factsOfHunt, figuresOfHunt, rerunLines, summaryOfHunt } from "../../../campaign/hunt/output.ts";

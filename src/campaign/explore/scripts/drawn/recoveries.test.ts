@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import type { Step } from "../../../../../core/script/steps.ts";
 import { builtins } from "../../../../registry.ts";
-import { spaceOf, whyRefused } from "../../../hunt/space.ts";
+import { spaceOf, whyRefused } from "../../../space/space.ts";
 import { DrawnSearch } from "./search.ts";
 import { EVENT } from "./situations.ts";
 import { Bisection, costlyWritesIn, servedWritesIn } from "./sizes.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { seededRandom } from "../../../../../core/runtime/random.ts";
 import { builtins } from "../../../../registry.ts";
 import { runInMemory } from "../../../../run/stored-run.ts";
-import { whyRefused } from "../../../hunt/space.ts";
+import { whyRefused } from "../../../space/space.ts";
 import { MOVE_KINDS } from "./moves.ts";
 import { drawScript } from "./script.ts";
 import type { Knowledge } from "./sketch.ts";

@@ -7,7 +7,7 @@ import type { Omission } from "../../../../../core/scope.ts";
 import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
 import { drawOptions } from "../../../../../systems/swarm.ts";
 import { builtins } from "../../../../registry.ts";
-import type { Space } from "../../../hunt/space.ts";
+import type { Space } from "../../../space/space.ts";
 import { type Pending, RANKS, type Subject, surveyOf } from "../cases.ts";
 import type { Job } from "../explorer.ts";
 import { SEEDS } from "../plans.ts";

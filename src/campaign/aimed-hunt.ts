@@ -1,8 +1,8 @@
 /** A hunt that is aimed at a planted bug: a sweep of the workload and plan that are known to expose it. */
-import type { Registry } from "../../registry.ts";
-import { type SweepChoices, type SweepSettings, sweepSettings } from "../sweep/campaign.ts";
-import { huntingPlan } from "../zoo/hunt.ts";
-import type { BugTarget } from "../zoo/targets.ts";
+import type { Registry } from "../registry.ts";
+import { type SweepChoices, type SweepSettings, sweepSettings } from "./sweep/campaign.ts";
+import { huntingPlan } from "./zoo/hunt.ts";
+import type { BugTarget } from "./zoo/targets.ts";
 
 export const AIMED_SEEDS = 1_000;
 

@@ -1,0 +1,95 @@
+/** What a search learns from a run, as JSON. */
+
+import { z } from "zod";
+import { Clocks } from "../../../core/cluster/waits.ts";
+import { numberOr, ValiditySchema } from "../../../core/result/schemas.ts";
+import { RunResultFields } from "../../../core/result.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { isInferred } from "../../../core/runner/store/leaders.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { median } from "../../../core/statistics.ts";
+import { timelineOf } from "../../../core/timeline/timeline.ts";
+import { leadersOf } from "../../../reports/explain/leadership.ts";
+import { resultOf, TrialResultFields } from "../trial.ts";
+import { Cost } from "./cost.ts";
+import { featuresOf } from "./features.ts";
+import { Unreached, unreachedOf } from "./unreached.ts";
+
+export const ObservationFields = z.object({
+  ...TrialResultFields.shape,
+  ...RunResultFields.pick({ rounds: true }).shape,
+  /** Missing in the journals of earlier releases. */
+  verdicts: z
+    .array(
+      z
+        .object({
+          checker: z.string(),
+          validity: ValiditySchema,
+          /** How many items were checked. With 0, the verdict cannot be valid. */
+          checked: numberOr(0).default(0),
+        })
+        .readonly(),
+    )
+    .readonly()
+    .exactOptional(),
+  /** Both are missing before release 0.8. The CPU time includes that of storing a failure. */
+  workload: z.string().exactOptional(),
+  cpuSeconds: z.number().exactOptional(),
+  /** For each function, how often it succeeded. */
+  successes: z.record(z.string(), z.number()).readonly(),
+  points: z.array(z.string()).readonly(),
+  features: z.array(z.number()).readonly(),
+  /** The code of guests that did not run. */
+  unreached: Unreached.exactOptional(),
+  clocks: Clocks.exactOptional(),
+  /** Another node took over while a leader was cut off. */
+  hasFailedOver: z.boolean().exactOptional(),
+  /** The system names no leader, but has shown one. */
+  hasInferredLeader: z.boolean().exactOptional(),
+  /** For a real or dense run: how many leaders were elected after the first fault, and the median time of a failover. */
+  elections: z.number().exactOptional(),
+  failoverSeconds: z.number().exactOptional(),
+  cost: Cost.exactOptional(),
+  /** Only in journals of release 0.3.0: "used" if it began at a copy of the nodes' files. */
+  snapshot: z.unknown().exactOptional(),
+  /** Only in journals of release 0.4.0: "used" if it began at a snapshot of the running system. */
+  branching: z.unknown().exactOptional(),
+});
+/** What a hunt learns from a run. */
+export interface Observation extends Readonly<z.infer<typeof ObservationFields>> {}
+export const Observation: z.ZodType<Observation> = ObservationFields;
+
+export function observe(
+  workload: string,
+  run: Run & { readonly cost?: Cost },
+  log?: Iterable<string>,
+): Observation {
+  const { reached, rounds } = run.result;
+  const successes = new Map<string, number>();
+  for (const { f, type } of run.history.client)
+    successes.set(f, (successes.get(f) ?? 0) + (type === "ok" ? 1 : 0));
+  return {
+    ...resultOf(run),
+    workload,
+    ...(rounds && { rounds }),
+    ...(run.clocks && Object.values(run.clocks).flat().length > 0 && { clocks: run.clocks }),
+    ...(run.trace.some(isInferred) && { hasInferredLeader: true }),
+    ...(run.result.counts.events === 0 && failoversIn(run)),
+    ...(run.cost && { cost: run.cost }),
+    verdicts: run.result.verdicts.map(({ checker, validity, checked }) => ({ checker, validity, checked })),
+    successes: Object.fromEntries(successes),
+    points: Object.keys(reached),
+    features: featuresOf(workload, run, log),
+    ...(run.coverage && { unreached: unreachedOf(run.coverage) }),
+  };
+}
+
+/** How many leaders were elected after the run's first fault, and the median time of the failovers that its clients measured. */
+export function failoversIn(run: Run): { elections: number; failoverSeconds?: number } {
+  const timeline = timelineOf(run.history);
+  const elections = leadersOf(run, run.history.end)
+    .map(({ from }) => from)
+    .filter((time) => time > (timeline.faults[0]?.from ?? Infinity));
+  const lengths = timeline.failovers(elections).map(({ length }) => length / SECOND);
+  return { elections: elections.length, ...(lengths.length > 0 && { failoverSeconds: median(lengths) }) };
+}
