@@ -13,9 +13,9 @@ import { figuresOfRun } from "../src/campaign/suite/figures.ts";
 import { isMeasured, readingsOf } from "../src/campaign/suite/readings.ts";
 import { type Cell, cellsOf, isSimulated, NIGHTS, parseSuite } from "../src/campaign/suite/suite.ts";
 import type { Baseline } from "../src/campaign/suite/trend/baseline.ts";
-import { METHODS } from "../src/campaign/suite/trend/methods.ts";
 import { baselinesAfter, type MeasuredNight, type Slowdown, trendOf } from "../src/campaign/suite/trend.ts";
 import type { Attempt, Trial } from "../src/campaign/suite/trial.ts";
+import { METHODS } from "../src/metrics/methods.ts";
 import { builtins } from "../src/registry.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
 

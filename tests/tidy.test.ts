@@ -28,7 +28,7 @@ const srcFloors = [
   ["scenarios"],
   ["findings", "places.ts"],
   ["run"],
-  ["project", "search", "tasks"],
+  ["metrics", "project", "search", "tasks"],
   ["store"],
   ["settings"],
   ["registry.ts"],

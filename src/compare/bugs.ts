@@ -5,8 +5,8 @@
 import { groupBy } from "../../core/history/group.ts";
 import { type Interval, likelihood, pValue } from "../../core/statistics.ts";
 import { sumOf } from "../campaign/suite/figures.ts";
-import { LEVEL } from "../campaign/tune/paired.ts";
 import { namesSite, signatureOf } from "../findings/violation.ts";
+import { LEVEL } from "../metrics/statistics/paired.ts";
 import { type Assessment, type ComparedSuite, RARE, trialsOf } from "./assessment.ts";
 import { namesIn, type Sides } from "./comparison.ts";
 import type { ComparedTrial } from "./pairs.ts";

@@ -4,7 +4,7 @@ import { ScopeSchema } from "../../core/result/schemas.ts";
 import type { Scope } from "../../core/scope.ts";
 import { Interval } from "../../core/statistics.ts";
 import { capital } from "../../reports/html/format.ts";
-import { rounded } from "./client-figures.ts";
+import { rounded } from "../metrics/words.ts";
 
 /** How the second compares with the first. "worse" and "better" are statistically significant; "other" is neither. */
 const Standing = z.enum(["same", "better", "worse", "other"]);

@@ -1,8 +1,8 @@
 /** The result of a comparison in one sentence. */
 import { capital } from "../../reports/html/format.ts";
-import { findMetric } from "../campaign/tune/metrics.ts";
 import { nounOf } from "../campaign/tune/words.ts";
-import { FIGURES, movement, SUCCEEDED, withUnit } from "./client-figures.ts";
+import { findMetric } from "../metrics/table.ts";
+import { FIGURES, movement, SUCCEEDED, withUnit } from "../metrics/words.ts";
 import {
   type Comparison,
   doubtsIn,

@@ -5,8 +5,8 @@ import { seededRandom } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { type Interval, median, resampled } from "../../core/statistics.ts";
 import { failoversIn, meanOf } from "../campaign/suite/figures.ts";
-import { Measured } from "../campaign/tune/metrics.ts";
-import { FIGURES, type Figure, isMuchHigher, movement, SUCCEEDED } from "./client-figures.ts";
+import { Measured } from "../metrics/table.ts";
+import { FIGURES, type Figure, isMuchHigher, movement, SUCCEEDED } from "../metrics/words.ts";
 import type { Difference } from "./comparison.ts";
 import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 

@@ -1,7 +1,7 @@
 /** Pairs the trials of two suites, so that neither the plan nor the drawn faults make a difference within a pair. */
 import { groupBy } from "../../core/history/group.ts";
 import type { Trial } from "../campaign/suite/trial.ts";
-import type { Pair } from "../campaign/tune/ratio.ts";
+import type { Pair } from "../metrics/statistics/ratio.ts";
 
 export type ComparedTrial = Pick<Trial, "cell" | "seed" | "status" | "figures" | "failures" | "seen">;
 

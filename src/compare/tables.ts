@@ -3,9 +3,9 @@ import { groupBy } from "../../core/history/group.ts";
 import { capital } from "../../reports/html/format.ts";
 import type { Row, Table } from "../../reports/study/table.ts";
 import { numeric, type Span, span, type Text } from "../campaign/output/summary.ts";
-import { findMetric } from "../campaign/tune/metrics.ts";
 import { headingOf } from "../campaign/tune/words.ts";
-import { FIGURES, rounded, withUnit } from "./client-figures.ts";
+import { findMetric } from "../metrics/table.ts";
+import { FIGURES, rounded, withUnit } from "../metrics/words.ts";
 import {
   type Comparison,
   percentOf,

@@ -1,5 +1,5 @@
 /** A latency that has reached the clients' timeout is only a lower bound, so two such latencies say nothing about a change. */
-import { withUnit } from "./client-figures.ts";
+import { withUnit } from "../metrics/words.ts";
 import type { Difference } from "./comparison.ts";
 
 /** A real timer may fire slightly early. */

@@ -2,6 +2,7 @@
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
 import { UsageError } from "../../../core/usage-error.ts";
+import { METHODS, Methods } from "../../metrics/methods.ts";
 import type { Session } from "../../run/session.ts";
 import { requireBounded } from "../../settings/limits.ts";
 import { CampaignFiles, type Kept, keptIn } from "../../store/campaign-files.ts";
@@ -13,7 +14,6 @@ import { ownStaleness } from "../../store/stale-build.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { parseSuite, type Suite } from "./suite.ts";
 import type { SuiteSummary } from "./summary.ts";
-import { METHODS, Methods } from "./trend/methods.ts";
 import { latest, Trial } from "./trial.ts";
 
 const SUITE = "suite.json";

@@ -11,6 +11,7 @@ import { nightBody } from "../../../reports/night/page.ts";
 import { NIGHT_STYLE } from "../../../reports/night/style.ts";
 import { hardlyUsed, USES_STYLE, usesFigure } from "../../../reports/summary/uses.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
+import { methodOf } from "../../metrics/methods.ts";
 import type { Kept } from "../../store/campaign-files.ts";
 import { commitName, shortHash } from "../../store/commit.ts";
 import { strategySection } from "../hunt/accounts-output.ts";
@@ -24,7 +25,6 @@ import { nameOfTest } from "./scope.ts";
 import { NIGHTS, type Watched } from "./suite.ts";
 import type { CellSummary, SuiteSummary } from "./summary.ts";
 import { guaranteesIn, testedInWords } from "./tested.ts";
-import { methodOf } from "./trend/methods.ts";
 import type { Slowdown } from "./trend.ts";
 import {
   causeInWords,

@@ -9,6 +9,7 @@ import { mergeBackends, shownAs } from "../../findings/backends/merge.ts";
 import { NightFinding, type TrackedFinding, TrackedFindingFields } from "../../findings/finding.ts";
 import { areAccepted } from "../../findings/review.ts";
 import { isNamed, signatureOf } from "../../findings/violation.ts";
+import { Methods } from "../../metrics/methods.ts";
 import { variationIn } from "../../scenarios/words.ts";
 import { Commit } from "../../store/commit.ts";
 import { Accounts, withFindings } from "../hunt/accounts.ts";
@@ -20,7 +21,6 @@ import { IsolationRow, isolationTable } from "./isolation-table.ts";
 import { scopeOfSuite } from "./scope.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { Tested } from "./tested.ts";
-import { Methods } from "./trend/methods.ts";
 import { Trend } from "./trend.ts";
 import { failuresIn, keyOf, kindsOf, latest, Retry, type Trial, TrialFields } from "./trial.ts";
 

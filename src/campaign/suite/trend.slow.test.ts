@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../core/runtime/random.ts";
+import { METHODS } from "../../metrics/methods.ts";
+import { pValueOf, ranking } from "../../metrics/statistics/rank-sum.ts";
 import { plain } from "../output/terminal.ts";
 import { latenciesOf } from "./figures.ts";
 import { digestOfSettings } from "./readings.ts";
 import { WATCHED } from "./suite.ts";
-import { METHODS } from "./trend/methods.ts";
-import { pValueOf, ranking } from "./trend/rank-sum.ts";
 import { baselinesAfter, type MeasuredNight, trendOf } from "./trend.ts";
 import { comparisonNotes, slowdownTally } from "./trend-words.ts";
 

@@ -4,8 +4,9 @@ import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { median } from "../../../core/statistics.ts";
+import { isComparable, type Methods } from "../../metrics/methods.ts";
+import { LEVEL } from "../../metrics/statistics/paired.ts";
 import { Commit } from "../../store/commit.ts";
-import { LEVEL } from "../tune/paired.ts";
 import type { CellReadings } from "./readings.ts";
 import { NIGHTS, type Suite, WATCHED, type Watched } from "./suite.ts";
 import { advanced, type Baseline, canShowDrift, driftOf, type Sample } from "./trend/baseline.ts";
@@ -17,7 +18,6 @@ import {
   type Rise,
   risesIn,
 } from "./trend/change-points.ts";
-import { isComparable, type Methods } from "./trend/methods.ts";
 
 /** A night, by when it started and what it tested. */
 export const NightName = z.object({ started: z.string(), commit: Commit.optional() }).readonly();

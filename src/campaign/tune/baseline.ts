@@ -1,8 +1,9 @@
 /** A study without a goal or limits compares each configuration with the first one, in every metric. */
-import { metricOf } from "./metrics.ts";
-import { LEVEL } from "./paired.ts";
+
+import { LEVEL } from "../../metrics/statistics/paired.ts";
+import type { Comparison } from "../../metrics/statistics/ratio.ts";
+import { metricOf } from "../../metrics/table.ts";
 import { compareBy, decisive, isUnchecked, type Rated, violationIn } from "./rating.ts";
-import type { Comparison } from "./ratio.ts";
 import { freeSizes } from "./sizes.ts";
 import type { Study } from "./study.ts";
 

@@ -1,9 +1,9 @@
 /** Sums up the runs of one configuration. */
 import type { Interval } from "../../../core/statistics.ts";
+import { interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
+import { kindOf, metricOf, possible } from "../../metrics/table.ts";
 import { PooledLatencies } from "./load/latencies.ts";
 import { type Curve, type Curves, meanCurves } from "./load/profile.ts";
-import { kindOf, metricOf, possible } from "./metrics.ts";
-import { interval, rateOfNothing } from "./paired.ts";
 import type { Reading } from "./reading.ts";
 import type { Figures } from "./words.ts";
 

@@ -10,9 +10,9 @@ import { places } from "../../../cluster/real/testing/places.ts";
 import { DefiniteError } from "../../../core/client.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { defineSystem } from "../../../systems/define.ts";
+import { Measured } from "../../metrics/table.ts";
 import { projectOf } from "../../project/config.ts";
 import { runInMemory } from "../../run/stored-run.ts";
-import { Measured } from "./metrics.ts";
 
 const PORT = 8473;
 const TAKEOVER_MS = 2_000;

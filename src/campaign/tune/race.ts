@@ -3,6 +3,8 @@
  * seeds. A round depends only on the results of the earlier rounds, so neither the number of jobs nor a resumption changes
  * the answer.
  */
+
+import { fewestSeeds } from "../../metrics/statistics/ratio.ts";
 import { isDeterministic } from "../../registry.ts";
 import { baselineOf, changesOf } from "./baseline.ts";
 import { ineffectiveSettings } from "./effect.ts";
@@ -17,7 +19,6 @@ import {
   rate,
   unprovenLimits,
 } from "./rating.ts";
-import { fewestSeeds } from "./ratio.ts";
 import type { Study } from "./study.ts";
 
 const GROWTH = 1.3;

@@ -6,15 +6,22 @@ import { UncheckedPlan } from "../../../core/result/schemas.ts";
 import { hitsOf, ineffectiveFaults } from "../../../core/result.ts";
 import { whyScriptIsVacuous } from "../../../core/script/step-scope.ts";
 import { StoredFinding } from "../../findings/sightings.ts";
+import { paretoFront } from "../../metrics/statistics/paired.ts";
+import {
+  Comparison,
+  type Criteria,
+  compare,
+  fewestSeeds,
+  pairsOf,
+  testsAmong,
+} from "../../metrics/statistics/ratio.ts";
+import { isThroughput, metricOf } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import { differingPaths, type Runs, seedsAlike } from "./effect.ts";
 import { curvesOfAll, figuresOf, withLeaderChanges } from "./figures.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
 import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
-import { isThroughput, metricOf } from "./metrics.ts";
-import { paretoFront } from "./paired.ts";
-import { Comparison, type Criteria, compare, fewestSeeds, pairsOf, testsAmong } from "./ratio.ts";
 import { Reading } from "./reading.ts";
 import { FREE_BYTES, freeSizes } from "./sizes.ts";
 import { isRepeatable, type Study } from "./study.ts";

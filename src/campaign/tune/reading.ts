@@ -1,12 +1,12 @@
 /** What one trial of a study has measured, as it travels from a worker and stands in a journal. */
 import { z } from "zod";
 import { StoredFinding } from "../../findings/sightings.ts";
+import { Sample } from "../../metrics/table.ts";
 import { TrialResultFields } from "../trial.ts";
 import { Ceiling, StepLoad } from "./load/capacity.ts";
 import { ErrorCount } from "./load/errors.ts";
 import { Latencies } from "./load/latencies.ts";
 import { Curves, LoadFigures } from "./load/profile.ts";
-import { Sample } from "./metrics.ts";
 
 /** One run of a candidate. The conclusion has only the scope, the load and the curves of all runs together. */
 export const Reading = z

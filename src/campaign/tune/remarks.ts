@@ -1,8 +1,8 @@
 /** What a reader must know about the load of a study in order to read its figures rightly. */
 import { listed } from "../../../reports/html/format.ts";
+import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Skipped } from "./impossible.ts";
 import type { Ceiling } from "./load/capacity.ts";
-import { isThroughput, metricOf } from "./metrics.ts";
 import type { Rated } from "./rating.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";

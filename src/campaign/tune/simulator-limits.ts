@@ -5,11 +5,11 @@
 
 import type { PlanInput } from "../../../core/plan.ts";
 import { quote } from "../../../reports/html/shell-word.ts";
+import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic, systemOf } from "../../registry.ts";
 import { projectFlags, setFlags } from "../../run/repeat-line.ts";
 import { valuesOf } from "./effect.ts";
-import { isThroughput, metricOf } from "./metrics.ts";
 import { networksOf } from "./networks.ts";
 import type { Overrides } from "./overrides.ts";
 import { decisive, leading, type Rated } from "./rating.ts";

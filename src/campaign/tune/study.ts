@@ -6,11 +6,11 @@ import { RegionOptions } from "../../../core/plan/regions.ts";
 import { combinations, type PlanInput, parse, suggestion } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { parsePlan } from "../../../systems/plan.ts";
+import { findMetric, isThroughput, metricOf, metrics } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { requireFewCells } from "../../settings/limits.ts";
 import { FolderName } from "../../settings/names.ts";
 import { type Complete, planOf } from "../../settings/spellings.ts";
-import { findMetric, isThroughput, metricOf, metrics } from "./metrics.ts";
 import { type Network, networksOf, uniformRegions } from "./networks.ts";
 import { limitOf } from "./units.ts";
 

@@ -1,6 +1,6 @@
 /** Reads the limits of a study, which may have units. */
 import { UsageError } from "../../../core/usage-error.ts";
-import { metricOf } from "./metrics.ts";
+import { metricOf } from "../../metrics/table.ts";
 
 /** Units that convert into each other, with their sizes. */
 const CONVERTIBLE = [

@@ -3,8 +3,8 @@
 import { z } from "zod";
 import type { Json } from "../../../core/history/op.ts";
 import { Interval } from "../../../core/statistics.ts";
-import { findMetric, metricOf } from "./metrics.ts";
-import type { Comparison } from "./ratio.ts";
+import type { Comparison } from "../../metrics/statistics/ratio.ts";
+import { findMetric, metricOf } from "../../metrics/table.ts";
 import type { Study } from "./study.ts";
 
 /** What a configuration has measured. */

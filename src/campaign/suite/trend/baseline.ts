@@ -5,10 +5,10 @@
 
 import { z } from "zod";
 import { median } from "../../../../core/statistics.ts";
+import { pValueOf, ranking } from "../../../metrics/statistics/rank-sum.ts";
 import { Commit } from "../../../store/commit.ts";
 import { WATCHED } from "../suite.ts";
 import { valuesIn } from "./change-points.ts";
-import { pValueOf, ranking } from "./rank-sum.ts";
 
 /** What one night has measured of one figure of one cell. */
 const Sample = z.object({

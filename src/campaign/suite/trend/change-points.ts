@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../../core/history/group.ts";
 import { median } from "../../../../core/statistics.ts";
-import { pValueOf, ranking, scoreOf } from "./rank-sum.ts";
+import { pValueOf, ranking, scoreOf } from "../../../metrics/statistics/rank-sum.ts";
 
 /** What the run with this seed measured. */
 export type Reading = readonly [seed: number, value: number];

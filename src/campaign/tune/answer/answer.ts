@@ -1,6 +1,7 @@
 /** The answer to a study's question, as sentences. */
 import type { Interval } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
+import type { Comparison } from "../../../metrics/statistics/ratio.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { axesOf, nameOf, namesOf, shortPath } from "../labels.ts";
 import {
@@ -17,7 +18,6 @@ import {
   unprovenLimits,
   violationIn,
 } from "../rating.ts";
-import type { Comparison } from "../ratio.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
 import { compared, few, figure, measure, moreSeeds, nounOf, withUnit } from "../words.ts";

@@ -1,9 +1,9 @@
 /** The answer to a study's question in one line, with the caveats that could change the reader's decision. */
 import { groupBy } from "../../../../core/history/group.ts";
 import { capital, counted, listed } from "../../../../reports/html/format.ts";
+import { metricOf } from "../../../metrics/table.ts";
 import { baselineOf, type Change, changesOf, isSound, isUndecided } from "../baseline.ts";
 import { axesOf, nameOf, namesOf } from "../labels.ts";
-import { metricOf } from "../metrics.ts";
 import { asksForLimits, leading, type Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
 import { measure, moreSeeds, nounOf, shownRatio } from "../words.ts";

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
 import { shortened } from "../../../../reports/html/html.ts";
-import type { Request } from "./requests.ts";
+import type { Request } from "../../../metrics/requests.ts";
 
 export const ErrorCount = z.object({ error: z.string(), requests: z.number() }).readonly();
 export type ErrorCount = z.infer<typeof ErrorCount>;

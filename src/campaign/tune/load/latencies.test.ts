@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { quantile, type Request } from "../../../metrics/requests.ts";
 import { latenciesByKind, PooledLatencies } from "./latencies.ts";
-import { quantile, type Request } from "./requests.ts";
 
 const requestOf = (ms: number): Request => ({
   f: ms % 2 ? "read" : "write",

@@ -4,7 +4,7 @@ import { groupBy } from "../../../../core/history/group.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { type Interval, resampled } from "../../../../core/statistics.ts";
-import { byLatency, type Request } from "./requests.ts";
+import { byLatency, type Request } from "../../../metrics/requests.ts";
 
 /** By kind of operation, a histogram of milliseconds to three digits. Null stands for the requests without a response. */
 export const Latencies = z.record(z.string(), z.array(z.tuple([z.number().nullable(), z.number()])));

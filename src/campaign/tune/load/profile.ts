@@ -3,8 +3,8 @@ import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
 import type { Plan } from "../../../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
-import type { Measured } from "../metrics.ts";
-import { byLatency, quantile, shareOf } from "./requests.ts";
+import { byLatency, quantile, shareOf } from "../../../metrics/requests.ts";
+import type { Measured } from "../../../metrics/table.ts";
 
 const share = z.number().min(0).max(1);
 const curve = z.array(z.tuple([z.number(), z.number()]));

@@ -2,9 +2,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
+import { Measured } from "../../../metrics/table.ts";
 import { builtins } from "../../../registry.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
-import { Measured } from "../metrics.ts";
 import { withStudyLoad } from "./settings.ts";
 
 const failovers = fc.record({

@@ -1,8 +1,8 @@
 /** The load of a study: requests that are due at a steady rate, and enough clients to send them when they are due. */
 import type { PlanInput } from "../../../../core/plan.ts";
 import { parsePlan } from "../../../../systems/plan.ts";
+import { metricOf } from "../../../metrics/table.ts";
 import { type Registry, systemOf } from "../../../registry.ts";
-import { metricOf } from "../metrics.ts";
 
 /** Each thread has a connection, and a stock SQL database takes only about 100. */
 const MAX_THREADS = { withDatabase: 50, other: 300 };

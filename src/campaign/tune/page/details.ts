@@ -1,10 +1,11 @@
 /** What a study says behind a click, or with `--verbose`. */
+
+import { fewestSeeds } from "../../../metrics/statistics/ratio.ts";
+import { metricOf } from "../../../metrics/table.ts";
 import { type Section, span, type Text } from "../../output/summary.ts";
 import { answerFor, vacuousAnswer } from "../answer/answer.ts";
 import type { Conclusion } from "../conclusion.ts";
-import { metricOf } from "../metrics.ts";
 import { decisive, type Rated, violationIn } from "../rating.ts";
-import { fewestSeeds } from "../ratio.ts";
 import { conditionsOf } from "../remarks.ts";
 import { realPlaces } from "../simulator-limits.ts";
 import type { Study } from "../study.ts";

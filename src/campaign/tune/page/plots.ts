@@ -9,9 +9,9 @@ import {
   type Series,
   showsSomething,
 } from "../../../../reports/study/plots.ts";
+import { isThroughput, metricOf } from "../../../metrics/table.ts";
 import { axesOf, coordinatesOf, nameOf, shortPath } from "../labels.ts";
 import type { Curve, Curves } from "../load/profile.ts";
-import { isThroughput, metricOf } from "../metrics.ts";
 import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
 import { headingOf, inUnit, lowerBound, measure, nounOf } from "../words.ts";

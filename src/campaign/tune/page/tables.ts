@@ -2,15 +2,15 @@
 import type { Field } from "../../../../reports/html/csv.ts";
 import { capital, listed, sentence } from "../../../../reports/html/format.ts";
 import type { Row, Table } from "../../../../reports/study/table.ts";
+import { rateOfNothing } from "../../../metrics/statistics/paired.ts";
+import { kindOf, metricOf } from "../../../metrics/table.ts";
 import { numeric, type Section, span, type Text } from "../../output/summary.ts";
 import { baselineOf, changesOf, isUndecided } from "../baseline.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { differingPaths, valuesOf } from "../effect.ts";
 import { withLeaderChanges } from "../figures.ts";
 import { coordinatesOf, fullNameOf, nameOf, withShortNames } from "../labels.ts";
-import { kindOf, metricOf } from "../metrics.ts";
 import { flagsOf } from "../overrides.ts";
-import { rateOfNothing } from "../paired.ts";
 import {
   asksForLimits,
   isTwin,

@@ -1,6 +1,6 @@
 /** How each figure is measured. Nights compare a figure only if they have measured it in the same way. */
 import { z } from "zod";
-import type { Watched } from "../suite.ts";
+import type { Watched } from "../campaign/suite/suite.ts";
 
 export const Methods = z.record(z.string(), z.number()).readonly();
 export type Methods = z.infer<typeof Methods>;

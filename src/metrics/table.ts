@@ -1,20 +1,20 @@
 /** The metrics of a run. Each gives one number, or none if the run has no data for it. */
 
 import { z } from "zod";
-import type { FaultSpan } from "../../../core/history/fault-spans.ts";
-import type { Operation } from "../../../core/history/history.ts";
-import type { Json, Nanos } from "../../../core/history/op.ts";
-import { endOfLoad } from "../../../core/result/finished-run.ts";
-import type { Run } from "../../../core/runner/run.ts";
-import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
-import type { Interval } from "../../../core/statistics.ts";
-import { faultsInForce } from "../../../core/timeline/in-force.ts";
-import { type Duration, isPrecise } from "../../../core/timeline/outages.ts";
-import { type Timeline, timelineOf } from "../../../core/timeline/timeline.ts";
-import { LIMITS } from "../../../nemesis/limits.ts";
-import { leadersOf } from "../../../reports/explain/leadership.ts";
-import { SUSPECT, TRUST } from "../../../systems/patterns/failure-detector.ts";
-import { byLatency, initialLatency, quantile, type Request, requestsOf } from "./load/requests.ts";
+import type { FaultSpan } from "../../core/history/fault-spans.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
+import { endOfLoad } from "../../core/result/finished-run.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import type { Interval } from "../../core/statistics.ts";
+import { faultsInForce } from "../../core/timeline/in-force.ts";
+import { type Duration, isPrecise } from "../../core/timeline/outages.ts";
+import { type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
+import { LIMITS } from "../../nemesis/limits.ts";
+import { leadersOf } from "../../reports/explain/leadership.ts";
+import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
+import { byLatency, initialLatency, quantile, type Request, requestsOf } from "./requests.ts";
 
 export const Sample = z
   .object({

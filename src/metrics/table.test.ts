@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { Verdict } from "../../../core/checker.ts";
-import type { ClusterEvent } from "../../../core/cluster.ts";
-import { parseHistory } from "../../../core/history/notation.ts";
-import { SECOND } from "../../../core/runtime/runtime.ts";
-import { real } from "../../../systems/raftkv/explain/testdata/stories.ts";
-import { Measured } from "./metrics.ts";
+import type { Verdict } from "../../core/checker.ts";
+import type { ClusterEvent } from "../../core/cluster.ts";
+import { parseHistory } from "../../core/history/notation.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { real } from "../../systems/raftkv/explain/testdata/stories.ts";
+import { Measured } from "./table.ts";
 
 interface Told {
   readonly history?: string;

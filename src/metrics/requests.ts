@@ -9,13 +9,13 @@
  * conflict. That error is a response, and counts with the time that it took.
  */
 
-import { groupBy } from "../../../../core/history/group.ts";
-import type { Operation } from "../../../../core/history/history.ts";
-import type { Nanos } from "../../../../core/history/op.ts";
-import { isResponse } from "../../../../core/result/error-kinds.ts";
-import { type Arrivals, hasTimedOut } from "../../../../core/runner/arrivals.ts";
-import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
-import { symptomOf } from "../../../../core/timeline/symptoms.ts";
+import { groupBy } from "../../core/history/group.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { isResponse } from "../../core/result/error-kinds.ts";
+import { type Arrivals, hasTimedOut } from "../../core/runner/arrivals.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { symptomOf } from "../../core/timeline/symptoms.ts";
 
 export interface Request {
   readonly f: string;
