@@ -1,4 +1,4 @@
-/** The fields that a JSON schema offers. */
+/** The fields that a JSON schema offers, and those that a result has. */
 
 interface Schema {
   readonly $ref?: string;
@@ -34,4 +34,14 @@ export function fieldsOf(root: Schema): string[] {
 function at(root: Schema, pointer: string): Schema {
   const steps = pointer.split("/").slice(1);
   return steps.reduce((schema, step) => (schema as Record<string, Schema>)[step] as Schema, root);
+}
+
+/** The paths of a value's fields and of their fields, each with its type, such as "cells.id: string". */
+export function fieldsIn(value: unknown, depth = 2): string[] {
+  if (Array.isArray(value)) return [...new Set(value.flatMap((each) => fieldsIn(each, depth)))];
+  if (typeof value !== "object" || value === null || depth === 0) return [];
+  return Object.entries(value).flatMap(([name, each]) => [
+    `${name}: ${Array.isArray(each) ? "array" : typeof each}`,
+    ...fieldsIn(each, depth - 1).map((path) => `${name}.${path}`),
+  ]);
 }

@@ -28,6 +28,7 @@ export const releases = [
   "0.6.0",
   "0.7.0",
   "0.8.0",
+  "0.8.0-561ac6f9",
 ];
 
 export const surfaces: readonly Surface[] = releases.map((release) =>
