@@ -1,2 +1,2 @@
 /** The version of this package. */
-export const version: string = "0.8.0";
+export const version: string = "0.9.0";
