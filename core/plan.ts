@@ -11,6 +11,7 @@ import { isObject } from "./history/json.ts";
 import type { Json } from "./history/op.ts";
 import { between, int, positive, share } from "./plan/bounds.ts";
 import { Case } from "./plan/case.ts";
+import { declaredFields, type Facts, marks, ROLES, seconds, setting, spelled } from "./plan/facts.ts";
 import { inert } from "./plan/inert.ts";
 import { BANDWIDTH, CPU_SHARE, DATA_SIZE, VALUE_SIZE } from "./plan/quantities.ts";
 import { RegionOptions } from "./plan/regions.ts";
@@ -65,15 +66,14 @@ const DockerOptions = z.strictObject({
 
 /** The machines of the backend `ssh`. Nothing of it is inert: a plan from data never chooses a host or a command. */
 export const SshOptions = z.strictObject({
-  hosts: z.array(z.string()).max(500).optional().describe("the machines that nodes run on"),
+  hosts: spelled("list", z.array(z.string()).max(500)).optional().describe("the machines that nodes run on"),
   user: z.string().min(1).optional().describe("the user to log in as"),
   command: z
     .string()
     .min(1)
     .optional()
     .describe("the command that reaches a host in place of `ssh`, such as `docker exec -i`"),
-  copy: z
-    .array(z.string().min(1))
+  copy: spelled("list", z.array(z.string().min(1)))
     .optional()
     .describe("files and directories to copy to the hosts, besides those that commands name"),
   udpPort: int(1, 65_535)
@@ -85,7 +85,7 @@ export type SshOptions = z.infer<typeof SshOptions>;
 
 /** How clients retry requests that are safe to repeat, within their `timeout`. */
 const RetryOptions = z.strictObject({
-  after: positive(3_600)
+  after: seconds(positive(3_600))
     .optional()
     .describe(
       "seconds until a read is retried, within `timeout`; only for clients of etcd's API, which never retry writes",
@@ -95,12 +95,12 @@ const RetryOptions = z.strictObject({
 
 /** Limits on how long a system may be unavailable. */
 const AvailabilityOptions = z.strictObject({
-  outage: between(0, 1_000_000)
+  outage: seconds(between(0, 1_000_000))
     .optional()
     .describe(
       "the longest time, in seconds, for which any one kind of operation may go unserved; checked only if set",
     ),
-  recovery: between(0, 1_000_000)
+  recovery: seconds(between(0, 1_000_000))
     .optional()
     .describe(
       "the longest time, in seconds, that may pass from the end of a fault until every operation is served; checked only if set",
@@ -110,7 +110,10 @@ const AvailabilityOptions = z.strictObject({
     .describe(
       "keeps the load running for up to a minute after `duration`, until the last outage or recovery has ended. Studies set this field, and setting `availability.outage` implies `outage`. Values",
     ),
-  minority: inert(z.union([positive(3_600), z.literal(false)], "expected seconds, or false"))
+  minority: spelled(
+    "seconds",
+    inert(z.union([positive(3_600), z.literal(false)], "expected seconds, or false")),
+  )
     .optional()
     .describe(
       "how many seconds the system gets to serve and catch up in the minority test, which keeps a minority of a store's nodes broken. By default, services get 60, and a store that is tested alone gets its time limit for recovery. `false` skips that test. A script's steps always have a time limit, which a number here can raise but not lower",
@@ -153,9 +156,9 @@ export type ScriptedCall = z.infer<typeof ScriptedCall>;
 
 /** One fault of a plan's `faultSchedule`. It is a step of a script that is played beside the load. */
 export const ScheduledFault = z.strictObject({
-  at: between(0, 1_000_000).describe("seconds since the start of the load"),
+  at: seconds(between(0, 1_000_000)).describe("seconds since the start of the load"),
   fault: z.string().describe("the fault"),
-  duration: between(0, 1_000_000)
+  duration: seconds(between(0, 1_000_000))
     .optional()
     .describe(
       "seconds until the fault is healed; the default is the plan's `faultDuration`, and without that the fault lasts until the load ends",
@@ -220,7 +223,7 @@ export function concludes(script: readonly ScriptedCall[]): boolean {
 }
 
 export const Reseed = z.strictObject({
-  at: between(0, 1_000_000).describe(
+  at: seconds(between(0, 1_000_000)).describe(
     "the time, in seconds, at which the simulator switches to another random seed; give that `seed` in the same group",
   ),
   seed: int(0, Number.MAX_SAFE_INTEGER).describe(
@@ -235,210 +238,224 @@ export function reseedsOf({ branches = [], future }: Pick<Plan, "branches" | "fu
 }
 
 /** What every plan has. The options of its system stand beside these fields, under the name of that system. */
-export const PlanFields = z.strictObject({
-  version: z.literal(1).default(1).describe("format of the plan"),
-  system: inert(z.string()).describe(
+export const PlanFields = declaredFields({
+  version: setting("course")(z.literal(1).default(1), "format of the plan"),
+  system: setting("name")(
+    inert(z.string()),
     "the system under test; in a project, the default is the project's first system",
   ),
-  place: inert(z.string())
-    .default("simulated")
-    .describe("the backend: `simulated`, `processes`, `docker`, `ssh` or `attached`"),
-  workload: inert(z.string()).default("register").describe("the workload"),
-  client: inert(z.string())
-    .optional()
-    .describe("which of the system's clients the workload uses; by default the first that fits"),
-  workloadOptions: z.record(z.string(), json).default({}).describe("options of the workload"),
-  valueSize: VALUE_SIZE.schema
-    .optional()
-    .describe("the size to which a workload for key-value stores pads each value, such as `100kB`"),
-  initialData: DATA_SIZE.schema
-    .optional()
-    .describe("how much data is written before the load, and read back at the end, such as `20MB`"),
-  initialKeys: int(0, 1_000_000)
-    .optional()
-    .describe("how many keys that data has; by default as many as values of `valueSize`, or of 10 kB, need"),
-  faults: inert(z.array(z.string()))
-    .default(["partition", "kill", "pause", "clock"])
-    .describe("the faults to inject; `[]` for none"),
-  faultInterval: positive(86_400)
-    .default(10)
-    .describe("mean seconds between the starts of two faults of any kind"),
-  faultDuration: positive(1_000_000)
-    .optional()
-    .describe(
-      "the minimum length of each fault, in seconds, unless the load ends first; hunts set this field",
-    ),
-  maxFaultDuration: positive(1_000_000)
-    .optional()
-    .describe(
-      "the maximum length of each fault, in seconds; for a fixed length, give `faultDuration` the same value",
-    ),
-  essentialNodes: inert(z.array(z.string()).max(500))
-    .optional()
-    .describe(
-      "the nodes that the store cannot serve without, such as its only controller; hunts detect these nodes",
-    ),
-  outageWait: positive(1_000_000)
-    .optional()
-    .describe(
-      "how many seconds a step of a script waits while the store is not required to serve, before the script goes on; hunts set this field",
-    ),
-  faultSchedule: inert(z.array(ScheduledFault).max(10_000))
-    .optional()
-    .describe("a list of faults that start at fixed times during the load, instead of at random times"),
-  target: inert(z.string()).optional().describe("which nodes faults hit; random by default"),
-  bandwidthLimit: BANDWIDTH.schema
-    .optional()
-    .describe(
-      "what the fault `bandwidth` leaves of a link, such as `10Mbit/s` or `500kB/s`; random by default",
-    ),
-  cpuLimit: CPU_SHARE.schema
-    .optional()
-    .describe(
-      "the share of one core that the fault `cpu-slow` leaves to a node, such as `5%` or `50m`; random by default",
-    ),
-  nodes: int(1, 500)
-    .default(5)
-    .describe("number of nodes; at most 9, except for services and Maelstrom nodes"),
-  services: z
-    .record(z.string(), z.object({ replicas: int(1, 64).optional() }).catchall(json))
-    .optional()
-    .describe("a map from a service's name to its number of `replicas` and its other options"),
-  concurrency: int(1, 10_000).default(10).describe("client threads; thread i talks to node i modulo `nodes`"),
-  rate: between(0, 1_000_000)
-    .default(50)
-    .describe("operations per second of all clients together; 0 for no limit"),
-  duration: positive(1_000_000)
-    .default(60)
-    .describe(
-      "how many seconds the load and the faults last; the recovery and the final reads take additional time",
-    ),
-  arrivalProcess: inert(z.enum(["random", "steady"]))
-    .optional()
-    .describe(
-      "how requests are spaced. With `random`, the default, the gaps vary, and the rate drops while all clients are busy. With `steady`, which studies use, requests are due at even intervals, and wait in a queue while all clients are busy. Values",
-    ),
-  clientFailover: inert(z.boolean())
-    .optional()
-    .describe(
-      "whether a request of a steady load is attempted again at another node if its own node is down or hangs. Studies turn this on; `false` pins each client to its node",
-    ),
-  burstSize: int(1, 10_000)
-    .optional()
-    .describe("how many operations start together in one burst; the mean `rate` stays the same"),
-  maxOvertime: between(0, 1_000_000)
-    .optional()
-    .describe(
-      "how many seconds the load may go on after `duration` while a random fault has not counted; by default as long as `duration`, but from 10 to 60",
-    ),
-  roundsPerBoot: int(1, 1_000)
-    .optional()
-    .describe(
-      "how many rounds run after the system has booted once. Each round has its own load, recovery, final reads and check, and injects the next two kinds of fault",
-    ),
-  timeout: positive(3_600).default(5).describe("seconds until the outcome of a request counts as unknown"),
-  seed: int(0, Number.MAX_SAFE_INTEGER)
-    .default(0)
-    .describe("random seed; `faultline run` picks a new one unless it is set"),
-  bootSeed: int(0, Number.MAX_SAFE_INTEGER)
-    .optional()
-    .describe(
-      "in the simulator, a separate random seed for booting the system and for the workload's `setup`; the rest of the run uses `seed`",
-    ),
-  bug: inert(z.string()).default("").describe("a planted bug to switch on"),
-  budget: z
-    .number()
-    .int()
-    .positive()
-    .max(Number.MAX_SAFE_INTEGER)
-    .default(20_000_000)
-    .describe("steps each checker may take before its verdict is unknown"),
-  failFast: inert(z.boolean())
-    .default(false)
-    .describe("stop soon after the first violation, without recovery and final reads"),
-  measuredLoad: inert(z.boolean())
-    .optional()
-    .describe(
-      "whether the run's latencies and outages are used, so that the simulator must not slow down fast loops during the load; suites and studies set this field",
-    ),
-  failOn: inert(z.array(z.enum(MALFUNCTIONS)))
-    .optional()
-    .describe(
-      "the kinds of error that count as a violation if they occur before the first fault: a list of `5xx`, `connection` and `timeout`; hunts set this field",
-    ),
-  swarm: inert(z.boolean())
-    .default(false)
-    .describe("use the seed to pick random values for settings that the plan leaves out"),
-  simulatedClock: ClockOptions.optional().describe("the simulator's date, and the time that code takes"),
-  future: Reseed.optional().describe("reseeds the simulator in mid-run"),
-  branches: z
-    .array(Reseed)
-    .max(1_000)
-    .optional()
-    .describe(
-      "the moments at which the simulator switches to another random seed; each entry has `at` and `seed`, like `future`",
-    ),
-  script: inert(z.array(ScriptedCall))
-    .optional()
-    .describe(
-      "a list of steps, or of calls at fixed times, that replaces the random load and the random faults",
-    ),
-  scriptSteps: inert(z.array(Step).max(10_000))
-    .optional()
-    .describe(
-      "in a stored plan, the steps that you wrote under `script`; Faultline moves them here, and leaves only the call `conclude` in `script`",
-    ),
-  scriptTiming: z
-    .enum(["varied", "exact"])
-    .optional()
-    .describe(
-      "`varied`, the default for a script by roles that you write, lets the seed add pauses before and between the steps; `exact` adds none",
-    ),
-  exploredCase: inert(Case).optional().describe("a case of `faultline explore`; its `script` is empty"),
-  setupSnapshot: inert(z.boolean())
-    .optional()
-    .describe("has no effect; the field is accepted so that stored plans that have it still load"),
-  beginsAtSnapshot: inert(z.boolean())
-    .optional()
-    .describe(
-      "begin a simulated run after the workload's `setup` and a clean restart of all nodes; plans stored by hunts of Faultline 0.3.0 may have this field",
-    ),
-  modules: z
-    .record(z.string(), z.string().min(1))
-    .optional()
-    .describe(
-      "for Node.js programs in the simulator: a map from a module's name to the file or package to load instead",
-    ),
-  addons: z
-    .array(z.string().min(1))
-    .optional()
-    .describe(
-      "for Node.js programs in the simulator: the packages or files whose native addons may be loaded",
-    ),
-  linuxPrograms: z
-    .array(inert(z.string().min(1)))
-    .optional()
-    .describe(
-      "the services that the simulator must run as unmodified Linux executables, even if it has another way to run them",
-    ),
-  nodeVersions: z
-    .record(z.string(), Version)
-    .optional()
-    .describe(
-      "a map from a node's name to the version that the node starts with; a version is a binary, an image, or a map of the system's options",
-    ),
-  upgrade: UpgradeOptions.optional().describe("what the fault `upgrade` does"),
-  regions: inert(RegionOptions)
-    .optional()
-    .describe("where nodes and clients are, and the round trips between them"),
-  retry: RetryOptions.prefault({}).describe("how clients retry reads"),
-  availability: AvailabilityOptions.prefault({}).describe("bounds on outages"),
-  docker: DockerOptions.prefault({}).describe("settings of the backend `docker`"),
-  ssh: SshOptions.optional().describe("settings of the backend `ssh`"),
-  network: NetworkOptions.prefault({}).describe("the simulated network"),
-  disk: DiskOptions.prefault({}).describe("the simulated disks"),
-  processor: ProcessorOptions.prefault({}).describe("the simulated CPUs"),
+  place: setting("name")(
+    inert(z.string()).default("simulated"),
+    "the backend: `simulated`, `processes`, `docker`, `ssh` or `attached`",
+  ),
+  workload: setting("name")(inert(z.string()).default("register"), "the workload"),
+  client: setting("system")(
+    inert(z.string()).optional(),
+    "which of the system's clients the workload uses; by default the first that fits",
+  ),
+  workloadOptions: setting("condition")(z.record(z.string(), json).default({}), "options of the workload"),
+  valueSize: setting("condition")(
+    VALUE_SIZE.schema.optional(),
+    "the size to which a workload for key-value stores pads each value, such as `100kB`",
+  ),
+  initialData: setting("condition")(
+    DATA_SIZE.schema.optional(),
+    "how much data is written before the load, and read back at the end, such as `20MB`",
+  ),
+  initialKeys: setting("condition")(
+    int(0, 1_000_000).optional(),
+    "how many keys that data has; by default as many as values of `valueSize`, or of 10 kB, need",
+  ),
+  faults: setting("control")(
+    spelled("faults", inert(z.array(z.string()))).default(["partition", "kill", "pause", "clock"]),
+    "the faults to inject; `[]` for none",
+  ),
+  faultInterval: setting("size", { decides: "faultTimes", needs: "ownRule" })(
+    seconds(positive(86_400)).default(10),
+    "mean seconds between the starts of two faults of any kind",
+  ),
+  faultDuration: setting("size", { decides: "faultTimes", needs: "ownRule" })(
+    seconds(positive(1_000_000)).optional(),
+    "the minimum length of each fault, in seconds, unless the load ends first; hunts set this field",
+  ),
+  maxFaultDuration: setting("size", { limitsHunt: "always", decides: "faultEnds", needs: "ownRule" })(
+    seconds(positive(1_000_000)).optional(),
+    "the maximum length of each fault, in seconds; for a fixed length, give `faultDuration` the same value",
+  ),
+  essentialNodes: setting("condition", { needs: "ownRule" })(
+    inert(z.array(z.string()).max(500)).optional(),
+    "the nodes that the store cannot serve without, such as its only controller; hunts detect these nodes",
+  ),
+  outageWait: setting("condition", { decides: "stepTimes" })(
+    seconds(positive(1_000_000)).optional(),
+    "how many seconds a step of a script waits while the store is not required to serve, before the script goes on; hunts set this field",
+  ),
+  faultSchedule: setting("course", { isRecorded: false })(
+    spelled(ScheduledFault, inert(z.array(ScheduledFault).max(10_000))).optional(),
+    "a list of faults that start at fixed times during the load, instead of at random times",
+  ),
+  target: setting("condition", { limitsHunt: "always", decides: "targets", needs: "ownRule" })(
+    inert(z.string()).optional(),
+    "which nodes faults hit; random by default",
+  ),
+  bandwidthLimit: setting("condition", { needs: "ownRule" })(
+    BANDWIDTH.schema.optional(),
+    "what the fault `bandwidth` leaves of a link, such as `10Mbit/s` or `500kB/s`; random by default",
+  ),
+  cpuLimit: setting("condition", { needs: "ownRule" })(
+    CPU_SHARE.schema.optional(),
+    "the share of one core that the fault `cpu-slow` leaves to a node, such as `5%` or `50m`; random by default",
+  ),
+  nodes: setting("name", { limitsHunt: "always" })(
+    spelled("number", int(1, 500)).default(5),
+    "number of nodes; at most 9, except for services and Maelstrom nodes",
+  ),
+  services: setting("system")(
+    z.record(z.string(), z.object({ replicas: int(1, 64).optional() }).catchall(json)).optional(),
+    "a map from a service's name to its number of `replicas` and its other options",
+  ),
+  concurrency: setting("size")(
+    spelled("threads", int(1, 10_000)).default(10),
+    "client threads; thread i talks to node i modulo `nodes`",
+  ),
+  rate: setting("size", { decides: "pace" })(
+    spelled("number", between(0, 1_000_000)).default(50),
+    "operations per second of all clients together; 0 for no limit",
+  ),
+  duration: setting("size", { decides: "length" })(
+    seconds(positive(1_000_000)).default(60),
+    "how many seconds the load and the faults last; the recovery and the final reads take additional time",
+  ),
+  arrivalProcess: setting("condition", { isRecorded: false, decides: "arrivals", needs: "pacing" })(
+    inert(z.enum(["random", "steady"])).optional(),
+    "how requests are spaced. With `random`, the default, the gaps vary, and the rate drops while all clients are busy. With `steady`, which studies use, requests are due at even intervals, and wait in a queue while all clients are busy. Values",
+  ),
+  clientFailover: setting("condition", { isRecorded: false, needs: "ownRule" })(
+    inert(z.boolean()).optional(),
+    "whether a request of a steady load is attempted again at another node if its own node is down or hangs. Studies turn this on; `false` pins each client to its node",
+  ),
+  burstSize: setting("size", { isRecorded: false, decides: "pace", needs: "pacing" })(
+    int(1, 10_000).optional(),
+    "how many operations start together in one burst; the mean `rate` stays the same",
+  ),
+  maxOvertime: setting("control", { isRecorded: false, decides: "length", needs: "ownRule" })(
+    seconds(between(0, 1_000_000)).optional(),
+    "how many seconds the load may go on after `duration` while a random fault has not counted; by default as long as `duration`, but from 10 to 60",
+  ),
+  roundsPerBoot: setting("size", { isRecorded: false, decides: "length" })(
+    int(1, 1_000).optional(),
+    "how many rounds run after the system has booted once. Each round has its own load, recovery, final reads and check, and injects the next two kinds of fault",
+  ),
+  timeout: setting("condition")(
+    seconds(positive(3_600)).default(5),
+    "seconds until the outcome of a request counts as unknown",
+  ),
+  seed: setting("course")(
+    spelled("number", int(0, Number.MAX_SAFE_INTEGER)).default(0),
+    "random seed; `faultline run` picks a new one unless it is set",
+  ),
+  bootSeed: setting("course")(
+    int(0, Number.MAX_SAFE_INTEGER).optional(),
+    "in the simulator, a separate random seed for booting the system and for the workload's `setup`; the rest of the run uses `seed`",
+  ),
+  bug: setting("name")(inert(z.string()).default(""), "a planted bug to switch on"),
+  budget: setting("size")(
+    spelled("number", z.number().int().positive().max(Number.MAX_SAFE_INTEGER)).default(20_000_000),
+    "steps each checker may take before its verdict is unknown",
+  ),
+  failFast: setting("course")(
+    inert(z.boolean()).default(false),
+    "stop soon after the first violation, without recovery and final reads",
+  ),
+  measuredLoad: setting("course", { isRecorded: false })(
+    inert(z.boolean()).optional(),
+    "whether the run's latencies and outages are used, so that the simulator must not slow down fast loops during the load; suites and studies set this field",
+  ),
+  failOn: setting("control", { needs: "ownRule" })(
+    inert(z.array(z.enum(MALFUNCTIONS))).optional(),
+    "the kinds of error that count as a violation if they occur before the first fault: a list of `5xx`, `connection` and `timeout`; hunts set this field",
+  ),
+  swarm: setting("course")(
+    inert(z.boolean()).default(false),
+    "use the seed to pick random values for settings that the plan leaves out",
+  ),
+  simulatedClock: setting("condition", { needs: "simulator" })(
+    ClockOptions.optional(),
+    "the simulator's date, and the time that code takes",
+  ),
+  future: setting("course")(Reseed.optional(), "reseeds the simulator in mid-run"),
+  branches: setting("course")(
+    z.array(Reseed).max(1_000).optional(),
+    "the moments at which the simulator switches to another random seed; each entry has `at` and `seed`, like `future`",
+  ),
+  script: setting("course")(
+    spelled(Step, inert(z.array(ScriptedCall))).optional(),
+    "a list of steps, or of calls at fixed times, that replaces the random load and the random faults",
+  ),
+  scriptSteps: setting("course", { isRecorded: false, needs: "ownRule" })(
+    inert(z.array(Step).max(10_000)).optional(),
+    "in a stored plan, the steps that you wrote under `script`; Faultline moves them here, and leaves only the call `conclude` in `script`",
+  ),
+  scriptTiming: setting("control", { decides: "stepTimes" })(
+    z.enum(["varied", "exact"]).optional(),
+    "`varied`, the default for a script by roles that you write, lets the seed add pauses before and between the steps; `exact` adds none",
+  ),
+  exploredCase: setting("course")(
+    inert(Case).optional(),
+    "a case of `faultline explore`; its `script` is empty",
+  ),
+  setupSnapshot: setting("control", { needs: "ownRule" })(
+    inert(z.boolean()).optional(),
+    "has no effect; the field is accepted so that stored plans that have it still load",
+  ),
+  beginsAtSnapshot: setting("control", { needs: "simulator" })(
+    inert(z.boolean()).optional(),
+    "begin a simulated run after the workload's `setup` and a clean restart of all nodes; plans stored by hunts of Faultline 0.3.0 may have this field",
+  ),
+  modules: setting("system", { needs: "programs" })(
+    z.record(z.string(), z.string().min(1)).optional(),
+    "for Node.js programs in the simulator: a map from a module's name to the file or package to load instead",
+  ),
+  addons: setting("system", { limitsHunt: "always", needs: "programs" })(
+    spelled("list", z.array(z.string().min(1))).optional(),
+    "for Node.js programs in the simulator: the packages or files whose native addons may be loaded",
+  ),
+  linuxPrograms: setting("system", { limitsHunt: "always", needs: "programs" })(
+    spelled("list", z.array(inert(z.string().min(1)))).optional(),
+    "the services that the simulator must run as unmodified Linux executables, even if it has another way to run them",
+  ),
+  nodeVersions: setting("system")(
+    z.record(z.string(), Version).optional(),
+    "a map from a node's name to the version that the node starts with; a version is a binary, an image, or a map of the system's options",
+  ),
+  upgrade: setting("condition", { needs: "ownRule" })(
+    UpgradeOptions.optional(),
+    "what the fault `upgrade` does",
+  ),
+  regions: setting("system")(
+    inert(RegionOptions).optional(),
+    "where nodes and clients are, and the round trips between them",
+  ),
+  retry: setting("condition")(RetryOptions.prefault({}), "how clients retry reads"),
+  availability: setting("size")(AvailabilityOptions.prefault({}), "bounds on outages"),
+  docker: setting("course", { listed: "first", needs: "ownRule" })(
+    DockerOptions.prefault({}),
+    "settings of the backend `docker`",
+  ),
+  ssh: setting("course", { listed: "first", needs: "ownRule" })(
+    SshOptions.optional(),
+    "settings of the backend `ssh`",
+  ),
+  network: setting("condition")(NetworkOptions.prefault({}), "the simulated network"),
+  disk: setting("condition")(DiskOptions.prefault({}), "the simulated disks"),
+  processor: setting("condition")(ProcessorOptions.prefault({}), "the simulated CPUs"),
 });
+
+/** A field that `PlanFields` lacks holds the options of a system. */
+export function factsOf(field: string): Facts {
+  const shape: z.ZodRawShape = PlanFields.shape;
+  return (Object.hasOwn(shape, field) && marks.get(shape[field] as z.ZodType)?.facts) || ROLES.system;
+}
 
 /**
  * The options of the built-in systems, which every plan has. Each system adds its own by module augmentation, which

@@ -7,6 +7,7 @@ import type { Ability } from "../cluster.ts";
 import { isObject } from "../history/json.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND } from "../runtime/runtime.ts";
+import { spelled } from "./facts.ts";
 
 /** Stands for all clients, as one end of a link. */
 export const CLIENTS = "clients";
@@ -27,19 +28,19 @@ const names = z
   .min(1, "the list is empty; name a region for each node, such as [us, us, eu]")
   .max(500, "lists more than 500 regions; it repeats if there are more nodes");
 
+const roundTrips = z.union([z.number(), z.record(z.string(), z.record(z.string(), z.number()))], {
+  error: ({ input }) =>
+    `${firstWrongCell(input) ?? "expected milliseconds"}; write a number for all pairs, or a matrix such as { us: { eu: 80 } }`,
+});
+
 const Fields = z.strictObject({
-  nodes: names.describe("the region of each node; the list repeats if there are more nodes"),
-  clients: names
+  nodes: spelled("list", names).describe("the region of each node; the list repeats if there are more nodes"),
+  clients: spelled("list", names)
     .optional()
     .describe("the region of each node's clients; by default, clients are in the same region as their node"),
-  roundTripMs: z
-    .union([z.number(), z.record(z.string(), z.record(z.string(), z.number()))], {
-      error: ({ input }) =>
-        `${firstWrongCell(input) ?? "expected milliseconds"}; write a number for all pairs, or a matrix such as { us: { eu: 80 } }`,
-    })
-    .describe(
-      "the round-trip time between regions: one number for all pairs, or a time for each pair, as in `{ us: { eu: 80 } }`",
-    ),
+  roundTripMs: spelled("milliseconds", roundTrips).describe(
+    "the round-trip time between regions: one number for all pairs, or a time for each pair, as in `{ us: { eu: 80 } }`",
+  ),
 });
 export type RegionOptions = z.infer<typeof Fields>;
 

@@ -6,7 +6,7 @@ import { AWAIT_MAJORITY } from "../history/minority.ts";
 import { type Json, NEMESIS } from "../history/op.ts";
 import { PROBE } from "../history/probed.ts";
 import { UNMET } from "../history/unmet.ts";
-import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
+import { CONCLUDE, factsOf, type Plan, type ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { ShrinkHints } from "../workload.ts";
 
@@ -105,24 +105,11 @@ export function joined(units: readonly Unit[]): ScriptedCall[] {
 }
 
 /** The plan with a script, in the order of its times, and only the faults that it uses. */
-export function scripted(
-  {
-    roundsPerBoot: _,
-    maxOvertime: _overtime,
-    burstSize: __,
-    faultSchedule: ___,
-    scriptSteps: ____,
-    arrivalProcess: _____,
-    clientFailover: _failover,
-    measuredLoad: _measured,
-    ...plan
-  }: Plan,
-  script: readonly ScriptedCall[],
-): Plan {
+export function scripted(plan: Plan, script: readonly ScriptedCall[]): Plan {
   const calls = script.flatMap(({ thread, f }) => (thread === undefined ? faultCall(f) : []));
   const used = new Set(calls.flatMap(({ verb, fault }) => (verb === "start" ? fault : [])));
   return {
-    ...plan,
+    ...(Object.fromEntries(Object.entries(plan).filter(([field]) => factsOf(field).isRecorded)) as Plan),
     script: joined([script]),
     faults: plan.faults.filter((fault) => used.has(fault)),
     duration: Math.ceil(script.reduce((last, { at }) => Math.max(last, at), 0)) + 1,

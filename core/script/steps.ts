@@ -2,8 +2,9 @@
 import { z } from "zod";
 import type { Json } from "../history/op.ts";
 import { between, int } from "../plan/bounds.ts";
+import { spelled } from "../plan/facts.ts";
 
-const seconds = between(0, 1_000_000);
+const seconds = spelled("seconds", between(0, 1_000_000));
 
 export const Step = z
   .strictObject({

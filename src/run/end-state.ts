@@ -4,7 +4,7 @@
  */
 import { newReplica, settledKeys } from "../../checkers/end-state/checkers.ts";
 import type { ServiceNodes } from "../../core/plan/services.ts";
-import { CONCLUDE, concludes, type Plan, PlanFields } from "../../core/plan.ts";
+import { CONCLUDE, concludes, factsOf, type Plan, PlanFields } from "../../core/plan.ts";
 import type { Test } from "../../core/runner/run.ts";
 import type { Omission } from "../../core/scope.ts";
 import { Secrets } from "../../core/secrets/secrets.ts";
@@ -18,11 +18,6 @@ const known = new WeakMap<Registry, Map<string, Control | string>>();
 
 /** With a run's own seed, programs would draw the same ids in both. */
 const SEED = 2 ** 31 - 1;
-/** The fields that say what boots, besides the system's options. */
-const OF_SYSTEM: readonly string[] = [
-  ...["system", "place", "workload", "client", "nodes", "services", "bug"],
-  ...["modules", "addons", "linuxPrograms", "nodeVersions", "regions"],
-];
 
 const DURING_LOAD: Omission = {
   what: "results during the load",
@@ -79,9 +74,7 @@ function whyNot(plan: Plan, services: readonly ServiceNodes[]): string | undefin
 
 /** Whatever a trial draws, and the shrinker changes, has its default here. An operation that is switched off stays off. */
 function controlPlanOf(plan: Plan): Plan {
-  const kept = Object.entries(plan).filter(
-    ([name]) => OF_SYSTEM.includes(name) || !(name in PlanFields.shape),
-  );
+  const kept = Object.entries(plan).filter(([field]) => factsOf(field).boots);
   const quiet = PlanFields.parse({ system: plan.system, seed: SEED, faults: [] });
   const boot = { ...quiet, ...Object.fromEntries(kept) } as Plan;
   const off = Object.entries(plan.workloadOptions).filter(([, weight]) => weight === 0);

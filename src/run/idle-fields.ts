@@ -7,7 +7,7 @@ import { faultCall } from "../../core/history/fault-call.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import { isObject } from "../../core/history/json.ts";
 import type { ServiceNodes } from "../../core/plan/services.ts";
-import { type Plan, type PlanInput, type ScriptedCall, statedSteps } from "../../core/plan.ts";
+import { factsOf, type Plan, type PlanInput, type ScriptedCall, statedSteps } from "../../core/plan.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { playOf } from "../../core/script/play.ts";
@@ -18,39 +18,22 @@ import { fieldsOfFault } from "../../nemesis/values.ts";
 
 /** Why a field of a valid plan has no effect beside its script, if so. */
 export function whyOverridden(field: string, plan: PlanInput): string | undefined {
-  const play = playOf(plan);
-  if (["outageWait", "scriptTiming"].includes(field) && play.kind !== "steps")
-    return "the plan has no script by roles";
-  if (play.kind !== "steps" && play.kind !== "calls") return undefined;
+  const [play, { decides }] = [playOf(plan), factsOf(field)];
+  if (decides === "stepTimes") return play.kind === "steps" ? undefined : "the plan has no script by roles";
+  if (decides === undefined || (play.kind !== "steps" && play.kind !== "calls")) return undefined;
   const steps = play.kind === "steps" ? play.steps : [];
   const faults = steps.filter(({ fault }) => fault !== undefined);
-  switch (field) {
-    case "duration":
-    case "maxOvertime":
-    case "roundsPerBoot":
-      return "the plan has a script, which runs once, to its end";
-    case "arrivalProcess":
-      return "the plan has a script, which says when its requests are sent";
-    case "rate":
-    case "burstSize":
-      return steps.some(({ load }) => load)
-        ? undefined
-        : "the plan has a script without a step { load: true }";
-    case "faultInterval":
-    case "faultDuration":
-      return "the plan has a script, which says when its faults start and end";
-    case "maxFaultDuration":
-      return faults.some(({ duration = Infinity }) => duration > Number(plan.maxFaultDuration)) ||
-        play.kind === "calls"
-        ? "the plan has a script, which says when its faults end"
-        : undefined;
-    case "target":
-      return faults.some(({ target, value }) => (target ?? value) === undefined)
-        ? undefined
-        : "the plan has a script, which names its targets";
-    default:
-      return undefined;
-  }
+  const isExceeded = faults.some(({ duration = Infinity }) => duration > Number(plan.maxFaultDuration));
+  const isAimed = faults.every(({ target, value }) => (target ?? value) !== undefined);
+  const why = {
+    length: ", which runs once, to its end",
+    arrivals: ", which says when its requests are sent",
+    pace: !steps.some(({ load }) => load) && " without a step { load: true }",
+    faultTimes: ", which says when its faults start and end",
+    faultEnds: (isExceeded || play.kind === "calls") && ", which says when its faults end",
+    targets: isAimed && ", which names its targets",
+  }[decides];
+  return why ? `the plan has a script${why}` : undefined;
 }
 
 /** A sentence for each field of a fault's step or call that has no effect, apart from those in the value of a start. */

@@ -3,15 +3,15 @@
 import { servicesOf } from "../../cluster/services/services.ts";
 import { kindOf } from "../../cluster/simulator/programs/launch.ts";
 import { fields } from "../../core/history/fault-spans.ts";
+import type { Declared, Facts } from "../../core/plan/facts.ts";
 import { type Settings, settingAt } from "../../core/plan/layers.ts";
 import { providedBy } from "../../core/plan/services.ts";
-import { PlanFields, type PlanInput, statedSteps } from "../../core/plan.ts";
+import { factsOf, PlanFields, type PlanInput, statedSteps } from "../../core/plan.ts";
 import { isOpenLoop } from "../../core/runner/arrivals.ts";
 import { isOptional } from "../../core/runner/stages/overtime.ts";
 import { playedFaults } from "../../core/script/play.ts";
 import { isByRoles } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { LIMITS } from "../../nemesis/limits.ts";
 import { isCut } from "../../nemesis/targets.ts";
 import { faultsFor, isDeterministic, type Registry, workloadOf } from "../registry.ts";
 import { byPath } from "../settings/spellings.ts";
@@ -123,7 +123,10 @@ function whyIdle(path: string, subject: Subject): string | undefined {
   if (!(field in PlanFields.shape) && field !== plan.system) return `the system is ${plan.system}`;
   // A search writes scripts of its own.
   const overridden = isSearched && plan.script === undefined ? undefined : whyOverridden(field, plan);
-  const why = overridden ?? (RULES.get(path) ?? RULES.get(field))?.(subject);
+  const { needs } = factsOf(field);
+  const ofField = needs === "ownRule" ? field : needs;
+  const rule = RULES[(path !== field && path in RULES ? path : ofField) as Ruled];
+  const why = overridden ?? rule(subject);
   if (why) return why;
   if (settingAt(input, path) !== undefined) return undefined;
   // The plan has left the setting out.
@@ -136,8 +139,6 @@ type Rule = (subject: Subject) => string | false | undefined;
 
 const unlessSimulated: Rule = ({ plan }) => !isDeterministic(plan) && `the backend is ${plan.place}`;
 const unlessFaults: Rule = ({ faults }) => faults?.length === 0 && "there are no faults";
-const unlessPaced: Rule = ({ plan }) =>
-  plan.rate === 0 && "the rate is 0, so no request has a time at which it is due";
 const unlessPrograms: Rule = (subject) =>
   unlessSimulated(subject) ||
   (subject.system.places === undefined &&
@@ -182,73 +183,73 @@ function unlessLimited(fault: string): Rule {
   };
 }
 
-/** By the path of a setting, or by its group. */
-const RULES: ReadonlyMap<string, Rule> = new Map(
-  Object.entries<Rule>({
-    faultInterval: (subject) =>
-      unlessFaults(subject) || (onlySchedule(subject) && "faultSchedule says when all faults start"),
-    maxOvertime: (subject) =>
-      unlessFaults(subject) ||
-      (onlySchedule(subject) &&
-        !isOptional(onlySchedule(subject)) &&
-        "the load does not wait for faultSchedule"),
-    faultDuration: (subject) =>
-      unlessFaults(subject) ||
-      (onlySchedule(subject)?.every(({ duration }) => duration !== undefined) &&
-        "faultSchedule says how long each fault lasts"),
-    maxFaultDuration(subject) {
-      const { faultDuration = Infinity, maxFaultDuration = Infinity } = subject.plan;
-      const schedule = onlySchedule(subject);
-      const isExceeded = schedule?.some(({ duration = faultDuration }) => duration > maxFaultDuration);
-      // The limit also turns the minority test off.
-      if (!isExceeded && mayTestMinority(subject)) return undefined;
-      return unlessFaults(subject) || (schedule && "faultSchedule says how long each fault lasts");
-    },
-    essentialNodes: (subject) =>
-      !subject.plan.faultSchedule?.some(({ target }) => target?.includes("follower")) &&
-      unlessMinority(subject),
-    scriptSteps: ({ input }) =>
-      isByRoles(input.script) && "the field script has steps too, which replace these",
-    "availability.awaits": ({ plan }) =>
-      plan.script !== undefined && "the plan has a script, which says when the run ends",
-    "availability.minority": (subject) =>
-      subject.plan.availability.minority !== false && unlessMinority(subject),
-    failOn: ({ plan, registry, isSearched }) =>
-      !isSearched &&
-      plan.failOn?.length !== 0 &&
-      checkersOfPlan(plan, registry).others.every(({ name }) => name !== "errors") &&
-      `the errors of workload ${plan.workload} are not checked`,
-    "network.duplicate": ({ plan, isSearched }) =>
-      !(isSearched || plan.swarm) &&
-      plan.network.duplicate > 0 &&
-      plan.system === "raftkv" &&
-      plan.raftkv.peerTransport === "stream" &&
-      "only datagrams are duplicated, and raftkv.peerTransport is stream",
-    target: (subject) =>
-      unlessFaults(subject) ||
-      (onlySchedule(subject)?.every(({ target, value }) => (target ?? value) !== undefined) &&
-        "faultSchedule names the target of each fault"),
-    upgrade: ({ faults }) => faults?.includes("upgrade") === false && "upgrade is not among the faults",
-    ...Object.fromEntries(LIMITS.map(({ field, fault }) => [field, unlessLimited(fault)])),
-    arrivalProcess: unlessPaced,
-    clientFailover: ({ plan }) =>
-      plan.clientFailover === true &&
-      !isOpenLoop(plan) &&
-      "the load is not steady, which takes arrivalProcess: steady, a rate above 0 and no script",
-    burstSize: unlessPaced,
-    "retry.backoff": ({ plan }) => plan.retry.after === undefined && "retry.after is not set",
-    docker: ({ plan }) => plan.place !== "docker" && `the backend is ${plan.place}`,
-    ssh: ({ plan }) => plan.place !== "ssh" && `the backend is ${plan.place}`,
-    simulatedClock: unlessSimulated,
-    beginsAtSnapshot: unlessSimulated,
-    linuxPrograms: unlessPrograms,
-    modules: unlessPrograms,
-    addons: unlessPrograms,
-    "network.split": unlessPrograms,
-    "simulatedClock.readMs": unlessPrograms,
-    setupSnapshot: () => "it is only accepted so that old plans still load",
-  }),
-);
+type Fields = typeof PlanFields.shape;
+type WithOwnRule = keyof { [F in keyof Fields as Fields[F] extends Declared<"ownRule"> ? F : never]: F };
+type Ruled = Exclude<Facts["needs"], "ownRule"> | WithOwnRule;
+
+/** A rule for each need, and for each field that declares its own rule. A rule for a path replaces that of its group. */
+const RULES: Record<Ruled, Rule> & Partial<Record<`${keyof Fields}.${string}`, Rule>> = {
+  nothing: () => false,
+  simulator: unlessSimulated,
+  programs: unlessPrograms,
+  pacing: ({ plan }) => plan.rate === 0 && "the rate is 0, so no request has a time at which it is due",
+  faultInterval: (subject) =>
+    unlessFaults(subject) || (onlySchedule(subject) && "faultSchedule says when all faults start"),
+  maxOvertime: (subject) =>
+    unlessFaults(subject) ||
+    (onlySchedule(subject) &&
+      !isOptional(onlySchedule(subject)) &&
+      "the load does not wait for faultSchedule"),
+  faultDuration: (subject) =>
+    unlessFaults(subject) ||
+    (onlySchedule(subject)?.every(({ duration }) => duration !== undefined) &&
+      "faultSchedule says how long each fault lasts"),
+  maxFaultDuration(subject) {
+    const { faultDuration = Infinity, maxFaultDuration = Infinity } = subject.plan;
+    const schedule = onlySchedule(subject);
+    const isExceeded = schedule?.some(({ duration = faultDuration }) => duration > maxFaultDuration);
+    // The limit also turns the minority test off.
+    if (!isExceeded && mayTestMinority(subject)) return undefined;
+    return unlessFaults(subject) || (schedule && "faultSchedule says how long each fault lasts");
+  },
+  essentialNodes: (subject) =>
+    !subject.plan.faultSchedule?.some(({ target }) => target?.includes("follower")) &&
+    unlessMinority(subject),
+  scriptSteps: ({ input }) =>
+    isByRoles(input.script) && "the field script has steps too, which replace these",
+  "availability.awaits": ({ plan }) =>
+    plan.script !== undefined && "the plan has a script, which says when the run ends",
+  "availability.minority": (subject) =>
+    subject.plan.availability.minority !== false && unlessMinority(subject),
+  failOn: ({ plan, registry, isSearched }) =>
+    !isSearched &&
+    plan.failOn?.length !== 0 &&
+    checkersOfPlan(plan, registry).others.every(({ name }) => name !== "errors") &&
+    `the errors of workload ${plan.workload} are not checked`,
+  "network.duplicate": ({ plan, isSearched }) =>
+    !(isSearched || plan.swarm) &&
+    plan.network.duplicate > 0 &&
+    plan.system === "raftkv" &&
+    plan.raftkv.peerTransport === "stream" &&
+    "only datagrams are duplicated, and raftkv.peerTransport is stream",
+  target: (subject) =>
+    unlessFaults(subject) ||
+    (onlySchedule(subject)?.every(({ target, value }) => (target ?? value) !== undefined) &&
+      "faultSchedule names the target of each fault"),
+  upgrade: ({ faults }) => faults?.includes("upgrade") === false && "upgrade is not among the faults",
+  bandwidthLimit: unlessLimited("bandwidth"),
+  cpuLimit: unlessLimited("cpu-slow"),
+  clientFailover: ({ plan }) =>
+    plan.clientFailover === true &&
+    !isOpenLoop(plan) &&
+    "the load is not steady, which takes arrivalProcess: steady, a rate above 0 and no script",
+  "retry.backoff": ({ plan }) => plan.retry.after === undefined && "retry.after is not set",
+  docker: ({ plan }) => plan.place !== "docker" && `the backend is ${plan.place}`,
+  ssh: ({ plan }) => plan.place !== "ssh" && `the backend is ${plan.place}`,
+  "network.split": unlessPrograms,
+  "simulatedClock.readMs": unlessPrograms,
+  setupSnapshot: () => "it is only accepted so that old plans still load",
+};
 
 /** These faults take no target, but the node that they disturb is a leader. */
 const ON_LEADERS: readonly string[] = ["transfer", "depose", "leader-hunt", "commit-hunt"];

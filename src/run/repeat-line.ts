@@ -10,7 +10,7 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
 import { isNative, systemOf } from "../registry.ts";
-import { groupOf, NUMBER, type Settings, seconds, TIMES, withOverrides } from "../settings/spellings.ts";
+import { groupOf, NUMBER, type Settings, SPELLINGS, seconds, withOverrides } from "../settings/spellings.ts";
 import { type Masks, textsOf, type Variables, variablesOf } from "../store/masks.ts";
 import { Gate } from "./gate/gate.ts";
 import { placeIn, withOwnDefaults } from "./resolve.ts";
@@ -214,7 +214,8 @@ function flagOf(path: string, value: unknown): string[] | undefined {
   if (flag === undefined || (typeof value === "number" && !NUMBER.test(`${value}`))) return undefined;
   if (Array.isArray(value)) return [flag, value.join(",") || "none"];
   // A time with a unit is rounded.
-  return [flag, TIMES.includes(path) && seconds(flag, `${value}s`) === value ? `${value}s` : `${value}`];
+  const hasUnit = SPELLINGS.get(path) === "seconds" && seconds(flag, `${value}s`) === value;
+  return [flag, hasUnit ? `${value}s` : `${value}`];
 }
 
 /** JSON that a terminal and a page show as it is. */

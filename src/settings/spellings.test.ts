@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
-import { planOf, seconds, TIMES, TIMES_IN_LISTS } from "./spellings.ts";
+import { z } from "zod";
+import { PlanFields } from "../../core/plan.ts";
+import { planOf, SPELLINGS, seconds } from "./spellings.ts";
 
 it.each([
   ["90", 90],
@@ -18,14 +20,26 @@ it.each(["", "soon", "1m30", "-2s", "1,5s", "2sx", "s"])("%j is no time", (text)
   expect(() => seconds("-d", text)).toThrow(/^-d: .* is not a time/);
 });
 
+const TIMES = [...SPELLINGS].flatMap(([path, spelling]) => (spelling.endsWith("seconds") ? path : []));
+
+it("takes a time for each setting whose description speaks of seconds", () => {
+  const inSeconds = ({ properties = {} }, prefix = ""): string[] =>
+    Object.entries(properties).flatMap(([name, field]) =>
+      /\bseconds\b/.test(field.description) ? prefix + name : inSeconds(field, `${prefix}${name}.`),
+    );
+  const paths = inSeconds(z.toJSONSchema(PlanFields, { io: "input" }));
+  expect(paths).toContain("retry.after");
+  expect(paths.filter((path) => !TIMES.includes(path))).toEqual([]);
+});
+
 it.each(["1800ms", "1.8s", "1.8 sec", "1s800ms", "0.03m", "0.03min", "0.0005h"])(
   "%s is the same time in every field, whatever the field's own unit",
   (text) => {
     const plansWith = (timeIn: (field: string) => unknown) => {
-      const layers = [
-        ...[...TIMES, "regions.roundTripMs"].map((path) => ({ [path]: timeIn(path) })),
-        ...TIMES_IN_LISTS.map(([list, field]) => ({ [list]: [{ [field]: timeIn(field) }] })),
-      ];
+      const layers = TIMES.map((path) => {
+        const [outer, field] = path.split(".*.");
+        return { [outer]: field ? [{ [field]: timeIn(field) }] : timeIn(path) };
+      });
       return layers.map((layer) => planOf([layer], "f"));
     };
     const inOwnUnit = (field: string): number => (field.endsWith("Ms") ? 1_800 : 1.8);

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import type { SystemOfServices } from "../../cluster/services/definition.ts";
 import { isObject } from "../../core/history/json.ts";
+import { type Spelling, spelledPaths } from "../../core/plan/facts.ts";
 import { flattened, merged, nested, type Settings, settingAt } from "../../core/plan/layers.ts";
 import { PlanFields, type PlanInput, withSetting } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -132,30 +133,11 @@ function grouped(settings: Settings, source: string): Settings {
   return nested(Object.fromEntries(entries));
 }
 
-export const TIMES = [
-  "duration",
-  "faultInterval",
-  "faultDuration",
-  "maxFaultDuration",
-  "timeout",
-  "outageWait",
-  "maxOvertime",
-  "retry.after",
-  "availability.outage",
-  "availability.recovery",
-  "availability.minority",
-  "future.at",
-];
-export const TIMES_IN_LISTS = [
-  ["script", "at"],
-  ["script", "wait"],
-  ["script", "duration"],
-  ["faultSchedule", "at"],
-  ["faultSchedule", "duration"],
-] as const;
+/** How users may spell the value at each path. */
+export const SPELLINGS: ReadonlyMap<string, Spelling> = new Map(spelledPaths(PlanFields));
 const NODES = PlanFields.shape.nodes.parse(undefined);
-export const LISTS = ["regions.nodes", "regions.clients", "addons", "linuxPrograms", "ssh.hosts", "ssh.copy"];
-export const NUMBERS = ["nodes", "rate", "seed", "budget"];
+
+type Meaning = (name: string, text: string) => unknown;
 
 /**
  * Converts the values of `plan` that are spelled as in flags into those of its schema. Values that are not strings are
@@ -163,31 +145,36 @@ export const NUMBERS = ["nodes", "rate", "seed", "budget"];
  */
 function normalized(plan: Settings, source: string, complete: Complete): Record<string, unknown> {
   let result = { ...plan };
-  const read = (path: string, meaning: (name: string, text: string) => unknown): void => {
-    const value = settingAt(result, path);
-    if (typeof value === "string")
-      result = withSetting(result, path, meaning(`${source}: ${path}`, value.trim()));
-  };
-  for (const path of TIMES) read(path, seconds);
-  for (const path of NUMBERS) read(path, (_, text) => (NUMBER.test(text) ? Number(text) : text));
-  for (const path of LISTS) read(path, (_, text) => text.split(",").map((each) => each.trim()));
-  read("concurrency", (name, text) => threads(name, text, nodesOf(result, complete)));
-  read("regions.roundTripMs", (name, text) =>
-    NUMBER.test(text) ? Number(text) : Math.round(seconds(name, text) * 1e6) / 1e3,
-  );
   const { faults, bug } = plan;
   if (bug === "none" || bug === null) result.bug = "";
   if (Array.isArray(faults) && faults.every((fault) => typeof fault === "string"))
     result.faults = faults.join(",");
-  read("faults", faultList);
-  for (const [list, field] of TIMES_IN_LISTS) {
-    const items = result[list];
-    if (!Array.isArray(items)) continue;
-    result[list] = items.map((item, i) =>
-      typeof item?.[field] === "string"
-        ? { ...item, [field]: seconds(`${source}: ${list}.${i}.${field}`, item[field]) }
-        : item,
-    );
-  }
+  // Threads come after the numbers and lists that give the size of the cluster.
+  const meanings: Record<Spelling, Meaning> = {
+    seconds,
+    number: (_, text) => (NUMBER.test(text) ? Number(text) : text),
+    list: (_, text) => text.split(",").map((each) => each.trim()),
+    threads: (name, text) => threads(name, text, nodesOf(result, complete)),
+    milliseconds: (name, text) =>
+      NUMBER.test(text) ? Number(text) : Math.round(seconds(name, text) * 1e6) / 1e3,
+    faults: faultList,
+  };
+  for (const [spelling, meaning] of Object.entries(meanings))
+    for (const [path, its] of SPELLINGS)
+      if (its === spelling) result = read(result, path, `${source}: `, meaning);
   return result;
+}
+
+/** `group` with the meaning of the text at `path`. An error names the path after `prefix`. */
+function read(group: Settings, path: string, prefix: string, meaning: Meaning): Settings {
+  const [outer = "", inner] = path.split(".*.");
+  const value = settingAt(group, outer);
+  if (inner === undefined)
+    return typeof value === "string" ? withSetting(group, path, meaning(prefix + path, value.trim())) : group;
+  if (!Array.isArray(value)) return group;
+  return withSetting(
+    group,
+    outer,
+    value.map((entry, i) => read(entry, inner, `${prefix}${outer}.${i}.`, meaning)),
+  );
 }

@@ -4,7 +4,7 @@ import { withServices } from "../../../cluster/services/settings.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { isObject } from "../../../core/history/json.ts";
 import { settingsOf } from "../../../core/plan/hints.ts";
-import { type Plan, PlanFields, type PlanInput } from "../../../core/plan.ts";
+import { factsOf, type Plan, PlanFields, type PlanInput } from "../../../core/plan.ts";
 import type { Setting } from "../../../reports/pages/origin.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { parsePlan } from "../../../systems/plan.ts";
@@ -14,27 +14,6 @@ import { checkersOfPlan } from "../assemble.ts";
 import { whyOverridden } from "../idle-fields.ts";
 import { withOwnDefaults } from "../resolve.ts";
 
-/** A report shows these fields elsewhere, or they are the course of the run and not its settings. */
-const NOT_LISTED: ReadonlySet<string> = new Set([
-  ...["version", "system", "place", "workload", "nodes", "seed", "bug", "faults"],
-  ...[
-    "script",
-    "scriptSteps",
-    "scriptTiming",
-    "exploredCase",
-    "faultSchedule",
-    "future",
-    "branches",
-    "bootSeed",
-  ],
-  ...["swarm", "maxOvertime", "failFast", "measuredLoad", "failOn", "setupSnapshot", "beginsAtSnapshot"],
-]);
-/** The fields that only size the load and the faults are listed last, since they rarely explain a failure. */
-const SIZES: readonly string[] = [
-  ...["concurrency", "rate", "burstSize", "duration", "roundsPerBoot"],
-  ...["faultInterval", "faultDuration", "maxFaultDuration", "availability", "budget"],
-];
-
 /**
  * Switches and choices come before numbers, and among each the options of the workload, the client and the system come
  * first. The values are read from `shown`, which is the plan with its secrets masked. If the project lacks the plan's
@@ -43,24 +22,22 @@ const SIZES: readonly string[] = [
 export function changedSettings(plan: Plan, registry: Registry, shown: Plan = plan): Setting[] {
   const system = registry.systems.find(({ name }) => name === plan.system);
   const usual = defaultsOf(plan, system, registry);
-  const others = Object.keys(PlanFields.shape).filter((field) => !SIZES.includes(field));
-  const fields = new Set([
+  const fields = [
     "workloadOptions",
     "client",
     plan.system,
     "services",
     "retry",
-    ...others,
-    ...SIZES,
-  ]);
-  return [...fields]
-    .filter((field) => !NOT_LISTED.has(field) && whyOverridden(field, plan) === undefined)
+    ...Object.keys(PlanFields.shape),
+  ];
+  return [...new Set(fields)]
+    .filter((field) => factsOf(field).listed !== "never" && whyOverridden(field, plan) === undefined)
     .filter((field) => system !== undefined || ![plan.system, "services", "client"].includes(field))
     .flatMap((field) => differences([field], Object(plan)[field], Object(usual)[field]))
     .map((path) => ({
       path: path.join("."),
       value: path.reduce((at, name) => Object(at)[name], Object(shown)),
-      isMinor: SIZES.includes(path[0] as string),
+      isMinor: factsOf(path[0] as string).listed === "last",
     }))
     .filter((setting) => !isSetByFaultline(setting, plan))
     .sort((a, b) => rankOf(a) - rankOf(b));

@@ -2,6 +2,7 @@
 import type { z } from "zod";
 import { Attachment } from "../../../cluster/attached/definition.ts";
 import { ProgramFields } from "../../../cluster/services/launch.ts";
+import type { Spelling } from "../../../core/plan/facts.ts";
 import { PlanFields } from "../../../core/plan.ts";
 import { targets } from "../../../nemesis/targets.ts";
 import { Suite } from "../../../src/campaign/suite/suite.ts";
@@ -15,15 +16,7 @@ import { Choice, SystemFile } from "../../../src/project/yaml-system.ts";
 import { Splice } from "../../../src/project/yaml-templates.ts";
 import { builtins } from "../../../src/registry.ts";
 import { FORMS, ScenarioFields } from "../../../src/scenarios/scenario.ts";
-import {
-  FLAG_NAMES,
-  LISTS,
-  NUMBER,
-  NUMBERS,
-  TIME_PART,
-  TIMES,
-  TIMES_IN_LISTS,
-} from "../../../src/settings/spellings.ts";
+import { FLAG_NAMES, NUMBER, SPELLINGS, TIME_PART } from "../../../src/settings/spellings.ts";
 import { builtinServices } from "../../../systems/builtin-services.ts";
 import type { ServiceDefinition } from "../../../systems/define.ts";
 import { EtcdLogin } from "../../../systems/etcd/own/clients.ts";
@@ -84,14 +77,15 @@ function planFields(): JsonSchema {
   };
   for (const [path, examples] of Object.entries(suggested)) at(plan, path).examples = examples;
   const time = text(`^(\\d+(\\.\\d+)?|(${TIME_PART.source})+)$`);
-  const spelled: [readonly string[], JsonSchema][] = [
-    [[...TIMES, ...TIMES_IN_LISTS.map((path) => path.join(".*.")), "regions.roundTripMs"], time],
-    [NUMBERS, text(NUMBER.source)],
-    [[...LISTS, "faults"], { type: "string" }],
-    [["concurrency"], text("^\\d+n?$")],
-  ];
-  for (const [paths, spelling] of spelled)
-    for (const path of paths) replace(plan, path, (before) => [before, spelling]);
+  const texts: Record<Spelling, JsonSchema> = {
+    seconds: time,
+    milliseconds: time,
+    number: text(NUMBER.source),
+    list: { type: "string" },
+    faults: { type: "string" },
+    threads: text("^\\d+n?$"),
+  };
+  for (const [path, spelling] of SPELLINGS) replace(plan, path, (before) => [before, texts[spelling]]);
   return plan;
 }
 
