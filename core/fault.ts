@@ -99,6 +99,11 @@ export function haltsNodes(effect: FaultEffect | undefined): boolean {
   return effect === "down" || effect === "paused";
 }
 
+/** Whether a fault with this effect stops or cuts off whole nodes, so that the other nodes can go on without them. */
+export function takesNodesOut(effect: FaultEffect | undefined): boolean {
+  return haltsNodes(effect) || effect === "cut";
+}
+
 /** A kind of fault. {@link spanFault} makes most of them. */
 export interface Fault {
   readonly name: string;

@@ -44,6 +44,12 @@ describe("an entry with a TTL of 2 s that is listed after 20 s", () => {
     ["no fault", true, []],
     ["a clock that has jumped", true, fault("clock", { kind: "jump-back" })],
     ["a partition that lets writes commit", true, [...fault("partition"), ...steady, ...register(21, 6)]],
+    [
+      "a crash by another name",
+      true,
+      [...fault("crash", { wholeNodes: true }), ...steady, ...register(21, 6)],
+    ],
+    ["a fault that declares nothing", false, [...fault("crash"), ...steady, ...register(21, 6)]],
     ["a renewal only afterwards", true, op(21, 0, "keepalive", null, { ttl: 2 })],
     ["a slow clock", false, [...fault("clock", { kind: "drift", rate: 0.05 }), ...steady]],
     ["a pause that held up the writes", false, [...fault("pause"), ...writes(16, 19, 21)]],

@@ -5,7 +5,13 @@
  * time counts from its last renewal, or from when the store became steady. A jump of the time of day hinders nothing, since
  * a TTL is a duration. Times are those of the tester.
  */
-import { coreIsolationOf, type FaultSpan, faultSpans, fields } from "../../core/history/fault-spans.ts";
+import {
+  coreIsolationOf,
+  type FaultSpan,
+  faultSpans,
+  fields,
+  hitsWholeNodes,
+} from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
@@ -15,11 +21,6 @@ import { type Act, firstHeardOf, seconds } from "./lease-lifetime.ts";
 /** How much later than its TTL a lease may expire, unless a workload's options say otherwise. */
 export const EXPIRY_SLACK: Nanos = 10_000_000_000;
 
-/**
- * The faults that stop or cut off whole nodes, so that a leader which keeps committing writes is not among their victims.
- * Any other fault may hold up the expiry alone, as a stalled thread does.
- */
-const OF_WHOLE_NODES: readonly string[] = ["partition", "kill", "stop", "power", "pause"];
 const JUMPS: readonly unknown[] = ["jump-forward", "jump-back", "strobe"];
 
 type Outcome = Act & { readonly type: "ok" | "fail" | "info" };
@@ -81,9 +82,9 @@ export class Expiry {
       sorted[lowerBound(sorted, (each) => each.invokeTime < time)];
     const hindrances = faultSpans(history).flatMap((span): Span[] => {
       if (isHarmless(span)) return [];
-      return stamped.length > 0 && OF_WHOLE_NODES.includes(span.fault)
-        ? gapsIn(span, nextWrite, slack / 2)
-        : [span];
+      // A leader that keeps committing writes is no victim of a fault that stops or cuts off whole nodes. Any other fault
+      // may hold up the expiry alone, as a stalled thread does.
+      return stamped.length > 0 && hitsWholeNodes(span) ? gapsIn(span, nextWrite, slack / 2) : [span];
     });
     const isolation = coreIsolationOf(history as History);
     const failures = errors.map(({ invokeTime: from, completeTime: until }) => ({ from, until }));

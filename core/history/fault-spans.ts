@@ -47,6 +47,21 @@ function isInstant(fault: string, did: Json): boolean {
   return fields(did).instant === true || INSTANT.has(fault);
 }
 
+/** The histories of all releases leave it to these names to say that a fault stops or cuts off whole nodes. */
+const OF_WHOLE_NODES: ReadonlySet<string> = new Set(["partition", "kill", "stop", "power", "pause"]);
+
+/** Whether the fault has declared that it stops or cuts off whole nodes, and does nothing else. */
+export function hitsWholeNodes({ fault, did }: Pick<FaultSpan, "fault" | "did">): boolean {
+  const { wholeNodes } = fields(did);
+  return typeof wholeNodes === "boolean" ? wholeNodes : OF_WHOLE_NODES.has(fault);
+}
+
+/** The evidence of a start, such that `hitsWholeNodes` reads `wholeNodes` from it. Only a map or null has room for that. */
+export function statingWholeNodes(fault: string, did: Json, wholeNodes: boolean): Json {
+  const hasRoom = typeof did === "object" && !Array.isArray(did);
+  return hasRoom && hitsWholeNodes({ fault, did }) !== wholeNodes ? { ...did, wholeNodes } : did;
+}
+
 export type Fields = { readonly [field: string]: Json };
 
 export function faultSpans(history: Pick<History, "nemesis" | "end">): FaultSpan[] {

@@ -10,7 +10,7 @@
  * A stall is never tolerable, since a leader with one thread held may keep its followers from electing another.
  */
 
-import { effectOf, haltsNodes } from "../fault.ts";
+import { effectOf, takesNodesOut } from "../fault.ts";
 import { type Fields, fields, strings } from "../history/fault-spans.ts";
 import { type Json, type Nanos, NEMESIS, type NodeId, type Op } from "../history/op.ts";
 import { rosterOf } from "../runner/members.ts";
@@ -178,8 +178,7 @@ export class Damage {
     if (active.length === 0 && rest.length === this.#members.length) return true;
     const others = this.#running.filter((node) => !rest.includes(node));
     const isClean = ({ fault, hasStarted }: Span): boolean => {
-      const effect = effectOf(fault, faults);
-      return hasStarted && (haltsNodes(effect) || effect === "cut");
+      return hasStarted && takesNodesOut(effectOf(fault, faults));
     };
     return (
       servesByMajority &&

@@ -1,6 +1,10 @@
 /** A store whose leases follow the time of day keeps them while its clock is behind, and expires them at the healing. */
 import { expect, it } from "vitest";
+import type { FaultEffect } from "../../core/fault.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import { spanFault } from "../../nemesis/spans.ts";
+import { resolveTarget } from "../../nemesis/targets.ts";
+import { projectOf } from "../../src/project/config.ts";
 import { builtins } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 
@@ -25,4 +29,35 @@ it.each([
   };
   expect(await seenWith("lease-wall-clock")).toContain(name);
   expect(await seenWith("")).toEqual([]);
+});
+
+it("a user's fault excuses a late lease by its declared effect, whatever its name", async () => {
+  const seenUnder = async (name: string, effect: FaultEffect | undefined, bug: string): Promise<string[]> => {
+    const renamed = spanFault({
+      name: "crash",
+      summary: "kills a node",
+      needs: ["processes"],
+      colour: "red",
+      effect,
+      draw: () => ({}),
+      async begin(cluster, { target }, random) {
+        const [node] = await resolveTarget(String(target), cluster, random);
+        await cluster.can.processes.kill(node);
+        const heal = async () => {
+          await cluster.can.processes.start(node);
+          return { evidence: {}, hits: 1 };
+        };
+        return { evidence: { nodes: [node] }, heal };
+      },
+    });
+    // The node stays down until the load has ended.
+    const script = [{ load: true }, { wait: 3 }, { fault: name, target: "follower" }, BACK, { wait: 30 }];
+    const plan = { workload: "registry", bug, script, nodes: 3, rate: 30, seed: 1, failFast: false };
+    const { result } = await runInMemory(plan as PlanInput, projectOf({ faults: [renamed] }, "test"));
+    return result.verdicts.flatMap(({ anomalies }) => anomalies.map((each) => each.name));
+  };
+  expect(await seenUnder("kill", undefined, "lease-wall-clock")).toContain("lingering entry");
+  expect(await seenUnder("crash", "down", "lease-wall-clock")).toContain("lingering entry");
+  expect(await seenUnder("crash", undefined, "lease-wall-clock")).not.toContain("lingering entry");
+  expect(await seenUnder("crash", "down", "")).toEqual([]);
 });

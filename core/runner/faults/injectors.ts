@@ -1,7 +1,8 @@
 /** The injectors of a run's faults. Spans of one fault that overlap have an injector each. */
-import { type Fault, type Injector, NotInjectedError } from "../../fault.ts";
+import { type Fault, type Injector, NotInjectedError, takesNodesOut } from "../../fault.ts";
 import { faultCall, spanNumberOf } from "../../history/fault-call.ts";
 import { announcingCompaction } from "../../history/fault-compactions.ts";
+import { statingWholeNodes } from "../../history/fault-spans.ts";
 import { type Call, type Json, NEMESIS, type Op } from "../../history/op.ts";
 import type { FaultSummary } from "../../result.ts";
 
@@ -63,12 +64,19 @@ export class Injectors {
     }
   }
 
-  /** Marks the invocation of a fault that may compact the store, so that checkers know before it happens. */
+  /**
+   * Adds to an event what its fault has declared, since checkers have only the history. An invocation announces that the
+   * fault may compact the store, and the completion of a start says whether the fault's effect is on whole nodes.
+   */
   announced(event: Op): Op {
-    if (event.process !== NEMESIS || event.type !== "invoke") return event;
-    const { verb, fault } = faultCall(event.f);
-    const compacts = verb !== "heal" && this.#opened.get(fault)?.fault.needs.includes("admin");
-    return compacts ? { ...event, value: announcingCompaction(event.value) } : event;
+    if (event.process !== NEMESIS) return event;
+    const { verb, fault: name } = faultCall(event.f);
+    const fault = this.#opened.get(name)?.fault;
+    if (fault === undefined || verb === "heal") return event;
+    if (event.type === "invoke" && fault.needs.includes("admin"))
+      return { ...event, value: announcingCompaction(event.value) };
+    if (event.type !== "ok" || verb !== "start") return event;
+    return { ...event, value: statingWholeNodes(name, event.value, takesNodesOut(fault.effect)) };
   }
 
   /** The errors come from the history's `events`, which are free of secrets. */

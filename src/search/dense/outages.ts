@@ -3,7 +3,7 @@
  * are drawn apart, so frequent outages still last long enough for a failover.
  */
 import { SLOW_FAULTS } from "../../../core/cluster/waits.ts";
-import { type Fault, haltsNodes } from "../../../core/fault.ts";
+import { type Fault, takesNodesOut } from "../../../core/fault.ts";
 import type { PlanInput, ScheduledFault } from "../../../core/plan.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 
@@ -73,7 +73,7 @@ const REENTRANT: readonly string[] = ["partition", "kill", "power", "pause"];
 /** Whether the fault takes nodes away from the others until it is healed, and does nothing else. */
 export function isOutage({ name, effect, needs, destructive }: Fault): boolean {
   const isSpecial = destructive === true || needs.includes("regions") || SLOW_FAULTS.includes(name);
-  return (haltsNodes(effect) || effect === "cut") && !isSpecial;
+  return takesNodesOut(effect) && !isSpecial;
 }
 
 /** The seconds of load that leave room for about so many outages. */
