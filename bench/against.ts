@@ -39,7 +39,7 @@ for (const { id, plan } of cellsOf(suite, () => {}))
         { ...withSetting(plan, "raftkv.electionTicks", ticks), seed: trials.length },
         builtins,
       );
-      const figures = figuresOfRun(run);
+      const { figures } = figuresOfRun(run);
       const { user, system } = process.cpuUsage(before);
       const [operations, seconds] = [run.history.client.length, run.history.end / 1e9];
       trials.push({

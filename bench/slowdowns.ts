@@ -38,7 +38,8 @@ async function filledPool(): Promise<Pool> {
       while (figures.length < runs) {
         const timed = withSetting(plan, "raftkv.electionTicks", ticks);
         figures.push(
-          figuresOfRun(await runInMemory({ ...timed, seed: 1_000 * ticks + figures.length }, builtins)),
+          figuresOfRun(await runInMemory({ ...timed, seed: 1_000 * ticks + figures.length }, builtins))
+            .figures,
         );
       }
       pool[`${speed} ${id}`] = figures;

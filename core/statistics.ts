@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { numberOr } from "./result/schemas.ts";
 import type { Random } from "./runtime/random.ts";
+import { atRank } from "./statistics/rank.ts";
 
 /** A median with its 95 % confidence interval, as far as the sample is large enough for one. */
 export interface Estimate {
@@ -19,13 +20,26 @@ export type Interval = z.infer<typeof Interval>;
 
 /** For an even number of values, returns the lower of the two in the middle; for none, NaN. */
 export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[(sorted.length - 1) >> 1] ?? Number.NaN;
+  return quantile(values, 0.5);
 }
 
 /** By nearest rank; for no values, NaN. */
 export function quantile(values: readonly number[], share: number): number {
-  return values.toSorted((a, b) => a - b)[Math.ceil(share * values.length) - 1] ?? Number.NaN;
+  return (
+    atRank(
+      values.toSorted((a, b) => a - b),
+      share,
+    ) ?? Number.NaN
+  );
+}
+
+export function sumOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0);
+}
+
+/** Undefined for no values. */
+export function meanOf(values: readonly number[]): number | undefined {
+  return values.length === 0 ? undefined : sumOf(values) / values.length;
 }
 
 /**

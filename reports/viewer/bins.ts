@@ -3,6 +3,8 @@
  * for a history that is too long to hold. Times are in microseconds.
  */
 
+import { atRank } from "../../core/statistics/rank.ts";
+
 /** Columns with a row for each request. */
 export interface Requests {
   readonly from: ArrayLike<number>;
@@ -59,10 +61,10 @@ export function binsOf(
   return bins.map((bin) => ({ ...bin, latencies: quantilesOf(bin.latencies) }));
 }
 
-/** The `QUANTILES` by nearest rank; none for no values. */
+/** The `QUANTILES`; none for no values. */
 export function quantilesOf(values: readonly number[]): number[] {
   const sorted = new Float64Array(values).sort();
-  return QUANTILES.flatMap(({ share }) => sorted[Math.ceil(share * sorted.length) - 1] ?? []);
+  return QUANTILES.flatMap(({ share }) => atRank(sorted, share) ?? []);
 }
 
 /** For a window of this `span`. A bin covers several `interval`s between requests, since a rate would otherwise be noise. */

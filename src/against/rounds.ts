@@ -3,7 +3,7 @@
  * comparison is still open, and lasts about as long as all such rounds before it, since starting a side takes seconds.
  */
 import { groupBy } from "../../core/history/group.ts";
-import { meanOf, sumOf } from "../campaign/suite/figures.ts";
+import { meanOf, sumOf } from "../../core/statistics.ts";
 import { isMeasured } from "../campaign/suite/readings.ts";
 import { isSimulated } from "../campaign/suite/suite.ts";
 import type { Trial } from "../campaign/suite/trial.ts";

@@ -3,8 +3,7 @@
  * may show on one side alone. The evidence that a bug is new is therefore a difference between its rates.
  */
 import { groupBy } from "../../core/history/group.ts";
-import { type Interval, likelihood, pValue } from "../../core/statistics.ts";
-import { sumOf } from "../campaign/suite/figures.ts";
+import { type Interval, likelihood, pValue, sumOf } from "../../core/statistics.ts";
 import { namesSite, signatureOf } from "../findings/violation.ts";
 import { LEVEL } from "../metrics/statistics/paired.ts";
 import { type Assessment, type ComparedSuite, RARE, trialsOf } from "./assessment.ts";

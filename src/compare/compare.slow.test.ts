@@ -8,7 +8,7 @@ import { parsePlan } from "../../systems/plan.ts";
 import { renderPage } from "../campaign/output/page.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../campaign/suite/summary.ts";
 import type { Trial } from "../campaign/suite/trial.ts";
-import { FIGURES, type Figure } from "../metrics/words.ts";
+import { COMPARED } from "../metrics/table.ts";
 import { assemble } from "../run/assemble.ts";
 import { type Comparison, comparison, type Difference, scopeOfBoth } from "./comparison.ts";
 import { withFindings } from "./findings.ts";
@@ -55,7 +55,7 @@ describe("two runs", () => {
     [[1, 1, 1, 2, 2], [4, 4, 4, 5, 5], /^worse: B is worse: the failover time rises from 1.00 s to 4.00 s.$/],
   ])("with the failovers %j and %j", (a, b, answer) => {
     const observed = (blocks: number[]) => ({ blocks, figureOf: median });
-    const differences = [compareObserved(FIGURES[0] as Figure, observed(a), observed(b))];
+    const differences = [compareObserved(COMPARED[0] as Figure, observed(a), observed(b))];
     const { label, headline } = summaryOfComparison(
       comparison("runs", "a", "b", [{ title: "Clients", differences }], scopeOfBoth("run", ["x"], ["x"])),
     );

@@ -1,8 +1,7 @@
 /** The result of a comparison in one sentence. */
 import { capital } from "../../reports/html/format.ts";
-import { nounOf } from "../campaign/tune/words.ts";
-import { findMetric } from "../metrics/table.ts";
-import { FIGURES, movement, SUCCEEDED, withUnit } from "../metrics/words.ts";
+import { COMPARED, findMetric } from "../metrics/table.ts";
+import { fixed, movement, nounOf } from "../metrics/words.ts";
 import {
   type Comparison,
   doubtsIn,
@@ -16,6 +15,7 @@ import {
   type Titled,
 } from "./comparison.ts";
 import { namesOfFindings } from "./findings.ts";
+import { SUCCEEDED } from "./load.ts";
 import { ANOMALIES, VERDICTS, WHOLE_RUN } from "./runs.ts";
 import { FINDINGS, STATES } from "./suites.ts";
 import { isCutOff, lowerBoundOf } from "./timeouts.ts";
@@ -57,16 +57,16 @@ function clauseOf(row: Titled): string {
   if (title === STATES) return `the test "${name}" is ${b === "unknown" ? "more often inconclusive" : b}`;
   if (title === VERDICTS) return `the verdict of ${name === WHOLE_RUN ? "the run" : name} is ${b}`;
   if (name === SUCCEEDED) return `the share of operations that succeeded ${movementOf(row, "%")}`;
-  const figure = FIGURES.find((each) => name.startsWith(each.name));
+  const figure = COMPARED.find((each) => name.startsWith(each.key));
   if (figure === undefined) return `${name} ${movementOf(row)}`;
-  const where = name.slice(figure.name.length).replace(/^: (.*)/s, ' in "$1"');
+  const where = name.slice(figure.key.length).replace(/^: (.*)/s, ' in "$1"');
   const { value = shownRatio(row) } = change?.ratio ?? {};
   if (value > 1 === shownRatio(row) > 1) return `the ${figure.noun}${where} ${movementOf(row, figure.unit)}`;
   return `the ${figure.noun}${where} ${value < 1 ? "falls" : "rises"} by ${percentOf(value).replace(/^[+-]/, "")} with a typical seed`;
 }
 
 function clauseOfStudy(row: Titled): string {
-  const metric = findMetric(row.name) ?? FIGURES.find((each) => each.metric === row.name);
+  const metric = findMetric(row.name);
   if (metric === undefined) return row.standing === "worse" ? "a guarantee is broken" : "the guarantees hold";
   const limit = row.limit === undefined ? "" : `, with a limit of ${row.limit}`;
   return `the ${nounOf(row.name)} ${movementOf(row, metric.unit)}${limit}`;
@@ -77,9 +77,6 @@ function movementOf(row: Titled, unit = ""): string {
     typeof each === "object" ? each.value : Number(each),
   );
   if (!isCutOff(row)) return movement(from, to, unit);
-  const [a, b] = [
-    lowerBoundOf(row, "a") ?? withUnit(from, unit),
-    lowerBoundOf(row, "b") ?? withUnit(to, unit),
-  ];
+  const [a, b] = [lowerBoundOf(row, "a") ?? fixed(from, unit), lowerBoundOf(row, "b") ?? fixed(to, unit)];
   return `${to < from ? "falls" : "rises"}${a === b ? `, and is ${a} on both sides` : ` from ${a} to ${b}`}`;
 }

@@ -1,12 +1,16 @@
 /** How a run's clients fared, as figures with bounds that hold although operations close in time fare alike. */
 
+import type { Nanos } from "../../core/history/op.ts";
 import { endOfLoad, type FinishedRun } from "../../core/result/finished-run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
-import { type Interval, median, resampled } from "../../core/statistics.ts";
-import { failoversIn, meanOf } from "../campaign/suite/figures.ts";
-import { Measured } from "../metrics/table.ts";
-import { FIGURES, type Figure, isMuchHigher, movement, SUCCEEDED } from "../metrics/words.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { rankOf } from "../../core/statistics/rank.ts";
+import { type Interval, meanOf, median, resampled, sumOf } from "../../core/statistics.ts";
+import { ranked, timesOf } from "../../core/timeline/latency.ts";
+import { Measured } from "../metrics/measured.ts";
+import { isMuchHigher } from "../metrics/metric.ts";
+import { COMPARED, type ComparedMetric } from "../metrics/table.ts";
+import { movement } from "../metrics/words.ts";
 import type { Difference } from "./comparison.ts";
 import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 
@@ -17,8 +21,8 @@ import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 const STRETCHES = 20;
 /** Latencies kept, evenly by rank: more change no quantile that is shown. */
 const KEPT = 20_000;
-/** A smaller difference does not fail a build, even if it is significant. */
-const RATIO = 1.1;
+/** A comparison of runs has this key of released JSON in place of the operations without success. */
+export const SUCCEEDED = "operations that succeeded, %";
 /** Fewer faults than these say nothing about how much their effects vary. */
 const FEWEST_BLOCKS = 5;
 
@@ -40,23 +44,21 @@ export interface Observed {
 
 export function compareLoad(a: FinishedRun, b: FinishedRun): readonly Difference[] {
   const [before, after] = [observedIn(a), observedIn(b)];
-  return FIGURES.flatMap((figure) => {
-    const [x, y] = [before[figure.metric], after[figure.metric]];
+  return COMPARED.flatMap((figure) => {
+    const [x, y] = [before(figure), after(figure)];
     if (x.blocks.length + y.blocks.length === 0) return [];
     const row = compareObserved(figure, x, y);
     const hasTimedOut = (side: "a" | "b"): boolean => {
       const [latency, { plan }] = [row[side], side === "a" ? a : b];
       return typeof latency === "object" && reachesTimeout(latency.value, plan.timeout);
     };
-    if (figure.unit === "ms") return { ...row, ...timedOutIn((side) => Number(hasTimedOut(side))) };
-    return figure.metric === "unserved"
-      ? { ...row, name: SUCCEEDED, a: restOf(row.a), b: restOf(row.b) }
-      : row;
+    if (figure.percentile) return { ...row, ...timedOutIn((side) => Number(hasTimedOut(side))) };
+    return figure.name === "unserved" ? { ...row, name: SUCCEEDED, a: restOf(row.a), b: restOf(row.b) } : row;
   });
 }
 
-export function compareObserved(figure: Figure, a: Observed, b: Observed): Difference {
-  const { name, noun, unit, least } = figure;
+export function compareObserved(figure: ComparedMetric, a: Observed, b: Observed): Difference {
+  const { key: name, noun, unit, least, margin } = figure;
   const random = seededRandom(0);
   const isFew = ({ blocks }: Observed): boolean => blocks.length < FEWEST_BLOCKS;
   const alone = (side: Observed): Interval | "" => {
@@ -66,7 +68,8 @@ export function compareObserved(figure: Figure, a: Observed, b: Observed): Diffe
   const [x, y] = [alone(a), alone(b)];
   const row = { name, a: x, b: y };
   if (x === "" || y === "") return { ...row, standing: "other" };
-  const factor = unit === "%" ? 1 : RATIO;
+  // A smaller difference does not fail a build, even if it is significant.
+  const factor = unit === "%" ? 1 : 1 + margin.simulated / 100;
   const isHigher = (own: Observed, other: Observed): boolean =>
     resampled(
       [own.blocks, other.blocks],
@@ -80,21 +83,22 @@ export function compareObserved(figure: Figure, a: Observed, b: Observed): Diffe
   return { ...row, standing: "same", ...(isMuchHigher(figure, x.value, y.value) && { doubt }) };
 }
 
-function observedIn(run: FinishedRun): Record<Figure["metric"], Observed> {
+/** A metric without blocks of its own is a single value, which proves no difference. */
+function observedIn(run: FinishedRun): (metric: ComparedMetric) => Observed {
   const load = loadOf(run);
   const measured = run.result && new Measured({ ...run, result: run.result });
-  return {
-    failover: {
-      blocks: measured ? failoversIn(measured) : [],
-      figureOf: (lengths) => median(lengths) / SECOND,
-    },
+  const inBlocks: { readonly [metric: string]: Observed } = {
+    failover: { blocks: measured?.failovers ?? [], figureOf: (lengths) => median(lengths) / SECOND },
     outage: {
       blocks: measured?.faults.map((fault) => measured.timeline.outageOf(fault).length) ?? [],
       figureOf: (lengths) => (meanOf(lengths) ?? 0) / SECOND,
     },
     unserved: { blocks: all, figureOf: (stretches) => 100 - availability(load, stretches) },
-    latency: { blocks: all, figureOf: (stretches) => quantile(load, stretches, 0.5) },
-    "latency-p99": { blocks: all, figureOf: (stretches) => quantile(load, stretches, 0.99) },
+  };
+  return ({ name, percentile }) => {
+    if (percentile) return { blocks: all, figureOf: (stretches) => latencyIn(load, stretches, percentile) };
+    const values = (): number[] => Object.values(measured?.samples([name]) ?? {}).map(({ value }) => value);
+    return inBlocks[name] ?? { blocks: values(), figureOf: median };
   };
 }
 
@@ -108,42 +112,36 @@ function restOf(share: Difference["a"]): Difference["a"] {
 function loadOf(run: FinishedRun): Load {
   const { history } = run;
   const end = endOfLoad(run) ?? (history.events.at(-1)?.time ?? 0) + 1;
-  const succeeded = all.map(() => 0);
-  const asked = all.map(() => 0);
-  const completed: { ms: number; stretch: number; isOk: boolean }[] = [];
-  for (const { invokeTime, completeTime, type } of history.client) {
-    if (invokeTime >= end) continue;
-    const stretch = Math.floor((STRETCHES * invokeTime) / end);
-    (asked[stretch] as number)++;
-    if (type === "ok") (succeeded[stretch] as number)++;
-    if (Number.isFinite(completeTime))
-      completed.push({ ms: (completeTime - invokeTime) / 1e6, stretch, isOk: type === "ok" });
+  const stretchAt = (time: Nanos): number => Math.floor((STRETCHES * time) / end);
+  const operations = history.client.filter(({ invokeTime }) => invokeTime < end);
+  const [succeeded, asked] = [all.map(() => 0), all.map(() => 0)];
+  for (const { invokeTime, type } of operations) {
+    (asked[stretchAt(invokeTime)] as number)++;
+    if (type === "ok") (succeeded[stretchAt(invokeTime)] as number)++;
   }
-  // As in suites, slow failures count, or else a slowdown beyond the timeout would vanish.
-  const usual = median(completed.flatMap(({ ms, isOk }) => (isOk ? ms : [])));
-  const latencies = completed.filter(({ ms, isOk }) => isOk || ms > usual).sort((x, y) => x.ms - y.ms);
-  const step = Math.max(1, latencies.length / KEPT);
-  const kept = Array.from(
-    { length: Math.min(KEPT, latencies.length) },
-    (_, i) => latencies[Math.floor(i * step)] as Load["latencies"][number],
-  );
-  return { succeeded, asked, latencies: kept };
+  const sorted = sumOf(succeeded) > 0 ? ranked(timesOf(operations)) : [];
+  const step = Math.max(1, sorted.length / KEPT);
+  const latencies = Array.from({ length: Math.min(KEPT, sorted.length) }, (_, i) => {
+    const { latency, sent } = sorted[Math.floor(i * step)] as (typeof sorted)[number];
+    return { ms: latency / MILLISECOND, stretch: stretchAt(sent) };
+  });
+  return { succeeded, asked, latencies };
 }
 
 function availability({ succeeded, asked }: Load, stretches: Stretches): number {
-  const sum = (counts: readonly number[]): number =>
-    stretches.reduce((total, stretch) => total + (counts[stretch] as number), 0);
-  return (100 * sum(succeeded)) / sum(asked);
+  const total = (counts: readonly number[]): number => sumOf(stretches.map((each) => counts[each] as number));
+  return (100 * total(succeeded)) / total(asked);
 }
 
-function quantile({ latencies }: Load, stretches: Stretches, share: number): number {
+function latencyIn({ latencies }: Load, stretches: Stretches, share: number): number {
   const weights = all.map(() => 0);
   for (const stretch of stretches) (weights[stretch] as number)++;
   const total = latencies.reduce((sum, { stretch }) => sum + (weights[stretch] as number), 0);
+  const rank = rankOf(share, total);
   let seen = 0;
   for (const { ms, stretch } of latencies) {
     seen += weights[stretch] as number;
-    if (seen > 0 && seen >= share * total) return ms;
+    if (seen > rank) return ms;
   }
   return Number.NaN;
 }

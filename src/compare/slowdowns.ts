@@ -1,21 +1,18 @@
 /** Compares the figures of two suites with the paired test of studies: for all tests together, and for each test. */
 
 import { groupBy } from "../../core/history/group.ts";
-import { type Interval, pValue } from "../../core/statistics.ts";
+import { type Interval, meanOf, pValue } from "../../core/statistics.ts";
 import { counted } from "../../reports/html/format.ts";
-import { meanOf } from "../campaign/suite/figures.ts";
 import { methodOf } from "../metrics/methods.ts";
+import { isMuchHigher } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { compare } from "../metrics/statistics/ratio.ts";
-import { possible } from "../metrics/table.ts";
-import { FIGURES, type Figure, isMuchHigher } from "../metrics/words.ts";
+import { COMPARED, type ComparedMetric, isWatched, possible } from "../metrics/table.ts";
 import { type Assessment, type ComparedSuite, RARE, type Rules } from "./assessment.ts";
 import { type Difference, LETTERS, percentOf } from "./comparison.ts";
 import { type ComparedTrial, type Paired, paired, sharesBySeed, valuesOf } from "./pairs.ts";
 import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 
-/** The least slowdown that is reported, in percent, as between nights. */
-const MARGINS = { simulated: 10, real: 25 };
 /** The evidence is thin unless it rules out a slowdown by this factor. */
 const RULED_OUT = { steady: 1.2, varying: 2 };
 /** A figure that fewer than this share of so many trials have is not what the suite measures, and leaves no doubt. */
@@ -41,7 +38,7 @@ interface Test {
 
 /** One figure of one test, or of the `whole` suite on one kind of backend. */
 interface Series {
-  readonly figure: Figure;
+  readonly figure: ComparedMetric;
   readonly tests: readonly Test[];
   readonly isWhole: boolean;
   readonly isReal: boolean;
@@ -52,13 +49,10 @@ interface Series {
 export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules): readonly Assessment[] {
   const backends = groupBy(measuredTests(a, b), ({ isReal }) => isReal);
   const all = [...backends].flatMap(([isReal, tests]) =>
-    FIGURES.flatMap((figure): Series[] => {
-      const measuring = tests.filter((test) => valuesOf(figure.metric, [...test.a, ...test.b]).size > 0);
-      // Every run has this figure, but the readings of a night, which may stand in for its trials, do not.
-      if (
-        figure.metric === "unserved" &&
-        measuring.every((test) => paired("unserved", test.a, test.b).length === 0)
-      )
+    COMPARED.flatMap((figure): Series[] => {
+      const measuring = tests.filter((test) => valuesOf(figure.name, [...test.a, ...test.b]).size > 0);
+      // The readings of a night, which may stand in for its trials, have only the watched metrics.
+      if (!figure.isWatched && measuring.every((test) => paired(figure.name, test.a, test.b).length === 0))
         return [];
       const whole = {
         figure,
@@ -75,11 +69,7 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
   const isSettled = isUntouched(a, b);
   return all.map((series) => {
     const { figure, isWhole } = series;
-    const { metric } = figure;
-    if (
-      metric !== "unserved" &&
-      methodOf(metric, a.summary.methods) !== methodOf(metric, b.summary.methods)
-    ) {
+    if (methodOf(figure.name, a.summary.methods) !== methodOf(figure.name, b.summary.methods)) {
       const doubt = `different releases of Faultline have measured ${subjectOf(series)} in different ways`;
       return isWhole ? { row: { name: nameOf(series), a: "", b: "", standing: "other", doubt } } : {};
     }
@@ -121,7 +111,7 @@ function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
 /** `rivals` is the number of comparisons that share the level of significance. */
 function assessed(series: Series, rivals: number, rules: Rules): Assessment {
   const { figure, tests, isWhole, isSecondary } = series;
-  const { metric, least } = figure;
+  const { name: metric, least } = figure;
   const pairs = tests.flatMap(({ a, b }) => paired(metric, a, b));
   const shares = sharesBySeed(pairs, least);
   const { margin, limit, isStated, toRuleOut } = limitsOf(series, rules);
@@ -189,7 +179,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     b: rules.isInterim ? "" : meanIn(figure, pairs, "b"),
     standing: isWorse ? "worse" : isSlower ? "other" : isBetter ? "better" : "same",
     seeds: shares.length,
-    ...(figure.unit === "ms" && timedOutIn((side) => timedOutShare(series, side))),
+    ...(figure.percentile !== undefined && timedOutIn((side) => timedOutShare(series, side))),
     ...(isUnchanged && { isIdentical: true }),
     ...(!isFew && { change: { ratio, confidence, margin: limit } }),
     ...(doubt && { doubt }),
@@ -214,9 +204,9 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
 }
 
 /** The `margin` from which a slowdown is reported, and the `limit` from which it is worse, both in percent. */
-function limitsOf({ figure: { metric, isOfFaults }, isReal }: Series, { maxSlowdown = {} }: Rules) {
-  const usual = isReal ? MARGINS.real : MARGINS.simulated;
-  const stated = metric === "unserved" ? undefined : maxSlowdown[metric];
+function limitsOf({ figure: { name, margin, isOfFaults }, isReal }: Series, { maxSlowdown = {} }: Rules) {
+  const usual = isReal ? margin.real : margin.simulated;
+  const stated = isWatched(name) ? maxSlowdown[name] : undefined;
   const limit = stated ?? Math.max(usual, (isOfFaults && maxSlowdown.failover) || 0);
   const coarse = isOfFaults || isReal ? RULED_OUT.varying : RULED_OUT.steady;
   const toRuleOut = Math.max(1 + limit / 100, stated === undefined ? coarse : 1);
@@ -230,7 +220,7 @@ function behavesAlike({ a, b }: Test): boolean {
   return (
     shared.length > 0 &&
     shared.every(({ seed, figures }) =>
-      FIGURES.every(({ metric }) => before.get(seed)?.[metric] === figures?.[metric]),
+      COMPARED.every(({ name }) => before.get(seed)?.[name] === figures?.[name]),
     )
   );
 }
@@ -239,7 +229,7 @@ function behavesAlike({ a, b }: Test): boolean {
 function countIn({ figure, tests }: Series, side: "a" | "b") {
   const trials = tests.flatMap((test) => test[side]);
   return {
-    times: trials.filter(({ figures }) => figures?.[figure.metric] !== undefined).length,
+    times: trials.filter(({ figures }) => figures?.[figure.name] !== undefined).length,
     tries: trials.length,
   };
 }
@@ -248,13 +238,17 @@ function countIn({ figure, tests }: Series, side: "a" | "b") {
 function timedOutShare({ figure, tests }: Series, side: "a" | "b"): number {
   const reached = tests.flatMap(({ a, b, timeouts }) => {
     const timeout = timeouts[side] ?? timeouts.b ?? timeouts.a ?? Infinity;
-    return paired(figure.metric, a, b).map((pair) => Number(reachesTimeout(pair[side], timeout)));
+    return paired(figure.name, a, b).map((pair) => Number(reachesTimeout(pair[side], timeout)));
   });
   return meanOf(reached) ?? 0;
 }
 
 /** Times differ by factors, so their mean is geometric, unless they may be 0. */
-function meanIn({ metric, least }: Figure, pairs: readonly Paired[], side: "a" | "b"): Interval | "" {
+function meanIn(
+  { name: metric, least }: ComparedMetric,
+  pairs: readonly Paired[],
+  side: "a" | "b",
+): Interval | "" {
   if (pairs.length === 0) return "";
   const values = pairs.map((pair) => pair[side]);
   if (metric === "unserved" || metric === "outage") return possible(metric, interval(values));
@@ -267,7 +261,7 @@ function partOf({ isWhole, isSecondary, tests }: Series): string[] {
 }
 
 function nameOf(series: Series): string {
-  return [series.figure.name, ...partOf(series)].join(": ");
+  return [series.figure.key, ...partOf(series)].join(": ");
 }
 
 function subjectOf(series: Series): string {

@@ -3,9 +3,8 @@ import { groupBy } from "../../core/history/group.ts";
 import { capital } from "../../reports/html/format.ts";
 import type { Row, Table } from "../../reports/study/table.ts";
 import { numeric, type Span, span, type Text } from "../campaign/output/summary.ts";
-import { headingOf } from "../campaign/tune/words.ts";
 import { findMetric } from "../metrics/table.ts";
-import { FIGURES, rounded, withUnit } from "../metrics/words.ts";
+import { fixed, headingOf, rounded } from "../metrics/words.ts";
 import {
   type Comparison,
   percentOf,
@@ -56,7 +55,7 @@ export function isNotable({ standing, doubt, seeds }: Titled): boolean {
 export function wordsOf({ name, title, a, b, findings }: Titled): { label: string; unit: string } {
   if (findings) return { label: namesOfFindings(findings), unit: "%" };
   if (typeof a !== "object" && typeof b !== "object") return { label: name, unit: "" };
-  const metric = findMetric(name) ?? FIGURES.find((each) => each.metric === name);
+  const metric = findMetric(name);
   if (metric) return { label: headingOf(name), unit: metric.unit };
   const [, figure, unit = "", where = ""] = /^([^:]*), (s|ms|%)(: .*)?$/s.exec(name) ?? [];
   if (figure === undefined) return { label: name, unit: title.includes("%") ? "%" : "" };
@@ -107,7 +106,7 @@ export function columnOf(side: string): string {
 
 function cellOf(value: Value, unit: string): Text {
   if (typeof value !== "object") return `${value}` || "-";
-  return Number.isFinite(value.value) ? { text: withUnit(value.value, unit), value: value.value } : "no data";
+  return Number.isFinite(value.value) ? { text: fixed(value.value, unit), value: value.value } : "no data";
 }
 
 function changeOf(row: Titled): Text {
@@ -137,7 +136,7 @@ export function intervalsOf(row: Titled, sides: Sides): string[] {
     if (lowerBoundOf(row, side))
       return `${columnOf(sides[side])}: requests timed out, so their true latency is unknown`;
     return typeof value === "object" && Number.isFinite(value.high - value.low)
-      ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${withUnit(value.high, wordsOf(row).unit)} (95% confidence interval)`
+      ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${fixed(value.high, wordsOf(row).unit)} (95% confidence interval)`
       : [];
   });
   return [barOf(row)?.label ?? [], ofSides].flat();

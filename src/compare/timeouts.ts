@@ -1,5 +1,5 @@
 /** A latency that has reached the clients' timeout is only a lower bound, so two such latencies say nothing about a change. */
-import { withUnit } from "../metrics/words.ts";
+import { fixed } from "../metrics/words.ts";
 import type { Difference } from "./comparison.ts";
 
 /** A real timer may fire slightly early. */
@@ -24,7 +24,7 @@ export function lowerBoundOf(row: Difference, side: "a" | "b"): string | undefin
   const isDefault = [figure.low, figure.high].every((ms) => Math.abs(ms - DEFAULT_TIMEOUT_MS) < 1e-6);
   const share = row.timedOut?.[side] ?? Number(isDefault);
   if (share < 0.5) return undefined;
-  return share === 1 ? "over the timeout" : `at least ${withUnit(figure.value, "ms")}`;
+  return share === 1 ? "over the timeout" : `at least ${fixed(figure.value, "ms")}`;
 }
 
 export function isCutOff(row: Difference): boolean {

@@ -6,11 +6,12 @@ import type { Interval } from "../../core/statistics.ts";
 import { counted } from "../../reports/html/format.ts";
 import { Conclusion } from "../campaign/tune/conclusion.ts";
 import { label, type Rated } from "../campaign/tune/rating.ts";
-import { isTimedOut, nounOf } from "../campaign/tune/words.ts";
+import { isTimedOut } from "../campaign/tune/words.ts";
+import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { compare, type Pair } from "../metrics/statistics/ratio.ts";
-import { findMetric, kindOf, type Metric, possible } from "../metrics/table.ts";
-import { FIGURES, isMuchHigher, movement } from "../metrics/words.ts";
+import { COMPARED, findMetric, kindOf, possible } from "../metrics/table.ts";
+import { movement, nounOf } from "../metrics/words.ts";
 import { isDeterministic } from "../registry.ts";
 import { givenSecrets } from "../store/masks.ts";
 import { parseStored } from "../store/stored-json.ts";
@@ -34,10 +35,6 @@ interface Yardstick {
   readonly looksOnce: boolean;
 }
 
-/** That of a study which names none. */
-const MARGIN = 10;
-/** The least margin of a real cluster's figures other than the goal. */
-const REAL_MARGIN = 25;
 /** A goal that is worse by this factor leaves a doubt, however much its seeds vary. */
 const LARGE = 1.5;
 /** With fewer seeds, the intervals of one of many figures may be apart by luck. */
@@ -113,7 +110,7 @@ function yardstickOf(a: Tuning, b: Tuning): Yardstick {
     goals,
     limits: new Map(Object.entries({ ...a.study.limits, ...b.study.limits })),
     asked: b.study.metrics ?? [],
-    margin: b.study.margin ?? a.study.margin ?? MARGIN,
+    margin: b.study.margin ?? a.study.margin ?? MARGIN.simulated,
     tests: Math.max(2, shared.length * goals.length),
     looksOnce: !a.study.addsSeeds && !b.study.addsSeeds,
   };
@@ -155,7 +152,7 @@ function differences(
   const [x = "", y = ""] = [a, b].map((rated) => rated && validityOf(rated));
   // What was measured while a guarantee was broken is no baseline, and no result.
   const isSound = a && b && x !== "invalid" && y !== "invalid";
-  const common = FIGURES.flatMap(({ metric }) => (isSound && pairsOf(metric, a, b).length > 0 ? metric : []));
+  const common = COMPARED.flatMap(({ name }) => (isSound && pairsOf(name, a, b).length > 0 ? name : []));
   const names = namesIn(Object.keys({ ...a?.figures, ...b?.figures }), common);
   const isNamed = (name: string): boolean => [...yardstick.asked, ...yardstick.goals].includes(name);
   const figures = names
@@ -194,17 +191,17 @@ function besideGoal(
   after: Interval,
   { goals, asked, margin: stated, tests, looksOnce }: Yardstick,
 ): Assessment {
-  const figure = FIGURES.find(({ metric }) => metric === name.split(".")[0]);
-  const { better = "less", unit = figure?.unit, ofRequests, percentile } = findMetric(name) ?? {};
+  const figure = COMPARED.find((each) => each.name === name.split(".")[0]);
+  const { better = "less", unit, margin: usual = MARGIN, ofRequests, percentile } = findMetric(name) ?? {};
   if (goals.includes(name) || !(figure || asked.includes(name))) return {};
   if (ofRequests && name !== "unserved" && !areMeasuredAlike(a, b)) return {};
   // A search for the capacity measures each side's latency at another load.
   if (percentile && [...a.readings, ...b.readings].some(({ capacity }) => capacity)) return {};
-  const margin = isDeterministic(b.plan ?? {}) ? stated : Math.max(stated, REAL_MARGIN);
+  const margin = isDeterministic(b.plan ?? {}) ? stated : Math.max(stated, usual.real);
   const [low, high] = better === "less" ? [before.value, after.value] : [after.value, before.value];
   if (high <= low * (1 + margin / 100) || high - low < (figure?.least ?? 0)) return {};
   const pairs = pairsOf(name, a, b);
-  const criteria = { better, margin, configurations: 2, tests: tests * FIGURES.length, looksOnce };
+  const criteria = { better, margin, configurations: 2, tests: tests * COMPARED.length, looksOnce };
   const isLarge = figure ? isMuchHigher(figure, low, high) : high > LARGE * low;
   const isConsistent = pairs.every(([own, other]) => (better === "less" ? own > other : own < other));
   const isPlain = isLarge && isConsistent && pairs.length >= FEWEST_APART && areApart(before, after);

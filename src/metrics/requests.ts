@@ -1,8 +1,8 @@
 /**
- * The requests of a run as its users feel them. Latency counts from the moment at which a request was due, and a request
- * that failed or timed out counts as slower than any that was served. A request with several attempts is served by
- * the first attempt that succeeds.
+ * The requests of a run as its users feel them. Latency counts from the moment at which a request was due. A request with
+ * several attempts is served by the first attempt that succeeds.
  *
+ * With the option `failuresAsTimeout`, a request that failed or timed out counts as slower than any that was served.
  * There are two exceptions, and a study says how many requests each has. A misdirected request went to a node which was
  * down or only refuses, as a follower may, while another node served. It has no latency, since a real client would have
  * asked that other node. A rejected request got an error that the system also gives without any fault, such as a
@@ -15,6 +15,7 @@ import type { Nanos } from "../../core/history/op.ts";
 import { isResponse } from "../../core/result/error-kinds.ts";
 import { type Arrivals, hasTimedOut } from "../../core/runner/arrivals.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { atRank } from "../../core/statistics/rank.ts";
 import { symptomOf } from "../../core/timeline/symptoms.ts";
 
 export interface Request {
@@ -34,6 +35,7 @@ export interface Request {
 export interface Circumstances {
   /** Empty unless the load was open-loop. */
   readonly arrivals: readonly Arrivals[];
+  /** With 0, every unsuccessful request is lost, and has the latency that it took. */
   readonly timeout: Nanos;
   readonly isReal: boolean;
   /** Infinity if the run has none. */
@@ -160,11 +162,6 @@ export function byLatency(requests: readonly Request[]): readonly Request[] {
   return requests.filter(({ outcome }) => outcome !== "misdirected").sort((a, b) => a.latency - b.latency);
 }
 
-/** The item below which this share of a sorted list lies. */
-export function quantile<Item>(sorted: readonly Item[], share: number): Item | undefined {
-  return sorted[Math.floor(share * sorted.length)];
-}
-
 /** The share of the requests that had one of these outcomes. */
 export function shareOf(requests: readonly Request[], ...outcomes: readonly Request["outcome"][]): number {
   return requests.filter(({ outcome }) => outcomes.includes(outcome)).length / Math.max(1, requests.length);
@@ -176,5 +173,5 @@ export function initialLatency(requests: readonly Request[], firstFault: Nanos =
   const served = first.filter(
     ({ outcome, due, latency }) => outcome === "served" && due + latency < firstFault,
   );
-  return quantile(byLatency(served), 0.5)?.latency ?? 0;
+  return atRank(byLatency(served), 0.5)?.latency ?? 0;
 }

@@ -4,7 +4,8 @@ import type { ClusterEvent } from "../../core/cluster.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { real } from "../../systems/raftkv/explain/testdata/stories.ts";
-import { Measured } from "./table.ts";
+import { Measured } from "./measured.ts";
+import { metricOf } from "./table.ts";
 
 interface Told {
   readonly history?: string;
@@ -27,7 +28,7 @@ function measured(name: string, { history = "", elected = [], evidence, networkF
   const run = { history: parseHistory(history), trace, result } as unknown as ConstructorParameters<
     typeof Measured
   >[0];
-  return new Measured(run, networkFaults).samples([name])[name];
+  return new Measured(run, { networkFaults }).samples([name])[name];
 }
 
 const killed = `
@@ -42,6 +43,16 @@ const killed = `
   20s 0 invoke read
   25s 0 ok     read 1
 `;
+
+it("requests that were never sent count like the slowest, and give only a lower bound", () => {
+  const some = (count: number, outcome: string, ms: number) =>
+    Array(count).fill({ outcome, latency: ms * 1e6 });
+  const requests = [...some(10, "served", 10), ...some(1, "lost", 5_000), ...some(20, "unsent", 0)];
+  expect(metricOf("latency").measure({ options: {} }, requests)).toEqual({
+    value: 5_000,
+    isLowerBound: true,
+  });
+});
 
 describe("false elections", () => {
   it("are those that no fault explains, by the hour of peace", () => {
@@ -219,10 +230,10 @@ describe("operations", () => {
     8s 1 ok     read 14
   `;
 
-  it("count as served when they succeed", () => {
+  it("count as served when they succeed, and as slow when they time out", () => {
     expect(measured("unserved", { history })?.value).toBeCloseTo(100 / 3);
     expect(measured("throughput", { history })?.value).toBeCloseTo(0.02);
-    expect(measured("latency-p99", { history })).toEqual({ value: 1_000 });
+    expect(measured("latency-p99", { history })).toEqual({ value: 3_000, isLowerBound: true });
   });
 
   it("count twice where a counter holds more than was ever added", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { run } from "../../core/runner/run.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { Measured } from "../../src/metrics/table.ts";
+import { Measured } from "../../src/metrics/measured.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { resolve } from "../../src/run/resolve.ts";
 import { parseBuiltin, scenarios } from "../../src/scenarios/builtin/index.ts";

@@ -2,8 +2,9 @@
 
 import { amount } from "../../../reports/html/format.ts";
 import type { TestResult } from "../../../reports/night/night.ts";
+import { measureOf } from "../../metrics/words.ts";
 import { numeric, type Section, span, spansOf, type Text, toneOf } from "../output/summary.ts";
-import { amountOf, countsOf, measureOf, outageInWords } from "./figures.ts";
+import { amountOf, countsOf, outageInWords } from "./figures.ts";
 import { CellState, type CellSummary, type SuiteSummary } from "./summary.ts";
 
 export const TESTS = "Tests";
@@ -28,7 +29,8 @@ export function cellSection(suite: SuiteSummary): Section {
       const { runs, operations, faults } = countsOf([cell]);
       const medians = (["latency", "failover"] as const).map((figure) => {
         const value = tested?.kind === "plan" ? figures?.medians[figure] : undefined;
-        return value === undefined ? undefined : measureOf(figure, value);
+        const prefix = figures?.lowerBounds?.includes(figure) ? "at least " : "";
+        return value === undefined ? undefined : `${prefix}${measureOf(figure, value)}`;
       });
       return [
         id,

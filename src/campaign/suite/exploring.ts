@@ -4,6 +4,7 @@ import { mergeAssertions } from "../../../core/result/assertions/summary.ts";
 import { injectionsOf } from "../../../core/result.ts";
 import { mergeScopes, routine } from "../../../core/scope.ts";
 import { withoutDrawnSteps } from "../../../core/script/step-scope.ts";
+import { sumOf } from "../../../core/statistics.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Engine } from "../engine.ts";
@@ -17,7 +18,6 @@ import { casesOfHunt, scriptsPerTrial, withoutScripts } from "../hunt/strategies
 import type { End } from "../scope.ts";
 import { sightedIn } from "../sighted.ts";
 import type { Space } from "../space/space.ts";
-import { sumOf } from "./figures.ts";
 import { type Cell, isFirstTrial } from "./suite.ts";
 import { distinct, isKept, keyOf, type Trial } from "./trial.ts";
 import { keptSuiteTrial } from "./trial-kind.ts";

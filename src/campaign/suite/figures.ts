@@ -1,34 +1,18 @@
 /** What the trials of a suite measure, and the sums of those measurements for a cell. */
 
 import { z } from "zod";
-import type { Nanos } from "../../../core/history/op.ts";
 import { byName } from "../../../core/result/schemas.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
-import { median } from "../../../core/statistics.ts";
-import { leadersOf } from "../../../reports/explain/leadership.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { meanOf, median, sumOf } from "../../../core/statistics.ts";
 import { amount, lasting, listed } from "../../../reports/html/format.ts";
 import { describeUnavoidable } from "../../../reports/longest-outage.ts";
-import { byLatency, quantile, type Request } from "../../metrics/requests.ts";
-import { Measured } from "../../metrics/table.ts";
+import { Measured } from "../../metrics/measured.ts";
+import { isMostlyBounds } from "../../metrics/metric.ts";
+import { COMPARED, WATCHED } from "../../metrics/table.ts";
 import { accountsOf } from "./accounts.ts";
-import { WATCHED, type Watched } from "./suite.ts";
 import type { CellSummary } from "./summary.ts";
 import type { Attempt, Trial } from "./trial.ts";
-
-interface Figure {
-  readonly name: string;
-  readonly shortName: string;
-  readonly unit: Nanos;
-}
-
-/** How the figures that nights compare are called, and their units. */
-export const FIGURES: { readonly [figure in Watched]: Figure } = {
-  failover: { name: "failover time", shortName: "failover", unit: SECOND },
-  outage: { name: "mean outage during faults", shortName: "mean outage", unit: SECOND },
-  latency: { name: "median latency", shortName: "latency", unit: MILLISECOND },
-  "latency-p99": { name: "p99 latency", shortName: "p99", unit: MILLISECOND },
-};
 
 /** The figures of a cell. A measurement is missing if no trial has it, as an outage is in a cell without faults. */
 export const CellFigures = z
@@ -50,57 +34,30 @@ export const CellFigures = z
     unserved: z.number().exactOptional(),
     /** The medians over the valid trials. Latencies are in milliseconds, and the others in seconds. */
     medians: byName(WATCHED, z.number().exactOptional()),
+    /** The metrics whose medians are only lower bounds. Missing before release 0.9. */
+    lowerBounds: z.array(z.string()).readonly().exactOptional(),
   })
   .readonly();
 export type CellFigures = z.infer<typeof CellFigures>;
 
-export function figuresOfRun(run: Run): Attempt["figures"] {
+export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds"> {
   const measured = new Measured(run);
-  const { timeline } = measured;
-  const { unserved, outage } = measured.samples(["unserved", "outage"]);
+  const { timeline, failovers } = measured;
   const longest = timeline.longestOutage;
-  const failovers = failoversIn(measured);
-  return {
-    ...(unserved && { unserved: unserved.value }),
-    ...latenciesOf(measured.requests),
-    ...(outage && { outage: outage.value }),
-    ...((longest ?? outage) && {
-      "longest-outage": (longest?.length ?? 0) / SECOND,
+  const hasOutage = longest !== undefined || measured.faults.length > 0;
+  const samples = Object.entries(
+    measured.samples([...COMPARED.map(({ name }) => name), ...(hasOutage ? ["longest-outage"] : [])]),
+  );
+  const lowerBounds = samples.flatMap(([metric, { isLowerBound }]) => (isLowerBound ? metric : []));
+  const figures = {
+    ...Object.fromEntries(samples.map(([metric, { value }]) => [metric, value])),
+    ...(hasOutage && {
       "unavoidable-outage": longest ? timeline.unavoidable(longest) / SECOND : 0,
       "rough-outages": Number(longest?.isOpen === true),
     }),
-    ...(failovers.length > 0 && { failover: median(failovers) / SECOND, failovers: failovers.length }),
+    ...(failovers.length > 0 && { failovers: failovers.length }),
   };
-}
-
-/**
- * A request that has timed out or failed counts with the time that it took, or else a slowdown beyond the timeout would
- * vanish. Failures that came sooner than the median success are left out, since they would pass for speed.
- */
-export function latenciesOf(requests: readonly Request[]): Attempt["figures"] {
-  const sorted = byLatency(requests.filter(({ outcome }) => outcome !== "unsent"));
-  const served = sorted.filter(({ outcome }) => outcome === "served");
-  const usual = quantile(served, 0.5)?.latency ?? 0;
-  const slowest = sorted.at(-1);
-  if (slowest === undefined) return {};
-  const all = [
-    ...sorted.filter(({ outcome, latency }) => outcome === "served" || latency > usual),
-    // These requests timed out while they waited for a free client.
-    ...requests.filter(({ outcome }) => outcome === "unsent").map(() => slowest),
-  ];
-  const at = (share: number): number => (quantile(all, share) ?? slowest).latency / MILLISECOND;
-  return { latency: at(0.5), "latency-p99": at(0.99) };
-}
-
-/** The length of each failover that a run has measured. */
-export function failoversIn({ run, timeline }: Measured): readonly Nanos[] {
-  return timeline.longestOutage ? timeline.failovers(electionsIn(run)).map(({ length }) => length) : [];
-}
-
-function electionsIn(run: Measured["run"]): readonly Nanos[] {
-  return leadersOf(run, run.history.end, ({ kind, detail }) =>
-    kind === "become-leader" ? { leads: true, term: Number(detail.term) } : undefined,
-  ).map(({ from }) => from);
+  return { figures, ...(lowerBounds.length > 0 && { lowerBounds }) };
 }
 
 /** Sums up the trials of one cell. Broken trials made no run, and so do not count. */
@@ -115,6 +72,12 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
   const failovers = sumOf(valuesOf("failovers", valid));
   const unserved = meanOf(valuesOf("unserved", made));
   const medians = WATCHED.map((figure) => [figure, median(valuesOf(figure, valid))] as const);
+  const lowerBounds = WATCHED.filter((metric) =>
+    isMostlyBounds(
+      valid.filter((each) => each.lowerBounds?.includes(metric)).length,
+      valuesOf(metric, valid).length,
+    ),
+  );
   return {
     runs: sumOf(made.map(({ runs = 1 }) => runs)),
     operations: sumOf(made.map(({ operations }) => operations)),
@@ -129,16 +92,8 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
     ...(failovers > 0 && { failovers }),
     ...(unserved !== undefined && { unserved }),
     medians: Object.fromEntries(medians.filter(([, value]) => !Number.isNaN(value))),
+    ...(lowerBounds.length > 0 && { lowerBounds }),
   };
-}
-
-/** A value of the figure with its unit, such as "1.3 s". */
-export function measureOf(figure: Watched, value: number): string {
-  return lasting(value * FIGURES[figure].unit);
-}
-
-export function nanosOf(figure: Watched, value: number | undefined): Nanos | undefined {
-  return value && value * FIGURES[figure].unit;
 }
 
 interface Counts extends Pick<CellFigures, "runs" | "operations"> {
@@ -182,12 +137,4 @@ export function outageInWords(figures: CellFigures): string | undefined {
   if (!longestOutage) return longestOutage === 0 ? "none seen" : undefined;
   const length = longestOutage * SECOND;
   return `${isOutageLowerBound ? "at least " : ""}${lasting(length)}${describeUnavoidable(length, unavoidableOutage * SECOND)}`;
-}
-
-export function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
-}
-
-export function meanOf(values: readonly number[]): number | undefined {
-  return values.length === 0 ? undefined : sumOf(values) / values.length;
 }

@@ -12,6 +12,8 @@ import { NIGHT_STYLE } from "../../../reports/night/style.ts";
 import { hardlyUsed, USES_STYLE, usesFigure } from "../../../reports/summary/uses.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import { methodOf } from "../../metrics/methods.ts";
+import { WATCHED, type Watched, watchedMetric } from "../../metrics/table.ts";
+import { nanosOf } from "../../metrics/words.ts";
 import type { Kept } from "../../store/campaign-files.ts";
 import { commitName, shortHash } from "../../store/commit.ts";
 import { strategySection } from "../hunt/accounts-output.ts";
@@ -19,10 +21,10 @@ import { historySection, PAGE } from "../output/files.ts";
 import { type Summary, span, type Text, toneOf } from "../output/summary.ts";
 import { plain } from "../output/terminal.ts";
 import { hasOutageFigure, isInconclusive, RESULTS, remarkOn, TESTS, whyInconclusive } from "./cell-table.ts";
-import { countsInWords, countsOf, FIGURES, nanosOf, outageInWords } from "./figures.ts";
+import { countsInWords, countsOf, outageInWords } from "./figures.ts";
 import { caveatsOfNight, commitInWords, isUnfinished, SUITES, summaryOfSuite } from "./output.ts";
 import { nameOfTest } from "./scope.ts";
-import { NIGHTS, type Watched } from "./suite.ts";
+import { NIGHTS } from "./suite.ts";
 import type { CellSummary, SuiteSummary } from "./summary.ts";
 import { guaranteesIn, testedInWords } from "./tested.ts";
 import type { Slowdown } from "./trend.ts";
@@ -45,7 +47,7 @@ interface PastNight {
 }
 
 /** A test's line shows the trend of the first of these figures that the test has, unless another has become worse. */
-const TRENDS: readonly Watched[] = ["failover", "latency", "latency-p99", "outage"];
+const TRENDS: readonly Watched[] = [...WATCHED.filter((metric) => metric !== "outage"), "outage"];
 
 /** The most characters of an error on the first screen. */
 const LONGEST_ERROR = 300;
@@ -221,7 +223,8 @@ function historiesOf(
         methodOf(figure, summary.methods) === methodOf(figure, methods);
       return isAlike ? nanosOf(figure, past?.figures?.medians[figure]) : undefined;
     });
-    return { ...FIGURES[figure], values, slowdown: slowdown && changeOf(slowdown) };
+    const { noun: name, shortName } = watchedMetric(figure);
+    return { name, shortName, values, slowdown: slowdown && changeOf(slowdown) };
   });
   const rankOf = ({ slowdown, values }: FigureHistory): number =>
     slowdown ? 0 : values.at(-1) === undefined ? 2 : 1;
@@ -286,7 +289,7 @@ function slowdownsOf(
     ranges: causes.length > 1 ? causes.map((cause) => plain(causeInWords(cause))) : [],
     figures: sorted.flatMap(({ cell: test, figure, between }) =>
       (tests.find(({ name }) => name === test)?.figures ?? [])
-        .filter(({ name }) => name === FIGURES[figure].name)
+        .filter(({ name }) => name === watchedMetric(figure).noun)
         .map((history) => ({
           test,
           figure: history,

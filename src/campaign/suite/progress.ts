@@ -1,9 +1,11 @@
 /** The progress of a suite, cell by cell: which cells run, which have finished, and how long the rest may take. */
+
+import { meanOf, sumOf } from "../../../core/statistics.ts";
 import type { Acceptance } from "../../findings/accepted.ts";
 import { isNamed, signatureOf, type Violation } from "../../findings/violation.ts";
 import type { CellEvent } from "../../run/session.ts";
 import type { CellsProgress } from "../progress.ts";
-import { countsInColumns, figuresOfCell, meanOf, sumOf } from "./figures.ts";
+import { countsInColumns, figuresOfCell } from "./figures.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { type CellSummary, summarize } from "./summary.ts";
 import { failuresIn, type Trial } from "./trial.ts";

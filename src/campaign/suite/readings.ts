@@ -8,8 +8,9 @@ import { digestOf } from "../../../cluster/digest.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { WATCHED } from "../../metrics/table.ts";
 import type { Shelf } from "../../store/campaign-files.ts";
-import { type Cell, isSimulated, WATCHED } from "./suite.ts";
+import { type Cell, isSimulated } from "./suite.ts";
 import type { Reading } from "./trend/change-points.ts";
 import type { Trial } from "./trial.ts";
 
@@ -19,6 +20,8 @@ const CellReadings = z.object({
   settings: z.string(),
   isReal: z.boolean(),
   figures: z.record(z.string(), z.array(z.tuple([z.number(), z.number().min(0)]).readonly()).readonly()),
+  /** For a metric, the seeds whose readings are only lower bounds. Missing before release 0.9. */
+  lowerBounds: z.record(z.string(), z.array(z.number()).readonly()).exactOptional(),
 });
 export type CellReadings = z.infer<typeof CellReadings>;
 
@@ -68,6 +71,14 @@ export function readingsOf(
         return value === undefined ? [] : [[seed, Number(value.toPrecision(4))] as const];
       });
     const figures = Object.fromEntries(WATCHED.map((figure) => [figure, of(figure)]));
-    return { id: cell.id, settings: settingsOf(cell), isReal: !isSimulated(cell), figures };
+    const bounds = WATCHED.map(
+      (metric) =>
+        [
+          metric,
+          own.flatMap(({ seed, lowerBounds }) => (lowerBounds?.includes(metric) ? seed : [])),
+        ] as const,
+    );
+    const lowerBounds = Object.fromEntries(bounds.filter(([, seeds]) => seeds.length > 0));
+    return { id: cell.id, settings: settingsOf(cell), isReal: !isSimulated(cell), figures, lowerBounds };
   });
 }

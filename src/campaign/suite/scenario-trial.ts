@@ -4,12 +4,12 @@ import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { injectionsOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { sumOf } from "../../../core/statistics.ts";
 import { Rate } from "../../findings/reproducer.ts";
 import { type Repetition, runRegression } from "../../scenarios/runner.ts";
 import { passedInWords, withVariation } from "../../scenarios/words.ts";
 import type { TrialKind } from "../executor/executor.ts";
 import { runMetered } from "../observation/cost.ts";
-import { sumOf } from "./figures.ts";
 import type { Attempt, Kept } from "./trial.ts";
 import { attemptOf, keptOf } from "./trial-kind.ts";
 

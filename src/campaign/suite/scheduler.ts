@@ -312,6 +312,7 @@ function trialOf(
     faults,
     ...(attempt.missedSteps && { missedSteps: attempt.missedSteps }),
     figures,
+    ...(attempt.lowerBounds && { lowerBounds: attempt.lowerBounds }),
     ...(phenomena && { phenomena }),
     ...(kept && { run: kept.run, repeat: kept.repeat }),
     ...(failed && { failed }),

@@ -9,6 +9,7 @@ import { int } from "../../../core/plan/bounds.ts";
 import { combinations, type PlanInput, parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { Plan, parsePlan } from "../../../systems/plan.ts";
+import { WATCHED } from "../../metrics/table.ts";
 import type { Scenario } from "../../scenarios/scenario.ts";
 import { requireFewCells } from "../../settings/limits.ts";
 import { FolderName, Name } from "../../settings/names.ts";
@@ -20,10 +21,6 @@ const settings = z.record(z.string(), z.json());
 
 /** How many nights of a suite are shown and compared. */
 export const NIGHTS = 30;
-
-/** The figures that a night compares with those of earlier nights, the most telling first. */
-export const WATCHED = ["failover", "outage", "latency", "latency-p99"] as const;
-export type Watched = (typeof WATCHED)[number];
 
 export const Matrix = z.strictObject({
   name: Name.describe("unique in the suite"),
@@ -79,7 +76,7 @@ export const Suite = z.strictObject({
     .partialRecord(z.enum(WATCHED), z.number().min(1))
     .optional()
     .describe(
-      "for `failover`, `outage`, `latency` or `latency-p99`, the percentage by which it may become worse before the night fails",
+      `for \`${WATCHED.slice(0, -1).join("`, `")}\` or \`${WATCHED.at(-1)}\`, the percentage by which it may become worse before the night fails`,
     ),
   compareSince: z
     .union([z.iso.date(SINCE), z.iso.datetime({ offset: true, error: SINCE })], SINCE)

@@ -3,10 +3,10 @@
 import { groupBy } from "../../../core/history/group.ts";
 import type { Omission } from "../../../core/scope.ts";
 import { capital, counted, listed, minute } from "../../../reports/html/format.ts";
+import { WATCHED, watchedMetric } from "../../metrics/table.ts";
+import { measureOf } from "../../metrics/words.ts";
 import { commitName } from "../../store/commit.ts";
 import { numeric, type Section, span, type Text } from "../output/summary.ts";
-import { FIGURES, measureOf } from "./figures.ts";
-import { WATCHED } from "./suite.ts";
 import {
   type CellFigure,
   type Increase,
@@ -25,6 +25,7 @@ const OBSTACLES: { readonly [why in Obstacle]: string } = {
   "same seeds": "this run only repeated the random seeds of earlier runs",
   "other method": "the earlier nights ran a release of Faultline that measured in another way",
   "too few runs": "the nights have too few runs to tell a slowdown from chance",
+  "lower bound": "timeouts or the end of the load cut the measurement short, so it cannot show a slowdown",
 };
 
 /** For the headline: "failover time became worse", or why a limit cannot be said to be kept. Otherwise nothing. */
@@ -37,7 +38,7 @@ export function slowdownTally({ slowdowns = [], unchecked = [] }: Partial<Trend>
 
 function namesOf(all: readonly Pick<CellFigure, "figure">[]): string {
   const figures = WATCHED.filter((figure) => all.some((each) => each.figure === figure));
-  return listed(figures.map((figure) => FIGURES[figure].name));
+  return listed(figures.map((figure) => watchedMetric(figure).noun));
 }
 
 /** Groups the slowdowns that came between the same two nights. The groups that fail the night come first. */
@@ -98,6 +99,7 @@ const BRIEF_OBSTACLES: typeof OBSTACLES = {
   "same seeds": "earlier nights had the same seeds",
   "other method": "earlier nights measured differently",
   "too few runs": "too few runs so far",
+  "lower bound": "only lower bounds were measured",
 };
 
 /** In a few words, the most common reason why figures were not compared. */
@@ -115,6 +117,8 @@ function obstaclesInWords(all: readonly Uncompared[]): string {
 
 function waitInWords(all: readonly Uncompared[]): string {
   const waits = all.flatMap(({ moreNights }) => moreNights ?? []);
+  if (all.every(({ why }) => why === "lower bound"))
+    return "Raise the test's timeout for a latency, or its duration for an outage";
   if (waits.length === 0) return "Give the tests more seeds, and each night another --seed";
   const [least, most] = [Math.min(...waits), Math.max(...waits)];
   const nights = `${least < most ? `${least} to ` : ""}${counted(most, "more nightly run")}`;
@@ -135,7 +139,7 @@ export function increasesInWords(all: readonly Increase[]): string {
     const sorted = own.toSorted((a, b) => a.after / a.before - b.after / b.before);
     const range = [...new Set([sorted[0], sorted.at(-1)].map((each) => changeOf(each as Increase)))];
     const where = own.length === 1 ? own[0].cell : counted(own.length, "test");
-    return `${FIGURES[figure].name} ${range.join(sorted.some(isManifold) ? ", and at worst " : " to ")} in ${where}`;
+    return `${watchedMetric(figure).noun} ${range.join(sorted.some(isManifold) ? ", and at worst " : " to ")} in ${where}`;
   });
   return changes.join("; ");
 }
@@ -194,7 +198,7 @@ function percentOf({ before, after }: Increase): string {
 /** For a build server. */
 export function slowdownInWords(slowdown: Slowdown): Text {
   const { figure, between, exceeds } = slowdown;
-  const change = `${FIGURES[figure].name} ${changeOf(slowdown)} `;
+  const change = `${watchedMetric(figure).noun} ${changeOf(slowdown)} `;
   return [change, rangeInWords(between), `, which exceeds the maxSlowdown of ${exceeds}%`];
 }
 
@@ -209,7 +213,7 @@ export function slowdownSection(trend: Trend): Section {
     ];
     return [
       cell,
-      FIGURES[figure].name,
+      watchedMetric(figure).noun,
       ...[before, after].map((value) => measureOf(figure, value)),
       isManifold(slowdown) ? "over 10 times" : percentOf(slowdown),
       rangeInWords(between),
@@ -240,7 +244,8 @@ export function slowdownSection(trend: Trend): Section {
 /** A limit that could not be checked must not pass for one that was kept. */
 export function uncheckedLimits({ unchecked, uncompared }: Trend): Omission[] {
   const reasons = groupBy(unchecked, (figure) => {
-    const obstacle = uncompared.find((each) => each.figure === figure)?.why;
+    const own = uncompared.filter((each) => each.figure === figure);
+    const obstacle = (own.find(({ why }) => why === "lower bound") ?? own[0])?.why;
     return obstacle === undefined ? "not measured in any valid run" : OBSTACLES[obstacle];
   });
   return [...reasons].map(([why, figures]) => {

@@ -3,10 +3,9 @@ import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { METHODS } from "../../metrics/methods.ts";
 import { pValueOf, ranking } from "../../metrics/statistics/rank-sum.ts";
+import { WATCHED } from "../../metrics/table.ts";
 import { plain } from "../output/terminal.ts";
-import { latenciesOf } from "./figures.ts";
 import { digestOfSettings } from "./readings.ts";
-import { WATCHED } from "./suite.ts";
 import { baselinesAfter, type MeasuredNight, trendOf } from "./trend.ts";
 import { comparisonNotes, slowdownTally } from "./trend-words.ts";
 
@@ -61,6 +60,21 @@ describe("thirty nights", () => {
     for (const count of [23, 26, 30]) expect(named(nights.slice(0, count))).toEqual(["failover c17,c18"]);
     const [{ before, after, exceeds }] = trendOf(nights).slowdowns;
     expect([after / before, exceeds]).toEqual([expect.closeTo(1.3, 0.7), undefined]);
+  });
+
+  it("count a limit as checked on lower bounds only if these prove a slowdown", () => {
+    const cutOff = (nights) =>
+      nights.map((night) => ({
+        ...night,
+        cells: night.cells.map((cell) => ({
+          ...cell,
+          lowerBounds: { failover: cell.figures.failover.map(([seed]) => seed) },
+        })),
+      }));
+    const unchecked = (nights, failover) => trendOf(nights, { failover }).unchecked;
+    expect([unchecked(history(1), 15), unchecked(cutOff(history(1)), 15)]).toEqual([[], ["failover"]]);
+    const slower = cutOff(history(1, from(18)));
+    expect([unchecked(slower, 15), unchecked(slower, 60)]).toEqual([[], ["failover"]]);
   });
 
   it("without a slowdown raise at most one alarm in ten histories", () => {
@@ -136,6 +150,7 @@ describe("a few nights", () => {
       const latency = Array.from({ length: seeds }, (_, i) => [100 * night + i, typical + i / 10]);
       return {
         started: `${100 + night}`,
+        methods: METHODS,
         commit: { hash: name[0], isDirty: name.endsWith("-dirty") },
         cells: [{ id: "calm", settings: "", isReal: false, figures: { latency, outage: [] } }],
       };
@@ -179,16 +194,6 @@ describe("a few nights", () => {
     expect(named(nightsOf(8, ["a", 10], ["a-dirty", 30], ["b", 30], ["c", 30]))).toEqual(["latency a,b"]);
     expect(named(nightsOf(8, ["a", 10], ["b-dirty", 10], ["c", 30]))).toEqual(["latency a,c"]);
   });
-});
-
-it("counts a request that timed out as slow, and a quick failure not at all", () => {
-  const some = (count: number, outcome: string, ms: number) =>
-    Array(count).fill({ outcome, latency: ms * 1e6 });
-  const served = some(10, "served", 10);
-  expect(latenciesOf([...served, ...some(3, "lost", 5_000)])).toEqual({ latency: 10, "latency-p99": 5_000 });
-  expect(latenciesOf([...served, ...some(1, "lost", 5_000), ...some(20, "unsent", 0)]).latency).toBe(5_000);
-  expect(latenciesOf(some(3, "lost", 5_000)).latency).toBe(5_000);
-  expect(latenciesOf([...served, ...some(30, "lost", 1)]).latency).toBe(10);
 });
 
 it("has the exact p-values of the rank-sum test, and counts equal values against a difference", () => {

@@ -5,10 +5,12 @@ import { groupBy } from "../../../core/history/group.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { median } from "../../../core/statistics.ts";
 import { isComparable, type Methods } from "../../metrics/methods.ts";
+import { isMostlyBounds } from "../../metrics/metric.ts";
 import { LEVEL } from "../../metrics/statistics/paired.ts";
+import { WATCHED, type Watched, watchedMetric } from "../../metrics/table.ts";
 import { Commit } from "../../store/commit.ts";
 import type { CellReadings } from "./readings.ts";
-import { NIGHTS, type Suite, WATCHED, type Watched } from "./suite.ts";
+import { NIGHTS, type Suite } from "./suite.ts";
 import { advanced, type Baseline, canShowDrift, driftOf, type Sample } from "./trend/baseline.ts";
 import {
   canShowRise,
@@ -74,6 +76,7 @@ export const Obstacle = z.enum([
   "too few runs",
   "other method",
   "before compareSince",
+  "lower bound",
 ]);
 export type Obstacle = z.infer<typeof Obstacle>;
 
@@ -111,8 +114,6 @@ export const Trend: z.ZodType<Trend> = TrendFields;
 
 /** The probability of a false step, and that of a false drift, in one night. It is a tenth of a study's, since nights are many. */
 const NIGHTLY_LEVEL = LEVEL / 10;
-/** The least slowdown that is reported, in percent. In the simulator it is a study's usual margin. */
-const MARGINS = { simulated: 10, real: 25 };
 /** A commit is ruled out if its log-likelihood is lower than the best by this much (Siegmund, 1988, for 95 %). */
 const RULED_OUT = 3.67;
 
@@ -160,11 +161,20 @@ export function trendOf(
   const totals = telling.flatMap((each) => totalOf(each, steps, level) ?? []);
   const isSlower = ({ cell, figure }: Series): boolean =>
     [...steps, ...totals].some((each) => each.cell === cell.id && each.figure === figure);
-  const decided = telling.filter((each) => isSlower(each) || !looksOverLimit(each));
+  // A lower bound can prove that a limit is exceeded, but never that it is kept.
+  const isProven = (each: Series): boolean =>
+    each.limit === undefined
+      ? isSlower(each)
+      : [...steps, ...totals].some(
+          ({ cell, figure, exceeds }) => cell === each.cell.id && figure === each.figure && exceeds,
+        );
+  const decided = telling.filter((each) =>
+    isCutOff(each) ? isProven(each) : isSlower(each) || !looksOverLimit(each),
+  );
   const undecided = series.filter((each) => !decided.includes(each));
   const isChecked = (figure: Watched): boolean =>
     decided.some((each) => each.figure === figure) &&
-    !undecided.some((each) => each.figure === figure && looksOverLimit(each));
+    !undecided.some((each) => each.figure === figure && (looksOverLimit(each) || isCutOff(each)));
   return {
     nights: Math.max(0, names.length - 1),
     ...(names.length > 1 && { since: names[0] }),
@@ -172,8 +182,8 @@ export function trendOf(
     uncompared: undecided.map((each) => ({
       cell: each.cell.id,
       figure: each.figure,
-      why: obstacleTo(each, nights),
-      moreNights: nightsUntilTelling(each, level, NIGHTS),
+      why: isCutOff(each) ? "lower bound" : obstacleTo(each, nights),
+      moreNights: isCutOff(each) ? undefined : nightsUntilTelling(each, level, NIGHTS),
       ...(each.cell.isReal && { isReal: true }),
     })),
     unchecked: WATCHED.filter((figure) => maxSlowdown[figure] !== undefined && !isChecked(figure)),
@@ -183,6 +193,11 @@ export function trendOf(
       ...totals.filter(({ exceeds }) => !exceeds),
     ].sort((a, b) => WATCHED.indexOf(a.figure) - WATCHED.indexOf(b.figure)),
   };
+}
+
+/** Whether tonight's median is only a lower bound. */
+function isCutOff({ cell: { figures, lowerBounds }, figure }: Series): boolean {
+  return isMostlyBounds(lowerBounds?.[figure]?.length ?? 0, figures[figure]?.length ?? 0);
 }
 
 /** Whether all of tonight's runs exceed the limit. They may be too few to prove a slowdown, but the limit does not count as kept. */
@@ -206,7 +221,9 @@ function seriesOf(
       const limit = limits?.[figure];
       return {
         ...{ cell, figure, limit },
-        margin: 1 + Math.min(limit ?? Infinity, cell.isReal ? MARGINS.real : MARGINS.simulated) / 100,
+        margin:
+          1 +
+          Math.min(limit ?? Infinity, watchedMetric(figure).margin[cell.isReal ? "real" : "simulated"]) / 100,
         nights: samples.map(({ readings }) => readings),
         recent: samples.filter(({ readings }) => readings.length > 0),
         baseline: counterpartOf(cell, byFigure.get(figure) ?? [])?.samples ?? [],

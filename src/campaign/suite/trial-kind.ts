@@ -4,12 +4,13 @@ import { talliesIn } from "../../../checkers/isolation/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { injectionsOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { sumOf } from "../../../core/statistics.ts";
 import { violationsOf } from "../../findings/violation.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
 import type { TrialKind } from "../executor/executor.ts";
 import { runMetered } from "../observation/cost.ts";
 import { observe } from "../observation/observation.ts";
-import { figuresOfRun, sumOf } from "./figures.ts";
+import { figuresOfRun } from "./figures.ts";
 import { type Attempt, distinct, type Kept } from "./trial.ts";
 
 export function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string>): Attempt {
@@ -17,7 +18,7 @@ export function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable
     ...observe(workload, run, log),
     traceHash: run.result.traceHash,
     failures: distinct(violationsOf(run, true).map((each) => ({ ...each.failure, summary: each.summary }))),
-    figures: figuresOfRun(run),
+    ...figuresOfRun(run),
     injections: sumOf(run.result.faults.map(injectionsOf)),
     phenomena: talliesIn(run.result.verdicts),
   };

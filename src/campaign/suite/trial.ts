@@ -28,7 +28,7 @@ type Found = z.infer<typeof Found>;
 export interface Attempt
   extends Observation,
     Pick<RunResult, "traceHash">,
-    Pick<Trial, "runs" | "injections"> {
+    Pick<Trial, "runs" | "injections" | "lowerBounds"> {
   readonly failures: readonly Found[];
   /** What the run measured, by name: the figures that nights compare, `unserved`, `longest-outage`, and some counts. */
   readonly figures: { readonly [metric: string]: number };
@@ -106,6 +106,8 @@ export const TrialFields = z.object({
   faults: z.array(FaultCount).readonly(),
   /** Missing on an internal error. */
   figures: z.record(z.string(), z.number()).readonly().exactOptional(),
+  /** The metrics among `figures` whose true values may be far higher. Missing before release 0.9. */
+  lowerBounds: z.array(z.string()).readonly().exactOptional(),
   phenomena: TalliesSchema.exactOptional(),
   /** Where the run is kept, and the line that repeats it; missing if it was not kept. */
   run: z.string().exactOptional(),

@@ -7,6 +7,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { fewestSeeds } from "../../metrics/statistics/ratio.ts";
 import { kindOf, metricOf } from "../../metrics/table.ts";
+import { whyUnmeasurable } from "../../metrics/unmeasurable.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
 import { operationsOfPlan } from "../../run/assemble.ts";
 import { requireRunnable, resolve, withDefaults, withSystem } from "../../run/resolve.ts";
@@ -150,7 +151,7 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
   entry: () => listedEntry(Reading),
   open(settings, session, { shard }) {
     const candidates = candidatesIn(settings, session, (plan) => requireRunnable(plan, session.project));
-    requireData(settings.study, candidates);
+    requireData(settings.study, candidates, session.project);
     requireOperations(settings.study, candidates, session.project);
     RunDirectory.requireWritable(session.store);
     const tuning = new Tuning(settings, candidates, session, shard);
@@ -170,12 +171,15 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
 };
 
 /** Throws UsageError if the plans show that no run could measure the goal or a limit. */
-function requireData(study: Study, candidates: readonly Candidate[]): void {
-  const hasFaults = ({ plan, weather }: Candidate): boolean =>
-    plan.faults?.some((fault) => !weather.includes(fault)) === true;
-  const metric = decisive(study).find((each) => metricOf(each).needsFaults);
-  if (metric !== undefined && !candidates.some(hasFaults))
-    throw withoutData(study, metric, "is measured at faults, and the study has none; add faults to its base");
+function requireData(study: Study, candidates: readonly Candidate[], project: Registry): void {
+  const planned = candidates.map(({ plan: given, weather: networkFaults }) => {
+    const plan = resolve(given, project);
+    return { plan, networkFaults, operations: operationsOfPlan(plan, project) };
+  });
+  for (const metric of decisive(study)) {
+    const reasons = planned.map(({ plan, ...context }) => whyUnmeasurable(metric, plan, context));
+    if (reasons.every(Boolean)) throw withoutData(study, metric, `${reasons[0]}; change the study's base`);
+  }
 }
 
 /** Throws UsageError if a metric is that of an operation which no configuration's workload has. */
@@ -202,7 +206,7 @@ function requireOperations(
 
 function withoutData({ name, goal }: Study, metric: string, why: string): UsageError {
   const [field, remedy] = metric === goal ? ["goal", "choose another goal"] : ["limits", "remove the limit"];
-  return new UsageError(`${name}: ${field}: ${metric} ${why}, or ${remedy}`);
+  return new UsageError(`${name}: ${field}: ${why}, or ${remedy}`);
 }
 
 function warnOfFewSeeds({ goal, seeds, addsSeeds, settings }: Study, session: Session): void {
@@ -373,7 +377,7 @@ export class Tuning
       const sent = [...this.results.values()].flatMap(({ scope }) => scope?.checked ?? []);
       const kinds = [...new Set(sent.flatMap(({ kind, what }) => (kind === "operation" ? what : [])))];
       const made = kindOf(metric) === undefined ? "" : `, whose operations were ${listed(kinds)}`;
-      const why = `(${metricOf(metric).summary}) has no data in the first ${PROBING_SEEDS} seeds${made}; give the study longer runs or another workload`;
+      const why = `${metric} (${metricOf(metric).summary}) has no data in the first ${PROBING_SEEDS} seeds${made}; give the study longer runs or another workload`;
       throw withoutData(this.#study, metric, why);
     }
     const { length } = this.#candidates;

@@ -4,6 +4,8 @@ import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
 import { ScopeOrEmpty, unchecked } from "../../../core/result/schemas.ts";
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
+import { MARGIN } from "../../metrics/metric.ts";
+import { findMetric } from "../../metrics/table.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { answerFor, vacuousAnswer, warningOf } from "./answer/answer.ts";
 import { ineffectiveSettings } from "./effect.ts";
@@ -75,7 +77,7 @@ export const Conclusion: z.ZodType<Conclusion> = ConclusionFields;
 
 /** Fills in what an earlier release did not store. A study without a margin has no ratios either, and is rated again. */
 export function upgraded(stored: Conclusion): Conclusion {
-  const study = { ...stored.study, margin: stored.study.margin ?? 10 };
+  const study = { ...stored.study, margin: stored.study.margin ?? MARGIN.simulated };
   const rated = [...groupBy(stored.rated, ({ network }) => network).values()].flatMap((all) => {
     if (stored.study.margin === undefined) return rate(study, all, false);
     return stored.vacuous || all.some((each) => "keepsLimits" in each) ? all : withLimitsChecked(study, all);
@@ -162,13 +164,13 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
   const unmeasured = study.metrics.filter((metric) =>
     all.every(({ samples }) => samples[metric] === undefined),
   );
+  const ofOutages = study.metrics.filter((metric) => findMetric(metric)?.awaits === "outage");
+  const rough = all.filter(({ samples }) => ofOutages.some((metric) => samples[metric]?.isRough));
   return mergeScopes([
     {
       notCompared: [
         ...omitted(
-          amount(all.filter(({ samples }) => samples.outage?.isRough).length, "run").map(
-            (runs) => `the end of an outage in ${runs}`,
-          ),
+          amount(rough.length, "run").map((runs) => `the end of an outage in ${runs}`),
           "no client saw it, so the figure is rough",
           "raise concurrency, rate or duration",
         ),

@@ -1,5 +1,8 @@
 /** Sums up the runs of one configuration. */
+
 import type { Interval } from "../../../core/statistics.ts";
+import { sumOf } from "../../../core/statistics.ts";
+import { isMostlyBounds } from "../../metrics/metric.ts";
 import { interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
 import { kindOf, metricOf, possible } from "../../metrics/table.ts";
 import { PooledLatencies } from "./load/latencies.ts";
@@ -29,7 +32,7 @@ export function figuresOf(
     const own = readings.filter(({ samples }) => metric in samples);
     if (own.length === 0) continue;
     const [estimate, isLowerBound] =
-      percentileOf(metric, own, isNeeded(metric)) ?? meanOf(metric, own, isNeeded(metric));
+      percentileOf(metric, own, isNeeded(metric)) ?? estimatedMean(metric, own, isNeeded(metric));
     figures[metric] = estimate;
     if (isLowerBound) lowerBounds.push(metric);
   }
@@ -50,16 +53,14 @@ function unbounded(value: number): Interval {
   return { value, low: 0, high: Infinity };
 }
 
-function meanOf(metric: string, readings: readonly Reading[], hasBounds: boolean): Estimate {
+function estimatedMean(metric: string, readings: readonly Reading[], hasBounds: boolean): Estimate {
   const samples = readings.flatMap(({ samples }) => samples[metric] ?? []);
   const values = samples.map(({ value }) => value);
-  const mean = hasBounds
-    ? possible(metric, interval(values))
-    : unbounded(values.reduce((a, b) => a + b) / values.length);
-  const exposure = samples.reduce((sum, sample) => sum + (sample.exposure ?? 0), 0);
+  const mean = hasBounds ? possible(metric, interval(values)) : unbounded(sumOf(values) / values.length);
+  const exposure = sumOf(samples.map(({ exposure = 0 }) => exposure));
   return [
     exposure > 0 && mean.value === 0 ? { ...mean, high: rateOfNothing(exposure) } : mean,
-    2 * samples.filter(({ isLowerBound }) => isLowerBound).length >= samples.length,
+    isMostlyBounds(samples.filter(({ isLowerBound }) => isLowerBound).length, samples.length),
   ];
 }
 

@@ -10,7 +10,7 @@ import { places } from "../../../cluster/real/testing/places.ts";
 import { DefiniteError } from "../../../core/client.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { defineSystem } from "../../../systems/define.ts";
-import { Measured } from "../../metrics/table.ts";
+import { Measured } from "../../metrics/measured.ts";
 import { projectOf } from "../../project/config.ts";
 import { runInMemory } from "../../run/stored-run.ts";
 

@@ -25,7 +25,7 @@ import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
 import { Reading } from "./reading.ts";
 import { FREE_BYTES, freeSizes } from "./sizes.ts";
 import { isRepeatable, type Study } from "./study.ts";
-import { compared, Figures, figure, named, withUnit } from "./words.ts";
+import { compared, Figures, figure, limitText, named } from "./words.ts";
 
 /**
  * `best` has the best mean of the goal among those within the limits. Compared with it, `as good` is equivalent within the
@@ -363,12 +363,12 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
     const { better } = metricOf(metric);
     const [least, most] = better === "less" ? [known.low, known.value] : [-known.high, -known.value];
     const bound = better === "less" ? limit : -limit;
-    const against = `${named(metric, candidate)}, ${better === "less" ? "above" : "below"} the limit of ${withUnit(metric, limit)}`;
+    const against = `${named(metric, candidate)}, ${better === "less" ? "above" : "below"} the limit of ${limitText(metric, limit)}`;
     // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
     if (candidate.lowerBounds?.includes(metric) && most > bound === (better === "more"))
       doubt ??= {
         standing: "doubtful",
-        reason: `${named(metric, candidate)}, which may not keep the limit of ${withUnit(metric, limit)}`,
+        reason: `${named(metric, candidate)}, which may not keep the limit of ${limitText(metric, limit)}`,
       };
     // No further run brings a mean back to 0.
     else if (least > bound || (bound === 0 && most > 0))
@@ -385,7 +385,7 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
   const metrics = Object.keys(study.limits);
   if (metrics.length === 0) return MEASURED;
   const within = (metric: string): string =>
-    `${named(metric, own)}, within the limit of ${withUnit(metric, study.limits[metric] as number)}`;
+    `${named(metric, own)}, within the limit of ${limitText(metric, study.limits[metric] as number)}`;
   const reason = metrics.map(within).join("; ");
   if (all.some((other) => freeSizes([own, other]).length > 0))
     return { standing: "undecided", reason: `${reason}, but ${FREE_BYTES}`, obstacle: FREE_BYTES };

@@ -1,7 +1,7 @@
 /** What one trial of a study has measured, as it travels from a worker and stands in a journal. */
 import { z } from "zod";
 import { StoredFinding } from "../../findings/sightings.ts";
-import { Sample } from "../../metrics/table.ts";
+import { Sample } from "../../metrics/metric.ts";
 import { TrialResultFields } from "../trial.ts";
 import { Ceiling, StepLoad } from "./load/capacity.ts";
 import { ErrorCount } from "./load/errors.ts";

@@ -6,6 +6,7 @@ import { RegionOptions } from "../../../core/plan/regions.ts";
 import { combinations, type PlanInput, parse, suggestion } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { parsePlan } from "../../../systems/plan.ts";
+import { MARGIN } from "../../metrics/metric.ts";
 import { findMetric, isThroughput, metricOf, metrics } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { requireFewCells } from "../../settings/limits.ts";
@@ -67,7 +68,7 @@ export const Study = z.strictObject({
   margin: z
     .number()
     .positive()
-    .default(10)
+    .default(MARGIN.simulated)
     .describe(
       "configurations are equivalent if their goals are shown to differ by less than this, in percent",
     ),
@@ -172,7 +173,8 @@ export function candidatesOf(
       ];
       // A network with faults of its own is the subject of its study, which the default faults would drown.
       const isLeftAlone =
-        networkFaults.length > 0 && !study.metrics.some((each) => metricOf(each).needsFaults);
+        networkFaults.length > 0 &&
+        !study.metrics.some((each) => metricOf(each).obstacle?.({ hasFaults: false }));
       if (
         isLeftAlone &&
         !hasDefaultFaults &&

@@ -1,4 +1,5 @@
 /** A trial of a study: one run, or one for each step of load if the study looks for a capacity. */
+
 import { z } from "zod";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { PlanInput } from "../../../core/plan.ts";
@@ -7,18 +8,18 @@ import { faultCountOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { mergeScopes } from "../../../core/scope.ts";
-import { median } from "../../../core/statistics.ts";
 import { storyOf } from "../../../reports/explain/story.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { locationOf } from "../../findings/sightings.ts";
-import { isThroughput, Measured, metricOf, withKinds } from "../../metrics/table.ts";
+import { Measured } from "../../metrics/measured.ts";
+import { COMPARED, isThroughput, metricOf, withKinds } from "../../metrics/table.ts";
 import { explainerOf, isDeterministic, type Registry } from "../../registry.ts";
 import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import { watchEventLoop } from "../executor/event-loop.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { scopeOfTrial } from "../scope.ts";
-import { failoversIn } from "../suite/figures.ts";
 import { fingerprintOf, joinFingerprints } from "./effect.ts";
+import { withLeaderChanges } from "./figures.ts";
 import { findCapacity, type Step } from "./load/capacity.ts";
 import { errorsOf } from "./load/errors.ts";
 import { latenciesByKind } from "./load/latencies.ts";
@@ -136,17 +137,14 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     () => busy?.stop(),
   );
   const { validity, summary, assertions, outOfMemory } = run.result;
-  const measured = new Measured(run, weather, plan.timeout * SECOND, plan.clientFailover === false);
-  // A comparison of two studies checks the figures of suites too, whatever the studies have asked for.
-  const failovers = failoversIn(measured);
-  const { outage, ...latencies } = measured.samples(["outage", "latency", "latency-p99"]);
-  const samples: Reading["samples"] = {
-    ...latencies,
-    // Only a study that asks for the outage warns that it is rough.
-    ...(outage && { outage: { value: outage.value } }),
-    ...measured.samples([...withKinds(wanted, measured.kinds), "unserved", "leader-changes"]),
-    ...(failovers.length > 0 && { failover: { value: median(failovers) / SECOND } }),
-  };
+  const measured = new Measured(run, {
+    networkFaults: weather,
+    failuresAsTimeout: plan.timeout * SECOND,
+    excusesMisdirected: plan.clientFailover !== false,
+  });
+  // A comparison of two studies checks some metrics whatever the studies have asked for.
+  const always = withLeaderChanges(COMPARED.map(({ name }) => name));
+  const samples = measured.samples([...withKinds(wanted, measured.kinds), ...always]);
   const headline = stored && headlineOf(stored, context.project);
   const reading: Reading = {
     seed,

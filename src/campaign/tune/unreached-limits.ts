@@ -8,7 +8,7 @@ import { hitsOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { hadNoEffect } from "../../../core/script/outcomes.ts";
 import { nameOfStep } from "../../../core/script/step-scope.ts";
-import { isLimitFault } from "../../metrics/table.ts";
+import { isLimitFault } from "../../metrics/measured.ts";
 import type { Reading } from "./reading.ts";
 
 /** What a run has left out, if a limit counts as injected once it was in force under load. */

@@ -5,6 +5,7 @@ import type { Json } from "../../../core/history/op.ts";
 import { Interval } from "../../../core/statistics.ts";
 import type { Comparison } from "../../metrics/statistics/ratio.ts";
 import { findMetric, metricOf } from "../../metrics/table.ts";
+import { nounOf, withUnit } from "../../metrics/words.ts";
 import type { Study } from "./study.ts";
 
 /** What a configuration has measured. */
@@ -38,19 +39,19 @@ export function valueText(value: Json | undefined): string {
 }
 
 export function inUnit(metric: string, value = Number.NaN): string {
-  return withUnit(metric, figure(value));
+  return withUnit(figure(value), metricOf(metric).unit);
 }
 
-export function withUnit(metric: string, amount: number | string): string {
-  const { unit } = metricOf(metric);
-  return `${amount}${unit.startsWith("/") ? unit : ` ${unit}`}`;
+/** A limit is shown as the user gave it, without rounding. */
+export function limitText(metric: string, limit: number): string {
+  return withUnit(limit, metricOf(metric).unit);
 }
 
 /** "latency ≤ 50 ms". */
 export function boundsOf(limits: { readonly [metric: string]: number }): string[] {
   return Object.entries(limits).map(
     ([metric, limit]) =>
-      `${metric} ${metricOf(metric).better === "less" ? "≤" : "≥"} ${withUnit(metric, limit)}`,
+      `${metric} ${metricOf(metric).better === "less" ? "≤" : "≥"} ${limitText(metric, limit)}`,
   );
 }
 
@@ -58,7 +59,7 @@ export function boundsOf(limits: { readonly [metric: string]: number }): string[
 export function limitsInWords(limits: readonly (readonly [metric: string, limit: number])[]): string {
   const [only] = limits;
   if (only === undefined || limits.length > 1) return "the limits";
-  return `the limit of ${withUnit(...only)} on ${nounOf(only[0]).replace(/^(share|number|rate) of /, "")}`;
+  return `the limit of ${limitText(...only)} on ${nounOf(only[0]).replace(/^(share|number|rate) of /, "")}`;
 }
 
 /** How many configurations of a kind an answer names. */
@@ -82,20 +83,6 @@ export function lowerBound(metric: string, value: number | undefined): string {
 /** "1.3 s", "at least 500/s", or "over the timeout". */
 export function measure(metric: string, { figures, lowerBounds }: Figures): string {
   return (lowerBounds?.includes(metric) ? lowerBound : inUnit)(metric, figures[metric]?.value);
-}
-
-/** A metric in plain words, such as "p99 read latency". */
-export function headingOf(metric: string): string {
-  const [, name = "", p99, kind] = /^(.*?)(-p99)?(?:\.(.*))?$/s.exec(metric) ?? [];
-  return [p99 && "p99", kind, name.replaceAll("-", " ")].filter(Boolean).join(" ");
-}
-
-/** The name of a metric as it fits after "its". */
-export function nounOf(metric: string): string {
-  if (metric.startsWith("unserved")) return `share of ${metric.replace(".", " ")} requests`;
-  const unit = findMetric(metric)?.unit ?? "";
-  const amount = { "/run": "number of ", "/h": "rate of ", "/M": "rate of ", "%": "share of " }[unit];
-  return `${amount ?? ""}${headingOf(metric)}`;
 }
 
 /** The ratio that a reader gets by dividing the two figures as they are printed. */

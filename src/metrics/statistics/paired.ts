@@ -1,6 +1,6 @@
 /** Statistics for settings that were run with the same few seeds: means, differences, and how many more runs are needed. */
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
-import type { Interval } from "../../../core/statistics.ts";
+import { type Interval, sumOf } from "../../../core/statistics.ts";
 
 /** The significance level of all figures here. */
 export const LEVEL = 0.05;
@@ -56,13 +56,9 @@ export function normalTail(probability: number): number {
 }
 
 function moments(values: readonly number[]): { readonly mean: number; readonly deviation: number } {
-  const mean = sum(values) / values.length;
+  const mean = sumOf(values) / values.length;
   const squares = values.reduce((total, value) => total + (value - mean) * (value - mean), 0);
   return { mean, deviation: Math.sqrt(squares / Math.max(1, values.length - 1)) };
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }
 
 /** A seeded stream, so that the same values always give the same conclusion. */

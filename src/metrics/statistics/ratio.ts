@@ -7,7 +7,7 @@
 import { z } from "zod";
 import { numberOr } from "../../../core/result/schemas.ts";
 import { Interval } from "../../../core/statistics.ts";
-import type { Metric, Sample } from "../table.ts";
+import type { Metric, Sample } from "../metric.ts";
 import { fewestPairs, LEVEL, normalTail } from "./paired.ts";
 
 export const Comparison = z

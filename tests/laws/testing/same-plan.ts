@@ -115,7 +115,9 @@ async function expectOfSuite(
     else if (unknown) expect(cell?.state).toBe("unknown");
     else if (isDisqualified) expect(cell?.state).toBe("vacuous");
     else if (runs.every(passes)) expect(cell?.state).toBe("valid");
-    const figures = runs.filter(({ result }) => result.validity === "valid").map(figuresOfRun);
+    const figures = runs
+      .filter(({ result }) => result.validity === "valid")
+      .map((run) => figuresOfRun(run).figures);
     for (const figure of ["latency", "latency-p99", "outage"] as const)
       expect(cell?.figures?.medians[figure] ?? Number.NaN).toBe(
         median(figures.flatMap((each) => each[figure] ?? [])),
@@ -144,7 +146,7 @@ async function expectOfStudy(
     if (count(runs, "invalid") > 0) expect([standing, summary.verdict]).toEqual(["bad", "invalid"]);
     else if (isDisqualified) expect([standing, codeOf(summary)]).toEqual(["doubtful", 2]);
     else if (runs.every(passes)) expect(standing).toBe("measured");
-    for (const [i, { latency, unserved }] of runs.map(figuresOfRun).entries()) {
+    for (const [i, { latency, unserved }] of runs.map((run) => figuresOfRun(run).figures).entries()) {
       expect(readings[i]?.samples.unserved?.value).toBe(unserved);
       // A study charges a failed request with its timeout, and a night with the time that the request took.
       if (unserved === 0) expect(readings[i]?.samples.latency?.value).toBe(latency);

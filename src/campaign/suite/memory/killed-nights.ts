@@ -1,6 +1,7 @@
 /** A night that was killed has left only its trials and histories. The next night turns the failures among them into findings. */
 
 import { unlessThrown } from "../../../../core/attempt.ts";
+import { sumOf } from "../../../../core/statistics.ts";
 import type { Acceptance } from "../../../findings/accepted.ts";
 import { isEqual } from "../../../findings/pattern.ts";
 import { FindingRecords } from "../../../findings/records.ts";
@@ -11,7 +12,6 @@ import type { Session } from "../../../run/session.ts";
 import { reopenRun } from "../../executor/abandoned-run.ts";
 import { type BegunRun, BegunRuns } from "../../executor/begun-runs.ts";
 import { SuiteDirectory } from "../directory.ts";
-import { sumOf } from "../figures.ts";
 import { withFigures } from "../measured-night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "../output.ts";
 import { reviewSuite } from "../review.ts";

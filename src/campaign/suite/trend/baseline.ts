@@ -6,8 +6,8 @@
 import { z } from "zod";
 import { median } from "../../../../core/statistics.ts";
 import { pValueOf, ranking } from "../../../metrics/statistics/rank-sum.ts";
+import { WATCHED } from "../../../metrics/table.ts";
 import { Commit } from "../../../store/commit.ts";
-import { WATCHED } from "../suite.ts";
 import { valuesIn } from "./change-points.ts";
 
 /** What one night has measured of one figure of one cell. */

@@ -2,6 +2,7 @@
 import type { Interval } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
 import type { Comparison } from "../../../metrics/statistics/ratio.ts";
+import { nounOf } from "../../../metrics/words.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { axesOf, nameOf, namesOf, shortPath } from "../labels.ts";
 import {
@@ -20,7 +21,7 @@ import {
 } from "../rating.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
-import { compared, few, figure, measure, moreSeeds, nounOf, withUnit } from "../words.ts";
+import { compared, few, figure, limitText, measure, moreSeeds } from "../words.ts";
 import { effectsOn } from "./axes.ts";
 import { answerByLimits, limitsVerdict, needsOf } from "./limits.ts";
 import { answerByBaseline, contrast, type ShortAnswer } from "./short.ts";
@@ -298,7 +299,7 @@ function longTail({ goal = "", limits }: Study, best: Rated, all: readonly Rated
 function doubtsAboutLimits(study: Study, best: Rated): readonly string[] {
   return unprovenLimits(study, best).map((metric) => {
     const { low, high } = best.figures[metric] as Interval;
-    return `${best.setting} may still break the limit of ${withUnit(metric, study.limits[metric] as number)} for ${metric} (95% confidence interval ${figure(low)} to ${figure(high)}).`;
+    return `${best.setting} may still break the limit of ${limitText(metric, study.limits[metric] as number)} for ${metric} (95% confidence interval ${figure(low)} to ${figure(high)}).`;
   });
 }
 

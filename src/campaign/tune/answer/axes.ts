@@ -4,11 +4,12 @@ import type { Json } from "../../../../core/history/op.ts";
 import { BANDWIDTH, CPU_SHARE, DATA_SIZE } from "../../../../core/plan/quantities.ts";
 import { combinations } from "../../../../core/plan.ts";
 import { listed } from "../../../../reports/html/format.ts";
+import { nounOf } from "../../../metrics/words.ts";
 import { changeIn, isSound } from "../baseline.ts";
 import { axesOf } from "../labels.ts";
 import { type Rated, ranked } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { measure, nounOf, valueText } from "../words.ts";
+import { measure, valueText } from "../words.ts";
 
 /** The configurations that differ only in one setting, by the values of the other settings. */
 function linesAlong(path: string, study: Study, all: readonly Rated[]): [string, readonly Rated[]][] {

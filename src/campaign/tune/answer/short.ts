@@ -2,11 +2,12 @@
 import { groupBy } from "../../../../core/history/group.ts";
 import { capital, counted, listed } from "../../../../reports/html/format.ts";
 import { metricOf } from "../../../metrics/table.ts";
+import { nounOf } from "../../../metrics/words.ts";
 import { baselineOf, type Change, changesOf, isSound, isUndecided } from "../baseline.ts";
 import { axesOf, nameOf, namesOf } from "../labels.ts";
 import { asksForLimits, leading, type Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { measure, moreSeeds, nounOf, shownRatio } from "../words.ts";
+import { measure, moreSeeds, shownRatio } from "../words.ts";
 
 export interface ShortAnswer {
   /** It has no full stop. */

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { quantile, type Request } from "../../../metrics/requests.ts";
+import { atRank } from "../../../../core/statistics/rank.ts";
+import type { Request } from "../../../metrics/requests.ts";
 import { latenciesByKind, PooledLatencies } from "./latencies.ts";
 
 const requestOf = (ms: number): Request => ({
@@ -18,7 +19,7 @@ it("a percentile does not depend on how the requests are divided into runs", () 
     fc.property(fc.array(run, { minLength: 1 }), fc.constantFrom(0, 0.5, 0.99), (runs, share) => {
       const pool = new PooledLatencies(runs.map((each) => latenciesByKind(each.map(requestOf))));
       expect(pool.percentile(share)).toBe(
-        quantile(
+        atRank(
           runs.flat().sort((a, b) => a - b),
           share,
         ),

@@ -1,8 +1,10 @@
 /** Percentiles over all requests of several runs. A mean of the runs' own percentiles would hide a few bad runs. */
+
 import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
+import { rankOf } from "../../../../core/statistics/rank.ts";
 import { type Interval, resampled } from "../../../../core/statistics.ts";
 import { byLatency, type Request } from "../../../metrics/requests.ts";
 
@@ -43,7 +45,7 @@ export class PooledLatencies {
     const weights = this.#counts.map(() => 0);
     for (const run of runs) weights[run] = (weights[run] as number) + 1;
     const total = runs.reduce((sum, run) => sum + (this.#counts[run] as number), 0);
-    let slower = Math.max(1, total - Math.floor(share * total));
+    let slower = total - rankOf(share, total);
     for (const { ms, count, run } of this.#buckets) {
       slower -= count * (weights[run] as number);
       if (slower <= 0) return ms;

@@ -1,10 +1,13 @@
 /** What a run of a study keeps besides its metrics: how its load went, and the curves that the page draws. */
+
 import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
 import type { Plan } from "../../../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
-import { byLatency, quantile, shareOf } from "../../../metrics/requests.ts";
-import type { Measured } from "../../../metrics/table.ts";
+import { atRank } from "../../../../core/statistics/rank.ts";
+import { meanOf, median } from "../../../../core/statistics.ts";
+import type { Measured } from "../../../metrics/measured.ts";
+import { byLatency, shareOf } from "../../../metrics/requests.ts";
 
 const share = z.number().min(0).max(1);
 const curve = z.array(z.tuple([z.number(), z.number()]));
@@ -67,7 +70,7 @@ export function loadFiguresOf({ requests, run }: Measured, plan: Plan): LoadFigu
 export function curvesOf(measured: Measured, plan: Plan): Curves {
   const sorted = byLatency(measured.requests);
   const percentiles = PERCENTILES.filter((percent) => (1 - percent / 100) * sorted.length > 0.99).map(
-    (percent): Curve[number] => [percent, (quantile(sorted, percent / 100)?.latency ?? 0) / MILLISECOND],
+    (percent): Curve[number] => [percent, (atRank(sorted, percent / 100)?.latency ?? 0) / MILLISECOND],
   );
   return { percentiles, ...timelineOf(measured, plan) };
 }
@@ -96,9 +99,9 @@ function timelineOf({ requests, faults: [fault] }: Measured, plan: Plan): Curves
   for (let i = Math.max(intervalOf(first.due) + 1, -INTERVALS.before); i < end; i++) {
     const second = (i + 0.5) * width;
     timeline.servedAroundFault.push([second, (served.get(i)?.length ?? 0) / width]);
-    const median = quantile(due.get(i) ?? [], 0.5);
-    if (median?.outcome === "served" || median?.outcome === "rejected")
-      timeline.latencyAroundFault.push([second, median.latency / MILLISECOND]);
+    const middle = atRank(due.get(i) ?? [], 0.5);
+    if (middle?.outcome === "served" || middle?.outcome === "rejected")
+      timeline.latencyAroundFault.push([second, middle.latency / MILLISECOND]);
   }
   return timeline;
 }
@@ -108,10 +111,10 @@ export function meanCurves(all: readonly Curves[]): Curves {
   const means = Curves.keyof().options.flatMap((name) => {
     const curves = all.map((each) => each[name] ?? []).filter(({ length }) => length > 0);
     // A single run whose outage lasts longer would lift the mean latency by orders of magnitude.
-    const average = name === "latencyAroundFault" ? medianOf : meanOf;
+    const average = name === "latencyAroundFault" ? median : meanOf;
     const points = [...groupBy(curves.flat(), ([x]) => x)]
       .filter(([, same]) => 2 * same.length >= curves.length)
-      .map(([x, same]) => [rounded(x), rounded(average(same.map(([, y]) => y)))])
+      .map(([x, same]) => [rounded(x), rounded(average(same.map(([, y]) => y)) ?? 0)])
       .sort(([a = 0], [b = 0]) => a - b);
     return points.length === 0 ? [] : [[name, points]];
   });
@@ -121,7 +124,7 @@ export function meanCurves(all: readonly Curves[]): Curves {
 /** Shares and counts are averaged, and the settings are the same in every run. */
 export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
   const mean = (name: "requests" | "lost" | "rejected" | "misdirected" | "waited" | "heldBack"): number =>
-    rounded(meanOf(all.map((each) => each[name])));
+    rounded(meanOf(all.map((each) => each[name])) ?? 0);
   return (
     all[0] && {
       ...all[0],
@@ -132,19 +135,6 @@ export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
       waited: mean("waited"),
       heldBack: mean("heldBack"),
     }
-  );
-}
-
-function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
-}
-
-function medianOf(values: readonly number[]): number {
-  return (
-    quantile(
-      values.toSorted((a, b) => a - b),
-      0.5,
-    ) ?? 0
   );
 }
 

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
-import { Measured } from "../../../metrics/table.ts";
+import { Measured } from "../../../metrics/measured.ts";
 import { builtins } from "../../../registry.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
 import { withStudyLoad } from "./settings.ts";

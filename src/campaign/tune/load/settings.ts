@@ -19,7 +19,9 @@ const WORKLOADS_OF_SESSIONS = ["lock", "election", "lease", "registry", "session
  */
 export function withStudyLoad(plan: PlanInput, metrics: readonly string[], registry: Registry): PlanInput {
   const { rate, timeout, concurrency, workload, script } = parsePlan(plan);
-  const awaits = (["recovery", "outage"] as const).find((metric) => metrics.includes(metric));
+  const awaits = (["recovery", "outage"] as const).find((end) =>
+    metrics.some((name) => metricOf(name).awaits === end),
+  );
   const countsRequests = metrics.some((name) => metricOf(name).ofRequests);
   const needsThreads =
     awaits !== undefined ||

@@ -10,11 +10,12 @@ import {
   showsSomething,
 } from "../../../../reports/study/plots.ts";
 import { isThroughput, metricOf } from "../../../metrics/table.ts";
+import { headingOf, nounOf } from "../../../metrics/words.ts";
 import { axesOf, coordinatesOf, nameOf, shortPath } from "../labels.ts";
 import type { Curve, Curves } from "../load/profile.ts";
 import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { headingOf, inUnit, lowerBound, measure, nounOf } from "../words.ts";
+import { inUnit, lowerBound, measure } from "../words.ts";
 import { coloursOf, type Group, isBeyondLimit, mainMetric } from "./tables.ts";
 
 type Plotted = Rated & Series;

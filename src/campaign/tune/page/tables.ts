@@ -4,6 +4,7 @@ import { capital, listed, sentence } from "../../../../reports/html/format.ts";
 import type { Row, Table } from "../../../../reports/study/table.ts";
 import { rateOfNothing } from "../../../metrics/statistics/paired.ts";
 import { kindOf, metricOf } from "../../../metrics/table.ts";
+import { headingOf } from "../../../metrics/words.ts";
 import { numeric, type Section, span, type Text } from "../../output/summary.ts";
 import { baselineOf, changesOf, isUndecided } from "../baseline.ts";
 import type { Conclusion } from "../conclusion.ts";
@@ -25,7 +26,6 @@ import type { Study } from "../study.ts";
 import {
   compared,
   figure,
-  headingOf,
   inUnit,
   isTimedOut,
   limitsInWords,

@@ -1,0 +1,53 @@
+/**
+ * The percentiles of latency, for reports, nights and comparisons. A request that has failed or timed out counts with the
+ * time that it took, or else a slowdown beyond the timeout would vanish. Failures that came no later than the median
+ * success are left out, since they would pass for speed.
+ */
+import type { Operation } from "../history/history.ts";
+import type { Nanos } from "../history/op.ts";
+import { isResponse } from "../result/error-kinds.ts";
+import { atRank } from "../statistics/rank.ts";
+
+export interface Timed {
+  readonly latency: Nanos;
+  readonly isServed: boolean;
+  readonly error?: string | undefined;
+}
+
+export interface Percentile {
+  readonly latency: Nanos;
+  /** True if the percentile falls on a request whose client stopped waiting, so that the system may be far slower. */
+  readonly isLowerBound: boolean;
+}
+
+/** How libraries and servers say that a time limit of their own has ended a request. */
+const TIME_LIMIT = /time(?:d |-)?out|deadline/i;
+
+/** Operations count from when they were sent. One that never completed has no latency. */
+export function timesOf(operations: readonly Operation[]): (Timed & { readonly sent: Nanos })[] {
+  return operations
+    .filter(({ completeTime }) => Number.isFinite(completeTime))
+    .map(({ invokeTime: sent, completeTime, type, error }) => {
+      return { sent, latency: completeTime - sent, isServed: type === "ok", error };
+    });
+}
+
+/** The requests that count, fastest first. */
+export function ranked<Request extends Timed>(requests: readonly Request[]): readonly Request[] {
+  const sorted = requests.toSorted((a, b) => a.latency - b.latency);
+  const usual =
+    atRank(
+      sorted.filter(({ isServed }) => isServed),
+      0.5,
+    )?.latency ?? 0;
+  return sorted.filter(({ isServed, latency }) => isServed || latency > usual);
+}
+
+/** `sorted` comes from {@link ranked}. The result is undefined if no request counts. */
+export function percentileOf(sorted: readonly Timed[], share: number): Percentile | undefined {
+  const request = atRank(sorted, share);
+  if (request === undefined) return undefined;
+  const { latency, isServed, error = "" } = request;
+  const isLowerBound = !isServed && (!isResponse({ type: "info", error }) || TIME_LIMIT.test(error));
+  return { latency, isLowerBound };
+}

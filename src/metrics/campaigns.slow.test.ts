@@ -1,0 +1,56 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { suite, tune } from "../campaign/from-code.ts";
+import { WATCHED } from "./table.ts";
+
+const store = mkdtempSync(join(tmpdir(), "faultline-metrics-"));
+afterAll(() => rmSync(store, { recursive: true, force: true }));
+const options = { store, jobs: 1, onEvent() {} };
+
+const base = {
+  system: "raftkv",
+  nodes: 3,
+  duration: 6,
+  rate: 20,
+  faultInterval: 2,
+  faults: ["partition"],
+  target: "isolate-leader",
+};
+
+it("a night does not count a limit as checked on a p99 that equals the timeout", async () => {
+  const night = (first: number) =>
+    suite(
+      {
+        name: "p99",
+        maxSlowdown: { latency: 50, "latency-p99": 50 },
+        base,
+        matrices: [{ name: "leaders", seeds: 8, first }],
+      },
+      options,
+    );
+  await night(0);
+  const { trend, cells } = await night(100);
+  expect(cells[0].figures).toMatchObject({ medians: { "latency-p99": 5_000 }, lowerBounds: ["latency-p99"] });
+  expect(trend.unchecked).toEqual(["latency-p99"]);
+});
+
+it("a study measures every metric of a night, and can have the failover time as its goal", async () => {
+  const metrics = [...WATCHED, "unserved", "longest-outage"];
+  const vary = { "raftkv.electionTicks": [10, 40] };
+  const incident = {
+    system: "raftkv",
+    nodes: 3,
+    duration: 3,
+    rate: 20,
+    faultSchedule: [{ at: 1, fault: "kill", target: "leaders" }],
+  };
+  const { rated } = await tune(
+    { name: "all", question: "?", base: incident, vary, metrics, goal: "failover", seeds: 3 },
+    options,
+  );
+  for (const { figures } of rated) expect(Object.keys(figures)).toEqual(expect.arrayContaining(metrics));
+  const [quick, slow] = rated.map(({ figures }) => figures.failover.value);
+  expect(slow).toBeGreaterThan(2 * quick);
+});

@@ -1,0 +1,141 @@
+/** A run as metrics look at it: its load, its faults, its requests and its leaders. */
+
+import type { FaultSpan } from "../../core/history/fault-spans.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
+import { endOfLoad } from "../../core/result/finished-run.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { faultsInForce } from "../../core/timeline/in-force.ts";
+import { type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
+import { LIMITS } from "../../nemesis/limits.ts";
+import { type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
+import type { Sample } from "./metric.ts";
+import { type Request, requestsOf } from "./requests.ts";
+import { findMetric, kindOf } from "./table.ts";
+
+type MeasuredRun = Pick<Run, "history" | "trace" | "result" | "arrivals">;
+
+/** Where studies measure in another way than reports, nights and comparisons of runs. */
+export interface Options {
+  /** The faults that are part of the network conditions, and so excuse nothing. */
+  readonly networkFaults?: readonly string[];
+  /**
+   * The clients' timeout, if a failed request is to count as at least that slow, so that no configuration wins by
+   * rejecting requests. `requests.ts` has the exceptions. By default, `core/timeline/latency.ts` says what counts.
+   */
+  readonly failuresAsTimeout?: Nanos;
+  /** Set if an application would turn from a dead node to another, so that a misdirected request is not unserved. */
+  readonly excusesMisdirected?: boolean;
+}
+
+export class Measured {
+  readonly run: MeasuredRun;
+  readonly from: Nanos;
+  readonly until: Nanos;
+  /** The faults injected under load, except those that are network conditions. */
+  readonly faults: readonly FaultSpan[];
+  /** The operations invoked under load. */
+  readonly operations: readonly Operation[];
+  readonly options: Options;
+  #requests: readonly Request[] | undefined;
+
+  constructor(run: MeasuredRun, options: Options = {}) {
+    this.options = options;
+    const { load = 0, end = 0 } = run.result.phases;
+    this.run = run;
+    this.from = load;
+    this.until = endOfLoad(run) ?? end;
+    this.operations = run.history.client.filter(({ invokeTime }) => this.during(invokeTime));
+    this.faults = faultsInForce(run).filter(
+      ({ fault, from, refused }) =>
+        this.during(from) && refused === undefined && !options.networkFaults?.includes(fault),
+    );
+  }
+
+  get timeline(): Timeline {
+    return timelineOf(this.run.history);
+  }
+
+  /** The requests that were due under load. A load that was cut short has no later ones. */
+  get requests(): readonly Request[] {
+    const { arrivals = [], result } = this.run;
+    const circumstances = {
+      arrivals,
+      timeout: this.options.failuresAsTimeout ?? 0,
+      isReal: result.traceHash === "",
+      firstFault: this.faults[0]?.from ?? Infinity,
+    };
+    this.#requests ??= requestsOf(this.operations, circumstances).filter(({ due }) => due < this.until);
+    return this.#requests;
+  }
+
+  /** The functions that its requests call. */
+  get kinds(): readonly string[] {
+    return [...new Set(this.requests.map(({ f }) => f))];
+  }
+
+  unserved(requests: readonly Request[] = this.requests): readonly Request[] {
+    return requests.filter(
+      ({ outcome }) =>
+        outcome !== "served" && !(this.options.excusesMisdirected && outcome === "misdirected"),
+    );
+  }
+
+  /** When a leader followed another, or was elected again; undefined if the run shows no leader at all. */
+  get leaderChanges(): readonly Nanos[] | undefined {
+    const leaders = this.#leadersUntil(this.until);
+    if (leaders.length === 0) return undefined;
+    // Probes find the same leader many times.
+    const changes = leaders.filter(({ node, term, isElected }, i) => {
+      const last = leaders[i - 1];
+      if (last === undefined) return isElected !== false;
+      return node !== last.node || (term > 0 && last.term > 0 ? term !== last.term : isElected !== false);
+    });
+    return changes.map(({ from }) => from).filter((time) => this.during(time));
+  }
+
+  /** The length of each failover. */
+  get failovers(): readonly Nanos[] {
+    if (this.timeline.longestOutage === undefined) return [];
+    const elections = this.#leadersUntil(this.run.history.end).map(({ from }) => from);
+    return this.timeline.failovers(elections).map(({ length }) => length);
+  }
+
+  #leadersUntil(end: Nanos): readonly Leadership[] {
+    return leadersOf(this.run, end, ({ kind, detail }) =>
+      kind === "become-leader" ? { leads: true, term: Number(detail.term) } : undefined,
+    );
+  }
+
+  /** The faults, without the limits on a resource that stay until the load ends. */
+  get incidents(): readonly FaultSpan[] {
+    return this.faults.filter(({ fault, until }) => !isLimitFault(fault) || until < this.until);
+  }
+
+  during(time: Nanos): boolean {
+    return time >= this.from && time < this.until;
+  }
+
+  /** The metrics of these names; those without data are missing. */
+  samples(wanted: readonly string[]): { readonly [metric: string]: Sample } {
+    const samples: { [metric: string]: Sample } = {};
+    for (const name of wanted) {
+      const [metric, kind] = [findMetric(name), kindOf(name)];
+      const requests = metric?.ofRequests ? this.requests.filter(({ f }) => f === (kind ?? f)) : [];
+      const sample =
+        kind !== undefined && requests.length === 0 ? undefined : metric?.measure(this, requests);
+      if (sample !== undefined) samples[name] = sample;
+    }
+    return samples;
+  }
+
+  /** What the checker of this name found, in figures. */
+  evidence(checker: string): { readonly [field: string]: Json } | undefined {
+    const verdict = this.run.result.verdicts.find((each) => each.checker === checker);
+    return verdict?.evidence as { readonly [field: string]: Json } | undefined;
+  }
+}
+
+export function isLimitFault(name: string): boolean {
+  return LIMITS.some(({ fault }) => fault === name);
+}

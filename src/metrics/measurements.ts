@@ -1,0 +1,139 @@
+/** The measurements that are too long for the table of metrics, or that several of its records share. */
+
+import type { Operation } from "../../core/history/history.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
+import { TIMED_OUT } from "../../core/result/error-kinds.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { atRank } from "../../core/statistics/rank.ts";
+import { sumOf } from "../../core/statistics.ts";
+import { type Percentile, percentileOf, ranked, type Timed } from "../../core/timeline/latency.ts";
+import { type Duration, isPrecise } from "../../core/timeline/outages.ts";
+import type { Measured } from "./measured.ts";
+import type { Sample } from "./metric.ts";
+import { byLatency, initialLatency, type Request } from "./requests.ts";
+
+const HOUR: Nanos = 3_600 * SECOND;
+/** How long after a fault an election or a suspicion is attributed to it. */
+const AFTERMATH: Nanos = 20 * SECOND;
+/** A system that serves this share of the offered load in time has kept up. */
+const KEPT_UP = 0.9;
+
+/** How many of these times there are per hour without faults. */
+export function rateWithoutFaults(
+  { faults, from, until }: Measured,
+  times: readonly Nanos[] | undefined,
+): Sample | undefined {
+  if (times === undefined) return undefined;
+  // Spans may overlap; what they cover counts once.
+  const healthy: (readonly [from: Nanos, until: Nanos])[] = [];
+  let since = from;
+  for (const fault of [...faults, undefined]) {
+    const next = fault?.from ?? until;
+    if (next > since) healthy.push([since, next]);
+    if (fault !== undefined) since = Math.max(since, fault.until + AFTERMATH);
+  }
+  const events = times.filter((time) => healthy.some(([a, b]) => time >= a && time < b));
+  return perHour(
+    events.length,
+    healthy.reduce((sum, [a, b]) => sum + b - a, 0),
+  );
+}
+
+/** In seconds; undefined without any. The mean is a lower bound if most of its time is in durations that did not end. */
+export function meanDuration(durations: readonly Duration[]): Sample | undefined {
+  if (durations.length === 0) return undefined;
+  const total = sumOf(durations.map(({ length }) => length));
+  const open = sumOf(durations.map(({ length, isOpen }) => (isOpen ? length : 0)));
+  return {
+    value: total / durations.length / SECOND,
+    ...(!durations.every(isPrecise) && { isRough: true }),
+    ...(2 * open > total && { isLowerBound: true }),
+  };
+}
+
+export function perHour(count: number, watched: Nanos): Sample | undefined {
+  const exposure = watched / HOUR;
+  return exposure > 0 ? { value: count / exposure, exposure } : undefined;
+}
+
+/** A percentile of the latency, in milliseconds. */
+export function latency(
+  { options }: Measured,
+  requests: readonly Request[],
+  share: number,
+): Sample | undefined {
+  const found = (options.failuresAsTimeout === undefined ? asTaken : withFailuresAsTimeout)(requests, share);
+  return found && { value: found.latency / MILLISECOND, ...(found.isLowerBound && { isLowerBound: true }) };
+}
+
+/** A request that timed out while it waited for a free client counts like the slowest request. */
+function asTaken(requests: readonly Request[], share: number): Percentile | undefined {
+  const slowest = requests.reduce((most, { latency }) => Math.max(most, latency), 0);
+  const timed = ({ outcome, latency, error }: Request): Timed =>
+    outcome === "unsent"
+      ? { latency: slowest, isServed: false, error: TIMED_OUT }
+      : { latency, isServed: outcome === "served", error };
+  return percentileOf(ranked(requests.map(timed)), share);
+}
+
+function withFailuresAsTimeout(requests: readonly Request[], share: number): Percentile | undefined {
+  const request = atRank(byLatency(requests), share);
+  return request && { latency: request.latency, isLowerBound: ["lost", "unsent"].includes(request.outcome) };
+}
+
+/**
+ * An overloaded system works off its queue after the load has ended, which must not count. The first responses come one
+ * latency after the load begins, so the last ones that count come as long after its end.
+ */
+export function throughput(measured: Measured, requests: readonly Request[]): Sample | undefined {
+  const { run, faults, from, until } = measured;
+  const served = requests.filter(({ outcome }) => outcome === "served");
+  if (run.arrivals === undefined)
+    return until > from ? { value: served.length / ((until - from) / SECOND) } : undefined;
+  const lead = initialLatency(measured.requests, faults[0]?.from);
+  const inTime = served.filter(({ due, latency, deadline }) => due + latency <= deadline + lead).length;
+  const seconds = run.arrivals.reduce((sum, each) => sum + each.until - each.from, 0) / SECOND;
+  const offered = requests.filter(({ outcome }) => outcome !== "misdirected").length;
+  const isLowerBound = inTime > 0 && inTime >= KEPT_UP * offered;
+  return { value: inTime / seconds, ...(isLowerBound && { isLowerBound }) };
+}
+
+/** Milliseconds from the acknowledgement of a write until a watch delivered it. */
+export function watchLag(measured: Measured, percentile: "p50" | "p99"): Sample | undefined {
+  const delay = measured.evidence("watch")?.delay as
+    | { readonly [quantile: string]: number }
+    | null
+    | undefined;
+  const value = delay?.[percentile];
+  return value === undefined ? undefined : { value };
+}
+
+/** The functions that grant or renew a lease, and return its TTL in seconds. */
+const LEASING = ["grant", "acquire", "register", "keepalive"];
+
+/** Counts the leases that expired although their owner had always renewed them in time. */
+export function leasesLost(operations: readonly Operation[]): number {
+  /** The lease of a client, or one of several, which has a name. */
+  const leaseOf = ({ f, process, input, output }: Operation): Json =>
+    ((f === "grant" ? output : input) as { readonly lease?: string } | null)?.lease ?? process;
+  const revoked = new Set(operations.filter(({ f }) => f === "revoke").map(leaseOf));
+  const kept = new Map<Json, { readonly asked: Nanos; readonly ttl: Nanos }>();
+  let lost = 0;
+  for (const operation of operations) {
+    const { f, type, output, invokeTime, completeTime } = operation;
+    if (!LEASING.includes(f)) continue;
+    const lease = leaseOf(operation);
+    const seconds = type === "ok" ? (output as { readonly ttl: number }).ttl : 0;
+    const before = kept.get(lease);
+    if (seconds > 0) {
+      // A client that waits for a lock keeps its lease alive meanwhile.
+      kept.set(lease, { asked: f === "acquire" ? completeTime : invokeTime, ttl: seconds * SECOND });
+    } else if (f === "keepalive" && before !== undefined) {
+      const slept = invokeTime - before.asked > before.ttl;
+      if (type === "ok" && !slept && !revoked.has(lease)) lost++;
+      if (type === "ok" || slept) kept.delete(lease);
+      else kept.set(lease, { ...before, asked: invokeTime });
+    }
+  }
+  return lost;
+}

@@ -1,0 +1,89 @@
+/** What a record in the table of metrics says. */
+
+import { z } from "zod";
+import type { Measured } from "./measured.ts";
+import type { Request } from "./requests.ts";
+
+/** What one run has measured of one metric. */
+export const Sample = z
+  .object({
+    value: z.number(),
+    /** For a rate, how much was observed, in the unit that the rate is per. It says how much a rate of zero proves. */
+    exposure: z.number().exactOptional(),
+    /** Set if no client was asking when an outage ended, so that the value may be far off. */
+    isRough: z.boolean().exactOptional(),
+    /** Set if the true value may be far higher: a latency at a timeout, an outage that did not end, or a throughput that kept up. */
+    isLowerBound: z.boolean().exactOptional(),
+  })
+  .readonly();
+export type Sample = z.infer<typeof Sample>;
+
+/** Whether a mean or a median of several runs is only a lower bound, if that holds for `bounds` of their `samples`. */
+export function isMostlyBounds(bounds: number, samples: number): boolean {
+  return bounds > 0 && 2 * bounds >= samples;
+}
+
+/** In percent, the least change that counts, unless the user gives another margin. Real clusters are noisier. */
+export const MARGIN: Margin = { simulated: 10, real: 25 };
+export type Margin = Readonly<Record<"simulated" | "real", number>>;
+
+/** What is known of a run before it begins. */
+export interface Planned {
+  /** Whether the plan names any fault, other than those that are network conditions. */
+  readonly hasFaults: boolean;
+  /** The functions that the workload calls, if they are known. */
+  readonly operations?: readonly string[] | undefined;
+}
+
+export interface Metric {
+  readonly name: string;
+  readonly unit: string;
+  /** What it measures. */
+  readonly summary: string;
+  readonly better: "less" | "more";
+  readonly margin: Margin;
+  /** Raise this number whenever a change of Faultline alters the metric of an unchanged system. */
+  readonly method: number;
+  /** The greatest value that it can have, if there is one. */
+  readonly most?: number;
+  /** Whether it is measured on the requests, so that each kind of operation has its own, such as `latency.read`. */
+  readonly ofRequests?: boolean;
+  /** For a percentile of the latency, the share of the requests that are faster. */
+  readonly percentile?: number;
+  /** What the load of a study has to go on for, so that a client sees its end. */
+  readonly awaits?: "outage" | "recovery";
+  /** Set if every run of a suite or a study measures the metric, and every comparison checks it. Less must be better. */
+  readonly compared?: Compared;
+  /** `requests` are those of the run, or those of one kind. The result is undefined if the run has no data. */
+  measure(run: Measured, requests: readonly Request[]): Sample | undefined;
+  /** Why such a run can never have data, as the words that follow the metric's name. Only a certain reason counts. */
+  obstacle?(planned: Planned): string | undefined;
+}
+
+/** How nights and comparisons treat a metric. */
+export interface Compared {
+  /** What a sentence calls the metric, and what a narrow column calls it. */
+  readonly noun: string;
+  readonly shortName: string;
+  /** Its name in the JSON of comparisons, if a release has used another name than the `noun`. */
+  readonly key?: string;
+  /** Whether nights follow the metric, so that a suite's `maxSlowdown` can limit it. */
+  readonly isWatched: boolean;
+  /** A smaller difference of the means is no slowdown, whatever their ratio is. */
+  readonly least: number;
+  /** A smaller difference raises no doubt unless it is significant. */
+  readonly notable: number;
+  /** Whether it adds up the effects of faults. It then varies much from seed to seed, and grows with the failover time. */
+  readonly isOfFaults: boolean;
+}
+
+const LARGE = { factor: 1.5, points: 15 };
+
+/** Whether B cannot be called "not worse" with these values, however thin the evidence is. */
+export function isMuchHigher(
+  { notable, unit }: Compared & Pick<Metric, "unit">,
+  a: number,
+  b: number,
+): boolean {
+  return b - a >= notable && (b > LARGE.factor * a || (unit === "%" && b - a > LARGE.points));
+}
