@@ -1,6 +1,6 @@
 /** Stored results say by which method they have measured each metric. Only values of the same method are compared. */
 import { z } from "zod";
-import { COMPARED } from "./table.ts";
+import { COMPARED, findMetric } from "./table.ts";
 
 export const Methods = z.record(z.string(), z.number()).readonly();
 export type Methods = z.infer<typeof Methods>;
@@ -8,9 +8,10 @@ export type Methods = z.infer<typeof Methods>;
 /** The methods of this release, as a night stores them. */
 export const METHODS: Methods = Object.fromEntries(COMPARED.map(({ name, method }) => [name, method]));
 
-/** Release 0.7 stored no methods, and had the first of each. */
+/** Release 0.7 stored no methods, and had the first of each. A method that is close to today's counts as today's. */
 export function methodOf(metric: string, methods: Methods | undefined): number {
-  return methods?.[metric] ?? 1;
+  const [stored, today] = [methods?.[metric] ?? 1, findMetric(metric)];
+  return today?.closeMethods?.includes(stored) ? today.method : stored;
 }
 
 /** Whether a night has measured the metric as this release does. */

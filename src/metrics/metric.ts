@@ -44,6 +44,8 @@ export interface Metric {
   readonly margin: Margin;
   /** Raise this number whenever a change of Faultline alters the metric of an unchanged system. */
   readonly method: number;
+  /** The earlier methods whose values differ by far less than the margin, and so can still be compared with today's. */
+  readonly closeMethods?: readonly number[];
   /** The greatest value that it can have, if there is one. */
   readonly most?: number;
   /** Whether it is measured on the requests, so that each kind of operation has its own, such as `latency.read`. */

@@ -160,6 +160,8 @@ const TABLE = {
     summary: "median time from when a request was due to be sent until its response",
     better: "less",
     method: 2,
+    // Of the two requests in the middle, the first method took the slower one.
+    closeMethods: [1],
     ofRequests: true,
     percentile: 0.5,
     compared: {

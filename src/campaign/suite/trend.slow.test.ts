@@ -124,12 +124,17 @@ describe("thirty nights", () => {
   });
 
   it("of release 0.7 count for the latency, but not for the failover time", () => {
-    const nights = history(1, (night) => (night < 29 ? 1 : 9)).map((night, i) =>
-      i < 29 ? { ...night, methods: undefined } : night,
-    );
+    const nights = history(1, (night) => (night < 29 ? 1 : 9)).map((night, i) => ({
+      ...night,
+      methods: i < 29 ? undefined : METHODS,
+      cells: night.cells.map(({ figures, ...cell }) => ({
+        ...cell,
+        figures: { failover: figures.failover, latency: figures["latency-p99"] },
+      })),
+    }));
     expect(trendsOf(nights).at(-1)).toMatchObject({
       slowdowns: [],
-      compared: { 0: { figure: "latency-p99" } },
+      compared: { 0: { figure: "latency" } },
       uncompared: { 0: { figure: "failover", why: "other method" } },
     });
   });
