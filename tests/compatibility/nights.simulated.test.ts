@@ -67,13 +67,12 @@ describe("the nights of 0.8.0", () => {
     const { status, stdout } = await call("suite --jobs 1 --seed 3000 --json");
     const { trend, page } = JSON.parse(stdout);
     expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
-    // A young baseline also takes in the new night, after the two stored ones.
-    expect(json(page.replace("index.html", "baselines.json")).baselines).toMatchObject(
-      json(`${LAST}/baselines.json`).baselines.map(({ figure, samples: [first, last] }) => ({
-        figure,
-        samples: [first, last, expect.anything()],
-      })),
-    );
+    // A young baseline also takes in the new night, after the two stored ones. The p99 has a new method, and starts again.
+    const [{ samples }] = json(`${LAST}/baselines.json`).baselines;
+    expect(json(page.replace("index.html", "baselines.json")).baselines).toMatchObject([
+      { figure: "latency", samples: [...samples, expect.anything()] },
+      { figure: "latency-p99", samples: [expect.anything()] },
+    ]);
     expect(status).toBe(1);
   });
 
