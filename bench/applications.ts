@@ -29,8 +29,8 @@ const PROGRAMS = new Map([
 ]);
 const LOAD = "--duration 40s --fault-interval 4s --rate 3 --seed 1";
 const ROUNDS = { early: 20, all: 200 };
-/** A shard does not begin by exploring, and keeps a journal. */
-const HUNT = "hunt --seed 1 --jobs 1 --budget 10h --keep-going --no-corpus --shrink-budget 0 --shard 1/2";
+/** The second shard of a service has no cases, and keeps a journal. */
+const HUNT = "hunt --seed 1 --jobs 1 --budget 10h --keep-going --no-corpus --shrink-budget 0 --shard 2/2";
 
 const own = fileURLToPath(new URL("../..", import.meta.url));
 const main = join(own, "dist/src/cli/main.js");

@@ -73,7 +73,8 @@ for (const bug of bugs) {
   );
   const first = cpuSeconds > MAX_CPU_SECONDS ? undefined : trials.find(({ status }) => status === "invalid");
   if (first) found++;
-  const outcome = first ? `${first.failure?.checker}: ${first.failure?.anomaly}, in ${first.cell}` : "missed";
+  const [failure] = first?.failures ?? [];
+  const outcome = first ? `${failure?.checker}: ${failure?.anomaly}, in ${first.cell}` : "missed";
   console.log(`${bug}: ${cpuSeconds.toFixed(1)} CPU-s, ${trials.length} trials, ${outcome}`);
 }
 if (bugs.length > 0) console.log(`found ${found} of ${bugs.length}`);

@@ -62,6 +62,8 @@ export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs 
   reopen?(engine: Engine<Entry>): Promise<void> | undefined;
   /** The violations in an entry that has just been recorded. They are reported at once. */
   sightingIn?(entry: Entry): Sighted | undefined;
+  /** Records the last entries, once no trial runs any more. */
+  settle?(engine: Engine<Entry>): void;
   /** Writes the state that must outlast the process, besides the journal. Called every minute, and at the end. */
   save?(): void;
   /** Called when no more trials run, before the conclusion. */
@@ -166,6 +168,7 @@ export async function conduct<Entry, Outcome>(
     });
     campaign.start?.(engine);
     await executor.saturate(step);
+    campaign.settle?.(engine);
     spent = engine.spent();
     for (const signature of cutoff.cause === undefined ? [] : sightings.undecided) {
       const message = `${signature} was neither confirmed nor dismissed before the search ended, and is not in its verdict`;

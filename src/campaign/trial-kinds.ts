@@ -5,7 +5,7 @@ import { scriptTrial } from "./explore/scripts/trial.ts";
 import { caseTrial } from "./explore/trial.ts";
 import { huntTrial } from "./hunt/trial.ts";
 import { realScenarioTrial, scenarioTrial } from "./suite/scenario-trial.ts";
-import { keptSuiteTrial, realSuiteTrial, suiteTrial } from "./suite/trial-kind.ts";
+import { drawnSuiteTrial, keptSuiteTrial, realSuiteTrial, suiteTrial } from "./suite/trial-kind.ts";
 import { sweepTrial } from "./sweep/trial.ts";
 import { tuneTrial } from "./tune/trial.ts";
 
@@ -13,6 +13,7 @@ export const trialKinds: readonly TrialKind[] = [
   sweepTrial,
   suiteTrial,
   keptSuiteTrial,
+  drawnSuiteTrial,
   realSuiteTrial,
   scenarioTrial,
   realScenarioTrial,

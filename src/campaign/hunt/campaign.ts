@@ -4,7 +4,7 @@ import { setMaxListeners } from "node:events";
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
-import { seededRandom } from "../../../core/runtime/random.ts";
+import { mergeScopes } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { ACCEPTED } from "../../findings/accepted.ts";
 import { hasAccepted, hashOf, type Scope, scopeOf } from "../../findings/review.ts";
@@ -16,6 +16,8 @@ import type { Campaign, Engine, Spent } from "../engine.ts";
 import { ExecutorError, OutOfTime } from "../executor/executor.ts";
 import { jobsIn } from "../executor/open.ts";
 import { clusterJobs } from "../executor/room.ts";
+import { CaseEntry } from "../explore/explorer.ts";
+import { coverageOfShards } from "../explore/scripts/scope.ts";
 import { type CampaignKind, type Joint, type Origin, originOfAll, type Part } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import { type Sighted, sightedIn } from "../sighted.ts";
@@ -23,10 +25,10 @@ import { bootsRealClusters, LeftOut, type Space, spaceOf, WorkloadChoice } from 
 import { breakdown, SPENT } from "../trial.ts";
 import { concludeHunt, type HuntEvent, type HuntOutcome } from "./conclusion.ts";
 import { SEEDS } from "./draft.ts";
-import { Hunter } from "./hunter.ts";
+import { Hunter, seedOfShard } from "./hunter.ts";
+import { Explored } from "./ledger.ts";
 import { Sizer } from "./size.ts";
 import { StoredCorpus } from "./stored-corpus.ts";
-import { CaseEntry, Exploring } from "./strategies/exploring.ts";
 import { HuntResult, type HuntTask, huntTrial } from "./trial.ts";
 
 const HuntFields = z.object({
@@ -58,6 +60,7 @@ const entryWith = (plan: z.ZodType<PlanInput>) =>
         z.union([
           CaseEntry,
           z.object({ space: StoredSpace }),
+          z.object({ explored: Explored }),
           z.object({ abandoned: z.number(), isUnneeded: z.boolean().optional(), ...SPENT }),
           z.object({ trial: z.number(), result: HuntResult, ...SPENT }),
         ]),
@@ -81,16 +84,24 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
     return new Hunt(settings, session, space, origin);
   },
   join(settings, session, shards): Joint<Entry, HuntOutcome> {
-    const space = spaceOfAll(settings.input, shards.map(spaceIn), session);
+    const parts = shards.map(wholeShard);
+    const space = spaceOfAll(
+      settings.input,
+      parts.flatMap((part) => part.space ?? []),
+      session,
+    );
     const corpus = settings.corpus ? new StoredCorpus(space, session) : undefined;
     const hunter = new Hunter(space, settings.seed ?? seedOf(settings, shards[0] as Origin));
     const scope = huntScope(settings, space, originOfAll(shards));
     const trials = new OpenTrials(hunter);
+    const explored = parts.flatMap((part) => part.explored ?? []);
+    const coverage = coverageOfShards(explored.map((each) => each.coverage));
+    hunter.ledger.explored = coverage && { coverage, scope: mergeScopes(explored.map((each) => each.scope)) };
     return {
       absorb(entry) {
         if (!("case" in entry)) return trials.absorb(entry);
-        countCase(hunter, entry.outcome, session);
-        hunter.ledger.account(entry.outcome, entry.strategy);
+        countFailure(hunter, entry.outcome, session);
+        hunter.countCase(entry.outcome, entry.strategy);
       },
       // Only the first run of a finding is shown.
       runsOf(entry) {
@@ -111,10 +122,10 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
 };
 
 /**
- * A hunt in a single shard has cases too, and a merge counts each that failed as a trial. The journal has no plans of cases,
- * and another release would draw other scripts, so the plan comes from the stored run.
+ * A merge counts each case that failed as a trial. The journal has no plans of cases, and another release would draw other
+ * scripts, so the plan comes from the stored run.
  */
-function countCase({ ledger }: Hunter, outcome: HuntResult, { gate }: Session): void {
+function countFailure({ ledger }: Hunter, outcome: HuntResult, { gate }: Session): void {
   if (outcome.validity !== "invalid") return;
   ledger.trials.invalid++;
   const { stored, violations } = outcome;
@@ -128,6 +139,7 @@ class OpenTrials {
   readonly tasks = new Map<number, HuntTask>();
   readonly #hunter: Hunter | undefined;
   space: StoredSpace | undefined;
+  explored: Explored | undefined;
 
   constructor(hunter?: Hunter) {
     this.#hunter = hunter;
@@ -144,6 +156,7 @@ class OpenTrials {
       this.tasks.delete(entry.trial);
       if (task !== undefined) this.#hunter?.absorb(task, entry.result);
     } else if ("space" in entry) this.space = entry.space;
+    else if ("explored" in entry) this.explored = entry.explored;
   }
 }
 
@@ -159,7 +172,6 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   readonly #session: Session<HuntEvent>;
   readonly #corpus: StoredCorpus | undefined;
   readonly #recalled: number;
-  readonly #exploring: Exploring;
   readonly #open: OpenTrials;
   readonly #planned: number | undefined;
   readonly #seeds = new Set<number>();
@@ -188,14 +200,14 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     this.#corpus = corpus ? new StoredCorpus(space, session) : undefined;
     const memory = this.#corpus?.recall(origin.shard);
     this.#recalled = memory?.failing.length ?? 0;
-    this.hunter = new Hunter(space, seedOf(settings, origin), memory, new Sizer());
+    const limits = { budget: this.budget, trials: this.#planned, shard: origin.shard };
+    this.hunter = new Hunter(space, seedOf(settings, origin), memory, new Sizer(), limits);
     this.#open = new OpenTrials(this.hunter);
-    this.#exploring = new Exploring(this.hunter, origin.shard.count);
   }
 
   get tally(): Tally {
     const { total, trials } = this.hunter.ledger;
-    const cases = (total === 0 && this.#exploring.passed) || undefined;
+    const cases = (total === 0 && this.hunter.exploring.passed) || undefined;
     return { done: total, planned: this.#planned, cases, invalid: trials.invalid, broken: trials.broken };
   }
 
@@ -207,20 +219,18 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   }
 
   absorb(entry: Entry): void {
-    if ("begun" in entry || "case" in entry) this.#exploring.absorb(entry);
+    if ("begun" in entry || "case" in entry) this.hunter.absorbCase(entry);
     else this.#open.absorb(entry);
-    if ("case" in entry) this.hunter.ledger.account(entry.outcome, entry.strategy);
     if (!("task" in entry)) return;
     this.#begun = Math.max(this.#begun, entry.trial);
     this.#seeds.add(entry.task.draft.seed);
   }
 
   start(engine: Engine<Entry>): void {
-    const { space, seed, scheduler } = this.hunter;
+    const { space, seed } = this.hunter;
     const { system, place, workloads, leftOut, fixed } = space;
     const faults = space.faults.map(({ name }) => name);
     this.hunter.resume(this.#begun, this.#seeds);
-    scheduler.strategies.set("exploring", this.#exploring.strategy(engine, this.budget, this.#planned));
     this.#interrupted = [...this.#open.tasks];
     if (this.#open.space === undefined) engine.record({ space: { place, workloads, leftOut, faults } });
     this.#session.notify({
@@ -247,11 +257,9 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     const isHopeless = ledger.trials.broken === ledger.total && ledger.total >= HOPELESS;
     const isDrawn = ledger.total + this.#open.tasks.size >= (this.#planned ?? Infinity);
     if ((isFound && this.#unconfirmed.length === 0) || isHopeless || isDrawn) return undefined;
-    const drawn = this.#unconfirmed.shift() ?? this.hunter.next(engine.remaining());
-    if (drawn instanceof Promise) return drawn;
+    const task = this.#unconfirmed.shift() ?? this.hunter.next(engine);
+    if (task instanceof Promise) return task;
     const trial = this.#begun + 1;
-    // Without a budget, nothing may depend on the speed of the machine.
-    const task = { ...drawn, isEstimated: this.budget === undefined };
     engine.record({ trial, task });
     return this.#run(trial, task, engine);
   }
@@ -287,6 +295,13 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     this.#session.notify({ kind: "found", signatures, seconds, report: result.stored?.report });
   }
 
+  /** A merge cannot tell from the entries of cases what they have left out. */
+  settle(engine: Engine<Entry>): void {
+    const explored = this.hunter.exploring.explored();
+    this.hunter.ledger.explored = explored;
+    if (explored !== undefined) engine.record({ explored });
+  }
+
   save(): void {
     this.#corpus?.remember(this.hunter);
   }
@@ -295,7 +310,6 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     const { broken, trials, total } = this.hunter.ledger;
     if (broken[0]?.refused && trials.broken === total) throw new UsageError(broken[0].summary);
     if (this.#planned === 0) return undefined;
-    this.#exploring.conclude();
     const budget = total >= (this.#planned ?? Infinity) ? undefined : this.budget;
     return concludeHunt(this.hunter, this.#scope, this.#session, spent, budget);
   }
@@ -319,18 +333,17 @@ function huntScope({ input, corpus }: HuntSettings, space: Space, origin: Origin
   };
 }
 
-/** Each shard has its own seed. If none is given, it is derived from the start time. */
-function seedOf(settings: HuntSettings, { started, shard }: Origin): number {
-  const seed = settings.seed ?? Date.parse(started) % SEEDS;
-  return shard.count === 1 ? seed : seededRandom(seed).fork("shard").fork(shard.index).below(SEEDS);
+/** If no seed is given, it is derived from the start time. */
+function seedOf({ seed }: HuntSettings, { started, shard }: Origin): number {
+  return seedOfShard(seed ?? Date.parse(started) % SEEDS, shard);
 }
 
 /** Throws UsageError if the shard lacks trials. */
-function spaceIn(part: Part<Entry>): StoredSpace {
+function wholeShard(part: Part<Entry>): OpenTrials {
   const open = new OpenTrials();
   part.replay(open);
   if (open.space === undefined || open.tasks.size > 0) throw part.incomplete();
-  return open.space;
+  return open;
 }
 
 /** What any shard could draw. */

@@ -60,7 +60,7 @@ export async function concludeHunt(
     {
       ...scope,
       rateOf: ({ length }) => ({ failed: length, runs: hunter.ledger.total }),
-      lengthOf: () => ({ cases: hunter.ledger.explored?.cases ?? 0, trials: hunter.ledger.total }),
+      lengthOf: () => ({ cases: hunter.ledger.explored?.coverage.cases ?? 0, trials: hunter.ledger.total }),
     },
     session,
   );

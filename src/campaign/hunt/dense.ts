@@ -5,7 +5,6 @@ import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import type { Fault } from "../../../core/fault.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import type { Omission } from "../../../core/scope.ts";
 import { median } from "../../../core/statistics.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { isOutage } from "../../search/dense/outages.ts";
@@ -69,21 +68,7 @@ export function isStore({ system, workloads }: Space): boolean {
 
 /** Whether the hunt may choose when faults start. An attached cluster may be in use, and is left more time to recover. */
 export function isTimingOpen({ fixed, place }: Space): boolean {
-  return (
-    (fixed.faultInterval ?? fixed.roundsPerBoot ?? fixed.faultSchedule) === undefined && place !== "attached"
-  );
-}
-
-/** A hunt in a suite easily inherits a `faultInterval` that was meant for the other tests. */
-export function withoutDenseRuns(space: Space): Omission[] {
-  if (!isStore(space) || space.fixed.faultInterval === undefined || space.place === "attached") return [];
-  return [
-    {
-      what: "a hunt's own timing of faults",
-      why: "faultInterval fixes that timing, so the hunt may miss bugs",
-      remedy: "Set `faultInterval` only in the matrices that do not hunt.",
-    },
-  ];
+  return (fixed.roundsPerBoot ?? fixed.faultSchedule) === undefined && place !== "attached";
 }
 
 /** The share of the dense runs that have this fault among `all`. Undefined for a fault that is drawn by its weight. */

@@ -1,21 +1,27 @@
 /**
- * The search: what the results so far have shown, for the strategies that propose the next trial. It has no clock and
- * does no I/O. Apart from the trials that are in progress, its state is a fold of `absorb` over tasks and results.
+ * The search of every hunt, alone or in a suite. `next` proposes a run or begins a case, and `absorb` and `absorbCase`
+ * take the results. Apart from the work that is in progress, the hunter's state is a fold over those results.
  */
+
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import { nodeNames } from "../../../core/plan/services.ts";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import type { Shard } from "../../settings/shard.ts";
+import type { Engine } from "../engine.ts";
+import type { CaseEntry } from "../explore/explorer.ts";
+import type { FinishedCase } from "../explore/source.ts";
 import { workOf } from "../observation/cost.ts";
 import type { Observation } from "../observation/observation.ts";
 import { type Unreached, unreachedInBoth } from "../observation/unreached.ts";
 import { Shares } from "../shares.ts";
 import type { Space, WorkloadChoice } from "../space/space.ts";
 import { FailoverEstimate, isStore } from "./dense.ts";
-import type { Draft } from "./draft.ts";
+import { type Draft, SEEDS } from "./draft.ts";
 import { Ledger } from "./ledger.ts";
 import { Scheduler } from "./scheduler.ts";
 import type { Sizer } from "./size.ts";
 import { Avoider, workloadKey } from "./strategies/avoiding.ts";
+import { Exploring } from "./strategies/exploring.ts";
 import { longWaits } from "./strategies/long-waits.ts";
 import { Outlaster } from "./strategies/outlasting.ts";
 import { asRun, type HuntResult, type HuntTask } from "./trial.ts";
@@ -24,6 +30,19 @@ import { asRun, type HuntResult, type HuntTask } from "./trial.ts";
 export interface Memory {
   /** Drafts that showed a violation: they are repeated first. */
   readonly failing: readonly Draft[];
+}
+
+/** The part of a hunt that one hunter makes. */
+export interface Limits {
+  /** In seconds. */
+  readonly budget?: number | undefined;
+  readonly trials?: number | undefined;
+  readonly shard: Shard;
+}
+
+/** Each shard of a hunt has its own seed. */
+export function seedOfShard(seed: number, { index, count }: Shard): number {
+  return count === 1 ? seed : seededRandom(seed).fork("shard").fork(index).below(SEEDS);
 }
 
 export class Hunter {
@@ -41,13 +60,13 @@ export class Hunter {
   readonly outlaster = new Outlaster();
   readonly failover: FailoverEstimate;
   readonly avoider = new Avoider();
+  readonly exploring: Exploring;
   readonly scheduler: Scheduler;
+  readonly #limits: Limits | undefined;
   /** The trials that added features, each with the number of features after it. */
   readonly growth: { readonly trial: number; readonly features: number }[] = [];
   /** The guests' own code that no trial has run, in the files that some trial has loaded. */
   unreached: Unreached = {};
-  /** The nodes that the scripts have shown a store to need. Its trials do not expect service without them. */
-  essentialNodes: readonly string[] = [];
   readonly #longWaits = longWaits(this.outlaster);
   readonly #workloads = new Shares((workload: string) => this.#share(workload));
   /** The workloads of the ordinary trials in progress. */
@@ -58,7 +77,8 @@ export class Hunter {
   /** How many of the issued trials are not ordinary. */
   #outlasting = 0;
 
-  constructor(space: Space, seed: number, memory: Memory = { failing: [] }, sizer?: Sizer) {
+  /** Without `limits`, the hunter is no hunt of its own: it only draws runs for another campaign, and has no cases. */
+  constructor(space: Space, seed: number, memory: Memory = { failing: [] }, sizer?: Sizer, limits?: Limits) {
     const { deterministic, system } = space;
     const sizes = isStore(space) ? space.nodes : system.swarm?.nodes;
     const isCluster =
@@ -69,6 +89,8 @@ export class Hunter {
     this.failover = new FailoverEstimate(space);
     const fits = ({ workload }: Draft): boolean => space.workloads.some(({ name }) => name === workload);
     this.recalled = memory.failing.filter(fits);
+    this.#limits = limits;
+    this.exploring = new Exploring(this, limits);
     this.scheduler = new Scheduler(this);
   }
 
@@ -79,12 +101,12 @@ export class Hunter {
   }
 
   /**
-   * Draws a trial that takes at most `seconds` of real time, if one can be that short. Throws UsageError if none can be
-   * drawn. Only a campaign, which may have added exploring, can get the promise of a case.
+   * Draws a run for the caller to make, or begins a case on the `engine`, whose `record` must pass the entries to
+   * `absorbCase`. The promise resolves when it is worth asking again. Throws UsageError if no run can be drawn.
    */
   next(): HuntTask;
-  next(seconds: number): HuntTask | Promise<void>;
-  next(seconds = Infinity): HuntTask | Promise<void> {
+  next(engine: Engine<CaseEntry>): HuntTask | Promise<void>;
+  next(engine?: Engine<CaseEntry>): HuntTask | Promise<void> {
     const { total, signatures } = this.ledger;
     this.#outlasting = Math.max(this.#outlasting, total - this.ordinary.total);
     const number = Math.max(this.#issued, total) + 1;
@@ -95,7 +117,8 @@ export class Hunter {
       number,
       random,
       workload: due,
-      secondsLeft: seconds,
+      secondsLeft: engine?.remaining() ?? Infinity,
+      engine,
       waits: this.#longWaits.affordable(),
       weight: (key) => this.avoider.weightOf(key),
     });
@@ -104,11 +127,32 @@ export class Hunter {
     const { workload, outlasts } = trial.draft;
     if (outlasts === undefined) this.#running.push(workload);
     else this.#outlasting++;
-    const essentialNodes = nodeNames(trial.plan.nodes ?? 0).filter((node) =>
-      this.essentialNodes.includes(node),
-    );
+    const needed = this.exploring.essentialNodes;
+    const essentialNodes = nodeNames(trial.plan.nodes ?? 0).filter((node) => needed.includes(node));
     const plan = essentialNodes.length > 0 ? { essentialNodes, ...trial.plan } : trial.plan;
-    return { ...trial, plan, known: signatures };
+    // Without a budget, nothing may depend on the speed of the machine.
+    const isEstimated = this.#limits && this.#limits.budget === undefined;
+    return { ...trial, plan, known: signatures, isEstimated };
+  }
+
+  /** Returns the case that the entry ends. Only a case that fails counts as a trial, since the others are too small. */
+  absorbCase(entry: CaseEntry): FinishedCase | undefined {
+    const { ledger } = this;
+    const finished = this.exploring.absorbCase(entry);
+    if (finished?.result.validity === "invalid") {
+      ledger.trials.invalid++;
+      ledger.sightings.add(ledger.total, finished.job.subject.workload, finished.plan, finished.result);
+    }
+    if ("case" in entry) this.countCase(entry.outcome, entry.strategy);
+    return finished;
+  }
+
+  /** Adds a case to the accounts and the coverage. */
+  countCase(result: HuntResult, strategy: string | undefined): void {
+    this.ledger.account(result, strategy);
+    if (result.validity === "broken") return;
+    this.unreached = unreachedInBoth(this.unreached, result.unreached ?? {});
+    if (result.validity !== "unknown") this.ledger.coverCase(result);
   }
 
   absorb(task: HuntTask, result: HuntResult): void {

@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
 import { mergeAssertions } from "../../../core/result/assertions/summary.ts";
-import { numberOr, UncheckedPlan } from "../../../core/result/schemas.ts";
+import { numberOr, ScopeSchema, UncheckedPlan } from "../../../core/result/schemas.ts";
 import { type Unsuccessful, unsuccessfulInAll } from "../../../core/result/unsuccessful.ts";
 import { hitsOf } from "../../../core/result.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
@@ -12,7 +12,7 @@ import { withoutDrawnSteps } from "../../../core/script/step-scope.ts";
 import { type Finding, findingOf } from "../../findings/finding.ts";
 import { Sightings, trialsOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
-import type { ExploreCoverage } from "../explore/summary.ts";
+import { ExploreCoverage } from "../explore/summary.ts";
 import type { Observation } from "../observation/observation.ts";
 import { scopeOfTrial } from "../scope.ts";
 import { Breakdown } from "../trial.ts";
@@ -59,6 +59,10 @@ export const Rerun = z.object({
 });
 export type Rerun = z.infer<typeof Rerun>;
 
+/** What the cases of a hunt have covered. */
+export const Explored = z.object({ coverage: ExploreCoverage, scope: ScopeSchema });
+export type Explored = z.infer<typeof Explored>;
+
 export class Ledger {
   readonly trials = { valid: 0, invalid: 0, unknown: 0, broken: 0 };
   readonly workloads = new Map<string, WorkloadTally>();
@@ -72,8 +76,7 @@ export class Ledger {
   readonly finders = new Map<number, string>();
   readonly reruns: Rerun[] = [];
   assertions: readonly AssertionSummary[] = [];
-  explored: ExploreCoverage | undefined;
-  exploredScope: Partial<Scope> | undefined;
+  explored: Explored | undefined;
   /** The faults that took effect in a decided case. */
   readonly exploredFaults = new Set<string>();
   operations = 0;
@@ -130,11 +133,7 @@ export class Ledger {
     if (result.assertions !== undefined)
       this.assertions = mergeAssertions([this.assertions, result.assertions]);
     tally.unsuccessful = unsuccessfulInAll([tally.unsuccessful, result.unsuccessful]);
-    const scope = scopeOfTrial(result);
-    tally.scope = mergeScopes([
-      tally.scope,
-      (task.draft.aim ?? task.draft.failoverRatio) ? withoutDrawnSteps(scope) : scope,
-    ]);
+    tally.scope = mergeScopes([tally.scope, scopeOfRun(task.draft, result)]);
     this.operations += result.counts.operations;
     this.seconds += result.counts.virtualSeconds;
     if (result.validity === "unknown") tally.undecided = result.summary;
@@ -155,6 +154,11 @@ export class Ledger {
     this.accountant.count(strategy, result);
     if (result.validity === "invalid" && !this.finders.has(this.total))
       this.finders.set(this.total, strategy);
+  }
+
+  coverCase({ faults, points }: Observation): void {
+    for (const each of faults) if (hitsOf(each) > 0) this.exploredFaults.add(each.fault);
+    for (const point of points) this.points.add(point);
   }
 
   tallyOf(workload: string): WorkloadTally {
@@ -186,4 +190,15 @@ export class Ledger {
 function outcomeOfRerun(signature: string, result: HuntResult): Rerun["outcome"] {
   if (result.validity === "broken" || result.validity === "unknown") return "undecided";
   return result.violations.some((each) => each.signature === signature) ? "repeated" : "not repeated";
+}
+
+/** The scope of a run as part of a hunt, which has drawn the run's steps, and need not recommend a hunt. */
+export function scopeOfRun({ aim, failoverRatio }: Draft, result: Observation): Partial<Scope> {
+  const whole = scopeOfTrial(result);
+  const scope = (aim ?? failoverRatio) ? withoutDrawnSteps(whole) : whole;
+  const advice = /, or (use faultline hunt|run `npx faultline hunt`)/;
+  const notCompared = (scope.notCompared ?? []).map((each) =>
+    each.remedy ? { ...each, remedy: each.remedy.replace(advice, "") } : each,
+  );
+  return { ...scope, notCompared };
 }

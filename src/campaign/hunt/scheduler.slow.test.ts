@@ -71,7 +71,7 @@ it("scales the dense runs of a store by its measured failover", () => {
   expect(ratioAfter({ elections: 2, failoverSeconds: 20 })).toBe(10);
 });
 
-it("draws no dense run for a service, or if the user has set the interval of faults", () => {
-  const drafts = [...hunted(service, {}, 2), ...hunted(store, { nodes: 3, faultInterval: 7 }, 2)];
-  expect(drafts.filter(({ failoverRatio }) => failoverRatio)).toEqual([]);
+it("draws dense runs for a store, whatever its interval of faults, and none for a service", () => {
+  const drafts = [...hunted(service, {}, 2), ...hunted(store, { nodes: 3, faultInterval: 7 }, 1)];
+  expect(drafts.map(({ failoverRatio }) => failoverRatio)).toEqual([undefined, undefined, 0.75]);
 });

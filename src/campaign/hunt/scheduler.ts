@@ -12,8 +12,7 @@ import { failures } from "./strategies/recalled.ts";
 import type { Finished, Proposal, Strategy, Turn } from "./strategies/strategy.ts";
 
 interface Share {
-  /** Without it, the strategy is missing until a campaign adds it. */
-  readonly make?: (hunter: Hunter) => Strategy;
+  readonly make: (hunter: Hunter) => Strategy;
   /** The turns of each `CYCLE` in which it is asked; all by default. */
   readonly turns?: readonly number[];
   /** The share of the hunt's work that it may take. For `exploring`, that is the share of the opening. */
@@ -24,7 +23,7 @@ const CYCLE = 6;
 
 /** The strategies in the order in which they are asked. The last one always has a trial. */
 const SHARES: { readonly [name: string]: Share } = {
-  exploring: { work: 1 / 3 },
+  exploring: { make: (hunter) => hunter.exploring, work: 1 / 3 },
   failures: { make: failures },
   aiming: { make: (hunter) => new Aiming(hunter) },
   watches: { make: watches },
@@ -37,7 +36,7 @@ export class Scheduler {
   readonly strategies = new Map<string, Strategy>();
 
   constructor(hunter: Hunter) {
-    for (const [name, { make }] of Object.entries(SHARES)) if (make) this.strategies.set(name, make(hunter));
+    for (const [name, { make }] of Object.entries(SHARES)) this.strategies.set(name, make(hunter));
   }
 
   next(turn: Turn): NonNullable<Proposal["trial"]> {

@@ -10,24 +10,13 @@ import { withoutScripts } from "./strategies/exploring.ts";
 import type { Ending, HuntCoverage } from "./summary.ts";
 
 const UNDRAWN = { why: "no checked run injected these faults", remedy: MORE_TIME };
-/** A hunt in shards draws no scripts, however long it runs. */
-const forScripts = (ending: Ending): string =>
-  `Use a larger \`${ending === undefined ? "--trials" : "--budget"}\` without \`--shard\`, or run \`npx faultline explore\`.`;
 
-export function scopeOfHunt({ ledger, space }: Hunter, coverage: HuntCoverage, ending: Ending): Scope {
-  const { workloads, faults, points, leftOut, unreachedLines } = coverage;
+export function scopeOfHunt(hunter: Hunter, coverage: HuntCoverage, ending: Ending): Scope {
+  const { ledger, space } = hunter;
   const ofTrials = [...ledger.workloads].map(([name, { scope }]) =>
     space.workloads.length > 1 ? within(`workload ${name}`, scope, ["checker", "operation"]) : scope,
   );
-  const undeclared = leftOut.filter(({ reason }) => reason === UNDECLARED).map(({ name }) => name);
-  const wider = [...faults.covered, ...faults.missed, undeclared[0]].join(",");
-  const wasDrawn = (fault: string): boolean =>
-    [...ledger.workloads.values()].some((tally) => tally.faults.has(fault));
-  const unrun = workloads.missed.filter((name) =>
-    coverage.undecided.every(({ workload }) => workload !== name),
-  );
   const lastUndecided = [...ledger.workloads.values()].findLast(({ undecided }) => undecided)?.undecided;
-  const unreached = omitted(points.missed, "no run reached these coverage points in the system's code");
   const scope = mergeScopes([
     {
       notCompared: coverage.undecided.map(({ workload, reason }) => ({
@@ -37,62 +26,65 @@ export function scopeOfHunt({ ledger, space }: Hunter, coverage: HuntCoverage, e
       })),
       notTried: [
         ...cutShort(ending === "interrupted" ? ["further runs"] : [], "interruption"),
-        ...omitted(
-          unrun.filter((name) => ledger.cutWorkloads.has(name)).map((name) => `workload ${name}`),
-          "the budget ended during the first run",
-          MORE_TIME,
-        ),
-        ...omitted(
-          unrun.filter((name) => !ledger.cutWorkloads.has(name)).map((name) => `workload ${name}`),
-          "the hunt ended before their first run",
-          MORE_TIME,
-        ),
-        ...faults.missed.map(
-          (what): Omission => ({
-            kind: "fault",
-            what,
-            ...(wasDrawn(what) ? { why: "never took effect" } : UNDRAWN),
-          }),
-        ),
+        ...undrawnBy(hunter, coverage),
       ],
     },
-    ...ofTrials.map(withoutAdviceToHunt),
-    ledger.exploredScope,
+    ...ofTrials,
+    ledger.explored?.scope,
     {
       notCompared: undecided("run", ledger.trials.unknown, ledger.trials.broken, lastUndecided),
-      notTried: [
-        ...unmet([ledger]),
-        ...omitted(
-          undeclared,
-          "the system does not declare that it survives these faults",
-          `List them in the system's \`swarm.faults\`, or add \`--faults ${wider}\`.`,
-        ).flatMap((each) => (isAskedFor(space, "fault", each.what) ? each : routine([each]))),
-        ...routine([
-          // The cases of a service do not report their coverage.
-          ...omitted(
-            unreachedWords(unreachedLines),
-            `no ${space.system.services && ledger.explored ? "random " : ""}run reached this code`,
-          ),
-          ...(ledger.explored?.events.drawn ? [] : withoutScripts(space, forScripts(ending))),
-        ]),
-        ...(hasOwnSystem(space) ? unreached : routine(unreached)),
-        ...leftOut.flatMap(({ kind, name, reason }) => {
-          if (reason === UNDECLARED) return [];
-          const left = omitted([kind === "fault" ? name : `workload ${name}`], reasonInWords(reason));
-          return isAskedFor(space, kind, name) ? left : routine(left);
-        }),
-      ],
+      notTried: [...unmet([ledger]), ...unreachedBy(hunter, coverage)],
     },
   ]);
   return withRoutineFailures(ending === undefined ? withMoreTrials(scope) : scope);
 }
 
-/** A single run recommends a hunt for what it cannot compare. */
-function withoutAdviceToHunt(scope: Partial<Scope>): Partial<Scope> {
-  const notCompared = (scope.notCompared ?? []).map((each) =>
-    each.remedy
-      ? { ...each, remedy: each.remedy.replace(/, or (use faultline hunt|run `npx faultline hunt`)/, "") }
-      : each,
-  );
-  return { ...scope, notCompared };
+/** The workloads and faults that the hunt may draw, but has not tested. */
+export function undrawnBy({ ledger }: Hunter, coverage: HuntCoverage): Omission[] {
+  const wasDrawn = (fault: string): boolean =>
+    [...ledger.workloads.values()].some((tally) => tally.faults.has(fault));
+  const unrun = (isCut: boolean): string[] =>
+    coverage.workloads.missed
+      .filter((name) => coverage.undecided.every(({ workload }) => workload !== name))
+      .flatMap((name) => (ledger.cutWorkloads.has(name) === isCut ? `workload ${name}` : []));
+  return [
+    ...omitted(unrun(true), "the budget ended during the first run", MORE_TIME),
+    ...omitted(unrun(false), "the hunt ended before their first run", MORE_TIME),
+    ...coverage.faults.missed.map(
+      (what): Omission => ({
+        kind: "fault",
+        what,
+        ...(wasDrawn(what) ? { why: "never took effect" } : UNDRAWN),
+      }),
+    ),
+  ];
+}
+
+/** What the hunt may not draw, and the code and the scripts that it has not reached. */
+export function unreachedBy({ ledger, space }: Hunter, coverage: HuntCoverage): Omission[] {
+  const { faults, points, leftOut, unreachedLines } = coverage;
+  const undeclared = leftOut.filter(({ reason }) => reason === UNDECLARED).map(({ name }) => name);
+  const wider = [...faults.covered, ...faults.missed, undeclared[0]].join(",");
+  const unreached = omitted(points.missed, "no run reached these coverage points in the system's code");
+  return [
+    ...omitted(
+      undeclared,
+      "the system does not declare that it survives these faults",
+      `List them in the system's \`swarm.faults\`, or add \`--faults ${wider}\`.`,
+    ).flatMap((each) => (isAskedFor(space, "fault", each.what) ? each : routine([each]))),
+    ...routine([
+      // The cases of a service do not report their coverage.
+      ...omitted(
+        unreachedWords(unreachedLines),
+        `no ${space.system.services && ledger.explored ? "random " : ""}run reached this code`,
+      ),
+      ...(ledger.explored?.coverage.events.drawn ? [] : withoutScripts(space)),
+    ]),
+    ...(hasOwnSystem(space) ? unreached : routine(unreached)),
+    ...leftOut.flatMap(({ kind, name, reason }) => {
+      if (reason === UNDECLARED) return [];
+      const left = omitted([kind === "fault" ? name : `workload ${name}`], reasonInWords(reason));
+      return isAskedFor(space, kind, name) ? left : routine(left);
+    }),
+  ];
 }

@@ -128,7 +128,7 @@ export function summarize(hunter: Hunter, ending?: Ending): HuntSummary {
     assertions,
     coverage,
     ...(accounts && { accounts }),
-    ...(ledger.explored && { explored: ledger.explored }),
+    ...(ledger.explored && { explored: ledger.explored.coverage }),
   };
 }
 
@@ -171,7 +171,7 @@ function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCovera
     .flatMap(({ scope }) => scope.notCompared)
     .find(({ kind, what }) => kind === "checker" && what === DEFINITION);
   if (defect !== undefined) return defect.detail;
-  const incomplete = whyIncomplete([...ledger.workloads.values(), { scope: ledger.exploredScope }]);
+  const incomplete = whyIncomplete([...ledger.workloads.values(), { scope: ledger.explored?.scope }]);
   if (incomplete !== undefined) return incomplete;
   const decided = ledger.trials.valid + ledger.trials.invalid;
   if (decided === 0) return `no run reached a verdict: ${undecided[0]?.reason}`;
@@ -182,7 +182,7 @@ function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCovera
   return undefined;
 }
 
-function coverageOf({ space, ledger, features, growth, unreached }: Hunter): HuntCoverage {
+export function coverageOf({ space, ledger, features, growth, unreached }: Hunter): HuntCoverage {
   const tallies = [...ledger.workloads];
   const workloads = space.workloads.map(({ name }) => name);
   const effective = tallies.flatMap(([, { faults }]) =>

@@ -7,7 +7,7 @@ import { kindOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
-import { type Allowance, runMetered } from "../observation/cost.ts";
+import { type Allowance, type Played, runMetered } from "../observation/cost.ts";
 import { failoversIn, Observation, observe } from "../observation/observation.ts";
 import { Breakdown, breakdown } from "../trial.ts";
 import { Draft } from "./draft.ts";
@@ -72,14 +72,23 @@ export function restarted<Task extends Pick<HuntTask, "plan" | "draft">>(task: T
   };
 }
 
-async function simulated(task: HuntTask, context: TrialContext): Promise<Observation> {
-  const { plan, draft, known, allowance, isEstimated } = task;
-  const first = await runMetered(plan, { ...context, isEstimated }, allowance);
+/** Makes the simulated run of a task, and stores nothing. */
+export async function playTask(
+  { plan, draft, allowance, isEstimated }: HuntTask,
+  context: TrialContext,
+): Promise<{ readonly run: Played; readonly seen: Observation }> {
+  const run = await runMetered(plan, { ...context, isEstimated }, allowance);
   const seen = {
-    ...observe(draft.workload, first),
-    ...(draft.failoverRatio !== undefined && failoversIn(first)),
-    ...(draft.target !== undefined && { hasFailedOver: hasFailedOver(first, draft.target) }),
+    ...observe(draft.workload, run),
+    ...(draft.failoverRatio !== undefined && failoversIn(run)),
+    ...(draft.target !== undefined && { hasFailedOver: hasFailedOver(run, draft.target) }),
   };
+  return { run, seen };
+}
+
+async function simulated(task: HuntTask, context: TrialContext): Promise<Observation> {
+  const { draft, known } = task;
+  const { run: first, seen } = await playTask(task, context);
   if (!isNew(seen, known)) return seen;
   const again = await context.keep(asRun(task, seen).plan, first);
   if (!isNew(observe(draft.workload, again), known))

@@ -9,9 +9,10 @@ export function accountsOf(trials: readonly Trial[]): Accounts | undefined {
   const made = trials.filter(({ status }) => status !== "broken");
   for (const trial of made) {
     const { strategy, accounts, status: validity, operations, seconds: virtualSeconds } = trial;
-    if (strategy !== undefined)
+    // The accounts of a trial with cases include the trial's own run.
+    if (strategy !== undefined && trial.search === undefined && trial.runs === undefined)
       accountant.count(strategy, { ...trial, validity, counts: { operations, virtualSeconds } });
-    else if (trial.search === undefined || accounts === undefined) return undefined;
+    else if (accounts === undefined) return undefined;
     if (accounts !== undefined) accountant.add(accounts);
   }
   return made.length === 0 ? undefined : accountant.accounts;

@@ -3,7 +3,6 @@
 import { relative } from "node:path";
 import { slashed } from "../../../cluster/files.ts";
 import { type PlanInput, parse } from "../../../core/plan.ts";
-import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { readAccepted } from "../../findings/accepted.ts";
 import { storedHeadline } from "../../findings/figure.ts";
@@ -22,9 +21,6 @@ import { awaitTrial } from "../executor/patience.ts";
 import { MOST_CLUSTERS } from "../executor/room.ts";
 import { type News, runTrial } from "../executor/threads.ts";
 import { explorerOf } from "../explore/source.ts";
-import { Hunter } from "../hunt/hunter.ts";
-import { Sizer } from "../hunt/size.ts";
-import { StoredCorpus } from "../hunt/stored-corpus.ts";
 import {
   createDirectory,
   finishDirectory,
@@ -37,10 +33,8 @@ import {
 import { withMeasuredLoad } from "../measured-load.ts";
 import type { Progress, Tally } from "../progress.ts";
 import type { Sighted } from "../sighted.ts";
-import { spaceOf } from "../space/space.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
-import { type ExploredCell, exploreCell, HuntScripts } from "./exploring.ts";
 import { requireComparable } from "./measured-night.ts";
 import { secondsForRechecks } from "./memory/real-rechecks.ts";
 import { isSuiteFile } from "./named.ts";
@@ -49,11 +43,13 @@ import { SuiteProgress } from "./progress.ts";
 import { isMeasured } from "./readings.ts";
 import { type Decided, realScenarioTrial, type ScenarioTask, scenarioTrial } from "./scenario-trial.ts";
 import { type Hands, schedule } from "./scheduler.ts";
+import { type ExploredCell, exploreCell } from "./searches/exploring.ts";
+import { HuntedCell } from "./searches/hunting.ts";
 import { runsSideBySide } from "./side-by-side.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
 import { type Attempt, keyOf, Trial } from "./trial.ts";
-import { keptOf, keptSuiteTrial, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
+import { drawnSuiteTrial, keptOf, keptSuiteTrial, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
 
 /**
  * A suite that is resumed also repeats the trials that hit an internal error. `budget` is in seconds, and
@@ -141,12 +137,6 @@ function conductSuite(
   });
 }
 
-interface Hunt {
-  readonly hunter: Hunter;
-  readonly corpus: StoredCorpus;
-  readonly scripts: HuntScripts;
-}
-
 class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   readonly plans: readonly PlanInput[];
   readonly budget: number | undefined;
@@ -161,7 +151,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   readonly #progress: SuiteProgress;
   readonly #trials = new Map<string, Trial>();
   readonly #counts = { valid: 0, invalid: 0, unknown: 0, broken: 0 };
-  readonly #hunts = new Map<string, Hunt>();
+  readonly #hunts = new Map<string, HuntedCell>();
   /** The trials that explore. One that is under way may have findings already. */
   readonly #explored: ExploredCell[] = [];
   next: () => Promise<void> | undefined = () => undefined;
@@ -196,7 +186,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   progress({ spent, executor }: Engine<Trial>): Pick<Progress, "cells" | "secondsLeft"> {
     const exploring = this.#explored.filter(({ key }) => !this.#trials.has(key));
     const casesOf = (id: string): number | undefined =>
-      exploring.findLast(({ cell }) => cell === id)?.cases();
+      exploring.findLast(({ cell }) => cell === id)?.cases() ?? this.#hunts.get(id)?.opening;
     return {
       cells: this.#progress.cells(casesOf),
       secondsLeft: this.#progress.secondsLeft(spent().seconds, executor.machines * this.#clusters),
@@ -231,7 +221,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   }
 
   start(engine: Engine<Trial>): void {
-    const { executor, record, spent, cutoff, begun } = engine;
+    const { executor, spent, cutoff, begun } = engine;
     const { project, store, queue } = this.#session;
     const done = [...this.#trials.values()];
     const { suite, commit } = this.#directory;
@@ -275,15 +265,14 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
             ? this.#admitted(task, await executor.run(realScenarioTrial, task, key))
             : runHere(realScenarioTrial, task, key),
       },
-      hunter: (cell) => this.#hunt(cell, done.length).hunter,
+      simulateDrawn: (task) => executor.run(drawnSuiteTrial, task),
+      hunt: (cell) => this.#hunt(cell, done, engine),
       explore: (cell, seed) => {
-        const explored = cell.hunt
-          ? this.#hunt(cell, done.length).scripts.round(seed, this.#session, engine)
-          : exploreCell(cell, seed, this.#session, engine);
-        if (explored) this.#explored.push(explored);
-        return explored?.done;
+        const explored = exploreCell(cell, seed, this.#session, engine);
+        this.#explored.push(explored);
+        return explored.done;
       },
-      record: (trial) => record(this.#hunts.get(trial.cell)?.scripts.noted(trial) ?? trial),
+      record: (trial) => (this.#hunts.get(trial.cell) ?? engine).record(trial),
       elapsed: () => Math.round(1_000 * spent().seconds),
     };
     this.next = schedule(this.#due, done, hands, executor, this.#clusters);
@@ -295,21 +284,26 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     return { ...reply, plan: { ...parse(schema, reply.plan, "a worker's reply"), place: plan.place } };
   }
 
-  /** `done` counts the trials before an interruption: a resumed hunt must not begin with the same ones. */
-  #hunt(cell: Cell, done: number): Hunt {
-    const { id, plan, seeds } = cell;
-    const begun = this.#hunts.get(id);
+  /** The simulated hunts of a suite share its budget. `before` has the trials from before the suite was resumed. */
+  #hunt(cell: Cell, before: readonly Trial[], engine: Engine<Trial>): HuntedCell {
+    const begun = this.#hunts.get(cell.id);
     if (begun !== undefined) return begun;
-    const space = spaceOf(plan, this.#session.project);
-    const corpus = new StoredCorpus(space, this.#session);
-    const hunter = new Hunter(space, hashLabel(done, `${id} ${seeds.first}`), corpus.recall(), new Sizer());
-    const hunt = { hunter, corpus, scripts: new HuntScripts(space, cell) };
-    this.#hunts.set(id, hunt);
+    const { first = 0 } = this.#directory.suite.matrices.find(({ name }) => name === cell.matrix) ?? {};
+    const hunts = this.#due.filter((each) => each.hunt && isSimulated(each)).length;
+    const seconds = engine.remaining();
+    const budget = Number.isFinite(seconds) ? seconds / Math.max(1, hunts) : undefined;
+    const done = before.filter((trial) => trial.cell === cell.id && trial.status !== "broken").length;
+    const hunt = new HuntedCell(cell, { first, budget, done }, this.#session, engine);
+    this.#hunts.set(cell.id, hunt);
     return hunt;
   }
 
+  settle(): void {
+    for (const hunt of this.#hunts.values()) hunt.settle();
+  }
+
   save(): void {
-    for (const { hunter, corpus } of this.#hunts.values()) corpus.remember(hunter);
+    for (const hunt of this.#hunts.values()) hunt.save();
   }
 
   async conclude({ seconds }: Spent): Promise<SuiteOutcome> {

@@ -259,9 +259,9 @@ it("gives a hunt most trials of each round but the first, with the plans that it
       return observation;
     },
     perform: () => Promise.reject(new Error("nothing fails")),
-    hunter: () => ({
-      next: () => ({ plan: { workload: "drawn" } }) as never,
-      absorb: (_, result) => absorbed.push(result),
+    hunt: () => ({
+      turn: (_, run) => run({ plan: { workload: "drawn" }, draft: {} }),
+      hunter: { absorb: (_, result) => absorbed.push(result) },
     }),
     record: () => {},
     elapsed: () => 0,

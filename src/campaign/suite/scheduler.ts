@@ -2,15 +2,18 @@
 
 import type { PlanInput } from "../../../core/plan.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
+import { mergeScopes } from "../../../core/scope.ts";
 import { whyScriptIsVacuous } from "../../../core/script/step-scope.ts";
 import { bestEffort, reasonOf } from "../../run/best-effort.ts";
 import { planFlags } from "../../run/repeat-line.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import { type Executor, ExecutorError, isRefusal, OutOfTime } from "../executor/executor.ts";
-import type { Hunter } from "../hunt/hunter.ts";
+import { scopeOfRun } from "../hunt/ledger.ts";
+import { asRun, type HuntTask } from "../hunt/trial.ts";
 import { whyIncomplete } from "../scope.ts";
 import { breakdown } from "../trial.ts";
 import type { Decided, ScenarioTask } from "./scenario-trial.ts";
+import type { HuntedCell } from "./searches/hunting.ts";
 import { type Cell, isFirstTrial, isSimulated } from "./suite.ts";
 import {
   type Attempt,
@@ -22,7 +25,7 @@ import {
   kindsOf,
   type Trial,
 } from "./trial.ts";
-import { type Due, HUNT_TURNS, Turns } from "./turns.ts";
+import { type Due, Turns } from "./turns.ts";
 
 export interface Hands {
   /** Runs a simulated plan and keeps nothing. Rejects on an internal error. */
@@ -43,9 +46,11 @@ export interface Hands {
     simulate(task: ScenarioTask): Promise<Decided<Attempt>>;
     perform(task: ScenarioTask, key: string): Promise<Decided<Kept>>;
   };
-  /** The hunter of a cell that is a hunt. Every call for a cell returns the same one. */
-  hunter?(cell: Cell): Pick<Hunter, "next" | "absorb">;
-  /** Runs and records a trial of a cell that explores, or the scripts of a hunt if it has any. */
+  /** Like `simulate`, for a run that a hunter has drawn. */
+  simulateDrawn?(task: HuntTask): Promise<Attempt>;
+  /** The hunt of a cell that is one. Every call for a cell returns the same hunt. */
+  hunt?(cell: Cell): Pick<HuntedCell, "turn" | "hunter">;
+  /** Runs and records a trial of a cell that explores. */
   explore?(cell: Cell, seed: number): Promise<void> | undefined;
   /** Gets each trial that begins, and returns what is awaited in its place. */
   follow?(cell: Cell, trial: Promise<void>): Promise<void>;
@@ -68,8 +73,8 @@ interface Outcome {
   readonly plan?: PlanInput | undefined;
 }
 
-/** The turn of each round in which a hunt that has whole rounds runs scripts. */
-const TURN_OF_SCRIPTS = 20;
+/** Makes the runs of one trial. In a hunt, the plan is that of `task`. */
+type Performance = (plan: PlanInput, task?: HuntTask) => Promise<Outcome>;
 
 /**
  * A function that begins the next trial which `done` lacks, or holds as broken, if one is due. Its promise rejects only
@@ -88,19 +93,13 @@ export function schedule(
   const turns = new Turns(cells, over, () => hands.elapsed());
   const begin = (trial: Due): Promise<void> | undefined => {
     if (trial.cell.explore) return hands.explore?.(trial.cell, trial.seed);
-    if (!isSimulated(trial.cell)) return runner.real(trial);
-    return (isForScripts(trial) && hands.explore?.(trial.cell, trial.seed)) || runner.simulated(trial);
+    return isSimulated(trial.cell) ? runner.simulated(trial) : runner.real(trial);
   };
   return () =>
     turns.begin(executor.machines * clustersPerMachine, (due) => {
       const trial = begin(due);
       return (trial && hands.follow?.(due.cell, trial)) ?? trial;
     });
-}
-
-function isForScripts({ cell: { hunt, seeds }, seed }: Due): boolean {
-  const turn = ((seed - seeds.first) / (seeds.step ?? 1)) % HUNT_TURNS;
-  return hunt === true && seeds.length > HUNT_TURNS && turn === TURN_OF_SCRIPTS;
 }
 
 /** Why a run counts neither as a pass nor as a failure, if so. A fault need only take effect in one trial of a cell. */
@@ -143,7 +142,9 @@ class TrialRunner {
 
   /** A failure of a kind that is new to the cell is run again and stored. The second run must match event for event. */
   async simulated({ cell, seed }: Due): Promise<void> {
-    await this.#guard(cell, seed, async (given) => {
+    await this.#guard(cell, seed, async (given, task) => {
+      const drawn = task && (await this.#hands.simulateDrawn?.(task));
+      if (task && drawn) return this.#confirm(cell, seed, asRun(task, drawn).plan, drawn);
       const decided =
         cell.scenario && (await this.#hands.scenario?.simulate({ ...cell.scenario, plan: given, seed }));
       return { ...(await this.#confirm(cell, seed, decided?.plan ?? given, decided)), plan: decided?.plan };
@@ -241,18 +242,20 @@ class TrialRunner {
     return first.length > 0;
   }
 
-  /** In a hunt, `seed` only numbers the trial: the plan is drawn, with a seed of its own. */
-  async #withPlan(cell: Cell, seed: number, run: (plan: PlanInput) => Promise<Outcome>): Promise<Outcome> {
-    const hunter = cell.hunt && this.#hands.hunter?.(cell);
-    if (hunter === undefined) return run(cell.scenario ? cell.plan : { ...cell.plan, seed });
-    const task = hunter.next();
-    const outcome = await run(task.plan).catch((error: unknown) => {
-      if (error instanceof ExecutorError) throw error;
-      hunter.absorb(task, breakdown(error));
-      throw new Error(`in run ${planFlags(task.plan)}`, { cause: error });
+  /** In a hunt, `seed` only numbers the trial. Undefined if the hunt's turn has ended without a run. */
+  async #withPlan(cell: Cell, seed: number, run: Performance): Promise<Outcome | undefined> {
+    const hunt = cell.hunt && this.#hands.hunt?.(cell);
+    if (hunt === undefined) return run(cell.scenario ? cell.plan : { ...cell.plan, seed });
+    return hunt.turn(seed, async (task) => {
+      const outcome = await run(task.plan, task).catch((error: unknown) => {
+        if (error instanceof ExecutorError) throw error;
+        hunt.hunter.absorb(task, breakdown(error));
+        throw new Error(`in run ${planFlags(task.plan)}`, { cause: error });
+      });
+      hunt.hunter.absorb(task, outcome.attempt);
+      const attempt = { ...outcome.attempt, scope: mergeScopes([scopeOfRun(task.draft, outcome.attempt)]) };
+      return { ...outcome, attempt, plan: asRun(task, attempt).plan, strategy: task.strategy };
     });
-    hunter.absorb(task, outcome.attempt);
-    return { ...outcome, plan: task.plan, strategy: task.strategy };
   }
 
   #record(cell: Cell, seed: number, began: number, outcome: Outcome): void {
@@ -261,10 +264,11 @@ class TrialRunner {
     this.#hands.record(trial);
   }
 
-  async #guard(cell: Cell, seed: number, run: (plan: PlanInput) => Promise<Outcome>): Promise<void> {
+  async #guard(cell: Cell, seed: number, run: Performance): Promise<void> {
     const began = this.#hands.elapsed();
     try {
-      this.#record(cell, seed, began, await this.#withPlan(cell, seed, run));
+      const outcome = await this.#withPlan(cell, seed, run);
+      if (outcome !== undefined) this.#record(cell, seed, began, outcome);
     } catch (error) {
       if (error instanceof ExecutorError) throw error;
       this.#hands.record({

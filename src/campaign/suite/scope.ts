@@ -79,14 +79,21 @@ function withRoutineMishaps(scope: Scope, { plan }: Cell): Scope {
   });
 }
 
-/** Only the last round of a search counts, since it may have reached what earlier ones missed. */
+/**
+ * Only the last trial of a search counts, since it may have reached what earlier ones missed. A hunt in shards, or one that
+ * was resumed, has several searches, and has missed only what all of them have.
+ */
 export function scopeOfCell(trials: readonly Trial[]): Scope {
   const rounds = trials.filter(({ search }) => search !== undefined).sort((a, b) => a.elapsed - b.elapsed);
-  const ofSearches = new Map(rounds.map(({ search, scope }) => [search, scope]));
+  const searches = [...new Map(rounds.map((trial) => [trial.search, trial])).values()];
   const others = trials.filter(({ search }) => search === undefined);
+  const [missed = [], ...missedToo] = searches.flatMap((trial) => (trial.missed ? [trial.missed] : []));
   const scope = mergeScopes([
-    ...ofSearches.values(),
+    ...searches.map((trial) => trial.scope),
     ...others.map((trial) => scopeOfTrial({ ...trial, validity: trial.status })),
+    {
+      notTried: missed.filter(({ what }) => missedToo.every((all) => all.some((each) => each.what === what))),
+    },
   ]);
   const hasDrawn = scope.checked.some(({ kind, what }) => kind === "case" && what === "drawn");
   // A suite that an earlier release has begun has the former name.

@@ -291,8 +291,12 @@ export function failedIn(trials: readonly Trial[]): SuiteFinding["failed"] {
 function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Reviewed): CellSummary {
   const count = (status: Trial["status"]) => trials.filter((trial) => trial.status === status).length;
   // Of what a hunt draws, some faults find nothing to hit, and some runs are too short to decide.
+  const accounts = accountsOf(trials);
+  const isUsed = (fault: string): boolean =>
+    accounts?.uses.some(({ kind, name, count }) => kind !== "operation" && name === fault && count > 0) ===
+    true;
   const isAsked = (fault: string): boolean =>
-    !cell.explore && (!cell.hunt || cell.plan.faults?.includes(fault) === true);
+    !cell.explore && (!cell.hunt || (cell.plan.faults?.includes(fault) === true && !isUsed(fault)));
   const ineffective = ineffectiveFaults(trials, cell.plan).filter(isAsked);
   const undecided = trials.find(({ status }) => status === "unknown")?.summary?.split("\n", 1)[0];
   const isVacuous = ineffective.length > 0 && count("valid") === trials.length;
@@ -319,7 +323,6 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
   const retried = trials.flatMap(({ seed, retried: retry }) => (retry ? { seed, ...retry } : []));
   const variation =
     cell.scenario && variationIn(trials.find(({ status }) => status === "invalid")?.summary ?? "");
-  const accounts = accountsOf(trials);
   return {
     id: cell.id,
     matrix: cell.matrix,

@@ -7,15 +7,20 @@ import type { Run } from "../../../core/runner/run.ts";
 import { sumOf } from "../../../core/statistics.ts";
 import { violationsOf } from "../../findings/violation.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
-import type { TrialKind } from "../executor/executor.ts";
+import type { TrialContext, TrialKind } from "../executor/executor.ts";
+import { asRun, type HuntTask, huntTrial, playTask } from "../hunt/trial.ts";
 import { runMetered } from "../observation/cost.ts";
-import { observe } from "../observation/observation.ts";
+import { type Observation, observe } from "../observation/observation.ts";
 import { figuresOfRun } from "./figures.ts";
 import { type Attempt, distinct, type Kept } from "./trial.ts";
 
 export function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string>): Attempt {
+  return attemptWith(observe(workload, run, log), run);
+}
+
+function attemptWith(seen: Observation, run: Run): Attempt {
   return {
-    ...observe(workload, run, log),
+    ...seen,
     traceHash: run.result.traceHash,
     failures: distinct(violationsOf(run, true).map((each) => ({ ...each.failure, summary: each.summary }))),
     ...figuresOfRun(run),
@@ -30,14 +35,26 @@ export const suiteTrial: TrialKind<PlanInput, Attempt | Kept> = {
   task: (plan) => plan,
   async run(plan, context) {
     const run = await runMetered(plan, context);
-    // A run that was cut short cannot be confirmed by a second one, so it is stored as it is.
-    if (run.result.cutShort) return keptOf(await context.keep(plan, run));
-    const attempt = attemptOf(run, plan);
-    if (attempt.validity === "invalid")
-      context.suspect?.(attempt.violations.map(({ signature }) => signature));
-    return attempt;
+    return ended(plan, run, attemptOf(run, plan), context);
   },
 };
+
+/** The same for a run that a hunter has drawn. */
+export const drawnSuiteTrial: TrialKind<HuntTask, Attempt | Kept> = {
+  ...huntTrial,
+  name: "suite-drawn",
+  async run(task, context) {
+    const { run, seen } = await playTask(task, context);
+    return ended(asRun(task, seen).plan, run, attemptWith(seen, run), context);
+  },
+};
+
+async function ended(plan: PlanInput, run: Run, attempt: Attempt, context: TrialContext): Promise<Attempt> {
+  // A run that was cut short cannot be confirmed by a second one, so it is stored as it is.
+  if (run.result.cutShort) return keptOf(await context.keep(plan, run));
+  if (attempt.validity === "invalid") context.suspect?.(attempt.violations.map(({ signature }) => signature));
+  return attempt;
+}
 
 /** Like `suiteTrial`, but a run that is valid is stored too. A whole run that fails is stored later, by a second run. */
 export const keptSuiteTrial: TrialKind<PlanInput, Attempt | Kept> = {

@@ -68,13 +68,18 @@ export const TrialFields = z.object({
   summary: z.string(),
   /** Missing on an internal error, and in the trials of earlier releases. */
   scope: ScopeSchema.exactOptional(),
-  /** For a round of a hunt's scripts: the seed of their search. Its `scope` is that of all rounds so far. */
+  /**
+   * The seed of a hunt, on the trial whose scope and counts include the hunt's cases. Earlier releases have such a trial
+   * for each round of scripts, with the scope of all rounds so far.
+   */
   search: z.number().exactOptional(),
+  /** Beside `search`: what that search has never drawn or reached. Another shard may have done so. */
+  missed: ScopeSchema.shape.notTried.exactOptional(),
   /** For a single run of a hunt: its strategy, its workload and its CPU time. Missing before release 0.8. */
   strategy: z.string().exactOptional(),
   workload: z.string().exactOptional(),
   cpuSeconds: z.number().exactOptional(),
-  /** For a round of a hunt's scripts: the accounts of that round. For a single run: the faults that the hunt may draw. */
+  /** In a hunt: the accounts of a trial that includes cases, and the faults that the hunt may draw. */
   accounts: Accounts.exactOptional(),
   /** The first of `failures`, and all that release 0.1.0 kept. */
   failure: Failure.exactOptional(),

@@ -25,7 +25,7 @@ interface Queue {
 }
 
 /** How many trials a simulated hunt gets in each round after the first, in which every other cell gets one. */
-export const HUNT_TURNS = 100;
+const HUNT_TURNS = 100;
 /** A real hunt gets as much time as so many other real cells, since each of its trials is another test. */
 const HUNT_SHARES = 4;
 

@@ -7,7 +7,8 @@ import { type Fault, takesNodesOut } from "../../../core/fault.ts";
 import type { PlanInput, ScheduledFault } from "../../../core/plan.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 
-export interface Timing extends Pick<PlanInput, "target" | "faultDuration" | "maxFaultDuration"> {
+export interface Timing
+  extends Pick<PlanInput, "target" | "faultInterval" | "faultDuration" | "maxFaultDuration"> {
   /** The seconds of the load, and the seconds that a failover takes. */
   readonly duration: number;
   readonly failover: number;
@@ -82,7 +83,10 @@ export function durationFor(outages: number, failover: number, faultDuration = 0
   return rounded(MARGIN.before + outages * each + MARGIN.after);
 }
 
-/** The first outage always aims at a failover. A short load may have no room for the last of the `faults`. */
+/**
+ * The first outage always aims at a failover, and the starts of two outages are at least `faultInterval` apart. A short
+ * load may have no room for the last of the `faults`.
+ */
 export function drawOutages(faults: readonly Fault[], timing: Timing, random: Random): ScheduledFault[] {
   const { duration, failover, leader, isRealTime, faultDuration = 0, maxFaultDuration = Infinity } = timing;
   const style = isRealTime ? REAL_TIME : drawStyle(timing, random);
@@ -108,7 +112,8 @@ export function drawOutages(faults: readonly Fault[], timing: Timing, random: Ra
     });
     const gap = isRealTime && effect === "down" ? GAP_AFTER_RESTART : random.pick(style.gaps);
     const overlaps = round > 0 && REENTRANT.includes(name) && random.chance(style.overlapping);
-    at += overlaps ? length * random.next() : length + failover * within(gap, random);
+    const step = overlaps ? length * random.next() : length + failover * within(gap, random);
+    at += Math.max(step, timing.faultInterval ?? 0);
   }
   return outages;
 }

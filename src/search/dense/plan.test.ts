@@ -28,6 +28,11 @@ it.each([0.5, 3, 40])("draws outages around a failover of %d s, some of which ov
   expect(drawn.flat().some(({ gap }) => gap < 0)).toBe(true);
 });
 
+it.each([0.5, 2, 7])("begins outages at least a faultInterval of %d s apart", (faultInterval) => {
+  const outages = schedules({ failover: 0.5 }, { faultInterval, duration: 30 }).flat();
+  expect(Math.min(...outages.map(({ duration, gap }) => duration + gap))).toBeCloseTo(faultInterval, 2);
+});
+
 it("spends real time on one failover after another", () => {
   const outages = schedules({ failover: 2, isRealTime: true, leader: "leader" }).flat();
   const failovers = outages.filter(({ target, duration }) => target === "leader" && duration > 2);

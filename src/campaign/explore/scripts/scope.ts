@@ -196,6 +196,21 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
   return end === "trials" ? withMoreTrials(scope) : scope;
 }
 
+/** The cases of all shards, and otherwise the coverage of the first. Only a store has cases in several shards. */
+export function coverageOfShards(all: readonly ExploreCoverage[]): ExploreCoverage | undefined {
+  if (all[0] === undefined || all.length === 1) return all[0];
+  const countOf = (kind: Kind): number => all.reduce((sum, { events }) => sum + (events[kind] ?? 0), 0);
+  return { ...all[0], ...countsOf(countOf), cases: all.reduce((sum, { cases }) => sum + cases, 0) };
+}
+
+function countsOf(countOf: (kind: Kind) => number): Pick<ExploreCoverage, "events" | "extent"> {
+  const kinds = KINDS.filter((kind) => countOf(kind) > 0);
+  return {
+    events: Object.fromEntries(kinds.map((kind) => [kind, countOf(kind)])),
+    extent: listed(kinds.map((kind) => inWords(kind, countOf(kind)))),
+  };
+}
+
 export function coverageOfScripts(
   { finished, open, undrawn, drawn }: ScriptExplorer,
   scope: Scope,
@@ -204,8 +219,6 @@ export function coverageOfScripts(
   const countOf = (kind: Kind): number => checked.filter(({ job }) => job.event === kind).length;
   const isWhole = (kind: Kind): boolean =>
     countOf(kind) > 0 && [...open.values()].every(({ event }) => event !== kind);
-  const rounds = Number(isWhole("one round"));
-  const kinds = KINDS.filter((kind) => countOf(kind) > 0);
   return {
     operations: scope.checked.filter(({ kind }) => kind === "operation").length,
     calls: finished.reduce(
@@ -213,9 +226,8 @@ export function coverageOfScripts(
       0,
     ),
     cases: checked.length,
-    events: Object.fromEntries(kinds.map((kind) => [kind, countOf(kind)])),
-    rounds,
-    extent: listed(kinds.map((kind) => inWords(kind, countOf(kind)))),
+    ...countsOf(countOf),
+    rounds: Number(isWhole("one round")),
     situations: drawn.reached.situations.size,
     remaining: open.size + undrawn,
     leftOut: leftOutOf(scope),

@@ -1,4 +1,5 @@
 /** A long hunt runs every case of `explore`. The results are invented, and no plan is run. */
+
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../../../core/plan.ts";
@@ -6,15 +7,15 @@ import { defineSystem } from "../../../../systems/define.ts";
 import accounts from "../../../../workloads/defined/testdata/system.ts";
 import { projectOf } from "../../../project/config.ts";
 import { builtins } from "../../../registry.ts";
+import { WHOLE } from "../../../settings/shard.ts";
 import type { Engine } from "../../engine.ts";
-import type { Explorer } from "../../explore/explorer.ts";
+import type { CaseEntry, Explorer } from "../../explore/explorer.ts";
 import { caseSourceOf } from "../../explore/source.ts";
 import { type Space, spaceOf } from "../../space/space.ts";
 import { Hunter } from "../hunter.ts";
 import { summarize } from "../summary.ts";
-import { type CaseEntry, casesOfHunt, Exploring } from "./exploring.ts";
+import { casesOfHunt } from "./exploring.ts";
 import { LaterCases, TRIALS_BEFORE_LATER_CASES } from "./later-cases.ts";
-import type { Turn } from "./strategy.ts";
 
 const SERVICE = fileURLToPath(new URL("../../explore/testdata/services.mjs", import.meta.url));
 const PASS = {
@@ -22,7 +23,7 @@ const PASS = {
   isHit: true,
   points: [],
   faults: [],
-  counts: { operations: 1, events: 1 },
+  counts: { operations: 1, events: 1, virtualSeconds: 1 },
   scope: { checked: [], notCompared: [], notTried: [] },
 };
 
@@ -34,18 +35,24 @@ function engineFor(absorb: (entry: CaseEntry) => unknown) {
     return PASS;
   };
   const record = (entry: CaseEntry) => [journal.push(entry), absorb(entry)];
-  const engine = { executor: { run }, spent: () => ({ seconds: 0, cpuSeconds: 0 }), record };
+  const engine = {
+    executor: { run },
+    spent: () => ({ seconds: 0, cpuSeconds: 0 }),
+    remaining: () => 1,
+    record,
+  };
   return { engine: engine as unknown as Engine<CaseEntry>, plans, journal };
 }
 
+/** A hunter whose random runs have had their share. */
+const hunterOf = (space: Space) =>
+  Object.assign(new Hunter(space, 1, undefined, undefined, { shard: WHOLE }), { cost: Infinity });
+
 async function hunted(space: Space, trials: number) {
-  const hunter = Object.assign(new Hunter(space, 1), { cost: Infinity });
+  const hunter = hunterOf(space);
   hunter.ledger.trials.valid = trials;
-  const exploring = new Exploring(hunter, 1);
-  const { engine, ...seen } = engineFor((entry) => exploring.absorb(entry));
-  const strategy = exploring.strategy(engine);
-  for (let turn = 0; turn < 800; turn++) await strategy.propose({} as Turn, 1 / 3)?.trial;
-  exploring.conclude();
+  const { engine, ...seen } = engineFor((entry) => hunter.absorbCase(entry));
+  for (let turn = 0; turn < 800; turn++) await hunter.exploring.propose({ engine }, 1 / 3)?.trial;
   return { ...seen, hunter };
 }
 
@@ -61,27 +68,24 @@ it.each([{}, { workload: "bank" }, { faults: [] }])(
     expect(plans.size).toBeGreaterThan(0);
     expect([...plans].filter((plan) => !long.plans.has(plan))).toEqual([]);
 
-    const hunter = new Hunter(space, 1);
-    const resumed = new Exploring(hunter, 1);
-    for (const entry of long.journal) resumed.absorb(entry);
-    resumed.conclude();
-    expect(hunter.ledger.exploredScope).toEqual(long.hunter.ledger.exploredScope);
+    const resumed = hunterOf(space);
+    for (const entry of long.journal) resumed.absorbCase(entry);
+    expect(resumed.exploring.explored().scope).toEqual(long.hunter.exploring.explored().scope);
   },
 );
 
 it("counts the faults and the code that only its scripts have reached", async () => {
-  const hunter = Object.assign(new Hunter(spaceOf({ system: "raftkv" }, builtins), 1), { cost: Infinity });
+  const hunter = hunterOf(spaceOf({ system: "raftkv" }, builtins));
   hunter.unreached = {
     "kv.js": [
       [10_000, 20_000],
       [50_000, 60_000],
     ],
   };
-  const exploring = new Exploring(hunter, 1);
   const faults = [{ fault: "kill", starts: 1, bites: 1 }];
   const outcome = { ...PASS, faults, unreached: { "kv.js": [[50_000, 60_000]] } };
-  const { engine } = engineFor((entry) => exploring.absorb("case" in entry ? { ...entry, outcome } : entry));
-  await exploring.strategy(engine).propose({} as Turn, 1 / 3)?.trial;
+  const { engine } = engineFor((entry) => hunter.absorbCase("case" in entry ? { ...entry, outcome } : entry));
+  await hunter.next(engine);
   expect(summarize(hunter).coverage).toMatchObject({
     faults: { covered: ["kill"] },
     unreachedLines: [{ line: 5 }],

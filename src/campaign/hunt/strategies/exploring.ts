@@ -3,27 +3,25 @@
  * run on the engine, and have entries of their own.
  */
 
-import { hitsOf } from "../../../../core/result.ts";
 import { mergeScopes, type Omission } from "../../../../core/scope.ts";
 import { kindOf } from "../../../findings/violation.ts";
-import type { Engine } from "../../engine.ts";
-import { CaseEntry } from "../../explore/explorer.ts";
+import type { CaseEntry } from "../../explore/explorer.ts";
 import { ScriptExplorer } from "../../explore/scripts/explorer.ts";
 import { unrunByHunt } from "../../explore/scripts/scope.ts";
-import { type CaseSource, caseSourceOf } from "../../explore/source.ts";
+import { type CaseSource, caseSourceOf, type FinishedCase } from "../../explore/source.ts";
 import { workOf } from "../../observation/cost.ts";
-import type { Observation } from "../../observation/observation.ts";
-import { unreachedInBoth } from "../../observation/unreached.ts";
 import { amount, MORE_TIME, omitted } from "../../scope.ts";
 import type { Space } from "../../space/space.ts";
-import type { Hunter } from "../hunter.ts";
+import type { Hunter, Limits } from "../hunter.ts";
+import type { Explored } from "../ledger.ts";
 import { isLater, LaterCases } from "./later-cases.ts";
-import type { Strategy } from "./strategy.ts";
+import type { Proposal, Strategy, Turn } from "./strategy.ts";
 
-export { CaseEntry };
-
-/** Exploring a service would not get far in a share of the budget that allows fewer runs, nor any exploring in fewer trials. */
-const LEAST = { runs: 10, trials: 100 };
+/**
+ * A service's cases need a share of the budget that allows so many `runs`. The runs that only prepare cases count
+ * towards `--trials`, but never take the place of the first `cases`.
+ */
+const LEAST = { runs: 10, cases: 10 };
 /** At most so many trials of a program with watches come before exploring. */
 const OPENING = 4;
 
@@ -34,9 +32,8 @@ const OPENING = 4;
 const SCRIPTS = { ofConsensusGroup: 5, ofOtherStore: 1 / 2, ofWideApi: 1 / 4 };
 const WORKLOADS_OF_WIDE_API = 16;
 
-export function scriptsPerTrial({ workloads }: Space, scripts: CaseSource): number {
-  const isConsensusGroup = scripts instanceof ScriptExplorer && scripts.order.isConsensusGroup;
-  const usual = isConsensusGroup ? SCRIPTS.ofConsensusGroup : SCRIPTS.ofOtherStore;
+function scriptsPerTrial({ workloads }: Space, { order }: ScriptExplorer): number {
+  const usual = order.isConsensusGroup ? SCRIPTS.ofConsensusGroup : SCRIPTS.ofOtherStore;
   return workloads.length >= WORKLOADS_OF_WIDE_API ? SCRIPTS.ofWideApi : usual;
 }
 
@@ -53,12 +50,12 @@ function isNarrowed({ fixed, system }: Space): boolean {
 /** The scripts that the search draws, as a scope calls them. */
 export const DRAWN_SCRIPTS = "random sequences of targeted faults";
 
-/** What the hunt of a simulated store says if it has drawn no script. `remedy` says how the hunt would get to them. */
-export function withoutScripts(space: Space, remedy: string): Omission[] {
+/** What the hunt of a simulated store says if it has drawn no script. */
+export function withoutScripts(space: Space): Omission[] {
   const { system, deterministic } = space;
   if (!deterministic || system.services) return [];
   if (casesOfHunt(space, 0) !== undefined)
-    return omitted([DRAWN_SCRIPTS], "the hunt ended before it got to them", remedy);
+    return omitted([DRAWN_SCRIPTS], "the hunt ended before it got to them", MORE_TIME);
   return system.quorum === "majority"
     ? omitted(
         [DRAWN_SCRIPTS],
@@ -68,89 +65,86 @@ export function withoutScripts(space: Space, remedy: string): Omission[] {
     : [];
 }
 
-export class Exploring {
+export class Exploring implements Strategy {
   readonly #hunter: Hunter;
   readonly #explorer: CaseSource | undefined;
   readonly #later: LaterCases | undefined;
+  readonly #budget: number;
+  /** A hunt gets as many cases as trials. */
+  readonly #most: number;
+  /** The second of the hunt at which the opening began. */
+  #began = 0;
   #cost = 0;
 
-  /** Cases cannot be dealt out to shards. */
-  constructor(hunter: Hunter, shards: number) {
+  /** A store's scripts depend on the seed, so each shard has its own. The cases of a service go to the first shard. */
+  constructor(hunter: Hunter, limits: Limits | undefined) {
     const { space, seed } = hunter;
+    const isFirst = limits?.shard.index === 1;
     this.#hunter = hunter;
-    this.#explorer = shards === 1 ? casesOfHunt(space, seed) : undefined;
-    this.#later = shards === 1 && !isNarrowed(space) ? new LaterCases(hunter, this.#explorer) : undefined;
+    this.#explorer = isFirst || (limits && !space.system.services) ? casesOfHunt(space, seed) : undefined;
+    this.#later = isFirst && !isNarrowed(space) ? new LaterCases(hunter, this.#explorer) : undefined;
+    this.#budget = limits?.budget ?? Infinity;
+    this.#most = limits?.trials ?? Infinity;
   }
 
   /** The cases that do not count as trials. */
   get passed(): number {
-    return (
-      this.#explorer?.finished.filter(({ job, result }) => job.event && result.validity !== "invalid")
-        .length ?? 0
-    );
+    const finished = this.#explorer?.finished ?? [];
+    return finished.filter(({ job, result }) => job.event && result.validity !== "invalid").length;
   }
 
-  /** A hunt of `most` trials gets as many cases. */
-  strategy(engine: Engine<CaseEntry>, budget = Infinity, most = Infinity): Strategy {
-    const [explorer, { ledger, scheduler }] = [this.#explorer, this.#hunter];
-    const later = this.#later;
+  /** The nodes that the scripts have shown a store to need. Its trials do not expect service without them. */
+  get essentialNodes(): readonly string[] {
+    return this.#explorer?.essentialNodes ?? [];
+  }
+
+  /** The first trials of a program with watches come before its cases, but never the hunt's last trial. */
+  applies(turn: Turn): boolean {
+    const { ledger, scheduler } = this.#hunter;
+    if (!this.#explorer?.seesWatches || turn.number >= this.#most) return true;
+    const hasWatchesDue = turn.number <= OPENING && scheduler.strategies.get("watches")?.applies?.(turn);
+    if (ledger.total > 0 && !hasWatchesDue) return true;
+    this.#began = turn.engine?.spent().seconds ?? 0;
+    return false;
+  }
+
+  propose({ engine }: Turn, work: number): Proposal | undefined {
+    if (engine === undefined) return undefined;
+    const { ledger, space, cost } = this.#hunter;
+    const [explorer, later, most, seconds] = [this.#explorer, this.#later, this.#most, work * this.#budget];
     const known = (): string[] => ledger.sightings.all.map(({ violation }) => kindOf(violation));
-    let began = 0;
+    const trial = (later?.source?.finished.length ?? 0) < most ? later?.next(engine, known, work) : undefined;
+    if (trial !== undefined || explorer === undefined) return { trial };
+    const { finished, quickest } = explorer;
+    if (
+      finished.length >= most &&
+      finished.filter(({ job }) => job.event).length >= Math.min(most, LEAST.cases)
+    )
+      return undefined;
     const scripts = explorer instanceof ScriptExplorer ? explorer : undefined;
-    const isBehind = (): boolean =>
-      scripts !== undefined && this.#cost <= scriptsPerTrial(this.#hunter.space, scripts) * this.#hunter.cost;
-    return {
-      applies(turn) {
-        const hasWatchesDue = turn.number <= OPENING && scheduler.strategies.get("watches")?.applies?.(turn);
-        if (!explorer?.seesWatches || (ledger.total > 0 && !hasWatchesDue)) return most >= LEAST.trials;
-        began = engine.spent().seconds;
-        return false;
-      },
-      propose(_, work) {
-        const trial =
-          (later?.source?.finished.length ?? 0) < most ? later?.next(engine, known, work) : undefined;
-        if (trial !== undefined) return { trial };
-        const done = explorer?.finished.length ?? most;
-        if (explorer === undefined || done >= most) return undefined;
-        // The first run also fills caches, so it does not show what a case costs.
-        const isAffordable = done <= 1 || explorer.quickest * LEAST.runs <= work * budget;
-        const isOpening =
-          (scripts?.order.hasHeadStart ?? isAffordable) && engine.spent().seconds < began + work * budget;
-        if (!isOpening && !isBehind()) return undefined;
-        return { trial: explorer.next(engine, known()) };
-      },
-    };
+    // The first run also fills caches, so it does not show what a case costs.
+    const isAffordable = finished.length <= 1 || quickest * LEAST.runs <= seconds;
+    const isOpening =
+      (scripts?.order.hasHeadStart ?? isAffordable) && engine.spent().seconds < this.#began + seconds;
+    const isBehind = scripts !== undefined && this.#cost <= scriptsPerTrial(space, scripts) * cost;
+    return isOpening || isBehind ? { trial: explorer.next(engine, known()) } : undefined;
   }
 
-  /** Only a case that fails counts as a trial, since the others are too small to say what a trial says. */
-  absorb(entry: CaseEntry): void {
-    const { job, plan, result } = (isLater(entry) ? this.#later : this.#explorer)?.absorb(entry) ?? {};
+  absorbCase(entry: CaseEntry): FinishedCase | undefined {
+    if (isLater(entry)) return this.#later?.absorb(entry);
+    const finished = this.#explorer?.absorb(entry);
+    const result = finished?.result;
     // Scripts that cannot be run must not keep the turn forever.
-    if (result && !isLater(entry))
+    if (result)
       this.#cost += workOf(result.validity === "broken" ? { events: 0, operations: 0 } : result.counts);
-    if (result && result.validity !== "broken") this.#cover(result);
-    this.#hunter.essentialNodes = this.#explorer?.essentialNodes ?? [];
-    if (!job || !plan || result?.validity !== "invalid") return;
-    const { ledger } = this.#hunter;
-    ledger.trials.invalid++;
-    ledger.sightings.add(ledger.total, job.subject.workload, plan, result);
+    return finished;
   }
 
-  #cover({ validity, faults, points, unreached = {} }: Observation): void {
-    const { ledger } = this.#hunter;
-    this.#hunter.unreached = unreachedInBoth(this.#hunter.unreached, unreached);
-    if (validity === "unknown") return;
-    for (const each of faults) if (hitsOf(each) > 0) ledger.exploredFaults.add(each.fault);
-    for (const point of points) ledger.points.add(point);
-  }
-
-  /** Tells the ledger what the cases have covered. */
-  conclude(): void {
-    const { ledger } = this.#hunter;
+  /** What the cases have covered so far. Undefined if none has run. */
+  explored(): Explored | undefined {
     const sources = [this.#explorer, this.#later?.source].flatMap((each) =>
       each?.finished.length ? each : [],
     );
-    if (sources.length === 0) return;
     const open = sources.reduce(
       (sum, each) => sum + (each instanceof ScriptExplorer ? 0 : each.open.size),
       0,
@@ -160,7 +154,7 @@ export class Exploring {
       ...omitted(left, "the hunt ended before it got to them", MORE_TIME),
       ...sources.flatMap((each) => (each instanceof ScriptExplorer ? unrunByHunt(each) : [])),
     ];
-    ledger.explored = sources[0]?.coverage();
-    ledger.exploredScope = mergeScopes([...sources.map((each) => each.scopeOfCases()), { notTried }]);
+    const scope = mergeScopes([...sources.map((each) => each.scopeOfCases()), { notTried }]);
+    return sources[0] && { coverage: sources[0].coverage(), scope };
   }
 }

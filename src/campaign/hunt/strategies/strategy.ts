@@ -1,5 +1,8 @@
 /** A strategy is a source of a hunt's trials. */
+
 import type { Random } from "../../../../core/runtime/random.ts";
+import type { Engine } from "../../engine.ts";
+import type { CaseEntry } from "../../explore/explorer.ts";
 import type { Observation } from "../../observation/observation.ts";
 import type { WorkloadChoice } from "../../space/space.ts";
 import type { Parent } from "../chooser.ts";
@@ -36,6 +39,8 @@ export interface Turn {
   readonly workload: WorkloadChoice;
   /** What remains of the hunt's budget. */
   readonly secondsLeft: number;
+  /** Runs a case, and records its entries. */
+  readonly engine?: Engine<CaseEntry> | undefined;
 }
 
 export interface Finished {
