@@ -11,6 +11,58 @@
  *
  * Each build has one warm process, which runs a plan only once, and neither stores nor shrinks. CHECKOUT must be built.
  * The gateway needs Debian's libraries for Go, as in gateway.ts.
+ *
+ * What each part gains. The names are those of the output.
+ *
+ * A part of the search stays only if it finds a bug that the others miss, or finds it much sooner. Three techniques
+ * show no gain, so hunts do not use them: weighting choices by their coverage, varying the plans that added coverage,
+ * and repeating the plans that passed in earlier hunts. Drawn scripts likewise leave concurrent clients, overlapping
+ * outages, messages that are lost at random and crashes at arbitrary calls to the dense runs.
+ *
+ * Each listed script stays because of these bugs or uses:
+ *
+ * - `partition leader`: `tutorial/conflicting-tail-kept`, which takes five times as long without it.
+ * - `kill leader`: `tutorial/term-not-persisted`, which takes half as long again without it.
+ * - `pause leader`: `tutorial/entry-in-successors-term`, which takes five to ten times as long without it.
+ * - `partition follower`, `kill follower`: `raftkv/stale-log-vote`. Each stands in for the other if only one of the two
+ *   faults is allowed or has an effect, as between shards.
+ * - `power all`: `starter/guest`, which takes twice as long without it. `restart all` runs only if the fault `power` is
+ *   not allowed.
+ * - `partition leader + clock back`: `tutorial/lease-on-wall-clock`, which is missed without it.
+ * - `no majority`: `tutorial/no-timer-after-step-down` and `tutorial/open-write-reported-as-refused`.
+ * - `lost winner`: `raftkv/vote-not-persisted`, which is missed without it.
+ * - `lone writer`, `one stale node`: The partial fixes `recent-heartbeat` and `only-if-peers-are-down` of
+ *   `bench/partial-fixes.ts`, which `repro` passes without these scripts.
+ * - `no second phase`: The partial fix `unrepaired-reads`, which this script exposes with most seeds. The script picks
+ *   messages by their position, so it depends on the order in which they leave. `repro` runs the script once, and with
+ *   its usual seed misses that fix.
+ * - the crash points: The store without a leader in `tests/verdicts/own-store-explore.simulated.test.ts`.
+ * - the scripts with a request, a further operation or a named node: `explore`, which makes no dense runs, and has to
+ *   hit each request, operation and kind of node that a store declares.
+ *
+ * Restarts of some of the nodes, a single cut link, each split of the nodes, a leader that is cut off together with a
+ * follower, and rounds that are long, idle or have slow disks find nothing that these scripts miss. Drawn scripts and
+ * dense runs have those ingredients.
+ *
+ * These other parts each have a reason to stay:
+ *
+ * - `stalls` finds the races between threads in `bench/store-mistakes/races.ts`.
+ * - `clocks`, `long-waits`, `failovers` and `watches` are needed to find the bugs of `examples/gateway` or those of
+ *   `tests/verdicts/testing/planted/`. `long-waits` proposes no runs, but allows the faults `long-pause` and
+ *   `idle-drop` once the hunt can afford them.
+ * - `avoiding` avoids the settings that show a known bug, so that a second bug can show.
+ * - `failures` tests earlier findings again.
+ * - The move `straggler` delivers a request late, which a planted bug of `tests/verdicts/moves.simulated.test.ts`
+ *   needs.
+ * - The moves `race` and `succession` each have such a bug in that file too.
+ * - With `--only drawn-scripts`, `workload/transfer-never-completed` takes at least three times as long without the
+ *   move `transfer`.
+ * - With `--only drawn-scripts` and one of the two seeds, `workload/vote-before-fsync` and
+ *   `tutorial/leader-counts-unsynced-copy` are missed without the move `disk`.
+ * - The move `hold` finds nothing of its own. It is drawn only if the user names the fault `hold`, which `explore` then
+ *   has to inject.
+ * - The move `clock` finds the planted bug `lease-wall-clock` in `explore --faults clock`, where no other script can
+ *   run.
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";

@@ -35,6 +35,21 @@ const srcFloors = [
   ["backends.ts"],
   ["attached", "backends"],
 ];
+/** The same within src/campaign/, where types count too. */
+const campaignFloors = [
+  ["from-code.ts", "trial-worker.ts"],
+  ["merge.ts", "trial-task.ts"],
+  ["aimed-hunt.ts", "stored-findings.ts", "trial-kinds.ts"],
+  ["recheck", "suite", "sweep", "tune", "zoo"],
+  ["hunt"],
+  ["explore"],
+  ["listed.ts", "measured-load.ts", "observation", "space"],
+  ["lifecycle.ts"],
+  ["engine.ts"],
+  ["executor", "output"],
+  ["progress.ts", "scope.ts", "shares.ts", "sighted.ts"],
+  ["trial.ts"],
+];
 
 interface Source {
   readonly path: string;
@@ -128,7 +143,7 @@ const apart: readonly (readonly [from: RegExp, to: RegExp])[] = [
 
 function mayImport(path: string, target: string): boolean {
   if (apart.some(([from, to]) => from.test(path) && to.test(target))) return false;
-  if (isScaffolding(target)) return false;
+  if (isScaffolding(target) || !descends("src/campaign", campaignFloors, path, target)) return false;
   if (target.startsWith("src/cli/") && !path.startsWith("src/cli/")) return false;
   const part = Object.keys(narrower).find((prefix) => path.startsWith(prefix));
   if (part !== undefined)
@@ -136,12 +151,15 @@ function mayImport(path: string, target: string): boolean {
   return target.split("/")[0] === path.split("/")[0] || floorOf(target) > floorOf(path);
 }
 
-function mayLoad(path: string, target: string): boolean {
-  const [from, to] = [path, target].map((each) => /^src\/([^/]+)/.exec(each)?.[1]);
+/** Whether an import stays in one part of the folder or leads to a later floor. An unlisted part has no imports. */
+function descends(folder: string, order: readonly string[][], path: string, target: string): boolean {
+  const [from, to] = [path, target].map((each) => new RegExp(`^${folder}/([^/]+)`).exec(each)?.[1]);
   if (from === undefined || to === undefined || from === to) return true;
-  const floor = (part: string): number => srcFloors.findIndex((parts) => parts.includes(part));
+  const floor = (part: string): number => order.findIndex((parts) => parts.includes(part));
   return floor(from) >= 0 && floor(to) > floor(from);
 }
+
+const mayLoad = (path: string, target: string): boolean => descends("src", srcFloors, path, target);
 
 /** Code of real clusters. */
 const real = [
@@ -313,6 +331,11 @@ describe("the tree", () => {
     ["reports/explain/cause.ts", "src/search/shrink/shrink.ts"],
     ["src/search/pairs.ts", "src/store/journal.ts"],
     ["src/index.ts", "tests/tidy.test.ts"],
+    ["src/campaign/explore/source.ts", "src/campaign/hunt/hunter.ts"],
+    ["src/campaign/suite/trend.ts", "src/campaign/tune/study.ts"],
+    ["src/campaign/tune/trial.ts", "src/campaign/suite/figures.ts"],
+    ["src/campaign/hunt/campaign.ts", "src/campaign/aimed-hunt.ts"],
+    ["src/campaign/unlisted/a.ts", "src/campaign/engine.ts"],
   ])("keeps %s from importing %s", (from, to) => {
     expect(mayImport(from, to)).toBe(false);
   });
