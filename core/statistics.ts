@@ -18,6 +18,10 @@ export const Interval = z
   .readonly();
 export type Interval = z.infer<typeof Interval>;
 
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, each) => total + each, 0);
+}
+
 /** For an even number of values, returns the lower of the two in the middle; for none, NaN. */
 export function median(values: readonly number[]): number {
   return quantile(values, 0.5);
@@ -92,10 +96,10 @@ export function pValue(
     k === 0 ? 0 : Array.from({ length: k }, (_, i) => Math.log((n - i) / (k - i))).reduce((x, y) => x + y);
   const times = a.times + b.times;
   const all = logChoose(a.tries + b.tries, times);
-  let sum = 0;
+  let total = 0;
   for (let inA = Math.max(0, times - b.tries); inA <= a.times; inA++)
-    sum += Math.exp(logChoose(a.tries, inA) + logChoose(b.tries, times - inA) - all);
-  return sum;
+    total += Math.exp(logChoose(a.tries, inA) + logChoose(b.tries, times - inA) - all);
+  return total;
 }
 
 const RESAMPLES = 1_000;

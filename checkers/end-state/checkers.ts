@@ -1,5 +1,7 @@
 /** The verdicts on the end state of a service, from what the record of the probes says about it. */
+
 import type { Anomaly, Checker } from "../../core/checker.ts";
+import { cut } from "../../core/cluster/traffic/text.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import { isObject } from "../../core/history/json.ts";
@@ -66,7 +68,7 @@ export const newReplica: Checker = checkerOf<StaleRead>(
   (read, probed) => {
     const { f, input, node, field, actual, expected, isMasked, ended, without: away } = read;
     const call =
-      input === null || printed(input) === "{}" ? f : clipped(`${f} ${printed(withoutOrigins(input))}`);
+      input === null || printed(input) === "{}" ? f : cut(`${f} ${printed(withoutOrigins(input))}`, SHOWN);
     const isLong = [actual, expected].some((each) => printed(each).length > SHOWN);
     const [own, right] = isLong
       ? [apart(actual, expected), apart(expected, actual)]
@@ -74,7 +76,7 @@ export const newReplica: Checker = checkerOf<StaleRead>(
     const reference = away === undefined ? "a new replica" : `with ${away.join(", ")} back, it`;
     return {
       name: "stale replica",
-      explanation: `${call} on ${node} returns ${clipped(own)}; ${reference} returns ${clipped(right)}${isMasked ? " (without what varies)" : ""}.`,
+      explanation: `${call} on ${node} returns ${cut(own, SHOWN)}; ${reference} returns ${cut(right, SHOWN)}${isMasked ? " (without what varies)" : ""}.`,
       facts: {
         f,
         replica: node,
@@ -163,8 +165,4 @@ function apart(value: Json, other: Json | undefined): string {
     own.map(([key, inner]) => `${printed(key)}:${apart(inner, other[key])}`),
     Object.keys(value).length,
   )}}`;
-}
-
-function clipped(text: string): string {
-  return text.length > SHOWN ? `${text.slice(0, SHOWN - 1)}…` : text;
 }

@@ -4,7 +4,7 @@ import type { Checker } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { operationAt } from "../../core/history/operation.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
+import { SECOND, seconds } from "../../core/runtime/runtime.ts";
 import type { Duration, Outage } from "../../core/timeline/outages.ts";
 import { periodAt } from "../../core/timeline/periods.ts";
 import type { Recovery } from "../../core/timeline/recovery.ts";
@@ -88,8 +88,8 @@ function addLongOutage(history: History, limit: Nanos, findings: Findings): void
   const mayBeLonger = isOpen || most > 1.1 * length;
   const [error, unavoidable] = [commonestErrorOf(misses), timeline.unavoidable(outage)];
   const sentences = [
-    `From ${seconds(from)} on, no ${f ?? "request"} was served for ${mayBeLonger ? "at least " : ""}${seconds(length)}${error ? ` (${error})` : ""}; ${seconds(limit)} are allowed.`,
-    unavoidable > 0 ? `The faults left no majority for ${seconds(unavoidable)} of that time.` : [],
+    `From ${seconds(from, 1)} on, no ${f ?? "request"} was served for ${mayBeLonger ? "at least " : ""}${seconds(length, 1)}${error ? ` (${error})` : ""}; ${seconds(limit, 1)} are allowed.`,
+    unavoidable > 0 ? `The faults left no majority for ${seconds(unavoidable, 1)} of that time.` : [],
     tooLong.length > 1 ? `In all, ${tooLong.length} outages were too long.` : [],
   ];
   findings.add(
@@ -123,7 +123,7 @@ function addSlowRecovery(
     "availability",
     [last.invokeIndex, last.completeIndex],
     () =>
-      `The recovery from ${fault} took ${slowest.isOpen ? "at least " : ""}${seconds(length)}; ${seconds(limit)} are allowed. The last request that was not served is ${last.f} by ${who(last)} (${last.error ?? "it hung"}).`,
+      `The recovery from ${fault} took ${slowest.isOpen ? "at least " : ""}${seconds(length, 1)}; ${seconds(limit, 1)} are allowed. The last request that was not served is ${last.f} by ${who(last)} (${last.error ?? "it hung"}).`,
     { fromNs: from, elapsedNs: length, limitNs: limit },
   );
 }
@@ -141,13 +141,13 @@ function checkWaits(
       const { from, event, [kind]: length } = wait;
       const limit = limits[kind];
       if (length <= limit || (kind === "recovery" && !timelineOf(history).unrecoveredAt(from))) continue;
-      const what = `Faultline waited for ${seconds(length)} after the load until ${kind === "outage" ? "any" : "every"} node served`;
+      const what = `Faultline waited for ${seconds(length, 1)} after the load until ${kind === "outage" ? "any" : "every"} node served`;
       if (length - slack > limit) {
         findings.add(
           kind === "outage" ? "long outage" : "slow recovery",
           "availability",
           [event.index],
-          () => `${what}; ${seconds(limit)} are allowed.`,
+          () => `${what}; ${seconds(limit, 1)} are allowed.`,
           { fromNs: from, waitedNs: length, limitNs: limit },
         );
         return undefined;
@@ -175,7 +175,7 @@ function unprovenOutage(
   const outage = [...outages, ...possibleOutages].find((each) => utmost(each) > limit);
   return (
     outage &&
-    `from ${seconds(outage.from)} on, no ${outage.f ?? "request"} was served for between ${seconds(outage.least)} and ${seconds(utmost(outage))}, ${TOO_FEW}`
+    `from ${seconds(outage.from, 1)} on, no ${outage.f ?? "request"} was served for between ${seconds(outage.least, 1)} and ${seconds(utmost(outage), 1)}, ${TOO_FEW}`
   );
 }
 
@@ -183,7 +183,7 @@ function unprovenRecovery(recoveries: readonly Recovered[], limit: Nanos): strin
   const slow = recoveries.find(({ length }) => length > limit);
   return (
     slow &&
-    `the recovery from ${slow.fault} took between ${seconds(slow.least)} and ${seconds(slow.length)}, ${TOO_FEW}`
+    `the recovery from ${slow.fault} took between ${seconds(slow.least, 1)} and ${seconds(slow.length, 1)}, ${TOO_FEW}`
   );
 }
 
@@ -202,15 +202,11 @@ function unclearErrors({ tracks, calm }: Timeline, outage: Nanos, recovery: Nano
           Math.min(period.until, sent + length) - Math.max(period.from, sent) > recovery,
       );
       if ((length > outage || outlastsRecovery) && served.size > 0)
-        return `from ${seconds(sent)} on, every ${f} failed for ${seconds(length)} with an error that may be a refusal or an outage (${error}); ${CLARIFY_ERROR}`;
+        return `from ${seconds(sent, 1)} on, every ${f} failed for ${seconds(length, 1)} with an error that may be a refusal or an outage (${error}); ${CLARIFY_ERROR}`;
     }
   return undefined;
 }
 
 function milliseconds(duration: Duration | undefined): number {
   return Math.round((duration?.length ?? 0) / 1e6);
-}
-
-function seconds(nanos: Nanos): string {
-  return `${(nanos / SECOND).toFixed(1)} s`;
 }

@@ -5,7 +5,7 @@
 import type { Checker } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
+import { SECOND, seconds } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
 import { calmSince } from "./calm.ts";
 
@@ -75,8 +75,6 @@ const UNSEEN: { readonly [check in Lapsing]: string } = {
 
 type Polls<F extends Lapsing> = Extract<Operation<LapseSignature>, { readonly type: "ok"; readonly f: F }>;
 
-const seconds = (time: Nanos): string => `${(time / SECOND).toFixed(1)} s`;
-
 export function lapse(settings: LapseSettings): Checker<LapseSignature> {
   return {
     name: "lapse",
@@ -132,7 +130,7 @@ function checkStreams(
         "liveness: progress",
         [first.completeIndex, poll.completeIndex],
         () => {
-          return `${who(poll)} had streams open that require a leader (${open.join(", ")}), although the node had known none for ${seconds(waited)}; the bound is ${seconds(bound)}.`;
+          return `${who(poll)} had streams open that require a leader (${open.join(", ")}), although the node had known none for ${seconds(waited, 1)}; the bound is ${seconds(bound, 1)}.`;
         },
         { elapsedNs: waited, limitNs: bound },
       );
@@ -163,8 +161,9 @@ function checkTokens(history: History<LapseSignature>, settings: LapseSettings, 
       "liveness: progress",
       [login.completeIndex, use.completeIndex],
       () => {
-        const state = tokens === "jwt" ? `was ${seconds(age)} old` : `had been unused for ${seconds(age)}`;
-        return `${who(use)} read with a token that ${state}; its ttl is ${seconds(tokenTtl)}.`;
+        const state =
+          tokens === "jwt" ? `was ${seconds(age, 1)} old` : `had been unused for ${seconds(age, 1)}`;
+        return `${who(use)} read with a token that ${state}; its ttl is ${seconds(tokenTtl, 1)}.`;
       },
       { elapsedNs: age, limitNs: tokenTtl },
     );
@@ -182,7 +181,7 @@ function checkCompaction(
   const isRetained = ({ output }: Polls<"history">): boolean =>
     retention.mode === "revision" && output.head - output.revision <= retention.revisions;
   const retained =
-    retention.mode === "periodic" ? seconds(retention.time) : `${retention.revisions} revisions`;
+    retention.mode === "periodic" ? seconds(retention.time, 1) : `${retention.revisions} revisions`;
   const isCalm = calmBetween(history);
   const firsts = new Map<Process, Polls<"history">>();
   let compacted = 0;
@@ -206,7 +205,7 @@ function checkCompaction(
       "liveness: progress",
       [first.completeIndex, poll.completeIndex],
       () => {
-        return `${who(poll)} could still read revision ${revision} after ${seconds(waited)} of writes under one leader and without faults; the retention is ${retained}, and the bound ${seconds(bound)}.`;
+        return `${who(poll)} could still read revision ${revision} after ${seconds(waited, 1)} of writes under one leader and without faults; the retention is ${retained}, and the bound ${seconds(bound, 1)}.`;
       },
       { revision, elapsedNs: waited, limitNs: bound },
     );

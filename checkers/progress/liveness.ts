@@ -16,7 +16,7 @@ import { AWAIT_MAJORITY } from "../../core/history/minority.ts";
 import type { Json, Nanos, NodeId, Op } from "../../core/history/op.ts";
 import { PROBE, probedIn } from "../../core/history/probed.ts";
 import { classify, mayBeRole, namesDefect, TIMED_OUT } from "../../core/result/error-kinds.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
+import { seconds } from "../../core/runtime/runtime.ts";
 import { periodAt } from "../../core/timeline/periods.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
 import { Findings, who } from "../findings.ts";
@@ -211,8 +211,4 @@ function healedOf(value: Json): Healed | undefined {
   const { bound, recovered, unserving } = fields(value);
   if (typeof bound !== "number" || (typeof recovered !== "number" && recovered !== null)) return undefined;
   return { bound, recovered, unserving: strings(unserving) };
-}
-
-function seconds(nanos: Nanos): string {
-  return `${(nanos / SECOND).toFixed(3)} s`;
 }

@@ -25,6 +25,11 @@ export const MILLISECOND: Nanos = 1_000_000;
  */
 export const SECOND: Nanos = 1_000_000_000;
 
+/** A time or a duration for a message, such as "1.250 s". */
+export function seconds(time: Nanos, digits = 3): string {
+  return `${(time / SECOND).toFixed(digits)} s`;
+}
+
 /** The clocks of a node or of the clients. */
 export interface Clock {
   /** Nanoseconds since an arbitrary start; never goes back; may drift against true time. */

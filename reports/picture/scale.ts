@@ -1,5 +1,7 @@
 /** A time axis that keeps the order of a few moments and not their distances, so that all of them can be distinguished. */
+
 import type { Nanos } from "../../core/history/op.ts";
+import { sum } from "../../core/statistics.ts";
 
 /** The number of pixels that are wanted between two of the moments. */
 export interface Demand {
@@ -61,8 +63,4 @@ export function timeScale(
       return x0 + ((time - t0) / (t1 - t0)) * (x1 - x0);
     },
   };
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, each) => total + each, 0);
 }

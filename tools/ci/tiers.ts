@@ -1,5 +1,7 @@
 /** Which checks a run of CI makes, and the budgets that keep it short. */
+
 import { posix } from "node:path";
+import { sum } from "../../core/statistics.ts";
 import type { Change } from "./change.ts";
 import { type Check, DOWNLOADS, laneOf } from "./costs.ts";
 
@@ -19,8 +21,6 @@ export const REAL_FILES_AT_ONCE = 3;
 const INSTALL_MINUTES = 4;
 /** The seconds for which a core is busy, for each CPU-second in the table. The table omits Vitest's own work, for example. */
 const OVERHEAD = 1.55;
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
 export function cpuMinutes(checks: readonly Check[]): number {
   return sum(checks.map(({ cpuSeconds }) => cpuSeconds)) / 60;

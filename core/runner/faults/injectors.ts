@@ -1,10 +1,12 @@
 /** The injectors of a run's faults. Spans of one fault that overlap have an injector each. */
+
 import { type Fault, type Injector, NotInjectedError, takesNodesOut } from "../../fault.ts";
 import { faultCall, spanNumberOf } from "../../history/fault-call.ts";
 import { announcingCompaction } from "../../history/fault-compactions.ts";
 import { statingWholeNodes } from "../../history/fault-spans.ts";
 import { type Call, type Json, NEMESIS, type Op } from "../../history/op.ts";
 import type { FaultSummary } from "../../result.ts";
+import { sum } from "../../statistics.ts";
 
 interface Opened {
   readonly fault: Fault;
@@ -103,8 +105,4 @@ export class Injectors {
       };
     });
   }
-}
-
-function sum(counts: readonly number[]): number {
-  return counts.reduce((a, b) => a + b, 0);
 }

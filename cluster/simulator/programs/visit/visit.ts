@@ -4,7 +4,7 @@
  */
 import type { Nanos, NodeId } from "../../../../core/history/op.ts";
 import type { Place, Stage } from "../../../../core/place.ts";
-import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
+import { MILLISECOND, seconds } from "../../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { WorldWatching } from "../../divergence.ts";
 import type { Machines } from "../../machines.ts";
@@ -55,7 +55,6 @@ export function visitedPlace<Api>(place: Place<Api>, visit: Visit): Place<Api> {
 function interrupted<Api>(stage: Stage<Api>, machines: Machines, visit: Visit): Stage<Api> {
   const { world } = machines;
   const drive = stage.drive.bind(stage);
-  const seconds = (time: Nanos): string => `${(time / 1e9).toFixed(3)} s`;
   const pastTheEnd = (): UsageError =>
     new UsageError(
       `the run ends at ${seconds(world.now)}, before ${seconds(visit.time)}; give an earlier time`,

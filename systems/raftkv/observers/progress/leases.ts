@@ -4,10 +4,10 @@
  * change, provided that each stays for longer than it adds.
  */
 import type { Nanos } from "../../../../core/history/op.ts";
-import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
+import { MILLISECOND, SECOND, seconds } from "../../../../core/runtime/runtime.ts";
 import type { LeaseId } from "../../../../workloads/etcd/client/request.ts";
 import { LEASE_RETRY, SAMPLE } from "./bounds.ts";
-import { type Context, type Subject, seconds, Wait } from "./subject.ts";
+import { type Context, type Subject, Wait } from "./subject.ts";
 
 interface Life {
   /** By the leader's ticks; never before its true end. */

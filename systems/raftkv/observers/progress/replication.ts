@@ -4,9 +4,9 @@
  * that a long backlog is no stall.
  */
 import type { Nanos } from "../../../../core/history/op.ts";
-import { SECOND } from "../../../../core/runtime/runtime.ts";
+import { SECOND, seconds } from "../../../../core/runtime/runtime.ts";
 import type { MemberId, Message, RaftStatus } from "../../raft/message.ts";
-import { type Context, type Subject, seconds, Wait } from "./subject.ts";
+import { type Context, type Subject, Wait } from "./subject.ts";
 
 /** Until an idle connection whose other end is gone breaks. Only over a new one is an unknown leader met. */
 const HALF_OPEN: Nanos = 20 * SECOND;

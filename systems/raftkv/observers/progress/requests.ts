@@ -2,13 +2,15 @@
  * Every request gets a response: an error once the node's timeout is over, whatever the faults, and soon while the node
  * is steady. A waiter for a lock is held to that from when nobody is before it, and one that gives up leaves the queue.
  */
+
 import type { Nanos } from "../../../../core/history/op.ts";
+import { seconds } from "../../../../core/runtime/runtime.ts";
 import type { Bytes, KeyValue } from "../../../../workloads/etcd/client/request.ts";
 import { ErrNoLeader, ErrTooManyRequests, ErrUnhealthy } from "../../kv/errors.ts";
 import type { ClientMessage, ServerMessage } from "../../node/protocol.ts";
 import type { Message } from "../../raft/message.ts";
 import { LEASE_RETRY, RETRY } from "./bounds.ts";
-import { type Context, type Subject, seconds } from "./subject.ts";
+import type { Context, Subject } from "./subject.ts";
 
 type Request = Extract<ClientMessage, { kind: "request" | "member" }>;
 

@@ -1,10 +1,12 @@
 /** A node takes its snapshots, and drops what they replace: entries in memory, segments of the log, older snapshots. */
+
 import type { ClusterEvent } from "../../../../core/cluster.ts";
 import type { Disk } from "../../../../core/runtime/runtime.ts";
+import { seconds } from "../../../../core/runtime/runtime.ts";
 import { SNAPSHOT_DIRECTORY } from "../../node/snapshot-file.ts";
 import { WAL_DIRECTORY } from "../../node/wal.ts";
 import type { Index } from "../../raft/message.ts";
-import { type Context, type Subject, seconds, Wait } from "./subject.ts";
+import { type Context, type Subject, Wait } from "./subject.ts";
 
 /** Above this, bytes decide when a snapshot is due, and not entries. */
 const LARGE_STORE_BYTES = 16 << 20;

@@ -1,7 +1,6 @@
 /** What the rules of progress share: the node that they watch, and how they report. */
 import type { Calm } from "../../../../cluster/simulator/calm.ts";
 import type { Nanos, NodeId } from "../../../../core/history/op.ts";
-import { SECOND } from "../../../../core/runtime/runtime.ts";
 import type { Node } from "../../node/node.ts";
 import type { RaftKvOptions } from "../../options.ts";
 import type { MemberId } from "../../raft/message.ts";
@@ -72,8 +71,4 @@ export class Wait {
     }
     return now - Math.max(this.#since, from);
   }
-}
-
-export function seconds(time: Nanos): string {
-  return `${(time / SECOND).toFixed(3)} s`;
 }
