@@ -8,20 +8,12 @@ import { pathToFileURL } from "node:url";
 import type { PlanInput } from "../core/plan.ts";
 import type { Totals } from "./simulator-process.ts";
 
-const RATES = { operations: "operations", virtualSeconds: "virtual seconds" } as const;
-
 export interface Case {
   readonly name: string;
-  /** A module whose default export is the plans' system, unless that is built in. */
-  readonly system?: URL;
   plans(turn: number): PlanInput[];
   /** Turns before those that count. */
   readonly warmUp: number;
   readonly turns: number;
-  /** Whether the CPU time of real servers counts too. */
-  readonly withServers?: boolean;
-  /** The rate whose ratio the last line gives; by default, that of operations. */
-  readonly comparedBy?: keyof typeof RATES;
 }
 
 function reply<T>(child: ChildProcess): Promise<T> {
@@ -47,12 +39,11 @@ async function play(children: ChildProcess[], { plans }: Case, from: number, to:
 
 /** Prints the figures of this build, and those of the built checkout `against`. */
 export async function compare(measured: Case, against: string | undefined): Promise<void> {
-  const { name, system, warmUp, turns, comparedBy = "operations" } = measured;
-  const cpu = measured.withServers ? "allCpuSeconds" : "cpuSeconds";
+  const { name, warmUp, turns } = measured;
   const builds = new Map([["this build", new URL("../src/", import.meta.url)]]);
   if (against !== undefined) builds.set(against, pathToFileURL(`${resolve(against, "dist/src")}/`));
   const children = [...builds.values()].map(({ href }) =>
-    fork(new URL("simulator-process.js", import.meta.url), [href, ...(system ? [system.href] : [])]),
+    fork(new URL("simulator-process.js", import.meta.url), [href]),
   );
   await Promise.all(children.map(reply));
   const warm = await play(children, measured, 0, warmUp);
@@ -60,14 +51,15 @@ export async function compare(measured: Case, against: string | undefined): Prom
   for (const child of children) child.disconnect();
   const [own = 0, other] = [...builds.keys()].map((build, i) => {
     const [before, after] = [warm[i], last[i]] as [Totals, Totals];
-    const rate = (of: keyof Totals): number => (after[of] - before[of]) / (after[cpu] - before[cpu]);
+    const rate = (of: keyof Totals): number =>
+      (after[of] - before[of]) / (after.cpuSeconds - before.cpuSeconds);
     console.log(
       `${name}, ${build}: per CPU-second ${rate("operations").toFixed(0)} operations, ${rate("events").toFixed(0)} events, ` +
-        `${rate("virtualSeconds").toFixed(measured.withServers ? 2 : 0)} virtual seconds, ${rate("runs").toFixed(2)} runs; ` +
-        `${after.peakMegabytes.toFixed(0)} MB at most; warm-up ${before[cpu].toFixed(1)} CPU-s`,
+        `${rate("virtualSeconds").toFixed(0)} virtual seconds, ${rate("runs").toFixed(2)} runs; ` +
+        `${after.peakMegabytes.toFixed(0)} MB at most; warm-up ${before.cpuSeconds.toFixed(1)} CPU-s`,
     );
-    return rate(comparedBy);
+    return rate("operations");
   });
   if (other !== undefined)
-    console.log(`${name}: ${(own / other).toFixed(2)} times the other's ${RATES[comparedBy]} per CPU-second`);
+    console.log(`${name}: ${(own / other).toFixed(2)} times the other's operations per CPU-second`);
 }

@@ -1,6 +1,5 @@
-/** A process that runs the plans that its parent sends. Its arguments are the `src/` of a build, and maybe a system's module. */
+/** A process that runs the plans that its parent sends. Its argument is the `src/` of a build. */
 import { readFileSync } from "node:fs";
-import { cpuClock } from "../cluster/cpu-time.ts";
 import type { PlanInput } from "../core/plan.ts";
 import { peakMemory } from "./peak-memory.ts";
 
@@ -12,16 +11,13 @@ export interface Totals {
   readonly virtualSeconds: number;
   /** Of all threads: the compiler's and the garbage collector's count. */
   readonly cpuSeconds: number;
-  /** The same with the servers that it has run. */
-  readonly allCpuSeconds: number;
   readonly peakMegabytes: number;
 }
 
-const used = cpuClock();
-const [build, definition] = process.argv.slice(2);
+const [build] = process.argv.slice(2);
 const { projectOf }: typeof import("../src/project/config.ts") = await import(`${build}project/config.js`);
 const { runInMemory }: typeof import("../src/run/stored-run.ts") = await import(`${build}run/stored-run.js`);
-const project = projectOf({ systems: definition ? [(await import(definition)).default] : [] }, "bench");
+const project = projectOf({}, "bench");
 const done = { runs: 0, events: 0, operations: 0, virtualSeconds: 0 };
 
 process.on("message", async (plans: readonly PlanInput[]) => {
@@ -38,7 +34,6 @@ process.on("message", async (plans: readonly PlanInput[]) => {
   process.send?.({
     ...done,
     cpuSeconds: (user + system) / 1e6,
-    allCpuSeconds: used(),
     peakMegabytes,
   } satisfies Totals);
 });
