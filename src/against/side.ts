@@ -70,10 +70,10 @@ export async function runRound(side: Side, order: Order, record: (round: Round) 
 export function untestable({ name, title, copy }: Omit<Side, "suite">, error: unknown): unknown {
   if (!(error instanceof Untestable)) return error;
   const reason = error.message.replaceAll(join(copy.top, "/"), "").replace(/\.$/, "");
-  const remedy = name === "a" ? "Name another commit" : "Fix that first";
-  return new UsageError(
-    `--against: ${title} cannot be tested, because ${reason}. ${remedy}. If a file is missing that Git ignores, give the command that makes the file with --build`,
-  );
+  const remedy =
+    error.remedy ??
+    `${name === "a" ? "Name another commit" : "Fix that first"}. If a file is missing that Git ignores, give the command that makes the file with --build`;
+  return new UsageError(`--against: ${title} cannot be tested, because ${reason}. ${remedy}`);
 }
 
 function roundIn(store: string, suite: string, ids: ReadonlyMap<string, string>): Round {

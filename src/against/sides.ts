@@ -7,7 +7,7 @@ import { join, relative, resolve } from "node:path";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type Invocation, layoutOf } from "../bisect/layout.ts";
-import { isInside } from "../bisect/packages.ts";
+import { isInside } from "../bisect/relocation.ts";
 import type { Repository } from "../bisect/repository.ts";
 import { type Scratch, Untestable } from "../bisect/scratch.ts";
 import { type Recipe, WorkingCopy } from "../bisect/working-copy.ts";
@@ -66,14 +66,14 @@ export async function prepareSides(subject: Subject, commits: Record<SideName, s
   const prepared = async (
     name: SideName,
     title: string,
-    amend: (copy: WorkingCopy) => string[],
+    amend: (copy: WorkingCopy) => void,
     sibling?: WorkingCopy,
   ): Promise<Side> => {
     const copy = new WorkingCopy(name, { ...layout, build, warn }, repository, scratch);
     const side = { name, title, copy, suite };
     await asTask(`building ${title}`, async () => {
       await copy.prepare(commits[name], () => amend(copy), sibling);
-      if (name === "a" || !repository.isDirty) await copy.ignoreOwnChanges();
+      if (name === "a" || !repository.isDirty) copy.ignoreOwnChanges();
     }).catch((error: unknown) => Promise.reject(untestable(side, error)));
     return side;
   };
@@ -82,15 +82,15 @@ export async function prepareSides(subject: Subject, commits: Record<SideName, s
     const hasConfig = existsSync(copy.cwd) && findConfig(copy.cwd) !== undefined;
     const replaced = hasConfig && join(layout.folder, findConfig(".") ?? "");
     lent = ownFiles.filter((name) => name !== replaced && !existsSync(join(copy.top, name)));
-    return copyFiles(top, copy.top, lent);
+    copyFiles(top, copy.top, lent);
   });
   const b = await prepared(
     "b",
     "the working tree",
-    (copy) => [
-      ...copyUncommitted(repository, commits.b, copy.top, resolve(store)),
-      ...copyFiles(top, copy.top, ownFiles),
-    ],
+    (copy) => {
+      copyUncommitted(repository, commits.b, copy.top, resolve(store));
+      copyFiles(top, copy.top, ownFiles);
+    },
     a.copy,
   );
   const suiteIn = (side: Side): Suite => {

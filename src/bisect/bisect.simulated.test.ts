@@ -17,7 +17,7 @@ import { CommandLine } from "../cli/testing/command-line.ts";
 import { checkOut } from "./checkout.ts";
 import { Repository } from "./repository.ts";
 import { Scratch } from "./scratch.ts";
-import { copyVariables, redirectPaths } from "./surroundings.ts";
+import { copyVariables } from "./surroundings.ts";
 import { History } from "./testing/history.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-bisect-test-"));
@@ -262,23 +262,6 @@ async function checkedOut(top: string, commit: string) {
   await checkOut(source, commit, target, scratch);
   return { source, target, read: (file: string) => readFileSync(join(target, file), "utf8") };
 }
-
-it("gives a checkout's path only to whole paths in Faultline's own files", async () => {
-  const history = new History(join(home, "absolute"));
-  const { top } = history;
-  const text = (path: string) =>
-    `node "${path}/é.mjs" '${path}' ${top}-other /old${top} "@${top}/é.mjs" "${top}/route"`;
-  const commit = history.commit("Name paths", {
-    "config.mjs": text(top),
-    Dockerfile: text(top),
-    "é.mjs": "",
-  });
-  const { source, target, read } = await checkedOut(top, commit);
-  expect(redirectPaths(source, commit, target, ["config.mjs"])).toEqual([
-    expect.stringMatching(/^Dockerfile names/),
-  ]);
-  expect(["config.mjs", "Dockerfile"].map(read)).toEqual([text(target), text(top)]);
-});
 
 it("gives a checkout the untracked files of variables, and none that a later commit added", async () => {
   const history = new History(join(home, "variables"));

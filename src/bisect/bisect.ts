@@ -15,7 +15,7 @@ import { problemsOn } from "../store/campaign-files.ts";
 import { shortHash } from "../store/commit.ts";
 import { type Invocation, layoutOf } from "./layout.ts";
 import { nightsOf } from "./nights.ts";
-import { isInside } from "./packages.ts";
+import { isInside } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 import { Scratch } from "./scratch.ts";
 import { type Bounds, type Start, type Step, search } from "./search.ts";

@@ -5,7 +5,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { BUILTIN_PREFIX, MAELSTROM_PREFIX } from "../project/load.ts";
 import { builtins } from "../registry.ts";
-import { isInside } from "./packages.ts";
+import { isInside } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 
 export interface Layout {

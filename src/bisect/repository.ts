@@ -1,5 +1,6 @@
-/** Reads a Git repository of the user's, and changes none of its files or refs. */
+/** Reads a Git repository. Only `assumeUnchanged` writes, and is meant for checkouts. */
 import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
 
@@ -11,12 +12,20 @@ export function environment(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !LOCATING.test(name)));
 }
 
+export interface Submodule {
+  readonly path: string;
+  readonly commit: string;
+}
+
 export class Repository {
   /** The top folder of its work tree. */
   readonly top: string;
+  readonly #gitDirectory: string | undefined;
 
-  constructor(top: string) {
+  /** With a `gitDirectory`, the work tree need not exist, as that of a removed submodule does not. */
+  constructor(top: string, gitDirectory?: string) {
     this.top = top;
+    this.#gitDirectory = gitDirectory;
   }
 
   /** The one that `folder` lies in, which `command` needs. Throws UsageError. */
@@ -35,7 +44,7 @@ export class Repository {
 
   /** Whether `older` is `newer` or one of its ancestors. */
   isAncestor(older: string, newer: string): boolean {
-    return git(this.top, ["merge-base", "--is-ancestor", older, newer]).status === 0;
+    return this.#git(["merge-base", "--is-ancestor", older, newer]).status === 0;
   }
 
   mergeBase(one: string, other: string): string | undefined {
@@ -73,9 +82,45 @@ export class Repository {
     return this.#fields("diff-tree", "-r", "-z", "--name-only", "--no-commit-id", parent, commit);
   }
 
-  /** The tracked files that have one of these names, in any folder. */
+  /** The tracked files. */
+  get files(): readonly string[] {
+    return this.#fields("ls-files", "-z");
+  }
+
+  /** The tracked files that the work tree lacks. */
+  get deleted(): readonly string[] {
+    return this.#fields("ls-files", "-z", "--deleted");
+  }
+
+  /** The tracked files that have one of these names, in any folder or submodule. A name may have a star. */
   filesNamed(names: readonly string[]): readonly string[] {
-    return this.#fields("ls-files", "-z", "--", ...names.map((name) => `:(glob)**/${name}`));
+    const patterns = names.map((name) => `:(glob)**/${name}`);
+    return this.#fields("ls-files", "-z", "--recurse-submodules", "--", ...patterns);
+  }
+
+  /** The names of the filters that change files when they are checked out. */
+  get filters(): readonly string[] {
+    const settings = this.#lines("config", "--get-regexp", "^filter\\..*\\.(smudge|process)$");
+    return [
+      ...new Set(settings.flatMap((line) => /^filter\.(.*?)\.(?:smudge|process) ./.exec(line)?.[1] ?? [])),
+    ];
+  }
+
+  /** Those of the `files` to which one of the `filters` applies. */
+  filteredAmong(files: readonly string[], filters: readonly string[]): readonly string[] {
+    const fields = this.#output(["check-attr", "-z", "--stdin", "filter"], files).split("\0");
+    return files.filter((_, i) => filters.includes(fields[3 * i + 2] as string));
+  }
+
+  /** Makes Git overlook the changes of these tracked files, or else of all that have any. */
+  assumeUnchanged(files: readonly string[] = this.#fields("ls-files", "-z", "--modified")): void {
+    this.#output(["update-index", "--assume-unchanged", "-z", "--stdin"], files);
+  }
+
+  /** The branches and tags, each as its hash and its name. */
+  get refs(): readonly string[] {
+    const kinds = ["heads", "remotes", "tags", "replace"].map((kind) => `refs/${kind}`);
+    return this.#lines("for-each-ref", "--format=%(objectname) %(refname)", ...kinds);
   }
 
   /** The text files of a commit that contain `text`. */
@@ -96,15 +141,27 @@ export class Repository {
   }
 
   has(commit: string, path: string): boolean {
-    return git(this.top, ["cat-file", "-e", `${commit}:${path}`]).status === 0;
+    return this.#git(["cat-file", "-e", `${commit}:${path}`]).status === 0;
   }
 
-  submodulesOf(commit: string): readonly { readonly path: string; readonly commit: string }[] {
-    if (!this.has(commit, ".gitmodules")) return [];
-    return this.#fields("ls-tree", "-r", "-z", commit).flatMap((entry) => {
-      const [, hash, path = ""] = /^160000 commit (\w+)\t(.*)/s.exec(entry) ?? [];
-      return hash === undefined ? [] : { path, commit: hash };
-    });
+  /** Those of the index. */
+  get submodules(): readonly Submodule[] {
+    return submodulesIn(this.#fields("ls-files", "-z", "--stage"));
+  }
+
+  submodulesOf(commit: string): readonly Submodule[] {
+    return submodulesIn(this.#fields("ls-tree", "-r", "-z", commit));
+  }
+
+  /** The names of a commit's submodules, by their paths. A submodule keeps its name when it is moved. */
+  submoduleNames(commit: string): ReadonlyMap<string, string> {
+    if (!this.has(commit, ".gitmodules")) return new Map();
+    const settings = this.#fields("config", "-z", `--blob=${commit}:.gitmodules`, "--get-regexp", "\\.path$");
+    return new Map(settings.map((entry) => entry.split("\n").reverse() as [string, string]));
+  }
+
+  get gitDirectory(): string {
+    return this.#gitDirectory ?? (this.#lines("rev-parse", "--absolute-git-dir")[0] as string);
   }
 
   /** The absolute path of one of Git's own files, such as "objects". */
@@ -156,15 +213,29 @@ export class Repository {
   }
 
   /** Status 1 is Git's "no". Any other failure must not be taken for an empty history. */
-  #output(words: readonly string[]): string {
-    const { status, stdout, stderr, error } = git(this.top, words);
+  #output(words: readonly string[], input: readonly string[] = []): string {
+    const { status, stdout, stderr, error } = this.#git(words, input.map((name) => `${name}\0`).join(""));
     if (status === 0 || status === 1) return stdout;
     throw new UsageError(`git ${words[0]} failed in ${this.top}: ${error?.message ?? stderr.trim()}`);
   }
+
+  #git(words: readonly string[], input?: string) {
+    if (this.#gitDirectory === undefined) return git(this.top, words, input);
+    const tree = existsSync(this.top) ? this.top : this.#gitDirectory;
+    return git(tree, [`--git-dir=${this.#gitDirectory}`, `--work-tree=${tree}`, ...words], input);
+  }
 }
 
-function git(cwd: string, words: readonly string[]) {
+/** Reads the entries of `ls-tree` or `ls-files --stage`. */
+function submodulesIn(entries: readonly string[]): Submodule[] {
+  return entries.flatMap((entry) => {
+    const [, commit, path = ""] = /^160000 (?:commit )?(\w+)(?: \d)?\t(.*)/s.exec(entry) ?? [];
+    return commit === undefined ? [] : { path, commit };
+  });
+}
+
+function git(cwd: string, words: readonly string[], input = "") {
   // The index belongs to the user, so it is not refreshed.
   const all = ["--no-optional-locks", ...words];
-  return spawnSync("git", all, { cwd, env: environment(), encoding: "utf8", maxBuffer: Infinity });
+  return spawnSync("git", all, { cwd, input, env: environment(), encoding: "utf8", maxBuffer: Infinity });
 }

@@ -10,7 +10,15 @@ import { killGroup } from "./process-group.ts";
 import { environment } from "./repository.ts";
 
 /** The reason why a commit cannot be tested. */
-export class Untestable extends Error {}
+export class Untestable extends Error {
+  /** A sentence without its full stop, if one step is known to help. */
+  readonly remedy: string | undefined;
+
+  constructor(reason: string, remedy?: string) {
+    super(reason);
+    this.remedy = remedy;
+  }
+}
 
 /** A program with its arguments, or a line for the shell. */
 export type Line = readonly string[] | string;

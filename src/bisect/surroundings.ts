@@ -1,49 +1,82 @@
-/** What a commit needs of the user's machine: the path of the work tree, and files of variables that Git does not track. */
-import {
-  copyFileSync,
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  writeFileSync,
-} from "node:fs";
-import { dirname, join } from "node:path";
-import { statsOf, textOf } from "../../cluster/files.ts";
+/** What a commit needs of the user's machine: the path of the working tree, and files of variables that Git does not track. */
+import fs, { copyFileSync, existsSync, lstatSync, mkdirSync, realpathSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { statsOf, targetOf, textOf } from "../../cluster/files.ts";
+import { upwards } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { parseSettings } from "../settings/text.ts";
-import { isInside } from "./packages.ts";
+import { isVirtualEnvironment } from "./python.ts";
+import { isInside, plainTextOf, type Relocation } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
+import { Untestable } from "./scratch.ts";
+
+const DOCKERFILE = /(Docker|Container)file[^/]*$/i;
+
+/** Whether the path of the working tree is so short, as /app is, that a text may mean a route or a container's folder by it. */
+export function isCommonPath(top: string): boolean {
+  return dirname(top) === dirname(dirname(top));
+}
 
 /**
- * Gives the checkout's path to Faultline's `own` files, which would else have the work tree tested. Any other text stays,
- * since a path such as /app may mean a place in a container. Returns a warning for each other file with that path.
+ * Gives the checkout's path to the links and texts of a checkout that lead into the working tree. If that path may also
+ * mean a place in a container, only Faultline's `own` files get it. Throws Untestable if another file is then in doubt.
  */
-export function redirectPaths(
-  source: Repository,
-  commit: string,
-  target: string,
-  own: readonly string[],
-  uncommitted: readonly string[] = [],
-): string[] {
-  const { top } = source;
-  const paths = new RegExp(
-    `(?<=^|[\\s"'\`=,[(]|file://)${top.replace(/\W/g, "\\$&")}(/[^\\s"'\`,:;)\\]}$]*)?(?![^\\s"'\`,:;)\\]}$])`,
-    "g",
+export function redirectPaths(relocation: Relocation, own: readonly string[]): void {
+  const { source, target } = relocation;
+  // A link may lead to the working tree under another name, as the shell's own path does.
+  const names = [source, process.env.PWD ?? ""].flatMap((path) =>
+    upwards(path).filter((each) => relocation.path(resolve(each)) === target),
   );
-  return [...source.filesWith(top, commit), ...uncommitted].flatMap((name) => {
-    const file = join(target, name);
-    if (!lstatSync(file, { throwIfNoEntry: false })?.isFile()) return [];
-    const text = readFileSync(file, "utf8");
-    // A route may begin like a path, but names no file.
-    const redirected = text.replace(paths, (path, rest = "") =>
-      existsSync(path) || existsSync(target + rest) ? target + rest : path,
+  const texts = new Map<string, string>();
+  for (const file of filesIn(target)) {
+    const name = relative(target, file);
+    const link = targetOf(file);
+    if (link !== undefined) redirectLink(relocation, name, link);
+    else {
+      const text = plainTextOf(file) ?? "";
+      if (own.includes(name) || names.some((path) => text.includes(`/${basename(path)}`)))
+        texts.set(name, text);
+    }
+  }
+  const isInImage = [...texts].some(
+    ([name, text]) => DOCKERFILE.test(name) && relocation.text(text) !== text,
+  );
+  const isAmbiguous = isCommonPath(source) || isInImage;
+  for (const [name, text] of texts) {
+    if (DOCKERFILE.test(name) || name.endsWith(".md")) continue;
+    const isInDoubt = isAmbiguous && !own.includes(name);
+    // A route may begin like a path, but names no file. After a colon comes the container's side of a mount.
+    const redirected = relocation.text(
+      text,
+      (path, moved, before) =>
+        (existsSync(path) || existsSync(moved)) &&
+        !(isAmbiguous && before === ":") &&
+        !(isInDoubt && moved === target),
     );
-    if (redirected === text) return [];
-    if (!own.includes(join(name)))
-      return `${name} names ${top}; if that means your work tree, each commit gets today's files there`;
-    writeFileSync(file, redirected);
-    return [];
+    if (redirected === text) continue;
+    if (isInDoubt)
+      throw new Untestable(
+        `its file ${name} names a path in ${source}, which may mean your working tree or a folder of a container`,
+        "Make that path relative, or run this command in a clone that has another path",
+      );
+    fs.writeFileSync(join(target, name), redirected);
+  }
+}
+
+/** A relative link that leaves the repository keeps its end, unless it leads back. */
+function redirectLink(relocation: Relocation, name: string, link: string): void {
+  const file = join(relocation.target, name);
+  if (isInside(relocation.target, resolve(dirname(file), link))) return;
+  const end = resolve(relocation.source, dirname(name), link);
+  fs.rmSync(file);
+  fs.symlinkSync(relocation.path(end) ?? end, file);
+}
+
+function filesIn(folder: string): string[] {
+  return fs.readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (!entry.isDirectory()) return path;
+    return [".git", "node_modules"].includes(entry.name) || isVirtualEnvironment(path) ? [] : filesIn(path);
   });
 }
 

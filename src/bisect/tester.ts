@@ -68,7 +68,8 @@ export class Tester {
       return answer;
     } catch (error) {
       if (!(error instanceof Untestable)) throw error;
-      return { state: "unknown", runs: 0, counted: 0, needed: 0, why: error.message };
+      const why = error.remedy ? `${error.message}. ${error.remedy}` : error.message;
+      return { state: "unknown", runs: 0, counted: 0, needed: 0, why };
     }
   }
 

@@ -1,13 +1,19 @@
 /** A temporary checkout of the project, with its packages and its build, in which Faultline's commands run. */
-import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { program } from "../../cluster/installation.ts";
+import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { isFile } from "../../cluster/files.ts";
+import { onPath, program } from "../../cluster/installation.ts";
+import { unlessThrown } from "../../core/attempt.ts";
+import { buildIn, loaderIn, placesOf, splitLoader } from "../project/package-manager.ts";
 import { checkOut } from "./checkout.ts";
 import type { Layout } from "./layout.ts";
-import { isInside, manifestIn, Packages } from "./packages.ts";
+import { manifestIn, Packages } from "./packages.ts";
+import { Python } from "./python.ts";
+import { isInside, pathsIn, plainTextOf, Relocation } from "./relocation.ts";
 import { Repository } from "./repository.ts";
-import { type Scratch, Untestable } from "./scratch.ts";
-import { copyVariables, redirectPaths } from "./surroundings.ts";
+import { type Line, type Scratch, Untestable } from "./scratch.ts";
+import { copyVariables, isCommonPath, redirectPaths } from "./surroundings.ts";
+import { isOfSystem, type Purpose, variablesFor } from "./variables.ts";
 
 export interface Recipe extends Layout {
   /** The line of `--build`. */
@@ -16,7 +22,6 @@ export interface Recipe extends Layout {
 }
 
 const MAIN = "src/cli/main";
-const BUILD_SCRIPT = "npm run build";
 const UNBUILT = "it does not build";
 
 export class WorkingCopy {
@@ -27,7 +32,13 @@ export class WorkingCopy {
   readonly #repository: Repository;
   readonly #scratch: Scratch;
   readonly #packages: Packages;
+  readonly #relocation: Relocation;
+  readonly #python: Python;
+  /** The folder for what the checkout's commands need outside the checkout. */
+  readonly #annex: string;
   readonly #warnings = new Set<string>();
+  /** What the tests get in place of the variables of this process. */
+  #variables: NodeJS.ProcessEnv = {};
 
   /** `name` is that of its folder in `scratch`. */
   constructor(name: string, recipe: Recipe, repository: Repository, scratch: Scratch) {
@@ -37,44 +48,48 @@ export class WorkingCopy {
     this.#repository = repository;
     this.#scratch = scratch;
     this.#packages = new Packages(repository, recipe.folder, this.top);
+    this.#relocation = new Relocation(repository.top, this.top);
+    this.#annex = `${this.top}-annex`;
+    this.#python = new Python(repository, this.#relocation, this.#annex);
   }
 
   /**
-   * `amend` may change the files before they are built, and returns the paths that it has added. Packages that `sibling`
-   * has installed are not installed again. Rejects with Untestable.
+   * `amend` may change the files before they are built. Packages that `sibling` has installed are not installed again.
+   * Rejects with Untestable, also if a test might run other code than that of the checkout.
    */
-  async prepare(
-    commit: string,
-    amend: () => readonly string[] = () => [],
-    sibling?: WorkingCopy,
-  ): Promise<void> {
+  async prepare(commit: string, amend?: () => void, sibling?: WorkingCopy): Promise<void> {
     const { folder, build, ownFiles, warn } = this.#recipe;
+    const { signal } = this.#scratch;
+    rmSync(this.#annex, { recursive: true, force: true });
     await checkOut(this.#repository, commit, this.top, this.#scratch);
-    const added = amend().filter((name) => ownFiles.includes(join(name)));
+    amend?.();
     if (!existsSync(this.cwd)) throw new Untestable(`it has no folder ${folder}`);
-    const warnings = [
-      ...redirectPaths(this.#repository, commit, this.top, ownFiles, added),
-      ...copyVariables(this.#repository, commit, this.top, folder),
-    ];
-    for (const warning of warnings)
+    for (const warning of copyVariables(this.#repository, commit, this.top, folder))
       if (!this.#warnings.has(warning) && this.#warnings.add(warning)) warn(warning);
-    await this.#packages.provide(this.#scratch, sibling ? sibling.#packages : undefined);
+    const checkout = new Repository(this.top);
+    await this.#python.copyEnvironments(folder, this.#config, signal);
+    if (build === undefined) this.#python.requireSamePackages(checkout);
+    redirectPaths(this.#relocation, ownFiles);
+    // A project that commits its packages has got them with its files.
+    if (![this.top, this.cwd].some((each) => checkout.tracks(join(each, "node_modules")))) {
+      const run = (failure: string, line: Line, cwd: string) => this.#run(failure, line, cwd);
+      await this.#packages.provide({ run, signal }, sibling ? sibling.#packages : undefined);
+    }
     if (this.#isClone && (build === undefined || this.cwd !== this.top))
-      await this.#scratch.run(UNBUILT, BUILD_SCRIPT, this.top);
+      await this.#run(UNBUILT, buildIn(this.top), this.top);
     await this.build();
+    this.#refuseOutsidePrograms();
+    const variables = this.#variablesFor("test");
+    const imports = this.#python.redirection(variables, this.#config);
+    const PYTHONPATH = [imports, variables.PYTHONPATH ?? process.env.PYTHONPATH]
+      .filter(Boolean)
+      .join(delimiter);
+    this.#variables = { ...variables, ...(imports && { PYTHONPATH }) };
   }
 
-  /** Faultline rewrites its own files in a checkout, which must not make the results call its commit dirty. */
-  async ignoreOwnChanges(): Promise<void> {
-    const checkout = new Repository(this.top);
-    const tracked = this.#recipe.ownFiles.filter(
-      (name) =>
-        isInside(this.top, join(this.top, name)) &&
-        existsSync(join(this.top, name)) &&
-        checkout.filesNamed([name]).includes(name),
-    );
-    const line = ["git", "update-index", "--assume-unchanged", "--", ...tracked];
-    await this.#scratch.run("it cannot be checked out", line, this.top);
+  /** Faultline rewrites some files of a checkout, which must not make the results call its commit dirty. */
+  ignoreOwnChanges(): void {
+    new Repository(this.top).assumeUnchanged();
   }
 
   /** Runs the project's own build, if it has one. Rejects with Untestable. */
@@ -82,18 +97,66 @@ export class WorkingCopy {
     const { code, build } = this.#recipe;
     const hasScript = Object(manifestIn(this.cwd).scripts).build !== undefined;
     const isBuilt = code !== "project" || (this.#isClone && this.cwd === this.top);
-    const line = build ?? (hasScript && !isBuilt ? BUILD_SCRIPT : undefined);
-    if (line) await this.#scratch.run(UNBUILT, line, this.cwd);
+    const line = build ?? (hasScript && !isBuilt ? buildIn(this.cwd) : undefined);
+    if (line) await this.#run(UNBUILT, line, this.cwd);
   }
 
   /** Runs a command of Faultline on the project. Rejects with Untestable unless the command reaches a verdict. */
   faultline(words: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<void> {
-    const line = [process.execPath, this.#main(), ...words, ...this.#recipe.flags];
+    return this.test([process.execPath, this.#main(), ...words, ...this.#recipe.flags], variables);
+  }
+
+  /** Runs a command in the environment of the tests. Rejects with Untestable unless its exit code is that of a verdict. */
+  test(line: Line, variables: NodeJS.ProcessEnv = {}): Promise<void> {
     // The summary of a CI job is for the result of the user's own command.
     return this.#scratch.run("it does not run", line, this.cwd, [0, 1, 2], {
+      ...this.#variables,
       ...variables,
       GITHUB_STEP_SUMMARY: "",
     });
+  }
+
+  #run(failure: string, line: Line, cwd: string): Promise<void> {
+    return this.#scratch.run(failure, line, cwd, [0], this.#variablesFor("build"));
+  }
+
+  #variablesFor(purpose: Purpose): NodeJS.ProcessEnv {
+    const { loader, others } = splitLoader(process.env.NODE_OPTIONS ?? "");
+    const own = this.#packages.plugAndPlay;
+    // If Plug'n'Play has started this Faultline, a checkout without Plug'n'Play still needs it for Faultline's own packages.
+    const hooks = own === undefined ? (purpose === "test" ? loader : "") : loaderIn(own);
+    return {
+      ...variablesFor(purpose, this.#relocation, join(this.#annex, purpose)),
+      NODE_OPTIONS: `${hooks} ${this.#relocation.text(others)}`.trim() || undefined,
+    };
+  }
+
+  /** The text of the checkout's config, system and suite. */
+  get #config(): string {
+    return this.#recipe.ownFiles.map((name) => plainTextOf(join(this.top, name)) ?? "").join("\n");
+  }
+
+  /**
+   * A compiler leaves the paths of the sources in a program, so a program that `go install` has put on the PATH shows
+   * where it came from. It belongs to a checkout only if `--build` makes it anew for each turn. Throws Untestable.
+   */
+  #refuseOutsidePrograms(): void {
+    const { top } = this.#repository;
+    const { code, build } = this.#recipe;
+    if (code !== "project" || isCommonPath(top)) return;
+    const config = this.#config;
+    const words = [...new Set(config.match(/(?<![\w./-])[a-z][\w.+-]*/gi))];
+    const origins = [top, ...(build === undefined ? [this.#scratch.path] : [])].map((each) => `${each}/`);
+    for (const file of [...words.flatMap((word) => onPath(word) ?? []), ...pathsIn(config)]) {
+      if (!isFile(file) || isOfSystem(dirname(file)) || realpathSync(file) === process.execPath) continue;
+      if (isInside(this.#scratch.path, file) || this.#relocation.path(file) || plainTextOf(file)) continue;
+      const bytes = unlessThrown(() => readFileSync(file));
+      if (origins.some((origin) => bytes?.includes(origin)))
+        throw new Untestable(
+          `the program ${file} was built from this project but lies outside it, so every commit would run the same code`,
+          "Give the command that builds and installs the program with --build",
+        );
+    }
   }
 
   /** Whether the checkout is one of Faultline's own source. */
@@ -104,9 +167,9 @@ export class WorkingCopy {
   /** The Raft KV is a part of Faultline, so a commit's own Faultline has the code under test. */
   #main(): string {
     if (this.#isClone) return join(this.top, `dist/${MAIN}.js`);
-    const installed = [this.cwd, this.top].map((each) =>
-      join(each, `node_modules/faultline/dist/${MAIN}.js`),
-    );
+    const installed = [this.cwd, this.top]
+      .flatMap((folder) => placesOf("faultline", folder))
+      .map((folder) => join(folder, `dist/${MAIN}.js`));
     return (this.#recipe.code === "faultline" && installed.find((file) => existsSync(file))) || program(MAIN);
   }
 }

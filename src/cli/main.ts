@@ -10,6 +10,8 @@ import { wrapLinesOf } from "./output/wrap.ts";
 import { printsData, programFor, titleOf } from "./program.ts";
 
 enableCompileCache();
+// `npm exec` passes its own flags on in these variables, where they would break the `npx` of a build or a node.
+for (const flag of ["call", "package"]) delete process.env[`npm_config_${flag}`];
 const words = process.argv.slice(2);
 wrapLinesOf(process.stderr);
 if (!printsData(words)) wrapLinesOf(process.stdout);

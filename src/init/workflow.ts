@@ -5,8 +5,9 @@
  */
 import {
   COMMANDS,
+  INSTALLATIONS,
   type ManagerName,
-  type PackageManager,
+  managerInstallation,
   packageManager,
 } from "../project/package-manager.ts";
 import { quote } from "../run/repeat-line.ts";
@@ -22,13 +23,6 @@ export interface WorkflowParts {
   /** A command that builds the project. */
   readonly build?: string | undefined;
 }
-
-/** Unlike `npm ci`, these complete a lock file that is missing or behind. */
-const INSTALLATIONS: { readonly [name in ManagerName]: string } = {
-  npm: "npm install",
-  pnpm: "pnpm install --no-frozen-lockfile",
-  yarn: "YARN_ENABLE_IMMUTABLE_INSTALLS=false yarn install",
-};
 
 // biome-ignore lint/suspicious/noTemplateCurlyInString: GitHub expands this expression.
 const SUITE = "suite suite.yaml --budget 1h --seed ${{ github.run_number }}0000";
@@ -59,16 +53,6 @@ const LOST =
   "The memory of earlier nights is gone: neither the cache nor an artifact has their results. " +
   "This night has not tested their open findings, and has set new baselines for slowdowns.";
 
-/** Returns the commands that install the package manager at the project's version. */
-function managerCommands({ name, isPinned, version }: PackageManager): readonly string[] {
-  // Node has no Corepack of its own from 25 on.
-  if (isPinned) return ["npm install --global corepack", `corepack enable ${name}`];
-  if (version === undefined) return name === "npm" ? [] : [`npm install --global ${name}`];
-  // The package yarn is Yarn 1.
-  const isBerry = name === "yarn" && Number.parseInt(version, 10) > 1;
-  return [`npm install --global ${isBerry ? "@yarnpkg/cli-dist" : name}@${version}`];
-}
-
 /** Each of these fails if Faultline is not installed, whereas `npx faultline` would download a package of that name. */
 function faultlineCommand(words: string, name: ManagerName, isDeclared: boolean): string {
   if (name === "npm") return `npm exec --call "faultline ${words.replace(/["$`\\](?!\{\{)/g, "\\$&")}"`;
@@ -86,7 +70,7 @@ export function workflow(
     ([name, value]) => `${name}: ${JSON.stringify(value)}`,
   );
   const commands = [
-    ...managerCommands(manager),
+    ...managerInstallation(manager),
     INSTALLATIONS[manager.name],
     ...[installation, build].flatMap((line) => (line ? JSON.stringify(line) : [])),
   ];

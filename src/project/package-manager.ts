@@ -1,8 +1,11 @@
-/** Which package manager a project uses, and how that manager starts Faultline. */
+/** What Faultline knows about npm, pnpm and Yarn: which one a project uses, and how it installs, builds and starts. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { textOf } from "../../cluster/services/start/files.ts";
+import { pathToFileURL } from "node:url";
+import { namesIn, statsOf, textOf } from "../../cluster/files.ts";
+import { onPath } from "../../cluster/installation.ts";
 import { fieldsOf, workspacesAt } from "../../cluster/services/start/packages.ts";
+import { unlessThrown } from "../../core/attempt.ts";
 
 const NAMES = ["pnpm", "yarn", "npm"] as const;
 export type ManagerName = (typeof NAMES)[number];
@@ -15,10 +18,38 @@ export interface PackageManager {
   readonly version?: string | undefined;
 }
 
+const MODULES = "node_modules";
+const QUIET = "--no-audit --no-fund --prefer-offline";
+/** The lock files, each with the command that installs exactly its packages. */
+const LOCKS = {
+  "pnpm-lock.yaml": "pnpm install --frozen-lockfile",
+  "yarn.lock": "yarn install --frozen-lockfile",
+  "bun.lock": "bun install --frozen-lockfile",
+  "bun.lockb": "bun install --frozen-lockfile",
+  "npm-shrinkwrap.json": `npm ci ${QUIET}`,
+  "package-lock.json": `npm ci ${QUIET}`,
+};
+type Lock = keyof typeof LOCKS;
+/** The files that decide which packages are installed, and where, besides package.json. */
+export const INSTALLATION_FILES = [...Object.keys(LOCKS), "pnpm-workspace.yaml", ".yarnrc.yml"];
+
+/** Yarn's Plug'n'Play has no node_modules. Node finds the packages through these files. */
+const PNP = { hook: ".pnp.cjs", loader: ".pnp.loader.mjs" };
+const PNP_FLAGS = /\s*--(?:require|experimental-loader) (?:"[^"]*\.pnp\.[\w.]+"|\S*\.pnp\.[\w.]+)/g;
+/** How long after the packages a package manager may write its lock file. */
+const LOCK_DELAY_MS = 10_000;
+
 const OWN_FILES: { readonly [name in ManagerName]: readonly string[] } = {
   pnpm: ["pnpm-lock.yaml", "pnpm-workspace.yaml"],
-  yarn: ["yarn.lock", ".yarnrc.yml", ".pnp.cjs"],
-  npm: ["package-lock.json"],
+  yarn: ["yarn.lock", ".yarnrc.yml", PNP.hook],
+  npm: ["package-lock.json", "npm-shrinkwrap.json"],
+};
+
+/** Unlike those of the lock files, these commands complete a lock file that is missing or behind. */
+export const INSTALLATIONS: { readonly [name in ManagerName]: string } = {
+  npm: "npm install",
+  pnpm: "pnpm install --no-frozen-lockfile",
+  yarn: "YARN_ENABLE_IMMUTABLE_INSTALLS=false yarn install",
 };
 
 /** What a user types to start the project's Faultline. */
@@ -62,4 +93,111 @@ function versionOfLock(name: ManagerName, folder: string): string | undefined {
   const format = /^__metadata:\s+version: (\d+)/m.exec(text("yarn.lock"))?.[1];
   if (format === undefined) return existsSync(join(folder, ".yarnrc.yml")) ? "4" : undefined;
   return Number(format) > 6 ? "4" : "3";
+}
+
+/** Returns the commands that install the package manager itself, at the project's version. */
+export function managerInstallation({ name, isPinned, version }: PackageManager): readonly string[] {
+  // Node has no Corepack of its own from 25 on.
+  if (isPinned) return ["npm install --global corepack", `corepack enable ${name}`];
+  if (version === undefined) return name === "npm" ? [] : [`npm install --global ${name}`];
+  // The package yarn is Yarn 1.
+  const isBerry = name === "yarn" && Number.parseInt(version, 10) > 1;
+  return [`npm install --global ${isBerry ? "@yarnpkg/cli-dist" : name}@${version}`];
+}
+
+/** A project that has changed its package manager may still have the lock file of the old one. */
+export function lockIn(folder: string): Lock | undefined {
+  const locks = (Object.keys(LOCKS) as Lock[]).filter((name) => existsSync(join(folder, name)));
+  const manager = unlessThrown(() => managerIn(folder));
+  return (
+    (manager?.isPinned ? locks.find((name) => OWN_FILES[manager.name].includes(name)) : undefined) ?? locks[0]
+  );
+}
+
+/** The command that installs the packages which a folder declares. */
+export function installationIn(folder: string): string {
+  const lock = lockIn(folder);
+  if (lock !== undefined) return LOCKS[lock];
+  const name = availableIn(folder);
+  return name === "npm" ? `npm install --no-package-lock ${QUIET}` : INSTALLATIONS[name];
+}
+
+/** The command that runs the script `build` of a folder's package.json. */
+export function buildIn(folder: string): string {
+  return `${availableIn(folder)} run build`;
+}
+
+/** npm stands in for a package manager that this machine lacks. */
+function availableIn(folder: string): ManagerName {
+  const name = unlessThrown(() => packageManager(folder).name) ?? "npm";
+  return onPath(name) === undefined ? "npm" : name;
+}
+
+/** Whether the package manager may install a folder of the repository as a copy, where npm makes a link. */
+export function copiesFolders(lock: Lock | undefined): boolean {
+  return lock?.endsWith(".json") === false;
+}
+
+/** Whether pnpm installs a member of the workspace as a copy, as it does with an injected dependency. */
+export function hasInjectedPackages(folder: string): boolean {
+  return /\btype: directory\b/.test(textOf(join(folder, "pnpm-lock.yaml")) ?? "");
+}
+
+export function hasPlugAndPlay(folder: string): boolean {
+  return existsSync(join(folder, PNP.hook));
+}
+
+/** Whether a package manager writes absolute paths into this file of node_modules: a shim, or its own state. */
+export function hasAbsolutePaths(file: string): boolean {
+  return /[\\/]node_modules[\\/](\.bin[\\/]|\.pnpm-workspace-state|\.modules\.yaml)/.test(file);
+}
+
+/** Splits NODE_OPTIONS into the flags that load Plug'n'Play and the others. */
+export function splitLoader(options: string): { readonly loader: string; readonly others: string } {
+  return { loader: options.match(PNP_FLAGS)?.join("") ?? "", others: options.replace(PNP_FLAGS, "") };
+}
+
+/** The flags with which Node finds the packages of a folder that has Plug'n'Play. */
+export function loaderIn(folder: string): string {
+  const loader = join(folder, PNP.loader);
+  const forModules = existsSync(loader) ? ` --experimental-loader ${pathToFileURL(loader)}` : "";
+  const hook = join(folder, PNP.hook);
+  // Yarn recognizes its own flag only if the flag has no needless quotes.
+  return `--require ${/\s/.test(hook) ? JSON.stringify(hook) : hook}${forModules}`;
+}
+
+/** Where a folder may have an installed package whose files lie on the disk. */
+export function placesOf(name: string, folder: string): string[] {
+  const unplugged = join(folder, ".yarn/unplugged");
+  const copies = namesIn(unplugged).filter((each) => each.startsWith(`${name}-`));
+  return [folder, ...copies.map((each) => join(unplugged, each))].map((each) => join(each, MODULES, name));
+}
+
+/** Whether node_modules has the packages of the lock file, which it does not after a pull has changed that file. */
+export function isCurrent(folder: string, lock: Lock): boolean {
+  const modules = join(folder, MODULES);
+  const changedMs = (path: string): number => statsOf(path)?.mtimeMs ?? 0;
+  // Each package manager keeps its state in a hidden file.
+  const states = namesIn(modules).filter((name) => /^\.(package-lock|modules|yarn-)/.test(name));
+  const installedMs = Math.max(
+    ...(states.length > 0 ? states : [""]).map((name) => changedMs(join(modules, name))),
+  );
+  return changedMs(join(folder, lock)) <= installedMs + LOCK_DELAY_MS || hasLockedPackages(folder, lock);
+}
+
+/** Whether npm's record of the installed packages agrees with a lock file, whose time any switch of branches may change. */
+function hasLockedPackages(folder: string, lock: string): boolean {
+  const [locked, installed] = [lock, join(MODULES, ".package-lock.json")].map((name) =>
+    unlessThrown(() => JSON.parse(textOf(join(folder, name)) ?? "").packages),
+  );
+  if (!locked || !installed) return false;
+  return Object.keys({ ...locked, ...installed })
+    .filter((path) => path.split("/").includes(MODULES))
+    .every((path) => {
+      const [wanted, found] = [Object(locked[path]), installed[path]];
+      // npm leaves out the optional packages of other platforms.
+      if (!found) return wanted.optional === true;
+      const identity = wanted.integrity ? "integrity" : "resolved";
+      return wanted.version === found.version && wanted[identity] === found[identity];
+    });
 }

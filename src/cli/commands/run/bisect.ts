@@ -63,7 +63,10 @@ export function bisectCommand(): Command {
     .argument("<finding>", "its id, as a suite or a hunt prints it")
     .option("--good <revision>", "a commit that should lack it (default: that of the night before)")
     .option("--bad <revision>", "a commit that has it (default: that of its first night, or HEAD)")
-    .option("--build <command>", "builds each commit (default: the system's build, or npm run build)")
+    .option(
+      "--build <command>",
+      "builds each commit (default: the system's build, or the script build of package.json)",
+    )
     .option(
       "--jobs <count>",
       "worker threads for the cases that replace an outdated script (default: one per core)",

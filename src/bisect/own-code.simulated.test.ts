@@ -1,0 +1,321 @@
+/** Each checkout runs its own code, or says why it cannot. The commit has "old" where the working tree has "new". */
+import { execFileSync } from "node:child_process";
+import fs from "node:fs";
+import { dirname, join } from "node:path";
+import { describe, expect, it, vi } from "vitest";
+import { History } from "./testing/history.ts";
+import { CONFIG, outputs, project } from "./testing/sides.ts";
+
+const OWN = ["old", "new"];
+const refusal = (pattern) => [expect.stringMatching(pattern)];
+const onPath = (...folders) => vi.stubEnv("PATH", [...folders, process.env.PATH].join(":"));
+const script = (file, text) => {
+  fs.mkdirSync(dirname(file), { recursive: true });
+  fs.writeFileSync(file, text, { mode: 0o755 });
+};
+const link = (end, file) => {
+  fs.mkdirSync(dirname(file), { recursive: true });
+  fs.symlinkSync(end, file);
+};
+const printing = (word) => `#!/bin/sh\necho ${word}\n`;
+
+describe("a way into the working tree", () => {
+  function served(more = (_top) => ({}), name = undefined) {
+    const made = project(name);
+    const { history, top } = made;
+    script(join(top, "bin/serve"), printing("old"));
+    history.commit("Begin", {
+      "bin/serve": printing("old"),
+      "lib/index.js": "console.log('old')",
+      ".gitignore": "out\n.env",
+      ...more(top),
+    });
+    history.write({ "bin/serve": printing("new"), "lib/index.js": "console.log('new')" });
+    return made;
+  }
+
+  it.each([
+    ["PATH", ({ top }) => onPath(`${top}/bin`), "serve"],
+    [
+      "a variable",
+      ({ top }) => vi.stubEnv("CACHE_SERVER", `sh ${top}/bin/serve --fast`),
+      'eval "$CACHE_SERVER"',
+    ],
+    ["NODE_OPTIONS", ({ top }) => vi.stubEnv("NODE_OPTIONS", `--require ${top}/lib`), "node -e 0"],
+    ["NODE_PATH", ({ top }) => vi.stubEnv("NODE_PATH", top), `node -e 'require("lib")'`],
+    [
+      "a link to the tree",
+      ({ top, home }) => [link(top, `${home}/alias`), onPath(`${home}/alias/bin`)],
+      "serve",
+    ],
+    [
+      "a link on the PATH",
+      ({ top, home }) => [link(`${top}/bin/serve`, `${home}/bin/serve`), onPath(`${home}/bin`)],
+      "serve",
+    ],
+    [
+      "a script on the PATH",
+      ({ top, home }) => [
+        script(`${home}/bin/start`, `#!/bin/sh\nexec "${top}/bin/serve"`),
+        onPath(`${home}/bin`),
+      ],
+      "start",
+    ],
+    [
+      "a link on NODE_PATH",
+      ({ top, home }) => [
+        link(`${top}/lib`, `${home}/global/@a/lib`),
+        vi.stubEnv("NODE_PATH", `${home}/global`),
+      ],
+      `node -e 'require("@a/lib")'`,
+    ],
+    [
+      "npm link",
+      ({ top, home }) => [
+        link(`${top}/lib`, `${home}/global`),
+        link(`${home}/global`, `${top}/node_modules/lib`),
+      ],
+      `node -e 'require("lib")'`,
+    ],
+    [
+      "a shim",
+      ({ top }) => script(`${top}/node_modules/.bin/start`, `#!/bin/sh\nexec ${top}/bin/serve`),
+      "node_modules/.bin/start",
+    ],
+    [
+      "a committed link",
+      ({ top, history }) => [
+        link(`${top}/bin`, `${top}/programs`),
+        history.git("add", "programs"),
+        history.git("commit", "-m", "Link"),
+      ],
+      "programs/serve",
+    ],
+    [
+      "a link that leaves and returns",
+      ({ top, history }) => [
+        link("../project/bin", `${top}/programs`),
+        history.git("add", "programs"),
+        history.git("commit", "-m", "Link"),
+      ],
+      "programs/serve",
+    ],
+    [
+      "a committed script",
+      ({ top, history }) => history.commit("Start", { "start.sh": `${top}/bin/serve` }),
+      "sh start.sh",
+    ],
+    [
+      "the home folder",
+      ({ home, history }) => [
+        vi.stubEnv("HOME", home),
+        history.commit("Start", { "start.sh": '"$HOME/project/bin/serve"' }),
+      ],
+      "sh start.sh",
+    ],
+    [".env", ({ top, history }) => history.write({ ".env": `SERVER=${top}/bin/serve` }), ". ./.env; $SERVER"],
+  ])("leads into the checkout: %s", async (_, arrange, line) => {
+    const made = served();
+    arrange(made);
+    expect(await outputs(made.top, "HEAD", line)).toEqual(OWN);
+  });
+
+  it("may have a space", async () => {
+    const { top } = served((top) => ({ "start.sh": `"${top}/bin/serve"` }), "my project");
+    onPath(`${top}/bin`);
+    expect(await outputs(top, "HEAD", "echo $(serve) $(sh start.sh)")).toEqual(["old old", "new new"]);
+  });
+
+  it("gives a build the tools that Git ignores, and a test only the programs that were built", async () => {
+    const { top, home } = served();
+    script(`${top}/out/compile`, "#!/bin/sh\nmkdir out && cp bin/serve out/");
+    for (const folder of [`${top}/out`, `${home}/bin`]) script(`${folder}/serve`, printing("stale"));
+    onPath(`${top}/out`, `${home}/bin`);
+    expect(await outputs(top, "HEAD", "serve", "compile")).toEqual(OWN);
+    expect(await outputs(top, "HEAD", "serve")).toEqual(OWN.map(() => expect.stringContaining("--build")));
+  });
+
+  it("refuses a program that was compiled from the working tree and installed elsewhere", async () => {
+    const { top, home } = served(() => ({ [CONFIG]: 'command: ["installed"]' }));
+    script(`${home}/bin/installed`, `\0${top}/main.go\0`);
+    onPath(`${home}/bin`);
+    expect(await outputs(top, "HEAD", "true")).toEqual(
+      refusal(/installed was built from this project.*--build/),
+    );
+  });
+
+  it("changes only whole paths, and none that a Dockerfile may mean", async () => {
+    const text = (path, top) =>
+      `"${path}/bin" '${path}' ${top}-other /old${top} "@${top}/bin" "${top}/route"`;
+    const { top, history } = served((top) => ({ [CONFIG]: text(top, top), Dockerfile: `WORKDIR ${top}` }));
+    const [a] = await outputs(top, "HEAD", `pwd; cat ${CONFIG}; echo; cat Dockerfile`);
+    const [target, ...files] = a.split("\n");
+    expect(files).toEqual([text(target, top), `WORKDIR ${top}`]);
+    history.commit("Start", { "start.sh": `${top}/bin/serve` });
+    expect(await outputs(top, "HEAD", "true")).toEqual(refusal(/start.sh names a path.*relative/));
+  });
+});
+
+describe("Python", () => {
+  const PYTHON = execFileSync("python3", ["-c", "import sys; print(sys.executable)"], {
+    encoding: "utf8",
+  }).trim();
+  const IMPORT = "python3 -B -c 'import notes'";
+  const HOOK = (top) => ({
+    "notes.pth": "import __editable___notes_finder",
+    "__editable___notes_finder.py": `import sys, importlib.util as util
+class Finder:
+    def find_spec(name, *rest): return util.spec_from_file_location(name, '${top}/src/notes.py') if name == 'notes' else None
+sys.meta_path.append(Finder)`,
+  });
+  const LISTED = (top) => ({ "notes.pth": `${top}/src\n` });
+  const COPIED = (top) => ({
+    "notes.py": "print('stale')",
+    "notes-1.dist-info/direct_url.json": JSON.stringify({ url: `file://${top}`, dir_info: {} }),
+  });
+
+  /** Installs the project into a virtual environment at `place`, or else for the user. */
+  function installed(place, files) {
+    const { top, home, history } = project();
+    history.commit("Begin", {
+      "src/notes.py": "print('old')",
+      ".gitignore": ".venv",
+      "requirements.txt": "a==1",
+    });
+    history.write({ "src/notes.py": "print('new')" });
+    const python = (file, ...words) => execFileSync(file, words, { encoding: "utf8" }).trim();
+    const venv = place && join(home, place);
+    vi.stubEnv("PYTHONUSERBASE", join(home, "user"));
+    if (venv) python(PYTHON, "-m", "venv", "--without-pip", venv);
+    onPath(venv ? `${venv}/bin` : dirname(PYTHON));
+    const site = python(
+      "python3",
+      "-c",
+      `import site; print(${venv ? "site.getsitepackages()[0]" : "site.getusersitepackages()"})`,
+    );
+    for (const [name, text] of Object.entries(files(top))) script(join(site, name), text);
+    return { top, venv, history };
+  }
+
+  describe.each(["project/.venv", "outside", undefined])("with the virtual environment %s", (place) => {
+    it.each([LISTED, HOOK])("imports an editable package from the checkout", async (files) => {
+      expect(await outputs(installed(place, files).top, "HEAD", IMPORT)).toEqual(OWN);
+    });
+
+    it("refuses an installed copy of the project", async () => {
+      expect(await outputs(installed(place, COPIED).top, "HEAD", IMPORT)).toEqual(
+        refusal(/notes-1 is a copy.*--build/),
+      );
+    });
+  });
+
+  it("runs the scripts of a virtual environment, and lets no build change the user's", async () => {
+    const { top, venv } = installed("outside", LISTED);
+    script(`${venv}/bin/notes`, `#!${venv}/bin/python3 -B\nimport notes`);
+    vi.stubEnv("VIRTUAL_ENV", venv);
+    expect(await outputs(top, "HEAD", "notes", 'rm "$VIRTUAL_ENV/bin/activate"')).toEqual(OWN);
+    expect(fs.existsSync(`${venv}/bin/activate`)).toBe(true);
+  });
+
+  it("refuses other requirements, unless a build installs them", async () => {
+    const { top, history } = installed("project/.venv", LISTED);
+    history.write({ "requirements.txt": "a==2" });
+    expect(await outputs(top, "HEAD", IMPORT)).toEqual(refusal(/requirements.txt declares other.*--build/));
+    expect(await outputs(top, "HEAD", IMPORT, "true")).toEqual(OWN);
+  });
+});
+
+describe("Git", () => {
+  it("has the tags, also in a shallow clone", async () => {
+    const { history, top, home } = project();
+    for (const name of ["first", ...OWN])
+      history.git("tag", "--annotate", "--message", name, name, history.commit(name, { name }));
+    history.git("clone", "--depth=2", `file://${top}`, "../shallow");
+    for (const each of [top, join(home, "shallow")])
+      expect(await outputs(each, "HEAD~1", "git describe --dirty")).toEqual(OWN);
+  });
+
+  it("applies a filter whose program is committed and whose key is in .git, and refuses if it fails", async () => {
+    const { history, top } = project();
+    history.commit("Add a filter", { "unlock.sh": 'test -e "$(git rev-parse --git-dir)/key" && base64 -d' });
+    history.write({ ".git/key": "", ".git/info/attributes": "a.txt filter=locked" });
+    history.git("config", "filter.locked.clean", "base64");
+    history.git("config", "filter.locked.smudge", "sh unlock.sh");
+    for (const word of OWN) history.commit(word, { "a.txt": word });
+    expect(await outputs(top, "HEAD~1", "cat a.txt; git status --porcelain")).toEqual(OWN);
+    history.write({ ".git/key": null });
+    expect(await outputs(top, "HEAD~1", "true")).toEqual(refusal(/a filter of Git fails/));
+  });
+
+  it("refuses a pointer of Git LFS where the working tree has the file", async () => {
+    const { history, top } = project();
+    history.git("config", "filter.lfs.clean", "echo version https://git-lfs.github.com/spec/v1");
+    history.git("config", "filter.lfs.smudge", "cat");
+    history.commit("Begin", { ".gitattributes": "*.bin filter=lfs", "a.bin": "old" });
+    expect(await outputs(top, "HEAD", "true")).toEqual(refusal(/pointer in place of a.bin.*git lfs install/));
+  });
+
+  it("keeps the packages that a commit has", async () => {
+    const { history, top } = project();
+    for (const word of OWN) history.commit(word, { "node_modules/a/version": word });
+    expect(await outputs(top, "HEAD~1", "cat node_modules/a/version")).toEqual(OWN);
+  });
+
+  describe("submodules", () => {
+    const LOCAL = ["-c", "protocol.file.allow=always"];
+    const READ = "cat $(find . -name version)";
+
+    /** The submodule `library` has the submodule `inner`, whose file `version` the last commit changes. */
+    function nested() {
+      const made = project();
+      const [library, inner] = ["library", "inner"].map((name) => new History(join(made.home, name)));
+      inner.commit("old", { version: "old" });
+      for (const [outer, { top }] of [
+        [library, inner],
+        [made.history, library],
+      ]) {
+        outer.git(...LOCAL, "submodule", "add", `file://${top}`);
+        outer.commit("Add a submodule");
+      }
+      inner.commit("new", { version: "new" });
+      for (const outer of [library, made.history]) {
+        outer.git(...LOCAL, "submodule", "update", "--remote");
+        outer.git("commit", "--all", "--message", "Update");
+      }
+      made.history.git(...LOCAL, "submodule", "update", "--init", "--recursive");
+      return made;
+    }
+
+    it.each([
+      ["nested", () => {}],
+      [
+        "moved",
+        (history) => [history.git("mv", "library", "moved"), history.git("commit", "--amend", "--no-edit")],
+      ],
+      ["moved but not committed", (history) => history.git("mv", "library", "moved")],
+      [
+        "removed",
+        (history) => [
+          history.git("rm", "library"),
+          history.write({ version: "new" }),
+          history.git("commit", "--amend", "--no-edit"),
+        ],
+      ],
+    ])("has each side's version if they are %s", async (_, change) => {
+      const { history, top } = nested();
+      change(history);
+      expect(await outputs(top, "HEAD~1", READ)).toEqual(OWN);
+    });
+
+    it("leaves out one that is not initialized, and refuses one that is too shallow", async () => {
+      const { history, top, home } = nested();
+      history.git("clone", `file://${top}`, "../clone");
+      const clone = new History(join(home, "clone"));
+      expect(await outputs(clone.top, "HEAD~1", "find . -name version")).toEqual(["", ""]);
+      clone.git(...LOCAL, "submodule", "update", "--init", "--depth=1");
+      expect(await outputs(clone.top, "HEAD~1", READ)).toEqual(
+        refusal(/submodule library.*git fetch --unshallow/),
+      );
+    });
+  });
+});

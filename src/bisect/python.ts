@@ -1,0 +1,164 @@
+/** Keeps Python from importing the working tree, or a copy of it, in place of a checkout. */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { basename, delimiter, dirname, isAbsolute, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { namesIn, textOf } from "../../cluster/files.ts";
+import { upwards } from "../../cluster/services/start/packages.ts";
+import { unlessThrown } from "../../core/attempt.ts";
+import { isInside, pathsIn, plainTextOf, type Relocation } from "./relocation.ts";
+import type { Repository } from "./repository.ts";
+import { Untestable } from "./scratch.ts";
+
+/** The files that say which packages a project needs. */
+const DECLARATIONS = [
+  "requirements*.txt",
+  "pyproject.toml",
+  "uv.lock",
+  "poetry.lock",
+  "pdm.lock",
+  "Pipfile.lock",
+];
+const DEPENDENCIES = /^dependencies\s*=\s*\[(?:"[^"]*"|'[^']*'|[^\]"'])*\]/gm;
+/** The folders in which an installation writes absolute paths: into scripts, and into the hooks of editable packages. */
+const HAS_PATHS = /^(bin|Scripts|(site|dist)-packages)$/;
+
+export function isVirtualEnvironment(folder: string): boolean {
+  return existsSync(join(folder, "pyvenv.cfg"));
+}
+
+export class Python {
+  readonly #repository: Repository;
+  readonly #relocation: Relocation;
+  readonly #folder: string;
+  readonly #isUsed: boolean;
+  /** The copies of the user's virtual environments. */
+  #copies: string[] = [];
+
+  /** `folder` is for files that belong beside the checkout. */
+  constructor(repository: Repository, relocation: Relocation, folder: string) {
+    this.#repository = repository;
+    this.#relocation = relocation;
+    this.#folder = folder;
+    this.#isUsed = repository.filesNamed(["*.py"]).length > 0;
+  }
+
+  /**
+   * Gives the checkout a copy of each virtual environment that is active, that lies beside the project or beside a
+   * declaration of packages, or that `config` names. `config` is the text of Faultline's own files.
+   */
+  async copyEnvironments(project: string, config: string, signal: AbortSignal): Promise<void> {
+    const { source, target } = this.#relocation;
+    const { VIRTUAL_ENV = "", PATH = "" } = process.env;
+    const homes = [project, ...this.#repository.filesNamed([...DECLARATIONS, "setup.py"]).map(dirname)]
+      .flatMap((folder) => upwards(join(source, folder)))
+      .filter((folder) => isInside(source, folder));
+    const named = [VIRTUAL_ENV, ...PATH.split(delimiter), ...pathsIn(config)].filter(isAbsolute);
+    const candidates = [
+      ...[...new Set(homes)].flatMap((folder) => namesIn(folder).map((name) => join(folder, name))),
+      ...named.flatMap((path) => upwards(resolve(path)).slice(0, 3)),
+    ];
+    const copies = new Map<string, string>();
+    for (const folder of candidates.filter(isVirtualEnvironment)) {
+      const real = realpathSync(folder);
+      const inTree = this.#relocation.path(folder);
+      const copy = inTree && isInside(target, inTree) ? inTree : join(this.#folder, `venv${copies.size}`);
+      if (copies.has(real) || existsSync(copy) || (copy !== inTree && !this.#isUsed)) continue;
+      copies.set(real, copy);
+      this.#relocation.add(real, copy);
+    }
+    for (const [folder, copy] of copies) {
+      await this.#relocation.copy(folder, copy, (file) => HAS_PATHS.test(basename(dirname(file))), signal);
+      for (const site of sitesOf(copy)) rmSync(join(site, "__pycache__"), { recursive: true, force: true });
+    }
+    this.#copies = [...copies.values()];
+  }
+
+  /** Throws Untestable if the checkout needs other packages than the working tree, whose installed packages it has got. */
+  requireSamePackages(checkout: Repository): void {
+    if (this.#copies.length === 0) return;
+    const declared = (file: string): unknown => {
+      const text = textOf(file);
+      return file.endsWith(".toml") ? text?.match(DEPENDENCIES)?.join() : text;
+    };
+    const changed = [this.#repository, checkout]
+      .flatMap((each) => each.filesNamed(DECLARATIONS))
+      .find((name) => declared(join(checkout.top, name)) !== declared(join(this.#repository.top, name)));
+    if (changed !== undefined)
+      throw new Untestable(
+        `its ${changed} declares other packages than the working tree does, and it has only a copy of your virtual environment`,
+        'Give the command that installs the packages with --build, as in --build "pip install -r requirements.txt"',
+      );
+  }
+
+  /**
+   * A Python outside a virtual environment cannot be copied. If the project is installed there as editable, this returns a
+   * folder for PYTHONPATH that leads the imports to the checkout. Throws Untestable if a copy of the project is installed.
+   */
+  redirection(variables: NodeJS.ProcessEnv, config: string): string | undefined {
+    if (!this.#isUsed) return undefined;
+    const relocation = this.#relocation;
+    const paths = [...new Set(["python3", "python"].flatMap((name) => this.#importPathOf(name, variables)))];
+    const sites = [...paths, ...this.#copies.flatMap(sitesOf)].filter((path) =>
+      HAS_PATHS.test(basename(path)),
+    );
+    const entries = [...new Set(sites)].flatMap((site) => namesIn(site).map((name) => join(site, name)));
+    for (const entry of entries) this.#refuseCopy(entry);
+    const moved = paths.flatMap((path) => [relocation.path(path) ?? []].flat().map((to) => [path, to]));
+    const hooks = entries.filter((file) => {
+      const text = file.endsWith(".py") && plainTextOf(file);
+      return text && /editable/i.test(file + text) && relocation.text(text) !== text;
+    });
+    if (moved.length + hooks.length === 0) return undefined;
+    if (config.includes("PYTHONPATH"))
+      throw new Untestable(
+        "your Python imports the working tree, and the project's own PYTHONPATH keeps Faultline from changing that",
+        "Install the project in a virtual environment",
+      );
+    const folder = join(this.#folder, "python");
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder, { recursive: true });
+    for (const file of hooks) relocation.copyFile(file, join(folder, basename(file)), true);
+    writeFileSync(join(folder, "sitecustomize.py"), customization(Object.fromEntries(moved)));
+    return folder;
+  }
+
+  #importPathOf(python: string, variables: NodeJS.ProcessEnv): string[] {
+    const { stdout } = spawnSync(python, ["-B", "-c", "import sys; print('\\n'.join(sys.path))"], {
+      cwd: this.#relocation.target,
+      env: { ...process.env, ...variables },
+      encoding: "utf8",
+    });
+    return (stdout ?? "").split(/\r?\n/).filter(isAbsolute);
+  }
+
+  /** An installer records where a package came from. A wheel that Git tracks is somebody else's package. */
+  #refuseCopy(entry: string): void {
+    const origin = Object(unlessThrown(() => JSON.parse(textOf(join(entry, "direct_url.json")) ?? "")));
+    const path = unlessThrown(() => fileURLToPath(origin.url));
+    if (path === undefined || origin.dir_info?.editable || !this.#relocation.path(path)) return;
+    if (origin.archive_info && isInside(this.#repository.top, path) && this.#repository.tracks(path)) return;
+    throw new Untestable(
+      `the Python package ${basename(entry, ".dist-info")} is a copy of the working tree, which every commit would run`,
+      'Install the package with pip install --editable, or give the command that installs it with --build, as in --build "pip install ."',
+    );
+  }
+}
+
+function sitesOf(environment: string): string[] {
+  const versions = namesIn(join(environment, "lib")).map((name) => join("lib", name));
+  return ["Lib", ...versions].map((folder) => join(environment, folder, "site-packages")).filter(existsSync);
+}
+
+/** Python imports this module when its path is complete. The module then makes way for the machine's own of that name. */
+function customization(moved: { readonly [path: string]: string }): string {
+  return `import os, sys
+moved = ${JSON.stringify(moved)}
+sys.path[:] = [moved.get(path, path) for path in sys.path if path != os.path.dirname(__file__)]
+own = sys.modules.pop("sitecustomize")
+try:
+    import sitecustomize
+except ImportError:
+    sys.modules["sitecustomize"] = own
+`;
+}

@@ -1,0 +1,58 @@
+/** Prepares a commit and the working tree of a repository, as a comparison does, and runs a line of shell code in each. */
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { onTestFinished, vi } from "vitest";
+import { copyUncommitted } from "../../against/uncommitted.ts";
+import { Repository } from "../repository.ts";
+import { Scratch, Untestable } from "../scratch.ts";
+import { WorkingCopy } from "../working-copy.ts";
+import { History } from "./history.ts";
+
+export const CONFIG = "faultline.config.mjs";
+
+/** A repository in `home`, which also has room for what lies outside a repository. */
+export function project(name = "project"): {
+  readonly home: string;
+  readonly history: History;
+  readonly top: string;
+} {
+  const home = realpathSync(mkdtempSync(join(tmpdir(), "faultline-sides-")));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(home, { recursive: true });
+  });
+  const history = new History(join(home, name));
+  return { home, history, top: history.top };
+}
+
+/** What the line prints at `revision` and in the working tree, or why a side cannot be tested. */
+export async function outputs(
+  top: string,
+  revision: string,
+  line: string,
+  build?: string,
+): Promise<string[]> {
+  const repository = new Repository(top);
+  const scratch = new Scratch(new AbortController().signal, 600);
+  const recipe = { folder: "", code: "project", ownFiles: [CONFIG], flags: [], build, warn() {} } as const;
+  const [a, b] = ["a", "b"].map((name) => new WorkingCopy(name, recipe, repository, scratch)) as [
+    WorkingCopy,
+    WorkingCopy,
+  ];
+  const [commit, head] = [revision, "HEAD"].map((each) => repository.commitOf(each)) as [string, string];
+  const output = async (copy: WorkingCopy): Promise<string> => {
+    await copy.test(`(${line}) >../printed 2>&1 || true`);
+    return readFileSync(join(scratch.path, "printed"), "utf8").trim();
+  };
+  try {
+    await a.prepare(commit);
+    await b.prepare(head, () => copyUncommitted(repository, head, b.top, join(top, "store")), a);
+    return [await output(a), await output(b)];
+  } catch (error) {
+    if (!(error instanceof Untestable)) throw error;
+    return [`${error.message}. ${error.remedy}`];
+  } finally {
+    await scratch.close();
+  }
+}
