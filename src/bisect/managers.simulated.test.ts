@@ -33,6 +33,7 @@ it.each([
       ...files,
       ".gitignore": "node_modules\n.yarn\n.pnp.*\nbuilt",
       "package.json": JSON.stringify({
+        type: "module",
         workspaces: ["settings"],
         scripts: { build: "node main.mjs >built" },
         dependencies: { settings: "workspace:*" },
