@@ -8,6 +8,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { Project } from "../../project/config.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
 import type { RunDirectory } from "../../store/run-directory.ts";
+import { type Breakdown, breakdown } from "../trial.ts";
 
 /** What a trial may use of the machine that it runs on. */
 export interface TrialContext {
@@ -82,4 +83,10 @@ export class OutOfTime extends ExecutorError {
 /** Whether the user's input caused an error of a trial. A wrapper that only says which trial it was does not hide that. */
 export function isRefusal(error: unknown): boolean {
   return error instanceof UsageError || (error instanceof Error && isRefusal(error.cause));
+}
+
+/** Takes the error of a trial as its result, unless the executor has failed. */
+export function asBreakdown(error: unknown): Breakdown {
+  if (error instanceof ExecutorError) throw error;
+  return breakdown(error);
 }

@@ -10,10 +10,10 @@ import { isOfWorkload, storedCase } from "../../run/gate/stored-plan.ts";
 import { resolveAll } from "../../run/resolve.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Engine } from "../engine.ts";
-import { ExecutorError } from "../executor/executor.ts";
+import { asBreakdown } from "../executor/executor.ts";
 import type { End } from "../scope.ts";
 import type { Space } from "../space/space.ts";
-import { breakdown, SPENT } from "../trial.ts";
+import { SPENT } from "../trial.ts";
 import { Cases, type Pending } from "./cases.ts";
 import { LONG_MS } from "./events.ts";
 import { briefly, failOnOf } from "./race-errors.ts";
@@ -137,10 +137,7 @@ export class Explorer implements CaseSource {
         known,
         raceFailsOn: job.event === "race" && !isOutside(job) ? failOnOf(job.subject.base) : undefined,
       })
-      .catch((error: unknown) => {
-        if (error instanceof ExecutorError) throw error;
-        return breakdown(error);
-      })
+      .catch(asBreakdown)
       .then((outcome) => {
         this.quickest = Math.min(this.quickest, engine.spent().seconds - began);
         engine.record({ case: number, outcome, ...engine.spent() });

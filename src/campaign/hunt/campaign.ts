@@ -13,7 +13,7 @@ import type { Session } from "../../run/session.ts";
 import { shareOf } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
-import { ExecutorError, OutOfTime } from "../executor/executor.ts";
+import { asBreakdown, OutOfTime } from "../executor/executor.ts";
 import { jobsIn } from "../executor/open.ts";
 import { clusterJobs } from "../executor/room.ts";
 import { CaseEntry } from "../explore/explorer.ts";
@@ -22,7 +22,7 @@ import { type CampaignKind, type Joint, type Origin, originOfAll, type Part } fr
 import type { Tally } from "../progress.ts";
 import { type Sighted, sightedIn } from "../sighted.ts";
 import { bootsRealClusters, LeftOut, type Space, spaceOf, WorkloadChoice } from "../space/space.ts";
-import { breakdown, SPENT } from "../trial.ts";
+import { SPENT } from "../trial.ts";
 import { concludeHunt, type HuntEvent, type HuntOutcome } from "./conclusion.ts";
 import { SEEDS } from "./draft.ts";
 import { Hunter, seedOfShard } from "./hunter.ts";
@@ -207,7 +207,7 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
 
   get tally(): Tally {
     const { total, trials } = this.hunter.ledger;
-    const cases = (total === 0 && this.hunter.exploring.passed) || undefined;
+    const cases = this.hunter.exploring.opening;
     return { done: total, planned: this.#planned, cases, invalid: trials.invalid, broken: trials.broken };
   }
 
@@ -271,8 +271,7 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
       // A trial that was interrupted stays open, so that it runs again if the hunt is resumed.
       if (error instanceof OutOfTime && (engine.cutoff.cause === "budget" || unneeded?.aborted))
         engine.record({ abandoned: trial, isUnneeded: unneeded?.aborted, ...engine.spent() });
-      if (error instanceof ExecutorError) throw error;
-      return breakdown(error);
+      return asBreakdown(error);
     });
     const unseen = result.validity === "invalid" ? ledger.sightings.unseen(result.violations) : [];
     engine.record({ trial, result, ...engine.spent() });

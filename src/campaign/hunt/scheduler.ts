@@ -39,11 +39,11 @@ export class Scheduler {
     for (const [name, { make }] of Object.entries(SHARES)) this.strategies.set(name, make(hunter));
   }
 
-  next(turn: Turn): NonNullable<Proposal["trial"]> {
+  next(turn: Turn): Proposal {
     for (const [name, { turns, work = 1 }] of Object.entries(SHARES)) {
       const strategy = this.strategies.get(name);
       if (turns?.includes(turn.number % CYCLE) === false || strategy?.applies?.(turn) === false) continue;
-      const trial = strategy?.propose(turn, work)?.trial;
+      const trial = strategy?.propose(turn, work);
       if (trial !== undefined) return trial instanceof Promise ? trial : { strategy: name, ...trial };
     }
     throw new Error("no strategy has proposed a trial");

@@ -1,9 +1,11 @@
 /** The cases of `explore`, those near a bug first: for a service the cases of the bug's operations, and for a store the listed scripts. */
+
 import { Case } from "../../../core/plan/case.ts";
 import type { Plan } from "../../../core/plan.ts";
 import type { Engine } from "../engine.ts";
 import { type CaseEntry, Explorer, type Job } from "../explore/explorer.ts";
 import { type CaseSource, caseSourceOf, type FinishedCase } from "../explore/source.ts";
+import { isNarrowed } from "../hunt/strategies/exploring.ts";
 import type { Space } from "../space/space.ts";
 
 interface Listener {
@@ -21,10 +23,7 @@ export class NearCases {
   #conclusion: { readonly doubt: string | undefined } | undefined;
 
   constructor({ exploredCase }: Plan, space: Space, seed: number, isOnlyNear: boolean) {
-    const { fixed, system } = space;
-    // The listed cases have races, and those of a service hit any of its programs.
-    const isNarrowed = fixed.concurrency === 1 || (fixed.target !== undefined && system.services);
-    this.#source = isNarrowed && !isOnlyNear ? undefined : caseSourceOf(space, seed);
+    this.#source = isNarrowed(space) && !isOnlyNear ? undefined : caseSourceOf(space, seed);
     this.#operations = exploredCase && Case.parse(exploredCase).during.map(({ f }) => f);
     this.#isOnlyNear = isOnlyNear;
   }

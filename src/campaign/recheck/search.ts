@@ -11,7 +11,7 @@ import { type Sighting, sightingsOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
 import type { Session } from "../../run/session.ts";
 import { type Campaign, conduct, type Engine, type Spent } from "../engine.ts";
-import { ExecutorError } from "../executor/executor.ts";
+import { asBreakdown } from "../executor/executor.ts";
 import { planOfFinding, scriptTrial } from "../explore/scripts/trial.ts";
 import { isStore } from "../hunt/dense.ts";
 import { type HuntResult, huntTrial } from "../hunt/trial.ts";
@@ -19,7 +19,6 @@ import { workOf } from "../observation/cost.ts";
 import type { Observation } from "../observation/observation.ts";
 import { Interrupted, type Tally } from "../progress.ts";
 import { type Space, spaceOf } from "../space/space.ts";
-import { type Breakdown, breakdown } from "../trial.ts";
 import { NearCases } from "./near-cases.ts";
 import { RandomRuns, spaceAround } from "./random-runs.ts";
 import { variedScripts } from "./varied-scripts.ts";
@@ -235,9 +234,4 @@ class Search implements Campaign<never, Searched> {
     });
     return this.#review;
   }
-}
-
-function asBreakdown(error: unknown): Breakdown {
-  if (error instanceof ExecutorError) throw error;
-  return breakdown(error);
 }

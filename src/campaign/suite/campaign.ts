@@ -186,7 +186,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   progress({ spent, executor }: Engine<Trial>): Pick<Progress, "cells" | "secondsLeft"> {
     const exploring = this.#explored.filter(({ key }) => !this.#trials.has(key));
     const casesOf = (id: string): number | undefined =>
-      exploring.findLast(({ cell }) => cell === id)?.cases() ?? this.#hunts.get(id)?.opening;
+      exploring.findLast(({ cell }) => cell === id)?.cases() ?? this.#hunts.get(id)?.hunter.exploring.opening;
     return {
       cells: this.#progress.cells(casesOf),
       secondsLeft: this.#progress.secondsLeft(spent().seconds, executor.machines * this.#clusters),

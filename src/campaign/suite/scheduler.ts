@@ -7,11 +7,10 @@ import { whyScriptIsVacuous } from "../../../core/script/step-scope.ts";
 import { bestEffort, reasonOf } from "../../run/best-effort.ts";
 import { planFlags } from "../../run/repeat-line.ts";
 import { notRepeated } from "../../run/repeatability.ts";
-import { type Executor, ExecutorError, isRefusal, OutOfTime } from "../executor/executor.ts";
+import { asBreakdown, type Executor, ExecutorError, isRefusal, OutOfTime } from "../executor/executor.ts";
 import { scopeOfRun } from "../hunt/ledger.ts";
 import { asRun, type HuntTask } from "../hunt/trial.ts";
 import { whyIncomplete } from "../scope.ts";
-import { breakdown } from "../trial.ts";
 import type { Decided, ScenarioTask } from "./scenario-trial.ts";
 import type { HuntedCell } from "./searches/hunting.ts";
 import { type Cell, isFirstTrial, isSimulated } from "./suite.ts";
@@ -248,8 +247,7 @@ class TrialRunner {
     if (hunt === undefined) return run(cell.scenario ? cell.plan : { ...cell.plan, seed });
     return hunt.turn(seed, async (task) => {
       const outcome = await run(task.plan, task).catch((error: unknown) => {
-        if (error instanceof ExecutorError) throw error;
-        hunt.hunter.absorb(task, breakdown(error));
+        hunt.hunter.absorb(task, asBreakdown(error));
         throw new Error(`in run ${planFlags(task.plan)}`, { cause: error });
       });
       hunt.hunter.absorb(task, outcome.attempt);

@@ -32,7 +32,7 @@ export function mutations(hunter: Hunter): Strategy {
       const [best] = Array.from({ length }, () => turn.random.pick(entries)).sort(
         (a, b) => worth(b) - worth(a),
       );
-      return { trial: drawTrial(hunter, { ...turn, parent: best && { draft: best.draft, change: CHANGE } }) };
+      return drawTrial(hunter, { ...turn, parent: best && { draft: best.draft, change: CHANGE } });
     },
     absorb({ task: { draft }, seen, isOrdinary, cost }) {
       if (!seen || !isOrdinary || seen.validity === "invalid") return;

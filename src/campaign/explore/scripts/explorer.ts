@@ -11,11 +11,10 @@ import { whyBeyondLimits } from "../../../../core/script/limits.ts";
 import { contains, type Round } from "../../../search/scripts/rounds.ts";
 import type { Style } from "../../../search/scripts/writer.ts";
 import type { Engine } from "../../engine.ts";
-import { ExecutorError } from "../../executor/executor.ts";
+import { asBreakdown } from "../../executor/executor.ts";
 import { workOf } from "../../observation/cost.ts";
 import type { End } from "../../scope.ts";
 import { isAskedFor, reasonInWords, type Space, whyRefused } from "../../space/space.ts";
-import { breakdown } from "../../trial.ts";
 import type { CaseEntry } from "../explorer.ts";
 import type { CaseSource } from "../source.ts";
 import type { ExploreCoverage } from "../summary.ts";
@@ -139,10 +138,7 @@ export class ScriptExplorer implements CaseSource {
     const began = engine.spent().seconds;
     const running = engine.executor
       .run(scriptTrial, { plan, known, reached })
-      .catch((error: unknown) => {
-        if (error instanceof ExecutorError) throw error;
-        return breakdown(error);
-      })
+      .catch(asBreakdown)
       .then((outcome) => {
         this.quickest = Math.min(this.quickest, engine.spent().seconds - began);
         engine.record({ case: number, strategy, outcome, ...engine.spent() });

@@ -75,7 +75,7 @@ export class Aiming implements Strategy {
     );
   }
 
-  propose(turn: Turn): Proposal {
+  propose(turn: Turn): Proposal | undefined {
     const { random, weight } = turn;
     let visit = this.#nextVisit();
     while (!random.chance(weight?.(workloadKey(visit.workload.name)) ?? 1)) visit = this.#nextVisit();
@@ -90,7 +90,7 @@ export class Aiming implements Strategy {
       aim: { ...step, failoverRatio, isPatient, hasLeader: this.#hasLeader === true },
     };
     this.#hasProposed = true;
-    return { trial: aimedTrial(this.#space, draft, turn) };
+    return aimedTrial(this.#space, draft, turn);
   }
 
   absorb({ task: { draft }, seen }: Finished): void {

@@ -36,7 +36,7 @@ export function watches(hunter: Hunter): Strategy {
     propose(turn) {
       const chosen = due() as Outlasting;
       begun.push(chosen);
-      return { trial: drawOutlasting(hunter, turn, () => chosen) };
+      return drawOutlasting(hunter, turn, () => chosen);
     },
   };
 }
@@ -53,9 +53,7 @@ export function clocks(hunter: Hunter): Strategy {
       .sort((a, b) => trials(a) - trials(b) || b.wait - a.wait || timesIn(tried, a) - timesIn(tried, b))[0];
   return {
     applies: () => mayOutlast(space, "clock"),
-    propose: (turn, work) => ({
-      trial: drawOutlasting(hunter, turn, (isAllowed) => choose(isAllowed, work)),
-    }),
+    propose: (turn, work) => drawOutlasting(hunter, turn, (isAllowed) => choose(isAllowed, work)),
   };
 }
 

@@ -52,7 +52,7 @@ async function hunted(space: Space, trials: number) {
   const hunter = hunterOf(space);
   hunter.ledger.trials.valid = trials;
   const { engine, ...seen } = engineFor((entry) => hunter.absorbCase(entry));
-  for (let turn = 0; turn < 800; turn++) await hunter.exploring.propose({ engine }, 1 / 3)?.trial;
+  for (let turn = 0; turn < 800; turn++) await hunter.exploring.propose({ engine }, 1 / 3);
   return { ...seen, hunter };
 }
 

@@ -43,7 +43,7 @@ export function casesOfHunt(space: Space, seed: number): CaseSource | undefined 
 }
 
 /** The scripts of a store keep a `target` by themselves, but the cases of a service do not. */
-function isNarrowed({ fixed, system }: Space): boolean {
+export function isNarrowed({ fixed, system }: Space): boolean {
   return (fixed.target !== undefined && system.services !== undefined) || fixed.concurrency === 1;
 }
 
@@ -87,10 +87,10 @@ export class Exploring implements Strategy {
     this.#most = limits?.trials ?? Infinity;
   }
 
-  /** The cases that do not count as trials. */
-  get passed(): number {
-    const finished = this.#explorer?.finished ?? [];
-    return finished.filter(({ job, result }) => job.event && result.validity !== "invalid").length;
+  /** How many cases have passed, as long as the hunt has had no trial. */
+  get opening(): number | undefined {
+    if (this.#hunter.ledger.total > 0) return undefined;
+    return this.#explorer?.finished.filter(({ job }) => job.event).length || undefined;
   }
 
   /** The nodes that the scripts have shown a store to need. Its trials do not expect service without them. */
@@ -114,7 +114,7 @@ export class Exploring implements Strategy {
     const [explorer, later, most, seconds] = [this.#explorer, this.#later, this.#most, work * this.#budget];
     const known = (): string[] => ledger.sightings.all.map(({ violation }) => kindOf(violation));
     const trial = (later?.source?.finished.length ?? 0) < most ? later?.next(engine, known, work) : undefined;
-    if (trial !== undefined || explorer === undefined) return { trial };
+    if (trial !== undefined || explorer === undefined) return trial;
     const { finished, quickest } = explorer;
     if (
       finished.length >= most &&
@@ -127,7 +127,7 @@ export class Exploring implements Strategy {
     const isOpening =
       (scripts?.order.hasHeadStart ?? isAffordable) && engine.spent().seconds < this.#began + seconds;
     const isBehind = scripts !== undefined && this.#cost <= scriptsPerTrial(space, scripts) * cost;
-    return isOpening || isBehind ? { trial: explorer.next(engine, known()) } : undefined;
+    return isOpening || isBehind ? explorer.next(engine, known()) : undefined;
   }
 
   absorbCase(entry: CaseEntry): FinishedCase | undefined {

@@ -49,11 +49,10 @@ export function failovers(hunter: Hunter): Strategy {
   };
   return {
     applies: () => mayOutlast(space, "failover"),
-    propose: (turn, work) => ({
-      trial: drawOutlasting(hunter, turn, (isAllowed) =>
+    propose: (turn, work) =>
+      drawOutlasting(hunter, turn, (isAllowed) =>
         choose((each) => isAllowed(each.fault) && outlaster.affords(each, work)),
       ),
-    }),
     absorb({ task: { draft }, seen }) {
       const key = `${draft.target} ${draft.outlasts}`;
       if (seen && draft.target !== undefined && draft.faults[0] === "partition")

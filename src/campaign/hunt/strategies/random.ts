@@ -20,9 +20,7 @@ const LONGEST = 1 / 20;
 /** How many plans are drawn for one trial at most, since the system and the workload may refuse combinations. */
 const ATTEMPTS = 200;
 
-export const random = (hunter: Hunter): Strategy => ({
-  propose: (turn) => ({ trial: drawTrial(hunter, turn) }),
-});
+export const random = (hunter: Hunter): Strategy => ({ propose: (turn) => drawTrial(hunter, turn) });
 
 /** A recalled draft keeps its size, whatever it costs. Throws UsageError if no plan can be run. */
 export function drawTrial(hunter: Hunter, turn: Turn, required?: readonly Fault[]): Trial {

@@ -10,9 +10,7 @@ import { drawOutlasting } from "./outlasting.ts";
 import { drawTrial } from "./random.ts";
 import type { Strategy, Trial, Turn } from "./strategy.ts";
 
-export const failures = (hunter: Hunter): Strategy => ({
-  propose: (turn) => ({ trial: repeat(hunter, turn) }),
-});
+export const failures = (hunter: Hunter): Strategy => ({ propose: (turn) => repeat(hunter, turn) });
 
 /** Takes the first draft that can still be run. */
 function repeat(hunter: Hunter, turn: Turn): Trial | undefined {

@@ -19,10 +19,8 @@ export interface Strategy {
 
 export type Trial = Omit<HuntTask, "known">;
 
-export interface Proposal {
-  /** A promise stands for a case that is running, and records its own result. */
-  readonly trial?: Trial | Promise<void> | undefined;
-}
+/** A promise stands for a case that is running, and records its own result. */
+export type Proposal = Trial | Promise<void>;
 
 /** What a strategy knows about the next trial. */
 export interface Turn {

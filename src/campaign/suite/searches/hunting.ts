@@ -60,11 +60,6 @@ export class HuntedCell {
     this.hunter = new Hunter(space, seed, this.#corpus.recall(), new Sizer(), limits);
   }
 
-  /** How many cases have passed, as long as the hunt has had no trial. */
-  get opening(): number | undefined {
-    return (this.hunter.ledger.total === 0 && this.hunter.exploring.passed) || undefined;
-  }
-
   /** Runs the hunter's cases until the hunter proposes a run. Undefined if a case has failed, or the suite ends first. */
   async turn<Result>(seed: number, run: (task: HuntTask) => Promise<Result>): Promise<Result | undefined> {
     const engine = this.#engine;
@@ -134,11 +129,9 @@ export class HuntedCell {
     const { strategy = EXPLORING, outcome } = entry;
     const accountant = outcome.validity === "invalid" ? new Accountant() : this.#cases;
     accountant.count(strategy, outcome);
-    if (outcome.validity === "broken") return undefined;
-    if (outcome.validity !== "invalid") {
+    if (outcome.validity === "valid" || outcome.validity === "unknown")
       this.#assertions = mergeAssertions([this.#assertions, outcome.assertions]);
-      return undefined;
-    }
+    if (outcome.validity !== "invalid") return undefined;
     const { accounts } = accountant;
     return { ...resultOfCases([finished]), strategy, ...(accounts && { accounts }), scope: mergeScopes([]) };
   }
