@@ -1,9 +1,12 @@
-/** The figures of a run: the tiles of its first screen, and the panel "Operations". They cover the whole history. */
+/** The figures of a run: the tiles of its first screen, and the panel "Operations". The panel covers the whole history. */
 
 import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
+import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
+import { endOfLoad } from "../../core/result/finished-run.ts";
 import { hitsOf, injectionsOf } from "../../core/result.ts";
+import { percentileOf, ranked, timesOf } from "../../core/timeline/latency.ts";
 import { longestOutageIn } from "../../core/timeline/summary.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -14,7 +17,7 @@ import { list } from "../html/list.ts";
 import { type Panel, panel } from "../html/section.ts";
 import { describeUnavoidable, lengthOfOutage } from "../longest-outage.ts";
 import { hasTimes } from "../picture/diagram.ts";
-import { QUANTILES, quantilesOf } from "../viewer/bins.ts";
+import { QUANTILES } from "../viewer/bins.ts";
 import { successionsIn } from "../viewer/leaders.ts";
 
 const OUTCOMES = ["ok", "fail", "info"] as const;
@@ -27,7 +30,7 @@ export function runTiles(run: FinishedRun, scene: Scene, isOwn: boolean): Html {
   return tiles([
     operationsTile(history),
     isOwn && faults !== undefined ? countTile(faults, "fault", " took effect") : undefined,
-    leaderTile(run, scene) ?? (isTimed ? latencyTile(history) : undefined),
+    leaderTile(run, scene) ?? (isTimed ? latencyTile(run) : undefined),
     isTimed ? outageTile(history) : undefined,
   ]);
 }
@@ -58,9 +61,13 @@ function leaderTile(run: FinishedRun, scene: Scene): Tile | undefined {
   return countTile(changes.length, "change", ` of leader during the load${doubt}`);
 }
 
-function latencyTile({ client }: History): Tile {
-  const [median = 0, , p99 = 0] = latenciesOf(client);
-  return { value: lasting(median), label: `median latency, p99 ${lasting(p99)}` };
+/** These are the latencies that a night has for the run, so they are those of the load. */
+function latencyTile(run: FinishedRun): Tile | undefined {
+  const [from, until] = [run.result?.phases.load ?? 0, endOfLoad(run) ?? Infinity];
+  const [median, , p99] = latenciesOf(
+    run.history.client.filter(({ invokeTime }) => invokeTime >= from && invokeTime < until),
+  );
+  return median && p99 && { value: median.content, label: `median latency, p99 ${p99.content}` };
 }
 
 function outageTile(history: History): Tile {
@@ -72,11 +79,14 @@ function outageTile(history: History): Tile {
   };
 }
 
-function latenciesOf(operations: History["client"]): number[] {
-  return quantilesOf(
-    operations
-      .filter(({ type }) => type === "ok")
-      .map(({ invokeTime, completeTime }) => completeTime - invokeTime),
+/** The `QUANTILES`; none if no operation has succeeded. */
+function latenciesOf(operations: History["client"]): { readonly value: Nanos; readonly content: string }[] {
+  const sorted = operations.some(({ type }) => type === "ok") ? ranked(timesOf(operations)) : [];
+  return QUANTILES.flatMap(({ share }) => percentileOf(sorted, share) ?? []).map(
+    ({ latency, isLowerBound }) => ({
+      value: latency,
+      content: `${isLowerBound ? "≥ " : ""}${lasting(latency)}`,
+    }),
   );
 }
 
@@ -88,16 +98,14 @@ export function operationsPanel({ history }: FinishedRun): Panel | undefined {
       own.reduce((sum, { type }) => sum + Number(type === outcome), 0),
     );
     const latencies = latenciesOf(own);
-    const cells = quantiles
-      .map((_, i) => latencies[i])
-      .map((value) => ({ value, content: value && lasting(value) }));
+    const cells = quantiles.map((_, i) => latencies[i] ?? { value: undefined, content: undefined });
     return { cells: [shortened(f, 80), ...counts, ...cells] };
   });
   const columns = ["Operation", ...[...OUTCOMES, ...quantiles].map((title) => ({ title, isNumeric: true }))];
   return panel("operations", "Operations", [
     list({ name: "operations", columns, rows }),
     quantiles.length > 0
-      ? html`<p class="muted">The latencies are those of successful operations.</p>`
+      ? html`<p class="muted">The latencies include failures that were slower than the median success. The sign ≥ marks an operation that got no response.</p>`
       : undefined,
   ]);
 }

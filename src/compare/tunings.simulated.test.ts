@@ -58,6 +58,13 @@ it.each<[string, Tuning, Tuning, "worse" | "better" | "not worse" | "unknown"]>(
     tuning({ outage: 1, latency: 7 }),
     "worse",
   ],
+  ["a slower goal than in release 0.8", { ...plain, methods: undefined }, tuning({ outage: 1.3 }), "worse"],
+  [
+    "a slower goal by another method",
+    { ...plain, methods: { outage: 1 } },
+    tuning({ outage: 1.3 }),
+    "unknown",
+  ],
   ["other seeds", plain, tuning({ outage: 1 }, { first: 101 }), "not worse"],
   ["other seeds and a slower goal", plain, tuning({ outage: 1.3 }, { first: 104 }), "worse"],
   ["too few seeds and a slower goal", few(1), few(1.5), "unknown"],

@@ -7,6 +7,7 @@ import { counted } from "../../reports/html/format.ts";
 import { Conclusion } from "../campaign/tune/conclusion.ts";
 import { label, type Rated } from "../campaign/tune/rating.ts";
 import { isTimedOut } from "../campaign/tune/words.ts";
+import { type Methods, methodOf } from "../metrics/methods.ts";
 import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { compare, type Pair } from "../metrics/statistics/ratio.ts";
@@ -19,7 +20,7 @@ import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } fr
 import { differingSettings, SETTINGS } from "./settings.ts";
 import { timedOutIn } from "./timeouts.ts";
 
-export type Tuning = Pick<Conclusion, "study" | "rated">;
+export type Tuning = Pick<Conclusion, "study" | "rated" | "methods">;
 
 /** What both tunings are compared by, so that a change of the study alone makes neither worse. */
 interface Yardstick {
@@ -33,7 +34,12 @@ interface Yardstick {
   /** How many goals are compared in all configurations together. */
   readonly tests: number;
   readonly looksOnce: boolean;
+  /** Whether both releases have measured a metric by the same method. */
+  hasOneMethod(metric: string): boolean;
 }
+
+/** Release 0.8 stored no methods with a study, and had these. */
+const UNSTORED_METHODS: Methods = { failover: 2, outage: 2 };
 
 /** A goal that is worse by this factor leaves a doubt, however much its seeds vary. */
 const LARGE = 1.5;
@@ -105,6 +111,7 @@ function yardstickOf(a: Tuning, b: Tuning): Yardstick {
   const stated = [b.study.goal ?? [], a.study.goal ?? []].flat();
   const goals = namesIn(stated.length > 0 ? stated : measured(a), []);
   const after = named(b);
+  const [x, y] = [a, b].map(({ methods = UNSTORED_METHODS }) => methods);
   const shared = [...named(a).keys()].filter((name) => after.has(name));
   return {
     goals,
@@ -113,6 +120,7 @@ function yardstickOf(a: Tuning, b: Tuning): Yardstick {
     margin: b.study.margin ?? a.study.margin ?? MARGIN.simulated,
     tests: Math.max(2, shared.length * goals.length),
     looksOnce: !a.study.addsSeeds && !b.study.addsSeeds,
+    hasOneMethod: (metric) => methodOf(metric, x) === methodOf(metric, y),
   };
 }
 
@@ -174,7 +182,9 @@ function differences(
         ...assessment,
         ...decisive,
       } as const;
-      return metric?.ofRequests && !areMeasuredAlike(a, b) ? acrossMethods(row) : row;
+      const isAlike =
+        yardstick.hasOneMethod(name.split(".")[0] ?? name) && (!metric?.ofRequests || areMeasuredAlike(a, b));
+      return isAlike ? row : acrossMethods(row);
     });
   return [
     ...(x === "invalid" || y === "invalid" || y === "unknown" ? [guarantees(x, y)] : []),
@@ -222,11 +232,11 @@ function unproven(
 
 /** If both plans have `clientFailover`, it is a setting like any other. Earlier releases lacked it. */
 function areMeasuredAlike(a: Rated | undefined, b: Rated | undefined): boolean {
-  return methodOf(a) === methodOf(b) || [a, b].every((each) => each?.plan?.clientFailover !== undefined);
+  return loadOf(a) === loadOf(b) || [a, b].every((each) => each?.plan?.clientFailover !== undefined);
 }
 
 /** Without faults, it hardly matters whether clients move on to another node. */
-function methodOf(rated: Rated | undefined): "from sending" | "pinned" | "moving on" {
+function loadOf(rated: Rated | undefined): "from sending" | "pinned" | "moving on" {
   if (rated?.load === undefined) return "from sending";
   return rated.plan?.clientFailover && rated.plan.faults?.length ? "moving on" : "pinned";
 }

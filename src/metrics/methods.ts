@@ -1,12 +1,12 @@
 /** Stored results say by which method they have measured each metric. Only values of the same method are compared. */
 import { z } from "zod";
-import { COMPARED, findMetric } from "./table.ts";
+import { findMetric, metrics } from "./table.ts";
 
 export const Methods = z.record(z.string(), z.number()).readonly();
 export type Methods = z.infer<typeof Methods>;
 
-/** The methods of this release, as a night stores them. */
-export const METHODS: Methods = Object.fromEntries(COMPARED.map(({ name, method }) => [name, method]));
+/** The methods of this release, as nights and studies store them. */
+export const METHODS: Methods = Object.fromEntries(metrics.map(({ name, method }) => [name, method]));
 
 /** Release 0.7 stored no methods, and had the first of each. A method that is close to today's counts as today's. */
 export function methodOf(metric: string, methods: Methods | undefined): number {

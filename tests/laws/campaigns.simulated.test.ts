@@ -130,6 +130,6 @@ it("brakes only a load that is not measured, and says so", async () => {
   expect(plain.result.scope?.notTried).toContainEqual(
     expect.objectContaining({ what: "full speed between n1 and n2" }),
   );
-  const [braked, free] = [plain, limited].map((run) => figuresOfRun(run)["latency-p99"]);
+  const [braked, free] = [plain, limited].map((run) => figuresOfRun(run).figures["latency-p99"]);
   expect(braked).toBeGreaterThan(5 * Number(free));
 });

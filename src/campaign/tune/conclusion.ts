@@ -4,6 +4,7 @@ import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
 import { ScopeOrEmpty, unchecked } from "../../../core/result/schemas.ts";
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
+import { METHODS, Methods } from "../../metrics/methods.ts";
 import { MARGIN } from "../../metrics/metric.ts";
 import { findMetric } from "../../metrics/table.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
@@ -62,6 +63,8 @@ const ConclusionFields = z.object({
     .readonly()
     .exactOptional(),
   scope: ScopeOrEmpty,
+  /** The number of the method by which each metric was measured. Missing before release 0.9. */
+  methods: Methods.exactOptional(),
   /** The real time that the runs of each configuration took together. Missing before release 0.8. */
   times: z
     .array(z.object({ setting: z.string(), network: z.string(), seconds: z.number() }).readonly())
@@ -138,6 +141,7 @@ export function conclude(
     ...(reason && { beyondSimulator: { reason, ...(command && { command }) } }),
     ...(remarks.length > 0 && { remarks }),
     scope: scopeOfStudy(study, measured, isInterrupted),
+    methods: METHODS,
   };
 }
 
