@@ -239,6 +239,7 @@ const application = [
   "src/findings/accept.ts",
   "src/findings/accepted.ts",
   "src/findings/records.ts",
+  "src/findings/saved.ts",
   "src/init/",
   "src/pack/",
   "src/project/",
@@ -295,7 +296,7 @@ const excused: { readonly [path: string]: readonly string[] } = {
   // It only parses times.
   "src/campaign/suite/measured-night.ts": ["Date"],
   // It limits the runs of real clusters.
-  "src/campaign/suite/memory/real-rechecks.ts": ["performance"],
+  "src/campaign/suite/bugs/script-runs.ts": ["performance"],
   // Parses the date of a response.
   "workloads/http/credentials.ts": ["Date"],
   // Takes the moment of the run as an argument for its name.

@@ -82,11 +82,13 @@ const GUARANTEES = new Map(
 const RANKS = [...GUARANTEES.keys()];
 
 /** These checkers watch over the test itself, or pass whenever nothing was reported to them. Their pass guarantees nothing. */
-const BOOKKEEPING = new Set(
+export const BOOKKEEPING: ReadonlySet<string> = new Set(
   "stats errors logs conditions client-assertions definition completion progress crash leads load machine memory network writes".split(
     " ",
   ),
 );
+
+export const BUILT_IN_CHECKERS: readonly string[] = [...RANKS, ...BOOKKEEPING];
 
 /** The guarantees whose checkers have reached a verdict. The user's own guarantees come first, under the names that the user gave them. */
 export function guaranteesOf(scope: Partial<Scope> | undefined): string[] {

@@ -38,6 +38,7 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
   "Run a suite every night": {
     suite: async () => (await import("./commands/campaign/suite.ts")).suiteCommand(),
     serve: async () => (await import("./commands/store/serve.ts")).serveCommand(),
+    save: async () => (await import("./commands/campaign/save.ts")).saveCommand(),
     accept: async () => (await import("./commands/campaign/accept.ts")).acceptCommand(),
     worker: async () => (await import("./commands/campaign/worker.ts")).workerCommand(),
     merge: async () => (await import("./commands/campaign/merge.ts")).mergeCommand(),
@@ -67,7 +68,7 @@ const GROUPS: { readonly [heading: string]: Loaders } = {
 };
 
 /** Commands that never run a project's code, and those that are about the built-in store alone. */
-const WITHOUT_CODE = ["accept", "init", "compare", "compat", "export", "preflight", "kv"];
+const WITHOUT_CODE = ["accept", "save", "init", "compare", "compat", "export", "preflight", "kv"];
 const BUILT_IN = ["demo", "repro"];
 
 /**

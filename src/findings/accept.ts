@@ -1,24 +1,18 @@
 /** From the record of a finding to its entry in the file of accepted ones. */
 import { UsageError } from "../../core/usage-error.ts";
 import { quote } from "../run/repeat-line.ts";
-import { type Acceptance, readAccepted, writeAccepted } from "./accepted.ts";
-import { type FindingRecord, FindingRecords } from "./records.ts";
-
-/** Ids that an error lists. */
-const NAMED = 10;
+import { type Acceptance, writeAccepted } from "./accepted.ts";
+import { type KnownBug, requireBug } from "./bug-set.ts";
 
 /** What the printed command has in the place of a reason. */
 const PLACEHOLDER = "TEXT";
 
-/** Gives the entries. Throws UsageError. */
+/** Gives the entries. Accepting a finding again records how severe it is now. Throws UsageError. */
 export function accept(names: readonly string[], reason: string, store: string): readonly Acceptance[] {
-  const records = new FindingRecords(store);
-  const accepted = readAccepted();
-  const ids = new Set(names.map(asId));
-  const entries = [...ids].map((id) => accepted.find((each) => each.id === id) ?? entryFor(id, records));
+  const bugs = names.map((name) => requireBug(name, store));
+  const entries = [...new Map(bugs.map((bug) => [bug.record.id, entryFor(bug)])).values()];
   if (["", PLACEHOLDER].includes(reason.trim()))
     throw new UsageError('--reason: say why the finding is accepted, such as --reason "fixed upstream"');
-  // The time tells an acceptance from an earlier one that has lapsed.
   const date = new Date().toISOString();
   writeAccepted(entries.map((entry) => ({ ...entry, reason: reason.trim(), date })));
   return entries;
@@ -28,38 +22,19 @@ export function acceptCommand(id: string, store: string): string {
   return `npx faultline accept ${id} --reason ${PLACEHOLDER}${store === "store" ? "" : ` --store ${quote(store)}`}`;
 }
 
-export function asId(name: string): string {
-  return `F-${name.trim().toLowerCase().replace(/^f-/, "")}`;
-}
-
-/** Throws UsageError if the store lacks it. */
-export function requireRecord(id: string, records: FindingRecords): FindingRecord {
-  const known = records.ids();
-  const fromCi = `If a CI job found ${id}, first download its artifact "store" into store/`;
-  if (!known.includes(id))
-    throw new UsageError(
-      known.length === 0
-        ? `${records.path} has no findings; run a hunt first, or name its store with --store. ${fromCi}`
-        : `${records.path} has no finding ${id}; it has ${known.slice(0, NAMED).join(", ")}${known.length > NAMED ? " and more" : ""}. ${fromCi}`,
-    );
-  return records.read(id);
-}
-
-/** Only the file decides what is accepted. The store adds how often the finding was seen. */
-export function recordOf(acceptance: Acceptance, own: FindingRecord | undefined): FindingRecord {
-  const { id, system, backend, patterns, headline = "", plan, rate, date: first = "" } = acceptance;
-  const kept = { plans: plan ? [plan] : [], reproducers: plan && rate && [{ plan, ...rate }] };
-  const unseen = { first, last: first, campaigns: 0, trials: 0, misses: 0 };
-  const known = own ?? { headline, ...kept, isProven: false, given: 0, ...unseen };
-  return { ...known, version: 1, id, system, backend, patterns };
-}
-
 /** An entry has one plan, which is a script if the finding has one. */
-function entryFor(id: string, records: FindingRecords): Acceptance {
-  const { headline, system, backend, patterns, plans, reproducers = [] } = requireRecord(id, records);
+function entryFor({ record, acceptance }: KnownBug): Acceptance {
+  const { id, headline, system, backend, patterns, plans, reproducers = [], severity } = record;
+  if (acceptance !== undefined)
+    return {
+      ...acceptance,
+      severity: severity ? { ...acceptance.severity, ...severity } : acceptance.severity,
+    };
   const kept = reproducers.find(
     ({ plan, keepsTimings }) => keepsTimings || !plan.script === !plans[0]?.script,
   );
+  // A rate of one in one was never measured.
+  const script = kept && kept.runs > 1 ? { failed: kept.failed, runs: kept.runs } : undefined;
   return {
     id,
     reason: "",
@@ -67,6 +42,7 @@ function entryFor(id: string, records: FindingRecords): Acceptance {
     system,
     backend,
     patterns,
+    severity: { ...severity, script },
     plan: kept?.plan ?? plans[0],
     rate: kept && { failed: kept.failed, runs: kept.runs, keepsTimings: kept.keepsTimings },
   };

@@ -10,8 +10,9 @@ import { UsageError } from "../../core/usage-error.ts";
 import { parseSettings, withLineFeeds } from "../settings/text.ts";
 import { writeWhole } from "../store/run-files.ts";
 import { readText } from "../store/settings-file.ts";
-import { FindingId, Pattern } from "./pattern.ts";
-import { Rate } from "./reproducer.ts";
+import { briefly, FindingId, Pattern } from "./pattern.ts";
+import { Rate, StoredPlan } from "./reproducer.ts";
+import { Severity } from "./severity.ts";
 
 /** The file is in the working directory, beside the project's config. */
 export const ACCEPTED = "faultline.accepted.yaml";
@@ -27,8 +28,9 @@ const Acceptance = z.strictObject({
   system: z.string(),
   backend: z.string(),
   patterns: z.array(Pattern).min(1),
-  /** This plan is untrusted: it has not passed the gate. */
-  plan: z.record(z.string(), z.unknown()).optional(),
+  /** How bad the failure was when it was accepted. The entries of releases before 0.9 accept it however bad it gets. */
+  severity: z.strictObject(Severity.shape).optional(),
+  plan: StoredPlan.optional(),
   /** How often that plan failed. */
   rate: Rate.optional(),
 });
@@ -54,7 +56,7 @@ export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
   }
 }
 
-/** Adds the entries, or updates the reason and the date of existing ones. Comments in the file are kept. Throws UsageError. */
+/** Adds the entries, or updates the reason, the date and the severity of existing ones. Comments in the file are kept. Throws UsageError. */
 export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): void {
   const before = readAccepted(file).map(({ id }) => id);
   const text = existsSync(file) ? withLineFeeds(readText(file)) : "";
@@ -63,19 +65,17 @@ export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): 
   if (!isSeq(document.get("accepted"))) document.set("accepted", document.createNode([]));
   const list = document.get("accepted") as YAMLSeq;
   list.flow = false;
-  for (const { patterns, plan, rate, ...entry } of entries) {
-    if (before.includes(entry.id)) {
-      for (const field of ["reason", "date"] as const)
-        if (entry[field] !== undefined) list.setIn([before.indexOf(entry.id), field], entry[field]);
+  const inline = (value: object | undefined) =>
+    value && document.createNode(value, { flow: true, aliasDuplicateObjects: false });
+  for (const { patterns, severity, plan, rate, ...entry } of entries) {
+    const { id, reason, date } = entry;
+    if (before.includes(id)) {
+      for (const [field, value] of Object.entries({ reason, date, severity: inline(severity) }))
+        if (value !== undefined) list.setIn([before.indexOf(id), field], value);
       continue;
     }
-    const inline = (value: object) =>
-      document.createNode(value, { flow: true, aliasDuplicateObjects: false });
-    const brief = patterns.map((pattern) =>
-      inline(Object.fromEntries(Object.entries(pattern).filter(([, value = ""]) => value.length > 0))),
-    );
-    const reproducer = { ...(plan && { plan: inline(plan) }), ...(rate && { rate: inline(rate) }) };
-    list.add(document.createNode({ ...entry, patterns: brief, ...reproducer }));
+    const details = { severity: inline(severity), plan: inline(plan), rate: inline(rate) };
+    list.add(document.createNode({ ...entry, patterns: patterns.map(briefly).map(inline), ...details }));
   }
   writeWhole(existsSync(file) ? realpathSync(file) : file, document.toString({ lineWidth: 0 }));
 }

@@ -5,16 +5,13 @@
  * or its own script must not pass. Otherwise two findings with one partial fix could each be blamed for the other.
  */
 import type { PlanInput } from "../../core/plan.ts";
-import { bestEffort } from "../run/best-effort.ts";
 import type { Session } from "../run/session.ts";
-import { recordOf } from "./accept.ts";
-import { readAccepted } from "./accepted.ts";
+import { readBugs } from "./bug-set.ts";
 import { isSameGuarantee } from "./guarantee.ts";
-import { explains, withQuote } from "./pattern.ts";
+import { explains } from "./pattern.ts";
 import type { Question } from "./question.ts";
 import { recheck } from "./recheck.ts";
-import { type FindingRecord, FindingRecords } from "./records.ts";
-import { hasLapsed } from "./regression.ts";
+import type { FindingRecord } from "./records.ts";
 import { settingsOf } from "./settings.ts";
 import type { Sighting } from "./sightings.ts";
 import { kindOf } from "./violation.ts";
@@ -110,29 +107,27 @@ export class Attribution {
     this.#known ??= this.#read();
     const seen = { ...sighting, settings: settingsOf(this.#given, sighting.plans[0]) };
     return this.#known.filter(
-      ({ record: { patterns, headline, backend } }) =>
+      ({ record: { patterns, backend } }) =>
         ["simulated", sighting.plans[0].place].includes(backend) &&
-        patterns.some((pattern) => explains(withQuote(pattern, headline), seen)),
+        patterns.some((pattern) => explains(pattern, seen)),
     );
   }
 
   #read(): Known[] {
     const { id, plan, signatures } = this.#question;
-    const records = new FindingRecords(this.#session.store);
-    const stored = (bestEffort("the other findings", () => records.ids()) ?? []).flatMap(
-      (each) => bestEffort(`the record of ${each}`, () => records.read(each)) ?? [],
-    );
-    const accepted = readAccepted().flatMap((entry) => {
-      const own = stored.find((each) => each.id === entry.id);
-      return own && hasLapsed(entry, own) ? [] : { record: recordOf(entry, own), isAccepted: true };
-    });
+    const { bugs } = readBugs(this.#session.store);
     // A scenario or a run does not say which finding it came from, so that may be any finding with its signature.
     const mayBeOwn = ({ patterns }: FindingRecord): boolean =>
       id === undefined &&
       (signatures.length === 0 || patterns.some(({ signature }) => signatures.includes(signature)));
-    const open = stored
-      .filter((record) => record.gone === undefined && record.plans.length > 0 && !mayBeOwn(record))
-      .map((record) => ({ record, isAccepted: false }));
-    return [...accepted, ...open].filter(({ record }) => record.id !== id && record.system === plan.system);
+    const isOpen = (record: FindingRecord): boolean =>
+      record.gone === undefined && record.plans.length > 0 && !mayBeOwn(record);
+    return bugs
+      .filter(
+        ({ record, acceptance }) =>
+          record.id !== id && record.system === plan.system && (acceptance || isOpen(record)),
+      )
+      .map(({ record, acceptance }) => ({ record, isAccepted: acceptance !== undefined }))
+      .sort((a, b) => Number(b.isAccepted) - Number(a.isAccepted));
   }
 }

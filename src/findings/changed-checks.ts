@@ -2,8 +2,11 @@
 
 import { settingAt } from "../../core/plan/layers.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import { ASSERTIONS } from "../../core/result/assertions/verdict.ts";
+import { BOOKKEEPING } from "../../reports/scope/guarantees.ts";
 import type { Registry } from "../registry.ts";
 import type { FindingRecord } from "./records.ts";
+import { isCondition, planWith } from "./settings.ts";
 
 /** The setting that each kind of violation depends on, and the value that turns its check off. */
 const CHECKS = [
@@ -11,6 +14,17 @@ const CHECKS = [
   { signature: "availability: slow recovery", path: "availability.recovery", off: undefined },
   { signature: "minority:", path: "availability.minority", off: false },
 ];
+
+/** Besides those that keep the books of a run, these checkers may have a verdict only if something has gone wrong. */
+const SILENT: readonly string[] = [ASSERTIONS, "minority"];
+
+/** The checkers of which one has to run if a run is to test these signatures. None if any run may show one of them. */
+export function checkersBehind(signatures: readonly string[]): readonly string[] {
+  const checkers = signatures.map((signature) => signature.split(": ").slice(0, -1)[0] ?? "");
+  return checkers.some((name) => name === "" || BOOKKEEPING.has(name) || SILENT.includes(name))
+    ? []
+    : checkers;
+}
 
 /** Why no run with the settings of `given` could show the finding, if that is so. */
 export function whyUnchecked(record: FindingRecord, given: PlanInput, project: Registry): string | undefined {
@@ -40,7 +54,12 @@ function checkOf(
 ) {
   const check = CHECKS.find(({ signature }) => pattern?.signature.startsWith(signature));
   if (check === undefined) return undefined;
-  const layers = [given, plans[0], systems.find(({ name }) => name === system)?.defaults];
+  const layers = [
+    given,
+    plans[0],
+    planWith(pattern?.settings ?? [], isCondition),
+    systems.find(({ name }) => name === system)?.defaults,
+  ];
   const [now] = layers.flatMap((layer = {}) => settingAt(layer, check.path) ?? []);
   const before = pattern?.settings.find((each) => each.startsWith(`${check.path}=`))?.split("=")[1];
   return { ...check, before, now };

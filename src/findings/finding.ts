@@ -9,6 +9,7 @@ import type { ShrunkRun } from "../run/shrunk-run.ts";
 import { Bisection } from "../store/bisection.ts";
 import { Commit } from "../store/commit.ts";
 import type { Acceptance } from "./accepted.ts";
+import type { KnownBug } from "./bug-set.ts";
 import type { Pattern } from "./pattern.ts";
 import { StoredPattern } from "./pattern.ts";
 import { Evidence } from "./presence.ts";
@@ -26,10 +27,9 @@ export interface Bug {
   /** The same on a real backend. */
   crossChecked?: CrossChecked | undefined;
   /** What earlier campaigns knew of it. A new bug has none of the fields from here on. */
+  readonly known?: KnownBug;
   readonly record?: FindingRecord;
   readonly acceptance?: Acceptance | undefined;
-  /** Its entry among the accepted findings, if that does not count because the finding was gone since. */
-  readonly lapsed?: Acceptance | undefined;
   /** It could be shrunk, and never was: its patterns may explain other bugs too. */
   readonly isRough?: boolean;
   /** How its stored plan is run again, or why it cannot be. */
@@ -40,17 +40,19 @@ export interface Bug {
   readonly why?: string | undefined;
   /** The runs behind that, if any were made or counted. */
   readonly presence?: Rechecked | undefined;
+  /** The violations of those runs that are not this bug, if they are to become findings. */
+  readonly strays?: readonly Sighting[] | undefined;
 }
 
-interface Retest {
+export interface Retest {
   /** The settings to run the plan with. */
   readonly given: PlanInput;
   /** Whether a failure counts like a trial. */
   readonly counts: boolean;
-  /** The reason why a pass would not show that the finding is gone. */
-  readonly doubt?: string | undefined;
-  /** On a real backend: how many of the campaign's own trials were passes of its reproducer. */
-  readonly passes?: number | undefined;
+  /** Whether a pass is to be recorded. Under other settings, it says nothing about the finding of another campaign. */
+  readonly closes?: boolean;
+  /** Where a suite has those settings. */
+  readonly suite?: FindingRecord["suite"];
 }
 
 export interface Reduction {
@@ -106,12 +108,14 @@ const OnOneBackend = z.object({
   accepted: z.string().exactOptional(),
   /** Its headline at the time when it was accepted, if that differs from `headline`. */
   acceptedAs: z.string().exactOptional(),
+  /** If it is accepted, but fails because it has become much worse: in what way. */
+  excess: z.string().exactOptional(),
   /** If it is gone, but under a higher limit than the one that it exceeded: that change, in words. */
   raisedLimit: z.string().exactOptional(),
   /**
    * Set if the finding was gone and has come back. Its `state` is then "new", and "ongoing" in later campaigns. `gone`
-   * is the start time of the campaign that marked the finding as gone. If the finding had been accepted, that
-   * acceptance no longer applies, and `accepted` has the reason that was given for it.
+   * is the start time of the campaign that marked the finding as gone. Only releases before 0.9 set `accepted`, to the
+   * reason of an acceptance that they no longer applied.
    */
   regressed: z.object({ gone: z.string(), accepted: z.string().exactOptional() }).readonly().exactOptional(),
   /** The command that accepts it, if it fails or keeps a suite from passing. */
@@ -128,6 +132,8 @@ const OnOneBackend = z.object({
   evidence: Evidence.exactOptional(),
   /** True if it is unconfirmed and keeps the campaign from being valid. */
   isUndecided: z.boolean().exactOptional(),
+  /** In a suite: what the user can do so that it is decided. */
+  step: z.string().exactOptional(),
   /** The command that tells whether it is fixed, if it fails or is unconfirmed. */
   repro: z.string().exactOptional(),
   /** Its smallest run, made by this campaign. */

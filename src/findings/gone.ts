@@ -171,7 +171,7 @@ class Inquiry {
     this.#session = session;
     this.#hunted = huntedPlanOf(question, session.project);
     this.#attribution = new Attribution(question, this.#hunted, session);
-    this.#later = new LaterScripts(question.key, session);
+    this.#later = new LaterScripts(question.key, session, question.further);
   }
 
   async answer(script: Script): Promise<Answer> {

@@ -7,7 +7,7 @@ import type { Bug } from "./finding.ts";
 import { readPlan } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
 import type { Rate, Reproducer, StoredReproducer } from "./reproducer.ts";
-import type { Scope } from "./review.ts";
+import type { Scope } from "./scope.ts";
 import { isAtDefault, settingsOf, withoutSettings } from "./settings.ts";
 import { locationOf, type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
 import type { Simulator } from "./simulator.ts";
@@ -45,16 +45,17 @@ export async function keptOf(
   const bare = (whole: PlanInput) =>
     withTiming({ ...withoutSettings(whole, given, session.project) }, "varied");
   const kept = (all: readonly Reproducer[]) => all.map((each) => ({ ...each, plan: bare(each.plan) }));
-  const rate = example && scope.rateOf?.(trialsOf(cases));
+  const [trial] = example?.trials ?? [];
+  const rate = trial === undefined ? undefined : scope.rateOf?.(trialsOf(cases));
   const stored = example && (await storedOf(bug, example, scope, mayRun, simulator));
-  const asWritten = example && scope.keepsTimings?.(trialsOf([example])[0] ?? 0) && { keepsTimings: true };
+  const asWritten = trial !== undefined && scope.keepsTimings?.(trial) && { keepsTimings: true };
   if (!isDeterministic(scope)) {
     // The short script has failed, which says nothing about the rate of the trial.
     if (!example && plan.script !== undefined && (record?.plans.length ?? 0) > 1)
       return { stored: failing?.stored, script: plan };
     const { confirmed } = bug.crossChecked ?? {};
     const short = confirmed ? [bare(confirmed.plan)] : record?.gone ? [] : (record?.plans.slice(0, -1) ?? []);
-    const passes = presence && failing ? presence.counted - (record?.reproducers?.[0]?.passes ?? 0) : 0;
+    const passes = presence && failing ? presence.counted : 0;
     const timings = example ? asWritten : record?.reproducers?.[0]?.keepsTimings && { keepsTimings: true };
     return {
       stored: stored ?? failing?.stored,
@@ -87,7 +88,7 @@ export async function keptOf(
   }
   if (reduction === undefined && failing?.plans[0].script !== undefined) {
     const [script] = failing.plans;
-    const earlier = (record?.reproducers ?? []).map(({ plan: stored, passes: _, ...rest }) => ({
+    const earlier = (record?.reproducers ?? []).map(({ plan: stored, ...rest }) => ({
       ...rest,
       plan: readPlan(stored, { given, source: "" }, session),
     }));
@@ -150,11 +151,11 @@ async function storedOf(
   return stored;
 }
 
-/** On a real backend, the rate is that of all campaigns since the finding began, with their passes. */
+/** On a real backend, the rate is that of all campaigns that have seen the finding since it began. */
 function added(record: FindingRecord | undefined, { failed, runs }: Rate): Rate {
   const [earlier] = record?.gone === undefined ? (record?.reproducers ?? []) : [];
   return {
     failed: failed + (earlier?.failed ?? 0),
-    runs: runs + (earlier?.runs ?? 0) + (earlier?.passes ?? 0),
+    runs: runs + (earlier?.runs ?? 0),
   };
 }

@@ -1,24 +1,22 @@
 /**
- * The scripts by which the hunts of `repro` have broken a bug's guarantee after a partial fix, or have met a new failure.
- * They are kept in `STORE/findings/later/KEY.json`, apart from the finding's record, since `bisect` asks about the
- * original script.
+ * The further scripts of a bug: those by which the hunts of `repro` have broken its guarantee after a partial fix or have
+ * met a new failure, and those that a newer script has replaced. They are kept in `STORE/findings/later/KEY.json`, apart
+ * from the finding's record, since `bisect` asks about one script.
  */
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { hashLabel } from "../../core/runtime/random.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import type { Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import type { Attribution } from "./attribution.ts";
-import { withoutGroups } from "./found-by.ts";
 import { readPlan } from "./recheck.ts";
-import { FindingRecords, type LaterScript } from "./records.ts";
+import { FindingRecords } from "./records.ts";
+import type { StoredPlan } from "./reproducer.ts";
 import { withoutSettings } from "./settings.ts";
 import { type Sighting, seenIn, sightingsOf } from "./sightings.ts";
 import { variationOf } from "./timings.ts";
 
-/** How many scripts are kept, and how many seeds and timings each of them gets. */
-const MOST_SCRIPTS = 3;
+/** How many seeds and timings each script gets. */
 const VARIATIONS = 4;
 
 export class LaterScripts {
@@ -26,18 +24,16 @@ export class LaterScripts {
   readonly #session: Session;
   readonly #records: FindingRecords;
   readonly #file: string;
-  readonly #scripts: readonly LaterScript[];
+  readonly #scripts: readonly StoredPlan[];
 
-  constructor(key: string, session: Session) {
+  /** By default, the `scripts` are those that the store has under this key. */
+  constructor(key: string, session: Session, scripts?: readonly StoredPlan[]) {
     this.#key = key;
     this.#session = session;
     this.#records = new FindingRecords(session.store);
     this.#file = this.#records.laterFileOf(key);
-    this.#scripts = bestEffort(`the scripts of ${this.#file}`, () => this.#records.readLater(key)) ?? [];
-  }
-
-  get exist(): boolean {
-    return this.#scripts.length > 0;
+    this.#scripts =
+      scripts ?? bestEffort(`the scripts of ${this.#file}`, () => this.#records.readLater(key)) ?? [];
   }
 
   /** `hunted` is what all plans of the hunt had in common. Returns whether the script could be written. */
@@ -45,25 +41,24 @@ export class LaterScripts {
     const { project } = this.#session;
     // A later repro has its own settings, and the defaults of its own code.
     const plan = withoutSettings(withoutSettings(script, hunted, project), {}, project);
-    const added = { limits: hashOf(hunted), plan };
     const written = bestEffort("the new script", () => {
-      this.#records.writeLater(this.#key, [added, ...this.#scripts].slice(0, MOST_SCRIPTS));
+      this.#records.addLater(this.#key, [{ ...plan }]);
       return true;
     });
     return written === true;
   }
 
-  /** Runs the scripts with the settings of `hunted` until one fails. A script that was found under other limits is left out. */
+  /** Runs the scripts with the settings of `hunted` until one fails. `variation` is 0 for a script as it has failed. */
   async test(
     hunted: PlanInput,
     attribution: Attribution,
-    mayRun: (runs: number) => boolean,
+    mayRun: (runs: number, variation: number) => boolean,
   ): Promise<{ readonly runs: number; readonly sighting?: Sighting; readonly run?: Run }> {
     let runs = 0;
-    for (const { plan: stored } of this.#scripts.filter(({ limits }) => limits === hashOf(hunted))) {
-      const failed = await bestEffort(`a script of ${this.#file}`, async () => {
+    for (const stored of this.#scripts) {
+      const failed = await bestEffort(`a further script of ${this.#key}`, async () => {
         const plan = readPlan(stored, { given: hunted, source: this.#file }, this.#session);
-        for (let i = 0; i < VARIATIONS && mayRun(runs); i++) {
+        for (let i = 0; i < VARIATIONS && mayRun(runs, i); i++) {
           const varied = variationOf(plan, i);
           const run = await runInMemory(varied, this.#session.project);
           runs++;
@@ -76,9 +71,4 @@ export class LaterScripts {
     }
     return { runs };
   }
-}
-
-function hashOf(hunted: PlanInput): number {
-  const { bug: _, ...limits } = withoutGroups(hunted);
-  return hashLabel(0, JSON.stringify(Object.entries(limits).sort()));
 }

@@ -36,6 +36,11 @@ export type Pattern = z.infer<typeof Pattern>;
 /** A user's file must have no misspelled field, but a pattern in the store may have the fields of a later release. */
 export const StoredPattern: z.ZodType<Pattern> = z.object(Pattern.shape);
 
+/** The pattern without its empty lists, for a file that people read. */
+export function briefly(pattern: Pattern): Partial<Pattern> {
+  return Object.fromEntries(Object.entries(pattern).filter(([, value = ""]) => value.length > 0));
+}
+
 const NEEDS = ["faults", "services", "functions", "settings"] as const;
 /** Faults that only change timing: slow messages alone can have the same effects inside a cluster. */
 const TIMING: readonly string[] = ["network", "pause"];

@@ -13,7 +13,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { RAFT_INVARIANTS, RULES } from "../../protocols/raft/breaches.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { otherAims } from "./aims.ts";
-import { passesNeeded, Rate, type Reproducer, type StoredReproducer } from "./reproducer.ts";
+import { passesNeeded, Rate, type Reproducer } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";
 
 export interface Lab {
@@ -23,16 +23,20 @@ export interface Lab {
   shows(run: Run, plan: PlanInput): boolean;
   /** Why no further run may start, if so. */
   limit?(): string | undefined;
-  /** The variation that follows the plan itself, so that the passes of several campaigns have different seeds. */
+  /** Whether the passes so far have to do, although the rate asks for more. It is asked only once a run has passed. */
+  isTimeUp?(): boolean;
+  /** The variation that follows the plan itself, so that each campaign has other seeds. */
   readonly first?: number | undefined;
   /** The signatures of the bug. A run that has checked none of them is no pass. */
   readonly signatures?: readonly string[] | undefined;
+  /** The checkers that have caught the bug. A run in which none of them has run is no pass either. */
+  readonly checkers?: readonly string[] | undefined;
   /** Whether variations have only another seed. */
   readonly keepsTimings?: boolean | undefined;
 }
 
 const EvidenceFields = z.object({
-  /** How many runs were made, how many passes count, and how many it takes. */
+  /** How many runs were made, how many passes count, and how many the rate asks for. A night may have time for fewer. */
   runs: z.number(),
   counted: z.number(),
   needed: z.number(),
@@ -49,8 +53,6 @@ export const Evidence: z.ZodType<Evidence> = EvidenceFields;
 
 export interface Presence extends Evidence {
   readonly state: "there" | "gone" | "unknown";
-  /** The position of the reproducer that the counts are of. */
-  readonly position?: number | undefined;
   /** The plan that failed. */
   readonly failing?: PlanInput | undefined;
   /** Why it is unknown. */
@@ -76,8 +78,8 @@ export const NO_PLAN: Presence = {
 export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): Promise<Presence> {
   let first: Presence | undefined;
   let runs = 0;
-  for (const [position, reproducer] of reproducers.entries()) {
-    const presence = { ...(await presenceBy(reproducer, lab)), position };
+  for (const reproducer of reproducers) {
+    const presence = await presenceBy(reproducer, lab);
     runs += presence.runs;
     if (presence.state !== "unknown") return { ...presence, runs };
     // Why the best reproducer decided nothing says more than a limit that has left the next one no pass.
@@ -87,13 +89,13 @@ export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): 
   return { ...(first ?? NO_PLAN), runs };
 }
 
-/** The same rule for runs that were made elsewhere: `runs` more passes of the first reproducer. */
-export function presenceAfter([best]: readonly (Reproducer | StoredReproducer)[], runs: number): Presence {
+/** The same rule for so many passes of the first reproducer that were made elsewhere. */
+export function presenceAfter([best]: readonly Rate[], passes: number): Presence {
   if (best === undefined) return NO_PLAN;
-  const { plan: _, passes = 0, ...rate } = best;
-  const evidence = { runs, counted: passes + runs, needed: passesNeeded(rate), rate, position: 0 };
-  if (runs > 0 && evidence.counted >= evidence.needed) return { state: "gone", ...evidence };
-  return { state: "unknown", why: "too few runs have passed so far", ...evidence };
+  const rate = Rate.parse(best);
+  const evidence = { runs: 0, counted: passes, needed: passesNeeded(rate), rate };
+  if (passes >= evidence.needed) return { state: "gone", ...evidence };
+  return { state: "unknown", why: "too few runs have passed", ...evidence };
 }
 
 export function evidenceOf({ runs, counted, needed, rate, explored }: Evidence): Evidence {
@@ -119,6 +121,7 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
     ...rest,
   });
   for (let i = 0; passes + fresh < needed || fresh === 0; i++) {
+    if (fresh > 0 && lab.isTimeUp?.()) break;
     const limit = whyLimited();
     if (limit !== undefined) return answer("unknown", { why: limit });
     const varied =
@@ -131,12 +134,11 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
     if (lab.shows(outcome, varied)) return answer("there", { failing: varied });
     if (i === 0) {
       const all = otherAims(plan, outcome.course);
-      // Earlier campaigns began with the same aims.
-      aims = all.slice(Math.max(0, passes - 1));
+      aims = [...all];
       needed += all.length;
       if (outcome.result.vacuous && all.length > 0) bases = all;
     }
-    why = whyNoPass(outcome, varied, lab.signatures);
+    why = whyNoPass(outcome, varied, lab);
     if (why === undefined) fresh++;
     else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh)
       return answer("unknown", { why, isMoot: missesMoment(outcome) });
@@ -169,7 +171,7 @@ function attempt(plan: PlanInput, lab: Lab): Promise<Run | UsageError> {
 function whyNoPass(
   { result, history }: Run,
   plan: PlanInput,
-  signatures: readonly string[] = [],
+  { signatures = [], checkers = [] }: Pick<Lab, "signatures" | "checkers"> = {},
 ): string | undefined {
   if (result.validity === "invalid") return `its run now fails in another way: ${result.summary}`;
   const unmet = unmetIn(history);
@@ -179,6 +181,8 @@ function whyNoPass(
   if (lost !== undefined) return `no ${lost.f} of its script succeeds any more: ${lost.error}`;
   if (signatures.length > 0 && signatures.every((each) => isUnchecked(each, result)))
     return "the messages of its runs cannot be checked for the rule that it broke";
+  if (checkers.length > 0 && result.verdicts.every(({ checker }) => !checkers.includes(checker)))
+    return `the checker "${checkers[0]}", which caught it, no longer runs`;
   if (!result.vacuous) return undefined;
   if (result.missedSteps) return `a step of its script does not happen any more: ${result.summary}`;
   return result.faults.some(({ starts }) => starts > 0)

@@ -11,6 +11,7 @@ import type { Session } from "../run/session.ts";
 import { assumedFor, type FoundBy, limitsOf } from "./found-by.ts";
 import { readPlan, type Terms } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
+import type { StoredPlan } from "./reproducer.ts";
 import { withoutSettings } from "./settings.ts";
 
 export interface Question {
@@ -18,6 +19,8 @@ export interface Question {
   readonly id?: string | undefined;
   /** Names the file in which `repro` keeps the scripts that its hunts have found. */
   readonly key: string;
+  /** The further scripts of a finding. By default, they are those in that file. */
+  readonly further?: readonly StoredPlan[] | undefined;
   /** The violations that the bug showed as. Without any, every violation counts. */
   readonly signatures: readonly string[];
   /** The bug's own script, with today's settings. */

@@ -1,6 +1,7 @@
 /** Runs the stored scripts of a finding. Nights and `bisect` ask only here, and `repro` adds the hunt of gone.ts. */
 
 import { cpuClock } from "../../cluster/cpu-time.ts";
+import { merged } from "../../core/plan/layers.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import { isCutInVain } from "../../core/result/cut-short.ts";
 import type { Run } from "../../core/runner/run.ts";
@@ -14,12 +15,12 @@ import { CpuBudget } from "../run/cpu-budget.ts";
 import { resolve } from "../run/resolve.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
-import { whyUnchecked } from "./changed-checks.ts";
+import { checkersBehind, whyUnchecked } from "./changed-checks.ts";
 import { explains, isSubset, type Pattern } from "./pattern.ts";
 import { type Lab, NO_PLAN, type Presence, presenceAfter, presenceOf } from "./presence.ts";
-import type { FindingRecord } from "./records.ts";
-import type { Reproducer, StoredReproducer } from "./reproducer.ts";
-import { settingsOf, withSettings } from "./settings.ts";
+import { type FindingRecord, reproducersIn } from "./records.ts";
+import type { Reproducer, StoredPlan } from "./reproducer.ts";
+import { isCondition, planWith, settingsOf, withSettings } from "./settings.ts";
 import { type Sighting, seenIn, sightingsOf } from "./sightings.ts";
 import { NO_TRAITS } from "./traits.ts";
 
@@ -33,6 +34,10 @@ export interface Terms {
   readonly trials?: number | undefined;
   /** The seconds that are left of `--budget`. */
   readonly secondsLeft?: (() => number) | undefined;
+  /** Whether the passes so far have to do. */
+  readonly isTimeUp?: (() => boolean) | undefined;
+  /** The passes that other runs of the campaign have made for the best reproducer. */
+  readonly passes?: number | undefined;
   /** Set if the caller's hunt stands in for a script that decides nothing. Otherwise the listed cases near it do. */
   readonly isHunted?: boolean;
   /** Chooses the seeds and timings. By default, each campaign that could not decide gets new ones. */
@@ -66,7 +71,11 @@ export async function recheck(record: FindingRecord, terms: Terms, session: Sess
   try {
     if (record.plans[0] !== undefined) {
       const shrunk = lab.read(record.plans[0]);
-      const reproducers = reproducersIn(record).map((each) => ({ ...each, plan: lab.read(each.plan) }));
+      const reproducers = reproducersIn(record).map((each, i) => ({
+        ...each,
+        plan: lab.read(each.plan),
+        passes: i === 0 ? terms.passes : 0,
+      }));
       presence = await decide(shrunk, reproducers, lab);
     }
   } catch (error) {
@@ -77,27 +86,33 @@ export async function recheck(record: FindingRecord, terms: Terms, session: Sess
   return { ...presence, runs, otherSightings, ...(presence.state === "there" && shown) };
 }
 
-/** Earlier releases measured no rate. A case names its moment by a call, so its one failure counts. */
-export function reproducersIn({ reproducers, plans }: FindingRecord): readonly StoredReproducer[] {
-  const unmeasured = (plan: StoredReproducer["plan"]): StoredReproducer => {
-    const runs = Number(plan.exploredCase !== undefined);
-    return { plan, failed: runs, runs };
-  };
-  return reproducers ?? plans.map(unmeasured);
-}
-
 /** The stored plan with the settings of `given`. Throws UsageError, also if the gate refuses it. */
 export function readPlan(
   stored: unknown,
   { given, source }: Pick<Terms, "given" | "source">,
   { gate, project }: Pick<Session, "gate" | "project">,
 ): Plan {
+  const named = renamed(Object(stored), given.system, project);
   // A stored script that states no timing has failed without pauses.
-  const plan = withSettings(withTiming(parse(gate.schema(source), stored, source), "exact"), given);
+  const plan = withSettings(withTiming(parse(gate.schema(source), named, source), "exact"), given);
   // The failure did not need the scheduled faults that its plan rules out.
   return withPlayableSchedule(
     resolve(given.place === undefined ? plan : { ...plan, place: given.place }, project),
   );
+}
+
+/** The plan for the `system` that has taken the place of its own, if the project no longer has that. */
+function renamed(plan: StoredPlan, system: string | undefined, { systems }: Session["project"]): StoredPlan {
+  const { system: former } = plan;
+  if (system === undefined || typeof former !== "string" || systems.some(({ name }) => name === former))
+    return plan;
+  const { [former]: options, ...rest } = plan;
+  return { ...rest, system, ...(options !== undefined && { [system]: options }) };
+}
+
+/** A script keeps the conditions under which it has failed, unless the user gives them other values. */
+export function withConditions(plan: StoredPlan, { patterns }: Pick<FindingRecord, "patterns">): StoredPlan {
+  return merged({ ...planWith(patterns[0]?.settings ?? [], isCondition) }, plan);
 }
 
 async function decide(shrunk: Plan, reproducers: readonly Reproducer[], lab: FindingLab): Promise<Rechecked> {
@@ -121,6 +136,7 @@ async function decide(shrunk: Plan, reproducers: readonly Reproducer[], lab: Fin
 class FindingLab implements Lab {
   readonly first: number;
   readonly signatures: readonly string[];
+  readonly checkers: readonly string[];
   readonly keepsTimings: boolean;
   readonly otherSightings: Sighting[] = [];
   runs = 0;
@@ -134,6 +150,7 @@ class FindingLab implements Lab {
   constructor(record: FindingRecord, terms: Terms, session: Session) {
     this.first = VARIATIONS * (((terms.seed ?? record.misses) % SEEDS) + 1);
     this.signatures = record.patterns.map(({ signature }) => signature);
+    this.checkers = checkersBehind(this.signatures);
     this.keepsTimings = reproducersIn(record).some((each) => each.keepsTimings);
     this.#record = record;
     this.#terms = terms;
@@ -141,8 +158,12 @@ class FindingLab implements Lab {
     this.#budget = new CpuBudget(terms.cpuSeconds ?? Infinity, session.signal);
   }
 
-  read(stored: unknown): Plan {
-    return readPlan(stored, this.#terms, this.#session);
+  read(stored: StoredPlan): Plan {
+    return readPlan(withConditions(stored, this.#record), this.#terms, this.#session);
+  }
+
+  isTimeUp(): boolean {
+    return this.#terms.isTimeUp?.() === true;
   }
 
   limit(): string | undefined {

@@ -2,18 +2,18 @@
  * What campaigns remember of their findings: `STORE/findings/ID.json`. As in the corpus, each has its own file, so that
  * campaigns can share the directory, and damage to a file affects only one record.
  */
-import { lstatSync, readdirSync, rmSync } from "node:fs";
+import { lstatSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { Cause } from "../../core/result/cause.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Bisection } from "../store/bisection.ts";
-import { Commit } from "../store/commit.ts";
 import { makeDirectory } from "../store/run-directory.ts";
 import { parseStored, problemOf, readJson, regularText, writeStored } from "../store/stored-json.ts";
 import { FoundBy } from "./found-by.ts";
 import { FindingId, StoredPattern } from "./pattern.ts";
-import { StoredReproducer } from "./reproducer.ts";
+import { StoredPlan, StoredReproducer } from "./reproducer.ts";
+import { Severity } from "./severity.ts";
 
 const count = z.number().int().min(0);
 
@@ -21,6 +21,8 @@ const FindingRecord = z.object({
   version: z.literal(1),
   id: FindingId,
   system: z.string(),
+  /** The file that defines the system, unless that is built in. */
+  definedIn: z.string().optional(),
   backend: z.string(),
   /** On a real backend: the simulated finding that is the same bug. */
   sameAs: FindingId.optional(),
@@ -31,19 +33,16 @@ const FindingRecord = z.object({
   /** The settings of its trial without which its shrunk run fails. Before release 0.6, such faults of its patterns. */
   needless: z.array(z.string()).optional(),
   /** The shrunk plan, if there is one, then its trial's. They have not passed the gate. */
-  plans: z.array(z.record(z.string(), z.unknown())),
+  plans: z.array(StoredPlan),
   /** The plans that decide whether it is gone, the best first. Earlier releases have none. */
   reproducers: z.array(StoredReproducer).optional(),
   /** The search that found it. Releases before 0.7 did not record that. */
   foundBy: z.object(FoundBy.shape).optional(),
   /** Set by `bisect`, which asks only whether the script fails. A flag would be refused by a commit's older Faultline. */
   skipsHunt: z.boolean().optional(),
-  /** The start time of the last campaign that added passes to them. */
+  /** The start time of the last campaign that ran its script in vain. */
   checked: z.string().optional(),
-  /**
-   * The suite file and the cell that have its settings, and what `--set` added. If it `isApproximate`, as for the commits
-   * of a bisection, the most similar cell stands in for a missing one.
-   */
+  /** The suite file and the cell that have its settings, and what `--set` added. Only older releases read `isApproximate`. */
   suite: z
     .object({
       file: z.string(),
@@ -52,23 +51,9 @@ const FindingRecord = z.object({
       isApproximate: z.boolean().optional(),
     })
     .optional(),
-  /** What each series of nights has last said of it, the latest first. It outlasts the folders of those nights. */
-  suites: z
-    .array(
-      z.object({
-        /** The suite's name, its file and its overrides. */
-        name: z.string(),
-        file: z.string().optional(),
-        overrides: z.array(z.string()).readonly(),
-        /** The start time of the night. */
-        night: z.string(),
-        isGone: z.boolean(),
-        cells: z.array(z.string()).readonly(),
-        known: z.boolean().optional(),
-        appeared: z.object({ after: Commit.exactOptional(), at: Commit }).optional(),
-      }),
-    )
-    .optional(),
+  severity: Severity.optional(),
+  /** Set once the repository has had a file for it. */
+  isSaved: z.boolean().optional(),
   bisection: Bisection.optional(),
   /** What experiments on the shrunk plan have shown, and the trace hash of its run at that time. */
   experiments: z
@@ -79,8 +64,10 @@ const FindingRecord = z.object({
     .optional(),
   /** A hash of what the last campaign that saw it was given. */
   given: z.number(),
-  /** The command of that campaign, if it was `hunt` or `explore`; `suite` while a suite tracks the finding. */
+  /** The command of that campaign, unless it was a sweep. A hunt does not replace `suite` while the finding fails. */
   by: z.string().optional(),
+  /** The last commit at which a suite saw it. */
+  failedAt: z.string().optional(),
   /** The start times, in ISO 8601, of the first and the last campaign that saw it; how many did, and in how many trials. */
   first: z.string(),
   last: z.string(),
@@ -88,22 +75,26 @@ const FindingRecord = z.object({
   trials: count,
   /** How many campaigns since the last one could neither confirm nor rule it out. */
   misses: count,
-  /** The start time of the campaign that found it gone. */
+  /** The start time of the campaign since which its script has passed. Every night runs the script all the same. */
   gone: z.string().optional(),
   /** If it has come back since, that time is here instead. */
   wasGone: z.string().optional(),
-  /** The mark of the acceptance that it had when it was gone. */
-  lapsed: z.number().optional(),
 });
 export type FindingRecord = z.infer<typeof FindingRecord>;
 
-/** The scripts that `repro` has found after partial fixes, the newest first. */
-const Later = z.object({
-  version: z.literal(1),
-  /** `limits` is a hash of the limits of the hunt, and `plan` has not passed the gate. */
-  scripts: z.array(z.object({ limits: z.number(), plan: z.record(z.string(), z.unknown()) })),
-});
-export type LaterScript = z.infer<typeof Later>["scripts"][number];
+/** Earlier releases measured no rate. A case names its moment by a call, so its one failure counts. */
+export function reproducersIn({ reproducers, plans }: FindingRecord): readonly StoredReproducer[] {
+  const unmeasured = (plan: StoredPlan): StoredReproducer => {
+    const runs = Number(plan.exploredCase !== undefined);
+    return { plan, failed: runs, runs };
+  };
+  return reproducers ?? plans.map(unmeasured);
+}
+
+/** The further scripts of a bug, the newest first. */
+const Later = z.object({ version: z.literal(1), scripts: z.array(z.object({ plan: StoredPlan })) });
+/** A bug that keeps coming back would otherwise take ever more time. */
+const MOST_LATER = 10;
 
 export class FindingRecords {
   readonly path: string;
@@ -148,24 +139,28 @@ export class FindingRecords {
     writeStored(this.fileOf(record.id), FindingRecord, record, 0);
   }
 
-  remove(id: string): void {
-    for (const file of [this.fileOf(id), this.laterFileOf(id)]) rmSync(file, { force: true });
-  }
-
   /** `key` is the id of a finding, or stands for a scenario or a run. */
   laterFileOf(key: string): string {
     return join(this.path, "later", `${key}.json`);
   }
 
   /** Throws UsageError. */
-  readLater(key: string): LaterScript[] {
+  readLater(key: string): StoredPlan[] {
     const file = this.laterFileOf(key);
-    return lstatSync(file, { throwIfNoEntry: false }) ? readKnown(file, Later).scripts : [];
+    return lstatSync(file, { throwIfNoEntry: false })
+      ? readKnown(file, Later).scripts.map(({ plan }) => plan)
+      : [];
   }
 
-  writeLater(key: string, scripts: readonly LaterScript[]): void {
+  /** Throws if the earlier scripts cannot be read. */
+  addLater(key: string, plans: readonly StoredPlan[]): void {
+    if (plans.length === 0) return;
+    const distinct = new Map(
+      [...plans, ...this.readLater(key)].map((plan) => [JSON.stringify(plan), { plan }]),
+    );
+    const scripts = [...distinct.values()].slice(0, MOST_LATER);
     makeDirectory(dirname(this.laterFileOf(key)));
-    writeStored(this.laterFileOf(key), Later, { version: 1, scripts: [...scripts] }, 0);
+    writeStored(this.laterFileOf(key), Later, { version: 1, scripts }, 0);
   }
 }
 

@@ -18,15 +18,15 @@ export type Rate = z.infer<typeof Rate>;
 
 export interface Reproducer extends Rate {
   readonly plan: PlanInput;
-  /** The passes that earlier campaigns have counted since it last failed. */
+  /** The passes that other runs of the same campaign have made for it. */
   readonly passes?: number | undefined;
 }
 
-/** As a record has it. Its plan has not passed the gate. */
-export const StoredReproducer = Rate.extend({
-  plan: z.record(z.string(), z.unknown()),
-  passes: count.optional(),
-});
+/** A plan as a file has it, which has not passed the gate. */
+export const StoredPlan = z.record(z.string(), z.unknown());
+export type StoredPlan = z.infer<typeof StoredPlan>;
+
+export const StoredReproducer = Rate.extend({ plan: StoredPlan });
 export type StoredReproducer = z.infer<typeof StoredReproducer>;
 
 /** The highest chance of missing a bug that is still there. */

@@ -6,7 +6,8 @@
 import { unlessThrown } from "../../core/attempt.ts";
 import { isObject } from "../../core/history/json.ts";
 import { merged } from "../../core/plan/layers.ts";
-import { type PlanInput, withSetting } from "../../core/plan.ts";
+import { PlanFields, type PlanInput, withSetting } from "../../core/plan.ts";
+import { hashLabel } from "../../core/runtime/random.ts";
 import type { Project } from "../project/config.ts";
 import { leavesOf } from "../run/gate/guarded-values.ts";
 import { resolve } from "../run/resolve.ts";
@@ -55,6 +56,35 @@ export function withoutThese(settings: readonly string[], plan: PlanInput): Plan
   return JSON.parse(
     JSON.stringify(own.reduce((rest, each) => withSetting(rest, pathOf(each), undefined), plan)),
   );
+}
+
+/** The fields of a plan that say what is tested, besides the options of systems. */
+const OF_SYSTEM: readonly string[] = ["system", "bug", "services", "modules", "addons", "linuxPrograms"];
+
+export function isOfSystem(field: string): boolean {
+  return OF_SYSTEM.includes(field) || !Object.hasOwn(PlanFields.shape, field);
+}
+
+/**
+ * Whether a field says under which conditions a system is tested, as the latency of the network does. Removing a line of
+ * the system's or the clients' configuration may fix a bug, but removing a condition only stops testing for the bug.
+ */
+export function isCondition(field: string): boolean {
+  return !isOfSystem(field) && field !== "workloadOptions";
+}
+
+/** The settings, each as "path=value", whose field is wanted. They have not passed the gate. */
+export function planWith(settings: readonly string[], isWanted: (field: string) => boolean): PlanInput {
+  return settings.reduce((plan: PlanInput, setting) => {
+    const path = pathOf(setting);
+    const text = setting.slice(path.length + 1);
+    const value = unlessThrown((): unknown => JSON.parse(text), text);
+    return isWanted(path.split(".")[0] ?? "") ? withSetting(plan, path, value) : plan;
+  }, {});
+}
+
+export function hashOf({ seed: _, ...given }: PlanInput): number {
+  return hashLabel(0, JSON.stringify(given));
 }
 
 function pathOf(setting: string): string {

@@ -1,5 +1,7 @@
 /** Runs in the simulator the experiments that grouping and reviewing findings need. */
 
+import { cpuClock } from "../../cluster/cpu-time.ts";
+import { unlessThrown } from "../../core/attempt.ts";
 import type { Place } from "../../core/place.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Cause } from "../../core/result/cause.ts";
@@ -14,15 +16,17 @@ import { resolve, resolveAll } from "../run/resolve.ts";
 import { isInterrupted, type Session, shrinkIn } from "../run/session.ts";
 import { runAndStore, runInMemory, type StoredRun, storeCallSites } from "../run/stored-run.ts";
 import { commitOf } from "../store/commit.ts";
+import { ACCEPTED, type Acceptance } from "./accepted.ts";
 import { Attribution } from "./attribution.ts";
+import type { KnownBug } from "./bug-set.ts";
 import type { Reduction } from "./finding.ts";
 import { LaterScripts } from "./later-scripts.ts";
 import { areApart, type Pattern } from "./pattern.ts";
 import { type Lab, rateOf } from "./presence.ts";
 import { huntedPlanOf, questionOf } from "./question.ts";
-import { type Rechecked, recheck, showing, type Terms } from "./recheck.ts";
+import { type Rechecked, readPlan, recheck, showing, type Terms, withConditions } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
-import { isTimed, passesNeeded, type Reproducer } from "./reproducer.ts";
+import { isTimed, passesNeeded, type Rate, type Reproducer } from "./reproducer.ts";
 import { smallScriptFor } from "./script.ts";
 import { locationOf, type Sighting, type StoredFinding, seenIn, sightingsOf } from "./sightings.ts";
 import { effectOf } from "./traits.ts";
@@ -42,8 +46,10 @@ const TRIAL_COST = 10;
 const LIMITS = { experiments: 60, callSites: 30, rate: 20 };
 /** CPU-seconds for the small scripts of all findings that were not shrunk to one. An interruption waits for them. */
 const GUESSING_SECONDS = 8;
-/** The same for testing one finding again. A shared limit would let fixed findings hide one that still fails. */
+/** CPU-seconds for the passes of one finding's script. A script without any pass by then gets as much again. */
 const RECHECK = 60;
+/** The limits for measuring the script of one accepted bug. */
+const ACCEPTED_RATE = { runs: 16, seconds: 3 };
 
 export class Simulator {
   readonly #session: Session;
@@ -171,9 +177,12 @@ export class Simulator {
     }
   }
 
-  async recheck(record: FindingRecord, terms: Terms): Promise<Rechecked> {
-    const cpuSeconds = Math.max(this.#budget, RECHECK);
-    const rechecked = await recheck(record, { ...terms, cpuSeconds }, this.#session);
+  /** Runs the scripts of a bug. By default, a rare bug gets fewer passes than it needs if those would take too long. */
+  async recheck(bug: KnownBug, given: Terms): Promise<Rechecked> {
+    const [{ record }, spent] = [bug, cpuClock()];
+    const { cpuSeconds: seconds = Math.max(this.#budget, RECHECK) } = given;
+    const terms = { ...given, cpuSeconds: seconds + RECHECK, isTimeUp: () => spent() >= seconds };
+    const rechecked = await recheck(record, terms, this.#session);
     const { sighting, run } = rechecked;
     if (
       sighting &&
@@ -182,23 +191,66 @@ export class Simulator {
       isTimed(sighting.plans[0]) === isTimed(record.plans[0] ?? {})
     )
       this.#causes.set(sighting.plans[0], causeFor(run, record.experiments));
-    return rechecked.state === "there" ? rechecked : { ...rechecked, ...(await this.#later(record, terms)) };
+    if (rechecked.state === "there" || bug.further.length === 0 || record.plans.length === 0)
+      return rechecked;
+    return (
+      (await bestEffort(`the further scripts of ${record.id}`, () => this.#further(bug, terms, rechecked))) ??
+      rechecked
+    );
   }
 
-  /** What the scripts show that `repro` has kept after a partial fix, if one of them fails. */
-  async #later(record: FindingRecord, terms: Terms): Promise<Partial<Rechecked> | undefined> {
+  /** Adds what the further scripts of a bug show. Each runs at least once. */
+  async #further({ record, further }: KnownBug, terms: Terms, own: Rechecked): Promise<Rechecked> {
     const session = this.#session;
-    const scripts = new LaterScripts(record.id, session);
-    if (!scripts.exist || record.plans.length === 0) return undefined;
-    return bestEffort(`the later scripts of ${record.id}`, async () => {
-      const question = questionOf(record, terms, true, session);
-      const hunted = huntedPlanOf(question, session.project);
-      const attribution = new Attribution(question, hunted, session);
-      const { sighting, run } = await scripts.test(hunted, attribution, () => !isInterrupted(session));
-      if (sighting === undefined) return undefined;
-      const own = { ...sighting, given: terms.given };
-      return { state: "there", why: undefined, foundIn: "an earlier hunt", sighting: own, run } as const;
-    });
+    const question = questionOf(record, terms, true, session);
+    const hunted = huntedPlanOf(question, session.project);
+    const attribution = new Attribution(question, hunted, session);
+    const { sighting, run } = await new LaterScripts(record.id, session, further).test(
+      hunted,
+      attribution,
+      (_, variation) => !isInterrupted(session) && (variation === 0 || !terms.isTimeUp?.()),
+    );
+    const under = (each: Sighting): Sighting => ({ ...each, given: terms.given });
+    if (sighting !== undefined)
+      return {
+        ...own,
+        state: "there",
+        why: undefined,
+        foundIn: "an earlier hunt",
+        sighting: under(sighting),
+        run,
+      };
+    const others = attribution.others.map((other) => under(other.sighting));
+    return { ...own, otherSightings: [...(own.otherSightings ?? []), ...others] };
+  }
+
+  /** How often the script of an accepted bug fails now. */
+  async rateOfAccepted(
+    { plan: stored, rate }: Acceptance,
+    patterns: readonly Pattern[],
+    given: PlanInput,
+  ): Promise<Rate | undefined> {
+    const terms = { given, source: ACCEPTED };
+    const plan =
+      stored &&
+      unlessThrown(() => readPlan(withConditions(stored, { patterns: [...patterns] }), terms, this.#session));
+    const lab = this.#lab(ACCEPTED_RATE.seconds, patterns, given, rate?.keepsTimings);
+    return plan && rateOf(plan, lab, ACCEPTED_RATE.runs, ACCEPTED_RATE.runs);
+  }
+
+  #lab(
+    seconds: number,
+    patterns: readonly Pattern[],
+    given: PlanInput,
+    keepsTimings: boolean | undefined,
+  ): Lab {
+    const { project, signal } = this.#session;
+    const budget = new CpuBudget(seconds, signal);
+    return {
+      keepsTimings,
+      run: (varied) => budget.spend((its) => runInMemory(varied, project, undefined, { signal: its })),
+      shows: (run, varied) => showing(patterns, evidenceIn(run, varied, given)) !== undefined,
+    };
   }
 
   /**
@@ -211,17 +263,12 @@ export class Simulator {
     given: PlanInput,
     isShrunk: boolean,
   ): Promise<Reproducer[]> {
-    const { project, signal, shrinkBudget = LIMITS.rate } = this.#session;
+    const { project, shrinkBudget = LIMITS.rate } = this.#session;
     const seconds = Math.min(this.#budget || (isShrunk ? shrinkBudget : 0), LIMITS.rate);
     const measured: Reproducer[] = [];
     for (const candidate of candidates) {
       const { plan, keepsTimings } = candidate;
-      const budget = new CpuBudget(seconds, signal);
-      const lab: Lab = {
-        keepsTimings,
-        run: (varied) => budget.spend((its) => runInMemory(varied, project, undefined, { signal: its })),
-        shows: (run, varied) => showing(patterns, evidenceIn(run, varied, given)) !== undefined,
-      };
+      const lab = this.#lab(seconds, patterns, given, keepsTimings);
       const isCheap = plan.script !== undefined && !resolveAll(plan, project).costly;
       const { enough, most } = MEASURING[isCheap ? "cheap" : "costly"];
       const isNeeded = measured.every((each) => passesNeeded(each) > FEW_PASSES);

@@ -13,6 +13,7 @@ import { DURABILITY, Failure, isSeen, LIVENESS } from "../../core/result/failure
 import { CRASH, type NodeEnd, withSignature } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { crashMessage, isOfProgram, logMessage } from "./last-words.ts";
+import { Size, sizeOf } from "./severity.ts";
 import { serviceOf, sorted } from "./traits.ts";
 
 export const ViolationFields = z.object({
@@ -31,6 +32,8 @@ export const ViolationFields = z.object({
   summary: z.string(),
   /** The kinds of request that were served wrongly, if the checker names them. */
   requests: z.array(z.string()).readonly().exactOptional(),
+  /** How long it lasted, or how much it affected, if the checker says so. */
+  size: Size.exactOptional(),
 });
 export interface Violation extends Readonly<z.infer<typeof ViolationFields>> {}
 export const Violation: z.ZodType<Violation> = ViolationFields;
@@ -73,7 +76,12 @@ export function violationsOf(run: Checked, withConsequences = false): readonly V
     const requests = same.flatMap(({ anomaly }) =>
       typeof anomaly?.facts?.request === "string" ? anomaly.facts.request : [],
     );
-    return { ...(same[0] as Instance).violation, ...(requests.length > 0 && { requests: sorted(requests) }) };
+    const size = sizeOf(same.flatMap(({ anomaly }) => anomaly ?? []));
+    return {
+      ...(same[0] as Instance).violation,
+      ...(requests.length > 0 && { requests: sorted(requests) }),
+      ...(size && { size }),
+    };
   });
 }
 

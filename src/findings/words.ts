@@ -38,7 +38,7 @@ export function tallyOf(all: readonly Labelled[]): string {
 }
 
 /** Since when it is known and how often it was seen; "" for a new one. */
-function historyOf({ id, state, seen, accepted, accept, why, evidence }: TrackedFinding): string {
+function historyOf({ id, state, seen, why, step, evidence }: TrackedFinding): string {
   const { first, last, campaigns, trials } = seen;
   const lastSeen = campaigns === 0 ? [] : [`last seen ${day(last)}`];
   const parts = {
@@ -51,15 +51,11 @@ function historyOf({ id, state, seen, accepted, accept, why, evidence }: Tracked
       evidence === undefined ? "no run shows it any more" : evidenceInWords(evidence),
       ...lastSeen,
       `to rule out a partial fix, run npx faultline repro ${id}`,
-      ...(accepted === undefined ? [] : [`remove it from ${ACCEPTED}`]),
     ],
     unconfirmed: [
-      `no run of the search showed it, and ${why}`,
+      ...(step ? [] : [`no run of the search showed it, and ${why}`]),
       ...(evidence?.needed ? [passesInWords(evidence)] : []),
       ...lastSeen,
-      ...(accept === undefined
-        ? []
-        : [`the suite cannot pass until a night shows a fix, or you run ${accept}`]),
     ],
   };
   return parts[state].join("; ");
@@ -79,7 +75,7 @@ function neighboursInWords({ tried, all }: Evidence["neighbours"] = { tried: 0, 
 }
 
 export function passesInWords({ counted: passes, needed, rate }: Evidence): string {
-  return `it takes ${needed} passing runs to trust a fix, and there ${passes === 1 ? "is" : "are"} ${passes} so far (${rateInWords(rate)})`;
+  return `it takes ${needed} passing runs to trust a fix, and there ${passes === 1 ? "was" : "were"} ${passes} (${rateInWords(rate)})`;
 }
 
 export function rateInWords({ failed, runs, commit }: Rate): string {
@@ -134,9 +130,12 @@ export function extentOf({
   failed,
 }: TrackedFinding): string {
   if (trials === undefined)
-    return state === "ongoing"
-      ? "no run of the search showed it, but the steps that once showed it still fail"
-      : "";
+    return {
+      new: "no run of the search showed it, but the script of a known bug did",
+      ongoing: "no run of the search showed it, but the steps that once showed it still fail",
+      gone: "",
+      unconfirmed: "",
+    }[state];
   const where =
     cells.length > 3 ? `${cells.slice(0, 2).join("; ")} and ${cells.length - 2} more` : cells.join("; ");
   const reruns =
@@ -145,9 +144,18 @@ export function extentOf({
   return `${counted(trials, "run")} in ${where}${reruns || ""}`;
 }
 
-/** What has changed about a finding that fails nothing. */
-export function changesOf({ acceptedAs, raisedLimit }: TrackedFinding): string[] {
-  return [acceptedAs ? `when accepted, it was "${acceptedAs}"` : [], raisedLimit ?? []].flat();
+/** What has changed about a finding, and what the user has to do. These lines are never left out. */
+export function changesOf(finding: TrackedFinding): string[] {
+  const { state, accepted, acceptedAs, excess, raisedLimit, isUndecided, why, step } = finding;
+  return [
+    acceptedAs ? `when accepted, it was "${acceptedAs}"` : [],
+    excess ? `the bug is much worse than when you accepted it: ${excess}` : [],
+    raisedLimit ?? [],
+    state === "gone" && accepted !== undefined
+      ? `remove its entry from ${ACCEPTED}, which would excuse the bug if it came back`
+      : [],
+    isUndecided && step ? `not checked: ${why}. ${step}` : [],
+  ].flat();
 }
 
 /** Where its runs took place, if more than one backend has had a part. */

@@ -2,34 +2,31 @@
 import { existsSync, realpathSync } from "node:fs";
 import { join, sep } from "node:path";
 import type { PlanInput } from "../../core/plan.ts";
-import { homeOf } from "../campaign/suite/memory/retest.ts";
+import { homeOf } from "../campaign/suite/bugs/home.ts";
 import { suiteOf } from "../campaign/suite/named.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
-import { asId, recordOf, requireRecord } from "../findings/accept.ts";
-import { ACCEPTED, readAccepted } from "../findings/accepted.ts";
+import { isOnlyInStore, type KnownBug, requireBug } from "../findings/bug-set.ts";
+import { underPresentName } from "../findings/definition.ts";
 import { limitsOf } from "../findings/found-by.ts";
-import { withQuote } from "../findings/pattern.ts";
 import type { Terms } from "../findings/recheck.ts";
-import { type FindingRecord, FindingRecords } from "../findings/records.ts";
-import { settingsIn, settingsOf } from "../findings/settings.ts";
+import type { FindingRecord } from "../findings/records.ts";
+import { settingsIn } from "../findings/settings.ts";
 import { systemOf } from "../registry.ts";
 import { withOverrides } from "../settings/spellings.ts";
 import { overridesOf, suiteWith } from "./overrides.ts";
 import type { FlagContext } from "./plan.ts";
 
-export interface Located extends Pick<Terms, "given" | "source"> {
-  readonly record: FindingRecord;
+export interface Located extends Pick<Terms, "given">, Pick<KnownBug, "record" | "source" | "further"> {
+  readonly isOnlyInStore: boolean;
   /** The suite file whose cell gave the settings. Without one, they are those that the finding was seen with. */
   readonly suite?: string | undefined;
 }
 
-/** A fresh checkout has only the accepted findings. `set` are the texts of `--set`. Throws UsageError. */
+/** `set` are the texts of `--set`. Throws UsageError. */
 export function locate(name: string, store: string, set: readonly string[], context: FlagContext): Located {
-  const [id, records] = [asId(name), new FindingRecords(store)];
-  const entry = records.ids().includes(id) ? undefined : readAccepted().find((each) => each.id === id);
-  const read = entry ? recordOf(entry, undefined) : requireRecord(id, records);
-  const record = { ...read, patterns: read.patterns.map((each) => withQuote(each, read.headline)) };
-  const source = entry ? ACCEPTED : records.fileOf(id);
+  const bug = requireBug(name, store);
+  const { source, further } = bug;
+  const record = underPresentName(bug.record, context.project);
   const { name: system } = systemOf(record, context.project);
   const ofSuite = cellOf(record, context);
   const recorded = (ofSuite ? record.suite?.set : record.patterns[0]?.settings) ?? [];
@@ -40,7 +37,14 @@ export function locate(name: string, store: string, set: readonly string[], cont
   const overrides = overridesOf({ set }, system, context);
   const given = withOverrides(stated, overrides);
   for (const warning of unappliedIn(withOverrides({}, overrides), record)) context.warn(warning);
-  return { record, source, given, suite: ofSuite && record.suite?.file };
+  return {
+    record,
+    source,
+    further,
+    isOnlyInStore: isOnlyInStore(bug),
+    given,
+    suite: ofSuite && record.suite?.file,
+  };
 }
 
 /** A warning for each field of `--set` that the finding's script does not take. It takes only what says what is tested. */
@@ -61,19 +65,9 @@ function isOwn(file: string, store: string): boolean {
 
 function cellOf(record: FindingRecord, context: FlagContext): PlanInput | undefined {
   if (record.suite === undefined || !existsSync(record.suite.file)) return undefined;
-  const { file, cell, set, isApproximate } = record.suite;
+  const { file, set } = record.suite;
   const written = suiteOf(file, { system: record.system }, context.project);
   const suite = suiteWith(written, set.length > 0 ? { set } : {}, context);
   const cells = cellsOf(suite, () => {}).map((each) => ({ ...each, given: each.plan }));
-  const all = cells.map(({ given }) => given);
-  return homeOf(record, [cell], cells)?.given ?? (isApproximate ? nearestOf(all, record) : undefined);
-}
-
-/** Of the plans with the finding's workload, the one that has most of its settings. */
-function nearestOf(all: readonly PlanInput[], { plans, patterns }: FindingRecord): PlanInput | undefined {
-  const shared = (plan: PlanInput): number =>
-    settingsOf(plan).filter((setting) => patterns[0]?.settings.includes(setting)).length;
-  return all
-    .filter(({ workload }) => !workload || workload === plans[0]?.workload)
-    .sort((a, b) => shared(b) - shared(a))[0];
+  return homeOf(record, cells)?.given;
 }

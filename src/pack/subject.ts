@@ -7,8 +7,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { PAGE } from "../campaign/output/files.ts";
 import { NOUNS, storeOf } from "../campaign/output/redraw.ts";
 import { mentionsIn, SHELVES } from "../campaign/stored-findings.ts";
-import { asId, requireRecord } from "../findings/accept.ts";
-import { FindingRecords } from "../findings/records.ts";
+import { requireBug } from "../findings/bug-set.ts";
 import { KINDS } from "../reopen/campaigns.ts";
 import { locate } from "../reopen/pages.ts";
 import { reportOmission } from "../run/best-effort.ts";
@@ -78,8 +77,7 @@ function isCampaign(directory: string): boolean {
 
 /** Its page is the report of its newest shrunk run, or else of its newest run. Throws UsageError. */
 export function findingIn(store: string, name: string): Subject {
-  const records = new FindingRecords(store);
-  const { id } = requireRecord(asId(name), records);
+  const { id } = requireBug(name, store).record;
   for (const problem of SHELVES.flatMap((shelf) => problemsOn(store, shelf)))
     reportOmission(`${problem}; that campaign was not searched for runs of ${id}`);
   const mentions = mentionsIn(store).filter((each) => each.id === id);

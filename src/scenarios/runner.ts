@@ -3,6 +3,8 @@
 import type { PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { BUILT_IN_CHECKERS } from "../../reports/scope/guarantees.ts";
+import { checkersBehind } from "../findings/changed-checks.ts";
 import { type Lab, type Presence, presenceOf } from "../findings/presence.ts";
 import type { Rate } from "../findings/reproducer.ts";
 import { variationInWords } from "../findings/timings.ts";
@@ -97,11 +99,13 @@ async function search<R extends Run>(
   /** The first run of each exit code, unless a later one shows the bug. */
   const examples: (Made | undefined)[] = [];
   const errors: unknown[] = [];
-  const lab = counting(trials);
+  const [lab, checkers] = [counting(trials), checkersBehind(anomalies ?? [])];
   const presence = await presenceOf([{ plan: given, ...rate }], {
     ...lab,
     first: trials.first,
     signatures: anomalies,
+    // The right form of a scenario may have a weaker built-in checker than the form that has failed.
+    checkers: checkers.some((name) => BUILT_IN_CHECKERS.includes(name)) ? [] : checkers,
     keepsTimings: !varyTimings,
     shows,
     async run(plan) {

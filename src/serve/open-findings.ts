@@ -7,7 +7,6 @@ import { NIGHTS } from "../campaign/suite/suite.ts";
 import { findingsIn } from "../campaign/suite/summary.ts";
 import { ACCEPTED, readAccepted } from "../findings/accepted.ts";
 import { type FindingRecord, FindingRecords } from "../findings/records.ts";
-import { hasLapsed } from "../findings/regression.ts";
 import { problemOf } from "../store/stored-json.ts";
 import { campaignAddress, linksOf } from "./addresses.ts";
 import type { SuiteNights } from "./nights.ts";
@@ -33,8 +32,7 @@ export function openFindings(
   ].flat();
   const mentions = open.length > 0 ? mentionsIn(store, NIGHTS) : [];
   const accepted = unlessThrown(() => readAccepted(), []);
-  const isAccepted = (record: FindingRecord): boolean =>
-    accepted.some((entry) => entry.id === record.id && !hasLapsed(entry, record));
+  const isAccepted = (record: FindingRecord): boolean => accepted.some((entry) => entry.id === record.id);
   const rowOf = (record: FindingRecord): FindingRow => {
     const { id, headline, system, backend, patterns, first, last, by = "" } = record;
     const own = mentions.filter((each) => each.id === id);

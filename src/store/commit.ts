@@ -50,7 +50,7 @@ export function ignoredSources(
 }
 
 /** Runs Git in the folder of this file. The result is what Git has printed, or undefined if it has failed. */
-function gitBeside(file: string): (...words: string[]) => string | undefined {
+export function gitBeside(file: string): (...words: string[]) => string | undefined {
   return (...words) => {
     // The index belongs to the user, so it is not refreshed.
     const flags = ["--no-optional-locks", "--literal-pathspecs"];

@@ -5,7 +5,9 @@ import { slashed } from "../../../cluster/files.ts";
 import { type PlanInput, parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { readAccepted } from "../../findings/accepted.ts";
+import { adoptBugs } from "../../findings/bug-set.ts";
 import { storedHeadline } from "../../findings/figure.ts";
+import { readSaved } from "../../findings/saved.ts";
 import type { Gate } from "../../run/gate/gate.ts";
 import { quote } from "../../run/repeat-line.ts";
 import { requireRunnable, withDefaults } from "../../run/resolve.ts";
@@ -33,10 +35,10 @@ import {
 import { withMeasuredLoad } from "../measured-load.ts";
 import type { Progress, Tally } from "../progress.ts";
 import type { Sighted } from "../sighted.ts";
+import { secondsForRealScripts } from "./bugs/script-runs.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { requireComparable } from "./measured-night.ts";
-import { secondsForRechecks } from "./memory/real-rechecks.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import { SuiteProgress } from "./progress.ts";
@@ -90,6 +92,7 @@ async function runnableCells(suite: Suite, session: Session): Promise<readonly C
   const { project } = session;
   // A damaged file is refused before the trials, not after them.
   readAccepted();
+  readSaved();
   const cells = cellsOf(
     suite,
     (plan) => requireRunnable(plan, project),
@@ -311,13 +314,13 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
       .map(({ soFar }) => soFar())
       .filter((trial) => trial.status === "invalid" && !this.#trials.has(keyOf(trial)));
     // The real clusters of a queue run on its workers.
-    const realSeconds = this.#session.queue ? 0 : secondsForRechecks(this.budget, seconds);
+    const realSeconds = this.#session.queue ? 0 : secondsForRealScripts(this.budget, seconds);
     return concludeSuite(
       this.#directory,
       this.#cells,
       [...this.#trials.values(), ...partial],
       this.#session,
-      realSeconds,
+      { realSeconds },
     );
   }
 }
@@ -336,14 +339,14 @@ export const suiteShards: Merging<Suite, Trial, SuiteOutcome> = {
           `${shard.path} has no summary.json; write it again with npx faultline suite --resume ${quote(shard.path)}`,
         );
       if (summary.done !== trials.length) throw shard.incomplete();
-      return { directory, cells: summary.cells, trials };
+      return { directory, summary, trials };
     });
     const recorded = parts.flatMap(({ trials }) => trials);
     const tried = new Set(recorded.map(({ cell }) => cell));
     // The shards' machines decide which cells could be run, not this one.
     const leftOut = new Map(
       parts
-        .flatMap(({ cells }) => cells)
+        .flatMap(({ summary }) => summary.cells)
         .flatMap(({ id, impossible }) =>
           impossible === undefined || tried.has(id) ? [] : [[id, { impossible }]],
         ),
@@ -369,7 +372,8 @@ export const suiteShards: Merging<Suite, Trial, SuiteOutcome> = {
         const merged = SuiteDirectory.merged(session, suite, originOfAll(shards).started, directories);
         const trials = canonical(cells, adopted);
         for (const trial of trials) merged.append(Trial, trial);
-        return concludeSuite(merged, cells, trials, session);
+        for (const { path } of shards) adoptBugs(CampaignDirectory.open(path).store, session.store);
+        return concludeSuite(merged, cells, trials, session, { shards: parts.map(({ summary }) => summary) });
       },
     };
   },

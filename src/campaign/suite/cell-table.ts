@@ -5,10 +5,11 @@ import type { TestResult } from "../../../reports/night/night.ts";
 import { measureOf } from "../../metrics/words.ts";
 import { numeric, type Section, span, spansOf, type Text, toneOf } from "../output/summary.ts";
 import { amountOf, countsOf, outageInWords } from "./figures.ts";
-import { CellState, type CellSummary, type SuiteSummary } from "./summary.ts";
+import type { CellState, CellSummary, SuiteSummary } from "./summary.ts";
 
 export const TESTS = "Tests";
 
+/** The worst comes first. */
 export const RESULTS: { readonly [state in CellState]: TestResult } = {
   broken: "error",
   invalid: "failed",
@@ -23,7 +24,7 @@ export const RESULTS: { readonly [state in CellState]: TestResult } = {
 /** The worst tests come first. Markdown keeps the table of a green night behind a click. */
 export function cellSection(suite: SuiteSummary): Section {
   const rows = suite.cells
-    .toSorted((a, b) => CellState.options.indexOf(a.state) - CellState.options.indexOf(b.state))
+    .toSorted((a, b) => Object.keys(RESULTS).indexOf(a.state) - Object.keys(RESULTS).indexOf(b.state))
     .map((cell): Text[] => {
       const { id, state, tested, figures } = cell;
       const { runs, operations, faults } = countsOf([cell]);
@@ -63,7 +64,10 @@ export function hasOutageFigure(cell: CellSummary): boolean {
 }
 
 /** Why the test has not passed. */
-export function remarkOn(cell: CellSummary, { broken, trend }: SuiteSummary): string | undefined {
+export function remarkOn(
+  cell: CellSummary,
+  { broken, trend }: Pick<SuiteSummary, "broken" | "trend">,
+): string | undefined {
   const { id, state, invalid, impossible } = cell;
   if (state === "valid") return undefined;
   if (state === "impossible") return `cannot run here: ${impossible}`;

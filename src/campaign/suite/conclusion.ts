@@ -2,29 +2,32 @@
 
 import { mergeScopes, type Omission } from "../../../core/scope.ts";
 import { readAccepted } from "../../findings/accepted.ts";
-import { FindingRecords } from "../../findings/records.ts";
+import { isOnlyInStore, readBugs } from "../../findings/bug-set.ts";
+import { saveCommand } from "../../findings/save.ts";
 import { systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";
+import { requireRunnable, withDefaults } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import { ignoredSources } from "../../store/commit.ts";
 import { resumeLine } from "../lifecycle.ts";
 import { writeSummary } from "../output/files.ts";
+import { reviewKilledNights } from "./bugs/killed-nights.ts";
+import { unmatchedNames } from "./bugs/known-names.ts";
+import { withScriptsOfShards } from "./bugs/of-shards.ts";
 import type { SuiteDirectory } from "./directory.ts";
 import { trendOfNight, withFigures, withTrend } from "./measured-night.ts";
-import { reviewKilledNights } from "./memory/killed-nights.ts";
-import { restoreRecords } from "./memory/lost-records.ts";
 import { pastOf } from "./memory/past.ts";
 import { writeNight } from "./night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { pageOfNight } from "./page.ts";
 import { reviewSuite } from "./review.ts";
-import { type Cell, plansOf } from "./suite.ts";
+import { type Cell, cellsOf, plansOf, type Suite } from "./suite.ts";
 import { canonical, type SuiteSummary, summarize } from "./summary.ts";
 import { withEarlierDigests } from "./trend/same-settings.ts";
 import type { Trial } from "./trial.ts";
-import { unreadableFor, withUnreadable } from "./unreadable.ts";
+import { unreadableFindings } from "./unreadable.ts";
 
 /** The result of {@link suite}. */
 export interface SuiteOutcome extends SuiteSummary {
@@ -42,34 +45,33 @@ const UNVERIFIED: Omission = {
   remedy: "Run the suite again without `--resume`.",
 };
 
-/** `realSeconds` is the time for testing earlier findings on real clusters. */
+/** `realSeconds` is the time for the scripts of known bugs on real clusters. A merge gives the summaries of its `shards`. */
 export async function concludeSuite(
   directory: SuiteDirectory,
   cells: readonly Cell[],
   trials: readonly Trial[],
   session: Session,
-  realSeconds = 0,
+  { realSeconds = 0, shards = [] }: { realSeconds?: number; shards?: readonly SuiteSummary[] } = {},
 ): Promise<SuiteOutcome> {
   const { path, suite, started, commit, stale, overrides, methods } = directory;
   const isWhole = !CampaignDirectory.isAt(path);
   // The directories beside a shard are not its earlier nights.
   const earlier = isWhole ? directory.earlier() : [];
   const accepted = readAccepted();
-  const unreadable = isWhole
-    ? [
-        ...unreadableFor(directory, session.store),
-        ...(await reviewKilledNights(directory, accepted, session)),
-      ]
-    : [];
+  const unreadable = [
+    ...unreadableFindings(session.store),
+    ...(isWhole ? await reviewKilledNights(directory, accepted, session) : []),
+    ...shards.flatMap((shard) => shard.unreadable ?? []),
+  ];
   const past = isWhole ? pastOf(directory) : undefined;
-  if (past)
-    unreadable.push(...restoreRecords(directory, past.nights, accepted, new FindingRecords(session.store)));
   const ordered = canonical(cells, trials);
-  const reviewed = await reviewSuite(directory, cells, ordered, { accepted, past, realSeconds }, session);
-  const bare = withUnreadable(
-    summarize(suite, cells, trials, started, reviewed, isInterrupted(session)),
-    unreadable,
-  );
+  const terms = { accepted, isWhole, realSeconds, passes: shards.flatMap(({ scripts = [] }) => scripts) };
+  const all = isWhole ? cells : withOtherShards(cells, suite, session);
+  const reviewed = withScriptsOfShards(await reviewSuite(directory, all, ordered, terms, session), shards);
+  const bare = summarize(suite, cells, trials, started, reviewed, isInterrupted(session), {
+    ...(stale !== undefined && { stale }),
+    ...(unreadable.length > 0 && { unreadable }),
+  });
   const measured = withEarlierDigests(
     withFigures(bare, suite, cells, ordered, session.project),
     suite,
@@ -87,11 +89,13 @@ export async function concludeSuite(
     ...own,
     ...(commit && { commit }),
     ...(unbuilt.length > 0 && { unbuilt }),
-    ...(stale !== undefined && { stale, state: own.state === "valid" ? "unknown" : own.state }),
+    ...(isWhole && unsavedIn(own, session)),
     ...(overrides && { overrides }),
     ...(methods && { methods }),
     scope: mergeScopes([{ notCompared }, own.scope]),
   };
+  for (const message of unmatchedNames(suite, summary, session.project))
+    session.notify({ kind: "warning", message });
   // Without a summary, the night is unfinished: later ones do not compare themselves with it.
   directory.writeJson(own.isInterrupted ? INTERRUPTED_NIGHTS : SUITES, summary);
   const plans = plansOf(suite);
@@ -108,6 +112,26 @@ export async function concludeSuite(
         : writeSummary(directory, shown, session.page);
     })) ?? {};
   return { ...summary, directory: path, page, markdown, resume: resumeLine("suite", path, plans, session) };
+}
+
+/** The script of a bug may need the settings of a test that only other shards run. */
+function withOtherShards(own: readonly Cell[], suite: Suite, { project }: Session): readonly Cell[] {
+  const all = cellsOf(
+    suite,
+    (plan) => requireRunnable(plan, project),
+    (plan) => withDefaults(plan, project),
+  );
+  return all.map((cell) => own.find(({ id }) => id === cell.id) ?? cell);
+}
+
+function unsavedIn({ declarations = [] }: SuiteSummary, { store }: Session): Pick<SuiteSummary, "unsaved"> {
+  const isOfNight = (id: string): boolean =>
+    declarations.some(({ kind, name }) => kind === "bug" && name === id);
+  const ids = readBugs(store)
+    .bugs.filter(isOnlyInStore)
+    .map(({ record }) => record.id)
+    .filter(isOfNight);
+  return ids.length === 0 ? {} : { unsaved: { ids, command: saveCommand(ids, store) } };
 }
 
 /** Whether an ignored file is stale cannot be told from its time, since nothing says what it was built from. */

@@ -21,6 +21,7 @@ import {
 import { plain } from "../output/terminal.ts";
 import { INTERRUPTED } from "../scope.ts";
 import { cellSection, isInconclusive, whyInconclusive } from "./cell-table.ts";
+import { type Declaration, type Unchecked, uncheckedIn } from "./declarations.ts";
 import { amountOf, countsInWords, countsOf } from "./figures.ts";
 import { isolationSection } from "./isolation-table.ts";
 import { nameOfTest } from "./scope.ts";
@@ -57,7 +58,7 @@ export function summaryOfSuite(
   const { name, started, state, cells, broken, isolation = [], overrides = [] } = suite;
   const matrices = [...groupBy(cells, ({ matrix }) => matrix)];
   const findings = withPictures(findingsIn(suite), pictures);
-  const { commit, trend, unreadable = [] } = suite;
+  const { commit, trend, unsaved, unreadable = [], declarations = [] } = suite;
   // Beside a failure, the speed matters only if it has changed.
   const isSpeedShown =
     trend !== undefined && (trend.slowdowns.length > 0 || !findings.some(({ fails }) => fails));
@@ -74,12 +75,15 @@ export function summaryOfSuite(
       countsInWords(countsOf(cells)) + (state === "valid" ? "" : ` in ${counted(cells.length, "test")}`),
       ...(commit ? [["commit ", commitInWords(commit)]] : []),
       ...(isSpeedShown ? trendFacts(trend, started) : []),
+      ...scriptFacts(suite),
       ...caveatsOfNight(suite),
+      ...(unsaved ? [savingFact(unsaved)] : []),
       ...(isUnfinished(suite) ? [["resume: ", span("code", resume)]] : []),
     ],
     findings,
     sections: [
       unreadableSection(unreadable),
+      uncheckedSection(declarations),
       { ...retrySection(cells), isFolded: true },
       isolationSection(isolation),
       {
@@ -103,8 +107,52 @@ export function summaryOfSuite(
           ] as const,
       ),
       ["store", unreadable.map(unreadableTest)],
+      [
+        "not checked",
+        uncheckedIn(declarations)
+          .filter(({ kind }) => kind === "limit" || kind === "bug")
+          .map(uncheckedTest),
+      ],
     ],
   };
+}
+
+/** The findings have a line each, so only the bugs without any news are counted here. */
+function scriptFacts({ declarations = [], scripts = [], tracked = [] }: SuiteSummary): string[] {
+  const listedIds = tracked.flatMap((each) => [each, ...(each.onRealBackends ?? [])]).map(({ id }) => id);
+  const waited = scripts.flatMap(({ id, passes }) => (passes === 0 ? id : []));
+  const { length } = declarations.filter(
+    ({ kind, name }) => kind === "bug" && ![...listedIds, ...waited].includes(name),
+  );
+  return length === 0
+    ? []
+    : [`${length === 1 ? "the script" : "the scripts"} of ${counted(length, "earlier bug")} passed`];
+}
+
+export function savingFact({ ids, command }: NonNullable<SuiteSummary["unsaved"]>): Caveat {
+  return [
+    `to keep ${ids.length === 1 ? "the bug as a test" : `${ids.length} bugs as tests`} even if the store is lost: `,
+    span("code", command),
+  ];
+}
+
+/** A bug says in its own lines what settles it, and the facts say why a test is inconclusive. */
+function uncheckedSection(declarations: readonly Declaration[]): Section {
+  const open = uncheckedIn(declarations).filter(({ kind }) => kind === "test" || kind === "limit");
+  const alike = groupBy(open, ({ kind, why, step }) => JSON.stringify([kind === "limit" && why, step]));
+  const notes = [...alike.values()].map((all) => {
+    const [{ kind, why, step }] = all;
+    const tests = [...new Set(all.map(({ name, test = name }) => test))];
+    const where = tests.length > 1 ? counted(tests.length, "test") : nameOfTest(tests[0] ?? "");
+    const metrics = listed([...new Set(all.map(({ name }) => name))]);
+    return `${kind === "limit" ? `the limit on ${metrics} in ${where}: ${why}` : where}. ${step}`;
+  });
+  return { title: "Not checked, and what to do", from: "terminal", notes, isWhole: true };
+}
+
+function uncheckedTest({ name, test, why, step }: Unchecked): TestCase {
+  const results = [{ type: "not checked", message: `${why}. ${step}` }];
+  return { name: test === undefined ? name : `${name} in ${test}`, element: "error", results };
 }
 
 const SECOND_RUN = {

@@ -1,258 +1,305 @@
-/** Gives the failing trials of a suite to the review of findings, which also tests those of its earlier nights again. */
+/** Gives the failing trials of a suite to the review of findings, which also runs the script of every known bug. */
 
-import { join } from "node:path";
+import { split } from "shlex";
 import { groupBy } from "../../../core/history/group.ts";
-import { parse } from "../../../core/plan.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
 import type { Html } from "../../../reports/html/html.ts";
 import { acceptCommand } from "../../findings/accept.ts";
-import type { TrackedFinding } from "../../findings/finding.ts";
-import { FindingRecords } from "../../findings/records.ts";
-import { hashOf, hasSettingsOf, reviewFindings, type Scope } from "../../findings/review.ts";
-import { Sightings } from "../../findings/sightings.ts";
-import { isNamed, signatureOf } from "../../findings/violation.ts";
-import { systemOf } from "../../registry.ts";
+import type { Acceptance } from "../../findings/accepted.ts";
+import { type KnownBug, readBugs } from "../../findings/bug-set.ts";
+import type { Retest, TrackedFinding } from "../../findings/finding.ts";
+import { hasSettingsOf } from "../../findings/recall.ts";
+import type { FindingRecord } from "../../findings/records.ts";
+import { reviewFindings, type Scope } from "../../findings/review.ts";
+import { hashOf, settingsOf } from "../../findings/settings.ts";
+import { isNamed } from "../../findings/violation.ts";
+import { isDeterministic, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { hasOwnTimings } from "../../scenarios/scenario.ts";
-import type { Commit } from "../../store/commit.ts";
+import { problemOf } from "../../store/stored-json.ts";
+import { withCommits } from "./bugs/appeared.ts";
+import { homeOf, settingsFor, type Written } from "./bugs/home.ts";
+import { type ScriptPasses, stepFor } from "./bugs/results.ts";
+import { ScriptRuns } from "./bugs/script-runs.ts";
+import { sightingsIn } from "./bugs/sightings.ts";
+import { bugsOfNight } from "./bugs/tonight.ts";
 import type { SuiteDirectory } from "./directory.ts";
-import { assignmentsIn, Memory } from "./memory/open-findings.ts";
-import type { Past } from "./memory/past.ts";
-import { RealRechecks } from "./memory/real-rechecks.ts";
-import { homeOf, untested, type Written, whyHomeless } from "./memory/retest.ts";
-import { type Cell, cellsOf, isSimulated } from "./suite.ts";
+import { isMeasured } from "./readings.ts";
+import { type Cell, cellsOf } from "./suite.ts";
 import { failedIn, isTolerated, type Reviewed } from "./summary.ts";
-import { failuresIn, keyOf, type Trial } from "./trial.ts";
+import { keyOf, type Trial } from "./trial.ts";
 
-interface Terms extends Pick<Scope, "accepted"> {
-  /** A shard has none. */
-  readonly past: Past | undefined;
-  /** The time for testing earlier findings on real clusters. Without it, only the passes of trials count. */
-  readonly realSeconds?: number | undefined;
+export interface Terms {
+  readonly accepted: readonly Acceptance[];
+  /** False for a shard. */
+  readonly isWhole: boolean;
+  /** The time for the scripts of known bugs on real clusters. */
+  readonly realSeconds: number;
+  /** For a merge: the passes that the shards have made, in place of those of the trials. */
+  readonly passes?: readonly ScriptPasses[] | undefined;
 }
 
+/** `cells` are all tests of the suite, also if a shard has run only some of them. */
 export async function reviewSuite(
   directory: SuiteDirectory,
   cells: readonly Cell[],
   trials: readonly Trial[],
-  { accepted, past, realSeconds = 0 }: Terms,
+  terms: Terms,
   session: Session,
 ): Promise<Reviewed & { readonly pictures: ReadonlyMap<string, Html> }> {
-  const { suite, started, path, commit, stale, origin, overrides = [] } = directory;
-  const scope = { accepted, isWhole: past !== undefined };
-  const written = new Map(cellsOf(suite, () => {}).map(({ id, plan }) => [id, plan]));
-  const possible = cells.flatMap((cell) =>
-    cell.impossible ? [] : { ...cell, given: written.get(cell.id) ?? {} },
-  );
-  const testedBy = ({ plan }: Cell) => ({
-    system: systemOf(plan, session.project).name,
-    place: plan.place ?? "simulated",
-  });
-  const memory = new Memory(directory, past, new FindingRecords(session.store));
-  const real = new RealRechecks(session, realSeconds);
-  /** A finding that no trial has shown. Unless it is tolerated, the night cannot pass while it may be there. */
-  const placed = ({ isUndecided: _, ...finding }: TrackedFinding, home?: Cell): TrackedFinding => {
-    const last = memory.open(finding);
-    const known = home ? isListed(finding, home) : last?.known === true;
-    if (finding.state !== "unconfirmed") return inCells(finding, home ? [home] : [], known);
-    const isUndecided = !known && finding.accepted === undefined;
+  const review = new SuiteReview(directory, cells, trials, terms, session);
+  for (const part of review.parts) await bestEffort("the findings", () => review.add(part));
+  return review.result();
+}
+
+/** Findings are told apart within one system on one backend. */
+type Part = Pick<Scope, "system" | "place">;
+
+class SuiteReview {
+  readonly #directory: SuiteDirectory;
+  readonly #cells: readonly Written[];
+  readonly #trials: readonly Trial[];
+  readonly #terms: Terms;
+  readonly #session: Session;
+  readonly #taken: ReadonlySet<string>;
+  readonly #scripts: ScriptRuns;
+  readonly #tracked: TrackedFinding[] = [];
+  readonly #quiet: TrackedFinding[] = [];
+  readonly #shown = new Map<string, readonly TrackedFinding[]>();
+  readonly #pictures = new Map<string, Html>();
+
+  constructor(
+    directory: SuiteDirectory,
+    cells: readonly Cell[],
+    trials: readonly Trial[],
+    terms: Terms,
+    session: Session,
+  ) {
+    const { suite, origin, commit } = directory;
+    const written = new Map(cellsOf(suite, () => {}).map(({ id, plan }) => [id, plan]));
+    const all = cells.map((cell) => ({ ...cell, given: written.get(cell.id) ?? {} }));
+    this.#directory = directory;
+    this.#cells = all.filter(({ impossible }) => impossible === undefined);
+    this.#trials = trials;
+    this.#terms = terms;
+    this.#session = session;
+    const set = readBugs(session.store, terms.accepted);
+    // The user has declared that the tests of such a backend, and so its bugs, may be skipped.
+    const isSkipped = ({ record: { backend } }: KnownBug): boolean =>
+      !isDeterministic({ place: backend }) &&
+      all.some(({ plan }) => plan.place === backend) &&
+      this.#cells.every(({ plan }) => plan.place !== backend);
+    const bugs = bugsOfNight(set, cells, origin, session.project).filter(
+      (bug) => !isSkipped(bug) && (!session.storesNoPass || bug.acceptance),
+    );
+    this.#taken = set.taken;
+    this.#scripts = new ScriptRuns(bugs, commit, terms.realSeconds, session);
+  }
+
+  /** A real finding may be the same bug as a simulated one, so the simulated findings are recorded first. */
+  get parts(): readonly Part[] {
+    const all = [
+      ...this.#cells.map((cell) => this.#partOf(cell)),
+      ...this.#scripts.bugs.map(({ record }) => ({ system: record.system, place: record.backend })),
+    ];
+    return [...groupBy(all, (part) => JSON.stringify(part)).values()]
+      .map(([part]) => part)
+      .sort((a, b) => Number(isDeterministic(b)) - Number(isDeterministic(a)));
+  }
+
+  async add(part: Part): Promise<void> {
+    const own = this.#cells.filter(
+      (cell) => `${Object.values(this.#partOf(cell))}` === `${Object.values(part)}`,
+    );
+    const byId = new Map(own.map((cell) => [cell.id, cell]));
+    const cellOf = (trial: Trial): Written => byId.get(trial.cell) as Written;
+    const failing = this.#trials.filter(({ cell, status }) => status === "invalid" && byId.has(cell));
+    const { findings, earlier, quiet, pictures, shownBy } = await reviewFindings(
+      sightingsIn(failing, own, this.#directory.path, this.#session).all,
+      { ...part, ...this.#scope(), ...this.#aboutTrials(failing, cellOf) },
+      this.#session,
+    );
+    for (const [id, picture] of pictures) this.#pictures.set(id, picture);
+    for (const [i, trial] of failing.entries()) this.#shown.set(keyOf(trial), shownBy.get(i) ?? []);
+    for (const { plan: _, ...finding } of findings) {
+      const shownIn = (trial: Trial) => this.#shown.get(keyOf(trial));
+      const its = failing.filter((trial) => shownIn(trial)?.some(({ id }) => id === finding.id));
+      const isKnown = its.every((trial) => isTolerated(cellOf(trial), trial, shownIn(trial), finding.id));
+      const failed = !isDeterministic(part) && { failed: failedIn(its) };
+      this.#tracked.push(inCells({ ...finding, ...failed }, its.map(cellOf), isKnown));
+    }
+    this.#tracked.push(...earlier.map((finding) => this.#placed(finding, part)));
+    this.#quiet.push(...quiet.map((finding) => this.#placed(finding, part)));
+  }
+
+  result(): Reviewed & { readonly pictures: ReadonlyMap<string, Html> } {
+    const reported = new Set([...this.#tracked, ...this.#quiet].map(({ id }) => id));
+    // Whatever has kept the review from running a script, its bug is not passed over.
+    const missed = isInterrupted(this.#session)
+      ? []
+      : this.#scripts.bugs.filter(({ record }) => !reported.has(record.id));
+    const untested = missed.map(({ record, acceptance }) => {
+      const { id, headline, patterns, first, last, campaigns, trials, system, backend } = record;
+      const finding: TrackedFinding = {
+        id,
+        state: "unconfirmed",
+        signature: patterns[0]?.signature ?? "",
+        headline,
+        patterns,
+        why: "an error has kept its script from running",
+        needs: "",
+        isProven: false,
+        seen: { first, last, campaigns, trials },
+        fails: false,
+        ...(acceptance && { accepted: acceptance.reason }),
+      };
+      return this.#placed(finding, { system, place: backend });
+    });
+    const all = [...this.#tracked, ...untested];
+    const tracked = this.#terms.isWhole ? withCommits(all, this.#directory) : all;
+    return { tracked, quiet: this.#quiet, shown: this.#shown, pictures: this.#pictures };
+  }
+
+  #partOf({ plan }: Cell): Part {
+    return { system: systemOf(plan, this.#session.project).name, place: plan.place ?? "simulated" };
+  }
+
+  #cellsOf(system: string): readonly Written[] {
+    return this.#cells.filter((cell) => this.#partOf(cell).system === system);
+  }
+
+  #homeOf(record: FindingRecord): Written | undefined {
+    return homeOf(record, this.#cellsOf(record.system));
+  }
+
+  /** How the scripts of the known bugs are run. */
+  #scope(): Omit<Scope, keyof Part> {
+    const { started, commit, suite } = this.#directory;
+    const { accepted, isWhole } = this.#terms;
     return {
-      ...finding,
-      // A cell that was only borrowed must not count as its own on the next night.
-      cells: last?.cells ?? (home ? [home.id] : []),
-      ...(known && { known }),
-      ...(isUndecided && { isUndecided, accept: acceptCommand(finding.id, session.store) }),
-    };
-  };
-  const decided = new Set(
-    trials.flatMap(({ cell, status }) => (status === "valid" || status === "invalid" ? cell : [])),
-  );
-  const tracked: TrackedFinding[] = [];
-  const shown = new Map<string, readonly TrackedFinding[]>();
-  const pictures = new Map<string, Html>();
-  // A real finding may be the same bug as a simulated one, so the simulated findings are recorded first.
-  const ordered = possible.toSorted((a, b) => Number(isSimulated(b)) - Number(isSimulated(a)));
-  for (const part of groupBy(ordered, (cell) => JSON.stringify(testedBy(cell))).values())
-    await bestEffort("the findings", async () => {
-      const byId = new Map(part.map((cell) => [cell.id, cell]));
-      const cellOf = (trial: Trial): Written => byId.get(trial.cell) as Written;
-      const failing = trials.filter(({ cell, status }) => status === "invalid" && byId.has(cell));
-      const homes = new Map<string, Cell>();
-      const retest: Scope["retest"] = (record) => {
-        const isAccepted = scope.isWhole && scope.accepted.some(({ id }) => id === record.id);
-        const last = memory.open(record);
-        if (last === undefined && (!isAccepted || memory.isBorrowed(record))) return undefined;
-        const strict = part.filter((cell) => !record.patterns.some((each) => isListed(each, cell)));
-        const home =
-          homeOf(
-            record,
-            last?.cells,
-            strict.filter(({ id }) => last?.cells.includes(id)),
-          ) ?? homeOf(record, last?.cells, part);
-        const homeless = whyHomeless(last?.cells, cells);
-        if (home === undefined) {
-          // A simulated plan that needs no settings outlives its test.
-          const given = testedBy(part[0] as Cell);
-          const canRun = part.every(isSimulated) && stale === undefined && hasSettingsOf(record, given);
-          return last && (canRun ? { given, counts: true } : homeless);
-        }
-        homes.set(record.id, home);
-        const isOwn = last?.cells?.includes(home.id) || hasSettingsOf(record, home.given);
-        const doubt = !isOwn
-          ? homeless
-          : !decided.has(home.id)
-            ? "the test that found it has no verdict"
-            : memory.isOpenInMain(record) && !hasSettingsOf(record, home.given)
-              ? "flags have changed the settings with which it was found"
-              : undefined;
-        // Another test may have the same options, and yet lack the faults that the bug needs.
-        const isSameTest = last?.cells.includes(home.id) || record.given === hashOf(home.given);
-        const passes = isSameTest ? passesIn(home, trials).length : 0;
-        const unsure = stale === undefined ? last && doubt : "the build was stale";
-        return { given: home.given, counts: true, doubt: unsure, passes };
-      };
-      const covers: Scope["covers"] = ({ id, plans: [plan] }) => {
-        const home = homes.get(id);
+      command: "suite",
+      given: {},
+      started,
+      commit,
+      accepted,
+      isWhole,
+      shrinks: isWhole,
+      set: { bugs: this.#scripts.bugs, taken: this.#taken },
+      retest: (record) => this.#retest(record),
+      recheck: (bug, terms, simulator) =>
+        this.#scripts.run(
+          bug,
+          { ...terms, seed: suite.matrices[0]?.first, passes: this.#passesFor(bug.record) },
+          simulator,
+        ),
+      covers: (record) => {
+        const home = this.#homeOf(record);
+        const planted = record.patterns[0]?.settings.find((each) => each.startsWith("bug="));
+        // Without its planted bug, a script may not even reach its situation.
+        if (planted !== undefined && !settingsOf(home?.given ?? {}).includes(planted)) return true;
         const isWhole = home?.explore === true && home.plan.faults === undefined;
-        return isWhole && plan?.exploredCase !== undefined && passesIn(home, trials).length > 0;
-      };
-      const rateOf: Scope["rateOf"] = (numbers) => {
-        const own = numbers.flatMap((i) => failing[i] ?? []);
+        return isWhole && record.plans[0]?.exploredCase !== undefined && this.#validIn(home).length > 0;
+      },
+    };
+  }
+
+  #retest(record: FindingRecord): Retest | string {
+    const { origin, overrides = [], stale } = this.#directory;
+    const home = this.#homeOf(record);
+    const wasDeclared =
+      origin !== undefined && record.suite?.file === origin && record.suite.set.length === 0;
+    const cells = this.#cellsOf(record.system);
+    const given = settingsFor(record, home, cells, wasDeclared);
+    const declared = cells.flatMap((cell) => Object.entries(cell.given));
+    // Without a home, some options come from the record, which is data.
+    const gate = this.#session.gate.allowing(declared);
+    const refusal = home
+      ? undefined
+      : problemOf(record.id, () => gate.require([{ ...given, place: undefined }], record.id));
+    if (refusal !== undefined) return refusal;
+    const closes = stale === undefined && (overrides.length === 0 || hasSettingsOf(record, given));
+    return { given, counts: true, closes, suite: home && this.#whereIs(home.id) };
+  }
+
+  /** Another test may have the same options as the test that found the bug, and yet lack the faults that the bug needs. */
+  #passesFor(record: FindingRecord): number {
+    const home = this.#homeOf(record);
+    const isSameTest = home?.plan.place === record.backend && record.given === hashOf(home.given);
+    const ofShards = this.#terms.passes?.reduce(
+      (sum, { id, passes }) => sum + (id === record.id ? passes : 0),
+      0,
+    );
+    return Math.max(ofShards ?? 0, home && isSameTest ? this.#validIn(home).length : 0);
+  }
+
+  /** The valid trials of a cell in which all its faults took effect. */
+  #validIn({ id, plan, hunt, explore }: Cell): readonly Trial[] {
+    const isWhole = (trial: Trial): boolean =>
+      hunt || explore || ineffectiveFaults([trial], plan).length === 0;
+    return this.#trials.filter((trial) => trial.cell === id && trial.status === "valid" && isWhole(trial));
+  }
+
+  #whereIs(cell: string): FindingRecord["suite"] {
+    const { origin: file, overrides = [] } = this.#directory;
+    const set = overrides
+      .map((flag) => split(flag))
+      .flatMap(([flag, value = ""]) => (flag === "--set" ? value : []));
+    return file === undefined ? undefined : { file, cell, set };
+  }
+
+  /** What the review may ask about trials, which it knows by their positions in `failing`. */
+  #aboutTrials(failing: readonly Trial[], cellOf: (trial: Trial) => Written): Partial<Scope> {
+    const trialsAt = (positions: readonly number[]): Trial[] => positions.flatMap((i) => failing[i] ?? []);
+    return {
+      rateOf: (positions) => {
+        const own = trialsAt(positions);
         const { times, of } = failedIn(own);
         const home = own[0] && cellOf(own[0]);
-        const passes = home === undefined ? 0 : passesIn(home, trials).length;
-        const isReal = home !== undefined && !isSimulated(home) && of > 0;
+        const passes = home === undefined ? 0 : this.#validIn(home).length;
+        const isReal = home !== undefined && !isDeterministic(this.#partOf(home)) && of > 0;
         return { failed: isReal ? times : own.length, runs: (isReal ? of : own.length) + passes };
-      };
-      const lengthOf: Scope["lengthOf"] = (i) => {
+      },
+      shareOf: (positions) =>
+        [...groupBy(trialsAt(positions), cellOf)]
+          .filter(([cell]) => isMeasured(cell))
+          .map(([{ id }, own]) => ({
+            failed: own.length,
+            runs: this.#trials.filter(({ cell }) => cell === id).length,
+          }))
+          .sort((a, b) => b.failed / b.runs - a.failed / a.runs)[0],
+      lengthOf: (i) => {
         // A trial that explores is a round of many cases.
-        const own = trials.filter(({ cell }) => cell === failing[i]?.cell);
+        const own = this.#trials.filter(({ cell }) => cell === failing[i]?.cell);
         return {
           cases: own.reduce((sum, { runs = 0 }) => sum + runs, 0),
           trials: own.filter(({ runs }) => runs === undefined).length,
         };
-      };
-      const set = assignmentsIn(overrides);
-      const suiteOf: Scope["suiteOf"] = (i) =>
-        origin === undefined ? undefined : { file: origin, cell: failing[i]?.cell ?? "", set };
-      const keepsTimings: Scope["keepsTimings"] = (i) => {
+      },
+      suiteOf: (i) => this.#whereIs(failing[i]?.cell ?? ""),
+      keepsTimings: (i) => {
         const { scenario, plan } = cellOf(failing[i] as Trial);
         return scenario !== undefined && hasOwnTimings(scenario, plan);
-      };
-      const tested = { ...scope, ...testedBy(part[0] as Cell), given: {}, started, shrinks: scope.isWhole };
-      const review = await reviewFindings(
-        sightingsIn(failing, part, path, session).all,
-        {
-          ...tested,
-          retest,
-          covers,
-          rateOf,
-          lengthOf,
-          suiteOf,
-          keepsTimings,
-          isBorrowed: (record) => memory.isBorrowed(record),
-          recheckReal: (record, terms, passes) => real.recheck(record, terms, passes),
-          seenBefore: (finding) => memory.open(finding)?.seen,
-        },
-        session,
-      );
-      for (const [id, picture] of review.pictures) pictures.set(id, picture);
-      for (const [i, trial] of failing.entries()) shown.set(keyOf(trial), review.shownBy.get(i) ?? []);
-      for (const { plan: _, ...finding } of review.findings) {
-        const own = failing.filter((trial) => shown.get(keyOf(trial))?.some(({ id }) => id === finding.id));
-        const known = own.every((trial) =>
-          isTolerated(cellOf(trial), trial, shown.get(keyOf(trial)), finding.id),
-        );
-        const failed = !part.every(isSimulated) && { failed: failedIn(own) };
-        tracked.push(inCells({ ...finding, ...failed }, own.map(cellOf), known));
-      }
-      for (const finding of review.earlier) tracked.push(placed(finding, homes.get(finding.id)));
-    });
-  // Whatever has kept the review from testing an open finding, that finding is not passed over.
-  for (const record of isInterrupted(session) ? [] : memory.openRecords) {
-    if (tracked.some(({ id }) => id === record.id)) continue;
-    const isRun = possible
-      .map(testedBy)
-      .some(({ system, place }) => system === record.system && place === record.backend);
-    const why = isRun
-      ? "an error has kept it from being tested"
-      : whyHomeless(memory.open(record)?.cells, cells);
-    tracked.push(placed(untested(record, why, accepted)));
+      },
+    };
   }
-  const dated = tracked.map((finding) => {
-    const last = memory.open(finding);
-    // A hunt or an experiment may have seen the bug before any night of this series.
-    const isFirst = finding.seen.first === started || (last === undefined && finding.fails);
-    const appeared = isFirst ? commit && appearance(finding, commit, past) : last?.appeared;
-    return appeared ? { ...finding, appeared } : finding;
-  });
-  if (scope.isWhole) memory.remember(dated);
-  return { tracked: dated, shown, pictures };
-}
 
-/** The valid trials of a cell in which all its faults took effect. */
-function passesIn({ id, plan, hunt, explore }: Cell, trials: readonly Trial[]): readonly Trial[] {
-  const isWhole = (trial: Trial): boolean => hunt || explore || ineffectiveFaults([trial], plan).length === 0;
-  return trials.filter((trial) => trial.cell === id && trial.status === "valid" && isWhole(trial));
-}
-
-function isListed(finding: Parameters<typeof isNamed>[0], { known }: Cell): boolean {
-  return known.some((name) => isNamed(finding, name));
-}
-
-/** Of a finding that is new to the series. A night that was interrupted, or ran none of its cells, says nothing about it. */
-function appearance(
-  { cells, seen }: TrackedFinding,
-  at: Commit,
-  past: Past | undefined,
-): TrackedFinding["appeared"] {
-  const after = past?.nights.find(
-    ({ outcome }) =>
-      !outcome.isInterrupted &&
-      outcome.started < seen.first &&
-      outcome.cells.some(({ id, valid, invalid }) => cells?.includes(id) && valid + invalid > 0),
-  )?.outcome.commit;
-  return { ...(after && { after }), at };
+  /** A finding that no trial has shown. Unless it is tolerated, the night cannot pass while it may be there. */
+  #placed({ isUndecided: _, ...finding }: TrackedFinding, { system }: Part): TrackedFinding {
+    const bug = this.#scripts.bugs.find(({ record }) => record.id === finding.id);
+    const home = bug && this.#homeOf(bug.record);
+    const lists = ({ known }: Cell): boolean => known.some((name) => isNamed(finding, name));
+    const isKnown = home ? lists(home) : this.#cellsOf(system).some(lists);
+    const placed = inCells(finding, home ? [home] : [], isKnown);
+    if (bug === undefined || finding.state !== "unconfirmed" || finding.accepted !== undefined) return placed;
+    if (isKnown) return { ...placed, known: true };
+    const step = stepFor(finding, bug, this.#session);
+    return { ...placed, isUndecided: true, step, accept: acceptCommand(finding.id, this.#session.store) };
+  }
 }
 
 function inCells(finding: TrackedFinding, where: readonly Cell[], known: boolean): TrackedFinding {
   const { accept: _, ...tolerated } = finding;
   const cells = [...new Set(where.map(({ id }) => id))];
   return known && finding.fails ? { ...tolerated, cells, known, fails: false } : { ...finding, cells };
-}
-
-function sightingsIn(
-  failing: readonly Trial[],
-  cells: readonly Written[],
-  path: string,
-  { gate }: Session,
-): Sightings {
-  const sightings = new Sightings();
-  for (const [id, own] of groupBy([...failing.entries()], ([, { cell }]) => cell)) {
-    const { plan: fixed, given } = cells.find((cell) => cell.id === id) as Written;
-    const drawn = gate.allowing(Object.entries(fixed)).schema(path);
-    for (const [i, trial] of own) {
-      // The first releases recorded only failures.
-      const violations = failuresIn(trial).map(({ summary, ...failure }) => ({
-        signature: signatureOf(failure),
-        failure,
-        summary,
-      }));
-      const { seed, run, repeat = "", seen = [{ violations, plan: undefined }] } = trial;
-      for (const each of seen) {
-        const own = each.plan ?? trial.plan;
-        const plan = own ? { ...parse(drawn, own, path), place: fixed.place } : { ...fixed, seed };
-        // A rerun on a real cluster is named only by a failure that the trial's own run lacks.
-        const later = failuresIn(trial).find(
-          (its) => its.run && each.violations.some((one) => isNamed(one, signatureOf(its))),
-        );
-        const directory = each === seen[0] ? run : later?.run;
-        const stored =
-          directory === undefined ? undefined : { directory, report: join(directory, "report.html"), repeat };
-        sightings.add(i, plan.workload ?? "", plan, { ...each, given, stored });
-      }
-    }
-  }
-  return sightings;
 }

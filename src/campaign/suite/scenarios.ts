@@ -2,15 +2,14 @@
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { slashed } from "../../../cluster/files.ts";
 import { merged } from "../../../core/plan/layers.ts";
-import { PlanFields } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { isOfSystem } from "../../findings/settings.ts";
 import { layersOf, parseScenario, type Scenario, withLimits } from "../../scenarios/scenario.ts";
 import { type Complete, planOf, type Settings } from "../../settings/spellings.ts";
 import { readScenarioFile, scenarioFiles } from "../../store/scenario-files.ts";
 import type { Matrix } from "./suite.ts";
 
-/** The fields of a plan that say what is tested, besides the options of systems, and those that say where. */
-const OF_SYSTEM: readonly string[] = ["system", "bug", "services", "modules", "addons", "linuxPrograms"];
+/** The fields of a plan that say where it runs. */
 const OF_BACKEND: readonly string[] = ["place", "ssh", "docker"];
 
 /** The matrix with the scenarios that its paths name. They are relative to the suite's `file`. Throws UsageError. */
@@ -48,8 +47,7 @@ export function scenarioSettings(
   const own = planOf(layersOf(scenario, "right"), source, complete);
   const isSame = own.system === undefined || own.system === (shared.system ?? "raftkv");
   const isInherited = ([field]: [string, unknown]): boolean =>
-    OF_BACKEND.includes(field) ||
-    (isSame && (OF_SYSTEM.includes(field) || !Object.hasOwn(PlanFields.shape, field)));
+    OF_BACKEND.includes(field) || (isSame && isOfSystem(field));
   const plan = merged(Object.fromEntries(Object.entries(shared).filter(isInherited)), own);
   return withLimits(scenario, plan, complete);
 }

@@ -4,6 +4,7 @@ import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
 import { ScopeSchema } from "../../../core/result/schemas.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
+import { mergeScopes } from "../../../core/scope.ts";
 import { whyScriptIsVacuous } from "../../../core/script/step-scope.ts";
 import { mergeBackends, shownAs } from "../../findings/backends/merge.ts";
 import { NightFinding, type TrackedFinding, TrackedFindingFields } from "../../findings/finding.ts";
@@ -16,6 +17,8 @@ import { Accounts, withFindings } from "../hunt/accounts.ts";
 import { isMostlyUnknown } from "../hunt/summary.ts";
 import { whyIncomplete } from "../scope.ts";
 import { accountsOf } from "./accounts.ts";
+import { declarationOf, passesOf, ScriptPasses, shortfallsIn } from "./bugs/results.ts";
+import { Declaration } from "./declarations.ts";
 import { CellFigures } from "./figures.ts";
 import { IsolationRow, isolationTable } from "./isolation-table.ts";
 import { scopeOfSuite } from "./scope.ts";
@@ -23,6 +26,7 @@ import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { Tested } from "./tested.ts";
 import { Trend } from "./trend.ts";
 import { failuresIn, keyOf, kindsOf, latest, Retry, type Trial, TrialFields } from "./trial.ts";
+import { declarationOfTest, declarationsOfNight, withDeclarations } from "./verdict.ts";
 
 /** broken: an internal error. vacuous: a requested fault never took effect. The worst of a cell's trials counts. */
 export const CellState = z.enum([
@@ -139,7 +143,7 @@ export const SuiteSummary = z
      * `commit`, and is never valid.
      */
     stale: z.string().exactOptional(),
-    /** The stored nights and findings that could not be read. If there are any, the result is never valid. */
+    /** The stored findings and unfinished nights that could not be read. If there are any, the result is never valid. */
     unreadable: z.array(Unreadable).readonly().exactOptional(),
     /**
      * Compares the measurements of this run of the suite with those of earlier runs. The field is missing if this run was
@@ -152,7 +156,16 @@ export const SuiteSummary = z
     overrides: z.array(z.string()).readonly().exactOptional(),
     /** The time spent in milliseconds, without interruptions. */
     elapsed: z.number(),
-    /** The worst of all cells; known findings do not count. */
+    /** Each test, each limit on each test and each known bug, with its result. Missing before release 0.9. */
+    declarations: z.array(Declaration).readonly().exactOptional(),
+    /** The passes of the scripts of known bugs that have not failed. Missing before release 0.9. */
+    scripts: z.array(ScriptPasses).readonly().exactOptional(),
+    /** The bugs that a lost store would lose, and the command that saves them into the repository. */
+    unsaved: z
+      .object({ ids: z.array(z.string()).readonly(), command: z.string() })
+      .readonly()
+      .exactOptional(),
+    /** It is valid only if all `declarations` have held. */
     state: z.enum(["broken", "invalid", "unknown", "valid"]),
     /** Missing in the summaries of earlier releases. */
     scope: ScopeSchema.exactOptional(),
@@ -178,6 +191,8 @@ export type SuiteSummary = z.infer<typeof SuiteSummary>;
 
 export interface Reviewed {
   readonly tracked: readonly TrackedFinding[];
+  /** The bugs whose scripts have passed once more, and which are therefore only counted. */
+  readonly quiet?: readonly TrackedFinding[];
   /** By the key of a trial, the findings that it showed. */
   readonly shown: ReadonlyMap<string, readonly TrackedFinding[]>;
 }
@@ -188,32 +203,39 @@ export function summarize(
   cells: readonly Cell[],
   recorded: readonly Trial[],
   started: string,
-  { tracked, shown }: Reviewed = { tracked: [], shown: new Map() },
+  { tracked, quiet = [], shown }: Reviewed = { tracked: [], shown: new Map() },
   isInterrupted = false,
+  obstacles: Pick<SuiteSummary, "stale" | "unreadable"> = {},
 ): SuiteSummary {
   const trials = canonical(cells, recorded);
   const byCell = groupBy(trials, ({ cell }) => cell);
-  const summaries = cells.map((cell) => {
+  const ofRuns = cells.map((cell) => {
     const own = byCell.get(cell.id) ?? [];
     const summary = summaryOf(cell, own, { tracked, shown });
     // A test that is to run until the budget ends has done so, however many of its seeds that has taken.
     const isComplete = cell.untilBudget && !isInterrupted && !INCONCLUSIVE.includes(summary.state);
     return isComplete && own.length > 0 ? { ...summary, planned: own.length } : summary;
   });
+  const summaries = ofRuns.map((cell) => withScripts(cell, tracked));
+  const bugs = [...tracked, ...quiet];
   const merged = mergeBackends(tracked, [...shown.values()]);
   const isolation = isolationTable(cells, trials);
-  return {
+  const night: SuiteSummary = {
     name: suite.name,
     started,
     elapsed: trials.reduce((most, { elapsed }) => Math.max(most, elapsed), 0),
-    state: stateOf(summaries, tracked, isInterrupted),
+    state: "unknown",
     ...(isInterrupted && { isInterrupted }),
-    scope: scopeOfSuite(
-      summaries,
-      byCell,
-      isInterrupted,
-      cells.filter(({ hunt }) => hunt),
-    ),
+    ...obstacles,
+    scope: mergeScopes([
+      { notTried: shortfallsIn(bugs) },
+      scopeOfSuite(
+        summaries,
+        byCell,
+        isInterrupted,
+        cells.filter(({ hunt }) => hunt),
+      ),
+    ]),
     planned: summaries.reduce(
       (sum, { planned, impossible }) => sum + (impossible === undefined ? planned : 0),
       0,
@@ -227,7 +249,19 @@ export function summarize(
       .filter(({ status }) => status === "broken")
       .map(({ cell, seed, summary, refused }) => ({ cell, seed, summary, ...(refused && { refused }) })),
     ...(isolation.length > 0 && { isolation }),
+    scripts: passesOf(bugs),
   };
+  const tests = ofRuns.flatMap((cell) => declarationOfTest(cell, night));
+  return withDeclarations(night, [...tests, ...bugs.map(declarationOf), ...declarationsOfNight(night)]);
+}
+
+/** The script of a bug also shows in the state of the test whose settings it has got. */
+function withScripts(cell: CellSummary, tracked: readonly TrackedFinding[]): CellSummary {
+  const own = tracked.filter(({ cells, trials }) => !trials && cells?.includes(cell.id));
+  if (cell.state === "broken" || cell.state === "impossible") return cell;
+  if (own.some(({ fails }) => fails)) return { ...cell, state: "invalid" };
+  const hasPassed = cell.state === "valid" || cell.state === "known";
+  return hasPassed && own.some(({ isUndecided }) => isUndecided) ? { ...cell, state: "unknown" } : cell;
 }
 
 /**
@@ -311,13 +345,10 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
   const state = (): CellState => {
     if (cell.impossible !== undefined) return "impossible";
     if (numbers.broken > 0) return "broken";
-    // A stored plan that still fails counts like a trial.
-    if (tracked.some((each) => each.fails && !each.trials && each.cells?.includes(cell.id))) return "invalid";
     if (trials.length === 0) return "not run";
     if (trials.some((trial) => trial.status === "invalid" && !isKnown(trial))) return "invalid";
     if (cell.hunt ? isMostlyUnknown(numbers.unknown, trials.length) : numbers.unknown > 0) return "unknown";
     if (ineffective.length > 0 || incomplete !== undefined) return "vacuous";
-    if (tracked.some((each) => each.isUndecided && each.cells?.includes(cell.id))) return "unknown";
     return numbers.invalid > 0 ? "known" : "valid";
   };
   const retried = trials.flatMap(({ seed, retried: retry }) => (retry ? { seed, ...retry } : []));
@@ -342,19 +373,6 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
     ...(variation && { variation }),
     ...(cell.impossible !== undefined && { impossible: cell.impossible }),
   };
-}
-
-/** A finding counts even if the suite no longer has its cell. */
-function stateOf(
-  cells: readonly CellSummary[],
-  tracked: readonly TrackedFinding[],
-  isInterrupted: boolean,
-): SuiteSummary["state"] {
-  const has = (...states: readonly CellState[]) => cells.some(({ state }) => states.includes(state));
-  if (has("broken")) return "broken";
-  if (has("invalid") || tracked.some(({ fails, trials }) => fails && !trials)) return "invalid";
-  if (tracked.some(({ isUndecided }) => isUndecided)) return "unknown";
-  return isInterrupted || has(...INCONCLUSIVE) || !has("valid", "known") ? "unknown" : "valid";
 }
 
 function byAnomaly(

@@ -12,8 +12,7 @@ import type { Acceptance } from "../accepted.ts";
 import type { Bug } from "../finding.ts";
 import { explains } from "../pattern.ts";
 import type { FindingRecord, FindingRecords } from "../records.ts";
-import { hasLapsed } from "../regression.ts";
-import type { Scope } from "../review.ts";
+import type { Scope } from "../scope.ts";
 import { seenIn, sightingsOf } from "../sightings.ts";
 
 /** Each finding costs several real runs, so a campaign shrinks at most so many. */
@@ -78,9 +77,8 @@ export class RealFindings {
   /** A suite shows both findings under the id of the simulated one, so accepting that id accepts both. */
   acceptanceOf(sameAs: string | undefined): Acceptance | undefined {
     const { accepted, command } = this.#scope;
-    const entry = command === undefined ? accepted.find(({ id }) => id === sameAs) : undefined;
-    const record = entry && this.#open(entry.id);
-    return entry && record && !hasLapsed(entry, record) ? { ...entry, headline: undefined } : undefined;
+    const entry = command === "suite" ? accepted.find(({ id }) => id === sameAs) : undefined;
+    return entry && this.#open(entry.id) && { ...entry, headline: undefined };
   }
 
   #explaining(run: ShrunkRun): FindingRecord | undefined {

@@ -10,8 +10,9 @@ import { type Allowance, type Answer, exitCodeOf, isGone } from "../../../findin
 import { huntJson } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import { type Question, questionOf } from "../../../findings/question.ts";
-import { type Rechecked, readPlan, recheck, reproducersIn } from "../../../findings/recheck.ts";
-import type { FindingRecord } from "../../../findings/records.ts";
+import { type Rechecked, readPlan, recheck } from "../../../findings/recheck.ts";
+import { reproducersIn } from "../../../findings/records.ts";
+import { saveCommand } from "../../../findings/save.ts";
 import { type Located, locate } from "../../../flags/located.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
@@ -97,7 +98,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
       onRun: (runs: number) => status.update(() => `${record.id}  ${counted(runs, "run")}`),
       ...(isDeterministic({ place }) ? !trials && { cpuSeconds: MOST_CPU_SECONDS } : { run: keep }),
     };
-    const found = await recheck({ ...record, reproducers: withoutPasses(record) }, terms, session);
+    const found = await recheck(record, terms, session);
     const why = `the bug was found on the backend ${record.backend}, so passing runs on ${place} do not prove a fix; run it again without --place`;
     return isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
   };
@@ -128,15 +129,17 @@ export async function reproduceFinding(name: string, command: Command): Promise<
 
 /** What the hunt has to answer, or why none follows the finding's script. Throws UsageError. */
 function questionFor(located: Located, command: Command): Question | string {
-  const { record, given, suite } = located;
+  const { record, given, suite, further } = located;
   const { system, backend, plans, skipsHunt } = record;
   if (skipsHunt || plans.length === 0) return "this finding can only be tested by repeating its steps";
   if (reproducersIn(record).some(({ keepsTimings }) => keepsTimings)) return OWN_TIMINGS;
   const place = given.place ?? backend;
   if (place !== backend) return `the bug was found on the backend ${backend}`;
   return (
-    whyNoHunt({ system, place }, backend, command) ??
-    questionOf(record, located, suite !== undefined, context())
+    whyNoHunt({ system, place }, backend, command) ?? {
+      ...questionOf(record, located, suite !== undefined, context()),
+      further,
+    }
   );
 }
 
@@ -148,13 +151,8 @@ export async function locatedBy(name: string, command: Command): Promise<Located
   return place === undefined ? located : { ...located, given: { ...located.given, place } };
 }
 
-/** The passes that nights have counted were those of other code. */
-function withoutPasses({ reproducers }: FindingRecord): FindingRecord["reproducers"] {
-  return reproducers?.map(({ passes: _, ...each }) => each);
-}
-
 function blocksOf(
-  { record, suite, given }: Located,
+  { record, suite, given, isOnlyInStore }: Located,
   presence: Answer,
   shown: StoredRun | undefined,
   command: Command,
@@ -178,7 +176,7 @@ function blocksOf(
         ? `which commit: ${line(`bisect ${id}`)}`
         : `repeat: ${shown?.repeat}`,
     ],
-    gone: [`keep it as a test: ${line(`repro ${id} --save scenarios/${id}.yaml`)}`],
+    gone: isOnlyInStore ? [`keep it as a test: ${saveCommand([id], store)}`] : [],
     unknown: newFailure ? [`report: ${shown?.report}`, `repeat: ${shown?.repeat}`] : [],
   };
   const nodes = reproducersIn(record)[0]?.plan.nodes;

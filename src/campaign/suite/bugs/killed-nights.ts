@@ -1,16 +1,19 @@
 /** A night that was killed has left only its trials and histories. The next night turns the failures among them into findings. */
 
+import { relative } from "node:path";
+import { slashed } from "../../../../cluster/files.ts";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { sumOf } from "../../../../core/statistics.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
 import type { Acceptance } from "../../../findings/accepted.ts";
-import { isEqual } from "../../../findings/pattern.ts";
-import { FindingRecords } from "../../../findings/records.ts";
 import { reasonOf } from "../../../run/best-effort.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import { withDefaults } from "../../../run/resolve.ts";
 import type { Session } from "../../../run/session.ts";
+import { TRIALS } from "../../../store/campaign-files.ts";
 import { reopenRun } from "../../executor/abandoned-run.ts";
 import { type BegunRun, BegunRuns } from "../../executor/begun-runs.ts";
+import { PAGE } from "../../output/files.ts";
 import { SuiteDirectory } from "../directory.ts";
 import { withFigures } from "../measured-night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "../output.ts";
@@ -20,10 +23,10 @@ import { type Cell, cellsOf, plansOf } from "../suite.ts";
 import { canonical, summarize, type Unreadable } from "../summary.ts";
 import { keyOf, type Trial } from "../trial.ts";
 import { keptOf } from "../trial-kind.ts";
-import { restoreRecords } from "./lost-records.ts";
-import { nightsBeside, pastOf } from "./past.ts";
+import { problemOfNight } from "../unreadable.ts";
+import { nightsBeside } from "./appeared.ts";
 
-/** Concludes the killed nights of tonight's series as if a signal had ended them. Returns those for which that fails. */
+/** Concludes the killed nights of the suite as if a signal had ended them. Returns those for which that fails. */
 export async function reviewKilledNights(
   tonight: SuiteDirectory,
   accepted: readonly Acceptance[],
@@ -37,24 +40,26 @@ export async function reviewKilledNights(
     shrinkBudget: 0,
     notify() {},
   };
-  const killed = nightsBeside(tonight)
-    .filter((night) => !night.has(SUITES.file))
-    // What cannot be read here keeps the night from passing, in unreadable.ts.
-    .flatMap(({ path }) => unlessThrown(() => SuiteDirectory.open(path)) ?? [])
-    .filter(
-      ({ started, overrides = [] }) =>
-        started < tonight.started && isEqual(overrides, tonight.overrides ?? []),
-    );
+  const unfinished = nightsBeside(tonight).filter(
+    (night) => night.name !== tonight.name && !night.has(SUITES.file),
+  );
   const unreviewed: Unreadable[] = [];
-  for (const night of killed.reverse())
-    await conclude(night, accepted, withoutRuns).catch((error: unknown) =>
+  for (const night of unfinished.reverse())
+    try {
+      // A night that has written its page has also recorded its findings.
+      const problem = night.has(TRIALS) && !night.has(PAGE) ? problemOfNight(night) : undefined;
+      if (problem !== undefined) throw new UsageError(problem);
+      const opened = unlessThrown(() => SuiteDirectory.open(night.path));
+      if (opened && opened.started < tonight.started) await conclude(opened, accepted, withoutRuns);
+    } catch (error) {
+      const path = slashed(relative(".", night.path));
       unreviewed.push({
         kind: "night",
-        path: night.path,
-        problem: `the failures of the unfinished night ${night.path} cannot be reviewed: ${reasonOf(error)}`,
-        remedy: `Remove that cause, or delete the night and its failures with: rm -r ${quote(night.path)}`,
-      }),
-    );
+        path,
+        problem: `the failures of the unfinished night ${path} cannot be reviewed: ${reasonOf(error)}`,
+        remedy: `Remove that cause, or delete the night and its failures with: rm -r ${quote(path)}`,
+      });
+    }
   return unreviewed;
 }
 
@@ -82,7 +87,6 @@ async function conclude(
 ): Promise<void> {
   const { path, suite, started, commit, overrides, methods } = night;
   const { gate, project } = session;
-  // Trials that cannot be read keep tonight from passing too, in unreadable.ts.
   const finished = unlessThrown(() => night.finished());
   if (finished === undefined) return;
   const abandoned = await abandonedRuns(night, finished, session);
@@ -98,9 +102,13 @@ async function conclude(
     ...finished,
     ...abandoned.flatMap((run) => trialsOf(run, cells, session)),
   ]);
-  const past = pastOf(night);
-  restoreRecords(night, past.nights, accepted, new FindingRecords(session.store));
-  const reviewed = await reviewSuite(night, cells, trials, { accepted, past }, session);
+  const reviewed = await reviewSuite(
+    night,
+    cells,
+    trials,
+    { accepted, isWhole: true, realSeconds: 0 },
+    session,
+  );
   night.writeJson(INTERRUPTED_NIGHTS, {
     ...withFigures(summarize(suite, cells, trials, started, reviewed, true), suite, cells, trials, project),
     ...(commit && { commit }),

@@ -1,0 +1,57 @@
+/** Which test lends its settings to the script of a known bug. Only tonight's suite decides that. */
+
+import { merged } from "../../../../core/plan/layers.ts";
+import type { PlanInput } from "../../../../core/plan.ts";
+import { isSubset } from "../../../findings/pattern.ts";
+import type { FindingRecord } from "../../../findings/records.ts";
+import { isCondition, isOfSystem, planWith, settingsOf } from "../../../findings/settings.ts";
+import type { Cell } from "../suite.ts";
+
+/** A cell with its plan as the user wrote it. */
+export type Written = Cell & { readonly given: PlanInput };
+
+/**
+ * Among the tests with the bug's workload, it is first one that still has the settings that the bug was seen with, so
+ * that a fix of another test's settings hides nothing. Then come the test that found the bug, and the most similar one.
+ */
+export function homeOf(record: FindingRecord, cells: readonly Written[]): Written | undefined {
+  const { plans, patterns, backend, suite } = record;
+  const seen = patterns[0]?.settings ?? [];
+  const ranksOf = ({ id, plan, given, scenario }: Written): number[] => {
+    const own = settingsOf(given);
+    const isNamed = id === suite?.cell;
+    return [
+      Number((plan.place ?? "simulated") === backend),
+      Number(isSubset(seen, own) && (isNamed || scenario === undefined)),
+      Number(isNamed),
+      Number(scenario === undefined),
+      own.filter((each) => seen.includes(each)).length,
+      -own.length,
+    ];
+  };
+  return cells
+    .filter(({ plan: { workload } }) => !workload || !plans[0] || workload === plans[0].workload)
+    .map((cell) => ({ cell, ranks: ranksOf(cell) }))
+    .sort((a, b) => b.ranks.map((rank, i) => rank - (a.ranks[i] ?? 0)).find(Boolean) ?? 0)[0]?.cell;
+}
+
+/**
+ * The settings for the script of a bug. Without a `home`, they are the system's options that all `cells` share. If the
+ * suite itself has declared the options that the bug was seen with, deleting their test is no fix, so it `keepsOptions`.
+ */
+export function settingsFor(
+  { system, backend: place, patterns }: FindingRecord,
+  home: Written | undefined,
+  cells: readonly Written[],
+  keepsOptions: boolean,
+): PlanInput {
+  if (home !== undefined && (home.plan.place ?? "simulated") === place) return home.given;
+  // The conditions of one backend may mean nothing to another.
+  if (home !== undefined)
+    return { ...planWith(settingsOf(home.given), (field) => !isCondition(field)), system, place };
+  const [first = [], ...others] = cells.map(({ given }) => settingsOf(given));
+  const shared = first.filter((setting) => others.every((each) => each.includes(setting)));
+  const seen = keepsOptions ? (patterns[0]?.settings ?? []) : [];
+  const own = planWith(seen, (field) => !isCondition(field) && field !== "bug");
+  return { ...merged(own, planWith(shared, isOfSystem)), system, place };
+}

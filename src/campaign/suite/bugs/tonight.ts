@@ -1,0 +1,30 @@
+/** The known bugs that a night has to test: all bugs of its systems, whichever command has found them. */
+
+import type { BugSet, KnownBug } from "../../../findings/bug-set.ts";
+import { underPresentName } from "../../../findings/definition.ts";
+import type { FindingRecord } from "../../../findings/records.ts";
+import type { Project } from "../../../project/config.ts";
+import { systemOf } from "../../../registry.ts";
+import type { Cell } from "../suite.ts";
+
+/** `origin` is the suite's file. A bug of a system that has got another name goes by the new name. */
+export function bugsOfNight(
+  { bugs }: BugSet,
+  cells: readonly Cell[],
+  origin: string | undefined,
+  project: Project,
+): readonly KnownBug[] {
+  const tests = cells.flatMap(({ id, plan, impossible }) => {
+    const system = project.systems.find(({ name }) => name === plan.system)?.name;
+    return (system ?? impossible === undefined) ? { id, system: system ?? systemOf(plan, project).name } : [];
+  });
+  /** The system of the test that has found the bug, or the only system of the suite that has found it. */
+  const heirOf = ({ suite }: FindingRecord): string | undefined =>
+    origin !== undefined && suite?.file === origin
+      ? tests.find(({ id, system }) => id === suite.cell || tests.every((each) => each.system === system))
+          ?.system
+      : undefined;
+  return bugs
+    .map((bug) => ({ ...bug, record: underPresentName(bug.record, project, heirOf(bug.record)) }))
+    .filter(({ record }) => tests.some(({ system }) => system === record.system));
+}

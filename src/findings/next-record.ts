@@ -1,0 +1,75 @@
+/** The view of a bug that the store keeps. Its dates and counts are labels, which decide no verdict. */
+
+import type { Project } from "../project/config.ts";
+import { definitionOf } from "./definition.ts";
+import type { Bug, Reduction } from "./finding.ts";
+import { limitsOf } from "./found-by.ts";
+import type { Kept } from "./kept.ts";
+import { isSubset, type Pattern } from "./pattern.ts";
+import type { FindingRecord } from "./records.ts";
+import type { Scope } from "./scope.ts";
+import { hashOf } from "./settings.ts";
+import { largest, type Severity } from "./severity.ts";
+import { trialsOf } from "./sightings.ts";
+
+/** `severity` is that of this campaign's failures. */
+export function nextRecord(
+  { cases, patterns, reduction, record, passes, failing, retest, presence }: Bug,
+  { id, headline, plans, experiments, needless, reproducers }: Pick<FindingRecord, "id" | "headline"> & Kept,
+  severity: Severity,
+  { system, place: backend, started, commit, command, suiteOf, lengthOf }: Scope,
+  project: Project,
+): FindingRecord {
+  const { closes = false, suite = undefined } = typeof retest === "object" ? retest : {};
+  if (record !== undefined && cases.length === 0 && failing === undefined) {
+    const checked = presence?.runs ? started : record.checked;
+    if (!passes) return { ...record, checked, misses: record.misses + 1 };
+    const hasPassed = closes && presence?.counted !== 0;
+    return { ...record, checked, gone: record.gone ?? (hasPassed ? started : undefined) };
+  }
+  // A finding that comes back after it was gone counts its sightings anew.
+  const open = record?.gone === undefined ? record : undefined;
+  // A campaign that is resumed may yet see what it had found gone.
+  const isBack = record?.gone !== undefined && record.gone < started && record.campaigns > 0;
+  const isCounted = open?.last === started;
+  const [trial] = trialsOf(cases);
+  const foundBy = cases[0] && {
+    ...((trial !== undefined && lengthOf?.(trial)) || { cases: 0, trials: 0 }),
+    limits: { ...limitsOf(cases[0].given) },
+  };
+  const { test = open?.severity?.test, script = open?.severity?.script } = severity;
+  return {
+    version: 1,
+    id,
+    system,
+    definedIn: definitionOf(system, project),
+    backend,
+    headline,
+    patterns,
+    isProven: reduction === undefined ? open?.isProven === true : proves(reduction, patterns),
+    needless: plans === undefined ? record?.needless : needless,
+    plans: plans?.map((plan) => ({ ...plan })) ?? record?.plans ?? [],
+    reproducers: reproducers ?? record?.reproducers,
+    // The limits belong to the plans, so both come from one search.
+    foundBy: plans === undefined ? (record?.foundBy ?? foundBy) : (foundBy ?? record?.foundBy),
+    suite: (trial === undefined ? suite : suiteOf?.(trial)) ?? record?.suite,
+    severity: { ...largest([severity, open?.severity]), test, script },
+    isSaved: record?.isSaved,
+    bisection: open?.bisection,
+    experiments: plans === undefined ? record?.experiments : experiments,
+    given: cases[0] ? hashOf(cases[0].given) : (record?.given ?? 0),
+    by: open?.by === "suite" || cases[0] === undefined ? record?.by : command,
+    failedAt: commit?.isDirty === false ? commit.hash : record?.failedAt,
+    first: open?.first || started,
+    last: started,
+    campaigns: (open?.campaigns ?? 0) + (isCounted ? 0 : 1),
+    trials: (open?.trials ?? 0) + (isCounted ? 0 : trialsOf(cases).length),
+    misses: 0,
+    wasGone: isBack ? record.gone : open?.wasGone,
+  };
+}
+
+/** A run that needs fewer faults than a pattern names does not prove that pattern. */
+function proves({ isProven, shows: [{ traits }] }: Reduction, [first]: readonly Pattern[]): boolean {
+  return isProven && isSubset(first?.faults ?? [], traits.faults);
+}

@@ -1,0 +1,56 @@
+/** From the record of a finding to its file in the repository. */
+import { UsageError } from "../../core/usage-error.ts";
+import { quote } from "../run/repeat-line.ts";
+import { variablesOf } from "../store/masks.ts";
+import { isOnlyInStore, type KnownBug, readBugs, requireBug } from "./bug-set.ts";
+import { withoutGroups } from "./found-by.ts";
+import { FindingRecords, reproducersIn } from "./records.ts";
+import { type SavedBug, savedFileOf, writeSaved } from "./saved.ts";
+
+/** Without `names`, it saves every bug that only the store has. Throws UsageError before anything is written. */
+export function saveBugs(names: readonly string[], store: string): readonly SavedBug[] {
+  const named = new Map(names.map((name) => requireBug(name, store)).map((bug) => [bug.record.id, bug]));
+  const bugs = names.length > 0 ? [...named.values()] : readBugs(store).bugs.filter(isOnlyInStore);
+  const files = bugs.map(fileFor);
+  for (const file of files) writeSaved(file);
+  for (const { stored } of bugs) if (stored) new FindingRecords(store).write({ ...stored, isSaved: true });
+  return files;
+}
+
+export function saveCommand(ids: readonly string[], store: string): string {
+  return ["npx faultline save", ...ids, ...(store === "store" ? [] : ["--store", quote(store)])].join(" ");
+}
+
+function fileFor({ record, further, saved }: KnownBug): SavedBug {
+  const { id, headline, system, definedIn, backend, suite, by, foundBy, patterns } = record;
+  const scripts = reproducersIn(record).map(({ plan, failed, runs, keepsTimings }) => ({
+    failed,
+    runs,
+    keepsTimings,
+    plan,
+  }));
+  if (scripts.length === 0)
+    throw new UsageError(`${id} has no stored script to save; run the command that found it again`);
+  const plans = [...scripts.map(({ plan }) => plan), ...further];
+  const [secret] = plans.flatMap((plan) => Object.keys(variablesOf(plan)));
+  if (secret !== undefined)
+    throw new UsageError(
+      `${id}: its script has a secret (${secret}), which a file to commit must not hold; make that the default of its option`,
+    );
+  return {
+    file: saved?.file ?? savedFileOf(id),
+    version: 1,
+    id,
+    headline,
+    system,
+    definedIn,
+    backend,
+    suite: suite && { file: suite.file, cell: suite.cell, set: suite.set },
+    by,
+    // The options of that search may hold a password, and the suite gives today's options anyway.
+    foundBy: foundBy && { ...foundBy, limits: { ...withoutGroups(foundBy.limits) } },
+    patterns,
+    scripts,
+    further: [...further],
+  };
+}

@@ -1,0 +1,67 @@
+import type { PlanInput } from "../../core/plan.ts";
+import { isDeterministic } from "../registry.ts";
+import { allowFlags, projectFlags, quote } from "../run/repeat-line.ts";
+import type { Session } from "../run/session.ts";
+import { acceptCommand } from "./accept.ts";
+import { raisedLimitOf } from "./changed-checks.ts";
+import { conditionsOf } from "./conditions.ts";
+import type { Bug, TrackedFinding } from "./finding.ts";
+import type { Pattern } from "./pattern.ts";
+import { evidenceOf } from "./presence.ts";
+import type { FindingRecord } from "./records.ts";
+import type { Scope } from "./scope.ts";
+import { defaultSettings } from "./settings.ts";
+
+/** The view of a bug that campaigns return and print. */
+export function trackedOf(
+  bug: Bug,
+  record: FindingRecord,
+  scope: Scope,
+  { store, project }: Session,
+): TrackedFinding {
+  const { started, system, place, given } = scope;
+  const { id, headline, patterns, first, last, campaigns, trials, wasGone } = record;
+  const [pattern] = patterns as [Pattern];
+  const { acceptance, cases, failing, retest, presence } = bug;
+  const isUnseen = cases.length === 0 && failing === undefined;
+  const [why, isGone] = isUnseen ? [bug.why, bug.passes] : [];
+  const counts = acceptance === undefined && typeof retest === "object" && retest.counts;
+  const fails = (acceptance === undefined && cases.length > 0) || (counts && failing !== undefined);
+  const isUndecided = counts && why !== undefined && presence !== undefined && isDeterministic(scope);
+  const where = store === "store" ? "" : ` --store ${quote(store)}`;
+  const raisedLimit = isGone && raisedLimitOf(record, givenTo(bug, scope), project);
+  const isNew = first === started && acceptance === undefined;
+  const conditions = conditionsOf(record, cases, defaultSettings({ ...given, system, place }, project));
+  // A record is data, so only what this campaign was given or has run is allowed.
+  const plans = [{ ...givenTo(bug, scope), system, place }, ...(cases[0]?.plans.slice(0, 1) ?? [])];
+  const flags = [...projectFlags(project), ...allowFlags(plans, project)];
+  return {
+    id,
+    state: why !== undefined ? "unconfirmed" : isGone ? "gone" : isNew ? "new" : "ongoing",
+    signature: pattern.signature,
+    headline,
+    needs: [conditions.needed, conditions.untested].filter(Boolean).join(", and "),
+    isProven: record.isProven && conditions.untested === "",
+    conditions,
+    patterns,
+    seen: { first, last, campaigns, trials },
+    ...(acceptance && { accepted: acceptance.reason }),
+    ...(acceptance?.headline && acceptance.headline !== headline && { acceptedAs: acceptance.headline }),
+    ...(raisedLimit && { raisedLimit }),
+    ...(wasGone !== undefined && !isGone && { regressed: { gone: wasGone } }),
+    ...(why !== undefined && { why }),
+    ...(isUnseen && presence && { evidence: evidenceOf(presence) }),
+    ...(isUndecided && { isUndecided }),
+    ...(record.bisection && { bisection: record.bisection }),
+    ...((fails || (why !== undefined && record.plans.length > 0)) && {
+      repro: ["npx faultline repro", `${id}${where}`, ...flags].join(" "),
+    }),
+    fails,
+    ...(fails && { accept: acceptCommand(id, store) }),
+  };
+}
+
+/** What the user set for the runs that showed a bug, or for its stored plan. */
+export function givenTo({ cases, failing, retest }: Bug, scope: Scope): PlanInput {
+  return (cases[0] ?? failing ?? (typeof retest === "object" ? retest : scope)).given;
+}
