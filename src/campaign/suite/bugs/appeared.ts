@@ -3,6 +3,7 @@
 import { dirname, resolve } from "node:path";
 import type { TrackedFinding } from "../../../findings/finding.ts";
 import { CampaignFiles } from "../../../store/campaign-files.ts";
+import { gitBeside } from "../../../store/commit.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "../output.ts";
 import type { SuiteSummary } from "../summary.ts";
@@ -22,18 +23,23 @@ export function withCommits(
     .flatMap((each): SuiteSummary | [] => each.outcome(SUITES) ?? each.outcome(INTERRUPTED_NIGHTS) ?? [])
     .filter((night) => night.started < started)
     .sort((a, b) => Number(a.started < b.started) - Number(a.started > b.started));
+  const git = gitBeside(".");
+  // A commit that Git does not know here, as in a shallow clone, may be an ancestor too.
+  const isOfThisBranch = ({ commit: its }: SuiteSummary): boolean =>
+    !its || !commit || !git("rev-list", "-1", its.hash, `^${commit.hash}`, "--");
   return findings.map((finding) => {
     const { id, state, seen, cells } = finding;
     const mentions = earlier.flatMap(({ tracked = [] }) =>
       tracked.filter((each) => each.id === id && each.seen.first === seen.first),
     );
-    // A night that was interrupted, had other flags, or ran none of the finding's tests says nothing about the finding.
+    // A night that was interrupted, had other flags or another branch, or ran none of the finding's tests says nothing.
     const after = earlier.find(
       (night) =>
         !night.isInterrupted &&
         night.started < seen.first &&
         `${night.overrides ?? overrides}` === `${overrides}` &&
-        night.cells.some((cell) => cells?.includes(cell.id) && cell.valid + cell.invalid > 0),
+        night.cells.some((cell) => cells?.includes(cell.id) && cell.valid + cell.invalid > 0) &&
+        isOfThisBranch(night),
     )?.commit;
     const isFirst = mentions.length === 0 && (state === "new" || finding.fails);
     const appeared = isFirst
