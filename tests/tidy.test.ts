@@ -239,7 +239,7 @@ const application = [
   "src/findings/accept.ts",
   "src/findings/accepted.ts",
   "src/findings/records.ts",
-  "src/findings/saved.ts",
+  "src/findings/set/saved.ts",
   "src/init/",
   "src/pack/",
   "src/project/",

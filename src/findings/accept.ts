@@ -2,7 +2,7 @@
 import { UsageError } from "../../core/usage-error.ts";
 import { quote } from "../run/repeat-line.ts";
 import { type Acceptance, writeAccepted } from "./accepted.ts";
-import { type KnownBug, requireBug } from "./bug-set.ts";
+import { type KnownBug, requireBug } from "./set/bug-set.ts";
 
 /** What the printed command has in the place of a reason. */
 const PLACEHOLDER = "TEXT";

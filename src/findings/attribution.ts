@@ -6,12 +6,12 @@
  */
 import type { PlanInput } from "../../core/plan.ts";
 import type { Session } from "../run/session.ts";
-import { readBugs } from "./bug-set.ts";
 import { isSameGuarantee } from "./guarantee.ts";
 import { explains } from "./pattern.ts";
 import type { Question } from "./question.ts";
 import { recheck } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
+import { readBugs } from "./set/bug-set.ts";
 import { settingsOf } from "./settings.ts";
 import type { Sighting } from "./sightings.ts";
 import { kindOf } from "./violation.ts";

@@ -9,12 +9,12 @@ import type { ShrunkRun } from "../run/shrunk-run.ts";
 import { Bisection } from "../store/bisection.ts";
 import { Commit } from "../store/commit.ts";
 import type { Acceptance } from "./accepted.ts";
-import type { KnownBug } from "./bug-set.ts";
 import type { Pattern } from "./pattern.ts";
 import { StoredPattern } from "./pattern.ts";
 import { Evidence } from "./presence.ts";
 import type { Rechecked } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
+import type { KnownBug } from "./set/bug-set.ts";
 import { type Sighting, StoredFinding, trialsOf } from "./sightings.ts";
 import { Violation, ViolationFields } from "./violation.ts";
 

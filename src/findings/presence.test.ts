@@ -52,7 +52,10 @@ it.each([
     counted: 0,
     why: expect.stringMatching(why),
   });
-  expect(await presenceOf([often, rare], lab)).toMatchObject({ state: "gone", position: 1 });
+  expect(await presenceOf([often, rare], lab)).toMatchObject({
+    state: "gone",
+    rate: { failed: rare.failed, runs: rare.runs },
+  });
 });
 
 it.each([
@@ -96,7 +99,7 @@ it("counts no run that has not checked the broken rule of Raft", async () => {
   expect(await presenceOf([often], lab)).toMatchObject({ state: "unknown", counted: 0 });
 });
 
-it("adds the passes of earlier campaigns, but is never gone without a new one", async () => {
+it("adds the passes that other runs have made", async () => {
   const earlier = { ...often, passes: 8 };
   expect(
     await presenceOf(
@@ -104,12 +107,17 @@ it("adds the passes of earlier campaigns, but is never gone without a new one", 
       labOf(() => "pass"),
     ),
   ).toMatchObject({ state: "gone", runs: 2 });
-  expect([0, 1, 2].map((runs) => presenceAfter([earlier], runs).state)).toEqual([
-    "unknown",
-    "unknown",
-    "gone",
-  ]);
-  expect(presenceAfter([{ ...often, passes: 10 }], 0).state).toBe("unknown");
+  expect([9, 10].map((passes) => presenceAfter([often], passes).state)).toEqual(["unknown", "gone"]);
+});
+
+it("makes do with fewer passes when the time is up, but not with none", async () => {
+  const late = (outcome) =>
+    presenceOf(
+      [rare],
+      labOf(() => outcome, { isTimeUp: () => true }),
+    );
+  expect(await late("pass")).toMatchObject({ state: "gone", counted: 1 });
+  expect(await late("vacuous")).toMatchObject({ state: "unknown", counted: 0 });
 });
 
 it.each([0.15, 0.6])("seldom calls a bug gone that fails in a share of %d", async (share) => {

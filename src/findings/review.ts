@@ -6,27 +6,27 @@ import { bestEffort } from "../run/best-effort.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { usualShrinkBudget } from "../run/shrunk-run.ts";
 import { RealFindings } from "./backends/real-findings.ts";
-import { keepRecord, readBugs } from "./bug-set.ts";
 import { figureOf } from "./figure.ts";
 import { type Bug, type Finding, findingOf, type TrackedFinding } from "./finding.ts";
 import { group } from "./grouping.ts";
-import { keptOf } from "./kept.ts";
-import { nextRecord } from "./next-record.ts";
 import { idOf, type Pattern } from "./pattern.ts";
-import { recall } from "./recall.ts";
 import { FindingRecords } from "./records.ts";
-import { runsAgain, type Scope } from "./scope.ts";
+import { keptOf } from "./review/kept.ts";
+import { nextRecord } from "./review/next-record.ts";
+import { recall } from "./review/recall.ts";
+import { runsAgain, type Scope } from "./review/scope.ts";
+import { givenTo, trackedOf } from "./review/tracked.ts";
 import { scriptFile } from "./script.ts";
 import { withNotes } from "./script-notes.ts";
+import { keepRecord, readBugs } from "./set/bug-set.ts";
 import { settingsOf } from "./settings.ts";
 import { canGrow, excessOf, largest, type Severity } from "./severity.ts";
 import { locationOf, type Sighting, trialsOf } from "./sightings.ts";
 import { Simulator } from "./simulator.ts";
-import { givenTo, trackedOf } from "./tracked.ts";
 import { sorted } from "./traits.ts";
 import { isInvariant, kindOf, namesSite } from "./violation.ts";
 
-export { hasAccepted, type Scope, scopeOf } from "./scope.ts";
+export { hasAccepted, type Scope, scopeOf } from "./review/scope.ts";
 
 export interface Review {
   /** The findings that trials showed: new ones first, accepted ones last. */

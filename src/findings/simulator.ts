@@ -18,7 +18,6 @@ import { runAndStore, runInMemory, type StoredRun, storeCallSites } from "../run
 import { commitOf } from "../store/commit.ts";
 import { ACCEPTED, type Acceptance } from "./accepted.ts";
 import { Attribution } from "./attribution.ts";
-import type { KnownBug } from "./bug-set.ts";
 import type { Reduction } from "./finding.ts";
 import { LaterScripts } from "./later-scripts.ts";
 import { areApart, type Pattern } from "./pattern.ts";
@@ -28,6 +27,7 @@ import { type Rechecked, readPlan, recheck, showing, type Terms, withConditions 
 import type { FindingRecord } from "./records.ts";
 import { isTimed, passesNeeded, type Rate, type Reproducer } from "./reproducer.ts";
 import { smallScriptFor } from "./script.ts";
+import type { KnownBug } from "./set/bug-set.ts";
 import { locationOf, type Sighting, type StoredFinding, seenIn, sightingsOf } from "./sightings.ts";
 import { effectOf } from "./traits.ts";
 import { kindOf, partsOf } from "./violation.ts";

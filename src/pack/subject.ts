@@ -7,7 +7,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { PAGE } from "../campaign/output/files.ts";
 import { NOUNS, storeOf } from "../campaign/output/redraw.ts";
 import { mentionsIn, SHELVES } from "../campaign/stored-findings.ts";
-import { requireBug } from "../findings/bug-set.ts";
+import { requireBug } from "../findings/set/bug-set.ts";
 import { KINDS } from "../reopen/campaigns.ts";
 import { locate } from "../reopen/pages.ts";
 import { reportOmission } from "../run/best-effort.ts";

@@ -2,8 +2,8 @@
 
 import { mergeScopes, type Omission } from "../../../core/scope.ts";
 import { readAccepted } from "../../findings/accepted.ts";
-import { isOnlyInStore, readBugs } from "../../findings/bug-set.ts";
-import { saveCommand } from "../../findings/save.ts";
+import { isOnlyInStore, readBugs } from "../../findings/set/bug-set.ts";
+import { saveCommand } from "../../findings/set/save.ts";
 import { systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";

@@ -6,11 +6,11 @@ import { ineffectiveFaults } from "../../../core/result.ts";
 import type { Html } from "../../../reports/html/html.ts";
 import { acceptCommand } from "../../findings/accept.ts";
 import type { Acceptance } from "../../findings/accepted.ts";
-import { type KnownBug, readBugs } from "../../findings/bug-set.ts";
 import type { Retest, TrackedFinding } from "../../findings/finding.ts";
-import { hasSettingsOf } from "../../findings/recall.ts";
 import type { FindingRecord } from "../../findings/records.ts";
+import { hasSettingsOf } from "../../findings/review/recall.ts";
 import { reviewFindings, type Scope } from "../../findings/review.ts";
+import { type KnownBug, readBugs } from "../../findings/set/bug-set.ts";
 import { hashOf, settingsOf } from "../../findings/settings.ts";
 import { isNamed } from "../../findings/violation.ts";
 import { isDeterministic, systemOf } from "../../registry.ts";
@@ -218,7 +218,8 @@ class SuiteReview {
       ? undefined
       : problemOf(record.id, () => gate.require([{ ...given, place: undefined }], record.id));
     if (refusal !== undefined) return refusal;
-    const closes = stale === undefined && (overrides.length === 0 || hasSettingsOf(record, given));
+    const closes =
+      stale === undefined && ((wasDeclared && overrides.length === 0) || hasSettingsOf(record, given));
     return { given, counts: true, closes, suite: home && this.#whereIs(home.id) };
   }
 

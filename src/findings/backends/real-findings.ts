@@ -12,7 +12,7 @@ import type { Acceptance } from "../accepted.ts";
 import type { Bug } from "../finding.ts";
 import { explains } from "../pattern.ts";
 import type { FindingRecord, FindingRecords } from "../records.ts";
-import type { Scope } from "../scope.ts";
+import type { Scope } from "../review/scope.ts";
 import { seenIn, sightingsOf } from "../sightings.ts";
 
 /** Each finding costs several real runs, so a campaign shrinks at most so many. */

@@ -1,8 +1,8 @@
 /** The known bugs that a night has to test: all bugs of its systems, whichever command has found them. */
 
-import type { BugSet, KnownBug } from "../../../findings/bug-set.ts";
-import { underPresentName } from "../../../findings/definition.ts";
 import type { FindingRecord } from "../../../findings/records.ts";
+import type { BugSet, KnownBug } from "../../../findings/set/bug-set.ts";
+import { underPresentName } from "../../../findings/set/definition.ts";
 import type { Project } from "../../../project/config.ts";
 import { systemOf } from "../../../registry.ts";
 import type { Cell } from "../suite.ts";

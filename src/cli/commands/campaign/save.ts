@@ -2,8 +2,8 @@
 
 import { stdout } from "node:process";
 import { Command } from "commander";
-import { saveBugs } from "../../../findings/save.ts";
-import { SAVED } from "../../../findings/saved.ts";
+import { saveBugs } from "../../../findings/set/save.ts";
+import { SAVED } from "../../../findings/set/saved.ts";
 import { storeOption } from "../../options/options.ts";
 import { printable } from "../../output/terminal.ts";
 

@@ -12,7 +12,7 @@ import { evidenceOf } from "../../../findings/presence.ts";
 import { type Question, questionOf } from "../../../findings/question.ts";
 import { type Rechecked, readPlan, recheck } from "../../../findings/recheck.ts";
 import { reproducersIn } from "../../../findings/records.ts";
-import { saveCommand } from "../../../findings/save.ts";
+import { saveCommand } from "../../../findings/set/save.ts";
 import { type Located, locate } from "../../../flags/located.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";

@@ -1,18 +1,18 @@
 /** What a campaign tells the review of its findings. */
-import type { PlanInput } from "../../core/plan.ts";
-import type { Origin } from "../campaign/lifecycle.ts";
-import { isDeterministic } from "../registry.ts";
-import type { Commit } from "../store/commit.ts";
-import { type Acceptance, readAccepted } from "./accepted.ts";
-import type { BugSet, KnownBug } from "./bug-set.ts";
-import type { Bug } from "./finding.ts";
-import type { FoundBy } from "./found-by.ts";
-import type { Rechecked, Terms } from "./recheck.ts";
-import type { FindingRecord } from "./records.ts";
-import type { Rate } from "./reproducer.ts";
-import { readSaved } from "./saved.ts";
-import type { Share } from "./severity.ts";
-import type { Simulator } from "./simulator.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { Origin } from "../../campaign/lifecycle.ts";
+import { isDeterministic } from "../../registry.ts";
+import type { Commit } from "../../store/commit.ts";
+import { type Acceptance, readAccepted } from "../accepted.ts";
+import type { Bug } from "../finding.ts";
+import type { FoundBy } from "../found-by.ts";
+import type { Rechecked, Terms } from "../recheck.ts";
+import type { FindingRecord } from "../records.ts";
+import type { Rate } from "../reproducer.ts";
+import type { BugSet, KnownBug } from "../set/bug-set.ts";
+import { readSaved } from "../set/saved.ts";
+import type { Share } from "../severity.ts";
+import type { Simulator } from "../simulator.ts";
 
 export interface Scope {
   /** Set if the campaign tests earlier findings again. */

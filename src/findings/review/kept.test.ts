@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { builtins } from "../registry.ts";
-import { Gate } from "../run/gate/gate.ts";
+import { builtins } from "../../registry.ts";
+import { Gate } from "../../run/gate/gate.ts";
 import { keptOf } from "./kept.ts";
 
 it("shows a saved scenario's script by roles, rather than the timed script of the finding's record", async () => {

@@ -1,16 +1,16 @@
 /** The view of a bug that the store keeps. Its dates and counts are labels, which decide no verdict. */
 
-import type { Project } from "../project/config.ts";
-import { definitionOf } from "./definition.ts";
-import type { Bug, Reduction } from "./finding.ts";
-import { limitsOf } from "./found-by.ts";
+import type { Project } from "../../project/config.ts";
+import type { Bug, Reduction } from "../finding.ts";
+import { limitsOf } from "../found-by.ts";
+import { isSubset, type Pattern } from "../pattern.ts";
+import type { FindingRecord } from "../records.ts";
+import { definitionOf } from "../set/definition.ts";
+import { hashOf } from "../settings.ts";
+import { largest, type Severity } from "../severity.ts";
+import { trialsOf } from "../sightings.ts";
 import type { Kept } from "./kept.ts";
-import { isSubset, type Pattern } from "./pattern.ts";
-import type { FindingRecord } from "./records.ts";
 import type { Scope } from "./scope.ts";
-import { hashOf } from "./settings.ts";
-import { largest, type Severity } from "./severity.ts";
-import { trialsOf } from "./sightings.ts";
 
 /** `severity` is that of this campaign's failures. */
 export function nextRecord(

@@ -1,17 +1,17 @@
 /** What a campaign keeps of a finding: the runs that a reader needs, its plans, and its reproducers. */
-import type { PlanInput } from "../../core/plan.ts";
-import { playOf, withTiming } from "../../core/script/play.ts";
-import { isDeterministic } from "../registry.ts";
-import type { Session } from "../run/session.ts";
-import type { Bug } from "./finding.ts";
-import { readPlan } from "./recheck.ts";
-import type { FindingRecord } from "./records.ts";
-import type { Rate, Reproducer, StoredReproducer } from "./reproducer.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { playOf, withTiming } from "../../../core/script/play.ts";
+import { isDeterministic } from "../../registry.ts";
+import type { Session } from "../../run/session.ts";
+import type { Bug } from "../finding.ts";
+import { readPlan } from "../recheck.ts";
+import type { FindingRecord } from "../records.ts";
+import type { Rate, Reproducer, StoredReproducer } from "../reproducer.ts";
+import { isAtDefault, settingsOf, withoutSettings } from "../settings.ts";
+import { locationOf, type Sighting, type StoredFinding, trialsOf } from "../sightings.ts";
+import type { Simulator } from "../simulator.ts";
+import { kindOf } from "../violation.ts";
 import type { Scope } from "./scope.ts";
-import { isAtDefault, settingsOf, withoutSettings } from "./settings.ts";
-import { locationOf, type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
-import type { Simulator } from "./simulator.ts";
-import { kindOf } from "./violation.ts";
 
 /** A record keeps its earlier plans and reproducers where these are missing. */
 export interface Kept extends Pick<FindingRecord, "experiments" | "needless" | "reproducers"> {

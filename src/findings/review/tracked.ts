@@ -1,16 +1,16 @@
-import type { PlanInput } from "../../core/plan.ts";
-import { isDeterministic } from "../registry.ts";
-import { allowFlags, projectFlags, quote } from "../run/repeat-line.ts";
-import type { Session } from "../run/session.ts";
-import { acceptCommand } from "./accept.ts";
-import { raisedLimitOf } from "./changed-checks.ts";
-import { conditionsOf } from "./conditions.ts";
-import type { Bug, TrackedFinding } from "./finding.ts";
-import type { Pattern } from "./pattern.ts";
-import { evidenceOf } from "./presence.ts";
-import type { FindingRecord } from "./records.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { isDeterministic } from "../../registry.ts";
+import { allowFlags, projectFlags, quote } from "../../run/repeat-line.ts";
+import type { Session } from "../../run/session.ts";
+import { acceptCommand } from "../accept.ts";
+import { raisedLimitOf } from "../changed-checks.ts";
+import { conditionsOf } from "../conditions.ts";
+import type { Bug, TrackedFinding } from "../finding.ts";
+import type { Pattern } from "../pattern.ts";
+import { evidenceOf } from "../presence.ts";
+import type { FindingRecord } from "../records.ts";
+import { defaultSettings } from "../settings.ts";
 import type { Scope } from "./scope.ts";
-import { defaultSettings } from "./settings.ts";
 
 /** The view of a bug that campaigns return and print. */
 export function trackedOf(

@@ -1,10 +1,10 @@
 /** From the record of a finding to its file in the repository. */
-import { UsageError } from "../../core/usage-error.ts";
-import { quote } from "../run/repeat-line.ts";
-import { variablesOf } from "../store/masks.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { quote } from "../../run/repeat-line.ts";
+import { variablesOf } from "../../store/masks.ts";
+import { withoutGroups } from "../found-by.ts";
+import { FindingRecords, reproducersIn } from "../records.ts";
 import { isOnlyInStore, type KnownBug, readBugs, requireBug } from "./bug-set.ts";
-import { withoutGroups } from "./found-by.ts";
-import { FindingRecords, reproducersIn } from "./records.ts";
 import { type SavedBug, savedFileOf, writeSaved } from "./saved.ts";
 
 /** Without `names`, it saves every bug that only the store has. Throws UsageError before anything is written. */

@@ -1,18 +1,18 @@
 /** Runs the scripts of the bugs that are known before a campaign's own failures are grouped. */
-import type { PlanInput } from "../../core/plan.ts";
-import { isDeterministic } from "../registry.ts";
-import type { Session } from "../run/session.ts";
-import type { KnownBug } from "./bug-set.ts";
-import { whyUnchecked } from "./changed-checks.ts";
-import type { Bug, Retest } from "./finding.ts";
-import { isEqual, isOfKind, isSubset, narrowed } from "./pattern.ts";
-import { presenceAfter } from "./presence.ts";
-import type { Rechecked } from "./recheck.ts";
-import { type FindingRecord, reproducersIn } from "./records.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { isDeterministic } from "../../registry.ts";
+import type { Session } from "../../run/session.ts";
+import { whyUnchecked } from "../changed-checks.ts";
+import type { Bug, Retest } from "../finding.ts";
+import { isEqual, isOfKind, isSubset, narrowed } from "../pattern.ts";
+import { presenceAfter } from "../presence.ts";
+import type { Rechecked } from "../recheck.ts";
+import { type FindingRecord, reproducersIn } from "../records.ts";
+import type { KnownBug } from "../set/bug-set.ts";
+import { hashOf, settingsOf } from "../settings.ts";
+import type { Sighting } from "../sightings.ts";
+import type { Simulator } from "../simulator.ts";
 import { runsAgain, type Scope } from "./scope.ts";
-import { hashOf, settingsOf } from "./settings.ts";
-import type { Sighting } from "./sightings.ts";
-import type { Simulator } from "./simulator.ts";
 
 /** Only a night has to prove each pass again. Other campaigns give a script that has passed before so many runs. */
 const GLANCE = { trials: 3 };

@@ -1,15 +1,15 @@
 /** The bugs of a project: those in the store, those that are saved in the repository, and those that are accepted. */
 import { isDeepStrictEqual } from "node:util";
-import { unlessThrown } from "../../core/attempt.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { bestEffort } from "../run/best-effort.ts";
-import { ACCEPTED, type Acceptance, readAccepted } from "./accepted.ts";
-import { withQuote } from "./pattern.ts";
-import { type FindingRecord, FindingRecords, reproducersIn } from "./records.ts";
-import type { StoredPlan } from "./reproducer.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { bestEffort } from "../../run/best-effort.ts";
+import { ACCEPTED, type Acceptance, readAccepted } from "../accepted.ts";
+import { withQuote } from "../pattern.ts";
+import { type FindingRecord, FindingRecords, reproducersIn } from "../records.ts";
+import type { StoredPlan } from "../reproducer.ts";
+import { sorted } from "../traits.ts";
 import { retiredIds } from "./retired.ts";
 import { readSaved, recordOfSaved, type SavedBug } from "./saved.ts";
-import { sorted } from "./traits.ts";
 
 export interface KnownBug {
   readonly record: FindingRecord;

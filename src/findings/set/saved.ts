@@ -5,17 +5,17 @@
 import { existsSync, readdirSync } from "node:fs";
 import { Document, isCollection, isPair, isScalar, visit } from "yaml";
 import { z } from "zod";
-import { parse } from "../../core/plan.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { reasonOf } from "../run/best-effort.ts";
-import { parseSettings } from "../settings/text.ts";
-import { makeDirectory } from "../store/run-directory.ts";
-import { writeWhole } from "../store/run-files.ts";
-import { readText } from "../store/settings-file.ts";
-import { FoundBy } from "./found-by.ts";
-import { briefly, FindingId, Pattern } from "./pattern.ts";
-import type { FindingRecord } from "./records.ts";
-import { Rate, StoredPlan } from "./reproducer.ts";
+import { parse } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { reasonOf } from "../../run/best-effort.ts";
+import { parseSettings } from "../../settings/text.ts";
+import { makeDirectory } from "../../store/run-directory.ts";
+import { writeWhole } from "../../store/run-files.ts";
+import { readText } from "../../store/settings-file.ts";
+import { FoundBy } from "../found-by.ts";
+import { briefly, FindingId, Pattern } from "../pattern.ts";
+import type { FindingRecord } from "../records.ts";
+import { Rate, StoredPlan } from "../reproducer.ts";
 
 /** The folder is in the working directory, beside the project's config. */
 export const SAVED = "faultline.bugs";

@@ -1,9 +1,9 @@
 /** Where a system is defined. That identifies a system of the project when it has got another name. */
 import { relative } from "node:path";
-import { slashed } from "../../cluster/files.ts";
-import type { Project } from "../project/config.ts";
-import { builtins } from "../registry.ts";
-import type { FindingRecord } from "./records.ts";
+import { slashed } from "../../../cluster/files.ts";
+import type { Project } from "../../project/config.ts";
+import { builtins } from "../../registry.ts";
+import type { FindingRecord } from "../records.ts";
 
 /** The file that defines the system, relative to the working directory. Undefined for a built-in system. */
 export function definitionOf(system: string, { systemFiles, configFile }: Project): string | undefined {

@@ -3,8 +3,8 @@
  * that never had the file and still has the bug. So Git's history says whether a file was deleted.
  */
 import { basename } from "node:path";
-import { gitBeside } from "../store/commit.ts";
-import type { FindingRecord } from "./records.ts";
+import { gitBeside } from "../../store/commit.ts";
+import type { FindingRecord } from "../records.ts";
 import { SAVED } from "./saved.ts";
 
 const PATHS = ["--name-only", "--no-renames", "--relative", "--", SAVED];
