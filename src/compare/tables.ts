@@ -57,7 +57,7 @@ export function wordsOf({ name, title, a, b, findings }: Titled): { label: strin
   if (typeof a !== "object" && typeof b !== "object") return { label: name, unit: "" };
   const metric = findMetric(name);
   if (metric) return { label: headingOf(name), unit: metric.unit };
-  const [, figure, unit = "", where = ""] = /^([^:]*), (s|ms|%)(: .*)?$/s.exec(name) ?? [];
+  const [, figure, unit = "", where = ""] = /^([^:]*), (s|ms|%|\/\w+)(: .*)?$/s.exec(name) ?? [];
   if (figure === undefined) return { label: name, unit: title.includes("%") ? "%" : "" };
   return { label: `${figure.replace("latency of 99 in 100", "p99 latency")}${where}`, unit };
 }

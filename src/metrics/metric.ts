@@ -58,7 +58,7 @@ export interface Metric {
   readonly compared?: Compared;
   /** `requests` are those of the run, or those of one kind. The result is undefined if the run has no data. */
   measure(run: Measured, requests: readonly Request[]): Sample | undefined;
-  /** Why such a run can never have data, as the words that follow the metric's name. Only a certain reason counts. */
+  /** Why such a run can certainly never have data, and the remedy. These words follow the metric's name. */
   obstacle?(planned: Planned): string | undefined;
 }
 

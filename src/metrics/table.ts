@@ -24,13 +24,13 @@ type Definition = Omit<Metric, "name" | "margin"> &
 
 /** Any fault may take a leader away, as a lossy link or a fast clock can. So only a plan without faults is ruled out. */
 function withoutFaults({ hasFaults }: Planned): string | undefined {
-  return hasFaults ? undefined : "is measured at faults, and there are none";
+  return hasFaults ? undefined : "is measured at faults, and there are none; add faults";
 }
 
 function withoutOperation(f: string): (planned: Planned) => string | undefined {
   return ({ operations }) =>
     operations?.includes(f) === false
-      ? `needs the operation ${f}, which the workload does not have`
+      ? `needs the operation ${f}, which the workload does not have; choose another workload`
       : undefined;
 }
 

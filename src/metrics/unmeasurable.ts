@@ -8,8 +8,8 @@ interface Context extends Pick<Planned, "operations"> {
 }
 
 /**
- * A clause that begins with the metric's name; undefined if some run of the plan may have data. The plan has its
- * defaults filled in.
+ * The reason and its remedy, beginning with the metric's name; undefined if some run of the plan may have data. The
+ * plan has its defaults filled in.
  */
 export function whyUnmeasurable(
   name: string,

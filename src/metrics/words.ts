@@ -8,8 +8,8 @@ const TIMES: { readonly [unit: string]: Nanos } = { s: SECOND, ms: MILLISECOND }
 
 /** A metric in plain words, such as "p99 read latency". */
 export function headingOf(metric: string): string {
-  const [, name = "", p99, kind] = /^(.*?)(-p99)?(?:\.(.*))?$/s.exec(metric) ?? [];
-  return [p99 && "p99", kind, name.replaceAll("-", " ")].filter(Boolean).join(" ");
+  const [, name = "", percentile, kind] = /^(.*?)(?:-(p\d+))?(?:\.(.*))?$/s.exec(metric) ?? [];
+  return [percentile, kind, name.replaceAll("-", " ")].filter(Boolean).join(" ");
 }
 
 /** The name of a metric as it fits after "its". */

@@ -178,7 +178,7 @@ function requireData(study: Study, candidates: readonly Candidate[], project: Re
   });
   for (const metric of decisive(study)) {
     const reasons = planned.map(({ plan, ...context }) => whyUnmeasurable(metric, plan, context));
-    if (reasons.every(Boolean)) throw withoutData(study, metric, `${reasons[0]}; change the study's base`);
+    if (reasons.every(Boolean)) throw withoutData(study, metric, reasons[0] as string);
   }
 }
 

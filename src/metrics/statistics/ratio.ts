@@ -6,7 +6,7 @@
 
 import { z } from "zod";
 import { numberOr } from "../../../core/result/schemas.ts";
-import { Interval } from "../../../core/statistics.ts";
+import { Interval, sumOf } from "../../../core/statistics.ts";
 import type { Metric, Sample } from "../metric.ts";
 import { fewestPairs, LEVEL, normalTail } from "./paired.ts";
 
@@ -126,16 +126,16 @@ function criticalValue(n: number, level: number, looksOnce: boolean): number {
 
 /** The ratios r around the measured ratio for which the test accepts the differences own - r * other (Fieller, 1954). */
 function fieller(pairs: readonly Pair[]): (critical: number) => Interval {
-  const sum = (term: (own: number, other: number) => number): number =>
-    pairs.reduce((total, pair) => total + term(pair[0], pair[1]), 0);
-  const [owns, others] = [sum((own) => own), sum((_, other) => other)];
+  const total = (term: (own: number, other: number) => number): number =>
+    sumOf(pairs.map((pair) => term(...pair)));
+  const [owns, others] = [total((own) => own), total((_, other) => other)];
   const value = owns / others;
-  const squares = sum((own, other) => (others === 0 ? own * own : other * other));
+  const squares = total((own, other) => (others === 0 ? own * own : other * other));
   if (others === 0)
     return (critical) => ({ value, low: owns * owns > critical * squares ? value : 0, high: value });
   // The distances x from the value to its bounds solve a x² + 2 b x = c.
-  const b = sum((own, other) => (own - value * other) * other);
-  const c = sum((own, other) => (own - value * other) * (own - value * other));
+  const b = total((own, other) => (own - value * other) * other);
+  const c = total((own, other) => (own - value * other) * (own - value * other));
   return (critical) => {
     const a = (others * others) / critical - squares;
     if (c <= 1e-20 * owns * owns) return { value, low: a > 0 ? value : 0, high: a > 0 ? value : Infinity };
